@@ -37,6 +37,10 @@ void process::stop() {
     if (pid_ <= 0) return;
     ::kill(pid_, SIGSTOP);
     stopped_ = true;
+    // On another processor it may run on for a moment, and answer.
+    siginfo_t ignored;
+    while (::waitid(P_PID, static_cast<id_t>(pid_), &ignored, WSTOPPED | WEXITED | WNOWAIT) != 0 && errno == EINTR) {
+    }
 }
 
 void process::cont() {

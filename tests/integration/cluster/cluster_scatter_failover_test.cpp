@@ -16,6 +16,7 @@
 #include "integration/client_world.hpp"
 #include "integration/kill.hpp"
 #include "support/cluster.hpp"
+#include "support/server_report.hpp"
 #include "support/world.hpp"
 
 #include <valkeyxx/asio.hpp>
@@ -181,7 +182,9 @@ TEST_F(cluster_scatter_failover, flushall_whose_part_was_lost_says_that_it_may_h
     const std::string elsewhere = key_for_each_slot("other:")[0];  // which takes a while
     prepare_to_kill(victim);
     account many;
-    victim.pause();  // so that it takes what it gets with it
+    victim.admin()({"CLIENT", "PAUSE", "60000", "WRITE"});
+    wait_for_blocked(victim, 2);  // it holds a command of each kind of traffic, whose caller might be between two
+    victim.pause();               // so that it takes what it gets with it
     for (int i = 0; i < 100; ++i) started.execute(raw<void>("FLUSHALL"), [&](result<void> r) { many.enter(r); });
     started.execute(set(elsewhere, "v"), boost::asio::use_future).get();  // they are on their way
     ::kill(victim.pid(), SIGKILL);  // at once, where kill9() would let it run on for a moment
