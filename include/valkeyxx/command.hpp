@@ -152,6 +152,8 @@ class encoded_command {
         heap_ = detail::allocate_request(size);
         return heap_.get();
     }
+    // For a command whose only argument is its key, of any length.
+    void encode_with_any_key(std::string_view key);
     // Without memory for them, the command stays as it is.
     void set_bytes(std::string_view all);
     void set_facts(std::span<const std::string_view> words);
@@ -167,15 +169,17 @@ class encoded_command {
             other.size_ = 0;
             other.facts_.route = key_route::any;
             other.facts_.how = handling::moved_from;
-        } else {
-            std::memcpy(inline_.data(), other.inline_.data(), size_);
+        } else {  // fixed sizes need no call
+            constexpr std::size_t half = inline_bytes / 2;
+            std::memcpy(inline_.data(), other.inline_.data(), half);
+            if (size_ > half) std::memcpy(inline_.data() + half, other.inline_.data() + half, half);
         }
     }
 
     std::size_t size_ = 0;
     command_facts facts_;
     request_memory heap_;
-    std::array<char, inline_bytes> inline_;  // only the first size_ bytes are read
+    std::array<char, inline_bytes> inline_;  // only the first size_ bytes have a meaning
     detail::call_options options_;
 };
 

@@ -34,6 +34,25 @@ const listed_command& unknown_command() noexcept {
 
 constexpr std::size_t longest_header = 5;  // "$99\r\n": arguments that are stored inline are shorter than 100 bytes
 
+// The usual commands whose only argument is a key. Heads of two words are longer.
+constexpr std::size_t longest_short_head = 16;
+constexpr std::size_t longest_short_key = 64;
+
+struct key_header {
+    std::array<char, 7> text;  // "$16\r\n"
+    std::uint8_t size;
+};
+
+constexpr auto key_headers = [] {
+    std::array<key_header, longest_short_key + 1> all{};
+    for (std::size_t n = 0; n < all.size(); ++n) {
+        const auto tens = static_cast<char>('0' + n / 10);
+        const auto ones = static_cast<char>('0' + n % 10);
+        all[n] = n < 10 ? key_header{{'$', ones, '\r', '\n'}, 4} : key_header{{'$', tens, ones, '\r', '\n'}, 5};
+    }
+    return all;
+}();
+
 bool may_repeat(repeatable r) noexcept {
     return r == repeatable::read_only || r == repeatable::last_write_wins;
 }
@@ -64,7 +83,7 @@ encoded_command::encoded_command(command_id id, std::span<const std::string_view
     }
     char* const begin = reserve(size);
     char* p = resp::put_count(begin, '*', info.words + args.size());
-    std::memcpy(p, info.head.data(), info.head.size());
+    detail::copy_bytes(p, info.head.data(), info.head.size());
     p += info.head.size();
     for (std::string_view arg : args) p = resp::put_bulk(p, arg);
     size_ = static_cast<std::size_t>(p - begin);
@@ -77,16 +96,35 @@ encoded_command::encoded_command(command_id id, std::span<const std::string_view
     facts_.repeatable = may_repeat(info.repeat) && may_repeat_with(info, args);
 }
 
-encoded_command::encoded_command(command_id id, std::string_view key) : facts_{.info = &info_of(id)} {
-    const listed_command& info = *facts_.info;
-    char* const begin = reserve(2 * longest_header + info.head.size() + key.size() + 16);
-    char* p = resp::put_count(begin, '*', info.words + 1U);
-    std::memcpy(p, info.head.data(), info.head.size());
-    p = resp::put_bulk(p + info.head.size(), key);
-    size_ = static_cast<std::size_t>(p - begin);
+encoded_command::encoded_command(command_id id, std::string_view key)
+    // The key is the only argument, so there are no options that could forbid a repeat.
+    : facts_{.info = &info_of(id), .route = key_route::slot, .repeatable = may_repeat(info_of(id).repeat)} {
+    const std::string_view head = facts_.info->head;
+    if (head.size() < 8 || head.size() > longest_short_head || key.size() > longest_short_key) [[unlikely]] {
+        encode_with_any_key(key);
+        return;
+    }
+    constexpr std::string_view two_words = "*2\r\n";
+    static_assert(two_words.size() + longest_short_head + resp::bulk_size(longest_short_key) <= inline_bytes);
+    char* const begin = inline_.data();
+    std::memcpy(begin, two_words.data(), two_words.size());
+    detail::copy_ends<8>(begin + two_words.size(), head.data(), head.size());
+    char* p = begin + two_words.size() + head.size();
+    const key_header& header = key_headers[key.size()];
+    std::memcpy(p, &header, sizeof header);  // the key overwrites what is too much
+    p += header.size;
+    detail::copy_bytes(p, key.data(), key.size());
+    size_ = static_cast<std::size_t>(resp::put_line_end(p + key.size()) - begin);
     facts_.slot = key_slot(key);
-    facts_.route = key_route::slot;
-    facts_.repeatable = may_repeat(info.repeat);  // the key is the only argument, so there are no options
+}
+
+[[gnu::noinline]] void encoded_command::encode_with_any_key(std::string_view key) {
+    const listed_command& info = *facts_.info;
+    char* const begin = reserve(resp::count_size(info.words + 1U) + info.head.size() + resp::bulk_size(key.size()));
+    char* const p = resp::put_count(begin, '*', info.words + 1U);
+    detail::copy_bytes(p, info.head.data(), info.head.size());
+    size_ = static_cast<std::size_t>(resp::put_bulk(p + info.head.size(), key) - begin);
+    facts_.slot = key_slot(key);
 }
 
 void encoded_command::set_keys(std::span<const std::string_view> args, keys where) {

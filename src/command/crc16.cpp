@@ -1,5 +1,8 @@
 #include "command/crc16.hpp"
 
+#include <array>
+#include <cstddef>
+
 namespace valkeyxx::detail {
 namespace {
 
@@ -23,9 +26,10 @@ constexpr unsigned byte(char c) {
     return static_cast<unsigned char>(c);
 }
 
-}  // namespace
-
+// crc_table[k][b]: the CRC of byte b followed by k zero bytes, which is b * x^(16 + 8k) modulo the polynomial.
 constexpr std::array<std::array<std::uint16_t, 256>, 4> crc_table = make_tables();
+
+}  // namespace
 
 // Four independent look-ups instead of a chain of four; 2 KiB of tables stay in the first-level cache.
 std::uint16_t crc16_sliced(std::string_view bytes) noexcept {

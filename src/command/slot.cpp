@@ -1,32 +1,50 @@
 #include <valkeyxx/slot.hpp>
 
-#include <cstring>
-
 #include "command/crc16.hpp"
+#include "command/crc16_multiplied.hpp"
 
 namespace valkeyxx {
+
+#if defined(__x86_64__)
+const bool detail::can_multiply = __builtin_cpu_supports("pclmul") && __builtin_cpu_supports("sse4.1");
+#else
+const bool detail::can_multiply = false;
+#endif
+
 namespace {
 
-// Inlined into key_slot(), which every command goes through.
-inline std::string_view tag_of(std::string_view key) noexcept {
-    if (key.empty()) return key;
-    const auto* open = static_cast<const char*>(std::memchr(key.data(), '{', key.size()));
-    if (open == nullptr) [[likely]]
-        return key;
-    const auto start = static_cast<std::size_t>(open - key.data()) + 1;
-    const auto close = key.find('}', start);
-    if (close == std::string_view::npos || close == start) return key;
-    return key.substr(start, close - start);
+std::uint16_t slot_of_crc(std::uint16_t crc) noexcept {
+    return static_cast<std::uint16_t>(crc & (slot_count - 1U));
+}
+
+[[gnu::noinline]] VALKEYXX_MULTIPLIES std::uint16_t multiplied_slot_of_tag(std::string_view key) noexcept {
+    const std::string_view tag = hash_tag(key);
+    const auto crc = detail::crc16_multiplied(tag);
+    return slot_of_crc(crc ? *crc : detail::crc16_sliced(tag));
+}
+
+VALKEYXX_MULTIPLIES std::uint16_t multiplied_slot(std::string_view key) noexcept {
+    const auto without_tag = detail::crc16_multiplied(key);
+    return without_tag ? slot_of_crc(*without_tag) : multiplied_slot_of_tag(key);
+}
+
+[[gnu::noinline]] std::uint16_t sliced_slot(std::string_view key) noexcept {
+    return slot_of_crc(detail::crc16_sliced(hash_tag(key)));
 }
 
 }  // namespace
 
 std::string_view hash_tag(std::string_view key) noexcept {
-    return tag_of(key);
+    const auto open = key.find('{');
+    if (open == std::string_view::npos) return key;
+    const auto start = open + 1;
+    const auto close = key.find('}', start);
+    if (close == std::string_view::npos || close == start) return key;
+    return key.substr(start, close - start);
 }
 
 std::uint16_t key_slot(std::string_view key) noexcept {
-    return static_cast<std::uint16_t>(detail::crc16(tag_of(key)) & (slot_count - 1U));
+    return detail::can_multiply ? multiplied_slot(key) : sliced_slot(key);
 }
 
 }  // namespace valkeyxx

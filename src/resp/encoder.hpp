@@ -7,12 +7,13 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <cstring>
 #include <span>
 #include <string>
 #include <string_view>
 
 #include "resp/number.hpp"
+
+#include <valkeyxx/detail/copy_bytes.hpp>
 
 namespace valkeyxx::resp {
 
@@ -45,7 +46,7 @@ inline char* put_count(char* out, char type, std::uint64_t n) noexcept {
 /// Writes a bulk string and returns the end. Needs `bulk_size(text.size())` bytes.
 inline char* put_bulk(char* out, std::string_view text) noexcept {
     out = put_count(out, '$', text.size());
-    if (!text.empty()) std::memcpy(out, text.data(), text.size());
+    detail::copy_bytes(out, text.data(), text.size());
     return put_line_end(out + text.size());
 }
 

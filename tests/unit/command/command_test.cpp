@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "command/table.hpp"
 #include "support/thrown.hpp"
 #include "support/wire.hpp"
 
@@ -40,6 +41,19 @@ encoded_command get_of_size(std::size_t size, char fill) {
     // "*2\r\n$3\r\nGET\r\n$nn\r\n" and the key's own line end; keys of 10 to 99 bytes.
     const std::string key(size - (4 + 9 + 5 + 2), fill);
     return built(command_id::get, {key}, keys::first);
+}
+
+TEST(command_bytes, of_a_lone_key_are_those_of_any_argument) {
+    for (const listed_command& info : command_table()) {
+        for (const std::size_t size : {0U, 3U, 9U, 10U, 33U, 64U, 65U, 76U, 77U, 100U}) {
+            const std::string key(size, 'k');
+            const encoded_command quick{info.id, key};
+            const encoded_command usual = built(info.id, {key}, keys::first);
+            ASSERT_EQ(quick.bytes(), usual.bytes());
+            ASSERT_EQ(quick.facts().slot, usual.facts().slot);
+            ASSERT_EQ(is_inline(quick), quick.bytes().size() <= encoded_command::inline_bytes);
+        }
+    }
 }
 
 TEST(command_bytes, are_an_array_of_bulk_strings) {

@@ -3,10 +3,14 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+#include <optional>
 #include <random>
 #include <string>
+#include <vector>
 
 #include "command/crc16.hpp"
+#include "command/crc16_multiplied.hpp"
 
 namespace valkeyxx::slot_test {
 namespace {
@@ -24,13 +28,19 @@ std::uint16_t bitwise_crc16(std::string_view bytes) {
     return static_cast<std::uint16_t>(crc);
 }
 
+VALKEYXX_MULTIPLIES std::optional<std::uint16_t> multiplied(std::string_view bytes) {
+    const std::vector<char> exact{bytes.begin(), bytes.end()};  // a sanitizer sees a read behind it
+    return detail::crc16_multiplied({exact.data(), exact.size()});
+}
+
 // Every way of computing it that this processor has.
 void expect_crc(std::string_view bytes, std::uint16_t expected) {
     ASSERT_EQ(detail::crc16_sliced(bytes), expected);
-    ASSERT_EQ(detail::crc16(bytes), expected);
     if (detail::can_multiply) {
-        ASSERT_EQ(detail::crc16_multiplied(bytes), expected);
+        const bool declines = bytes.size() < 4 || bytes.find('{') != std::string_view::npos;
+        ASSERT_EQ(multiplied(bytes), declines ? std::nullopt : std::optional{expected});
     }
+    ASSERT_EQ(key_slot(bytes), bitwise_crc16(hash_tag(bytes)) % slot_count);
 }
 
 TEST(crc16, check_value_is_that_of_xmodem) {
@@ -49,6 +59,23 @@ TEST(crc16, every_way_agrees_with_the_definition_for_every_length) {
             for (char& c : bytes) c = static_cast<char>(random());
             SCOPED_TRACE("length " + std::to_string(length) + ", round " + std::to_string(round));
             expect_crc(bytes, bitwise_crc16(bytes));
+            std::replace(bytes.begin(), bytes.end(), '{', '[');
+            expect_crc(bytes, bitwise_crc16(bytes));
+        }
+    }
+}
+
+TEST(key_slot, is_that_of_the_tag_wherever_it_stands) {
+    for (std::size_t length = 2; length <= 50; ++length) {
+        for (std::size_t open = 0; open + 1 < length; ++open) {
+            for (std::size_t close = open + 1; close < length; ++close) {
+                std::string key(length, 'a');
+                for (std::size_t i = 0; i < length; ++i) key[i] = static_cast<char>('0' + i);
+                key[open] = '{';
+                key[close] = '}';
+                const std::string tag = close == open + 1 ? key : key.substr(open + 1, close - open - 1);
+                ASSERT_EQ(key_slot(key), bitwise_crc16(tag) % slot_count) << key;
+            }
         }
     }
 }
