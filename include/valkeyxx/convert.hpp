@@ -15,6 +15,7 @@
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <type_traits>
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>
@@ -69,7 +70,7 @@ template <>
 struct reply_to<std::string> {
     static result<std::string> from(reply_view v) {
         if (!detail::has_text(v)) return detail::shape_error("a string", v);
-        return std::string{v.text()};
+        return result<std::string>{std::in_place, v.text()};
     }
 };
 
@@ -118,6 +119,9 @@ struct reply_to<std::optional<T>> {
     using parts = std::tuple<T>;
     static result<std::optional<T>> from(reply_view v) {
         if (v.is_null()) return std::optional<T>{};
+        if constexpr (std::is_same_v<T, std::string>) {  // the reply to GET, without moves
+            if (detail::has_text(v)) return result<std::optional<T>>{std::in_place, std::in_place, v.text()};
+        }
         auto inner = decode<T>(v);
         if (!inner) return std::move(inner).error();
         return std::optional<T>{*std::move(inner)};

@@ -21,6 +21,9 @@ class [[nodiscard]] result {
     using value_type = T;
 
     result(T value) : value_(std::move(value)), has_value_{true} {}
+    /// Constructs the value in place.
+    template <class... Args>
+    explicit result(std::in_place_t /*tag*/, Args&&... args) : value_(std::forward<Args>(args)...), has_value_{true} {}
     result(valkeyxx::error e) : error_{std::move(e)}, has_value_{false} {}
 
     result(const result& other)
