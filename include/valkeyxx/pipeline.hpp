@@ -12,9 +12,11 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include <valkeyxx/command.hpp>
+#include <valkeyxx/detail/command_bytes.hpp>
 #include <valkeyxx/detail/exceptions.hpp>
 #include <valkeyxx/target.hpp>
 
@@ -45,13 +47,7 @@ class pipeline {
     /// Appends a copy of the command.
     template <class R>
     handle<R> add(const command<R>& c) {
-        const auto bytes = c.encoded().bytes();
-        const std::size_t at = bytes_.size();
-        // Room for both comes first: without memory, the command is not added.
-        if (entries_.size() == entries_.capacity()) entries_.reserve(2 * entries_.size() + 1);
-        bytes_.append(bytes);
-        entries_.push_back({at, bytes.size(), c.encoded().facts(), 0, c.encoded().options()});
-        once_ |= c.encoded().options().once();
+        append(c.encoded().bytes(), c.encoded().facts(), c.encoded().options());
         return {entries_.size() - 1};
     }
 
@@ -92,7 +88,17 @@ class pipeline {
         detail::call_options options;
     };
 
-    std::string bytes_;
+    void append(std::string_view bytes, const command_facts& facts, const detail::call_options& options) {
+        const std::size_t at = bytes_.size();
+        // Room for both comes first: without memory, the command is not added.
+        if (entries_.size() == entries_.capacity()) [[unlikely]]
+            entries_.reserve(2 * entries_.size() + 1);
+        bytes_.append(bytes);
+        entries_.push_back({at, bytes.size(), facts, 0, options});
+        if (options.once()) once_ = true;
+    }
+
+    detail::command_bytes bytes_;
     std::vector<entry> entries_;
     std::vector<target> targets_;
     bool follows_ = true;

@@ -8,6 +8,8 @@
 #include <span>
 #include <string_view>
 
+#include <valkeyxx/detail/copy_bytes.hpp>
+
 namespace valkeyxx::base {
 
 class bytes {
@@ -30,8 +32,9 @@ class bytes {
     /// Like append(), but never allocates: returns false and changes nothing if there is too little room.
     bool append_if_room(std::string_view more) noexcept {
         if (room() < more.size()) return false;
-        if (!more.empty()) std::memcpy(memory_.get() + end_, more.data(), more.size());
+        char* const to = memory_.get() + end_;
         end_ += more.size();
+        detail::copy_bytes(to, more.data(), more.size());
         return true;
     }
 
@@ -40,6 +43,8 @@ class bytes {
         if (capacity_ - end_ < least) make_room(least);
         return {memory_.get() + end_, capacity_ - end_};
     }
+    /// The free memory at the end, as it is. Never allocates.
+    [[nodiscard]] std::span<char> free() noexcept { return {memory_.get() + end_, room()}; }
     void commit(std::size_t filled) noexcept { end_ += filled; }
 
     /// Drops bytes at the front.

@@ -61,8 +61,9 @@ class decoder {
     [[nodiscard]] bool is_between_replies() const noexcept { return phase_ == phase::fresh; }
     /// For a pass over many replies: parses the first one, if it is a whole scalar of a usual form, and returns its
     /// size. Otherwise returns 0; then call parse(). Requires is_between_replies().
-    std::size_t parse_scalar(std::string_view unread, node& out) const noexcept {
-        return quick_scalar(unread.data(), 0, within_limit(unread), out);
+    [[gnu::always_inline]] std::size_t parse_scalar(std::string_view unread, node& out) const noexcept {
+        const std::size_t size = short_bulk(unread, out);
+        return size != 0 ? size : other_scalar(unread, out);
     }
 
     /// After `ready`: the reply. Valid until the next `parse` and while the bytes of the last call stay in place.
@@ -100,6 +101,10 @@ class decoder {
         return std::min<std::size_t>(unread.size(), limits_.max_reply_bytes);
     }
 
+    std::size_t short_bulk(std::string_view unread, node& out) const noexcept;
+    [[gnu::noinline]] std::size_t other_scalar(std::string_view unread, node& out) const noexcept {
+        return quick_scalar(unread.data(), 0, within_limit(unread), out);
+    }
     std::size_t quick_scalar(const char* bytes, std::size_t at, std::size_t end, node& out) const noexcept;
     std::size_t quick_bulk(const char* bytes, std::size_t at, std::size_t end, node& out) const noexcept;
     std::size_t quick_line(const char* bytes, std::size_t at, std::size_t end, value_kind kind,
@@ -138,6 +143,7 @@ class decoder {
     }
 
     limits limits_;
+    bool allows_short_bulks_ = limits_.max_bulk_bytes >= 99 && limits_.max_reply_bytes >= 5 + 99 + 2;
     phase phase_ = phase::fresh;
     // The reply if it is a single node; otherwise a copy of the first node of the tape.
     node root_{.at = 0, .size = 0, .span = 1, .kind = value_kind::null};
@@ -162,7 +168,7 @@ class decoder {
 // The quick_ functions parse complete and valid scalars of the usual forms, and return the offset after the scalar. For
 // anything else they return 0, and the next_ functions parse it.
 
-// Always inlined: a call would cost a third of the work, and there are two callers.
+// Always inlined: a call would cost a third of the work.
 [[gnu::always_inline]] inline std::size_t decoder::quick_scalar(const char* bytes, std::size_t at, std::size_t end,
                                                                 node& out) const noexcept {
     if (end - at < 3) return 0;
@@ -184,6 +190,23 @@ class decoder {
         default:
             return 0;
     }
+}
+
+// The most common reply: a string of fewer than 100 bytes.
+[[gnu::always_inline]] inline std::size_t decoder::short_bulk(std::string_view unread, node& out) const noexcept {
+    const char* const bytes = unread.data();
+    if (unread.size() < 6 || bytes[0] != '$' || !allows_short_bulks_) return 0;
+    std::size_t length = static_cast<unsigned char>(bytes[1]) - std::size_t{'0'};
+    if (length > 9) return 0;
+    std::size_t body = 4;
+    if (const std::size_t second = static_cast<unsigned char>(bytes[2]) - std::size_t{'0'}; second <= 9) {
+        length = length * 10 + second;
+        body = 5;
+    }
+    const std::size_t size = body + length + 2;
+    if (size > unread.size() || !is_line_end(bytes + body - 2) || !is_line_end(bytes + size - 2)) return 0;
+    out = scalar(value_kind::bulk_string, body, length);
+    return size;
 }
 
 inline std::size_t decoder::quick_bulk(const char* bytes, std::size_t at, std::size_t end, node& out) const noexcept {

@@ -21,6 +21,7 @@
 #include <cstdint>
 #include <limits>
 #include <memory>
+#include <span>
 #include <utility>
 
 namespace valkeyxx::sessions {
@@ -83,6 +84,55 @@ class multiplexer {
         return tail_++;
     }
 
+    /// The same for a request of a user, if !is_full().
+    void add_in_room(Request* owner, std::size_t size, slot_kind kind) noexcept {
+        assert(!is_full() && takes_room(kind));
+        queued_ += size;
+        ring_[tail_++ & mask_] = {owner, queued_, kind};
+    }
+
+    /// Adds many requests of users faster than add(), as far as there is room without wrapping around.
+    class filler {
+      public:
+        filler() = default;
+
+        [[nodiscard]] bool is_full() const noexcept { return next_ == end_; }
+        /// Requires !is_full().
+        void add(Request* owner, std::size_t size) noexcept {
+            end_and_kind_ += std::uint64_t{size} << 5U;
+            next_->owner = owner;
+            next_->end_and_kind = end_and_kind_;
+            ++next_;
+        }
+
+      private:
+        friend class multiplexer;
+        entry* next_ = nullptr;
+        entry* end_ = nullptr;
+        std::uint64_t end_and_kind_ = 0;  // of the last entry
+    };
+    struct amount {
+        std::size_t requests = 0;
+        std::size_t bytes = 0;
+    };
+    /// Nothing else may change the multiplexer until end_fill().
+    [[nodiscard]] filler begin_fill(slot_kind kind) noexcept {
+        assert(takes_room(kind));
+        filler f;
+        f.next_ = &ring_[tail_ & mask_];
+        f.end_ = f.next_ + (mask_ + 1 - std::max<std::uint64_t>(tail_ & mask_, size()));
+        f.end_and_kind_ = entry{nullptr, queued_, kind}.end_and_kind;
+        return f;
+    }
+    /// Returns what was added.
+    amount end_fill(const filler& f) noexcept {
+        const amount added{.requests = static_cast<std::size_t>(f.next_ - &ring_[tail_ & mask_]),
+                           .bytes = static_cast<std::size_t>((f.end_and_kind_ >> 5U) - queued_)};
+        tail_ += added.requests;
+        queued_ += added.bytes;
+        return added;
+    }
+
     /// Reserves memory for this many more entries: the next calls of add() do not allocate.
     void reserve(std::size_t more) {
         while (tail_ + more - head_ > mask_ + 1) grow();
@@ -125,6 +175,10 @@ class multiplexer {
     }
     /// The entry that gets the next reply, if `later` is 0, and those after it. Requires later < size().
     [[nodiscard]] const entry& at_front(std::size_t later) const noexcept { return at(head_ + later); }
+    /// The first of these entries, as far as they follow each other in memory.
+    [[nodiscard]] std::span<const entry> first_entries() const noexcept {
+        return {&at(head_), std::min(size(), static_cast<std::size_t>(mask_ + 1 - (head_ & mask_)))};
+    }
     /// Loads the owner of such an entry, if there is one, into the cache.
     void prefetch(std::size_t later) const noexcept {
         const auto* const owner = reinterpret_cast<const char*>(at(head_ + later).owner);

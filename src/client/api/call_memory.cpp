@@ -49,7 +49,7 @@ block& spare_of(std::size_t size) noexcept {
 }
 
 // The first free of a thread. Its blocks are freed when it ends.
-[[gnu::noinline]] bool begin_to_keep() noexcept {
+bool begin_to_keep() noexcept {
     thread_local bool begun = false;
     if (std::exchange(begun, true)) return false;  // the thread is ending
 #ifdef __clang__
@@ -64,6 +64,11 @@ block& spare_of(std::size_t size) noexcept {
     return keeps = true;
 }
 
+[[gnu::noinline]] void keep_or_free(void* memory, std::size_t size) noexcept {
+    const bool kept = reuses && size <= largest && (keeps || begin_to_keep());
+    ::operator delete(kept ? std::exchange(spare_of(size), block{memory, size}).memory : memory);
+}
+
 }  // namespace
 
 void* allocate_call(std::size_t size) {
@@ -76,12 +81,12 @@ void* allocate_call(std::size_t size) {
 }
 
 void free_call(void* memory, std::size_t size) noexcept {
-    if (!reuses || size > largest || (!keeps && !begin_to_keep())) {
-        ::operator delete(memory);
-        return;
-    }
     block& b = spare_of(size);
-    ::operator delete(std::exchange(b, block{memory, size}).memory);
+    if (keeps && size <= largest && b.memory == nullptr) [[likely]] {
+        b = {memory, size};
+    } else {
+        keep_or_free(memory, size);
+    }
 }
 
 void* allocate_result(std::size_t size) {

@@ -14,7 +14,7 @@
 #include "client/api/waiting_batch.hpp"
 #include "client/api/waiting_request.hpp"
 #include "client/discovery/server_kinds.hpp"
-#include "client/engine/engine.hpp"
+#include "client/engine/engine_lone.hpp"
 #include "client/engine/leader_follower.hpp"
 #include "config/checked.hpp"
 

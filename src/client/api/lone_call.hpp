@@ -7,7 +7,7 @@
 
 #include "client/api/started_request.hpp"
 #include "client/connection/lone_command.hpp"
-#include "client/engine/engine.hpp"
+#include "client/engine/engine_lone.hpp"
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/detail/receiver.hpp>

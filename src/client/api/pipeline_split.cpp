@@ -60,14 +60,11 @@ void pipeline_split::add(std::string_view bytes, const command_facts& facts, con
 auto pipeline_split::append(std::size_t lane, std::string_view bytes, const command_facts& facts,
                             const call_options& options, const target* to) -> place {
     pipeline& part = of_lane_[lane];
-    std::uint32_t target = 0;
+    part.append(bytes, facts, options);
     if (to != nullptr) {
         part.targets_.push_back(*to);
-        target = static_cast<std::uint32_t>(part.targets_.size());
+        part.entries_.back().target = static_cast<std::uint32_t>(part.targets_.size());
     }
-    part.entries_.push_back({part.bytes_.size(), bytes.size(), facts, target, options});
-    part.bytes_.append(bytes);
-    part.once_ |= options.once();
     return {.lane = static_cast<std::uint32_t>(lane), .index = static_cast<std::uint32_t>(part.size() - 1)};
 }
 

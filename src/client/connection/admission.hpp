@@ -30,8 +30,10 @@ class admission {
     [[nodiscard]] bool takes(std::size_t size) const noexcept {
         return bytes_ == 0 || (commands_ < most_commands_ && bytes_ + size <= most_bytes_);
     }
-    void enter(std::size_t size) noexcept {
-        ++commands_;
+    void enter(std::size_t size) noexcept { enter(1, size); }
+    /// Several commands start, of `size` bytes together.
+    void enter(std::size_t commands, std::size_t size) noexcept {
+        commands_ += commands;
         bytes_ += size;
     }
     void leave(std::size_t size) noexcept { leave(1, size); }

@@ -7,13 +7,42 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string_view>
+#include <utility>
 
 #include "client/connection/request.hpp"
 #include "resp/decoder.hpp"
 #include "session/multiplexer.hpp"
 
+#include <valkeyxx/detail/copy_bytes.hpp>
+
 namespace valkeyxx::clients {
+
+/// Writes such requests to the free memory of one connection: see connection::open_sink().
+class bare_sink {
+  public:
+    /// Has no room.
+    bare_sink() = default;
+
+    /// False: there is no room for it.
+    [[nodiscard]] bool add(request& r, std::string_view bytes) noexcept {
+        if (entries_.is_full() || room_ < bytes.size()) return false;
+        entries_.add(&r, bytes.size());
+        room_ -= bytes.size();
+        detail::copy_bytes(std::exchange(out_, out_ + bytes.size()), bytes.data(), bytes.size());
+        return true;
+    }
+
+  private:
+    friend class connection;
+    bare_sink(sessions::multiplexer<request>::filler entries, std::span<char> out) noexcept
+        : entries_{entries}, out_{out.data()}, room_{out.size()} {}
+
+    sessions::multiplexer<request>::filler entries_;
+    char* out_ = nullptr;
+    std::size_t room_ = 0;
+};
 
 /// The pipeline. All functions require the engine's lock.
 class bare_requests {

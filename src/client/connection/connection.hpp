@@ -108,29 +108,29 @@ class connection final : public std::enable_shared_from_this<connection>,
             throw;
         }
     }
-    /// Whether this many requests that need nothing but their replies may be added with add_bare(), until other code of
+    /// Whether this many requests that need nothing but their replies may be added to a sink, until other code of
     /// the connection runs. They have `bytes` bytes together.
     [[nodiscard]] bool begin_bare(std::size_t commands, std::size_t bytes);
-    /// Adds such a request. Its bytes follow with write_bare(). False: there is no memory for it yet.
-    /// @param before  the number of bytes that write_bare() has not got yet
-    [[nodiscard]] bool add_bare(request& r, std::size_t size, std::size_t before) noexcept {
-        if (out_.room() < before + size || mux_.is_full()) return false;
-        mux_.add(&r, size, sessions::slot_kind::bare);
-        limit_.enter(size);
-        return true;
+    /// Nothing else may use the connection until close_sink().
+    [[nodiscard]] bare_sink open_sink() noexcept { return {mux_.begin_fill(sessions::slot_kind::bare), out_.free()}; }
+    /// Returns what was added.
+    sessions::multiplexer<request>::amount close_sink(const bare_sink& sink) noexcept {
+        const auto added = mux_.end_fill(sink.entries_);
+        out_.commit(added.bytes);
+        limit_.enter(added.bytes);
+        return added;
     }
-    void write_bare(std::string_view bytes) noexcept { static_cast<void>(out_.append_if_room(bytes)); }
     /// Sets the state of all such requests that have no reply yet. Lone commands become requests, too.
     void complete_bare() noexcept;
-    /// Adds a command that needs nothing but its reply. False: it needs a request. Throws std::bad_alloc.
-    [[nodiscard]] bool add_lone(lone_command& c) {
+    /// Adds a command that needs nothing but its reply. False: it needs a request.
+    [[nodiscard, gnu::always_inline]] bool add_lone(lone_command& c) noexcept {
         const std::string_view bytes = c.bytes();
-        if (!marked_ && has_rested()) [[unlikely]]
-            look_for_end();
+        if (!marked_ && has_rested() && !try_look_for_end()) [[unlikely]]
+            return false;
         if (state_ != state::ready || parked_ != 0 || !limit_.open_to(backlog(), bytes.size()) || mux_.is_full() ||
             !out_.append_if_room(bytes)) [[unlikely]]
             return false;
-        mux_.add(c.as_owner(), bytes.size(), sessions::slot_kind::lone);
+        mux_.add_in_room(c.as_owner(), bytes.size(), sessions::slot_kind::lone);
         limit_.enter(bytes.size());
         mark();
         return true;
@@ -418,6 +418,8 @@ class connection final : public std::enable_shared_from_this<connection>,
         limit_.leave(whose->bytes_.size());
         context_.replied(*whose, reply);
     }
+    // False: there was no memory for look_for_end().
+    bool try_look_for_end() noexcept;
     bool take_stateless() noexcept;
     bool take_bare() noexcept;
     bool take_lone() noexcept;

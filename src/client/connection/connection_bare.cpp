@@ -1,4 +1,6 @@
 // How a connection answers commands that need nothing but their replies: see bare_requests.hpp and lone_command.hpp.
+#include <new>
+
 #include "client/connection/bare_requests.hpp"
 #include "client/connection/connection.hpp"
 
@@ -18,6 +20,13 @@ bool connection::begin_bare(std::size_t commands, std::size_t bytes) {
     if (state_ != state::ready || parked_ != 0 || !limit_.open_to(backlog() + commands - 1, bytes)) return false;
     mark();
     return true;
+}
+
+bool connection::try_look_for_end() noexcept try {
+    look_for_end();
+    return true;
+} catch (const std::bad_alloc&) {
+    return false;
 }
 
 // False: the next reply needs the usual way.
@@ -81,7 +90,7 @@ bool connection::send_awaited(lone_command& c) noexcept {
     const auto now = context_.called_at();
     if (now - used_at_ > connection_context::rest) return false;  // its end must be looked for
     used_at_ = now;
-    mux_.add(c.as_owner(), bytes.size(), sessions::slot_kind::awaited);
+    mux_.add_in_room(c.as_owner(), bytes.size(), sessions::slot_kind::awaited);
     limit_.enter(bytes.size());
     if (!life_.watched()) [[unlikely]]
         begin_watch();

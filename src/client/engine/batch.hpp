@@ -59,8 +59,11 @@ class batch final : private clients::timed, private clients::bare_requests {
 
     // The commands that are in flight on one connection without the state of a request.
     struct bare_share {
+        clients::bare_sink sink;  // without room, unless the bare_writer has opened it
+        bare_share* opened_before = nullptr;
         clients::connection* on = nullptr;
         bool open = false;          // to more commands
+        bool has_sink = false;
         std::size_t due = 0;        // replies
         std::uint32_t checked = 0;  // the value of checks_ when `on` was set
     };

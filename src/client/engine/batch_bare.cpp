@@ -3,82 +3,105 @@
 #include <algorithm>
 #include <cstdint>
 #include <new>
+#include <span>
+#include <utility>
 
 #include "client/engine/batch.hpp"
 #include "client/engine/batch_part.hpp"
 
 namespace valkeyxx::detail {
 
-// Writes such commands. The bytes of those that follow each other on one connection are copied together.
+// Writes such commands. While it does, the connections and the engine do not know of them yet.
 class batch::bare_writer {
   public:
-    explicit bare_writer(batch& b) noexcept : batch_{b}, all_{b.commands_->entries_.data()} {}
+    explicit bare_writer(batch& b) noexcept : batch_{b}, number_{b.engine_->next_number()} {}
 
-    /// False: the command needs a request with its state, before which copy() must be called.
-    bool write(std::size_t index) noexcept {
-        const pipeline::entry& entry = all_[index];
-        const command_facts& facts = entry.facts;
-        if (facts.route != key_route::slot || facts.how != handling::ordinary || entry.target != 0 ||
-            entry.options.any()) [[unlikely]]
-            return false;
-        const routing::node_id node = batch_.engine_->router().primary(facts.slot);
-        if (node >= batch_.shares_.size()) [[unlikely]]
-            return false;
-        bare_share& to = batch_.shares_[node];
-        if (to.checked != batch_.checks_) [[unlikely]]
-            check(to, node, index);
-        if (!to.open) [[unlikely]]
-            return false;
-        if (to.on != on_) {
-            copy();
-            on_ = to.on;
-            at_ = entry.at;
+    /// Writes commands from `first` on. Returns the index of the first one that needs a request with its state.
+    std::size_t write(std::size_t first) noexcept {
+        std::size_t index = first;
+        while (index != batch_.size_ && open_for(index)) {
+            const std::size_t next = fill(index);
+            if (next == index) break;  // the connection needs more memory
+            index = next;
         }
-        if (!on_->add_bare(batch_.parts_[index], entry.size, size_)) [[unlikely]]
-            return false;
-        size_ += entry.size;
-        ++to.due;
-        batch_.out_.begin(index, batch_.engine_->count_bare(entry.size));
-        return true;
-    }
-    void copy() noexcept {
-        if (size_ != 0) on_->write_bare({batch_.commands_->bytes_.data() + at_, size_});
-        size_ = 0;
-        on_ = nullptr;
+        close_sinks();
+        return index;
     }
 
   private:
+    // The node of a command that can do without a request; otherwise no_node.
+    static routing::node_id node_for(const pipeline::entry& entry, const routing::router& router) noexcept {
+        const bool plain = entry.facts.route == key_route::slot && entry.facts.how == handling::ordinary &&
+                           entry.target == 0 && !entry.options.any();
+        return plain ? router.primary(entry.facts.slot) : routing::no_node;
+    }
+
+    // Writes commands as long as their sinks have room. Nearly all commands take this loop. It has its own copies of
+    // the pointers, since the compiler must assume that each byte written changes the originals.
+    std::size_t fill(std::size_t first) noexcept {
+        const routing::router& router = batch_.engine_->router();
+        const std::span<bare_share> shares{batch_.shares_};
+        const char* const bytes = batch_.commands_->bytes_.data();
+        part* request = batch_.parts_.get() + first;
+        auto result = batch_.out_.place_of(first);
+        std::uint64_t number = number_;
+        for (const pipeline::entry& entry : std::span{batch_.commands_->entries_}.subspan(first)) {
+            const routing::node_id node = node_for(entry, router);
+            if (node >= shares.size() || !shares[node].sink.add(*request, {bytes + entry.at, entry.size})) [[unlikely]]
+                break;
+            result_writer::begin(result++, number++);
+            ++request;
+        }
+        return first + static_cast<std::size_t>(number - std::exchange(number_, number));
+    }
+
+    // Gives the command's connection a new sink. False: the command needs a request.
+    bool open_for(std::size_t index) noexcept {
+        const routing::node_id node = node_for(batch_.commands_->entries_[index], batch_.engine_->router());
+        if (node >= batch_.shares_.size()) return false;
+        bare_share& to = batch_.shares_[node];
+        if (to.checked != batch_.checks_) check(to, node, index);
+        if (!to.open) return false;
+        if (to.has_sink) close_sinks();  // it is full, or at the end of the multiplexer's ring
+        to.sink = to.on->open_sink();
+        to.has_sink = true;
+        to.opened_before = std::exchange(opened_, &to);
+        return true;
+    }
+
     void check(bare_share& to, routing::node_id node, std::size_t index) noexcept {
-        copy();
-        const std::size_t bytes = batch_.commands_->bytes_.size() - all_[index].at;
+        close_sinks();  // the check may find that the connection has ended, which the engine then handles
+        const std::size_t bytes = batch_.commands_->bytes_.size() - batch_.commands_->entries_[index].at;
         auto* const found = batch_.engine_->begin_bare(node, batch_.size_ - index, bytes);
         to.open = found != nullptr;
         if (to.open) to.on = found;  // else replies may still be due there
         to.checked = batch_.checks_;
+        number_ = batch_.engine_->next_number();
+    }
+
+    void close_sinks() noexcept {
+        for (; opened_ != nullptr; opened_ = opened_->opened_before) {
+            const auto added = opened_->on->close_sink(std::exchange(opened_->sink, {}));
+            opened_->has_sink = false;
+            opened_->due += added.requests;
+            batch_.engine_->count_bare(added.requests, added.bytes);
+        }
     }
 
     batch& batch_;
-    const pipeline::entry* all_;
-    // What copy() will write:
-    clients::connection* on_ = nullptr;
-    std::size_t at_ = 0;
-    std::size_t size_ = 0;
+    bare_share* opened_ = nullptr;  // the last one that got a sink
+    std::uint64_t number_;  // of the next command
 };
 
 void batch::start_each() noexcept {
     make_shares();
-    bare_writer writer{*this};
-    bool bare = may_write_bare(0);
     for (std::size_t i = 0; i < size_; ++i) {
-        if (bare && writer.write(i)) continue;
-        writer.copy();
+        if (may_write_bare(i)) i = bare_writer{*this}.write(i);
+        if (i == size_) break;
         prepare(i);
         submit(i);
-        // This may have changed the connections, or made commands wait.
-        ++checks_;
-        bare = may_write_bare(i + 1);
+        ++checks_;  // this may have changed the connections, or made commands wait
     }
-    writer.copy();
 }
 
 void batch::make_shares() noexcept {
@@ -91,7 +114,7 @@ void batch::make_shares() noexcept {
 }
 
 bool batch::may_write_bare(std::size_t first) const noexcept {
-    if (first >= size_ || !commands_->follows_ || caller_->once != 0) return false;
+    if (!commands_->follows_ || caller_->once != 0) return false;
     return engine_->takes_bare(size_ - first, commands_->bytes_.size() - commands_->entries_[first].at);
 }
 
@@ -105,14 +128,17 @@ auto batch::take_replies(const clients::connection& from, std::string_view unrea
     // If commands of this pipeline wait for a retry, a reply can mean more: see part::on_reply().
     if (caller_->waiting != 0) return {};
     stored done;
-    while (done.bytes != unread.size() && due.is_at_front(done.replies, sessions::slot_kind::bare)) {
-        const std::size_t index = index_of(due.at_front(done.replies).owner);
-        if (index >= size_) break;
+    const pipeline::entry* const entries = commands_->entries_.data();
+    const auto results = out_.place_of(0);
+    const std::size_t base = out_.appended();
+    for (const auto& next : due.first_entries()) {
+        const std::size_t index = index_of(next.owner);
+        if (next.kind() != sessions::slot_kind::bare || index >= size_) break;
         resp::node reply;
-        const std::size_t size = decoder.parse_scalar(unread.substr(done.bytes), reply);
+        const std::size_t size = decoder.parse_scalar({unread.data() + done.bytes, unread.size() - done.bytes}, reply);
         if (size == 0 || reply.kind == value_kind::error) break;
-        out_.refer(index, done.bytes, reply);
-        done.request_bytes += commands_->entries_[index].size;
+        result_writer::refer(results + index, base + done.bytes, reply);
+        done.request_bytes += entries[index].size;
         done.bytes += size;
         ++done.replies;
     }

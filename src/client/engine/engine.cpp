@@ -81,6 +81,7 @@ engine::engine(io::context& loop, config settings, detail::server_kind servers, 
     wants_starts_ = wants_commands_ && config_.watcher->wants_starts();
     takes_groups_ = wants_commands_ && config_.watcher->takes_groups();
     exact_times_ = wants_commands_ || config_.command_timeout < std::chrono::seconds{1};
+    lone_timeout_ = config_.command_timeout + (exact_times_ ? std::chrono::milliseconds{} : io::longest_tick);
     look_for_special();
     router_.set_own_zone(config_.availability_zone);
     if (servers_ == detail::layout::one_server || servers_ == detail::layout::sentinels) adopt_seeds();

@@ -97,10 +97,12 @@ class engine final : public connection_context, private retry_queue::owner {
     }
     /// The connection for such commands. nullptr: it is not ready, or has no room for all of them.
     [[nodiscard]] connection* begin_bare(routing::node_id node, std::size_t commands, std::size_t bytes) noexcept;
-    /// One of them starts. Returns its number.
-    std::uint64_t count_bare(std::size_t bytes) noexcept {
-        admission_.enter(bytes);
-        return ++stats_.commands;
+    /// The number of the next command that starts.
+    [[nodiscard]] std::uint64_t next_number() const noexcept { return stats_.commands + 1; }
+    /// Such commands have started. Returns the number of the last one.
+    std::uint64_t count_bare(std::size_t commands, std::size_t bytes) noexcept {
+        admission_.enter(commands, bytes);
+        return stats_.commands += commands;
     }
     /// Sets the state that submit() would have given to such a request, whose command and deadline are set.
     /// @param on     where it is in flight; nullptr: not known any more
@@ -108,11 +110,11 @@ class engine final : public connection_context, private retry_queue::owner {
     void complete_bare(request& r, std::uint64_t number, connection* on, std::uint64_t position,
                        io::time_point began) const noexcept;
     /// Starts a command that needs nothing but its reply: see lone_command.hpp. False: it needs a request. This is so
-    /// unless the connection for its slot is ready, and nothing else concerns the command.
-    [[nodiscard]] bool start_lone(lone_command& c) noexcept;
+    /// unless the connection for its slot is ready, and nothing else concerns the command. Requires engine_lone.hpp.
+    [[nodiscard]] inline bool start_lone(lone_command& c) noexcept;
     /// The same for a thread that waits, if no other one does and nothing else is in progress. Returns the connection
     /// whose replies the thread must read; nullptr: nothing was sent.
-    [[nodiscard]] connection* start_awaited(lone_command& c) noexcept;
+    [[nodiscard]] inline connection* start_awaited(lone_command& c) noexcept;
     /// Sets the state that submit() would have given to a request, whose command and deadline are set. Before, it was
     /// a lone command.
     void complete_lone(request& r, std::uint64_t number, connection& on, std::uint64_t position) noexcept {
@@ -327,7 +329,7 @@ class engine final : public connection_context, private retry_queue::owner {
     // For callers whose commands have an order.
     /// A caller begins to send several commands that belong together.
     void begin_caller(caller& whose) noexcept {
-        if (whose.since == 0) whose.since = stats_.commands + 1;
+        if (whose.since == 0) whose.since = next_number();
         ++callers_;
     }
     /// All of them have their results.
@@ -371,7 +373,7 @@ class engine final : public connection_context, private retry_queue::owner {
 
   private:
     // The shared connection for a command that can do without a request; nullptr: there is none, or the command cannot.
-    [[nodiscard]] connection* connection_for(const lone_command& c) const noexcept;
+    [[nodiscard]] inline connection* connection_for(const lone_command& c) const noexcept;
 
     friend class exclusive_pool;
     friend class scatter;
@@ -605,6 +607,7 @@ class engine final : public connection_context, private retry_queue::owner {
     class lone_deadlines final : public timed {
       public:
         explicit lone_deadlines(engine& of) noexcept : of_{of} {}
+        void begin(io::time_point first) noexcept;
         void on_due(io::time_point now) noexcept override;
 
       private:
@@ -627,6 +630,7 @@ class engine final : public connection_context, private retry_queue::owner {
     bool wants_starts_ = false;        // the observer wants the start of each command, not only its end
     bool takes_groups_ = false;        // it can get the ends of several at once
     bool exact_times_ = true;          // lone commands need clock::now(), not only recent_time()
+    io::clock::duration lone_timeout_{};  // the command timeout, and the time by which recent_time() may be behind
     // Both are set by look_for_special().
     bool nothing_is_ordinary_ = true;  // every request goes through prepare()
     bool nothing_is_bare_ = true;      // every command needs a request

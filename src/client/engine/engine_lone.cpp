@@ -1,14 +1,11 @@
 // How the engine starts commands that need nothing but their replies: see bare_requests.hpp and lone_command.hpp.
 #include <algorithm>
-#include <chrono>
 #include <new>
 #include <string>
 
 #include "client/engine/engine.hpp"
 
 namespace valkeyxx::clients {
-
-using namespace std::chrono_literals;
 
 connection* engine::begin_bare(routing::node_id node, std::size_t commands, std::size_t bytes) noexcept try {
     if (!connected(node, false)) return nullptr;
@@ -34,33 +31,8 @@ void engine::complete_bare(request& r, std::uint64_t number, connection* on, std
     r.place_ = request::place::in_flight;
 }
 
-connection* engine::connection_for(const lone_command& c) const noexcept {
-    const command_facts& facts = c.facts();
-    if (facts.route != key_route::slot || facts.how != handling::ordinary || !takes_bare(1, c.bytes().size()))
-        return nullptr;
-    const routing::node_id node = router_.primary(facts.slot);
-    const std::size_t place = place_of(node, false);
-    return node != routing::no_node && place < connections_.size() ? connections_[place].get() : nullptr;
-}
-
-bool engine::start_lone(lone_command& c) noexcept try {
-    connection* const on = connection_for(c);
-    if (on == nullptr) return false;
-    called(exact_times_ ? io::clock::now() : io::recent_time());
-    if (!on->add_lone(c)) return false;
-    const auto deadline = called_at_ + config_.command_timeout + (exact_times_ ? 0ms : io::longest_tick);
-    c.started(count_bare(c.bytes().size()), deadline);
-    if (!lone_deadlines_.scheduled()) timers_.add(lone_deadlines_, deadline);
-    return true;
-} catch (const std::bad_alloc&) {
-    return false;  // nothing was added
-}
-
-connection* engine::start_awaited(lone_command& c) noexcept {
-    connection* const on = connection_for(c);
-    if (on == nullptr || !quiet() || !at_rest() || !on->send_awaited(c)) return nullptr;
-    c.started(count_bare(c.bytes().size()), called_at_ + config_.command_timeout);
-    return on;
+void engine::lone_deadlines::begin(io::time_point first) noexcept {
+    of_.timers_.add(*this, first);
 }
 
 void engine::lone_deadlines::on_due(io::time_point now) noexcept {

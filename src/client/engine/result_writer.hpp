@@ -24,11 +24,14 @@ class result_writer {
         into.items_.resize(size);
     }
 
+    /// Where the result of a command is stored, for loops over many. The places of a pipeline follow each other.
+    using place = pipeline_result::item*;
+    [[nodiscard]] place place_of(std::size_t index) const noexcept { return into_->items_.data() + index; }
+
     /// Notes the number of a command that is in progress. take_number() returns it, unless there is a result.
-    void begin(std::size_t index, std::uint64_t number) noexcept {
-        pipeline_result::item& item = into_->items_[index];
-        item.base = number;
-        item.root.span = in_progress;
+    static void begin(place at, std::uint64_t number) noexcept {
+        at->base = number;
+        at->root.span = in_progress;
     }
     [[nodiscard]] bool has_number(std::size_t index) const noexcept {
         return into_->items_[index].root.span == in_progress;
@@ -42,9 +45,11 @@ class result_writer {
     void reserve(std::size_t bytes) { into_->bytes_.reserve(bytes); }
 
     // For many replies that have arrived together: their bytes are copied at once, as they are.
-    /// Stores a scalar reply, `before` bytes after the first of those that append() will copy.
-    void refer(std::size_t index, std::size_t before, const resp::node& reply) noexcept {
-        into_->items_[index] = {.base = into_->bytes_.size() + before, .root = reply};
+    /// The offset that the next bytes of append() will get.
+    [[nodiscard]] std::size_t appended() const noexcept { return into_->bytes_.size(); }
+    /// Stores a scalar reply, whose bytes append() will copy to `offset`.
+    static void refer(place at, std::size_t offset, const resp::node& reply) noexcept {
+        *at = {.base = offset, .root = reply};
     }
     /// False: there is no memory for them.
     [[nodiscard]] bool append(std::string_view replies) noexcept;

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <iostream>
+#include <random>
 #include <string>
 #include <thread>
 #include <vector>
@@ -66,6 +67,32 @@ TEST_P(cluster_pipeline, results_are_in_the_order_of_its_commands) {
     EXPECT_TRUE(done.ok());
     for (std::size_t i = 0; i < got.size(); ++i) EXPECT_EQ(done[got[i]].value(), std::to_string(i));
     EXPECT_EQ(c.execute(pipeline{}).size(), 0U);
+}
+
+// The buffers of the connections fill up, grow and wrap around in the middle of pipelines, and commands with and without
+// a request alternate.
+TEST_P(cluster_pipeline, of_any_mix_of_commands_keeps_the_order_of_each_key) {
+    cluster c{settings};
+    std::mt19937 random{11};
+    std::vector<std::int64_t> lengths(20);
+    pipeline batch;
+    pipeline_result done;
+    for (int round = 0; round < 60; ++round) {
+        batch.clear();
+        std::vector<std::int64_t> expected;
+        for (auto n = random() % 400; n != 0; --n) {
+            const std::size_t key = random() % lengths.size();
+            const std::size_t size = random() % (random() % 200 == 0 ? 40'000 : 60);
+            const auto one = append("k" + std::to_string(key), std::string(size, 'x'));
+            batch.add(random() % 30 == 0 ? one.within(1min) : one);
+            expected.push_back(lengths[key] += static_cast<std::int64_t>(size));
+        }
+        const auto before = c.statistics().commands;
+        c.execute(batch, done);
+        for (std::size_t i = 0; i < expected.size(); ++i) ASSERT_EQ(done.get<std::int64_t>(i).value(), expected[i]);
+        ASSERT_EQ(c.statistics().commands - before, expected.size());
+        ASSERT_EQ(c.statistics().under_way, 0U);
+    }
 }
 
 TEST_P(cluster_pipeline, takes_what_concerns_no_key_or_all_nodes_or_several_keys) {

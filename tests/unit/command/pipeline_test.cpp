@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include <string>
+#include <string_view>
 #include <type_traits>
 
 #include <valkeyxx/commands.hpp>
@@ -45,6 +47,26 @@ TEST(pipeline, is_a_value) {
     EXPECT_EQ(copy.size(), 2U);
     batch = std::move(copy);
     EXPECT_EQ(batch.size(), 2U);
+}
+
+TEST(pipeline, keeps_its_bytes_when_they_grow_or_are_copied) {
+    const auto text_of = [](const detail::command_bytes& b) { return std::string_view{b.data(), b.size()}; };
+    detail::command_bytes bytes;
+    detail::command_bytes assigned;
+    std::string expected;
+    for (std::size_t size = 0; size < 150; ++size) {
+        const std::string more(size, static_cast<char>('a' + size % 26));
+        bytes.append(more);
+        expected += more;
+        assigned = bytes;
+        ASSERT_EQ(text_of(bytes), expected);
+        ASSERT_EQ(text_of(assigned), expected);
+        ASSERT_EQ(text_of(detail::command_bytes{bytes}), expected);
+    }
+    const detail::command_bytes moved = std::move(bytes);
+    EXPECT_EQ(text_of(moved), expected);
+    bytes.append("again");  // a pipeline that was moved from is empty
+    EXPECT_EQ(text_of(bytes), "again");
 }
 
 TEST(pipeline_result, holds_nothing_before_it_is_used) {

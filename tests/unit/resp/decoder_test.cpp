@@ -62,6 +62,25 @@ TEST(decoder, scalars_are_parsed_without_a_state) {
         EXPECT_EQ(size_of(std::string{whole} + "$"), whole.size());
         for (std::size_t cut = 0; cut < whole.size(); ++cut) EXPECT_EQ(size_of(whole.substr(0, cut)), 0U) << whole;
     }
+    // Short strings have a path of their own, which must accept nothing that parse() refuses.
+    for (const std::size_t length : {0U, 1U, 9U, 10U, 16U, 99U, 100U}) {
+        const std::string whole = "$" + std::to_string(length) + "\r\n" + std::string(length, '7') + "\r\n";
+        EXPECT_EQ(size_of(whole), whole.size());
+        for (std::size_t at = 0; at < whole.size(); ++at) {
+            EXPECT_EQ(size_of(whole.substr(0, at)), 0U) << whole;
+            for (const char wrong : {'\r', '\n', '0', '9', '/', ':', '-', '\xB1'}) {
+                std::string changed = whole + "$1\r\na\r\n";
+                changed[at] = wrong;
+                size_of(changed);
+            }
+        }
+        node value{};
+        const auto size = static_cast<std::uint32_t>(whole.size());
+        EXPECT_EQ(decoder{{.max_reply_bytes = size}}.parse_scalar(whole, value), size);
+        EXPECT_EQ(decoder{{.max_reply_bytes = size - 1}}.parse_scalar(whole, value), 0U);
+        if (length == 0) continue;
+        EXPECT_EQ(decoder{{.max_bulk_bytes = static_cast<std::uint32_t>(length - 1)}}.parse_scalar(whole, value), 0U);
+    }
     for (const std::string_view other : {"*0\r\n", "$-2\r\n", "$-1\r\r", "_x\r\n", ">1\r\n:1\r\n", "$\r\n\r\n"}) {
         EXPECT_EQ(size_of(other), 0U) << other;
     }

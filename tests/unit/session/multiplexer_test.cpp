@@ -8,6 +8,7 @@
 #include <limits>
 #include <random>
 #include <string>
+#include <vector>
 
 namespace valkeyxx::sessions::multiplexer_test {
 namespace {
@@ -45,6 +46,43 @@ TEST(multiplexer, a_reply_to_the_abandoned_still_takes_its_turn) {
     EXPECT_EQ(dropped.owner, nullptr);
     EXPECT_EQ(dropped.kind(), slot_kind::request);
     EXPECT_EQ(m.match().owner, &b);
+}
+
+TEST(multiplexer, a_filler_adds_what_add_would_wherever_the_ring_begins) {
+    std::mt19937 random{7};
+    std::vector<int> owners(100);
+    mux filled;
+    mux added;
+    std::size_t wraps = 0;
+    for (int round = 0; round < 500; ++round) {
+        auto filler = filled.begin_fill(slot_kind::bare);
+        EXPECT_EQ(filler.is_full(), filled.is_full());
+        mux::amount expected;
+        for (auto n = random() % 40; n != 0 && !filler.is_full(); --n) {
+            const std::size_t size = random() % 100;
+            filler.add(&owners[size], size);
+            added.add(&owners[size], size, slot_kind::bare);
+            ++expected.requests;
+            expected.bytes += size;
+        }
+        const auto got = filled.end_fill(filler);
+        ASSERT_EQ(got.requests, expected.requests);
+        ASSERT_EQ(got.bytes, expected.bytes);
+        ASSERT_EQ(filled.size(), added.size());
+        ASSERT_EQ(filled.unwritten(), added.unwritten());
+
+        const auto first = filled.first_entries();
+        ASSERT_EQ(first.empty(), filled.empty());
+        if (first.size() < filled.size()) ++wraps;
+        const auto answered = first.first(std::min<std::size_t>(first.size(), random() % 35));
+        for (const auto& entry : answered) {
+            const auto same = added.match();
+            ASSERT_EQ(entry.owner, same.owner);
+            ASSERT_EQ(entry.end_and_kind, same.end_and_kind);
+        }
+        filled.match(answered.size());
+    }
+    EXPECT_GT(wraps, 10U);
 }
 
 TEST(multiplexer, entries_without_state_are_matched_together_or_completed) {

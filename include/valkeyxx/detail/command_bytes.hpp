@@ -1,0 +1,48 @@
+// The encoded commands of a pipeline. Unlike a std::string, it appends without a call. Internal.
+#pragma once
+
+#include <cstddef>
+#include <memory>
+#include <string_view>
+#include <utility>
+
+#include <valkeyxx/detail/copy_bytes.hpp>
+
+namespace valkeyxx::detail {
+
+class command_bytes {
+  public:
+    command_bytes() = default;
+    command_bytes(const command_bytes& other) { append({other.data(), other.size_}); }
+    command_bytes(command_bytes&& other) noexcept { *this = std::move(other); }
+    command_bytes& operator=(const command_bytes& other);
+    command_bytes& operator=(command_bytes&& other) noexcept {
+        memory_ = std::move(other.memory_);
+        size_ = std::exchange(other.size_, 0);
+        capacity_ = std::exchange(other.capacity_, 0);
+        return *this;
+    }
+    ~command_bytes() = default;
+
+    [[nodiscard]] const char* data() const noexcept { return memory_.get(); }
+    [[nodiscard]] std::size_t size() const noexcept { return size_; }
+
+    /// Makes room for `size` bytes in all. Without memory, nothing changes, and this throws std::bad_alloc.
+    void reserve(std::size_t size);
+    /// Fails as reserve() does.
+    void append(std::string_view more) {
+        if (size_ + more.size() > capacity_) [[unlikely]]
+            reserve(size_ + more.size());
+        char* const end = memory_.get() + size_;
+        size_ += more.size();
+        copy_bytes(end, more.data(), more.size());
+    }
+    void clear() noexcept { size_ = 0; }
+
+  private:
+    std::unique_ptr<char[]> memory_;
+    std::size_t size_ = 0;
+    std::size_t capacity_ = 0;
+};
+
+}  // namespace valkeyxx::detail
