@@ -198,7 +198,7 @@ void lookup::answer(const found_addresses& found) noexcept {
     std::error_code failure = found.failure;
     try {
         found_.reserve(found.all.size());
-        for (const auto& each : found.all) found_.emplace_back(tcp::endpoint{each, port_});
+        for (const auto& each : found.all) found_.push_back(to_address(tcp::endpoint{each, port_}));
     } catch (const std::bad_alloc&) {
         failure = std::make_error_code(std::errc::not_enough_memory);
     }

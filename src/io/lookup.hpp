@@ -15,17 +15,14 @@
 #include <vector>
 
 #include <boost/asio/executor_work_guard.hpp>
-#include <boost/asio/generic/stream_protocol.hpp>
 #include <boost/asio/ip/address.hpp>
 
+#include "io/address.hpp"
 #include "io/context.hpp"
 
 #include <valkeyxx/endpoint.hpp>
 
 namespace valkeyxx::io {
-
-/// An IP address with its port, or a Unix socket.
-using address = boost::asio::generic::stream_protocol::endpoint;
 
 /// The result of getaddrinfo() for a host.
 struct found_addresses {

@@ -29,12 +29,12 @@ transfer outcome_of(ssize_t moved) noexcept {
 std::optional<stream::address> stream::address_of(const endpoint& at) {
     if (at.is_unix_socket()) {
         if (!base::problem_of_socket_path(at.host).empty()) return std::nullopt;
-        return address{boost::asio::local::stream_protocol::endpoint{at.host}};
+        return to_address(boost::asio::local::stream_protocol::endpoint{at.host});
     }
     boost::system::error_code none;
     const auto numeric = boost::asio::ip::make_address(at.host, none);
     if (none) return std::nullopt;
-    return address{boost::asio::ip::tcp::endpoint{numeric, at.port}};
+    return to_address(boost::asio::ip::tcp::endpoint{numeric, at.port});
 }
 
 std::string stream::numeric_bytes(const std::string& host) {
@@ -72,17 +72,18 @@ bool stream::open(const protocol& of) {
 void stream::connect(const address& to, std::function<void(std::error_code)> done) {
     boost::system::error_code ignored;  // of an attempt that has failed
     socket_.close(ignored);
-    if (!open(to.protocol())) {
+    const protocol::endpoint peer{to.data(), to.size()};
+    if (!open(peer.protocol())) {
         boost::asio::post(socket_.get_executor(), [done = std::move(done), kept_errno = errno] {
             done({kept_errno, std::system_category()});
         });
         return;
     }
-    if (to.protocol().family() == AF_UNIX) {
+    if (peer.protocol().family() == AF_UNIX) {
         connect_locally(to, std::move(done));
         return;
     }
-    socket_.async_connect(to, [done = std::move(done)](boost::system::error_code ec) { done(ec); });
+    socket_.async_connect(peer, [done = std::move(done)](boost::system::error_code ec) { done(ec); });
 }
 
 // A Unix socket connects at once or fails. Asio would take EAGAIN (the server's queue is full) for a connection in

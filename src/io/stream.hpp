@@ -19,6 +19,7 @@
 
 #include <boost/asio/generic/stream_protocol.hpp>
 
+#include "io/address.hpp"
 #include "io/context.hpp"
 #include "io/lookup.hpp"
 #include "io/tcp_options.hpp"

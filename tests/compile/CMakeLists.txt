@@ -115,6 +115,13 @@ valkeyxx_include_test(client/pubsub client/discovery missing)
 valkeyxx_include_test(command resp found)
 valkeyxx_include_test(client/api resp found)
 
+# Most files of src/client include this header, and few of them need Asio.
+add_test(NAME structure.engine_without_asio
+  COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -M -I${PROJECT_SOURCE_DIR}/include -I${PROJECT_SOURCE_DIR}/src
+    -x c++ ${PROJECT_SOURCE_DIR}/src/client/engine/engine.hpp)
+set_tests_properties(structure.engine_without_asio PROPERTIES LABELS structure TIMEOUT 60
+  FAIL_REGULAR_EXPRESSION "/boost/asio|/openssl/")
+
 # Users' projects need a library without sanitizers, and one build of them is enough.
 if(VALKEYXX_INSTALL AND NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
   add_test(NAME packaging.consumer

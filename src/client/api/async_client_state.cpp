@@ -9,6 +9,7 @@
 
 #include "config/checked.hpp"
 #include "config/lane_share.hpp"
+#include "io/context.hpp"
 
 #include <valkeyxx/shared_cache.hpp>
 

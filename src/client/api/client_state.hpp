@@ -17,6 +17,7 @@
 #include "client/engine/engine_lone.hpp"
 #include "client/engine/leader_follower.hpp"
 #include "config/checked.hpp"
+#include "io/context.hpp"
 
 #include <valkeyxx/client.hpp>
 

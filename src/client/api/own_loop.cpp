@@ -1,5 +1,6 @@
 #include "client/api/own_loop.hpp"
 
+#include "io/context.hpp"
 #include "io/event.hpp"
 #include "io/thread.hpp"
 

@@ -6,6 +6,7 @@
 
 #include "base/brief_error.hpp"
 #include "client/engine/batch.hpp"
+#include "io/context.hpp"
 
 namespace valkeyxx::clients {
 

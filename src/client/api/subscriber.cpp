@@ -10,6 +10,7 @@
 #include "client/engine/leader_follower.hpp"
 #include "client/pubsub/subscriber_queue.hpp"
 #include "client/pubsub/subscription_hub.hpp"
+#include "io/context.hpp"
 #include "routing/key_pattern.hpp"
 
 #include <valkeyxx/async_subscriber.hpp>

@@ -12,6 +12,7 @@
 #include "base/brief_error.hpp"
 #include "client/connection/connection.hpp"
 #include "client/connection/credential_core.hpp"
+#include "client/connection/loop_inbox.hpp"
 
 #include <boost/core/demangle.hpp>
 
@@ -87,6 +88,10 @@ error thrown_by_source(const std::exception& e) noexcept try {
 credential_source* authenticator::source_of(routing::node_id node) const noexcept {
     const config& c = context_.settings();
     return (context_.is_sentinel(node) ? c.sentinel_credentials : c.credentials).get();
+}
+
+bool authenticator::inbox_has_pending() const noexcept {
+    return inbox_->has_pending();
 }
 
 void authenticator::open_inbox(const config& settings) {

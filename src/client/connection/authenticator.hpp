@@ -7,7 +7,6 @@
 #include <string_view>
 #include <vector>
 
-#include "client/connection/loop_inbox.hpp"
 #include "client/connection/timer_queue.hpp"
 #include "routing/backoff.hpp"
 #include "routing/node_id.hpp"
@@ -19,6 +18,7 @@ namespace valkeyxx::clients {
 
 class connection;
 class connection_context;
+class loop_inbox;
 
 class authenticator final : private timed {
   public:
@@ -35,12 +35,13 @@ class authenticator final : private timed {
     /// A ready connection could not authenticate again: there are no credentials, or the server refuses them.
     void failed(const connection& c, const error& why);
     /// Whether the event loop has work to do for this.
-    [[nodiscard]] bool has_pending() const noexcept { return inbox_ && inbox_->has_pending(); }
+    [[nodiscard]] bool has_pending() const noexcept { return inbox_ && inbox_has_pending(); }
     /// The client is being closed.
     void close() noexcept;
 
   private:
     [[nodiscard]] credential_source* source_of(routing::node_id node) const noexcept;
+    [[nodiscard]] bool inbox_has_pending() const noexcept;
     void open_inbox(const config& settings);
     void ask_all();
     // The source has said that there are other credentials.

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "base/brief_error.hpp"
+#include "io/stream.hpp"
 
 #include <valkeyxx/observer.hpp>
 
@@ -37,6 +38,8 @@ connection::connection(connection_context& context, flush_queue& dirty, routing:
       limit_{context.settings().max_in_flight_per_shard, context.settings().max_bytes_in_flight_per_shard},
       reading_only_{reading},
       exclusive_{exclusive} {}
+
+connection::~connection() = default;
 
 void connection::enqueue(request& r, bool asking) {
     queued_.push_back(&r);

@@ -25,7 +25,8 @@
 #include "client/connection/request.hpp"
 #include "client/connection/retired.hpp"
 #include "client/connection/shard_limit.hpp"
-#include "io/stream.hpp"
+#include "io/address.hpp"
+#include "io/forward.hpp"
 #include "resp/decoder.hpp"
 #include "resp/long_string.hpp"
 #include "resp/skipper.hpp"
@@ -59,6 +60,9 @@ class connection final : public std::enable_shared_from_this<connection>,
     /// @param exclusive  for one command or session at a time: see exclusive_pool
     connection(connection_context& context, flush_queue& dirty, routing::node_id node, bool reading,
                bool exclusive = false);
+    connection(const connection&) = delete;
+    connection& operator=(const connection&) = delete;
+    ~connection() override;
 
     [[nodiscard]] routing::node_id node() const noexcept { return node_; }
     [[nodiscard]] const endpoint& at() const noexcept { return at_; }
@@ -466,7 +470,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     routing::node_id node_;
     endpoint at_;
 
-    std::optional<io::stream> stream_;
+    std::unique_ptr<io::stream> stream_;
     resp::decoder decoder_;
     std::optional<resp::skipper> skipper_;   // while a reply above the limits is skipped
     std::optional<resp::long_string> text_;  // while a long string is read: see connection_text.cpp
@@ -489,7 +493,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     std::size_t abandoned_bytes_ = 0;   // in out_, of commands that were given up; at most its size
     std::vector<request*> queued_;      // submitted before the connection was ready; null: given up
     std::size_t queued_questions_ = 0;  // how many of them are the client's own commands
-    sessions::connect_sequence<io::stream::address> connect_;
+    sessions::connect_sequence<io::address> connect_;
     sessions::liveness life_;
 
     std::uint32_t watched_ = 0;     // place in watched_connections; 0: none

@@ -3,6 +3,7 @@
 
 #include "client/connection/bare_requests.hpp"
 #include "client/connection/connection.hpp"
+#include "io/stream.hpp"
 
 namespace valkeyxx::clients {
 namespace {

@@ -11,6 +11,7 @@
 #include "client/connection/connection.hpp"
 
 #include "command/keys.hpp"
+#include "io/stream.hpp"
 #include "resp/encoder.hpp"
 #include "resp/server_error.hpp"
 #include "routing/request_text.hpp"

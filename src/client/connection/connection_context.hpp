@@ -21,8 +21,10 @@
 #include "client/connection/request.hpp"
 #include "client/connection/timer_queue.hpp"
 #include "client/connection/watched_connections.hpp"
-#include "io/context.hpp"
-#include "io/stream.hpp"
+#include "io/address.hpp"
+#include "io/clock.hpp"
+#include "io/forward.hpp"
+#include "io/tls.hpp"
 #include "routing/node_dialling.hpp"
 #include "routing/router.hpp"
 #include "session/address_memory.hpp"
@@ -85,7 +87,7 @@ struct node_tally {
 /// What all connection attempts to a node share.
 struct node_connect_state {
     routing::node_dialling dialling;
-    sessions::address_memory<io::stream::address> addresses;
+    sessions::address_memory<io::address> addresses;
     sessions::greeting_memory words;
 };
 

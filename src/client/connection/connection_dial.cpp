@@ -7,6 +7,7 @@
 
 #include "base/unix_socket.hpp"
 #include "client/connection/connection.hpp"
+#include "io/stream.hpp"
 
 #include <valkeyxx/observer.hpp>
 
@@ -48,7 +49,7 @@ void connection::dial(bool at_once) noexcept try {
     node.begin();
     state_ = state::dialling;
     ++generation_;
-    stream_.emplace(context_.loop());
+    stream_ = std::make_unique<io::stream>(context_.loop());
     context_.watched().loop_has_work();
     proxy_.reset();
     connect_.begin(now, {.whole = context_.connect_timeout_of(node_), .suspicious = context_.settings().suspect_after});

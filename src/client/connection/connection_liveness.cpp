@@ -3,6 +3,7 @@
 #include <string_view>
 
 #include "client/connection/connection.hpp"
+#include "io/stream.hpp"
 
 #include <valkeyxx/observer.hpp>
 

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "client/connection/connection.hpp"
+#include "io/stream.hpp"
 
 namespace valkeyxx::clients {
 

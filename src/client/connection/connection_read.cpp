@@ -7,6 +7,7 @@
 #include "base/growth.hpp"
 #include "client/connection/connection.hpp"
 #include "io/large_pages.hpp"
+#include "io/stream.hpp"
 
 namespace valkeyxx::clients {
 namespace {

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "client/connection/connection.hpp"
+#include "io/stream.hpp"
 
 namespace valkeyxx::clients {
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "command/script_request.hpp"
+#include "io/stream.hpp"
 #include "routing/once_request.hpp"
 
 namespace valkeyxx::clients {

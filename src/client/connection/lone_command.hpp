@@ -14,7 +14,7 @@
 #include "base/bytes.hpp"
 #include "client/connection/completion.hpp"
 #include "client/connection/request.hpp"
-#include "io/context.hpp"
+#include "io/clock.hpp"
 #include "resp/decoder.hpp"
 #include "routing/router.hpp"
 

@@ -8,7 +8,7 @@
 #include <boost/intrusive/list.hpp>
 #include <boost/intrusive/set.hpp>
 
-#include "io/context.hpp"
+#include "io/clock.hpp"
 
 namespace valkeyxx::clients {
 

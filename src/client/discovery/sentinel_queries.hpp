@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "io/context.hpp"
+#include "io/clock.hpp"
 #include "routing/node_id.hpp"
 #include "topology/sentinel_reply.hpp"
 

@@ -5,6 +5,9 @@
 #include <new>
 #include <utility>
 
+#include "client/connection/loop_inbox.hpp"
+#include "io/context.hpp"
+
 namespace valkeyxx::clients {
 
 shared_sentinel_client::shared_sentinel_client(engine& of, std::string service, io::context& loop,

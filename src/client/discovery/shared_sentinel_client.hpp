@@ -17,6 +17,7 @@
 #include "client/discovery/sentinel_channel.hpp"
 #include "client/engine/engine.hpp"
 #include "client/engine/topology_updater.hpp"
+#include "io/context.hpp"
 
 namespace valkeyxx::clients {
 

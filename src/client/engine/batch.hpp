@@ -62,7 +62,7 @@ class batch final : private clients::timed, private clients::bare_requests {
         clients::bare_sink sink;  // without room, unless the bare_writer has opened it
         bare_share* opened_before = nullptr;
         clients::connection* on = nullptr;
-        bool open = false;          // to more commands
+        bool open = false;  // to more commands
         bool has_sink = false;
         std::size_t due = 0;        // replies
         std::uint32_t checked = 0;  // the value of checks_ when `on` was set

@@ -90,7 +90,7 @@ class batch::bare_writer {
 
     batch& batch_;
     bare_share* opened_ = nullptr;  // the last one that got a sink
-    std::uint64_t number_;  // of the next command
+    std::uint64_t number_;          // of the next command
 };
 
 void batch::start_each() noexcept {

@@ -9,6 +9,7 @@
 #include "command/blocking.hpp"
 #include "command/keys.hpp"
 #include "command/without_keys.hpp"
+#include "io/context.hpp"
 #include "resp/server_error.hpp"
 #include "routing/fanout.hpp"
 #include "routing/program_error.hpp"
@@ -76,7 +77,7 @@ engine::engine(io::context& loop, config settings, detail::server_kind servers, 
               .one_server = servers_ != detail::layout::cluster,
               .follow_redirect = servers_ == detail::layout::one_server},
       updater_{servers.make_updater(*this)},
-      timer_{std::in_place, loop} {
+      timer_{std::make_unique<io::timer>(loop)} {
     wants_commands_ = config_.watcher && config_.watcher->wants_commands();
     wants_starts_ = wants_commands_ && config_.watcher->wants_starts();
     takes_groups_ = wants_commands_ && config_.watcher->takes_groups();

@@ -35,7 +35,8 @@
 #include "client/engine/subscription_service.hpp"
 #include "client/engine/topology_updater.hpp"
 #include "command/table.hpp"
-#include "io/context.hpp"
+#include "io/clock.hpp"
+#include "io/forward.hpp"
 #include "routing/repeat_rule.hpp"
 
 #include <valkeyxx/config.hpp>
@@ -626,10 +627,10 @@ class engine final : public connection_context, private retry_queue::owner {
     std::unique_ptr<once_calls> once_;
     primary_question primary_question_{*this};
     std::unique_ptr<subscription_service> subscriptions_;
-    std::optional<error> why_no_map_;  // set while there is no topology
-    bool wants_starts_ = false;        // the observer wants the start of each command, not only its end
-    bool takes_groups_ = false;        // it can get the ends of several at once
-    bool exact_times_ = true;          // lone commands need clock::now(), not only recent_time()
+    std::optional<error> why_no_map_;     // set while there is no topology
+    bool wants_starts_ = false;           // the observer wants the start of each command, not only its end
+    bool takes_groups_ = false;           // it can get the ends of several at once
+    bool exact_times_ = true;             // lone commands need clock::now(), not only recent_time()
     io::clock::duration lone_timeout_{};  // the command timeout, and the time by which recent_time() may be behind
     // Both are set by look_for_special().
     bool nothing_is_ordinary_ = true;  // every request goes through prepare()
@@ -650,7 +651,7 @@ class engine final : public connection_context, private retry_queue::owner {
     // for code that accesses the engine from outside
     std::shared_ptr<weak_engine> sight_ = std::make_shared<weak_engine>();
 
-    std::optional<io::timer> timer_;  // nullopt after leave_loop()
+    std::unique_ptr<io::timer> timer_;  // nullptr after leave_loop()
     io::time_point armed_ = io::time_point::max();
     // Connections whose shard has requests that wait for room, or for which there is a barrier.
     std::vector<connection*> full_;

@@ -1,5 +1,6 @@
 // How the engine manages connections to nodes, reacts to those that fail, and adopts a changed topology.
 #include "client/engine/engine.hpp"
+#include "io/stream.hpp"
 
 #include <algorithm>
 #include <new>

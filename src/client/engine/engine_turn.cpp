@@ -1,5 +1,6 @@
 // The end of a turn: writes the output buffers, runs completion handlers without the lock, and sets the timer.
 #include "client/engine/engine.hpp"
+#include "io/context.hpp"
 
 #include <algorithm>
 #include <exception>

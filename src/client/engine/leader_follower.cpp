@@ -5,6 +5,8 @@
 #include <system_error>
 #include <utility>
 
+#include "io/context.hpp"
+
 namespace valkeyxx::clients {
 namespace {
 

@@ -21,6 +21,7 @@
 
 #include "client/engine/engine.hpp"
 #include "client/engine/errands.hpp"
+#include "io/context.hpp"
 #include "io/event.hpp"
 #include "io/socket_watch.hpp"
 #include "io/thread.hpp"

@@ -9,7 +9,7 @@
 #include <memory>
 #include <vector>
 
-#include "io/context.hpp"
+#include "io/clock.hpp"
 #include "routing/node_id.hpp"
 
 namespace valkeyxx::clients {

@@ -10,7 +10,7 @@
 #include <memory>
 #include <string>
 
-#include "io/context.hpp"
+#include "io/clock.hpp"
 #include "routing/node_id.hpp"
 
 #include <valkeyxx/value.hpp>

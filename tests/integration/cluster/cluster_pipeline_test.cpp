@@ -69,8 +69,8 @@ TEST_P(cluster_pipeline, results_are_in_the_order_of_its_commands) {
     EXPECT_EQ(c.execute(pipeline{}).size(), 0U);
 }
 
-// The buffers of the connections fill up, grow and wrap around in the middle of pipelines, and commands with and without
-// a request alternate.
+// The buffers of the connections fill up, grow and wrap around in the middle of pipelines, and commands with and
+// without a request alternate.
 TEST_P(cluster_pipeline, of_any_mix_of_commands_keeps_the_order_of_each_key) {
     cluster c{settings};
     std::mt19937 random{11};

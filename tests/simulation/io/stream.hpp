@@ -12,13 +12,12 @@
 #include <system_error>
 #include <vector>
 
-#include <boost/asio/ip/tcp.hpp>
-
+#include "io/address.hpp"
 #include "io/context.hpp"
+#include "io/tls.hpp"
 
 #include <valkeyxx/endpoint.hpp>
 #include <valkeyxx/result.hpp>
-#include <valkeyxx/tls.hpp>
 
 namespace valkeyxx::simulation {
 class link;
@@ -39,24 +38,9 @@ struct tcp_options {
     std::chrono::milliseconds user_timeout{};
 };
 
-/// What is simulated are nodes and networks, not encryption.
-class tls_context {
-  public:
-    explicit tls_context(const tls_options& /*options*/) {}
-    result<void> load() { return error{errc::invalid_argument, "the simulation has no TLS"}; }
-    std::optional<error> take_problem() { return std::nullopt; }
-    [[nodiscard]] bool verifies() const noexcept { return true; }
-};
-
-struct tls_progress {
-    enum class next : std::uint8_t { done, readable, writable, failed };
-    next step = next::failed;
-    std::string problem = {};
-};
-
 class stream {
   public:
-    using address = boost::asio::ip::tcp::endpoint;
+    using address = io::address;
 
     explicit stream(context& loop) : loop_{loop} {}
     stream(const stream&) = delete;

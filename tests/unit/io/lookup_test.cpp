@@ -36,7 +36,8 @@ TEST(lookup, gives_the_addresses_in_their_order_and_with_the_port) {
     EXPECT_TRUE(a.told.empty()) << "only the loop calls back";
     a.loop.run();
     EXPECT_EQ(a.told, std::vector{std::error_code{}});
-    const std::vector<address> expected{tcp::endpoint{two.all[0], 6379}, tcp::endpoint{two.all[1], 6379}};
+    const std::vector<address> expected{to_address(tcp::endpoint{two.all[0], 6379}),
+                                        to_address(tcp::endpoint{two.all[1], 6379})};
     EXPECT_EQ(a.found, expected);
 }
 

@@ -1,0 +1,14 @@
+// Declares the classes that need Asio, for headers that only refer to them. Asio would double their compile time.
+#pragma once
+
+namespace boost::asio {
+class io_context;
+}
+
+namespace valkeyxx::io {
+
+using context = boost::asio::io_context;  // context.hpp
+class timer;                              // context.hpp
+class stream;                             // stream.hpp
+
+}  // namespace valkeyxx::io
