@@ -81,20 +81,22 @@ class pipeline {
     friend class detail::pipeline_split;
 
     struct entry {
+        entry(std::size_t offset, std::size_t bytes, const command_facts& f, detail::call_options o) noexcept
+            : at{offset}, size{bytes}, facts{f}, options{o} {}
+
         std::size_t at;
         std::size_t size;
         command_facts facts;
-        std::uint32_t target;  // index in targets_ plus 1; 0: none
+        std::uint32_t target = 0;  // index in targets_ plus 1; 0: none
         detail::call_options options;
     };
 
     void append(std::string_view bytes, const command_facts& facts, const detail::call_options& options) {
         const std::size_t at = bytes_.size();
-        // Room for both comes first: without memory, the command is not added.
-        if (entries_.size() == entries_.capacity()) [[unlikely]]
-            entries_.reserve(2 * entries_.size() + 1);
-        bytes_.append(bytes);
-        entries_.push_back({at, bytes.size(), facts, 0, options});
+        // Without memory for both, the command is not added.
+        bytes_.make_room(bytes.size());
+        entries_.emplace_back(at, bytes.size(), facts, options);
+        bytes_.append_in_room(bytes);
         if (options.once()) once_ = true;
     }
 

@@ -30,7 +30,7 @@ class bytes {
     }
 
     /// Like append(), but never allocates: returns false and changes nothing if there is too little room.
-    bool append_if_room(std::string_view more) noexcept {
+    [[gnu::always_inline]] bool append_if_room(std::string_view more) noexcept {
         if (room() < more.size()) return false;
         char* const to = memory_.get() + end_;
         end_ += more.size();

@@ -15,16 +15,6 @@
 #include "base/unix_socket.hpp"
 
 namespace valkeyxx::io {
-namespace {
-
-transfer outcome_of(ssize_t moved) noexcept {
-    if (moved > 0) return {.bytes = static_cast<std::size_t>(moved), .failure = {}};
-    if (moved == 0) return {.bytes = 0, .failure = std::make_error_code(std::errc::connection_reset)};
-    if (errno == EAGAIN || errno == EWOULDBLOCK || errno == EINTR) return {};
-    return {.bytes = 0, .failure = std::error_code{errno, std::system_category()}};
-}
-
-}  // namespace
 
 std::optional<stream::address> stream::address_of(const endpoint& at) {
     if (at.is_unix_socket()) {
@@ -130,13 +120,10 @@ transfer stream::read(std::span<char> into) noexcept {
     return outcome_of(::recv(fd_, into.data(), into.size(), MSG_DONTWAIT));
 }
 
-transfer stream::write(std::string_view bytes) noexcept {
-    if (tls_) return tls_->write(bytes);
-    return outcome_of(::send(fd_, bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL));
-}
-
-transfer stream::read_blocking(std::span<char> into) noexcept {
-    return outcome_of(::recv(fd_, into.data(), into.size(), 0));
+transfer stream::nothing_moved(ssize_t returned) noexcept {
+    if (returned == 0) return {.bytes = 0, .failure = std::make_error_code(std::errc::connection_reset)};
+    if (errno == EAGAIN || errno == EWOULDBLOCK || errno == EINTR) return {};
+    return {.bytes = 0, .failure = std::error_code{errno, std::system_category()}};
 }
 
 bool stream::has_ended() const noexcept {

@@ -5,6 +5,8 @@
 // everything that has arrived: docs/benchmarks.md has the figures.
 #pragma once
 
+#include <sys/socket.h>
+
 #include <chrono>
 #include <cstddef>
 #include <functional>
@@ -66,12 +68,17 @@ class stream {
     bool allow_blocking(std::chrono::milliseconds slice);
 
     transfer read(std::span<char> into) noexcept;
-    transfer write(std::string_view bytes) noexcept;
+    [[gnu::always_inline]] transfer write(std::string_view bytes) noexcept {
+        if (tls_) return tls_->write(bytes);
+        return outcome_of(::send(fd_, bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL));
+    }
     /// After a write() that took only a part, the next one must begin with the same bytes, up to this number: they may
     /// already be encrypted.
     [[nodiscard]] std::size_t promised() const noexcept { return tls_ ? tls_layer::longest_record : 0; }
     /// Like read(), but waits for up to `slice`. May run while another thread writes or calls interrupt().
-    transfer read_blocking(std::span<char> into) noexcept;
+    [[gnu::always_inline]] transfer read_blocking(std::span<char> into) const noexcept {
+        return outcome_of(::recv(fd_, into.data(), into.size(), 0));
+    }
 
     /// The peer has closed the connection, or its sending direction. There may still be data to read.
     [[nodiscard]] bool has_ended() const noexcept;
@@ -104,6 +111,13 @@ class stream {
   private:
     using protocol = boost::asio::generic::stream_protocol;
     using asio_socket = boost::asio::basic_stream_socket<protocol, context::executor_type>;
+
+    [[gnu::always_inline]] static transfer outcome_of(ssize_t returned) noexcept {
+        if (returned <= 0) [[unlikely]]
+            return nothing_moved(returned);
+        return {.bytes = static_cast<std::size_t>(returned), .failure = {}};
+    }
+    static transfer nothing_moved(ssize_t returned) noexcept;
 
     [[nodiscard]] bool open(const protocol& of);
 

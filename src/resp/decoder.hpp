@@ -61,9 +61,18 @@ class decoder {
     [[nodiscard]] bool is_between_replies() const noexcept { return phase_ == phase::fresh; }
     /// For a pass over many replies: parses the first one, if it is a whole scalar of a usual form, and returns its
     /// size. Otherwise returns 0; then call parse(). Requires is_between_replies().
-    [[gnu::always_inline]] std::size_t parse_scalar(std::string_view unread, node& out) const noexcept {
-        const std::size_t size = short_bulk(unread, out);
-        return size != 0 ? size : other_scalar(unread, out);
+    [[gnu::noinline]] std::size_t parse_scalar(std::string_view unread, node& out) const noexcept {
+        return quick_scalar(unread.data(), 0, within_limit(unread), out);
+    }
+    /// The same, but also returns 0 for an error. Short strings need no call.
+    [[gnu::always_inline]] std::size_t parse_value(std::string_view unread, node& out) const noexcept {
+        if (const std::size_t size = short_bulk(unread, out)) [[likely]]
+            return size;
+        node other;  // so that `out` can stay in registers
+        const std::size_t size = parse_scalar(unread, other);
+        if (size == 0 || other.kind == value_kind::error) return 0;
+        out = other;
+        return size;
     }
 
     /// After `ready`: the reply. Valid until the next `parse` and while the bytes of the last call stay in place.
@@ -102,9 +111,6 @@ class decoder {
     }
 
     std::size_t short_bulk(std::string_view unread, node& out) const noexcept;
-    [[gnu::noinline]] std::size_t other_scalar(std::string_view unread, node& out) const noexcept {
-        return quick_scalar(unread.data(), 0, within_limit(unread), out);
-    }
     std::size_t quick_scalar(const char* bytes, std::size_t at, std::size_t end, node& out) const noexcept;
     std::size_t quick_bulk(const char* bytes, std::size_t at, std::size_t end, node& out) const noexcept;
     std::size_t quick_line(const char* bytes, std::size_t at, std::size_t end, value_kind kind,
@@ -143,7 +149,8 @@ class decoder {
     }
 
     limits limits_;
-    bool allows_short_bulks_ = limits_.max_bulk_bytes >= 99 && limits_.max_reply_bytes >= 5 + 99 + 2;
+    // For short_bulk(): the size of "$0\r\n\r\n". If the limits are so low that they could apply, no reply has it.
+    std::size_t shortest_bulk_ = limits_.max_bulk_bytes >= 99 && limits_.max_reply_bytes >= 5 + 99 + 2 ? 6 : SIZE_MAX;
     phase phase_ = phase::fresh;
     // The reply if it is a single node; otherwise a copy of the first node of the tape.
     node root_{.at = 0, .size = 0, .span = 1, .kind = value_kind::null};
@@ -195,7 +202,7 @@ class decoder {
 // The most common reply: a string of fewer than 100 bytes.
 [[gnu::always_inline]] inline std::size_t decoder::short_bulk(std::string_view unread, node& out) const noexcept {
     const char* const bytes = unread.data();
-    if (unread.size() < 6 || bytes[0] != '$' || !allows_short_bulks_) return 0;
+    if (unread.size() < shortest_bulk_ || bytes[0] != '$') return 0;
     std::size_t length = static_cast<unsigned char>(bytes[1]) - std::size_t{'0'};
     if (length > 9) return 0;
     std::size_t body = 4;

@@ -179,17 +179,6 @@ class multiplexer {
     [[nodiscard]] std::span<const entry> first_entries() const noexcept {
         return {&at(head_), std::min(size(), static_cast<std::size_t>(mask_ + 1 - (head_ & mask_)))};
     }
-    /// Loads the owner of such an entry, if there is one, into the cache.
-    void prefetch(std::size_t later) const noexcept {
-        const auto* const owner = reinterpret_cast<const char*>(at(head_ + later).owner);
-        if (owner == nullptr) return;  // nothing may be added to a null pointer
-        __builtin_prefetch(owner, 1);
-        __builtin_prefetch(owner + 64, 1);
-    }
-    /// Whether there is such an entry, of this kind.
-    [[nodiscard]] bool is_at_front(std::size_t later, slot_kind kind) const noexcept {
-        return later < size() && at_front(later).kind() == kind;
-    }
     /// The `lone` entry at `position` belongs to this request now.
     void complete(std::uint64_t position, Request& owner) noexcept {
         entry& e = ring_[position & mask_];

@@ -1,6 +1,6 @@
 # The client, unchanged, over a simulated network and a simulated cluster, in virtual time. README.md says how.
 #
-# src/client is compiled once more: its io/context.hpp and io/stream.hpp are those of this folder here.
+# src/client is compiled once more: its headers from io/ are those of this folder here.
 set(root ${PROJECT_BINARY_DIR}/modules/client_simulated)
 file(MAKE_DIRECTORY ${root})
 file(CREATE_LINK ${PROJECT_SOURCE_DIR}/src/client ${root}/client SYMBOLIC)

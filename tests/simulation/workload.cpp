@@ -5,6 +5,7 @@
 
 #include "checks.hpp"
 #include "client/engine/batch.hpp"
+#include "client/engine/engine_lone.hpp"
 #include "server.hpp"
 
 namespace valkeyxx::simulation {
@@ -68,7 +69,7 @@ class workload::call final : public clients::request, public clients::completion
     // What the command is until it needs a request.
     class beginning final : public clients::lone_command {
       public:
-        explicit beginning(call& of) noexcept : lone_command{of.command_.bytes(), of.command_.facts()}, of_{of} {}
+        explicit beginning(call& of) noexcept : lone_command{of.command_}, of_{of} {}
 
         void run() noexcept override {
             check_reply(of_.workload_.world_, of_.number_, reply());

@@ -13,7 +13,7 @@ namespace valkeyxx::detail {
 class command_bytes {
   public:
     command_bytes() = default;
-    command_bytes(const command_bytes& other) { append({other.data(), other.size_}); }
+    command_bytes(const command_bytes& other) { *this = other; }
     command_bytes(command_bytes&& other) noexcept { *this = std::move(other); }
     command_bytes& operator=(const command_bytes& other);
     command_bytes& operator=(command_bytes&& other) noexcept {
@@ -29,10 +29,13 @@ class command_bytes {
 
     /// Makes room for `size` bytes in all. Without memory, nothing changes, and this throws std::bad_alloc.
     void reserve(std::size_t size);
-    /// Fails as reserve() does.
-    void append(std::string_view more) {
-        if (size_ + more.size() > capacity_) [[unlikely]]
-            reserve(size_ + more.size());
+    /// The same for `more` bytes behind those that are there.
+    void make_room(std::size_t more) {
+        if (size_ + more > capacity_) [[unlikely]]
+            reserve(size_ + more);
+    }
+    /// Requires make_room().
+    void append_in_room(std::string_view more) noexcept {
         char* const end = memory_.get() + size_;
         size_ += more.size();
         copy_bytes(end, more.data(), more.size());

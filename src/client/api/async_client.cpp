@@ -72,9 +72,10 @@ void start(clients::engine& e, const pipeline& batch, pipeline_result& into, det
     running.start(e, batch, e.default_deadline(), *owner, false);
 }
 
+// Requires the engine's lock.
 template <class... Ticket>
-void start(clients::engine& e, const encoded_command& c, const target* to, bool each, detail::receiver& r,
-           detail::call_storage& storage, Ticket&... ticket) {
+[[gnu::noinline]] void start_request(clients::engine& e, const encoded_command& c, const target* to, bool each,
+                                     detail::receiver& r, detail::call_storage& storage, Ticket&... ticket) {
     const auto submit = [&](clients::request& request) {
         request.set_command(c.bytes(), c.facts());
         if (c.options().any() && !e.adopt(request, c.options())) [[unlikely]]
@@ -85,13 +86,22 @@ void start(clients::engine& e, const encoded_command& c, const target* to, bool 
             e.submit(request, *to, each);
         }
     };
-    const clients::engine::visit visit{e};
-    if constexpr (sizeof...(Ticket) == 0) {
-        const bool plain = to == nullptr && !c.options().any() && r.decodes_alone();
-        if (plain && clients::lone_call::start(e, c, r, storage)) [[likely]]
-            return;
-    }
     clients::start_locked(e, r, storage, submit, ticket...);
+}
+
+// A command without a target, which cannot be cancelled. Nearly all commands take this path.
+[[gnu::flatten, gnu::noinline]] void start_plain(clients::engine& e, const encoded_command& c, detail::receiver& r,
+                                                 detail::call_storage& storage) {
+    const clients::engine::visit visit{e};
+    if (c.options().any() || !r.decodes_alone() || !clients::lone_call::start(e, c, r, storage)) [[unlikely]]
+        start_request(e, c, nullptr, false, r, storage);
+}
+
+template <class... Ticket>
+[[gnu::noinline]] void start(clients::engine& e, const encoded_command& c, const target* to, bool each,
+                             detail::receiver& r, detail::call_storage& storage, Ticket&... ticket) {
+    const clients::engine::visit visit{e};
+    start_request(e, c, to, each, r, storage, ticket...);
 }
 
 // The lanes of a client for a Sentinel service share their connections to the sentinels.
@@ -164,10 +174,12 @@ void async_client::run_in_lane(const encoded_command& c, const target* to, bool 
         }
     }
     clients::engine& e = *state_->lanes[*lane];
-    if (ticket == nullptr) {
+    if (ticket != nullptr) {
+        start(e, c, to, each, r, storage, *ticket);
+    } else if (to != nullptr) {
         start(e, c, to, each, r, storage);
     } else {
-        start(e, c, to, each, r, storage, *ticket);
+        start_plain(e, c, r, storage);
     }
 }
 
@@ -189,7 +201,9 @@ void async_client::run_in_lanes(const pipeline& batch, pipeline_result& into, de
 void async_client::run(const encoded_command& c, const target* to, detail::receiver& r, detail::call_storage& storage) {
     if (!only_lane_) [[unlikely]]
         return run_in_lane(c, to, false, r, storage, nullptr);
-    start(*only_lane_, c, to, false, r, storage);
+    if (to != nullptr) [[unlikely]]
+        return start(*only_lane_, c, to, false, r, storage);
+    start_plain(*only_lane_, c, r, storage);
 }
 
 void async_client::run_each(const encoded_command& c, const target& to, detail::receiver& r,

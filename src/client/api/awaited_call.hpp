@@ -17,7 +17,7 @@ namespace valkeyxx::clients {
 class awaited_call final : public lone_command {
   public:
     awaited_call(engine& e, leader_follower& waiters, const encoded_command& c, detail::receiver& r) noexcept
-        : lone_command{c.bytes(), c.facts()}, engine_{e}, waiters_{waiters}, command_{c}, receiver_{r} {}
+        : lone_command{c}, engine_{e}, waiters_{waiters}, receiver_{r} {}
     awaited_call(const awaited_call&) = delete;
     awaited_call& operator=(const awaited_call&) = delete;
     ~awaited_call() = default;
@@ -29,22 +29,25 @@ class awaited_call final : public lone_command {
 
     void run() override {
         receiver_.deliver(reply());
-        if (const error* const why = receiver_.misread()) [[unlikely]]
-            receiver_.fail(engine_.with_circumstances(*this, *why));
         done_ = true;
+        if (receiver_.misread() != nullptr) [[unlikely]]
+            explain_misread();
     }
     request& become_request(connection& on, std::uint64_t position) noexcept override {
         request_.emplace(engine_, waiters_, receiver_);
-        request_->set_command(command_.bytes(), command_.facts());
+        request_->set_command(bytes(), facts());
         request_->set_deadline(deadline());
         engine_.complete_bare(*request_, number(), &on, position, deadline() - engine_.settings().command_timeout);
         return *request_;
     }
 
   private:
+    [[gnu::noinline]] void explain_misread() {
+        receiver_.fail(engine_.with_circumstances(*this, *receiver_.misread()));
+    }
+
     engine& engine_;
     leader_follower& waiters_;
-    const encoded_command& command_;
     detail::receiver& receiver_;
     std::optional<waiting_request> request_;
     bool done_ = false;

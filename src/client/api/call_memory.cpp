@@ -1,4 +1,7 @@
 // Memory for asynchronous calls. A callback that starts the next command gets the block that its own call had.
+//
+// None of this is inline: a compiler may keep the address of a thread's blocks throughout a function of the user, but a
+// fiber can change its thread in the middle of one.
 #include <array>
 #include <cstddef>
 #include <new>

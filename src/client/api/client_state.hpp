@@ -47,40 +47,66 @@ struct client::state {
     }
 
     // Called before each command: runs what has become due since the last call. Returns the time.
-    io::time_point arrive(std::unique_lock<std::mutex>& lock) {
+    [[gnu::always_inline]] io::time_point arrive(std::unique_lock<std::mutex>& lock) {
         const auto now = io::clock::now();
         if (engine->inherited()) [[unlikely]]
             return now;
         // After a pause, connections may have ended without notice, and sentinels may have announced a change. So the
         // events of the loop are processed first.
         const bool was_away = now - engine->called_at() > clients::engine::rest;
-        const bool late = was_away || (engine->of_service() && now - last_look > std::chrono::milliseconds{50});
-        if (late && !waiters.has_thread()) [[unlikely]] {
-            lock.unlock();
-            loop.poll();
-            lock.lock();
-            waiters.wake_driver_again();
-            last_look = now;
-        }
+        if (was_away || (engine->of_service() && now - last_look > std::chrono::milliseconds{50})) [[unlikely]]
+            catch_up(lock, now);
         engine->called(now);
-        if (engine->timers().bound() <= now) engine->run_timers(now);
+        if (engine->timers().bound() <= now) [[unlikely]]
+            engine->run_timers(now);
         return now;
+    }
+    [[gnu::noinline]] void catch_up(std::unique_lock<std::mutex>& lock, io::time_point now) {
+        if (waiters.has_thread()) return;
+        lock.unlock();
+        loop.poll();
+        lock.lock();
+        waiters.wake_driver_again();
+        last_look = now;
     }
 
     // Runs one request to its end. `submit(engine, request)` sets its command, with the options `own`, and starts it.
-    // Inlined, because every command takes this path.
-    // @param simple  the command, if submit() does nothing but to pass it on
     template <class Submit>
-    [[gnu::always_inline]] void run(detail::receiver& r, const detail::call_options& own, Submit submit,
-                                    const encoded_command* simple = nullptr) {
+    [[gnu::always_inline]] void run(detail::receiver& r, const detail::call_options& own, Submit submit) {
         if (waiters.takes_errands()) [[unlikely]] {
             clients::waiting_request request{*engine, waiters, r, true};
             if (run_by_thread(request, own, submit)) return;
         }
         std::unique_lock lock{engine->mutex()};
+        run_locked(lock, arrive(lock), r, submit);
+    }
+
+    // The same for a command without a target and without options, which may not need a request.
+    [[gnu::flatten]] void run_plain(const encoded_command& c, detail::receiver& r) {
+        if (waiters.takes_errands()) [[unlikely]]
+            return run_as_request(c, r);
+        std::unique_lock lock{engine->mutex()};
         const auto now = arrive(lock);
-        if (simple != nullptr && exchange(lock, *simple, r)) [[likely]]
-            return;
+        if (!exchange(lock, c, r)) [[unlikely]]
+            run_as_request(lock, now, c, r);
+    }
+    static auto passing_on(const encoded_command& c) noexcept {
+        return [&c](clients::engine& e, clients::waiting_request& request) {
+            request.set_command(c.bytes(), c.facts());
+            e.submit(request);
+        };
+    }
+    [[gnu::noinline]] void run_as_request(const encoded_command& c, detail::receiver& r) {
+        run(r, c.options(), passing_on(c));
+    }
+    [[gnu::noinline]] void run_as_request(std::unique_lock<std::mutex>& lock, io::time_point now,
+                                          const encoded_command& c, detail::receiver& r) {
+        run_locked(lock, now, r, passing_on(c));
+    }
+
+    template <class Submit>
+    [[gnu::always_inline]] void run_locked(std::unique_lock<std::mutex>& lock, io::time_point now, detail::receiver& r,
+                                           Submit submit) {
         clients::waiting_request request{*engine, waiters, r};
         request.set_deadline(now + engine->settings().command_timeout);
         begin(request, submit);
@@ -89,7 +115,8 @@ struct client::state {
     }
 
     // @param patient  see wait_and_leave()
-    void wait(std::unique_lock<std::mutex>& lock, clients::waiting_request& request, bool patient = true) {
+    [[gnu::noinline]] void wait(std::unique_lock<std::mutex>& lock, clients::waiting_request& request,
+                                bool patient = true) {
         while (!waiters.wait_and_leave(lock, request, request.deadline(), std::exchange(patient, true))) {
             // A request that has waited for room gets more time if its command blocks.
             if (io::clock::now() < request.deadline() && !engine->inherited()) continue;
@@ -101,13 +128,14 @@ struct client::state {
 
     // The usual case: this thread is alone, sends the command on an idle connection and reads the reply. False: nothing
     // was sent.
-    [[nodiscard]] bool exchange(std::unique_lock<std::mutex>& lock, const encoded_command& c, detail::receiver& r) {
+    [[nodiscard, gnu::always_inline]] bool exchange(std::unique_lock<std::mutex>& lock, const encoded_command& c,
+                                                    detail::receiver& r) {
         if (!waiters.caller_is_alone()) return false;
         clients::awaited_call call{*engine, waiters, c, r};
         clients::connection* const on = engine->start_awaited(call);
         if (on == nullptr) return false;
         bool patient = true;
-        if (on->can_read_alone()) [[likely]] {
+        if (on->has_sent_all()) [[likely]] {
             patient = on->read_alone(lock);
             if (!engine->at_rest()) [[unlikely]]
                 engine->flush_soon();

@@ -17,8 +17,8 @@ namespace valkeyxx::clients {
 class lone_call final : public lone_command {
   public:
     /// Starts the command. Requires the engine's lock. False: it needs a request.
-    [[nodiscard]] static bool start(engine& e, const encoded_command& c, detail::receiver& r,
-                                    detail::call_storage& storage) noexcept {
+    [[nodiscard, gnu::always_inline]] static bool start(engine& e, const encoded_command& c, detail::receiver& r,
+                                                        detail::call_storage& storage) noexcept {
         auto* const call = new (storage.bytes) lone_call{e, c, r};
         if (e.start_lone(*call)) [[likely]]
             return true;
@@ -27,19 +27,13 @@ class lone_call final : public lone_command {
     }
 
     void run() override {
-        detail::receiver& r = receiver_;
-        if (r.complete(reply())) [[likely]]
-            return;  // this object is gone
-        {
-            const std::lock_guard lock{engine_.mutex()};
-            r.fail(engine_.with_circumstances(*this, *r.misread()));
-        }
-        r.finish();
+        if (!receiver_.complete(reply())) [[unlikely]]  // otherwise this object is gone
+            end_misread();
     }
     request& become_request(connection& on, std::uint64_t position) noexcept override {
         engine& e = engine_;
         detail::receiver& receiver = receiver_;
-        const encoded_command& command = command_;
+        const encoded_command& command = encoded();
         const auto ends = deadline();
         const auto number = this->number();
         void* const here = this;
@@ -52,11 +46,19 @@ class lone_call final : public lone_command {
     }
 
   private:
+    [[gnu::noinline]] void end_misread() {
+        detail::receiver& r = receiver_;
+        {
+            const std::lock_guard lock{engine_.mutex()};
+            r.fail(engine_.with_circumstances(*this, *r.misread()));
+        }
+        r.finish();
+    }
+
     lone_call(engine& e, const encoded_command& c, detail::receiver& r) noexcept
-        : lone_command{c.bytes(), c.facts()}, engine_{e}, command_{c}, receiver_{r} {}
+        : lone_command{c}, engine_{e}, receiver_{r} {}
 
     engine& engine_;
-    const encoded_command& command_;
     detail::receiver& receiver_;
 };
 

@@ -26,7 +26,7 @@ class bare_sink {
     bare_sink() = default;
 
     /// False: there is no room for it.
-    [[nodiscard]] bool add(request& r, std::string_view bytes) noexcept {
+    [[nodiscard, gnu::always_inline]] bool add(request& r, std::string_view bytes) noexcept {
         if (entries_.is_full() || room_ < bytes.size()) return false;
         entries_.add(&r, bytes.size());
         room_ -= bytes.size();

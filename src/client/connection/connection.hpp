@@ -140,8 +140,10 @@ class connection final : public std::enable_shared_from_this<connection>,
         return true;
     }
     /// The same for a command whose thread is the only one that uses the client. It is sent at once, and the thread
-    /// must read the reply. False also if the connection is not idle.
-    [[nodiscard]] bool send_awaited(lone_command& c) noexcept;
+    /// must read the reply. False also if the connection is not idle. Requires connection_awaited.hpp.
+    [[nodiscard]] inline bool send_awaited(lone_command& c) noexcept;
+    /// Directly after send_awaited(), the same as can_read_alone().
+    [[nodiscard]] bool has_sent_all() const noexcept { return out_.empty(); }
     /// Turns lone commands into requests if a deadline has passed. Returns the next deadline; max(): there is none.
     io::time_point complete_due(io::time_point now) noexcept;
     /// Whether nothing was submitted for a while; from now on, this is false. A thread that is busy with other
@@ -182,7 +184,7 @@ class connection final : public std::enable_shared_from_this<connection>,
 
     /// Whether a thread may wait for this connection alone: it is ready, has nothing left to write, and no other thread
     /// waits for it.
-    [[nodiscard]] bool can_read_alone() const noexcept {
+    [[nodiscard, gnu::always_inline]] bool can_read_alone() const noexcept {
         return state_ == state::ready && out_.empty() && !alone_ && blocking_allowed_ && !paused_;
     }
     [[nodiscard]] bool read_alone_by_somebody() const noexcept { return alone_; }
@@ -427,7 +429,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     bool take_stateless() noexcept;
     bool take_bare() noexcept;
     bool take_lone() noexcept;
-    bool take_awaited() noexcept;
+    inline bool take_awaited() noexcept;
+    void send_rest(std::string_view bytes, std::error_code failure) noexcept;
     void answer_bare(request& r, std::uint64_t position, reply_view reply);
     void complete_lone(std::uint64_t position) noexcept;
     void end_bare(bare_requests& together, const bare_requests::stored& done) noexcept;
@@ -435,6 +438,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     bool taken_by_listener(reply_view reply);
     std::span<char> space() noexcept;
     bool received(std::size_t bytes) noexcept;
+    inline bool received_alone(std::size_t bytes) noexcept;
     bool begin_text();
     bool text_arrived(std::size_t bytes) noexcept;
     void take_text();

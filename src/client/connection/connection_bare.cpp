@@ -2,8 +2,7 @@
 #include <new>
 
 #include "client/connection/bare_requests.hpp"
-#include "client/connection/connection.hpp"
-#include "io/stream.hpp"
+#include "client/connection/connection_awaited.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -11,8 +10,8 @@ namespace {
 // Replies to lone commands are copied in pieces of this size at most. Longer ones are decoded where they are.
 constexpr std::size_t most_copied = 16384;
 
-// If many commands are in flight, they are not in the fastest cache any more when their replies arrive.
-constexpr std::size_t looks_ahead = 4;
+// For prefetch_call(), in commands.
+constexpr std::ptrdiff_t looks_ahead = 4;
 
 }  // namespace
 
@@ -43,20 +42,24 @@ bool connection::take_lone() noexcept {
     const std::string_view unread = in_.view().substr(0, most_copied);
     base::bytes* const text = context_.room_for_replies(unread.size());
     if (text == nullptr) return false;
+    const auto awaited = mux_.first_entries();
+    const std::size_t offset = text->size();
+    const routing::node_id by = node_;
+    auto next = awaited.begin();
     std::size_t taken = 0;
-    std::size_t replies = 0;
     std::size_t request_bytes = 0;
-    while (taken != unread.size() && mux_.is_at_front(replies, sessions::slot_kind::lone)) {
-        mux_.prefetch(replies + looks_ahead);
-        lone_command& c = lone_command::of(mux_.at_front(replies).owner);
-        const std::size_t size = decoder_.parse_scalar(unread.substr(taken), c.room_for_reply());
-        if (size == 0 || c.room_for_reply().kind == value_kind::error) break;
-        c.answered(*text, text->size() + taken, node_);
+    for (; next != awaited.end() && next->kind() == sessions::slot_kind::lone; ++next) {
+        if (awaited.end() - next > looks_ahead) prefetch_call(next[looks_ahead].owner);
+        resp::node reply;
+        const std::size_t size = decoder_.parse_value({unread.data() + taken, unread.size() - taken}, reply);
+        if (size == 0) break;
+        lone_command& c = lone_command::of(next->owner);
+        c.answered(reply, *text, offset + taken, by);
         context_.defer(c);
-        request_bytes += c.bytes().size();
+        request_bytes += c.size();
         taken += size;
-        ++replies;
     }
+    const auto replies = static_cast<std::size_t>(next - awaited.begin());
     if (replies == 0) return false;
     if (context_.wants_commands()) context_.tell_lone(mux_, replies, node_);
     text->append(unread.substr(0, taken));
@@ -68,41 +71,11 @@ bool connection::take_lone() noexcept {
     return true;
 }
 
-bool connection::take_awaited() noexcept {
-    lone_command& c = lone_command::of(mux_.at_front(0).owner);
-    const std::size_t size = decoder_.parse_scalar(in_.view(), c.room_for_reply());
-    if (size == 0 || c.room_for_reply().kind == value_kind::error) return false;
-    if (context_.wants_commands()) context_.tell_lone(mux_, 1, node_);
-    mux_.match();
-    life_.heard();
-    limit_.leave(c.bytes().size());
-    context_.answered(1, c.bytes().size());
-    c.answered(in_, 0, node_);
-    c.run();
-    in_.consume(size);
-    return true;
-}
-
-bool connection::send_awaited(lone_command& c) noexcept {
-    const std::string_view bytes = c.bytes();
-    if (!can_read_alone() || marked_ || parked_ != 0 || writing_ || !mux_.empty() || !in_.empty() ||
-        listener_ != nullptr || out_.room() < bytes.size() || !limit_.open_to(0, bytes.size())) [[unlikely]]
-        return false;
-    const auto now = context_.called_at();
-    if (now - used_at_ > connection_context::rest) return false;  // its end must be looked for
-    used_at_ = now;
-    mux_.add_in_room(c.as_owner(), bytes.size(), sessions::slot_kind::awaited);
-    limit_.enter(bytes.size());
-    if (!life_.watched()) [[unlikely]]
-        begin_watch();
-    const io::transfer done = stream_->write(bytes);
-    mux_.wrote(done.bytes);
-    if (done.bytes != bytes.size()) [[unlikely]] {  // flush() sends the rest, or handles the error
-        unwritable_ = done.failure;
-        static_cast<void>(out_.append_if_room(bytes.substr(done.bytes)));
-        mark();
-    }
-    return true;
+// flush() sends it, or handles the error.
+void connection::send_rest(std::string_view bytes, std::error_code failure) noexcept {
+    unwritable_ = failure;
+    static_cast<void>(out_.append_if_room(bytes));
+    mark();
 }
 
 bool connection::take_bare() noexcept {

@@ -5,7 +5,7 @@
 
 #include "base/brief_error.hpp"
 #include "base/growth.hpp"
-#include "client/connection/connection.hpp"
+#include "client/connection/connection_awaited.hpp"
 #include "io/large_pages.hpp"
 #include "io/stream.hpp"
 
@@ -120,22 +120,34 @@ bool connection::read_what_came() {
     return true;
 }
 
+// The same as received(). Mostly the bytes are the reply that the thread waits for, and nothing else is to be done.
+[[gnu::always_inline]] inline bool connection::received_alone(std::size_t bytes) noexcept {
+    const bool usual = !text_ && !mux_.empty() && mux_.front_kind() == sessions::slot_kind::awaited &&
+                       listener_ == nullptr && parked_ == 0 && decoder_.is_between_replies();
+    if (!usual || bytes == 0) [[unlikely]]
+        return received(bytes);
+    came_ = bytes;
+    in_.commit(bytes);
+    return (take_awaited() && in_.empty() && in_.capacity() <= kept_buffer) || parse();
+}
+
 bool connection::read_alone(std::unique_lock<std::mutex>& lock) {
     const auto self = shared_from_this();
-    const auto free = space();
+    const auto free = !text_ && in_.empty() && in_.room() >= read_chunk ? in_.free() : space();
     if (free.empty()) [[unlikely]]
         return true;
+    std::mutex& mutex = *lock.mutex();  // `lock` need not know: nothing throws in between
     alone_ = true;
-    lock.unlock();
+    mutex.unlock();
     const io::transfer got = stream_->read_blocking(free);
-    lock.lock();
+    mutex.lock();
     alone_ = false;
-    if (doomed_) {
+    if (doomed_) [[unlikely]] {
         fail(*std::exchange(doomed_, std::nullopt), doomed_by_);
-    } else if (!got) {
+    } else if (!got) [[unlikely]] {
         ended(got.failure);
     } else {
-        if (!received(got.bytes)) return true;
+        if (!received_alone(got.bytes)) return true;
         // the event loop found it readable meanwhile, and left it to this thread
         if (!reading_ && !paused_) await_readable();
     }

@@ -32,20 +32,22 @@ class lone_command : public completion {
     /// Called when it is written.
     /// @param number  in the order of submission
     void started(std::uint64_t number, io::time_point deadline) noexcept {
+        size_ = bytes().size();
         number_ = number;
         deadline_ = deadline;
     }
+    /// That of bytes(), after started(). The encoded command may not be in the processor's cache any more.
+    [[nodiscard]] std::size_t size() const noexcept { return size_; }
     [[nodiscard]] std::uint64_t number() const noexcept { return number_; }
     [[nodiscard]] io::time_point deadline() const noexcept { return deadline_; }
-    [[nodiscard]] std::string_view bytes() const noexcept { return bytes_; }
-    [[nodiscard]] const command_facts& facts() const noexcept { return facts_; }
+    [[nodiscard, gnu::always_inline]] std::string_view bytes() const noexcept { return command_.bytes(); }
+    [[nodiscard]] const command_facts& facts() const noexcept { return command_.facts(); }
 
-    /// Where the reply is written before answered() is called.
-    [[nodiscard]] resp::node& room_for_reply() noexcept { return reply_; }
     /// @param text  has the bytes of the reply, and stays as it is until run() has returned
-    /// @param at    how many bytes before those that were parsed
-    void answered(const base::bytes& text, std::size_t at, routing::node_id by) noexcept {
+    /// @param at    where the reply begins in them
+    void answered(const resp::node& reply, const base::bytes& text, std::size_t at, routing::node_id by) noexcept {
         text_ = &text;
+        reply_ = reply;
         reply_.at += static_cast<std::uint32_t>(at);
         by_ = by;
     }
@@ -58,13 +60,15 @@ class lone_command : public completion {
     [[nodiscard]] static lone_command& of(request* owner) noexcept { return *reinterpret_cast<lone_command*>(owner); }
 
   protected:
-    /// Both must exist as long as this object.
-    lone_command(std::string_view bytes, const command_facts& facts) noexcept : facts_{facts}, bytes_{bytes} {}
+    /// @param c  must exist as long as this object
+    explicit lone_command(const encoded_command& c) noexcept : command_{c} {}
     ~lone_command() = default;
 
+    [[nodiscard]] const encoded_command& encoded() const noexcept { return command_; }
+
   private:
-    const command_facts& facts_;
-    std::string_view bytes_;
+    const encoded_command& command_;
+    std::size_t size_;
     std::uint64_t number_;
     io::time_point deadline_;
     const base::bytes* text_;

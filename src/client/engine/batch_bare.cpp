@@ -42,7 +42,7 @@ class batch::bare_writer {
         const routing::router& router = batch_.engine_->router();
         const std::span<bare_share> shares{batch_.shares_};
         const char* const bytes = batch_.commands_->bytes_.data();
-        part* request = batch_.parts_.get() + first;
+        auto request = std::span{batch_.parts_.get(), batch_.size_}.subspan(first).begin();
         auto result = batch_.out_.place_of(first);
         std::uint64_t number = number_;
         for (const pipeline::entry& entry : std::span{batch_.commands_->entries_}.subspan(first)) {
@@ -118,30 +118,41 @@ bool batch::may_write_bare(std::size_t first) const noexcept {
     return engine_->takes_bare(size_ - first, commands_->bytes_.size() - commands_->entries_[first].at);
 }
 
+std::size_t batch::distance(const clients::request* first, const clients::request* r) noexcept {
+    return (reinterpret_cast<std::uintptr_t>(r) - reinterpret_cast<std::uintptr_t>(first)) / sizeof(part);
+}
+
 std::size_t batch::index_of(const clients::request* r) const noexcept {
-    const auto address = [](const clients::request* of) { return reinterpret_cast<std::uintptr_t>(of); };
-    return (address(r) - address(&parts_[0])) / sizeof(part);
+    return distance(parts_.get(), r);
 }
 
 auto batch::take_replies(const clients::connection& from, std::string_view unread, const resp::decoder& decoder,
                          const sessions::multiplexer<clients::request>& due) noexcept -> stored {
     // If commands of this pipeline wait for a retry, a reply can mean more: see part::on_reply().
     if (caller_->waiting != 0) return {};
-    stored done;
     const pipeline::entry* const entries = commands_->entries_.data();
+    const clients::request* const first = parts_.get();
+    const std::size_t commands = size_;
     const auto results = out_.place_of(0);
-    const std::size_t base = out_.appended();
-    for (const auto& next : due.first_entries()) {
-        const std::size_t index = index_of(next.owner);
-        if (next.kind() != sessions::slot_kind::bare || index >= size_) break;
+    const auto awaited = due.first_entries();
+    auto next = awaited.begin();
+    std::string_view rest = unread;
+    std::size_t offset = out_.appended();
+    std::size_t request_bytes = 0;
+    for (; next != awaited.end() && next->kind() == sessions::slot_kind::bare; ++next) {
+        const std::size_t index = distance(first, next->owner);
+        if (index >= commands) break;
         resp::node reply;
-        const std::size_t size = decoder.parse_scalar({unread.data() + done.bytes, unread.size() - done.bytes}, reply);
-        if (size == 0 || reply.kind == value_kind::error) break;
-        result_writer::refer(results + index, base + done.bytes, reply);
-        done.request_bytes += entries[index].size;
-        done.bytes += size;
-        ++done.replies;
+        const std::size_t size = decoder.parse_value(rest, reply);
+        if (size == 0) break;
+        result_writer::refer(results + index, offset, reply);
+        request_bytes += entries[index].size;
+        rest.remove_prefix(size);
+        offset += size;
     }
+    const stored done{.replies = static_cast<std::size_t>(next - awaited.begin()),
+                      .bytes = unread.size() - rest.size(),
+                      .request_bytes = request_bytes};
     const bool kept = out_.append(unread.substr(0, done.bytes));
     for (std::size_t i = 0; !kept && i < done.replies; ++i)
         out_.store(index_of(due.at_front(i).owner), error{{.code = errc::out_of_memory, .executed = executed::yes}});

@@ -168,7 +168,7 @@ class engine final : public connection_context, private retry_queue::owner {
     /// Sends what submit() queued: soon, or at the end of the turn whose completion called submit().
     void flush_soon() noexcept;
     /// Whether flush_soon() would do nothing. This is so after most replies that a thread has read alone.
-    [[nodiscard]] bool at_rest() const noexcept {
+    [[nodiscard, gnu::always_inline]] bool at_rest() const noexcept {
         return drive_ == drive::by_waiters && dirty_.empty() && retired_.empty() && retired_connections_.empty() &&
                !room_is_waited_for() && timers_.bound() >= armed_;
     }
@@ -678,15 +678,16 @@ class engine::visit {
     explicit visit(engine& e) : engine_{e}, lock_{e.mutex()} {}
     visit(const visit&) = delete;
     visit& operator=(const visit&) = delete;
-    ~visit() {
-        engine_.flush_soon();
-        // Without an event loop, nothing else runs the completions. If this thread is already running one, the outer
-        // call runs the new ones, too.
-        if (engine_.alone() && !engine_.completing_here()) [[unlikely]]
-            engine_.end_turn(lock_);
+    [[gnu::always_inline]] ~visit() {
+        // The turn whose completion this is sends the commands and runs further completions.
+        const bool in_turn = engine_.drive_ == drive::by_loop && !engine_.completing_.empty() &&
+                             engine_.completing_.back().thread == std::this_thread::get_id();
+        if (!in_turn) end();
     }
 
   private:
+    void end() noexcept;
+
     engine& engine_;
     std::unique_lock<std::mutex> lock_;
 };

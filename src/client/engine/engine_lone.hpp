@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstddef>
 
+#include "client/connection/connection_awaited.hpp"
 #include "client/engine/engine.hpp"
 
 namespace valkeyxx::clients {

@@ -17,16 +17,6 @@ constexpr int rounds_of_refusals = 64;
 // How many calls of run_completions() are in progress in this thread, for all clients together.
 thread_local constinit int completing_rounds = 0;
 
-// If many commands are in flight, they are not in the fastest cache any more when they end.
-void prefetch_second(const boost::intrusive::list<completion>& all) noexcept {
-    if (all.empty()) return;
-    const auto second = std::next(all.begin());
-    if (second == all.end()) return;
-    const auto* const at = reinterpret_cast<const char*>(&*second);
-    __builtin_prefetch(at, 1);
-    __builtin_prefetch(at + 64, 1);
-}
-
 }  // namespace
 
 void engine::run_timers(io::time_point now) {
@@ -71,6 +61,14 @@ void engine::flush_soon() noexcept {
         // Not immediately: commands that are submitted before the loop runs this leave in the same write.
         post_flush();
     }
+}
+
+void engine::visit::end() noexcept {
+    engine_.flush_soon();
+    // Without an event loop, nothing else runs the completions. If this thread is already running one, the outer call
+    // runs the new ones, too.
+    if (engine_.alone() && !engine_.completing_here()) [[unlikely]]
+        engine_.end_turn(lock_);
 }
 
 void engine::post_flush() noexcept {
@@ -126,7 +124,7 @@ void engine::run_completions(std::unique_lock<std::mutex>& lock) {
     while (!here.left.empty()) {
         completion& c = here.left.front();
         here.left.pop_front();
-        prefetch_second(here.left);
+        prefetch_call(std::next(here.left.begin()).pointed_node());  // the list is a ring, so there always is one
         try {
             c.run();
         } catch (...) {

@@ -56,7 +56,8 @@ TEST(pipeline, keeps_its_bytes_when_they_grow_or_are_copied) {
     std::string expected;
     for (std::size_t size = 0; size < 150; ++size) {
         const std::string more(size, static_cast<char>('a' + size % 26));
-        bytes.append(more);
+        bytes.make_room(more.size());
+        bytes.append_in_room(more);
         expected += more;
         assigned = bytes;
         ASSERT_EQ(text_of(bytes), expected);
@@ -65,7 +66,8 @@ TEST(pipeline, keeps_its_bytes_when_they_grow_or_are_copied) {
     }
     const detail::command_bytes moved = std::move(bytes);
     EXPECT_EQ(text_of(moved), expected);
-    bytes.append("again");  // a pipeline that was moved from is empty
+    bytes.make_room(5);  // a pipeline that was moved from is empty
+    bytes.append_in_room("again");
     EXPECT_EQ(text_of(bytes), "again");
 }
 

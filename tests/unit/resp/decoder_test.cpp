@@ -45,6 +45,13 @@ TEST(decoder, scalars_are_parsed_without_a_state) {
         const exact_copy input{wire};
         node value{};
         const std::size_t size = d.parse_scalar(input.text, value);
+        node inlined{};
+        const bool is_value = size != 0 && value.kind != value_kind::error;
+        EXPECT_EQ(d.parse_value(input.text, inlined), is_value ? size : 0) << wire;
+        if (is_value) {
+            EXPECT_EQ(std::tie(inlined.at, inlined.size, inlined.span, inlined.kind),
+                      std::tie(value.at, value.size, value.span, value.kind));
+        }
         if (size != 0) {
             decoder usual;
             EXPECT_EQ(usual.parse(input.text), status::ready);
@@ -76,10 +83,10 @@ TEST(decoder, scalars_are_parsed_without_a_state) {
         }
         node value{};
         const auto size = static_cast<std::uint32_t>(whole.size());
-        EXPECT_EQ(decoder{{.max_reply_bytes = size}}.parse_scalar(whole, value), size);
-        EXPECT_EQ(decoder{{.max_reply_bytes = size - 1}}.parse_scalar(whole, value), 0U);
+        EXPECT_EQ(decoder{{.max_reply_bytes = size}}.parse_value(whole, value), size);
+        EXPECT_EQ(decoder{{.max_reply_bytes = size - 1}}.parse_value(whole, value), 0U);
         if (length == 0) continue;
-        EXPECT_EQ(decoder{{.max_bulk_bytes = static_cast<std::uint32_t>(length - 1)}}.parse_scalar(whole, value), 0U);
+        EXPECT_EQ(decoder{{.max_bulk_bytes = static_cast<std::uint32_t>(length - 1)}}.parse_value(whole, value), 0U);
     }
     for (const std::string_view other : {"*0\r\n", "$-2\r\n", "$-1\r\r", "_x\r\n", ">1\r\n:1\r\n", "$\r\n\r\n"}) {
         EXPECT_EQ(size_of(other), 0U) << other;
