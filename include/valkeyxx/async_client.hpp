@@ -23,6 +23,7 @@
 #include <valkeyxx/detail/movable_state.hpp>
 #include <valkeyxx/detail/no_url.hpp>
 #include <valkeyxx/detail/receiver.hpp>
+#include <valkeyxx/detail/visit_call.hpp>
 #include <valkeyxx/pipeline.hpp>
 #include <valkeyxx/shard_map.hpp>
 #include <valkeyxx/stats.hpp>
@@ -134,6 +135,15 @@ class async_client {
             return detail::valkeyxx_asio_hpp_must_be_included<result<R>, std::decay_t<Handler>>::execute(
                 *this, std::move(c), std::forward<Handler>(handler), std::move(to));
         }
+    }
+
+    /// Starts a command and passes its reply, without decoding it, to `use(result<reply_view>)`. The view is valid only
+    /// during that call. `use` runs as any other callback does, and may call the client. Usually nothing is allocated.
+    template <class R, class Use>
+        requires detail::callback<std::decay_t<Use>, result<reply_view>>
+    void visit(command<R> c, Use&& use) {
+        auto* started = new detail::visit_call<R, std::decay_t<Use>>{std::move(c), std::forward<Use>(use)};
+        run(started->encoded(), nullptr, *started, started->storage());
     }
 
     /// Runs a command on several nodes. The handler takes a `result<std::vector<node_result<R>>>` with the result of

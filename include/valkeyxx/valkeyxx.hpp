@@ -1,4 +1,5 @@
-// All headers except <valkeyxx/asio.hpp>, those in asio/, <valkeyxx/aggregates.hpp> and <valkeyxx/command_stream.hpp>.
+// All headers except <valkeyxx/asio.hpp>, those in asio/, <valkeyxx/aggregates.hpp>, <valkeyxx/command_stream.hpp> and
+// <valkeyxx/coroutine.hpp>.
 #pragma once
 
 #include <valkeyxx/async_client.hpp>

@@ -108,6 +108,13 @@ TEST(examples, cache) {
                   "and the news of a change came\n");
 }
 
+TEST(examples, any_coroutine) {
+    expect_output("16_any_coroutine",
+                  "hello, barbara\n"
+                  "not counted: ERR value is not an integer or out of range\n"
+                  "7 bytes\n");
+}
+
 TEST(examples, monitor) {
     expect_output("13_monitor", "SET user:1 in database 0\n");
 }
