@@ -34,7 +34,7 @@ include(cmake/warnings.cmake)
 include(cmake/exports.cmake)
 include(cmake/modules.cmake)
 include(cmake/unity.cmake)
-include(cmake/sanitizers.cmake)
+include(cmake/optimization.cmake)
 
 add_subdirectory(src)
 if(VALKEYXX_OPENTELEMETRY)

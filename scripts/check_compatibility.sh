@@ -25,9 +25,11 @@ git archive "$commit" examples tests | tar -x -C "$work/released"
 cmake --install "$built" --prefix "$work/installed" >/dev/null
 
 echo "--- its programs and tests, with this library"
+# Clang takes half of GCC's time, as for the other tests of this build.
 cmake -S tests/compatibility -B "$work/build" -G Ninja -DRELEASED="$work/released" -DCMAKE_PREFIX_PATH="$work/installed" \
+    -DCMAKE_CXX_COMPILER=clang++-16 \
     -DCMAKE_CXX_COMPILER_LAUNCHER="${VALKEYXX_COMPILER_LAUNCHER-}" -DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=lld
-cmake --build "$work/build"
+GLIBC_TUNABLES=glibc.malloc.hugetlb=1 cmake --build "$work/build" -j "${JOBS:-$(nproc)}"
 # These tests cannot be changed any more, and some have deadlines that a busy machine misses.
 VALKEYXX_TEST_TIME_FACTOR=${VALKEYXX_TEST_TIME_FACTOR:-3} ctest --test-dir "$work/build" --output-on-failure \
     --no-tests=error -j 4 --repeat until-pass:2

@@ -4,7 +4,6 @@ valkeyxx_module(base)
 valkeyxx_module(resp      SEES base)
 valkeyxx_module(command   SEES resp)
 valkeyxx_module(commands  SEES command)
-valkeyxx_unoptimized_with_sanitizers(valkeyxx_commands)  # a third of the modules' time, and it computes nothing
 valkeyxx_module(session   SEES command LINKS Boost::headers)
 valkeyxx_module(topology  SEES command)
 valkeyxx_module(routing   SEES topology)
@@ -16,6 +15,11 @@ valkeyxx_module(client/engine     SEES client/connection)
 valkeyxx_module(client/discovery  SEES client/engine)
 valkeyxx_module(client/pubsub     SEES client/engine)
 valkeyxx_module(client/api        SEES client/discovery client/pubsub config)
+
+valkeyxx_optimized_for_size(valkeyxx_config valkeyxx_client_discovery)
+# The others have random tests, or work for each byte.
+valkeyxx_unoptimized_with_sanitizers(valkeyxx_base valkeyxx_commands valkeyxx_telemetry valkeyxx_io
+  valkeyxx_client_connection valkeyxx_client_engine valkeyxx_client_discovery valkeyxx_client_pubsub valkeyxx_client_api)
 
 # The library users link: every module's objects, the public headers, nothing of src/.
 function(valkeyxx_library target)

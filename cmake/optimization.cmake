@@ -1,0 +1,17 @@
+# Targets that are optimized less than the build type says.
+
+# For code that computes little in tests: with a sanitizer, the optimizer would take two thirds of the time to compile it.
+function(valkeyxx_unoptimized_with_sanitizers)
+  if(CMAKE_CXX_FLAGS MATCHES "-fsanitize")
+    foreach(target IN LISTS ARGN)
+      target_compile_options(${target} PRIVATE -O0)
+    endforeach()
+  endif()
+endfunction()
+
+# For code that no command runs through: it takes about half of the space in a program.
+function(valkeyxx_optimized_for_size)
+  foreach(target IN LISTS ARGN)
+    target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-Os>)
+  endforeach()
+endfunction()
