@@ -1,6 +1,5 @@
 // Our asynchronous client, shared by threads that each wait for the result of one command at a time.
 #include <atomic>
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <semaphore>
@@ -9,20 +8,14 @@
 #include <utility>
 #include <vector>
 
-#include <valkeyxx/valkeyxx.hpp>
+#include <valkeyxx/async_cluster.hpp>
+#include <valkeyxx/commands/strings.hpp>
 
-#include "registry.hpp"
+#include "own_client.hpp"
 #include "threads.hpp"
 
 namespace valkeyxx::bench {
 namespace {
-
-config settings(const job& j) {
-    config c;
-    for (const std::uint16_t port : j.ports()) c.seeds.push_back({.host = "127.0.0.1", .port = port});
-    c.command_timeout = c.suspect_after = std::chrono::minutes{1};
-    return c;
-}
 
 // How a thread gets its results. It outlives the client, whose callback may still be in release() when the thread is
 // already awake.
@@ -63,7 +56,7 @@ void run_threads(job& j) {
 }
 
 // NOLINTNEXTLINE(cert-err58-cpp): a program that runs out of memory while it starts may end
-const registration scenarios{"valkeyxx+async", {"threads8", "threads32", "threads128"}, run_threads};
+const registration scenarios{"valkeyxx+async", thread_scenarios, run_threads};
 
 }  // namespace
 }  // namespace valkeyxx::bench

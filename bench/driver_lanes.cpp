@@ -12,19 +12,17 @@
 #include <thread>
 #include <vector>
 
-#include <valkeyxx/valkeyxx.hpp>
+#include <valkeyxx/async_cluster.hpp>
+#include <valkeyxx/commands/strings.hpp>
 
-#include "registry.hpp"
+#include "own_client.hpp"
 
 namespace valkeyxx::bench {
 namespace {
 
-config settings(const job& j) {
-    config c;
-    for (const std::uint16_t port : j.ports()) c.seeds.push_back({.host = "127.0.0.1", .port = port});
+config with_lanes(const job& j) {
+    config c = settings(j);
     c.lanes = j.what.lanes;
-    // Instructions are counted with a tool that slows the client down, which must not look like a fault.
-    c.command_timeout = c.suspect_after = std::chrono::minutes{1};
     return c;
 }
 
@@ -109,7 +107,7 @@ class lanes_run {
     std::vector<chain> chains_;
     std::mutex mutex_;
     std::deque<measurement> of_threads_;
-    async_cluster client_{settings(job_)};  // last: its callbacks use all others
+    async_cluster client_{with_lanes(job_)};  // last: its callbacks use all others
 };
 
 void run_lanes(job& j) {

@@ -1,35 +1,15 @@
-// Our own client: the synchronous one for sync and pipeline scenarios, the asynchronous one, on a loop that the driver
-// runs, for async ones. A scenario with one server uses it as a cluster of one.
+// Our synchronous client.
 #include <chrono>
-#include <memory>
 
-#include <boost/asio/io_context.hpp>
+#include <valkeyxx/cluster.hpp>
+#include <valkeyxx/commands/strings.hpp>
+#include <valkeyxx/version.hpp>
 
-#include <valkeyxx/valkeyxx.hpp>
-
-#include "async_load.hpp"
-#include "registry.hpp"
+#include "own_client.hpp"
 #include "threads.hpp"
 
 namespace valkeyxx::bench {
 namespace {
-
-// What the client is observed by; nullptr, most often: by nobody.
-std::shared_ptr<observer> watcher;
-
-config settings(const job& j) {
-    config c;
-    c.watcher = watcher;
-    for (const std::uint16_t port : j.ports()) c.seeds.push_back({.host = "127.0.0.1", .port = port});
-    c.cache.enabled = j.what.cached;
-    // Instructions are counted with a tool that slows the client down, which must not look like a fault.
-    c.command_timeout = c.suspect_after = std::chrono::minutes{1};
-    return c;
-}
-
-[[noreturn]] void die_of(const error& why) {
-    die(why.message());
-}
 
 auto cached_get(const job& j, std::uint32_t key) {
     return commands::get(j.keys.key(key)).cached(std::chrono::hours{1});
@@ -92,69 +72,14 @@ void run_pipeline(job& j) {
     j.clock.stop();
 }
 
-class async_run {
-  public:
-    explicit async_run(job& j) : job_{j}, load_{j}, client_{loop_, settings(j)} {}
-
-    void run() {
-        bool connected = false;
-        client_.execute(commands::ping(), [&connected](const result<std::string>& r) {
-            if (!r) die_of(r.error());
-            connected = true;
-        });
-        while (!connected) loop_.run_one();
-
-        load_.start();
-        while (load_.wants_more()) send();
-        while (load_.in_flight() != 0) loop_.run_one();
-        load_.stop();
-    }
-
-  private:
-    void send() {
-        const async_load::request r = load_.next();
-        client_.execute(commands::get(job_.keys.key(r.key)).as<std::string>(),
-                        [this, r](const result<std::string>& value) {
-                            if (!value) die_of(value.error());
-                            load_.finished(r, std::string_view{*value});
-                            if (load_.wants_more()) send();
-                        });
-    }
-
-    job& job_;
-    async_load load_;
-    boost::asio::io_context loop_{1};
-    async_cluster client_;
-};
-
-void run_async(job& j) {
-    async_run{j}.run();
-}
-
 const peer_version this_version{"valkeyxx", version};
 const registration sync_scenarios{"valkeyxx", {"get16", "set16", "get1k", "cached16", "cget16"}, run_sync};
 const registration pipelines{"valkeyxx", {"pipe100", "pipe1000", "pipe1000_1k", "cpipe1000"}, run_pipeline};
-const registration one_for_all{"valkeyxx", {"threads8", "threads32", "threads128"}, run_threads};
-const registration async_scenarios{"valkeyxx", {"async64", "async1024", "casync64", "casync1024"}, run_async};
-
-// What it costs to be observed.
-template <driver run>
-void with_metrics(job& j) {
-    watcher = std::make_shared<metrics>();
-    run(j);
-}
-template <driver run>
-void with_log(job& j) {
-    watcher = std::make_shared<log_observer>([](const log_record&) {});
-    run(j);
-}
-
+const registration one_for_all{"valkeyxx", thread_scenarios, run_threads};
 const registration sync_metrics{"valkeyxx+metrics", {"get16", "cget16"}, with_metrics<run_sync>};
 const registration pipeline_metrics{"valkeyxx+metrics", {"cpipe1000"}, with_metrics<run_pipeline>};
-const registration async_metrics{"valkeyxx+metrics", {"casync64"}, with_metrics<run_async>};
 const registration sync_log{"valkeyxx+log", {"get16", "cget16"}, with_log<run_sync>};
 const registration pipeline_log{"valkeyxx+log", {"cpipe1000"}, with_log<run_pipeline>};
-const registration async_log{"valkeyxx+log", {"casync64"}, with_log<run_async>};
 
 }  // namespace
 }  // namespace valkeyxx::bench

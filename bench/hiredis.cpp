@@ -76,8 +76,7 @@ struct hiredis_api {
 const peer_version version{"hiredis", VALKEYXX_BENCH_VERSION(HIREDIS_MAJOR, HIREDIS_MINOR, HIREDIS_PATCH)};
 
 const registration sync_scenarios{"hiredis", {"get16", "set16", "get1k", "cget16"}, run_c_sync<hiredis_api>};
-const registration each_its_own{
-    "hiredis", {"threads8", "threads32", "threads128"}, [](job& j) { in_threads(j, run_c_sync<hiredis_api>); }};
+const registration each_its_own{"hiredis", thread_scenarios, [](job& j) { in_threads(j, run_c_sync<hiredis_api>); }};
 const registration pipelines{
     "hiredis", {"pipe100", "pipe1000", "pipe1000_1k", "cpipe1000"}, run_c_pipeline<hiredis_api>};
 const registration async_scenarios{

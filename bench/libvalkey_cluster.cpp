@@ -84,9 +84,8 @@ struct libvalkey_cluster_api {
 };
 
 const registration sync_scenarios{"libvalkey", {"cget16"}, run_c_sync<libvalkey_cluster_api>};
-const registration each_its_own{"libvalkey", {"threads8", "threads32", "threads128"}, [](job& j) {
-                                    in_threads(j, run_c_sync<libvalkey_cluster_api>);
-                                }};
+const registration each_its_own{"libvalkey", thread_scenarios,
+                                [](job& j) { in_threads(j, run_c_sync<libvalkey_cluster_api>); }};
 const registration pipelines{"libvalkey", {"cpipe1000"}, run_c_pipeline<libvalkey_cluster_api>};
 const registration async_scenarios{"libvalkey", {"casync64", "casync1024"}, run_c_async<libvalkey_cluster_api>};
 

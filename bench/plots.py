@@ -21,7 +21,8 @@ from svg import CHARACTER, SERIES, Drawing
 
 WIDTH = 840  # pixels, as wide as a page on GitHub
 MARGIN = 20
-OBSERVERS = {"valkeyxx+metrics", "valkeyxx+log"}  # they are compared with the client without them, not with raw
+# Observers and other ways to get a result are compared with the plain client, not with raw.
+VARIANTS = {"valkeyxx+metrics", "valkeyxx+log", "valkeyxx+visit", "valkeyxx+coroutine", "valkeyxx+awaitable"}
 
 Summary = dict[str, Any]  # as summarize() in report.py returns it
 
@@ -168,7 +169,8 @@ def threads_plot(results: dict[str, Any], summaries: list[Summary]) -> Drawing:
 def write_plots(results: dict[str, Any], folder: Path) -> list[Path]:
     """Writes each plot that the results have figures for, and returns the files."""
     compared = [s for s in results["results"]
-                if s["client"] != "raw" and s["client"] not in OBSERVERS and "cpu_ratio" in s]
+                if s["client"] != "raw" and s["client"] not in VARIANTS and "cpu_ratio" in s
+                and not s.get("scenario", "").endswith("_1node")]  # a line has one point for each number of threads
     files = []
     for name, plot, shapes in (("commands.svg", commands_plot, {"sync", "pipeline", "async"}),
                                ("threads.svg", threads_plot, {"threads"})):

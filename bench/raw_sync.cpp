@@ -32,8 +32,7 @@ void run_sync(job& j) {
 }
 
 const registration scenarios{"raw", {"get16", "set16", "get1k", "cached16", "cget16"}, run_sync};
-const registration each_its_own{
-    "raw", {"threads8", "threads32", "threads128"}, [](job& j) { in_threads(j, run_sync); }};
+const registration each_its_own{"raw", thread_scenarios, [](job& j) { in_threads(j, run_sync); }};
 
 }  // namespace
 }  // namespace valkeyxx::bench

@@ -43,10 +43,11 @@ void run_sync(job& j) {
 
 /// One client for all threads.
 /// @param connections  to each node; a thread that finds none free waits
-void run_threads(job& j, std::size_t connections) {
+template <class Client>
+void share(job& j, std::size_t connections) {
     sw::ConnectionPoolOptions pool;
     pool.size = connections;
-    sw::RedisCluster client(to_port(j.ports().front()), pool);
+    Client client(to_port(j.ports().front()), pool);
     const auto call = [&client](job& part) { call_one_by_one(part, client); };
 
     // The pool grows when a thread finds no free connection. That is no part of the measurement.
@@ -54,6 +55,10 @@ void run_threads(job& j, std::size_t connections) {
     job growth{j.what, j.servers, j.keys, unused};
     in_threads(growth, call);
     in_threads(j, call);
+}
+
+void run_threads(job& j, std::size_t connections) {
+    j.what.cluster ? share<sw::RedisCluster>(j, connections) : share<sw::Redis>(j, connections);
 }
 
 /// A pipeline belongs to one node, so over a cluster the user groups by hand and waits for one node after the other:
@@ -90,9 +95,10 @@ void run_pipelines(job& j) {
 const peer_version version{"redis++", VALKEYXX_BENCH_REDISPP_VERSION};
 const registration sync_scenarios{"redis++", {"get16", "set16", "get1k"}, run_sync<sw::Redis>};
 const registration cluster_sync{"redis++", {"cget16"}, run_sync<sw::RedisCluster>};
-const registration shared{
-    "redis++", {"threads8", "threads32", "threads128"}, [](job& j) { run_threads(j, j.what.width); }};
-const registration shared_few{"redis++-pool8", {"threads32", "threads128"}, [](job& j) { run_threads(j, 8); }};
+const registration shared{"redis++", thread_scenarios, [](job& j) { run_threads(j, j.what.width); }};
+const registration shared_few{"redis++-pool8",
+                              {"threads32", "threads128", "threads32_1node", "threads128_1node"},
+                              [](job& j) { run_threads(j, 8); }};
 const registration pipelines{"redis++", {"pipe100", "pipe1000", "pipe1000_1k", "cpipe1000"}, run_pipelines};
 
 }  // namespace

@@ -1,12 +1,17 @@
 // Scenarios in which several threads call side by side.
 #pragma once
 
+#include <initializer_list>
+#include <string_view>
 #include <thread>
 #include <vector>
 
 #include "registry.hpp"
 
 namespace valkeyxx::bench {
+
+const std::initializer_list<std::string_view> thread_scenarios{"threads8",       "threads32",       "threads128",
+                                                               "threads8_1node", "threads32_1node", "threads128_1node"};
 
 /// Runs `drive` in as many threads as the scenario is wide, each with keys of its own, and adds up what they measure.
 template <class Drive>
