@@ -9,6 +9,7 @@
 
 #include "client/engine/engine.hpp"
 #include "command/table.hpp"
+#include "io/context.hpp"
 #include "routing/request_text.hpp"
 
 #include <valkeyxx/monitor.hpp>
