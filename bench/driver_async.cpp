@@ -20,7 +20,7 @@
 namespace valkeyxx::bench {
 namespace {
 
-// A coroutine that starts at once, and that nobody waits for.
+// A coroutine that starts immediately and cannot be awaited.
 struct detached {
     // NOLINTBEGIN(readability-convert-member-functions-to-static): the compiler calls them on an object
     struct promise_type {

@@ -14,7 +14,7 @@
 
 namespace valkeyxx::bench {
 
-/// What the client is observed by; nullptr, most often: by nobody.
+/// The client's observer; nullptr in most scenarios.
 inline std::shared_ptr<observer> watcher;
 
 inline config settings(const job& j) {

@@ -25,7 +25,7 @@ git archive "$commit" examples tests | tar -x -C "$work/released"
 cmake --install "$built" --prefix "$work/installed" >/dev/null
 
 echo "--- its programs and tests, with this library"
-# Clang takes half of GCC's time, as for the other tests of this build.
+# Clang compiles unoptimized tests faster than GCC.
 cmake -S tests/compatibility -B "$work/build" -G Ninja -DRELEASED="$work/released" -DCMAKE_PREFIX_PATH="$work/installed" \
     -DCMAKE_CXX_COMPILER=clang++-16 \
     -DCMAKE_CXX_COMPILER_LAUNCHER="${VALKEYXX_COMPILER_LAUNCHER-}" -DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=lld

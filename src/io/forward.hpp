@@ -1,4 +1,4 @@
-// Declares the classes that need Asio, for headers that only refer to them. Asio would double their compile time.
+// Declares the classes that need Asio, for headers that only refer to them. Asio takes long to compile.
 #pragma once
 
 namespace boost::asio {
