@@ -16,7 +16,7 @@ option(VALKEYXX_OPENTELEMETRY "Build valkeyxx::opentelemetry, which needs the Op
 option(VALKEYXX_INSTALL "Generate the install target" ${PROJECT_IS_TOP_LEVEL})
 option(VALKEYXX_SHARED_TOO "Build and install a shared library beside the static one; CMake then finds the shared one" OFF)
 option(VALKEYXX_WERROR "Treat warnings in our own code as errors" OFF)
-option(VALKEYXX_UNITY_BUILD "Compile the files of a folder together, which takes a sixth of the time" ON)
+option(VALKEYXX_UNITY_BUILD "Compile many files together, which takes a sixth of the time" ON)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)

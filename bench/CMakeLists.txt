@@ -77,7 +77,7 @@ add_dependencies(valkeyxx_bench valkeyxx_alloc_count)
 
 # Not a peer but a question to ourselves: which way of doing I/O. Only run_io.py runs it, from a folder of its own.
 valkeyxx_bench_program(valkeyxx_bench_io io_asio.cpp io_epoll.cpp io_stream.cpp)
-target_link_libraries(valkeyxx_bench_io PRIVATE valkeyxx_io valkeyxx_base)
+target_link_libraries(valkeyxx_bench_io PRIVATE valkeyxx valkeyxx_io)
 set_target_properties(valkeyxx_bench_io PROPERTIES
   RUNTIME_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/io)
 add_dependencies(valkeyxx_bench_io valkeyxx_alloc_count)

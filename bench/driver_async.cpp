@@ -1,6 +1,7 @@
 // Our asynchronous client, on a loop that the driver runs, with each way to get a result.
 #include <coroutine>
 #include <exception>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -54,16 +55,26 @@ class async_run {
 
     void with_callback() {
         const async_load::request r = load_.next();
-        client_.execute(get(r), [this, r](const result<std::string>& value) {
+        client_.execute(get(r), [this, r](const result<std::optional<std::string>>& value) {
             if (!value) die_of(value.error());
-            load_.finished(r, std::string_view{*value});
+            finished(r, *value);
             if (load_.wants_more()) with_callback();
+        });
+    }
+
+    // The string is moved out of the client, so its memory cannot be used again.
+    void with_taking_callback() {
+        const async_load::request r = load_.next();
+        client_.execute(get(r), [this, r](result<std::optional<std::string>> value) {
+            if (!value) die_of(value.error());
+            finished(r, *value);
+            if (load_.wants_more()) with_taking_callback();
         });
     }
 
     void with_visit() {
         const async_load::request r = load_.next();
-        client_.visit(commands::get(job_.keys.key(r.key)), [this, r](const result<reply_view>& reply) {
+        client_.visit(get(r), [this, r](const result<reply_view>& reply) {
             if (!reply) die_of(reply.error());
             load_.finished(r, reply->text());
             if (load_.wants_more()) with_visit();
@@ -79,23 +90,27 @@ class async_run {
     }
 
   private:
-    [[nodiscard]] command<std::string> get(const async_load::request& r) const {
-        return commands::get(job_.keys.key(r.key)).as<std::string>();
+    [[nodiscard]] command<std::optional<std::string>> get(const async_load::request& r) const {
+        return commands::get(job_.keys.key(r.key));
+    }
+    void finished(const async_load::request& r, const std::optional<std::string>& value) {
+        if (!value) job_.wrong_reply(r.key);
+        load_.finished(r, std::string_view{*value});
     }
 
     detached coroutine() {
         while (load_.wants_more()) {
             const async_load::request r = load_.next();
-            const std::string value = co_await co_execute(client_, get(r));
-            load_.finished(r, std::string_view{value});
+            const std::optional<std::string> value = co_await co_execute(client_, get(r));
+            finished(r, value);
         }
     }
 
     // It begins later, in the event loop, so its first command is counted before.
     boost::asio::awaitable<void> asio_coroutine(async_load::request r) {
         for (;; r = load_.next()) {
-            const std::string value = co_await client_.execute(get(r), boost::asio::use_awaitable);
-            load_.finished(r, std::string_view{value});
+            const std::optional<std::string> value = co_await client_.execute(get(r), boost::asio::use_awaitable);
+            finished(r, value);
             if (!load_.wants_more()) co_return;
         }
     }
@@ -115,6 +130,7 @@ constexpr driver callbacks = run<&async_run::with_callback>;
 
 // NOLINTBEGIN(cert-err58-cpp): a program that runs out of memory while it starts may end
 const registration by_callback{"valkeyxx", {"async64", "async1024", "casync64", "casync1024"}, callbacks};
+const registration by_taking{"valkeyxx+take", {"casync1024"}, run<&async_run::with_taking_callback>};
 const registration by_visit{"valkeyxx+visit", {"async1024", "casync1024"}, run<&async_run::with_visit>};
 const registration by_coroutine{"valkeyxx+coroutine", {"casync1024"}, run<&async_run::with_coroutine>};
 const registration by_asio{"valkeyxx+awaitable", {"casync1024"}, run<&async_run::with_asio>};

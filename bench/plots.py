@@ -22,7 +22,8 @@ from svg import CHARACTER, SERIES, Drawing
 WIDTH = 840  # pixels, as wide as a page on GitHub
 MARGIN = 20
 # Observers and other ways to get a result are compared with the plain client, not with raw.
-VARIANTS = {"valkeyxx+metrics", "valkeyxx+log", "valkeyxx+visit", "valkeyxx+coroutine", "valkeyxx+awaitable"}
+VARIANTS = {"valkeyxx+metrics", "valkeyxx+log", "valkeyxx+visit", "valkeyxx+take", "valkeyxx+coroutine",
+            "valkeyxx+awaitable"}
 
 Summary = dict[str, Any]  # as summarize() in report.py returns it
 

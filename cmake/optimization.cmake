@@ -9,6 +9,12 @@ function(valkeyxx_unoptimized_with_sanitizers)
   endif()
 endfunction()
 
+function(valkeyxx_unoptimized_with_thread_sanitizer)
+  if(CMAKE_CXX_FLAGS MATCHES "-fsanitize=thread")
+    valkeyxx_unoptimized_with_sanitizers(${ARGN})
+  endif()
+endfunction()
+
 # For code that no command runs through: it takes about half of the space in a program.
 function(valkeyxx_optimized_for_size)
   foreach(target IN LISTS ARGN)

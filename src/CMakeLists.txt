@@ -16,17 +16,25 @@ valkeyxx_module(client/discovery  SEES client/engine)
 valkeyxx_module(client/pubsub     SEES client/engine)
 valkeyxx_module(client/api        SEES client/discovery client/pubsub config)
 
-valkeyxx_optimized_for_size(valkeyxx_config valkeyxx_client_discovery)
-# The others have random tests, or work for each byte.
-valkeyxx_unoptimized_with_sanitizers(valkeyxx_base valkeyxx_commands valkeyxx_telemetry valkeyxx_io
-  valkeyxx_client_connection valkeyxx_client_engine valkeyxx_client_discovery valkeyxx_client_pubsub valkeyxx_client_api)
+# The longest first, so that none of them is compiled alone in the end.
+valkeyxx_part(engine    io client/connection client/engine)
+valkeyxx_part(api       client/pubsub client/api)
+valkeyxx_part(logic     base resp command session routing)
+valkeyxx_part(commands  commands telemetry)
+valkeyxx_part(discovery client/discovery)
+valkeyxx_part(setup     config topology)
+
+valkeyxx_optimized_for_size(valkeyxx_part_setup valkeyxx_part_discovery)
+valkeyxx_unoptimized_with_sanitizers(valkeyxx_part_engine valkeyxx_part_api valkeyxx_part_commands valkeyxx_part_discovery)
+# These have random tests, which the thread sanitizer does not run.
+valkeyxx_unoptimized_with_thread_sanitizer(valkeyxx_part_logic valkeyxx_part_setup)
 
 # The library users link: every module's objects, the public headers, nothing of src/.
 function(valkeyxx_library target)
   add_library(${target} ${ARGN})
-  get_property(modules GLOBAL PROPERTY VALKEYXX_MODULES)
-  foreach(module IN LISTS modules)
-    target_sources(${target} PRIVATE $<TARGET_OBJECTS:valkeyxx_${module}>)
+  get_property(parts GLOBAL PROPERTY VALKEYXX_PARTS)
+  foreach(part IN LISTS parts)
+    target_sources(${target} PRIVATE $<TARGET_OBJECTS:${part}>)
   endforeach()
   target_include_directories(${target} PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>)
   target_compile_features(${target} PUBLIC cxx_std_20)

@@ -51,10 +51,7 @@ target_compile_options(valkeyxx_all_faces PRIVATE ${VALKEYXX_TEST_OPTIONS})
 
 # Of every module: tests may include what they test.
 add_library(valkeyxx_internal_headers INTERFACE)
-foreach(top client_api telemetry)
-  target_include_directories(valkeyxx_internal_headers INTERFACE
-    $<TARGET_PROPERTY:valkeyxx_${top},INTERFACE_INCLUDE_DIRECTORIES>)
-endforeach()
+target_link_libraries(valkeyxx_internal_headers INTERFACE valkeyxx_client_api valkeyxx_telemetry)
 
 option(VALKEYXX_TEST_STRUCTURE "Test what no build changes: layers, documents, headers, packaging" ON)
 set(VALKEYXX_TESTS_LEFT_OUT "" CACHE STRING "Folders of tests that a build could find nothing in, such as unit/commands")
@@ -82,7 +79,7 @@ function(valkeyxx_tests kind folder timeout)
     valkeyxx_${kind}_main valkeyxx_all_faces valkeyxx_internal_headers)
   target_compile_definitions(${name} PRIVATE VALKEYXX_DOCS="${PROJECT_SOURCE_DIR}/docs")
   valkeyxx_warnings(${name})
-  valkeyxx_compiled_together(${name} 20)
+  valkeyxx_compiled_together(${name} 50)
   # GCC takes a file that is compiled with others for a header, whose local types it would not have as template arguments.
   target_compile_options(${name} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
   target_compile_options(${name} PRIVATE ${VALKEYXX_TEST_OPTIONS})

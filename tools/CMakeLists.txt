@@ -10,7 +10,7 @@ add_executable(valkeyxx_cli ${cli_sources})
 set_target_properties(valkeyxx_cli PROPERTIES OUTPUT_NAME valkeyxx)
 target_include_directories(valkeyxx_cli PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(valkeyxx_cli PRIVATE valkeyxx valkeyxx_fixtures CLI11::CLI11 nlohmann_json::nlohmann_json)
-valkeyxx_compiled_together(valkeyxx_cli 32)
+valkeyxx_compiled_together(valkeyxx_cli 80)
 valkeyxx_warnings(valkeyxx_cli)
 valkeyxx_unoptimized_with_sanitizers(valkeyxx_cli)
 

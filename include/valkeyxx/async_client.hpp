@@ -42,8 +42,10 @@ class async_subscriber;
 struct subscriber_options;
 
 namespace detail {
+template <class R, bool Throws>
+class command_awaiter;
 class scan_operation;
-}
+}  // namespace detail
 
 /// An asynchronous client for one server, or for the primary of a service that sentinels monitor (see `client`).
 /// `async_cluster` derives from it. Thread-safe.
@@ -256,6 +258,8 @@ class async_client {
 
   private:
     friend class async_session;
+    template <class R, bool Throws>
+    friend class detail::command_awaiter;
     friend class detail::scan_operation;
     template <class Client, class Handler>
     friend void detail::start_transaction(Client&, transaction, Handler&&);

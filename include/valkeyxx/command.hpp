@@ -70,6 +70,14 @@ struct command_facts {
     detail::brief_time kept_for = {};  ///< how long its reply may be cached
 };
 
+namespace detail {
+/// Whether a command needs nothing but to be sent to the primary of its slot.
+[[nodiscard]] inline bool is_plain(const command_facts& facts, const call_options& options) noexcept {
+    static_assert(key_route::slot == key_route{} && handling::ordinary == handling{});
+    return (static_cast<unsigned>(facts.route) | static_cast<unsigned>(facts.how)) == 0 && !options.any();
+}
+}  // namespace detail
+
 /// An encoded request with the properties that routing needs. Requests of up to `inline_bytes` bytes are stored inside
 /// the object, longer ones on the heap.
 class encoded_command {
@@ -114,6 +122,8 @@ class encoded_command {
 
     /// The request in RESP.
     [[nodiscard]] std::string_view bytes() const noexcept { return {heap_ ? heap_.get() : inline_.data(), size_}; }
+    /// Whether bytes() are stored inside the object.
+    [[nodiscard]] bool is_inline() const noexcept { return !heap_; }
     [[nodiscard]] const command_facts& facts() const noexcept { return facts_; }
     /// Allows keys of several slots; see across_slots().
     void allow_split() noexcept { facts_.split = true; }

@@ -47,17 +47,15 @@ class pipeline {
     /// Appends a copy of the command.
     template <class R>
     handle<R> add(const command<R>& c) {
-        append(c.encoded().bytes(), c.encoded().facts(), c.encoded().options());
+        append(c.encoded());
         return {entries_.size() - 1};
     }
 
     /// Appends a command that runs on the nodes that `to` selects. The replies of several nodes are combined.
     template <class R>
     handle<R> add(const command<R>& c, target to) {
-        targets_.push_back(std::move(to));  // first: without it, the command would run on other nodes
-        const auto h = add(c);
-        entries_.back().target = static_cast<std::uint32_t>(targets_.size());
-        return h;
+        append_for(std::move(to), c.encoded().bytes(), c.encoded().facts(), c.encoded().options());
+        return {entries_.size() - 1};
     }
 
     /// With false, a command that gets a redirect (MOVED, ASK) fails with that error and does not run, instead of being
@@ -73,6 +71,7 @@ class pipeline {
         bytes_.clear();
         entries_.clear();
         targets_.clear();
+        all_plain_ = true;
         once_ = false;
     }
 
@@ -91,20 +90,25 @@ class pipeline {
         detail::call_options options;
     };
 
-    void append(std::string_view bytes, const command_facts& facts, const detail::call_options& options) {
-        const std::size_t at = bytes_.size();
-        // Without memory for both, the command is not added.
-        bytes_.make_room(bytes.size());
-        entries_.emplace_back(at, bytes.size(), facts, options);
-        bytes_.append_in_room(bytes);
-        if (options.once()) once_ = true;
+    // Without memory, these do not add the command.
+    void append(const encoded_command& c) {
+        static_assert(encoded_command::inline_bytes >= detail::padded_size);
+        const std::string_view bytes = c.bytes();
+        const bool usual = c.is_inline() && detail::is_plain(c.facts(), c.options()) && bytes_.has_room(bytes.size());
+        if (!usual) [[unlikely]]
+            return append(bytes, c.facts(), c.options());
+        entries_.emplace_back(bytes_.size(), bytes.size(), c.facts(), detail::call_options{});
+        bytes_.append_in_room(bytes, true);
     }
+    void append(std::string_view bytes, const command_facts& facts, const detail::call_options& options);
+    void append_for(target to, std::string_view bytes, const command_facts& facts, const detail::call_options& options);
 
     detail::command_bytes bytes_;
     std::vector<entry> entries_;
     std::vector<target> targets_;
     bool follows_ = true;
-    bool once_ = false;  // one of them takes effect exactly once
+    bool all_plain_ = true;  // none has a target, and each is detail::is_plain()
+    bool once_ = false;      // one of them takes effect exactly once
 };
 
 /// The results of a pipeline: a reply or an error for each command. To reuse its memory, pass the same object to

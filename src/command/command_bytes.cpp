@@ -15,7 +15,7 @@ command_bytes& command_bytes::operator=(const command_bytes& other) {
 void command_bytes::reserve(std::size_t size) {
     if (size <= capacity_) return;
     const std::size_t larger = std::max(size, 2 * capacity_);
-    auto memory = std::make_unique_for_overwrite<char[]>(larger);
+    auto memory = std::make_unique_for_overwrite<char[]>(larger + padded_size);
     copy_bytes(memory.get(), memory_.get(), size_);
     memory_ = std::move(memory);
     capacity_ = larger;

@@ -9,6 +9,7 @@ namespace valkeyxx::io {
 
 using context = boost::asio::io_context;  // context.hpp
 class timer;                              // context.hpp
+struct transfer;                          // transfer.hpp
 class stream;                             // stream.hpp
 
 }  // namespace valkeyxx::io

@@ -5,6 +5,8 @@
 #include <sys/socket.h>
 #include <sys/time.h>
 #include <unistd.h>
+#include <algorithm>
+#include <array>
 #include <cerrno>
 #include <new>
 #include <utility>
@@ -118,6 +120,15 @@ bool stream::allow_blocking(std::chrono::milliseconds slice) {
 transfer stream::read(std::span<char> into) noexcept {
     if (tls_) return tls_->read(into);
     return outcome_of(::recv(fd_, into.data(), into.size(), MSG_DONTWAIT));
+}
+
+transfer stream::write_gathered(std::span<const std::string_view> pieces) const noexcept {
+    std::array<iovec, 64> vectors;
+    msghdr message{};
+    message.msg_iov = vectors.data();
+    for (const std::string_view piece : pieces.first(std::min(pieces.size(), vectors.size())))
+        vectors[message.msg_iovlen++] = {.iov_base = const_cast<char*>(piece.data()), .iov_len = piece.size()};
+    return outcome_of(::sendmsg(fd_, &message, MSG_DONTWAIT | MSG_NOSIGNAL));  // writev() would raise SIGPIPE
 }
 
 transfer stream::nothing_moved(ssize_t returned) noexcept {

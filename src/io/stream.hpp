@@ -72,6 +72,10 @@ class stream {
         if (tls_) return tls_->write(bytes);
         return outcome_of(::send(fd_, bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL));
     }
+    /// Whether write_gathered() may be called. TLS needs a copy of what it encrypts anyway.
+    [[nodiscard]] bool gathers() const noexcept { return !tls_; }
+    /// Writes the pieces one after the other, with one system call. Ignores those after the 64th.
+    transfer write_gathered(std::span<const std::string_view> pieces) const noexcept;
     /// After a write() that took only a part, the next one must begin with the same bytes, up to this number: they may
     /// already be encrypted.
     [[nodiscard]] std::size_t promised() const noexcept { return tls_ ? tls_layer::longest_record : 0; }

@@ -42,7 +42,7 @@ enum class slot_kind : std::uint8_t {
     multi,      ///< the reply to MULTI, if nothing else of the owner's transaction has been sent yet
     exec,       ///< as `request`, for the EXEC of such a transaction, or the DISCARD instead of it
     sign,       ///< the reply to a PING that commands wait for
-    large,      ///< as `request`, but its bytes are not copied to the output buffer
+    large,      ///< as `request`, but its bytes may still be sent from the owner's memory
     bare,       ///< as `request`, but `owner` has no state yet: complete() ends this
     lone,       ///< the same, but `owner` is not a request yet: it stands for something that can become one
     awaited,    ///< as `lone`, but a thread waits for the reply

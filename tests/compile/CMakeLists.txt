@@ -82,38 +82,33 @@ else()
   message(WARNING "No Clang: nothing tests that each header compiles alone, nor that libc++ can be used")
 endif()
 
-# The build itself keeps the layers apart: with the include roots a module is built with, a header above it is not found,
-# while the same lines find the header of a module below.
+# The build keeps its parts apart: with the include roots that a part is built with, the header of a module above it is not
+# found, while the same lines find that of a module below. structure.layers checks the modules within a part.
 function(valkeyxx_include_test from to expected)
   file(GLOB header RELATIVE ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/src/${to}/*.hpp)
   if(NOT header)
     message(FATAL_ERROR "src/${to} has no headers to try")
   endif()
   list(GET header 0 header)
-  string(REPLACE / _ from ${from})
   string(REPLACE / _ to ${to})
   set(probe ${CMAKE_CURRENT_BINARY_DIR}/includes/${from}_of_${to}.cpp)
   file(CONFIGURE OUTPUT ${probe} CONTENT "#if __has_include(\"${header}\")\n#error found\n#else\n#error missing\n#endif\n")
-  set(roots $<TARGET_PROPERTY:valkeyxx_${from},INCLUDE_DIRECTORIES>)
+  set(roots $<TARGET_PROPERTY:valkeyxx_part_${from},INCLUDE_DIRECTORIES>)
   set(name structure.${from}_finds_${to}.${expected})
   add_test(NAME ${name} COMMAND_EXPAND_LISTS
     COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -fsyntax-only "-I$<JOIN:${roots},;-I>" ${probe})
   set_tests_properties(${name} PROPERTIES LABELS structure TIMEOUT 60 PASS_REGULAR_EXPRESSION "#error ${expected}")
 endfunction()
 
-valkeyxx_include_test(resp client/connection missing)
-valkeyxx_include_test(resp io missing)
-valkeyxx_include_test(command routing missing)
-valkeyxx_include_test(session topology missing)
-valkeyxx_include_test(topology routing missing)
-valkeyxx_include_test(routing io missing)
-valkeyxx_include_test(io command missing)
-valkeyxx_include_test(client/connection client/engine missing)
-valkeyxx_include_test(client/engine client/discovery missing)
-valkeyxx_include_test(client/engine client/pubsub missing)
-valkeyxx_include_test(client/pubsub client/discovery missing)
-valkeyxx_include_test(command resp found)
-valkeyxx_include_test(client/api resp found)
+valkeyxx_include_test(logic client/connection missing)
+valkeyxx_include_test(logic io missing)
+valkeyxx_include_test(setup routing missing)
+valkeyxx_include_test(setup io missing)
+valkeyxx_include_test(engine client/discovery missing)
+valkeyxx_include_test(engine client/pubsub missing)
+valkeyxx_include_test(discovery client/pubsub missing)
+valkeyxx_include_test(commands resp found)
+valkeyxx_include_test(api resp found)
 
 # Most files of src/client include this header, and few of them need Asio.
 add_test(NAME structure.engine_without_asio

@@ -41,9 +41,16 @@ class workload::call final : public clients::request, public clients::completion
     /// Starts the command, if possible without a request. Requires the engine's lock.
     void start(time_point deadline) {
         set_deadline(deadline);
-        const bool plain = !command_.options().any();
-        if (!plain || !workload_.engine_->start_lone(first_)) {
-            workload_.engine_->submit(*this);
+        first_.set_deadline(deadline);
+        clients::engine& e = *workload_.engine_;
+        if (!clients::lone_command::suits(command_)) {
+            e.submit(*this);
+        } else if (number_ % 2 == 0 && e.staged().open()) {  // as if a callback had started it
+            e.staged().add(first_);
+            e.start_staged();
+            e.staged().close();
+        } else {
+            e.start_lone(first_);
         }
     }
 
@@ -67,9 +74,9 @@ class workload::call final : public clients::request, public clients::completion
 
   private:
     // What the command is until it needs a request.
-    class beginning final : public clients::lone_command {
+    class beginning final : public clients::async_command {
       public:
-        explicit beginning(call& of) noexcept : lone_command{of.command_}, of_{of} {}
+        explicit beginning(call& of) noexcept : async_command{of.command_}, of_{of} {}
 
         void run() noexcept override {
             check_reply(of_.workload_.world_, of_.number_, reply());
@@ -79,6 +86,7 @@ class workload::call final : public clients::request, public clients::completion
             of_.workload_.engine_->complete_lone(of_, number(), on, position);
             return of_;
         }
+        void submit_as_request() noexcept override { of_.workload_.engine_->submit(of_); }
 
       private:
         call& of_;

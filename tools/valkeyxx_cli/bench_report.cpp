@@ -15,7 +15,7 @@ namespace valkeyxx::cli {
 
 namespace {
 
-using json = nlohmann::ordered_json;
+using json_value = nlohmann::ordered_json;
 
 // Rounds to tenths, so that no long fraction is printed.
 double tenths(double value) {
@@ -72,10 +72,10 @@ void write_row(std::ostream& out, std::string_view name, const Parts&... parts) 
 }  // namespace
 
 std::string to_json(const bench_plan& plan, const bench_report& r) {
-    json by_kind = json::object();
+    json_value by_kind = json_value::object();
     for (const auto& [kind, failures] : r.tally.by_kind) by_kind[kind] = failures.count;
     const auto& latency = r.tally.latency;
-    const json all{
+    const json_value all{
         {"ops", r.tally.ops},
         {"ops_per_second", per_second(r)},
         {"errors", {{"total", r.tally.errors}, {"may_have_run", r.tally.may_have_run}, {"by_kind", by_kind}}},

@@ -14,15 +14,15 @@ namespace valkeyxx::cli {
 
 namespace {
 
-using json = nlohmann::ordered_json;
+using json_value = nlohmann::ordered_json;
 
-json to_json(const node_report& node) {
-    json slots = json::array();
+json_value to_json(const node_report& node) {
+    json_value slots = json_value::array();
     for (const auto& range : node.slots) slots.push_back({range.first, range.last});
     return {{"id", node.id},
             {"address", node.address.host.empty() ? std::string{} : node.address.text()},
             {"role", node.is_primary ? "primary" : "replica"},
-            {"shard", node.shard ? json(*node.shard) : json(nullptr)},
+            {"shard", node.shard ? json_value(*node.shard) : json_value(nullptr)},
             {"slots", slots},
             {"availability_zone", node.availability_zone},
             {"up", node.is_up}};
@@ -63,9 +63,9 @@ row to_row(const node_report& node, const cluster_report& all) {
 }  // namespace
 
 std::string to_json(const cluster_report& report) {
-    json nodes = json::array();
+    json_value nodes = json_value::array();
     for (const auto& node : report.nodes) nodes.push_back(to_json(node));
-    const json all{{"nodes", nodes}, {"covered_slots", report.covered_slots}};
+    const json_value all{{"nodes", nodes}, {"covered_slots", report.covered_slots}};
     return json_line(all);
 }
 

@@ -14,6 +14,7 @@
 #include <valkeyxx/detail/call_memory.hpp>
 #include <valkeyxx/detail/cancel_ticket.hpp>
 #include <valkeyxx/detail/receiver.hpp>
+#include <valkeyxx/detail/spare_text.hpp>
 #include <valkeyxx/pipeline.hpp>
 #include <valkeyxx/transaction.hpp>
 
@@ -61,6 +62,16 @@ concept takes_result =
 template <class R>
 result<R> read_reply(const command<R>& /*to*/, reply_view reply) noexcept {
     return decode_safely<R>(reply);
+}
+/// The same, but a string may be one that `spare` owns.
+template <class R>
+[[gnu::always_inline]] inline decltype(auto) read_reply(const command<R>& /*to*/, reply_view reply,
+                                                        spare_text& spare) noexcept {
+    if constexpr (is_text<R>) {
+        return spare.decode<R>(reply);
+    } else {
+        return decode_safely<R>(reply);
+    }
 }
 inline result<pipeline_result> read_reply(const transaction& to, reply_view reply) {
     return read_transaction(to, reply);
@@ -113,9 +124,9 @@ class call final : public receiver, public in_call_memory {
         auto handler = std::move(handler_);
         handler(*std::move(out_));
     }
-    bool complete(reply_view reply) override {
+    bool complete(reply_view reply, spare_text& spare) override {
         if constexpr (detail::decodes_alone<Sent>) {
-            auto outcome = read_reply(sent_, reply);
+            auto&& outcome = read_reply(sent_, reply, spare);
             if (!outcome) [[unlikely]] {
                 note_misread(out_.emplace(std::move(outcome)));
                 return false;
@@ -126,7 +137,7 @@ class call final : public receiver, public in_call_memory {
             handler(std::move(outcome));
             return true;
         } else {
-            return receiver::complete(reply);
+            return receiver::complete(reply, spare);
         }
     }
 

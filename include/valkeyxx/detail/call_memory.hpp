@@ -1,15 +1,48 @@
-// Memory for asynchronous calls. Internal.
+// Memory for asynchronous calls. A callback that starts the next command gets the block that its own call had.
+// Internal.
 #pragma once
 
 #include <cstddef>
 #include <new>
+#include <utility>
 
 namespace valkeyxx::detail {
 
+/// Each thread keeps one freed block for each of a few sizes: handlers of different types have calls of different
+/// sizes.
+struct spare_block {
+    static constexpr std::size_t closed = 0;      ///< the thread has not freed a call yet, or is ending
+    static constexpr std::size_t vacant = 1;      ///< no call is that small
+    static constexpr std::size_t largest = 4096;  ///< a handler may contain a large object
+    static constexpr std::size_t per_thread = 8;
+
+    void* memory = nullptr;
+    std::size_t size = closed;
+};
+
+/// The first one of this thread. Not inline: a compiler may keep the address of a thread's variables throughout a
+/// function of the user, but a fiber can change its thread in the middle of one.
+[[nodiscard]] spare_block* spare_blocks() noexcept;
+[[nodiscard]] inline spare_block& spare_block_for(std::size_t size) noexcept {
+    return spare_blocks()[size / alignof(std::max_align_t) % spare_block::per_thread];
+}
+/// For free_call(), if the place of the block is not vacant.
+void replace_spare_block(void* memory, std::size_t size) noexcept;
+
 /// Throws std::bad_alloc. The memory is aligned for any object without an alignment of its own.
-[[nodiscard]] void* allocate_call(std::size_t size);
-/// Each thread keeps a few blocks for its next calls.
-void free_call(void* memory, std::size_t size) noexcept;
+[[nodiscard]] inline void* allocate_call(std::size_t size) {
+    spare_block& spare = spare_block_for(size);
+    if (spare.size != size) [[unlikely]]
+        return ::operator new(size);
+    return std::exchange(spare, {.size = spare_block::vacant}).memory;
+}
+
+inline void free_call(void* memory, std::size_t size) noexcept {
+    spare_block& spare = spare_block_for(size);
+    if (spare.size != spare_block::vacant || size > spare_block::largest) [[unlikely]]
+        return replace_spare_block(memory, size);
+    spare = {.memory = memory, .size = size};
+}
 
 /// A base class for calls.
 struct in_call_memory {

@@ -10,6 +10,7 @@
 
 namespace valkeyxx::detail {
 
+/// Its memory goes on for `padded_size` bytes behind each command.
 class command_bytes {
   public:
     command_bytes() = default;
@@ -29,16 +30,13 @@ class command_bytes {
 
     /// Makes room for `size` bytes in all. Without memory, nothing changes, and this throws std::bad_alloc.
     void reserve(std::size_t size);
-    /// The same for `more` bytes behind those that are there.
-    void make_room(std::size_t more) {
-        if (size_ + more > capacity_) [[unlikely]]
-            reserve(size_ + more);
-    }
-    /// Requires make_room().
-    void append_in_room(std::string_view more) noexcept {
+    [[nodiscard]] bool has_room(std::size_t more) const noexcept { return size_ + more <= capacity_; }
+    /// Requires has_room().
+    /// @param padded  `padded_size` bytes can be read where `more` begins
+    void append_in_room(std::string_view more, bool padded) noexcept {
         char* const end = memory_.get() + size_;
         size_ += more.size();
-        copy_bytes(end, more.data(), more.size());
+        copy_padded(end, more, padded);
     }
     void clear() noexcept { size_ = 0; }
 

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstring>
+#include <string_view>
 
 namespace valkeyxx::detail {
 
@@ -31,6 +32,19 @@ template <std::size_t Part>
         to[0] = from[0];
         to[size / 2] = from[size / 2];
         to[size - 1] = from[size - 1];
+    }
+}
+
+/// Most commands are no longer than this.
+inline constexpr std::size_t padded_size = 48;
+
+/// Like copy_bytes(), but `to` must have room for `padded_size` bytes at least.
+/// @param padded  so many can be read where `from` begins, too
+[[gnu::always_inline]] inline void copy_padded(char* to, std::string_view from, bool padded) noexcept {
+    if (padded && from.size() <= padded_size) [[likely]] {
+        std::memcpy(to, from.data(), padded_size);
+    } else {
+        copy_bytes(to, from.data(), from.size());
     }
 }
 

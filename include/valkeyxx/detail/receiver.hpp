@@ -17,6 +17,11 @@
 
 namespace valkeyxx::detail {
 
+class spare_text;
+
+template <class R>
+inline constexpr bool is_text = std::is_same_v<R, std::string> || std::is_same_v<R, std::optional<std::string>>;
+
 /// The client calls either deliver or fail, once, mostly while it holds its lock. After that it calls finish, without
 /// the lock. Exceptions of user callbacks leave finish.
 class receiver {
@@ -31,7 +36,7 @@ class receiver {
     virtual void finish() {}
     /// Instead of deliver and finish, without the lock. False: misread() says why the reply could not be decoded, and
     /// fail and finish must follow. Requires decodes_alone().
-    virtual bool complete(reply_view /*reply*/) { return false; }
+    virtual bool complete(reply_view /*reply*/, spare_text& /*spare*/) { return false; }
     /// Whether decoding runs no code of the user, which needs the lock.
     [[nodiscard]] bool decodes_alone() const noexcept { return decodes_alone_; }
     /// After deliver: the error if the reply could not be decoded, otherwise nullptr. The client then also calls fail,
@@ -69,7 +74,7 @@ result<R> decode_safely(reply_view reply) noexcept {
 /// The same for a bulk string, which a result of a suitable type takes over.
 template <class R>
 result<R> decode_text(std::string text) noexcept {
-    if constexpr (std::is_same_v<R, std::string> || std::is_same_v<R, std::optional<std::string>>) {
+    if constexpr (is_text<R>) {
         return R{std::move(text)};
     } else if constexpr (std::is_same_v<R, value>) {
         VALKEYXX_TRY {

@@ -35,7 +35,7 @@ class visit_call final : public receiver, public in_call_memory {
         handler_(got ? result<reply_view>{got->view()} : result<reply_view>{std::move(got).error()});
     }
 
-    bool complete(reply_view reply) override {
+    bool complete(reply_view reply, spare_text& /*spare*/) override {
         const resp::node scalar = *reply.node();  // which is in `storage_`
         std::unique_ptr<visit_call> self{this};
         auto handler = std::move(handler_);

@@ -14,6 +14,7 @@
 #include "client/api/split_call.hpp"
 #include "client/api/started_request.hpp"
 #include "client/engine/batch.hpp"
+#include "client/engine/engine_lone.hpp"
 #include "client/engine/result_writer.hpp"
 
 #include <valkeyxx/sentinel_link.hpp>
@@ -72,10 +73,9 @@ void start(clients::engine& e, const pipeline& batch, pipeline_result& into, det
     running.start(e, batch, e.default_deadline(), *owner, false);
 }
 
-// Requires the engine's lock.
 template <class... Ticket>
-[[gnu::noinline]] void start_request(clients::engine& e, const encoded_command& c, const target* to, bool each,
-                                     detail::receiver& r, detail::call_storage& storage, Ticket&... ticket) {
+[[gnu::noinline]] void start(clients::engine& e, const encoded_command& c, const target* to, bool each,
+                             detail::receiver& r, detail::call_storage& storage, Ticket&... ticket) {
     const auto submit = [&](clients::request& request) {
         request.set_command(c.bytes(), c.facts());
         if (c.options().any() && !e.adopt(request, c.options())) [[unlikely]]
@@ -86,22 +86,22 @@ template <class... Ticket>
             e.submit(request, *to, each);
         }
     };
-    clients::start_locked(e, r, storage, submit, ticket...);
+    clients::start(e, r, storage, submit, ticket...);
+}
+
+[[gnu::flatten, gnu::noinline]] void start_lone(clients::engine& e, clients::async_command& c) {
+    const clients::engine::visit visit{e};
+    e.start_lone(c);
 }
 
 // A command without a target, which cannot be cancelled. Nearly all commands take this path.
-[[gnu::flatten, gnu::noinline]] void start_plain(clients::engine& e, const encoded_command& c, detail::receiver& r,
-                                                 detail::call_storage& storage) {
-    const clients::engine::visit visit{e};
-    if (c.options().any() || !r.decodes_alone() || !clients::lone_call::start(e, c, r, storage)) [[unlikely]]
-        start_request(e, c, nullptr, false, r, storage);
-}
-
-template <class... Ticket>
-[[gnu::noinline]] void start(clients::engine& e, const encoded_command& c, const target* to, bool each,
-                             detail::receiver& r, detail::call_storage& storage, Ticket&... ticket) {
-    const clients::engine::visit visit{e};
-    start_request(e, c, to, each, r, storage, ticket...);
+[[gnu::always_inline]] inline void start_plain(clients::engine& e, const encoded_command& c, detail::receiver& r,
+                                               detail::call_storage& storage) {
+    if (!clients::lone_command::suits(c) || !r.decodes_alone()) [[unlikely]]
+        return start(e, c, nullptr, false, r, storage);
+    clients::lone_call& call = clients::lone_call::make(e, c, r, storage);
+    if (!e.staged().open_here()) return start_lone(e, call);
+    e.staged().add(call);
 }
 
 // The lanes of a client for a Sentinel service share their connections to the sentinels.
@@ -150,8 +150,9 @@ void async_client::refuse_all(const pipeline& batch, pipeline_result& into) {
     detail::refuse_moved_from(batch, into);
 }
 
-void async_client::run_in_lane(const encoded_command& c, const target* to, bool each, detail::receiver& r,
-                               detail::call_storage& storage, detail::cancel_ticket* ticket) {
+[[gnu::noinline]] void async_client::run_in_lane(const encoded_command& c, const target* to, bool each,
+                                                 detail::receiver& r, detail::call_storage& storage,
+                                                 detail::cancel_ticket* ticket) {
     if (!state_) return detail::refuse_moved_from(r);
     auto lane = state_->rule.of(c.facts(), to);
     if (!lane && each) lane = routing::lane_rule::first;  // the caller gets the reply of each node
@@ -198,7 +199,10 @@ void async_client::run_in_lanes(const pipeline& batch, pipeline_result& into, de
     std::make_shared<clients::split_call>(state_->lanes, std::move(parts), r, into)->start(ticket);
 }
 
-void async_client::run(const encoded_command& c, const target* to, detail::receiver& r, detail::call_storage& storage) {
+// Never inlined, even with link-time optimization: a function of the user might keep the ID of its thread, although it
+// runs in a fiber that changes threads.
+[[gnu::noinline]] void async_client::run(const encoded_command& c, const target* to, detail::receiver& r,
+                                         detail::call_storage& storage) {
     if (!only_lane_) [[unlikely]]
         return run_in_lane(c, to, false, r, storage, nullptr);
     if (to != nullptr) [[unlikely]]

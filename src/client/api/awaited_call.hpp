@@ -14,10 +14,10 @@
 namespace valkeyxx::clients {
 
 /// Everything here requires the engine's lock.
-class awaited_call final : public lone_command {
+class awaited_call final : public awaited_command {
   public:
     awaited_call(engine& e, leader_follower& waiters, const encoded_command& c, detail::receiver& r) noexcept
-        : lone_command{c}, engine_{e}, waiters_{waiters}, receiver_{r} {}
+        : awaited_command{c}, engine_{e}, waiters_{waiters}, receiver_{r} {}
     awaited_call(const awaited_call&) = delete;
     awaited_call& operator=(const awaited_call&) = delete;
     ~awaited_call() = default;
@@ -27,11 +27,11 @@ class awaited_call final : public lone_command {
     /// nullopt: it has not become one.
     [[nodiscard]] std::optional<waiting_request>& as_request() noexcept { return request_; }
 
-    void run() override {
-        receiver_.deliver(reply());
+    void take(reply_view reply, routing::node_id by) noexcept override {
+        receiver_.deliver(reply);
         done_ = true;
         if (receiver_.misread() != nullptr) [[unlikely]]
-            explain_misread();
+            explain_misread(by);
     }
     request& become_request(connection& on, std::uint64_t position) noexcept override {
         request_.emplace(engine_, waiters_, receiver_);
@@ -42,8 +42,8 @@ class awaited_call final : public lone_command {
     }
 
   private:
-    [[gnu::noinline]] void explain_misread() {
-        receiver_.fail(engine_.with_circumstances(*this, *receiver_.misread()));
+    [[gnu::noinline]] void explain_misread(routing::node_id by) noexcept {
+        receiver_.fail(engine_.with_circumstances(*this, by, *receiver_.misread()));
     }
 
     engine& engine_;

@@ -1,15 +1,11 @@
-// Memory for asynchronous calls. A callback that starts the next command gets the block that its own call had.
-//
-// None of this is inline: a compiler may keep the address of a thread's blocks throughout a function of the user, but a
-// fiber can change its thread in the middle of one.
+#include <valkeyxx/detail/call_memory.hpp>
+
 #include <array>
 #include <cstddef>
 #include <new>
 #include <utility>
 
 #include "io/reserve.hpp"
-
-#include <valkeyxx/detail/call_memory.hpp>
 
 #if defined(__SANITIZE_ADDRESS__)
 #    define VALKEYXX_FREES_CALLS_AT_ONCE 1
@@ -28,28 +24,14 @@ constexpr bool reuses = false;  // so that the sanitizer sees the use of calls t
 constexpr bool reuses = true;
 #endif
 
-struct block {
-    void* memory = nullptr;
-    std::size_t size = 0;
-};
-
-// One freed block for each of a few sizes. Handlers of different types have calls of different sizes.
-constexpr std::size_t sizes = 8;
-constexpr std::size_t largest = 4096;  // a handler may contain a large object
 // Has no destructor, since calls may be freed while a thread ends.
-thread_local constinit std::array<block, sizes> spare{};
-thread_local constinit bool keeps = false;
+thread_local constinit std::array<spare_block, spare_block::per_thread> spare{};
 
 struct last_words {
     ~last_words() {
-        keeps = false;
-        for (block& b : spare) ::operator delete(std::exchange(b, {}).memory);
+        for (spare_block& b : spare) ::operator delete(std::exchange(b, {}).memory);
     }
 };
-
-block& spare_of(std::size_t size) noexcept {
-    return spare[size / alignof(std::max_align_t) % sizes];
-}
 
 // The first free of a thread. Its blocks are freed when it ends.
 bool begin_to_keep() noexcept {
@@ -64,32 +46,21 @@ bool begin_to_keep() noexcept {
 #    pragma clang diagnostic pop
 #endif
     static_cast<void>(at_end);
-    return keeps = true;
-}
-
-[[gnu::noinline]] void keep_or_free(void* memory, std::size_t size) noexcept {
-    const bool kept = reuses && size <= largest && (keeps || begin_to_keep());
-    ::operator delete(kept ? std::exchange(spare_of(size), block{memory, size}).memory : memory);
+    spare.fill({.size = spare_block::vacant});
+    return true;
 }
 
 }  // namespace
 
-void* allocate_call(std::size_t size) {
-    block& b = spare_of(size);
-    if (b.size == size) [[likely]] {
-        b.size = 0;
-        return std::exchange(b.memory, nullptr);
-    }
-    return ::operator new(size);
+[[gnu::noinline]] spare_block* spare_blocks() noexcept {
+    asm volatile("");  // with link-time optimization, two calls would be taken to return the same
+    return spare.data();
 }
 
-void free_call(void* memory, std::size_t size) noexcept {
-    block& b = spare_of(size);
-    if (keeps && size <= largest && b.memory == nullptr) [[likely]] {
-        b = {memory, size};
-    } else {
-        keep_or_free(memory, size);
-    }
+void replace_spare_block(void* memory, std::size_t size) noexcept {
+    spare_block& place = spare_block_for(size);
+    const bool kept = reuses && size <= spare_block::largest && (place.size != spare_block::closed || begin_to_keep());
+    ::operator delete(kept ? std::exchange(place, {.memory = memory, .size = size}).memory : memory);
 }
 
 void* allocate_result(std::size_t size) {

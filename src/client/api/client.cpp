@@ -38,8 +38,8 @@ void client::connect() {
 }
 
 void client::run(const encoded_command& c, const target* to, detail::receiver& r) {
-    if (state_ && to == nullptr && !c.options().any()) [[likely]]
-        return state_->run_plain(c, r);
+    if (state_ && to == nullptr && clients::lone_command::suits(c)) [[likely]]
+        return state_->run_lone(c, r);
     run(c, to, false, r);
 }
 
@@ -50,18 +50,7 @@ void client::run_each(const encoded_command& c, const target& to, detail::receiv
 void client::run(const encoded_command& c, const target* to, bool each, detail::receiver& r) {
     if (!state_) [[unlikely]]
         return detail::refuse_moved_from(r);
-    state_->run(r, c.options(), [&](clients::engine& engine, clients::waiting_request& request) {
-        request.set_command(c.bytes(), c.facts());
-        if (c.options().any()) [[unlikely]] {
-            if (c.facts().how == handling::cached) engine.take_news(c.facts());
-            if (!engine.adopt(request, c.options())) return;
-        }
-        if (to == nullptr) [[likely]] {
-            engine.submit(request);
-        } else {
-            engine.submit(request, *to, each);
-        }
-    });
+    state_->run(c, to, each, r);
 }
 
 result<pipeline_result> client::try_execute(const transaction& t) {

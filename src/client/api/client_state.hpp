@@ -70,6 +70,21 @@ struct client::state {
         last_look = now;
     }
 
+    static auto submission(const encoded_command& c, const target* to, bool each) noexcept {
+        return [&c, to, each](clients::engine& e, clients::waiting_request& request) {
+            request.set_command(c.bytes(), c.facts());
+            if (c.options().any()) [[unlikely]] {
+                if (c.facts().how == handling::cached) e.take_news(c.facts());
+                if (!e.adopt(request, c.options())) return;
+            }
+            if (to == nullptr) [[likely]] {
+                e.submit(request);
+            } else {
+                e.submit(request, *to, each);
+            }
+        };
+    }
+
     // Runs one request to its end. `submit(engine, request)` sets its command, with the options `own`, and starts it.
     template <class Submit>
     [[gnu::always_inline]] void run(detail::receiver& r, const detail::call_options& own, Submit submit) {
@@ -81,27 +96,24 @@ struct client::state {
         run_locked(lock, arrive(lock), r, submit);
     }
 
-    // The same for a command without a target and without options, which may not need a request.
-    [[gnu::flatten]] void run_plain(const encoded_command& c, detail::receiver& r) {
+    // The same for a command.
+    // @param to    nullptr: the command's keys decide
+    // @param each  the receiver wants the reply of each node
+    [[gnu::noinline]] void run(const encoded_command& c, const target* to, bool each, detail::receiver& r) {
+        run(r, c.options(), submission(c, to, each));
+    }
+    // The same for one that may not need a request: see lone_command::suits().
+    [[gnu::flatten]] void run_lone(const encoded_command& c, detail::receiver& r) {
         if (waiters.takes_errands()) [[unlikely]]
-            return run_as_request(c, r);
+            return run(c, nullptr, false, r);
         std::unique_lock lock{engine->mutex()};
         const auto now = arrive(lock);
-        if (!exchange(lock, c, r)) [[unlikely]]
+        if (!exchange(lock, now, c, r)) [[unlikely]]
             run_as_request(lock, now, c, r);
-    }
-    static auto passing_on(const encoded_command& c) noexcept {
-        return [&c](clients::engine& e, clients::waiting_request& request) {
-            request.set_command(c.bytes(), c.facts());
-            e.submit(request);
-        };
-    }
-    [[gnu::noinline]] void run_as_request(const encoded_command& c, detail::receiver& r) {
-        run(r, c.options(), passing_on(c));
     }
     [[gnu::noinline]] void run_as_request(std::unique_lock<std::mutex>& lock, io::time_point now,
                                           const encoded_command& c, detail::receiver& r) {
-        run_locked(lock, now, r, passing_on(c));
+        run_locked(lock, now, r, submission(c, nullptr, false));
     }
 
     template <class Submit>
@@ -128,15 +140,16 @@ struct client::state {
 
     // The usual case: this thread is alone, sends the command on an idle connection and reads the reply. False: nothing
     // was sent.
-    [[nodiscard, gnu::always_inline]] bool exchange(std::unique_lock<std::mutex>& lock, const encoded_command& c,
-                                                    detail::receiver& r) {
+    [[nodiscard, gnu::always_inline]] bool exchange(std::unique_lock<std::mutex>& lock, io::time_point now,
+                                                    const encoded_command& c, detail::receiver& r) {
         if (!waiters.caller_is_alone()) return false;
         clients::awaited_call call{*engine, waiters, c, r};
+        call.set_deadline(now + engine->settings().command_timeout);
         clients::connection* const on = engine->start_awaited(call);
         if (on == nullptr) return false;
         bool patient = true;
         if (on->has_sent_all()) [[likely]] {
-            patient = on->read_alone(lock);
+            patient = on->read_awaited(lock);
             if (!engine->at_rest()) [[unlikely]]
                 engine->flush_soon();
         }

@@ -16,6 +16,7 @@ template <class Read>
 void look_at_each(lanes_of_client lanes, Read read) {
     for (const auto& lane : lanes) {
         const std::lock_guard lock{lane->mutex()};
+        lane->start_staged();  // so that they count
         read(*lane);
     }
 }

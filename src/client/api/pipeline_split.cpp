@@ -60,10 +60,10 @@ void pipeline_split::add(std::string_view bytes, const command_facts& facts, con
 auto pipeline_split::append(std::size_t lane, std::string_view bytes, const command_facts& facts,
                             const call_options& options, const target* to) -> place {
     pipeline& part = of_lane_[lane];
-    part.append(bytes, facts, options);
-    if (to != nullptr) {
-        part.targets_.push_back(*to);
-        part.entries_.back().target = static_cast<std::uint32_t>(part.targets_.size());
+    if (to == nullptr) {
+        part.append(bytes, facts, options);
+    } else {
+        part.append_for(*to, bytes, facts, options);
     }
     return {.lane = static_cast<std::uint32_t>(lane), .index = static_cast<std::uint32_t>(part.size() - 1)};
 }

@@ -84,12 +84,13 @@ class cancellable_request final : public started_request, public cancellable<can
 
 static_assert(sizeof(cancellable_request) <= detail::call_storage::size);
 
-/// Starts a request in the storage that its receiver provides. Requires the engine's lock.
+/// Starts a request in the storage that its receiver provides. Takes the engine's lock.
 /// @param submit  sets the command and passes the request to the engine; called with the deadline set
 /// @param ticket  none: the request cannot be cancelled
 template <class Submit, class... Ticket>
-void start_locked(engine& e, detail::receiver& r, detail::call_storage& storage, Submit submit, Ticket&... ticket) {
+void start(engine& e, detail::receiver& r, detail::call_storage& storage, Submit submit, Ticket&... ticket) {
     using kind = std::conditional_t<sizeof...(Ticket) == 0, started_request, cancellable_request>;
+    const engine::visit visit{e};
     auto* request = new (storage.bytes) kind{e, r};
     request->set_deadline(e.default_deadline());
     request->begins(ticket...);
@@ -98,13 +99,6 @@ void start_locked(engine& e, detail::receiver& r, detail::call_storage& storage,
     } catch (const std::bad_alloc&) {  // before the engine got the request
         e.refuse(*request, base::no_memory(executed::no));
     }
-}
-
-/// The same without the lock, which this takes.
-template <class Submit, class... Ticket>
-void start(engine& e, detail::receiver& r, detail::call_storage& storage, Submit submit, Ticket&... ticket) {
-    const engine::visit visit{e};
-    start_locked(e, r, storage, submit, ticket...);
 }
 
 /// Starts a transaction.

@@ -5,6 +5,7 @@
 // error reply, a lost connection, a timeout. Until then, the multiplexer has the request as slot_kind::bare.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <span>
@@ -25,23 +26,25 @@ class bare_sink {
     /// Has no room.
     bare_sink() = default;
 
-    /// False: there is no room for it.
-    [[nodiscard, gnu::always_inline]] bool add(request& r, std::string_view bytes) noexcept {
-        if (entries_.is_full() || room_ < bytes.size()) return false;
-        entries_.add(&r, bytes.size());
-        room_ -= bytes.size();
-        detail::copy_bytes(std::exchange(out_, out_ + bytes.size()), bytes.data(), bytes.size());
+    /// False: there is no room for it. There is never room for a request that should not be copied.
+    /// @param padded  detail::padded_size bytes can be read where `bytes` begins
+    [[nodiscard, gnu::always_inline]] bool add(request* whose, std::string_view bytes, bool padded) noexcept {
+        char* const to = out_;
+        if (entries_.is_full() || end_ - to < static_cast<std::ptrdiff_t>(bytes.size())) return false;
+        entries_.add(whose, bytes.size());
+        out_ = to + bytes.size();
+        detail::copy_padded(to, bytes, padded);
         return true;
     }
 
   private:
     friend class connection;
     bare_sink(sessions::multiplexer<request>::filler entries, std::span<char> out) noexcept
-        : entries_{entries}, out_{out.data()}, room_{out.size()} {}
+        : entries_{entries}, out_{out.data()}, end_{out_ + (out.size() - std::min(out.size(), detail::padded_size))} {}
 
     sessions::multiplexer<request>::filler entries_;
     char* out_ = nullptr;
-    std::size_t room_ = 0;
+    char* end_ = nullptr;
 };
 
 /// The pipeline. All functions require the engine's lock.

@@ -84,6 +84,8 @@ void connection::flush() noexcept {
         if (lends_ && !waits_for_lent_) write_lent();
         return;
     }
+    if (!borrowed_.empty()) [[unlikely]]
+        write_at_once();
     if (unwritable_) [[unlikely]] {
         write_failed(std::exchange(unwritable_, {}));
         return;
@@ -215,6 +217,7 @@ void connection::fail(const error& why, ended_by whom) noexcept {
         if (!doomed_) {
             doomed_ = why;
             doomed_by_ = whom;
+            doomed_self_ = shared_from_this();
         }
         stream_->interrupt();
         return;
@@ -315,6 +318,7 @@ void connection::shut_down() noexcept {
         context_.cache()->lost(node_);
     }
     lent_ = {};
+    borrowed_.forget();
     unwritable_.clear();
     lends_ = waits_for_lent_ = false;
     in_.clear();

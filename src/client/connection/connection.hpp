@@ -1,7 +1,7 @@
 // The connection to one node, shared by all commands for it. It connects when first needed and reconnects after it was
 // lost.
 //
-// Everything here requires the engine's lock. Only read_alone() releases it while the thread blocks.
+// Everything here requires the engine's lock. Only read_alone() and read_awaited() release it, while they block.
 #pragma once
 
 #include <algorithm>
@@ -30,6 +30,7 @@
 #include "resp/decoder.hpp"
 #include "resp/long_string.hpp"
 #include "resp/skipper.hpp"
+#include "session/borrowed_parts.hpp"
 #include "session/client_cache.hpp"
 #include "session/connect_sequence.hpp"
 #include "session/handshake.hpp"
@@ -115,8 +116,14 @@ class connection final : public std::enable_shared_from_this<connection>,
     /// Whether this many requests that need nothing but their replies may be added to a sink, until other code of
     /// the connection runs. They have `bytes` bytes together.
     [[nodiscard]] bool begin_bare(std::size_t commands, std::size_t bytes);
+    /// The same without any effect. False also unless the connection has something to write already.
+    [[nodiscard]] bool takes_more_bare(std::size_t commands, std::size_t bytes) const noexcept {
+        return marked_ && is_open_to(commands, bytes);
+    }
     /// Nothing else may use the connection until close_sink().
-    [[nodiscard]] bare_sink open_sink() noexcept { return {mux_.begin_fill(sessions::slot_kind::bare), out_.free()}; }
+    [[nodiscard]] bare_sink open_sink(sessions::slot_kind kind) noexcept {
+        return {mux_.begin_fill(kind), out_.free().first(std::min(out_.room(), longest_copied))};
+    }
     /// Returns what was added.
     sessions::multiplexer<request>::amount close_sink(const bare_sink& sink) noexcept {
         const auto added = mux_.end_fill(sink.entries_);
@@ -127,12 +134,10 @@ class connection final : public std::enable_shared_from_this<connection>,
     /// Sets the state of all such requests that have no reply yet. Lone commands become requests, too.
     void complete_bare() noexcept;
     /// Adds a command that needs nothing but its reply. False: it needs a request.
-    [[nodiscard, gnu::always_inline]] bool add_lone(lone_command& c) noexcept {
-        const std::string_view bytes = c.bytes();
+    [[nodiscard, gnu::always_inline]] bool add_lone(async_command& c, std::string_view bytes) noexcept {
         if (!marked_ && has_rested() && !try_look_for_end()) [[unlikely]]
             return false;
-        if (state_ != state::ready || parked_ != 0 || !limit_.open_to(backlog(), bytes.size()) || mux_.is_full() ||
-            !out_.append_if_room(bytes)) [[unlikely]]
+        if (!is_open_to(1, bytes.size()) || mux_.is_full() || !copy_out(bytes)) [[unlikely]]
             return false;
         mux_.add_in_room(c.as_owner(), bytes.size(), sessions::slot_kind::lone);
         limit_.enter(bytes.size());
@@ -141,7 +146,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     }
     /// The same for a command whose thread is the only one that uses the client. It is sent at once, and the thread
     /// must read the reply. False also if the connection is not idle. Requires connection_awaited.hpp.
-    [[nodiscard]] inline bool send_awaited(lone_command& c) noexcept;
+    [[nodiscard]] inline bool send_awaited(awaited_command& c, std::string_view bytes) noexcept;
     /// Directly after send_awaited(), the same as can_read_alone().
     [[nodiscard]] bool has_sent_all() const noexcept { return out_.empty(); }
     /// Turns lone commands into requests if a deadline has passed. Returns the next deadline; max(): there is none.
@@ -202,6 +207,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     /// Blocks without the lock until data arrives or a short time has passed, then processes the data. False if none
     /// arrived.
     bool read_alone(std::unique_lock<std::mutex>& lock);
+    /// The same directly after send_awaited(), if has_sent_all(). Requires connection_awaited.hpp.
+    inline bool read_awaited(std::unique_lock<std::mutex>& lock);
 
     /// user: closed by disconnect(), which does not mean that the node has failed.
     enum class ended_by : std::uint8_t { client, server, user };
@@ -278,6 +285,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] int protocol() const noexcept { return protocol_; }
 
   private:
+    static constexpr std::size_t read_chunk = 16384;  // bytes; a read has at least so much room
+    static constexpr std::size_t longest_copied = sessions::borrowed_parts::longest_copied;
     static constexpr std::size_t kept_buffer = 262144;  // bytes; an idle connection releases larger buffers
 
     // The requests of a connection that ends.
@@ -358,13 +367,17 @@ class connection final : public std::enable_shared_from_this<connection>,
     void write(request& r, bool asking) {
         if (asking || r.facts_.how >= handling::script || !r.counted_) [[unlikely]] {
             write_specially(r, asking);
-        } else if (out_.append_if_room(r.bytes_)) [[likely]] {
+        } else if (copy_out(r.bytes_)) [[likely]] {
             r.position_ = mux_.add(&r, r.bytes_.size());
         } else {
             write_large(r);
         }
         r.place_ = request::place::in_flight;
         mark();
+    }
+    // False: it needs write_large().
+    [[gnu::always_inline]] bool copy_out(std::string_view request) noexcept {
+        return request.size() <= longest_copied && out_.append_if_room(request);
     }
     void mark() {
         if (marked_) return;
@@ -379,6 +392,11 @@ class connection final : public std::enable_shared_from_this<connection>,
     void write_failed(std::error_code why) noexcept;
     void write_lent();
     void end_loan() noexcept;
+    // Whether the socket would get the output buffer as it is, if it were written now.
+    [[nodiscard]] bool may_write_at_once() const noexcept;
+    void write_at_once() noexcept;
+    // A request that may not have been sent completely is about to end.
+    void give_back_bytes() noexcept;
     void give_back_lent() noexcept;
     void write_script(request& r);
     void write_once(request& r);
@@ -424,12 +442,16 @@ class connection final : public std::enable_shared_from_this<connection>,
         limit_.leave(whose->bytes_.size());
         context_.replied(*whose, reply);
     }
+    [[nodiscard]] bool is_open_to(std::size_t commands, std::size_t bytes) const noexcept {
+        return state_ == state::ready && parked_ == 0 && limit_.open_to(backlog() + commands - 1, bytes);
+    }
     // False: there was no memory for look_for_end().
     bool try_look_for_end() noexcept;
     bool take_stateless() noexcept;
     bool take_bare() noexcept;
     bool take_lone() noexcept;
-    inline bool take_awaited() noexcept;
+    bool take_awaited() noexcept;
+    inline void answer_awaited(reply_view reply) noexcept;
     void send_rest(std::string_view bytes, std::error_code failure) noexcept;
     void answer_bare(request& r, std::uint64_t position, reply_view reply);
     void complete_lone(std::uint64_t position) noexcept;
@@ -438,7 +460,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     bool taken_by_listener(reply_view reply);
     std::span<char> space() noexcept;
     bool received(std::size_t bytes) noexcept;
-    inline bool received_alone(std::size_t bytes) noexcept;
+    inline io::transfer block_for(std::span<char> free, std::unique_lock<std::mutex>& lock) noexcept;
+    bool end_reading_alone(const io::transfer& got);
     bool begin_text();
     bool text_arrived(std::size_t bytes) noexcept;
     void take_text();
@@ -486,6 +509,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     std::size_t came_ = 0;      // bytes of the last read
     bool life_untold_ = false;  // data has arrived, and the listener was not notified
     base::bytes out_;
+    sessions::borrowed_parts borrowed_;  // of `out_`, until the next write
     // What is left to send of a large request, in its owner's memory. It is sent before `out_`. Meanwhile `writing_`
     // holds back the rest.
     std::string_view lent_;
@@ -513,7 +537,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     bool writing_ = false;  // waiting until the socket is writable
     std::uint8_t parked_ = 0;
     transactions transactions_ = transactions::untried;
-    bool alone_ = false;  // a thread is in read_alone()
+    bool alone_ = false;  // a thread is in block_for()
     bool blocking_allowed_ = false;
     bool paused_ = false;
     bool listener_only_ = false;
@@ -528,8 +552,9 @@ class connection final : public std::enable_shared_from_this<connection>,
     bool outdated_ = false;           // the credentials have changed since they were requested
     std::uint64_t not_requests_ = 0;  // entries of mux_ that are no requests: handshakes, ASKING and others
     std::uint64_t told_requests_ = 0;  // already counted in the node's tally
-    std::optional<error> doomed_;      // fail() was called while a thread was in read_alone(), which calls it again
+    std::optional<error> doomed_;  // fail() was called while a thread was in block_for(): that thread calls it again
     ended_by doomed_by_ = ended_by::client;
+    std::shared_ptr<connection> doomed_self_;  // until then: a closed client does not keep its connections
     sessions::known_scripts scripts_;
     push_listener* listener_ = nullptr;
     int protocol_ = 0;

@@ -3,6 +3,8 @@
 #pragma once
 
 #include <cstddef>
+#include <mutex>
+#include <span>
 #include <string_view>
 
 #include "client/connection/connection.hpp"
@@ -10,8 +12,7 @@
 
 namespace valkeyxx::clients {
 
-[[gnu::always_inline]] inline bool connection::send_awaited(lone_command& c) noexcept {
-    const std::string_view bytes = c.bytes();
+[[gnu::always_inline]] inline bool connection::send_awaited(awaited_command& c, std::string_view bytes) noexcept {
     if (!can_read_alone() || marked_ || parked_ != 0 || writing_ || !mux_.empty() || !in_.empty() ||
         listener_ != nullptr || out_.room() < bytes.size() || !limit_.open_to(0, bytes.size())) [[unlikely]]
         return false;
@@ -29,20 +30,42 @@ namespace valkeyxx::clients {
     return true;
 }
 
-[[gnu::always_inline]] inline bool connection::take_awaited() noexcept {
-    resp::node reply;
-    const std::size_t size = decoder_.parse_value(in_.view(), reply);
-    if (size == 0) return false;
-    lone_command& c = lone_command::of(mux_.at_front(0).owner);
+[[gnu::always_inline]] inline void connection::answer_awaited(reply_view reply) noexcept {
+    auto& c = lone_command::of<awaited_command>(mux_.at_front(0).owner);
     if (context_.wants_commands()) [[unlikely]]
         context_.tell_lone(mux_, 1, node_);
     mux_.match(1);
     life_.heard();
     limit_.leave(c.size());
     context_.answered(1, c.size());
-    c.answered(reply, in_, 0, node_);
-    c.run();
-    in_.consume(size);
+    c.take(reply, node_);
+}
+
+[[gnu::always_inline]] inline io::transfer connection::block_for(std::span<char> free,
+                                                                 std::unique_lock<std::mutex>& lock) noexcept {
+    std::mutex& mutex = *lock.mutex();  // `lock` need not know: nothing throws in between
+    alone_ = true;
+    mutex.unlock();
+    const io::transfer got = stream_->read_blocking(free);
+    mutex.lock();
+    alone_ = false;
+    return got;
+}
+
+[[gnu::always_inline]] inline bool connection::read_awaited(std::unique_lock<std::mutex>& lock) {
+    if (in_.room() < read_chunk || in_.capacity() > kept_buffer || !decoder_.is_between_replies()) [[unlikely]]
+        return read_alone(lock);
+    const auto free = in_.free();
+    const io::transfer got = block_for(free, lock);
+    // Other threads may have used the connection meanwhile, but none has read from it.
+    const bool undisturbed = !doomed_ && reading_ && listener_ == nullptr && parked_ == 0 &&
+                             mux_.front_kind() == sessions::slot_kind::awaited;
+    resp::node reply;
+    if (!undisturbed || got.bytes == 0 || decoder_.parse_value({free.data(), got.bytes}, reply) != got.bytes)
+        [[unlikely]]
+        return end_reading_alone(got);
+    came_ = got.bytes;
+    answer_awaited({free.data(), &reply});
     return true;
 }
 

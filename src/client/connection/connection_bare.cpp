@@ -17,7 +17,7 @@ constexpr std::ptrdiff_t looks_ahead = 4;
 
 bool connection::begin_bare(std::size_t commands, std::size_t bytes) {
     if (!marked_ && has_rested()) look_for_end();
-    if (state_ != state::ready || parked_ != 0 || !limit_.open_to(backlog() + commands - 1, bytes)) return false;
+    if (!is_open_to(commands, bytes)) return false;
     mark();
     return true;
 }
@@ -40,10 +40,10 @@ bool connection::take_stateless() noexcept {
 
 bool connection::take_lone() noexcept {
     const std::string_view unread = in_.view().substr(0, most_copied);
-    base::bytes* const text = context_.room_for_replies(unread.size());
-    if (text == nullptr) return false;
+    lone_replies* const among = context_.room_for_replies(unread.size());
+    if (among == nullptr) return false;
     const auto awaited = mux_.first_entries();
-    const std::size_t offset = text->size();
+    const std::size_t offset = among->text.size();
     const routing::node_id by = node_;
     auto next = awaited.begin();
     std::size_t taken = 0;
@@ -53,8 +53,8 @@ bool connection::take_lone() noexcept {
         resp::node reply;
         const std::size_t size = decoder_.parse_value({unread.data() + taken, unread.size() - taken}, reply);
         if (size == 0) break;
-        lone_command& c = lone_command::of(next->owner);
-        c.answered(reply, *text, offset + taken, by);
+        auto& c = lone_command::of<async_command>(next->owner);
+        c.answered(reply, *among, offset + taken, by);
         context_.defer(c);
         request_bytes += c.size();
         taken += size;
@@ -62,12 +62,21 @@ bool connection::take_lone() noexcept {
     const auto replies = static_cast<std::size_t>(next - awaited.begin());
     if (replies == 0) return false;
     if (context_.wants_commands()) context_.tell_lone(mux_, replies, node_);
-    text->append(unread.substr(0, taken));
+    among->text.append(unread.substr(0, taken));
     life_.heard();
     in_.consume(taken);
     mux_.match(replies);
     limit_.leave(request_bytes);
     context_.answered(replies, request_bytes);
+    return true;
+}
+
+bool connection::take_awaited() noexcept {
+    resp::node reply;
+    const std::size_t size = decoder_.parse_value(in_.view(), reply);
+    if (size == 0) return false;
+    answer_awaited({in_.view().data(), &reply});
+    in_.consume(size);
     return true;
 }
 

@@ -64,18 +64,19 @@ connection_context::connection_context(io::context& loop, config settings, detai
     if (config_.cache.enabled) cache_ = std::make_unique<reply_cache>(config_, servers_);
 }
 
-base::bytes* connection_context::more_room_for_replies(std::size_t bytes) noexcept try {
-    if (!replies_) replies_ = std::make_unique<base::bytes>();
-    if (replies_->size() + bytes > most_replies) return nullptr;
-    static_cast<void>(replies_->prepare(bytes));
+lone_replies* connection_context::more_room_for_replies(std::size_t bytes) noexcept try {
+    if (!replies_) replies_ = std::make_unique<lone_replies>();
+    if (replies_->text.size() + bytes > most_replies) return nullptr;
+    static_cast<void>(replies_->text.prepare(bytes));
     return replies_.get();
 } catch (const std::bad_alloc&) {
     return nullptr;
 }
 
-void connection_context::reuse_replies(std::unique_ptr<base::bytes> done) noexcept {
-    done->clear();
-    done->trim(kept_replies);
+void connection_context::reuse_replies(std::unique_ptr<lone_replies> done) noexcept {
+    done->spare_in_use = false;
+    done->text.clear();
+    done->text.trim(kept_replies);
     replies_ = std::move(done);
 }
 

@@ -12,11 +12,11 @@
 #include <utility>
 #include <vector>
 
-#include "base/bytes.hpp"
 #include "client/connection/admission.hpp"
 #include "client/connection/authenticator.hpp"
 #include "client/connection/careful.hpp"
 #include "client/connection/completion.hpp"
+#include "client/connection/lone_command.hpp"
 #include "client/connection/reply_cache.hpp"
 #include "client/connection/request.hpp"
 #include "client/connection/timer_queue.hpp"
@@ -182,8 +182,8 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     void defer(completion& c) noexcept { completions_.push_back(c); }
     /// Where to store the replies to lone commands, until their completions have run. nullptr: there is no memory for
     /// so many bytes.
-    [[nodiscard]] base::bytes* room_for_replies(std::size_t bytes) noexcept {
-        if (replies_ && replies_->room() >= bytes) [[likely]]
+    [[nodiscard]] lone_replies* room_for_replies(std::size_t bytes) noexcept {
+        if (replies_ && replies_->text.room() >= bytes) [[likely]]
             return replies_.get();
         return more_room_for_replies(bytes);
     }
@@ -273,7 +273,7 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     ~connection_context() = default;
 
     // Their completions have run.
-    void reuse_replies(std::unique_ptr<base::bytes> done) noexcept;
+    void reuse_replies(std::unique_ptr<lone_replies> done) noexcept;
 
     virtual void end_turn(std::unique_lock<std::mutex>& lock) = 0;
     /// Reports the end of the request to the observer, and changed keys to the cache.
@@ -291,7 +291,7 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     }
 
     boost::intrusive::list<completion> completions_;
-    std::unique_ptr<base::bytes> replies_;  // to lone commands among them
+    std::unique_ptr<lone_replies> replies_;  // to lone commands among them
     std::mutex mutex_;
     io::context& loop_;
     exception_count thrown_ =
@@ -319,7 +319,7 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     bool inherited_ = false;
 
   private:
-    [[nodiscard]] base::bytes* more_room_for_replies(std::size_t bytes) noexcept;
+    [[nodiscard]] lone_replies* more_room_for_replies(std::size_t bytes) noexcept;
 };
 
 }  // namespace valkeyxx::clients

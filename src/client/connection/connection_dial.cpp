@@ -16,7 +16,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr auto blocking_slice = 10ms;  // how late a thread in read_alone() may notice its deadline
+constexpr auto blocking_slice = 10ms;  // how late a thread in block_for() may notice its deadline
 constexpr auto surely_of_use = 1s;     // a connection that has lasted this long was a success
 constexpr auto longest_user_timeout = 24h;
 // How long a connection in constant use keeps an incomplete handshake. The server may never accept more.

@@ -1,13 +1,15 @@
-// Sends a large request directly from the memory of its owner, without a copy. Meanwhile the connection borrows these
-// bytes and sends them before all others. It returns them before the request ends, for whatever reason it ends.
+// Sends long requests directly from the memory of their owners, without a copy. The connection returns these bytes
+// before a request ends, for whatever reason it ends.
 //
 // What is borrowed is the encoded command, which has a copy of the value that the caller has passed. It needs one: it
 // may be sent again after a redirect or a lost connection, and executed again when the caller's string is gone.
 //
-// There is one loan at a time, and requests that are written during it are copied. Up to connection::kept_buffer, a
-// copy into the output buffer takes a few percent of the time that the system needs to send it: less than a system call
-// of its own, or writev(), would cost. Above that, the buffer would need new memory each time.
+// - Up to connection::kept_buffer, requests are borrowed until the next write, which several of them share. What the
+//   socket does not accept then is copied: see borrowed_parts.hpp.
+// - A longer one may be more than a socket ever accepts at once, and the buffer would need new memory for it. It is
+//   lent until all of it has been sent, before all others. Requests that are written meanwhile are copied.
 #include <new>
+#include <string_view>
 #include <utility>
 
 #include "client/connection/connection.hpp"
@@ -15,18 +17,40 @@
 
 namespace valkeyxx::clients {
 
-// Called if the request is larger than the free space in `out_`.
+bool connection::may_write_at_once() const noexcept {
+    return !writing_ && !unwritable_ && mux_.withdrawn() == 0 && abandoned_bytes_ == 0;
+}
+
+// Requires that the buffer is not empty, and may_write_at_once() or that there are borrowed parts. flush() handles what
+// is left, and errors.
+void connection::write_at_once() noexcept {
+    sessions::borrowed_parts::pieces pieces;
+    const io::transfer done =
+        borrowed_.empty() ? stream_->write(out_.view()) : stream_->write_gathered(borrowed_.gather(out_, pieces));
+    if (!done && !unwritable_) unwritable_ = done.failure;
+    borrowed_.give_back(out_, done.bytes);
+    mux_.wrote(done.bytes);
+    out_.consume(done.bytes);
+}
+
+// Called if the request is long, or larger than the free space in `out_`.
 void connection::write_large(request& r) {
-    const bool is_lent = r.bytes_.size() > kept_buffer && !writing_;
-    if (is_lent && !out_.empty() && mux_.withdrawn() == 0 && abandoned_bytes_ == 0) {  // what comes before it
-        const io::transfer done = stream_->write(out_.view());
-        if (!done && !unwritable_) unwritable_ = done.failure;  // flush() handles it
-        mux_.wrote(done.bytes);
-        out_.consume(done.bytes);
+    const std::string_view bytes = r.bytes_;
+    const bool is_lent = bytes.size() > kept_buffer;
+    const bool is_borrowed = !is_lent && bytes.size() > longest_copied && stream_->gathers();
+    const auto has_room = [&] { return out_.size() + bytes.size() <= kept_buffer && !borrowed_.is_full(); };
+    mux_.reserve(1);
+    if ((is_lent || is_borrowed) && !out_.empty() && !has_room() && may_write_at_once()) write_at_once();
+    if (is_borrowed && has_room() && may_write_at_once()) {
+        // In one step, since each would copy the places of the earlier ones.
+        if (out_.room() < bytes.size()) out_.prepare(kept_buffer - out_.size());
+        borrowed_.append(out_, bytes);
+        r.position_ = mux_.add(&r, bytes.size(), sessions::slot_kind::large);
+        return;
     }
-    if (!is_lent || !out_.empty()) {
-        out_.append(r.bytes_);
-        r.position_ = mux_.add(&r, r.bytes_.size());
+    if (!is_lent || writing_ || !out_.empty()) {
+        out_.append(bytes);
+        r.position_ = mux_.add(&r, bytes.size());
         return;
     }
     r.position_ = mux_.add(&r, r.bytes_.size(), sessions::slot_kind::large);
@@ -71,6 +95,11 @@ void connection::end_loan() noexcept {
     lent_ = {};
     lends_ = false;
     blocking_allowed_ = blocked_by_lent_;
+}
+
+void connection::give_back_bytes() noexcept {
+    borrowed_.give_back(out_);
+    if (lends_) give_back_lent();
 }
 
 // The rest of the request must still be sent, but its memory may be freed soon. So it is copied.

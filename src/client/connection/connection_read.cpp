@@ -12,7 +12,6 @@
 namespace valkeyxx::clients {
 namespace {
 
-constexpr std::size_t read_chunk = 16384;
 constexpr std::size_t longest_read = 1048576;
 constexpr int reads_in_a_row = 16;  // then other connections get their turn
 
@@ -120,34 +119,21 @@ bool connection::read_what_came() {
     return true;
 }
 
-// The same as received(). Mostly the bytes are the reply that the thread waits for, and nothing else is to be done.
-[[gnu::always_inline]] inline bool connection::received_alone(std::size_t bytes) noexcept {
-    const bool usual = !text_ && !mux_.empty() && mux_.front_kind() == sessions::slot_kind::awaited &&
-                       listener_ == nullptr && parked_ == 0 && decoder_.is_between_replies();
-    if (!usual || bytes == 0) [[unlikely]]
-        return received(bytes);
-    came_ = bytes;
-    in_.commit(bytes);
-    return (take_awaited() && in_.empty() && in_.capacity() <= kept_buffer) || parse();
-}
-
 bool connection::read_alone(std::unique_lock<std::mutex>& lock) {
     const auto self = shared_from_this();
-    const auto free = !text_ && in_.empty() && in_.room() >= read_chunk ? in_.free() : space();
-    if (free.empty()) [[unlikely]]
-        return true;
-    std::mutex& mutex = *lock.mutex();  // `lock` need not know: nothing throws in between
-    alone_ = true;
-    mutex.unlock();
-    const io::transfer got = stream_->read_blocking(free);
-    mutex.lock();
-    alone_ = false;
+    const auto free = space();
+    return free.empty() || end_reading_alone(block_for(free, lock));
+}
+
+// False: nothing has arrived.
+bool connection::end_reading_alone(const io::transfer& got) {
     if (doomed_) [[unlikely]] {
+        const auto self = std::move(doomed_self_);
         fail(*std::exchange(doomed_, std::nullopt), doomed_by_);
     } else if (!got) [[unlikely]] {
         ended(got.failure);
     } else {
-        if (!received_alone(got.bytes)) return true;
+        if (!received(got.bytes)) return true;
         // the event loop found it readable meanwhile, and left it to this thread
         if (!reading_ && !paused_) await_readable();
     }
@@ -184,7 +170,7 @@ inline void connection::take(reply_view reply) {
             answer(&lone_command::of(entry.owner).become_request(*this, position), reply);
             return;
         case sessions::slot_kind::large:
-            if (!mux_.sent(entry)) give_back_lent();
+            if (!mux_.sent(entry)) give_back_bytes();
             answer(entry.owner, reply);
             return;
         case sessions::slot_kind::part:
@@ -267,7 +253,7 @@ bool connection::taken_by_listener(reply_view reply) {
 }
 
 void connection::resume() {
-    // the thread in read_alone() will parse the data
+    // the thread in block_for() will parse the data
     if (!std::exchange(paused_, false) || state_ != state::ready || alone_) return;
     const auto self = shared_from_this();  // the connection may be released when it ends
     // Not await_readable(): data that TLS has already taken from the socket does not wake the event loop.
@@ -290,6 +276,7 @@ void connection::too_large() noexcept {
 // @param is_reply  false: it is a push, which belongs to no request
 void connection::unreadable(const error& why, const error& whole, bool is_reply) noexcept {
     complete_bare();
+    borrowed_.give_back(out_);  // the first request ends before the connection does
     // The request that this reply belongs to is not retried: it would get the same reply again, which may be too large.
     if (is_reply && !mux_.empty() && !skipper_) {
         // In a transaction, this may be one of the earlier replies. The reply to EXEC will not arrive any more.
@@ -331,7 +318,7 @@ bool connection::get_past_reply() {
 
 void connection::refuse_reply() {
     const auto entry = mux_.match();
-    if (entry.kind() == sessions::slot_kind::large && !mux_.sent(entry)) give_back_lent();
+    if (entry.kind() == sessions::slot_kind::large && !mux_.sent(entry)) give_back_bytes();
     if (entry.owner != nullptr) {
         limit_.leave(entry.owner->bytes_.size());
         context_.unreadable(*entry.owner, error{errc::protocol_error,

@@ -66,7 +66,7 @@ void connection::take_text() {
     if (entry.kind() == sessions::slot_kind::lone || entry.kind() == sessions::slot_kind::awaited) {
         whose = &lone_command::of(entry.owner).become_request(*this, position);
     } else if (entry.kind() == sessions::slot_kind::large && !mux_.sent(entry)) {
-        give_back_lent();
+        give_back_bytes();
     }
     if (whose == nullptr) return;  // given up meanwhile
     limit_.leave(whose->bytes_.size());

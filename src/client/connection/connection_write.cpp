@@ -79,7 +79,7 @@ void connection::tell(std::string_view bytes) {
 // If no part of the request was passed to the socket, it is not sent any more. Otherwise the rest must be sent, too,
 // and counts until then.
 bool connection::abandon(request& r) noexcept {
-    if (lends_ && r.place_ == request::place::in_flight) give_back_lent();
+    if (r.place_ == request::place::in_flight) give_back_bytes();
     limit_.leave(r.bytes_.size());
     if (r.place_ != request::place::in_flight) {
         queued_[r.position_] = nullptr;

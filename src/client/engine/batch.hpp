@@ -82,9 +82,6 @@ class batch final : private clients::timed, private clients::bare_requests {
     // Tells the observer of the next `count` replies.
     void tell_answered(const sessions::multiplexer<clients::request>& due, std::size_t count,
                        routing::node_id by) const noexcept;
-    // In parts, of which `r` need not be one.
-    [[nodiscard]] static std::size_t distance(const clients::request* first, const clients::request* r) noexcept;
-    // At least size_ if the request belongs to another pipeline.
     [[nodiscard]] std::size_t index_of(const clients::request* r) const noexcept;
 
     stored take_replies(const clients::connection& from, std::string_view unread, const resp::decoder& decoder,

@@ -2,6 +2,7 @@
 // have no state of their own until something else happens to them: see bare_requests.hpp.
 #include <algorithm>
 #include <cstdint>
+#include <iterator>
 #include <new>
 #include <span>
 #include <utility>
@@ -10,6 +11,21 @@
 #include "client/engine/batch_part.hpp"
 
 namespace valkeyxx::detail {
+
+namespace {
+
+template <class Part>
+bool is_in(std::span<const Part> parts, const Part* one) noexcept {
+    return reinterpret_cast<std::uintptr_t>(one) - reinterpret_cast<std::uintptr_t>(parts.data()) < parts.size_bytes();
+}
+
+template <class Part>
+std::size_t index_in(std::span<const Part> parts, const Part* one) noexcept {
+    // NOLINTNEXTLINE(bugprone-pointer-arithmetic-on-polymorphic-object): the class is final
+    return static_cast<std::size_t>(one - parts.data());
+}
+
+}  // namespace
 
 // Writes such commands. While it does, the connections and the engine do not know of them yet.
 class batch::bare_writer {
@@ -29,11 +45,9 @@ class batch::bare_writer {
     }
 
   private:
-    // The node of a command that can do without a request; otherwise no_node.
-    static routing::node_id node_for(const pipeline::entry& entry, const routing::router& router) noexcept {
-        const bool plain = entry.facts.route == key_route::slot && entry.facts.how == handling::ordinary &&
-                           entry.target == 0 && !entry.options.any();
-        return plain ? router.primary(entry.facts.slot) : routing::no_node;
+    // Whether the command can do without a request.
+    static bool is_plain(const pipeline::entry& entry) noexcept {
+        return entry.target == 0 && detail::is_plain(entry.facts, entry.options);
     }
 
     // Writes commands as long as their sinks have room. Nearly all commands take this loop. It has its own copies of
@@ -45,9 +59,12 @@ class batch::bare_writer {
         auto request = std::span{batch_.parts_.get(), batch_.size_}.subspan(first).begin();
         auto result = batch_.out_.place_of(first);
         std::uint64_t number = number_;
+        const bool all_plain = batch_.commands_->all_plain_;
         for (const pipeline::entry& entry : std::span{batch_.commands_->entries_}.subspan(first)) {
-            const routing::node_id node = node_for(entry, router);
-            if (node >= shares.size() || !shares[node].sink.add(*request, {bytes + entry.at, entry.size})) [[unlikely]]
+            if (!all_plain && !is_plain(entry)) break;
+            const routing::node_id node = router.primary(entry.facts.slot);
+            if (node >= shares.size() || !shares[node].sink.add(&*request, {bytes + entry.at, entry.size}, true))
+                [[unlikely]]
                 break;
             result_writer::begin(result++, number++);
             ++request;
@@ -57,13 +74,15 @@ class batch::bare_writer {
 
     // Gives the command's connection a new sink. False: the command needs a request.
     bool open_for(std::size_t index) noexcept {
-        const routing::node_id node = node_for(batch_.commands_->entries_[index], batch_.engine_->router());
+        const pipeline::entry& entry = batch_.commands_->entries_[index];
+        if (!is_plain(entry)) return false;
+        const routing::node_id node = batch_.engine_->router().primary(entry.facts.slot);
         if (node >= batch_.shares_.size()) return false;
         bare_share& to = batch_.shares_[node];
         if (to.checked != batch_.checks_) check(to, node, index);
         if (!to.open) return false;
         if (to.has_sink) close_sinks();  // it is full, or at the end of the multiplexer's ring
-        to.sink = to.on->open_sink();
+        to.sink = to.on->open_sink(sessions::slot_kind::bare);
         to.has_sink = true;
         to.opened_before = std::exchange(opened_, &to);
         return true;
@@ -118,38 +137,35 @@ bool batch::may_write_bare(std::size_t first) const noexcept {
     return engine_->takes_bare(size_ - first, commands_->bytes_.size() - commands_->entries_[first].at);
 }
 
-std::size_t batch::distance(const clients::request* first, const clients::request* r) noexcept {
-    return (reinterpret_cast<std::uintptr_t>(r) - reinterpret_cast<std::uintptr_t>(first)) / sizeof(part);
-}
-
 std::size_t batch::index_of(const clients::request* r) const noexcept {
-    return distance(parts_.get(), r);
+    return index_in<part>({parts_.get(), size_}, static_cast<const part*>(r));
 }
 
 auto batch::take_replies(const clients::connection& from, std::string_view unread, const resp::decoder& decoder,
                          const sessions::multiplexer<clients::request>& due) noexcept -> stored {
     // If commands of this pipeline wait for a retry, a reply can mean more: see part::on_reply().
     if (caller_->waiting != 0) return {};
-    const pipeline::entry* const entries = commands_->entries_.data();
-    const clients::request* const first = parts_.get();
-    const std::size_t commands = size_;
+    const std::span<const part> own{parts_.get(), size_};
     const auto results = out_.place_of(0);
     const auto awaited = due.first_entries();
     auto next = awaited.begin();
     std::string_view rest = unread;
     std::size_t offset = out_.appended();
-    std::size_t request_bytes = 0;
     for (; next != awaited.end() && next->kind() == sessions::slot_kind::bare; ++next) {
-        const std::size_t index = distance(first, next->owner);
-        if (index >= commands) break;
+        const auto* const whose = static_cast<const part*>(next->owner);
+        if (!is_in(own, whose)) break;  // it belongs to the next pipeline
+        const std::size_t index = index_in(own, whose);
         resp::node reply;
         const std::size_t size = decoder.parse_value(rest, reply);
         if (size == 0) break;
         result_writer::refer(results + index, offset, reply);
-        request_bytes += entries[index].size;
         rest.remove_prefix(size);
         offset += size;
     }
+    if (next == awaited.begin()) return {};
+    // The requests follow each other in the stream. The multiplexer does not know where the first one begins.
+    const std::size_t request_bytes = commands_->entries_[index_of(awaited.front().owner)].size +
+                                      static_cast<std::size_t>(std::prev(next)->end() - awaited.front().end());
     const stored done{.replies = static_cast<std::size_t>(next - awaited.begin()),
                       .bytes = unread.size() - rest.size(),
                       .request_bytes = request_bytes};

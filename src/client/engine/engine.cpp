@@ -550,6 +550,7 @@ void engine::fail(request& r, const error& why, executed ran) noexcept {
 }
 
 void engine::close() noexcept {
+    start_staged();
     if (std::exchange(closed_, true)) return;
     admission_.close();
     updater_->stop();

@@ -31,7 +31,10 @@
 #include "client/engine/reply_barriers.hpp"
 #include "client/engine/retry_queue.hpp"
 #include "client/engine/scatter.hpp"
+#include "client/engine/staged_commands.hpp"
+#include "client/engine/staged_writer.hpp"
 #include "client/engine/stalled_connection_check.hpp"
+#include "client/engine/starting.hpp"
 #include "client/engine/subscription_service.hpp"
 #include "client/engine/topology_updater.hpp"
 #include "command/table.hpp"
@@ -59,7 +62,7 @@ struct completing : boost::intrusive::list_base_hook<> {
     std::uint64_t round = 0;
     bool has_loop = true;  // run() of the event loop can throw their exceptions
     boost::intrusive::list<completion> left;
-    std::unique_ptr<base::bytes> replies;  // of those that are lone commands
+    std::unique_ptr<lone_replies> replies;  // of those that are lone commands
 };
 
 class engine final : public connection_context, private retry_queue::owner {
@@ -74,7 +77,20 @@ class engine final : public connection_context, private retry_queue::owner {
     [[nodiscard]] std::shared_ptr<engine> self() { return std::static_pointer_cast<engine>(weak_from_this().lock()); }
     [[nodiscard]] std::weak_ptr<engine> weak_self() { return self(); }
 
+    /// For a lone command of an asynchronous client that is called now.
+    [[nodiscard]] io::time_point lone_deadline() const noexcept {
+        return (exact_times_ ? io::clock::now() : io::recent_time()) + lone_timeout_;
+    }
+    /// Where a callback may leave such a command.
+    [[nodiscard]] staged_commands& staged() noexcept { return staged_; }
+
     // All functions below require the lock.
+
+    /// Starts the staged commands, if there are any.
+    void start_staged() noexcept {
+        if (!staged_.empty()) [[unlikely]]
+            start_all_staged();
+    }
 
     /// Starts a request. Its owner may get the result before this returns. Inlined, because every command takes this
     /// path.
@@ -110,12 +126,12 @@ class engine final : public connection_context, private retry_queue::owner {
     /// @param began  if the observer wants commands
     void complete_bare(request& r, std::uint64_t number, connection* on, std::uint64_t position,
                        io::time_point began) const noexcept;
-    /// Starts a command that needs nothing but its reply: see lone_command.hpp. False: it needs a request. This is so
-    /// unless the connection for its slot is ready, and nothing else concerns the command. Requires engine_lone.hpp.
-    [[nodiscard]] inline bool start_lone(lone_command& c) noexcept;
+    /// Starts a command that needs nothing but its reply: see lone_command.hpp. It becomes a request unless the
+    /// connection for its slot is ready, and nothing else concerns the command. Requires engine_lone.hpp.
+    inline void start_lone(async_command& c) noexcept;
     /// The same for a thread that waits, if no other one does and nothing else is in progress. Returns the connection
     /// whose replies the thread must read; nullptr: nothing was sent.
-    [[nodiscard]] inline connection* start_awaited(lone_command& c) noexcept;
+    [[nodiscard]] inline connection* start_awaited(awaited_command& c) noexcept;
     /// Sets the state that submit() would have given to a request, whose command and deadline are set. Before, it was
     /// a lone command.
     void complete_lone(request& r, std::uint64_t number, connection& on, std::uint64_t position) noexcept {
@@ -213,7 +229,7 @@ class engine final : public connection_context, private retry_queue::owner {
     /// Adds the command's name, its node and the number of attempts to an error.
     [[nodiscard]] error with_circumstances(const request& r, const error& why, executed ran) const noexcept;
     /// The same for the reply to a lone command, which cannot be decoded.
-    [[nodiscard]] error with_circumstances(const lone_command& c, const error& why) const noexcept;
+    [[nodiscard]] error with_circumstances(const lone_command& c, routing::node_id by, const error& why) const noexcept;
     /// Tells the observer of commands without a request that were answered together. Requires wants_commands().
     void tell_answered(const command_facts& each, std::size_t count, routing::node_id by,
                        std::chrono::nanoseconds took) const noexcept;
@@ -373,12 +389,20 @@ class engine final : public connection_context, private retry_queue::owner {
     }
 
   private:
-    // The shared connection for a command that can do without a request; nullptr: there is none, or the command cannot.
-    [[nodiscard]] inline connection* connection_for(const lone_command& c) const noexcept;
+    // The shared connection for the command. nullptr: there is none, or not takes_bare().
+    [[nodiscard]] inline connection* connection_for(const lone_command& c, std::size_t commands,
+                                                    std::size_t bytes) const noexcept;
+    inline void write_lone(async_command& c) noexcept;
+    void watch_deadline(const async_command& c) noexcept {
+        if (!lone_deadlines_.scheduled()) [[unlikely]]
+            lone_deadlines_.begin(c.deadline());
+    }
+    void start_all_staged() noexcept;
 
     friend class exclusive_pool;
     friend class scatter;
     friend class once_call;
+    friend class staged_writer;
 
     static constexpr std::size_t place_of(routing::node_id node, bool reading) noexcept {
         return std::size_t{node} * 2 + (reading ? 1 : 0);
@@ -562,32 +586,11 @@ class engine final : public connection_context, private retry_queue::owner {
         if (r.substitute_) [[unlikely]]
             retire(std::move(r.substitute_));
     }
-    // A request that outlives() starts. Meanwhile others may be started, and this one may be started again.
-    class starting {
-      public:
-        starting(engine& e, const request& r) noexcept
-            : engine_{e}, who_{&r}, outer_{std::exchange(e.starting_, this)} {}
-        starting(const starting&) = delete;
-        starting& operator=(const starting&) = delete;
-        ~starting() { engine_.starting_ = outer_; }
-
-        void ended(const request& r) noexcept {
-            for (starting* s = this; s != nullptr; s = s->outer_) {
-                if (s->who_ == &r) s->who_ = nullptr;
-            }
-        }
-        [[nodiscard]] bool is_over() const noexcept { return who_ == nullptr; }
-
-      private:
-        engine& engine_;
-        const request* who_;  // nullptr: it has ended
-        starting* outer_;
-    };
     // Calls start(), which sends the request or ends it. False: it has ended. Its caller may have returned then,
     // without waiting for the lock, and the request may be gone.
     template <class Start>
     [[nodiscard]] bool outlives(request& r, Start start) {
-        const starting here{*this, r};
+        const starting here{starting_, r};
         r.at_end_ |= request::tell_starter;
         start();
         return !here.is_over();
@@ -604,7 +607,8 @@ class engine final : public connection_context, private retry_queue::owner {
     // The policy of the client, or of the command if it has its own.
     [[nodiscard]] routing::retry_policy policy_for(const request& r) const noexcept;
 
-    // One timer for the deadlines of all lone commands. Those on one connection have their deadlines in their order.
+    // One timer for the deadlines of all lone commands. Those on one connection have their deadlines in their order,
+    // except that one may be late by the time that its thread has waited for the lock.
     class lone_deadlines final : public timed {
       public:
         explicit lone_deadlines(engine& of) noexcept : of_{of} {}
@@ -638,6 +642,8 @@ class engine final : public connection_context, private retry_queue::owner {
 
     std::vector<std::shared_ptr<connection>> connections_;  // indexed by place_of(); null: never needed
     flush_queue dirty_;
+    staged_commands staged_;
+    staged_writer staged_writer_{*this};
     retry_queue waiting_{*this, timers_};
     reply_barriers barriers_;
     boost::intrusive::list<pause, boost::intrusive::constant_time_size<false>> pauses_;
@@ -675,7 +681,7 @@ class engine final : public connection_context, private retry_queue::owner {
 
 class engine::visit {
   public:
-    explicit visit(engine& e) : engine_{e}, lock_{e.mutex()} {}
+    explicit visit(engine& e) : engine_{e}, lock_{e.mutex()} { e.start_staged(); }
     visit(const visit&) = delete;
     visit& operator=(const visit&) = delete;
     [[gnu::always_inline]] ~visit() {

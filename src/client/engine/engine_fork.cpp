@@ -15,6 +15,7 @@ namespace valkeyxx::clients {
 void engine::became_inherited() noexcept {
     std::construct_at(&mutex_);  // a thread that does not exist here may have locked it
     std::construct_at(&sight_->mutex);
+    staged_.inherit();
     if (std::exchange(inherited_, true)) return;  // a child of the child
     closed_ = true;
     flush_posted_ = true;            // nothing is ever posted to the loop

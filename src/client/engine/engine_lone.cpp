@@ -31,6 +31,11 @@ void engine::complete_bare(request& r, std::uint64_t number, connection* on, std
     r.place_ = request::place::in_flight;
 }
 
+void engine::start_all_staged() noexcept {
+    called(lone_deadline() - lone_timeout_);
+    staged_writer_.start_all(staged_.take());
+}
+
 void engine::lone_deadlines::begin(io::time_point first) noexcept {
     of_.timers_.add(*this, first);
 }
@@ -43,8 +48,8 @@ void engine::lone_deadlines::on_due(io::time_point now) noexcept {
     if (next != io::time_point::max()) of_.timers_.add(*this, next);
 }
 
-error engine::with_circumstances(const lone_command& c, const error& why) const noexcept try {
-    return why.with(request_name(*c.facts().info, c.bytes()), router_.at(c.answered_by()).text(), 1, executed::yes);
+error engine::with_circumstances(const lone_command& c, routing::node_id by, const error& why) const noexcept try {
+    return why.with(request_name(*c.facts().info, c.bytes()), router_.at(by).text(), 1, executed::yes);
 } catch (const std::bad_alloc&) {
     return error{{.code = why.which(), .executed = executed::yes}};
 }

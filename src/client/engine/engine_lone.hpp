@@ -10,30 +10,33 @@
 
 namespace valkeyxx::clients {
 
-[[gnu::always_inline]] inline connection* engine::connection_for(const lone_command& c) const noexcept {
-    const command_facts& facts = c.facts();
-    if (facts.route != key_route::slot || facts.how != handling::ordinary || !takes_bare(1, c.bytes().size()))
-        return nullptr;
-    const std::size_t place = place_of(router_.primary(facts.slot), false);  // no_node is behind all connections
+[[gnu::always_inline]] inline connection* engine::connection_for(const lone_command& c, std::size_t commands,
+                                                                 std::size_t bytes) const noexcept {
+    if (!takes_bare(commands, bytes)) return nullptr;
+    const std::size_t place = place_of(router_.primary(c.facts().slot), false);  // no_node is behind all connections
     return place < connections_.size() ? connections_[place].get() : nullptr;
 }
 
-[[gnu::always_inline]] inline bool engine::start_lone(lone_command& c) noexcept {
-    connection* const on = connection_for(c);
-    if (on == nullptr) return false;
-    called(exact_times_ ? io::clock::now() : io::recent_time());
-    if (!on->add_lone(c)) return false;
-    const auto deadline = called_at_ + lone_timeout_;
-    c.started(count_bare(1, c.bytes().size()), deadline);
-    if (!lone_deadlines_.scheduled()) [[unlikely]]
-        lone_deadlines_.begin(deadline);
-    return true;
+[[gnu::always_inline]] inline void engine::write_lone(async_command& c) noexcept {
+    const std::string_view bytes = c.bytes();
+    connection* const on = connection_for(c, 1, bytes.size());
+    if (on == nullptr || !on->add_lone(c, bytes)) [[unlikely]]
+        return c.submit_as_request();
+    c.started(count_bare(1, bytes.size()), bytes.size());
+    watch_deadline(c);
 }
 
-[[gnu::always_inline]] inline connection* engine::start_awaited(lone_command& c) noexcept {
-    connection* const on = connection_for(c);
-    if (on == nullptr || !quiet() || !at_rest() || !on->send_awaited(c)) return nullptr;
-    c.started(count_bare(1, c.bytes().size()), called_at_ + config_.command_timeout);
+[[gnu::always_inline]] inline void engine::start_lone(async_command& c) noexcept {
+    called(c.deadline() - lone_timeout_);
+    write_lone(c);
+}
+
+[[gnu::always_inline]] inline connection* engine::start_awaited(awaited_command& c) noexcept {
+    if (!quiet() || !at_rest()) return nullptr;
+    const std::string_view bytes = c.bytes();
+    connection* const on = connection_for(c, 1, bytes.size());
+    if (on == nullptr || !on->send_awaited(c, bytes)) return nullptr;
+    c.started(count_bare(1, bytes.size()), bytes.size());
     return on;
 }
 

@@ -250,6 +250,7 @@ auto asked(const std::shared_ptr<clients::weak_engine>& of, Ask ask)
     clients::engine* const there = of->there;
     if (there == nullptr) return {};
     const std::lock_guard lock{there->mutex()};
+    there->start_staged();  // so that they count
     return ask(*there);
 }
 

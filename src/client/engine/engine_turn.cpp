@@ -88,6 +88,7 @@ void engine::end_turn(std::unique_lock<std::mutex>& lock) noexcept {
         while (!completions_.empty() && !completing_here()) run_completions(lock);
         return;
     }
+    start_staged();  // of another thread, whose callback may take long
     int rounds = 0;
     while (!completions_.empty() || !dirty_.empty() || !retired_.empty() || !retired_connections_.empty() ||
            somebody_can_go()) {
@@ -120,6 +121,7 @@ void engine::run_completions(std::unique_lock<std::mutex>& lock) {
     here.replies.swap(replies_);
     completing_.push_back(here);
     ++completing_rounds;
+    const bool stages = !closed_ && !nothing_is_bare_ && staged_.open();
     lock.unlock();
     while (!here.left.empty()) {
         completion& c = here.left.front();
@@ -132,6 +134,8 @@ void engine::run_completions(std::unique_lock<std::mutex>& lock) {
         }
     }
     lock.lock();
+    start_staged();
+    if (stages) staged_.close();
     if (here.replies && !replies_) reuse_replies(std::move(here.replies));
     --completing_rounds;
     completing_.erase(completing_.iterator_to(here));
@@ -149,7 +153,9 @@ void engine::leave_to_loop(std::exception_ptr why) noexcept {
 // If a completion closes the client, those that this thread has not run yet must run before the client is gone.
 void engine::take_back_completions() noexcept {
     for (completing& c : completing_) {
-        if (c.thread == std::this_thread::get_id()) completions_.splice(completions_.end(), c.left);
+        if (c.thread != std::this_thread::get_id()) continue;
+        completions_.splice(completions_.end(), c.left);
+        if (c.replies) c.replies->spare_in_use = true;
     }
 }
 

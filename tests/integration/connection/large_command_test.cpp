@@ -1,12 +1,16 @@
 // Commands that are sent from where they are, whatever ends them meanwhile.
 #include <gtest/gtest.h>
 
+#include <array>
 #include <future>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include <boost/asio/bind_cancellation_slot.hpp>
+#include <boost/asio/cancellation_signal.hpp>
+#include <boost/asio/io_context.hpp>
 #include <boost/asio/use_future.hpp>
 
 #include "integration/client_world.hpp"
@@ -123,6 +127,72 @@ TEST(large_command, whose_server_ends_is_lost_or_tried_again) {
     mortal.restart();
     EXPECT_TRUE(done.get());
     EXPECT_EQ(waiting.execute(get("k")), value('x'));
+}
+
+// Sizes around each limit at which the connection treats a request in another way.
+constexpr std::array<std::size_t, 9> medium_sizes{10, 16'300, 16'400, 20'000, 5, 70'000, 200'000, 262'100, 300'000};
+
+std::string medium(std::size_t i) {
+    std::string text(medium_sizes[i % medium_sizes.size()], static_cast<char>('a' + i % 26));
+    return text += std::to_string(i);
+}
+
+TEST(medium_commands, arrive_as_they_are_also_if_the_socket_accepts_only_a_part) {
+    constexpr std::size_t many = 200;  // 19 MB
+    valkey_server& server = world<servers>().one;
+    client waiting{settings()};
+    async_client started{settings()};
+    for (const bool paused : {false, true}) {
+        started.execute(flushall(), use_future).get();
+        if (paused) server.pause();
+        std::vector<std::future<bool>> all;
+        all.reserve(many);
+        for (std::size_t i = 0; i < many; ++i)
+            all.push_back(started.execute(set(std::to_string(i), medium(i)), use_future));
+        if (paused) server.resume();
+        for (auto& each : all) each.get();
+        for (std::size_t i = 0; i < many; ++i) ASSERT_TRUE(waiting.execute(get(std::to_string(i))) == medium(i)) << i;
+    }
+
+    pipeline batch;
+    for (std::size_t i = 0; i < many; ++i) batch.add(set(std::to_string(i), medium(i + 1)));
+    EXPECT_TRUE(waiting.execute(batch).ok());
+    for (std::size_t i = 0; i < many; ++i) ASSERT_TRUE(waiting.execute(get(std::to_string(i))) == medium(i + 1)) << i;
+    EXPECT_EQ(started.statistics().disconnects + waiting.statistics().disconnects, 0U);
+    waiting.execute(flushall());
+}
+
+// The first one is not removed from the buffer, since it is the oldest. So it is sent, although its memory is gone.
+TEST(medium_commands, that_are_cancelled_before_the_write_spoil_nothing) {
+    boost::asio::io_context loop;
+    async_client started{loop, settings()};
+    int ended = 0;
+    const auto run_until = [&](int calls) {
+        while (ended != calls) loop.run_one();
+    };
+    started.execute(flushall(), [&](const auto& /*done*/) { ++ended; });
+    run_until(1);
+
+    std::array<boost::asio::cancellation_signal, 4> stops;
+    const auto text = [](std::size_t i) { return std::string(30'000, static_cast<char>('a' + i)); };
+    for (std::size_t i = 0; i < stops.size(); ++i) {
+        const auto check = [&ended, i](const result<bool>& r) {
+            EXPECT_TRUE(i % 2 == 0 ? !r && r.error() == errc::cancelled : r.has_value()) << i;
+            ++ended;
+        };
+        started.try_execute(set(std::to_string(i), text(i)),
+                            boost::asio::bind_cancellation_slot(stops[i].slot(), check));
+    }
+    stops[0].emit(boost::asio::cancellation_type::terminal);
+    stops[2].emit(boost::asio::cancellation_type::terminal);
+    run_until(5);
+
+    client waiting{settings()};
+    for (std::size_t i = 0; i < stops.size(); ++i) {
+        const auto stored = waiting.execute(get(std::to_string(i)));
+        EXPECT_TRUE(stored == text(i) || (i % 2 == 0 && !stored)) << i;
+    }
+    waiting.execute(flushall());
 }
 
 TEST(large_command, is_not_copied_to_be_sent) {

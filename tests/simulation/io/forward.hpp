@@ -5,6 +5,7 @@ namespace valkeyxx::io {
 
 class context;
 class timer;
+struct transfer;
 class stream;
 
 }  // namespace valkeyxx::io

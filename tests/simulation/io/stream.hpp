@@ -62,6 +62,8 @@ class stream {
 
     transfer read(std::span<char> into) noexcept;
     transfer write(std::string_view bytes) noexcept;
+    [[nodiscard]] static bool gathers() noexcept { return true; }
+    transfer write_gathered(std::span<const std::string_view> pieces) noexcept { return write(pieces.front()); }
     [[nodiscard]] static std::size_t promised() noexcept { return 0; }
     transfer read_blocking(std::span<char> into) noexcept { return read(into); }
 

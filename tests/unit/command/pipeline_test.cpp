@@ -56,8 +56,9 @@ TEST(pipeline, keeps_its_bytes_when_they_grow_or_are_copied) {
     std::string expected;
     for (std::size_t size = 0; size < 150; ++size) {
         const std::string more(size, static_cast<char>('a' + size % 26));
-        bytes.make_room(more.size());
-        bytes.append_in_room(more);
+        const std::string padded = more + std::string(detail::padded_size, '-');
+        bytes.reserve(bytes.size() + size);
+        bytes.append_in_room(size % 2 == 0 ? more : std::string_view{padded}.substr(0, size), size % 2 != 0);
         expected += more;
         assigned = bytes;
         ASSERT_EQ(text_of(bytes), expected);
@@ -66,8 +67,8 @@ TEST(pipeline, keeps_its_bytes_when_they_grow_or_are_copied) {
     }
     const detail::command_bytes moved = std::move(bytes);
     EXPECT_EQ(text_of(moved), expected);
-    bytes.make_room(5);  // a pipeline that was moved from is empty
-    bytes.append_in_room("again");
+    bytes.reserve(5);  // a pipeline that was moved from is empty
+    bytes.append_in_room("again", false);
     EXPECT_EQ(text_of(bytes), "again");
 }
 
