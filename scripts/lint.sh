@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Checks shell scripts with shellcheck, and Python with flake8 and mypy; scripts/lint_exempt.txt lists what is left out.
+# Also has the one rule for C++ that clang-tidy would take long for.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
@@ -13,6 +14,11 @@ files() {
 while read -r file; do
     [[ -f $file ]] || { echo "scripts/lint_exempt.txt: there is no $file; take the line out" && exit 1; }
 done < <(grep -v '^#' scripts/lint_exempt.txt)
+
+mapfile -t cxx < <(files '*.cpp' '*.hpp')
+if grep -nw typedef "${cxx[@]}"; then
+    echo "write 'using name = type;' instead of typedef" && exit 1
+fi
 
 mapfile -t shell < <(files '*.sh' .ci/run)
 shellcheck "${shell[@]}"
