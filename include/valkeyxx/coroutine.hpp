@@ -22,11 +22,7 @@ namespace valkeyxx {
 /// `co_await` returns the `R`, or throws `exception`.
 template <class Client, class R>
 auto co_execute(Client& client, command<R> c) {
-    if constexpr (detail::is_own_client<Client>) {
-        return detail::command_awaiter<R, true>{client, std::move(c)};
-    } else {
-        return detail::awaiter<result<R>, true, Client, command<R>>{client, std::move(c)};
-    }
+    return detail::awaiter_for_command<Client, R, true>{client, std::move(c)};
 }
 
 /// Runs the command on the nodes that `to` selects, and combines their replies.
@@ -50,11 +46,7 @@ auto co_execute(Client& client, transaction t) {
 /// As co_execute(), but `co_await` returns a `result` and does not throw errors.
 template <class Client, class R>
 auto co_try_execute(Client& client, command<R> c) {
-    if constexpr (detail::is_own_client<Client>) {
-        return detail::command_awaiter<R, false>{client, std::move(c)};
-    } else {
-        return detail::awaiter<result<R>, false, Client, command<R>>{client, std::move(c)};
-    }
+    return detail::awaiter_for_command<Client, R, false>{client, std::move(c)};
 }
 
 template <class Client, class R>

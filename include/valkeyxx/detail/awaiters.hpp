@@ -41,6 +41,16 @@ class awaiter_start {
     awaiter_start* outer_;
 };
 
+/// Moves the result of a co_await out of the outcome of its call.
+template <bool Throws, class Outcome>
+auto awaited_value(Outcome& outcome) {
+    if constexpr (Throws) {
+        return std::move(outcome).value();
+    } else {
+        return std::move(outcome);
+    }
+}
+
 /// @tparam Outcome  what the callback of the call gets
 /// @tparam Throws   the result of co_await is the value of the outcome
 template <class Outcome, bool Throws, class Client, class... Sent>
@@ -59,23 +69,13 @@ class [[nodiscard]] awaiter {
         std::apply([&](Sent&... sent) { client_.execute(std::move(sent)..., done); }, sent_);
         return !start.has_taken_over();  // another thread may have resumed the coroutine and destroyed this object
     }
-    auto await_resume() {
-        if constexpr (Throws) {
-            return std::move(*outcome_).value();
-        } else {
-            return *std::move(outcome_);
-        }
-    }
+    auto await_resume() { return awaited_value<Throws>(*outcome_); }
 
   private:
     Client& client_;
     std::tuple<Sent...> sent_;
     std::optional<Outcome> outcome_;
 };
-
-/// False for classes of the user, which may have an execute() of their own.
-template <class Client>
-inline constexpr bool is_own_client = std::is_same_v<Client, async_client> || std::is_same_v<Client, async_cluster>;
 
 /// The same for the most common call, a command of a client. It is the receiver itself, so the call needs no memory
 /// besides the frame of the coroutine.
@@ -97,13 +97,7 @@ class [[nodiscard]] command_awaiter final : private receiver {
         client_.run(sent_.encoded(), nullptr, *this, storage_);
         return !start.has_taken_over();  // another thread may have resumed the coroutine and destroyed this object
     }
-    auto await_resume() {
-        if constexpr (Throws) {
-            return std::move(*outcome_).value();
-        } else {
-            return *std::move(outcome_);
-        }
-    }
+    auto await_resume() { return awaited_value<Throws>(*outcome_); }
 
   private:
     // Lets `outcome_` be decoded in place.
@@ -134,5 +128,11 @@ class [[nodiscard]] command_awaiter final : private receiver {
     std::optional<result<R>> outcome_;
     call_storage storage_;
 };
+
+/// For a command without a target. Classes of the user get the general one: they may have an execute() of their own.
+template <class Client, class R, bool Throws>
+using awaiter_for_command =
+    std::conditional_t<std::is_same_v<Client, async_client> || std::is_same_v<Client, async_cluster>,
+                       command_awaiter<R, Throws>, awaiter<result<R>, Throws, Client, command<R>>>;
 
 }  // namespace valkeyxx::detail

@@ -13,6 +13,7 @@
 #include "client/api/pipeline_split.hpp"
 #include "client/api/split_call.hpp"
 #include "client/api/started_request.hpp"
+#include "client/api/submit_command.hpp"
 #include "client/engine/batch.hpp"
 #include "client/engine/engine_lone.hpp"
 #include "client/engine/result_writer.hpp"
@@ -76,16 +77,7 @@ void start(clients::engine& e, const pipeline& batch, pipeline_result& into, det
 template <class... Ticket>
 [[gnu::noinline]] void start(clients::engine& e, const encoded_command& c, const target* to, bool each,
                              detail::receiver& r, detail::call_storage& storage, Ticket&... ticket) {
-    const auto submit = [&](clients::request& request) {
-        request.set_command(c.bytes(), c.facts());
-        if (c.options().any() && !e.adopt(request, c.options())) [[unlikely]]
-            return;
-        if (to == nullptr) [[likely]] {
-            e.submit(request);
-        } else {
-            e.submit(request, *to, each);
-        }
-    };
+    const auto submit = [&](clients::request& request) { clients::submit_command(e, request, c, to, each); };
     clients::start(e, r, storage, submit, ticket...);
 }
 

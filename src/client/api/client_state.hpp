@@ -10,6 +10,7 @@
 #include "base/brief_error.hpp"
 #include "client/api/awaited_call.hpp"
 #include "client/api/known_nodes.hpp"
+#include "client/api/submit_command.hpp"
 #include "client/api/transaction_receiver.hpp"
 #include "client/api/waiting_batch.hpp"
 #include "client/api/waiting_request.hpp"
@@ -72,16 +73,9 @@ struct client::state {
 
     static auto submission(const encoded_command& c, const target* to, bool each) noexcept {
         return [&c, to, each](clients::engine& e, clients::waiting_request& request) {
-            request.set_command(c.bytes(), c.facts());
-            if (c.options().any()) [[unlikely]] {
-                if (c.facts().how == handling::cached) e.take_news(c.facts());
-                if (!e.adopt(request, c.options())) return;
-            }
-            if (to == nullptr) [[likely]] {
-                e.submit(request);
-            } else {
-                e.submit(request, *to, each);
-            }
+            if (c.options().any() && c.facts().how == handling::cached) [[unlikely]]
+                e.take_news(c.facts());
+            clients::submit_command(e, request, c, to, each);
         };
     }
 

@@ -78,9 +78,7 @@ class engine final : public connection_context, private retry_queue::owner {
     [[nodiscard]] std::weak_ptr<engine> weak_self() { return self(); }
 
     /// For a lone command of an asynchronous client that is called now.
-    [[nodiscard]] io::time_point lone_deadline() const noexcept {
-        return (exact_times_ ? io::clock::now() : io::recent_time()) + lone_timeout_;
-    }
+    [[nodiscard]] io::time_point lone_deadline() const noexcept { return lone_time() + lone_timeout_; }
     /// Where a callback may leave such a command.
     [[nodiscard]] staged_commands& staged() noexcept { return staged_; }
 
@@ -392,6 +390,9 @@ class engine final : public connection_context, private retry_queue::owner {
     // The shared connection for the command. nullptr: there is none, or not takes_bare().
     [[nodiscard]] inline connection* connection_for(const lone_command& c, std::size_t commands,
                                                     std::size_t bytes) const noexcept;
+    [[nodiscard]] io::time_point lone_time() const noexcept {
+        return exact_times_ ? io::clock::now() : io::recent_time();
+    }
     inline void write_lone(async_command& c) noexcept;
     void watch_deadline(const async_command& c) noexcept {
         if (!lone_deadlines_.scheduled()) [[unlikely]]

@@ -32,7 +32,7 @@ void engine::complete_bare(request& r, std::uint64_t number, connection* on, std
 }
 
 void engine::start_all_staged() noexcept {
-    called(lone_deadline() - lone_timeout_);
+    called(lone_time());
     staged_writer_.start_all(staged_.take());
 }
 
