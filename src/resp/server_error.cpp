@@ -71,6 +71,11 @@ errc code_of(std::string_view error_text) noexcept {
     return refused ? errc::authentication_failed : errc::server_error;
 }
 
+bool is_last_reply(std::string_view error_text) noexcept {
+    // The first: a request is above a limit of the server. The second: the server has become a replica.
+    return error_text.starts_with("ERR Protocol error:"sv) || error_text.starts_with("UNBLOCKED force unblock"sv);
+}
+
 std::string without_arguments(std::string_view error_text) {
     // Removes the list of arguments, which may be empty.
     std::string text{error_text.substr(0, error_text.find(", with args beginning with:"sv))};

@@ -15,6 +15,9 @@ namespace valkeyxx::resp {
 /// otherwise `server_error`.
 errc code_of(std::string_view error_text) noexcept;
 
+/// Whether the server closes the connection after this error, and runs nothing else that was sent on it.
+bool is_last_reply(std::string_view error_text) noexcept;
+
 /// Replaces arguments that the server repeats with "...". Covers errors of Valkey up to 9.1 and of Redis up to 7.2,
 /// anywhere in the text: scripts and MIGRATE include errors of others in their own.
 std::string without_arguments(std::string_view error_text);

@@ -313,7 +313,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     static constexpr std::uint8_t by_renewal = 4;
     static constexpr std::uint8_t by_question = 8;
     static constexpr std::uint8_t by_greeting = 16;
-    static constexpr std::uint8_t to_be_replaced = by_renewal | by_greeting;
+    static constexpr std::uint8_t by_last_reply = 32;  // the server is about to close the connection
+    static constexpr std::uint8_t to_be_replaced = by_renewal | by_greeting | by_last_reply;
 
     // Whether the server allows MULTI and EXEC: see connection_transaction.cpp.
     enum class transactions : std::uint8_t { untried, begun, running, allowed };

@@ -8,6 +8,7 @@
 #include "client/connection/connection_awaited.hpp"
 #include "io/large_pages.hpp"
 #include "io/stream.hpp"
+#include "resp/server_error.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -152,6 +153,8 @@ inline void connection::take(reply_view reply) {
         fail(error{errc::protocol_error, "the server sent a reply without a command"});
         return;
     }
+    if (reply.is_error() && ready() && resp::is_last_reply(reply.text())) [[unlikely]]
+        parked_ |= by_last_reply;  // first: the reply may start the next command
     const auto position = mux_.front();
     const auto entry = mux_.match();
     switch (entry.kind()) {

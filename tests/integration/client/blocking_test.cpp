@@ -145,7 +145,8 @@ TEST_P(blocking, command_follows_its_slot_while_it_waits) {
 
 TEST_P(blocking, command_follows_its_primary_through_a_failover) {
     async_cluster c{settings};
-    const int shard = GetParam() - 1;  // voters would refuse a second election in the same one for a while
+    // Voters refuse a second election in a shard for a while, and shard 1 has had one in an earlier test.
+    const int shard = GetParam() == 2 ? 0 : 2;
     const std::string key = key_served_by(nodes(), nodes().primary(shard), "fail");
     auto popped = c.execute(blpop({key}, 0ms), asio::use_future);
     wait_for_blocked(key, 1);

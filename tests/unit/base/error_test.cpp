@@ -129,6 +129,18 @@ TEST(server_error, has_a_code_of_its_own_where_somebody_may_not) {
     for (const auto& [text, code] : known) EXPECT_EQ(resp::read_server_error(text).which(), code) << text;
 }
 
+TEST(server_error, is_the_last_reply_if_the_server_closes_the_connection_after_it) {
+    for (const char* text : {"ERR Protocol error: invalid bulk length", "ERR Protocol error: invalid multibulk length",
+                             "UNBLOCKED force unblock from blocking operation, instance state changed"}) {
+        EXPECT_TRUE(resp::is_last_reply(text)) << text;
+    }
+    for (const char* text :
+         {"UNBLOCKED client unblocked via CLIENT UNBLOCK", "UNBLOCKED the stream key no longer exists",
+          "ERR Protocol version is not an integer or out of range", "ERR unknown command 'ERR Protocol error:'", ""}) {
+        EXPECT_FALSE(resp::is_last_reply(text)) << text;
+    }
+}
+
 TEST(server_error, is_told_without_the_arguments_that_it_repeats) {
     const auto told = [](const char* text) { return resp::without_arguments(text); };
     EXPECT_EQ(told("ERR unknown command 'X', with args beginning with: 'hush' 'hush'"), "ERR unknown command 'X'");
