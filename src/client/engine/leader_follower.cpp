@@ -91,8 +91,8 @@ void leader_follower::finish(waiter& w) noexcept {
     if (w.served_ || (sleeps && has_thread())) {
         // The woken thread starts its next command, and should not have to wait for the lock that this thread holds.
         w.called_ = true;
-        if (called_.empty()) engine_.defer(*this);
-        called_.push_back(w);
+        if (called_.empty() && !reads_replies_) engine_.defer(*this);
+        (reads_replies_ ? answered_ : called_).push_back(w);
     } else if (sleeps) {
         w.wake_.set(io::event::news::done);
     } else if (&w == driver_ && driving_thread_ != std::this_thread::get_id()) {
@@ -102,17 +102,21 @@ void leader_follower::finish(waiter& w) noexcept {
     }
 }
 
-// Called without the lock, after replies have arrived: wakes the callers that they are for.
+// Called without the lock: wakes the callers that were finished while it was held.
 void leader_follower::run() {
     waiters now;
     {
         const std::lock_guard lock{engine_.mutex()};
         now.swap(called_);
     }
+    wake(now, now.size());
+}
+
+void leader_follower::wake(waiters& finished, std::size_t most) noexcept {
     io::wake_group::call together{group_};
-    while (!now.empty()) {
-        waiter& w = now.front();
-        now.pop_front();  // first: `w` may be destroyed as soon as its event is set
+    for (; most != 0 && !finished.empty(); --most) {
+        waiter& w = finished.front();
+        finished.pop_front();  // first: `w` may be destroyed as soon as its event is set
         together.add(w.wake_);
     }
 }
@@ -172,16 +176,31 @@ void leader_follower::begin_errands() {
     together_ = std::max(together_, served_);
 }
 
+void leader_follower::read_replies(std::span<const std::uint32_t> arrived) {
+    const engine::turn replies{engine_};
+    reads_replies_ = true;
+    engine_.watched().read(arrived);
+    reads_replies_ = false;
+    half_of_callers_ = (answered_.size() + served_ + sleepers_.size() + 1) / 2;
+}
+
+// Half of the callers at a time: the servers work on the next commands of one half while the other half runs. Callers
+// on the same processor run during the yield, so their commands share a write. Without it, halves only cost more.
+void leader_follower::wake_answered() noexcept {
+    const bool yields = processor_.allowed();
+    wake(answered_, yields ? half_of_callers_ : answered_.size());
+    if (yields && !errands_.any()) processor_.yield();
+}
+
 // One round of the background thread: what has arrived, what threads have left, and the event loop.
 void leader_follower::serve() {
     watched_connections& connections = engine_.watched();
     const auto arrived = watch_.wait(loop_pause_, [&] {
-        return errands_.any() || connections.has_loop_work() || loop_due_ == io::time_point{} || over_;
+        return errands_.any() || !answered_.empty() || connections.has_loop_work() || loop_due_ == io::time_point{} ||
+               over_;
     });
-    if (!arrived.empty()) {
-        const engine::turn replies{engine_};  // its end wakes the callers, whose next commands share the writes below
-        connections.read(arrived);
-    }
+    if (!arrived.empty()) read_replies(arrived);
+    if (!answered_.empty()) wake_answered();
     if (errands_.any()) {
         const engine::turn commands{engine_};
         begin_errands();
@@ -206,6 +225,7 @@ void leader_follower::serve_while_callers_meet(std::unique_lock<std::mutex>& loc
         lock.unlock();
         const auto until = io::clock::now() + patience;
         while (!over_ && io::clock::now() < until) serve();
+        wake(answered_, answered_.size());
         lock.lock();
     } while (!over_ && together_ > 1);
     engine_.watched().end();

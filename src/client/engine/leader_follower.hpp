@@ -14,7 +14,9 @@
 
 #include <atomic>
 #include <condition_variable>
+#include <cstdint>
 #include <mutex>
+#include <span>
 #include <thread>
 
 #include <boost/intrusive/list.hpp>
@@ -23,6 +25,7 @@
 #include "client/engine/errands.hpp"
 #include "io/context.hpp"
 #include "io/event.hpp"
+#include "io/limited_yield.hpp"
 #include "io/socket_watch.hpp"
 #include "io/thread.hpp"
 
@@ -46,7 +49,7 @@ class waiter : public boost::intrusive::list_base_hook<boost::intrusive::tag<asl
     bool done_ = false;
     bool asleep_ = false;  // in `sleepers_`
     bool woken_ = false;
-    bool called_ = false;  // finished, and woken after the lock is released: was in `called_`
+    bool called_ = false;  // finished, and woken after the lock is released: was in `called_` or `answered_`
     bool served_ = false;  // the background thread does its I/O
 };
 
@@ -125,6 +128,7 @@ class leader_follower final : private completion {
         waiter, boost::intrusive::base_hook<boost::intrusive::list_base_hook<boost::intrusive::tag<asleep_tag>>>>;
 
     void run() override;
+    void wake(waiters& finished, std::size_t most) noexcept;
     bool sleep(std::unique_lock<std::mutex>& lock, waiter& w, io::time_point deadline);
     void drive(std::unique_lock<std::mutex>& lock, waiter& w, io::time_point deadline);
     void pass_on() noexcept;
@@ -133,6 +137,8 @@ class leader_follower final : private completion {
     void serve_while_callers_meet(std::unique_lock<std::mutex>& lock);
     [[nodiscard]] bool finish_errands(std::unique_lock<std::mutex>& lock);
     void serve();
+    void read_replies(std::span<const std::uint32_t> arrived);
+    void wake_answered() noexcept;
     void begin(errand& e);
     void begin_errands();
 
@@ -152,11 +158,15 @@ class leader_follower final : private completion {
     io::time_point loop_due_{};  // when the background thread runs the event loop again
     std::chrono::milliseconds loop_pause_{1};
     errands errands_;
-    std::size_t served_ = 0;          // threads whose errands have started and not ended
-    int meetings_ = 0;                // in a row, without a background thread
-    std::size_t together_ = 0;        // most threads that waited at once since the background thread last checked
-    bool thread_ended_ = true;        // the background thread does not need the lock any more
-    std::atomic<bool> over_ = false;  // end_thread() was called
+    io::limited_yield processor_;
+    waiters answered_;                 // finished, not woken yet; only for the background thread
+    std::size_t half_of_callers_ = 0;  // that waited at the last read
+    bool reads_replies_ = false;       // the background thread has the lock, and finish() adds to `answered_`
+    std::size_t served_ = 0;           // threads whose errands have started and not ended
+    int meetings_ = 0;                 // in a row, without a background thread
+    std::size_t together_ = 0;         // most threads that waited at once since the background thread last checked
+    bool thread_ended_ = true;         // the background thread does not need the lock any more
+    std::atomic<bool> over_ = false;   // end_thread() was called
 };
 
 }  // namespace valkeyxx::clients
