@@ -1,4 +1,4 @@
-// src/client/engine/leader_follower.cpp as it is, with its threads in every order up to two preemptions: whoever reads
+// The class leader_follower as it is, with its threads in every order up to two preemptions: whoever reads
 // a reply wakes the caller it belongs to, and nobody is left behind when the I/O changes hands.
 #include <gtest/gtest.h>
 
@@ -19,11 +19,13 @@ class command final : public request, public waiter {
   public:
     command(leader_follower& of, connection& on) : request{far_away}, of_{of}, on_{on} {}
     [[nodiscard]] int replies() const { return replies_; }
+    [[nodiscard]] io::time_point replied_at() const { return replied_at_; }
     void submit() { on_.submit(*this); }
 
   private:
     void on_reply() override {
         ++replies_;
+        replied_at_ = io::clock::now();
         of_.finish(*this);
     }
     connection* awaited() noexcept override { return replies_ == 0 ? &on_ : nullptr; }
@@ -31,6 +33,7 @@ class command final : public request, public waiter {
     leader_follower& of_;
     connection& on_;
     int replies_ = 0;
+    io::time_point replied_at_;
 };
 
 struct world {
@@ -41,7 +44,10 @@ struct world {
         command c{hands, its_engine.at(node)};
         run(c);
         if (c.replies() != 1) model::running().fail(std::to_string(c.replies()) + " replies to a command");
-        if (io::clock::now() >= far_away) model::running().fail("a caller has slept on although its reply had come");
+        // Time only passes while no thread can go on.
+        if (io::clock::now() >= far_away || io::clock::now() != c.replied_at()) {
+            model::running().fail("a caller has slept on although its reply had come");
+        }
     }
     void run(command& c) {
         if (hands.takes_errands()) {
@@ -190,6 +196,37 @@ TEST(a_thread_with_a_command_that_blocks, takes_errands_again_when_callers_meet_
             w.hands.end_thread();
         });
         all.go();
+    }
+}
+
+// It wakes half of the callers in a round. The replies arrive together, at each time at which that round can be the
+// last.
+TEST(a_thread_that_ends, wakes_all_whose_replies_it_has_read) {
+    for (model::schedule::time replies_at = 398; replies_at < 418; ++replies_at) {
+        model::schedule all{2, 15};
+        model::set_running(&all);
+        while (all.next()) {
+            world w{1, 1};
+            w.its_engine.at(0).block(true);
+            int left = 3;
+            for (int i = left; i != 0; --i) {
+                all.add("caller " + std::to_string(i), [&] {
+                    w.call(0);
+                    --left;
+                });
+            }
+            bool over = false;
+            all.add("the server", [&] { w.its_engine.serve(over, 0); });
+            all.add("who destroys the client", [&] {
+                all.pause(
+                    "the time for the replies", [] { return false; }, replies_at);
+                w.its_engine.at(0).block(false);
+                all.pause("the callers", [&] { return left == 0; });
+                over = true;
+                w.hands.end_thread();
+            });
+            all.go();
+        }
     }
 }
 

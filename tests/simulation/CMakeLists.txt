@@ -9,7 +9,7 @@ set(pure_modules valkeyxx_part_logic valkeyxx_part_commands valkeyxx_part_setup)
 
 file(GLOB_RECURSE client CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/client/*.cpp)
 # The public interfaces need a real event loop or threads; the simulation is an interface of its own.
-list(FILTER client EXCLUDE REGEX "/api/|/leader_follower\\.cpp$")
+list(FILTER client EXCLUDE REGEX "/api/|/leader_follower")
 add_library(valkeyxx_client_simulated OBJECT ${client})
 target_include_directories(valkeyxx_client_simulated PUBLIC ${CMAKE_CURRENT_SOURCE_DIR} ${root})
 target_link_libraries(valkeyxx_client_simulated PUBLIC ${pure_modules} Boost::headers)

@@ -1,4 +1,4 @@
-// What leader_follower.cpp needs of an engine, its connections and their event loop, with a server that
+// What leader_follower needs of an engine, its connections and their event loop, with a server that
 // answers one request after the other.
 // It does what src/client does about who reads and who writes; threads are run one at a time (schedule.hpp), and may be
 // changed for another one wherever they would sleep or are without the lock.
