@@ -17,6 +17,7 @@
 #include "integration/all_faces.hpp"
 #include "integration/client_world.hpp"
 #include "support/cluster.hpp"
+#include "support/sanitizer.hpp"
 #include "support/world.hpp"
 
 #include <valkeyxx/asio.hpp>
@@ -117,6 +118,7 @@ TEST_P(cluster_split, values_come_in_the_order_of_the_keys) {
 }
 
 TEST_P(cluster_split, every_slot_at_once_is_not_too_much) {
+    if (thread_sanitizer) GTEST_SKIP() << "other tests use the same threads with less data";
     keys = key_for_each_slot("every:");
     fill();
     client.each(across_slots(mget(views_of(keys))), [&](const auto& r) {

@@ -19,6 +19,7 @@
 #include "integration/client_world.hpp"
 #include "support/cluster.hpp"
 #include "support/memory.hpp"
+#include "support/sanitizer.hpp"
 #include "support/server.hpp"
 #include "support/world.hpp"
 
@@ -65,6 +66,7 @@ class back_pressure : public ::testing::Test {
 };
 
 TEST_F(back_pressure, stopped_server_under_full_load_does_not_fill_the_memory) {
+    if (thread_sanitizer) GTEST_SKIP() << "other tests use the same threads with less data";
     config c = settings();
     c.max_bytes_in_flight = 64U << 20U;
     // It must not be given up: then all would end, and there would be room again.

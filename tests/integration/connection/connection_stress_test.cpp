@@ -20,6 +20,7 @@
 
 #include "integration/proxied_cluster.hpp"
 #include "support/memory.hpp"
+#include "support/sanitizer.hpp"
 
 #include <valkeyxx/asio.hpp>
 
@@ -313,6 +314,7 @@ TEST_F(connection_stress, a_hundred_thousand_that_wait_for_a_connection_end_on_t
 }
 
 TEST_F(connection_stress, node_that_swallows_everything_does_not_fill_the_memory) {
+    if (thread_sanitizer) GTEST_SKIP() << "other tests use the same threads with less data";
     // Not stretched: what is given in the time that it takes to notice must be little of the whole.
     settings.command_timeout = 100ms;
     settings.connect_timeout = 300ms;
