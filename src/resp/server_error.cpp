@@ -18,6 +18,15 @@ constexpr std::array refusals_of_credentials{
     "ERR wrong number of arguments for 'auth'"sv,  // with a user name, to a server without users
 };
 
+// Whole sentences, since a script may return errors that begin with the same words.
+constexpr std::array last_replies{
+    "ERR Protocol error: invalid bulk length"sv,  // above proto-max-bulk-len
+    "ERR Protocol error: invalid multibulk length"sv,
+    "ERR Protocol error: unauthenticated bulk length"sv,  // lower limits apply before AUTH
+    "ERR Protocol error: unauthenticated multibulk length"sv,
+    "UNBLOCKED force unblock from blocking operation, instance state changed"sv,  // it has become a replica
+};
+
 // One or more arguments are between `opening` and the last `closing` after it. If `closing` is empty, they reach to the
 // end.
 struct repetition {
@@ -72,8 +81,8 @@ errc code_of(std::string_view error_text) noexcept {
 }
 
 bool is_last_reply(std::string_view error_text) noexcept {
-    // The first: a request is above a limit of the server. The second: the server has become a replica.
-    return error_text.starts_with("ERR Protocol error:"sv) || error_text.starts_with("UNBLOCKED force unblock"sv);
+    return std::any_of(last_replies.begin(), last_replies.end(),
+                       [=](std::string_view words) { return error_text.starts_with(words); });
 }
 
 std::string without_arguments(std::string_view error_text) {

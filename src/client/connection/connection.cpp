@@ -168,7 +168,7 @@ void connection::end_for_renewal() noexcept {
 void connection::replace() {
     if ((parked_ & by_renewal) != 0) {
         end_for_renewal();
-    } else if ((parked_ & by_last_reply) != 0) {
+    } else if (has_had_last_reply()) {
         fail(lost_by(std::make_error_code(std::errc::connection_reset)), ended_by::server);
     } else {
         greet_again();

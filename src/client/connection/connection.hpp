@@ -179,6 +179,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     /// Closes the connection. If that is because of renew(), and the name of the server has several addresses, this one
     /// is tried last next time.
     void end_for_renewal() noexcept;
+    /// The server has sent an error after which it closes the connection.
+    [[nodiscard]] bool has_had_last_reply() const noexcept { return (parked_ & by_last_reply) != 0; }
     void unpark() { unpark(by_owner); }
     /// Sends what is queued, as far as the socket accepts it. Requires that the connection was removed from the
     /// flush_queue.

@@ -142,6 +142,8 @@ bool connection::end_reading_alone(const io::transfer& got) {
 }
 
 inline void connection::take(reply_view reply) {
+    if (reply.is_error() && ready() && resp::is_last_reply(reply.text())) [[unlikely]]
+        parked_ |= by_last_reply;  // first: the reply may start the next command
     if (listener_ != nullptr) [[unlikely]] {
         if (taken_by_listener(reply)) return;
     }
@@ -153,8 +155,6 @@ inline void connection::take(reply_view reply) {
         fail(error{errc::protocol_error, "the server sent a reply without a command"});
         return;
     }
-    if (reply.is_error() && ready() && resp::is_last_reply(reply.text())) [[unlikely]]
-        parked_ |= by_last_reply;  // first: the reply may start the next command
     const auto position = mux_.front();
     const auto entry = mux_.match();
     switch (entry.kind()) {

@@ -152,7 +152,7 @@ void exclusive_pool::end(session_binding& session) noexcept {
 }
 
 void exclusive_pool::idle(connection& c) noexcept {
-    if (c.held()) return;
+    if (c.held() || c.has_had_last_reply()) return;
     c.catch_up();
     node_pool& h = pool_of(c);
     const auto found = h.find(c);

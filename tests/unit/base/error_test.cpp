@@ -130,13 +130,14 @@ TEST(server_error, has_a_code_of_its_own_where_somebody_may_not) {
 }
 
 TEST(server_error, is_the_last_reply_if_the_server_closes_the_connection_after_it) {
-    for (const char* text : {"ERR Protocol error: invalid bulk length", "ERR Protocol error: invalid multibulk length",
-                             "UNBLOCKED force unblock from blocking operation, instance state changed"}) {
+    for (const char* text :
+         {"ERR Protocol error: invalid bulk length", "ERR Protocol error: invalid multibulk length",
+          "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)"}) {
         EXPECT_TRUE(resp::is_last_reply(text)) << text;
     }
     for (const char* text :
          {"UNBLOCKED client unblocked via CLIENT UNBLOCK", "UNBLOCKED the stream key no longer exists",
-          "ERR Protocol version is not an integer or out of range", "ERR unknown command 'ERR Protocol error:'", ""}) {
+          "ERR Protocol version is not an integer or out of range", "ERR Protocol error: a script's own words", ""}) {
         EXPECT_FALSE(resp::is_last_reply(text)) << text;
     }
 }
