@@ -7,8 +7,17 @@
 #include <string>
 #include <string_view>
 
+#include "support/sanitizer.hpp"
+
 namespace valkeyxx::testing {
 namespace {
+
+/// Whether it is the run in RESP2 of a test that also runs in RESP3, with the same threads.
+bool repeats_in_resp2(const ::testing::TestInfo& test) {
+    const std::string_view suite = test.test_suite_name();
+    const bool by_protocol = suite.starts_with("resp/") || suite.starts_with("protocols/");
+    return by_protocol && test.value_param() != nullptr && std::string_view{test.value_param()} == "2";
+}
 
 /// A filter that fits the tests of this file and no others.
 std::string tests_of(std::string_view file) {
@@ -19,6 +28,7 @@ std::string tests_of(std::string_view file) {
         for (int k = 0; k < suite.total_test_count(); ++k) {
             const auto& test = *suite.GetTestInfo(k);
             if (std::filesystem::path{test.file()}.stem() != file) continue;
+            if (thread_sanitizer && repeats_in_resp2(test)) continue;
             filter += std::string{suite.name()} + '.' + test.name() + ':';
         }
     }
