@@ -127,6 +127,13 @@ void expect_service_followed(sentinel_set& watched, const config& c, const std::
         EXPECT_EQ(started.execute(get("k"), asio::use_future).get(), value);
         poll_until("the replica to have it", [&] { return reading.execute(get("k")) == value; });
         EXPECT_EQ(watched.primary().admin()({"GET", "k"}), value);
+        // A client that only uses the primary does not ask again for a replica that was not linked yet.
+        poll_until("the client to know the replica", [&] {
+            if (!waiting.topology()->shards()[0].replicas.empty()) return true;
+            waiting.refresh_topology();
+            waiting.execute(get("k"));  // the answer arrives during calls
+            return false;
+        });
         const shard_info shard = waiting.topology()->shards()[0];
         EXPECT_EQ(shard.primary.address, (endpoint{host, watched.primary().secure_port()}));
         ASSERT_EQ(shard.replicas.size(), 1U);
