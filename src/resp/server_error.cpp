@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <span>
 
 namespace valkeyxx::resp {
 namespace {
@@ -59,6 +60,10 @@ constexpr std::array repetitions{
 // If a script does not compile, the text near the error is part of the script.
 constexpr repetition code{" near '", "'"};
 
+bool starts_with_any(std::string_view text, std::span<const std::string_view> beginnings) noexcept {
+    return std::ranges::any_of(beginnings, [text](std::string_view words) { return text.starts_with(words); });
+}
+
 void cut(std::string& text, const repetition& r) {
     const auto at = text.find(r.opening);
     if (at == std::string::npos) return;
@@ -75,14 +80,11 @@ void cut(std::string& text, const repetition& r) {
 
 errc code_of(std::string_view error_text) noexcept {
     if (error_text.starts_with("NOPERM"sv)) return errc::access_denied;
-    const bool refused = std::any_of(refusals_of_credentials.begin(), refusals_of_credentials.end(),
-                                     [=](std::string_view words) { return error_text.starts_with(words); });
-    return refused ? errc::authentication_failed : errc::server_error;
+    return starts_with_any(error_text, refusals_of_credentials) ? errc::authentication_failed : errc::server_error;
 }
 
 bool is_last_reply(std::string_view error_text) noexcept {
-    return std::any_of(last_replies.begin(), last_replies.end(),
-                       [=](std::string_view words) { return error_text.starts_with(words); });
+    return starts_with_any(error_text, last_replies);
 }
 
 std::string without_arguments(std::string_view error_text) {

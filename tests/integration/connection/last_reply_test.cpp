@@ -8,10 +8,12 @@
 #include <string>
 #include <utility>
 
+#include <boost/asio/io_context.hpp>
 #include <boost/asio/use_future.hpp>
 
 #include "integration/client_world.hpp"
 #include "support/fake_server.hpp"
+#include "support/poll.hpp"
 #include "support/resp_text.hpp"
 #include "support/server.hpp"
 
@@ -60,6 +62,22 @@ TEST(last_reply, next_blocking_command_gets_a_new_connection) {
     EXPECT_TRUE(popped->has_value());
 }
 
+TEST(last_reply, command_that_waits_for_the_connection_gets_a_new_one) {
+    fake_server server{closing_late(too_long)};
+    config settings = config_to(server.port());
+    settings.max_exclusive_connections = 1;
+    settings.max_retries = 0;
+    boost::asio::io_context loop{1};
+    async_client c{loop, settings};
+    auto first = c.try_execute(blpop({"q"}, 0ms), boost::asio::use_future);
+    auto second = c.try_execute(blpop({"q"}, 0ms), boost::asio::use_future);
+    while (second.wait_for(0s) != std::future_status::ready) loop.run_one();
+    EXPECT_EQ(first.get().error(), errc::server_error);
+    const auto popped = second.get();
+    ASSERT_TRUE(popped) << popped.error().message();
+    EXPECT_TRUE(popped->has_value());
+}
+
 TEST(last_reply, next_command_gets_a_new_shared_connection) {
     fake_server server{closing_late(too_long)};
     client c{config_to(server.port())};
@@ -90,6 +108,30 @@ TEST(last_reply, command_after_a_value_above_the_limit_of_the_server_runs) {
         ASSERT_TRUE(count) << count.error().message();
         EXPECT_EQ(*count, i);
     }
+}
+
+TEST(last_reply, other_subscriptions_go_on_after_a_channel_above_the_limit_of_the_server) {
+    valkey_server server;
+    server.wait();
+    server.admin()({"CONFIG", "SET", "proto-max-bulk-len", "1mb"});
+    client c{config_to(server.port())};
+    subscriber news = c.subscriber();
+    news.subscribe("news");
+    news.ready().value();
+
+    subscriber other = c.subscriber();
+    other.subscribe(std::string(1'100'000, 'c'));
+    const auto refused = other.ready(stretched(10s));
+    ASSERT_FALSE(refused);
+    EXPECT_EQ(refused.error(), errc::server_error) << refused.error().message().substr(0, 200);
+
+    poll_until("a message", [&] {
+        c.execute(publish("news", "again"));
+        while (const auto m = news.try_next()) {
+            if (m->what == message_kind::message) return true;
+        }
+        return false;
+    });
 }
 
 }  // namespace
