@@ -1,8 +1,10 @@
 // Our asynchronous client, shared by threads that each wait for the result of one command at a time.
+#include <semaphore.h>
+
 #include <atomic>
+#include <cerrno>
 #include <cstddef>
 #include <cstdint>
-#include <semaphore>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -16,6 +18,30 @@
 
 namespace valkeyxx::bench {
 namespace {
+
+// std::binary_semaphore of libstdc++ 12 yields several times before it sleeps, which would be measured instead of the
+// client.
+class semaphore {
+  public:
+    semaphore() {
+        if (::sem_init(&inner_, 0, 0) != 0) die("sem_init failed");
+    }
+    semaphore(const semaphore&) = delete;
+    semaphore& operator=(const semaphore&) = delete;
+    ~semaphore() { ::sem_destroy(&inner_); }
+
+    void release() {
+        if (::sem_post(&inner_) != 0) die("sem_post failed");
+    }
+    void acquire() {
+        while (::sem_wait(&inner_) != 0) {
+            if (errno != EINTR) die("sem_wait failed");
+        }
+    }
+
+  private:
+    sem_t inner_{};
+};
 
 // How a thread gets its results. It outlives the client, whose callback may still be in release() when the thread is
 // already awake.
@@ -33,7 +59,7 @@ class alignas(64) mailbox {
 
   private:
     std::string value_;
-    std::binary_semaphore arrived_{0};
+    semaphore arrived_;
 };
 
 void call_one_by_one(job& j, async_cluster& client, mailbox& results) {
