@@ -1,13 +1,15 @@
 // Something that runs after the engine's lock was released: a completion handler of the user.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 
-#include <boost/intrusive/list.hpp>
+#include <boost/intrusive/slist.hpp>
 
 namespace valkeyxx::clients {
 
-class completion : public boost::intrusive::list_base_hook<boost::intrusive::link_mode<boost::intrusive::normal_link>> {
+class completion
+    : public boost::intrusive::slist_base_hook<boost::intrusive::link_mode<boost::intrusive::normal_link>> {
   public:
     /// The event loop passes exceptions on to its caller.
     virtual void run() = 0;
@@ -16,12 +18,15 @@ class completion : public boost::intrusive::list_base_hook<boost::intrusive::lin
     ~completion() = default;
 };
 
-/// If many commands are in flight, they are not in the fastest cache any more when they end. Loads the beginning of
-/// one.
-/// @param call  may be null
-inline void prefetch_call(const void* call) noexcept {
-    const auto at = reinterpret_cast<std::uintptr_t>(call);
-    // NOLINTBEGIN(performance-no-int-to-ptr): nothing may be added to a null pointer
+using completion_queue = boost::intrusive::slist<completion, boost::intrusive::constant_time_size<false>,
+                                                 boost::intrusive::cache_last<true>>;
+
+/// If many commands are in flight, they are not in the fastest cache any more when they end. Begins to load two cache
+/// lines of one. Any address is harmless.
+/// @param offset  from `call`, in bytes
+inline void prefetch_call(const void* call, std::ptrdiff_t offset = 0) noexcept {
+    const auto at = reinterpret_cast<std::uintptr_t>(call) + static_cast<std::uintptr_t>(offset);
+    // NOLINTBEGIN(performance-no-int-to-ptr): a pointer must stay within its object
     __builtin_prefetch(reinterpret_cast<const void*>(at), 1);
     __builtin_prefetch(reinterpret_cast<const void*>(at + 64), 1);
     // NOLINTEND(performance-no-int-to-ptr)

@@ -290,7 +290,7 @@ class connection_context : public std::enable_shared_from_this<connection_contex
         r.place_ = request::place::nowhere;
     }
 
-    boost::intrusive::list<completion> completions_;
+    completion_queue completions_;
     std::unique_ptr<lone_replies> replies_;  // to lone commands among them
     std::mutex mutex_;
     io::context& loop_;

@@ -100,6 +100,7 @@ class async_command : public lone_command, public completion {
         reply_ = reply;
         reply_.at += static_cast<std::uint32_t>(at);
         by_ = by;
+        prefetch_receiver();
     }
 
   protected:
@@ -113,6 +114,14 @@ class async_command : public lone_command, public completion {
     [[nodiscard]] routing::node_id answered_by() const noexcept { return by_; }
 
   private:
+    // run() will need the receiver, with its command and its handler. They are the members before the call_storage that
+    // this object is in.
+    void prefetch_receiver() const noexcept {
+        constexpr std::ptrdiff_t usual_size = 240;
+        prefetch_call(this, -usual_size);
+        prefetch_call(this, -usual_size + 128);
+    }
+
     lone_replies* among_;
     resp::node reply_;
     routing::node_id by_;

@@ -61,7 +61,7 @@ struct completing : boost::intrusive::list_base_hook<> {
     std::thread::id thread = std::this_thread::get_id();
     std::uint64_t round = 0;
     bool has_loop = true;  // run() of the event loop can throw their exceptions
-    boost::intrusive::list<completion> left;
+    completion_queue left;
     std::unique_ptr<lone_replies> replies;  // of those that are lone commands
 };
 
@@ -672,7 +672,7 @@ class engine final : public connection_context, private retry_queue::owner {
         std::shared_ptr<observer> watcher;
         std::unique_ptr<reply_cache> cache;
         boost::intrusive::list<request> waiting_for_admission;
-        boost::intrusive::list<completion> waiting;
+        completion_queue waiting;
         boost::intrusive::list<completing> running;
         clients::retired<std::unique_ptr<substitute>> retired;
         clients::retired<std::shared_ptr<connection>> retired_connections;

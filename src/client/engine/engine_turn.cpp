@@ -154,7 +154,7 @@ void engine::leave_to_loop(std::exception_ptr why) noexcept {
 void engine::take_back_completions() noexcept {
     for (completing& c : completing_) {
         if (c.thread != std::this_thread::get_id()) continue;
-        completions_.splice(completions_.end(), c.left);
+        completions_.splice_after(completions_.last(), c.left);
         if (c.replies) c.replies->spare_in_use = true;
     }
 }

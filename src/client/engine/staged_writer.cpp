@@ -21,7 +21,10 @@ namespace {
 void staged_writer::start_all(std::span<async_command* const> commands) noexcept {
     const routing::router& router = engine_.router();
     std::size_t bytes = 0;
-    for (const async_command* const c : commands) bytes += c->bytes().size();
+    for (const async_command* const c : commands) {
+        bytes += c->bytes().size();
+        router.prefetch(c->facts().slot);
+    }
     commands_ = commands.size();
     bytes_ = bytes;
     std::uint64_t number = engine_.next_number();
