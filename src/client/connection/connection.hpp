@@ -182,6 +182,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     /// The server has sent an error after which it closes the connection.
     [[nodiscard]] bool has_had_last_reply() const noexcept { return (parked_ & by_last_reply) != 0; }
     void unpark() { unpark(by_owner); }
+    /// A command has been sent, and its reply has not been read.
+    [[nodiscard]] bool awaits_reply() const noexcept { return !mux_.empty() && mux_.sent(mux_.at_front(0)); }
     /// Sends what is queued, as far as the socket accepts it. Requires that the connection was removed from the
     /// flush_queue.
     void flush_marked() noexcept {

@@ -602,6 +602,7 @@ class engine final : public connection_context, private retry_queue::owner {
     void take_back_completions() noexcept;
     void arm_timer() noexcept;
     void post_flush() noexcept;
+    [[nodiscard]] bool flush_can_wait() const noexcept;
     // Whether the engine has no event loop: it belongs to the parent process, or leave_loop() has been called.
     [[nodiscard]] bool alone() const noexcept { return inherited_ || !timer_; }
 
@@ -664,8 +665,9 @@ class engine final : public connection_context, private retry_queue::owner {
     std::vector<connection*> full_;
     starting* starting_ = nullptr;  // the latest one
     bool flush_posted_ = false;
-    bool is_last_ = false;     // each turn runs all completions
-    bool introduced_ = false;  // the observer has its monitor
+    bool flush_is_due_ = false;  // the turn that was posted has begun
+    bool is_last_ = false;       // each turn runs all completions
+    bool introduced_ = false;    // the observer has its monitor
     // In a forked child: objects of the parent, which must be neither used nor destroyed.
     struct {
         std::shared_ptr<connection_context> self;

@@ -77,9 +77,18 @@ void engine::post_flush() noexcept {
         return [self = self()] {
             const turn piece{*self};
             self->flush_posted_ = self->alone();
+            self->flush_is_due_ = true;
         };
     });
     watched_.loop_has_work();
+}
+
+// The event loop may already know of replies on other connections, and their callbacks will start commands for the same
+// nodes. If each turn wrote for itself, n connections that are readable together would lead to n writes to each node.
+bool engine::flush_can_wait() const noexcept {
+    if (has_waiters_ || one_shard() || closed_) return false;
+    return std::any_of(dirty_.begin(), dirty_.end(), [](const connection& c) { return c.awaits_reply(); }) &&
+           !loop_.stopped();
 }
 
 void engine::end_turn(std::unique_lock<std::mutex>& lock) noexcept {
@@ -89,11 +98,16 @@ void engine::end_turn(std::unique_lock<std::mutex>& lock) noexcept {
         return;
     }
     start_staged();  // of another thread, whose callback may take long
+    const bool must_flush = std::exchange(flush_is_due_, false);
     int rounds = 0;
     while (!completions_.empty() || !dirty_.empty() || !retired_.empty() || !retired_connections_.empty() ||
            somebody_can_go()) {
         // Completions first: the commands that they submit leave in the same write.
         if (completions_.empty()) {
+            if (rounds != 0 && !must_flush && flush_can_wait()) {
+                if (!flush_posted_) post_flush();
+                break;
+            }
             flush_dirty();
             continue;
         }

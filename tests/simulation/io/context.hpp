@@ -24,6 +24,7 @@ class context {
 
     [[nodiscard]] simulation::scheduler& time() noexcept { return time_; }
     [[nodiscard]] simulation::network& net() noexcept { return net_; }
+    [[nodiscard]] static bool stopped() noexcept { return false; }
 
   private:
     simulation::scheduler& time_;
