@@ -96,7 +96,8 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     connection_context(const connection_context&) = delete;
     connection_context& operator=(const connection_context&) = delete;
 
-    /// Holds the lock for one piece of work. At its end, everything queued is written, and completions run.
+    /// Holds the lock for one piece of work. At its end, completions run, and everything queued is written, or a
+    /// turn is posted for that.
     class turn {
       public:
         explicit turn(connection_context& c) : context_{c}, lock_{c.mutex_} {}

@@ -179,7 +179,7 @@ class engine final : public connection_context, private retry_queue::owner {
     /// would seem to be slow, or to hang. Until answer_is_over(), threads therefore run the event loop.
     void expect_answer() noexcept { ++answers_due_; }
     void answer_is_over() noexcept { --answers_due_; }
-    /// Sends what submit() queued: soon, or at the end of the turn whose completion called submit().
+    /// Sends what submit() queued: soon, or after the other completions of the turn whose completion called submit().
     void flush_soon() noexcept;
     /// Whether flush_soon() would do nothing. This is so after most replies that a thread has read alone.
     [[nodiscard, gnu::always_inline]] bool at_rest() const noexcept {
@@ -688,7 +688,7 @@ class engine::visit {
     visit(const visit&) = delete;
     visit& operator=(const visit&) = delete;
     [[gnu::always_inline]] ~visit() {
-        // The turn whose completion this is sends the commands and runs further completions.
+        // The turn whose completion this is takes care of the write and of further completions.
         const bool in_turn = engine_.drive_ == drive::by_loop && !engine_.completing_.empty() &&
                              engine_.completing_.back().thread == std::this_thread::get_id();
         if (!in_turn) end();

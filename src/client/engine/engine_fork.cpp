@@ -29,6 +29,7 @@ void engine::became_inherited() noexcept {
     parents_.cache = std::move(cache_);
     parents_.waiting_for_admission = admission_.inherit();
     parents_.waiting = std::move(completions_);
+    std::construct_at(&completions_);  // if a thread was changing the queue, the move has not left it empty
     parents_.running = std::move(completing_);
     parents_.retired = std::move(retired_);
     parents_.retired_connections = std::move(retired_connections_);

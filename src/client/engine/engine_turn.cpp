@@ -87,6 +87,7 @@ void engine::post_flush() noexcept {
 // nodes. If each turn wrote for itself, n connections that are readable together would lead to n writes to each node.
 bool engine::flush_can_wait() const noexcept {
     if (has_waiters_ || one_shard() || closed_) return false;
+    if (somebody_can_go()) return false;  // until they are admitted, a limit would refuse new commands
     return std::any_of(dirty_.begin(), dirty_.end(), [](const connection& c) { return c.awaits_reply(); }) &&
            !loop_.stopped();
 }
