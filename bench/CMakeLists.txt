@@ -107,5 +107,6 @@ if(VALKEYXX_BUILD_TESTS)
   RUN_SERIAL ON)  # a reply that comes late costs more instructions
   add_test(NAME bench.costs_check_works COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/check_costs_test.py)
   add_test(NAME bench.plots COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/plots_test.py)
-  set_tests_properties(bench.costs_check_works bench.plots PROPERTIES LABELS bench TIMEOUT 60)
+  add_test(NAME bench.steal COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/steal_test.py)
+  set_tests_properties(bench.costs_check_works bench.plots bench.steal PROPERTIES LABELS bench TIMEOUT 60)
 endif()

@@ -15,7 +15,9 @@ import signal
 import subprocess
 import sys
 from fnmatch import fnmatchcase
+from itertools import groupby
 from pathlib import Path
+from statistics import median
 
 sys.dont_write_bytecode = True  # no __pycache__ in the source folder
 
@@ -24,6 +26,7 @@ from plots import write_plots
 from programs import Runner, find_programs, read_catalogue
 from report import notes, summarize, table
 from servers import Servers
+from steal import TRIES, quietest
 
 ROOT = Path(__file__).resolve().parent.parent
 
@@ -35,6 +38,9 @@ def arguments():
     p.add_argument("--seconds", type=float, default=1.0, help="length of a timed run (%(default)s)")
     p.add_argument("--only", action="append", default=[], metavar="PATTERN",
                    help="scenario or client:scenario, with * and ?; may be repeated. raw always runs along")
+    p.add_argument("--max-steal", type=float, default=100, metavar="PERCENT",
+                   help=f"run a scenario's round again, {TRIES} times in all at most, if the host of this virtual "
+                        "machine took more of its CPU time")
     p.add_argument("--no-callgrind", action="store_true", help="do not count instructions")
     p.add_argument("--no-strace", action="store_true", help="do not count system calls")
     p.add_argument("--json", type=Path, default=ROOT / "build/bench.json", help="where to write all runs (%(default)s)")
@@ -59,20 +65,23 @@ def progress(text):
     print(text, file=sys.stderr, flush=True)
 
 
-def timed_runs(runner, cases, rounds, seconds):
+def timed_runs(runner, cases, a):
     """Round robin, so that the clients of a scenario run next to each other in each round."""
     runs = {case: [] for case in cases}
-    for number in range(1, rounds + 1):
-        progress(f"round {number} of {rounds}")
-        for case in cases:
-            runs[case].append(runner.run(case, seconds=seconds))
+    scenarios = [list(group) for _, group in groupby(cases, key=lambda c: c.scenario)]
+    for number in range(1, a.rounds + 1):
+        progress(f"round {number} of {a.rounds}")
+        for group in scenarios:
+            results, steal = quietest(lambda g=group: [runner.run(c, seconds=a.seconds) for c in g], a.max_steal)
+            for case, result in zip(group, results):
+                runs[case].append(result | {"steal_percent": steal})
     return runs
 
 
 def measure(servers, catalogue, cases, cpus, a):
     runner = Runner(servers, *cpus)
     runner.preload(cases[0].program)
-    runs = timed_runs(runner, cases, a.rounds, a.seconds)
+    runs = timed_runs(runner, cases, a)
 
     costs = Costs(runner, a.bin, callgrind=not a.no_callgrind, strace=not a.no_strace)
     summaries = []
@@ -84,6 +93,9 @@ def measure(servers, catalogue, cases, cpus, a):
     print(table(summaries))
     print()
     print(notes(catalogue, costs, {s["placement"] for s in summaries}))
+    steal = [run["steal_percent"] for of_case in runs.values() for run in of_case]
+    print(f"Steal time, which the host of a virtual machine gave to others: median {median(steal):.1f} %, "
+          f"highest {max(steal):.1f} %.")
     return {"machine": {"system": platform.platform(), "cpus": os.cpu_count(), "server": servers.version},
             "versions": catalogue.versions, "peers_not_found": catalogue.missing, "not_measured": costs.missing,
             "rounds": a.rounds, "seconds": a.seconds, "results": summaries}
