@@ -34,14 +34,11 @@ class socket_watch {
 
     /// Returns the places of sockets that can be read. Some may have been removed meanwhile. Returns without any if
     /// `most` has passed or wake() was called. Does not wait if `busy()`, which is asked after wake() has begun to have
-    /// an effect. Then it looks at the sockets only every second time, which saves a system call.
+    /// an effect.
     template <class Busy>
     std::span<const std::uint32_t> wait(std::chrono::milliseconds most, Busy busy) noexcept {
         asleep_.store(true);
-        const bool waits = !busy();
-        looked_ = waits || !looked_;
-        const auto found =
-            looked_ ? block(waits ? most : std::chrono::milliseconds{0}) : std::span<const std::uint32_t>{};
+        const auto found = block(busy() ? std::chrono::milliseconds{0} : most);
         asleep_.store(false);
         return found;
     }
@@ -60,7 +57,6 @@ class socket_watch {
     std::array<std::uint32_t, most_at_once> found_{};
     int set_ = -1;   // epoll
     int bell_ = -1;  // an eventfd that belongs to it
-    bool looked_ = true;
     std::atomic<bool> asleep_ = false;
 };
 

@@ -24,7 +24,7 @@ class socket_watch {
         model::running().pause(
             "data, or to be woken", [&] { return busy() || woken_ || !look().empty(); }, until);
         woken_ = false;
-        found_ = busy() ? std::vector<std::uint32_t>{} : look();
+        found_ = look();
         model::running().pause("its way back from the watch", [] { return true; });
         return found_;
     }

@@ -103,10 +103,8 @@ TEST_F(socket_watch, does_not_wait_if_there_is_other_work_but_looks) {
     constexpr auto busy = [] { return true; };
     ASSERT_TRUE(watch.add(one.watched(), 1));
     EXPECT_TRUE(watch.wait(forever, busy).empty());
-    EXPECT_TRUE(watch.wait(forever, busy).empty());
     one.say();
-    const auto first = watch.wait(forever, busy).size();
-    EXPECT_EQ(first + watch.wait(forever, busy).size(), 1U);
+    for (int i = 0; i < 2; ++i) EXPECT_EQ(watch.wait(forever, busy).size(), 1U);
 }
 
 TEST_F(socket_watch, tells_when_a_socket_can_be_written) {
