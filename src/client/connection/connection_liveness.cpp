@@ -80,7 +80,7 @@ void connection::rest(io::time_point now) {
         close();  // a new connection may get more; or the node has left, and the last reply has arrived
     } else if (!context_.has_waiters() && listener_ == nullptr) {  // a listener sends its own PINGs
         const auto interval = context_.settings().ping_interval;
-        if (interval > 0ms) context_.timers().add_apart(*this, now + interval);
+        if (interval > 0ms) context_.timers().add(*this, now + interval);
     }
 }
 

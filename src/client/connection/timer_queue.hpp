@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <new>
 
 #include <boost/intrusive/list.hpp>
@@ -41,7 +42,8 @@ class timed {
 };
 
 /// Nearly all timers are deadlines: each is later than those before it, and is removed before it is due. These are in a
-/// list, where both operations take a few instructions. Timers that are due before the end of the list are in a tree.
+/// list, where both operations take a few instructions. Timers that do not fit into that order are in a tree.
+/// Timers of the same time run in the order of adding, unless later ones were added in between.
 class timer_queue {
     using line =
         boost::intrusive::list<timed, boost::intrusive::constant_time_size<false>,
@@ -61,19 +63,11 @@ class timer_queue {
         remove(t);
         t.due_ = due;
         bound_ = std::min(bound_, due);
-        if (line_.empty() || due >= line_.back().due_) {
+        if (fits_in_line(due)) [[likely]] {
             line_.push_back(t);
         } else {
-            tree_.insert(t);
+            add_early(t);
         }
-    }
-    /// The same for a timer that is due long after those that will follow. In the list, it would force them into the
-    /// tree.
-    void add_apart(timed& t, io::time_point due) noexcept {
-        remove(t);
-        t.due_ = due;
-        bound_ = std::min(bound_, due);
-        tree_.insert(t);
     }
     static void remove(timed& t) noexcept {
         if (t.in_line_.is_linked()) {
@@ -110,6 +104,23 @@ class timer_queue {
     static constexpr std::chrono::milliseconds a_moment{10};
 
   private:
+    [[nodiscard]] bool fits_in_line(io::time_point due) const noexcept {
+        return line_.empty() || due >= line_.back().due_;
+    }
+    // For a timer that is due before the last one in the list. That one may be far in the future, like the next refresh
+    // of the topology, and would force all deadlines into the tree until then. So it moves there itself, together with
+    // those of the same time, which keep their order.
+    [[gnu::noinline]] void add_early(timed& t) noexcept {
+        auto latest = std::prev(line_.end());
+        while (latest != line_.begin() && std::prev(latest)->due_ == latest->due_) --latest;
+        line_.erase_and_dispose(latest, line_.end(), [this](timed* moved) { tree_.insert(*moved); });
+        if (fits_in_line(t.due_)) {
+            line_.push_back(t);
+        } else {
+            tree_.insert(t);
+        }
+    }
+
     line line_;  // ordered by time
     tree tree_;
     io::time_point bound_ = io::time_point::max();

@@ -229,7 +229,7 @@ bool batch::unnoticed() noexcept {
 
 void batch::on_due(io::time_point now) noexcept {
     expire(now);
-    if (!open_.over()) engine_->timers().add_apart(*this, deadline_);
+    if (!open_.over()) engine_->timers().add(*this, deadline_);
 }
 
 }  // namespace detail

@@ -185,11 +185,7 @@ bool engine::prepare(request& r) {
         }
         if (!r.session_->open()) r.pinned_ = r.session_->node();
     }
-    if (!r.has_own_clock() && (r.facts_.how == handling::blocks || r.own().has_limit())) {
-        timers_.add_apart(r, r.deadline_);
-    } else if (!r.has_own_clock()) {
-        timers_.add(r, r.deadline_);
-    }
+    if (!r.has_own_clock()) timers_.add(r, r.deadline_);
     r.attempt_.reset(special_subject(r));
     return true;
 }
@@ -202,9 +198,7 @@ void engine::renew_blocking_time(request& r) {
     const auto until = base::later(io::clock::now(), *own) + config_.command_timeout;
     if (until - r.deadline_ < rest) return;  // it was submitted just now
     r.deadline_ = until;
-    if (r.has_own_clock()) return;
-    timer_queue::remove(r);
-    timers_.add_apart(r, until);
+    if (!r.has_own_clock()) timers_.add(r, until);
 }
 
 void engine::answer_without_keys(request& r) {

@@ -82,7 +82,7 @@ class late_writes::connection_killer final : private timed {
         const bool passes = !answered || routing::may_answer_later(why);
         const auto again = io::clock::now() + between_tries;
         if (passes && again < until_ && !engine_.closed()) {
-            engine_.timers().add_apart(*this, again);
+            engine_.timers().add(*this, again);
             return;
         }
         if (const auto& watcher = engine_.settings().watcher; watcher && answered) {

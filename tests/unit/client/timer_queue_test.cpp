@@ -3,6 +3,9 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+#include <deque>
+#include <map>
 #include <new>
 #include <optional>
 #include <random>
@@ -75,6 +78,16 @@ TEST_F(timer_queue_test, the_same_time_is_served_in_the_order_of_adding) {
     queue.add(b, at(10));
     queue.run(at(10));
     EXPECT_EQ(log, "cab");
+}
+
+TEST_F(timer_queue_test, an_earlier_timer_leaves_those_of_the_same_time_in_their_order) {
+    alarm d{"d", log};
+    queue.add(c, at(20));
+    queue.add(a, at(20));
+    queue.add(d, at(10));
+    queue.add(b, at(20));
+    queue.run(at(20));
+    EXPECT_EQ(log, "dcab");
 }
 
 TEST_F(timer_queue_test, adding_again_replaces_the_time) {
@@ -160,6 +173,29 @@ TEST_F(timer_queue_test, any_order_of_adding_runs_in_order_of_time) {
     for (const std::size_t i : order) queue.add(*alarms[i], at(static_cast<int>(i)));
     for (int ms = 0; ms < 26; ++ms) queue.run(at(ms));
     EXPECT_EQ(log, expected);
+}
+
+TEST_F(timer_queue_test, earliest_is_right_after_any_sequence_of_adding_and_removing) {
+    std::mt19937 random{12};  // NOLINT(cert-msc32-c,cert-msc51-cpp): the test must be repeatable
+    std::deque<alarm> alarms;
+    for (int i = 0; i < 12; ++i) alarms.emplace_back("", log);
+    std::map<const alarm*, io::time_point> expected;
+    for (int step = 0; step < 20'000; ++step) {
+        alarm& one = alarms[random() % alarms.size()];
+        if (random() % 3 == 0) {
+            timer_queue::remove(one);
+            expected.erase(&one);
+        } else {
+            // Mostly deadlines, several of the same time, and now and then one that is much earlier or later.
+            const int apart = random() % 5 == 0 ? static_cast<int>(random() % 40) - 20 : 0;
+            expected[&one] = at(step / 4 + apart);
+            queue.add(one, expected[&one]);
+        }
+        auto earliest = io::time_point::max();
+        for (const auto& [who, due] : expected) earliest = std::min(earliest, due);
+        ASSERT_LE(queue.bound(), earliest) << "step " << step;
+        ASSERT_EQ(queue.find_bound(), earliest) << "step " << step;
+    }
 }
 
 }  // namespace
