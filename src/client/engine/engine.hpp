@@ -597,7 +597,10 @@ class engine final : public connection_context, private retry_queue::owner {
         return !here.is_over();
     }
     void flush_dirty() noexcept;
-    void end_turn(std::unique_lock<std::mutex>& lock) noexcept override;
+    // Whether a turn may leave the commands of its completions to a turn that it posts: see flush_can_wait().
+    enum class flush : std::uint8_t { now, may_wait };
+    void end_turn(std::unique_lock<std::mutex>& lock, flush when) noexcept;
+    void end_turn(std::unique_lock<std::mutex>& lock) noexcept override { end_turn(lock, flush::may_wait); }
     void run_completions(std::unique_lock<std::mutex>& lock);
     void take_back_completions() noexcept;
     void arm_timer() noexcept;
@@ -665,9 +668,8 @@ class engine final : public connection_context, private retry_queue::owner {
     std::vector<connection*> full_;
     starting* starting_ = nullptr;  // the latest one
     bool flush_posted_ = false;
-    bool flush_is_due_ = false;  // the turn that was posted has begun
-    bool is_last_ = false;       // each turn runs all completions
-    bool introduced_ = false;    // the observer has its monitor
+    bool is_last_ = false;     // each turn runs all completions
+    bool introduced_ = false;  // the observer has its monitor
     // In a forked child: objects of the parent, which must be neither used nor destroyed.
     struct {
         std::shared_ptr<connection_context> self;

@@ -6,6 +6,7 @@
 #include <exception>
 #include <iterator>
 #include <new>
+#include <utility>
 
 namespace valkeyxx::clients {
 namespace {
@@ -72,12 +73,12 @@ void engine::visit::end() noexcept {
 }
 
 void engine::post_flush() noexcept {
-    flush_posted_ = true;
+    if (std::exchange(flush_posted_, true)) return;
     io::post_made(loop_, [this] {
         return [self = self()] {
-            const turn piece{*self};
+            std::unique_lock lock{self->mutex_};
             self->flush_posted_ = self->alone();
-            self->flush_is_due_ = true;
+            self->end_turn(lock, flush::now);
         };
     });
     watched_.loop_has_work();
@@ -92,21 +93,20 @@ bool engine::flush_can_wait() const noexcept {
            !loop_.stopped();
 }
 
-void engine::end_turn(std::unique_lock<std::mutex>& lock) noexcept {
+void engine::end_turn(std::unique_lock<std::mutex>& lock, flush when) noexcept {
     if (inherited_) {
         const refusal here;
         while (!completions_.empty() && !completing_here()) run_completions(lock);
         return;
     }
     start_staged();  // of another thread, whose callback may take long
-    const bool must_flush = std::exchange(flush_is_due_, false);
     int rounds = 0;
     while (!completions_.empty() || !dirty_.empty() || !retired_.empty() || !retired_connections_.empty() ||
            somebody_can_go()) {
         // Completions first: the commands that they submit leave in the same write.
         if (completions_.empty()) {
-            if (rounds != 0 && !must_flush && flush_can_wait()) {
-                if (!flush_posted_) post_flush();
+            if (rounds != 0 && when == flush::may_wait && flush_can_wait()) {
+                post_flush();
                 break;
             }
             flush_dirty();
@@ -119,7 +119,7 @@ void engine::end_turn(std::unique_lock<std::mutex>& lock) noexcept {
         // find no client.
         if (drive_ == drive::by_loop && !is_last_ && rounds == (closed_ ? rounds_of_refusals : 1)) {
             flush_dirty();
-            if (!flush_posted_) post_flush();
+            post_flush();
             break;
         }
         run_completions(lock);

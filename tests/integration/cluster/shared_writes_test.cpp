@@ -7,6 +7,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <boost/asio/io_context.hpp>
@@ -29,7 +30,7 @@ constexpr std::array tags{"{a}", "{b}", "{c}"};  // one for each node
 
 class shared_writes : public ::testing::Test {
   protected:
-    shared_writes() {
+    explicit shared_writes(const config& settings = config_for(nodes())) : client_{loop_, settings} {
         nodes().flush_all();
         for (const std::string tag : tags) count(tag + "connected");
         run_until_all_have_ended();
@@ -51,11 +52,26 @@ class shared_writes : public ::testing::Test {
     std::int64_t counted(const std::string& key) {
         return other_.execute(raw<std::optional<std::int64_t>>("GET", key)).value_or(0);
     }
+    /// Each connection has a reply when this returns, which the client has not read.
+    void let_replies_come_together(const std::function<void()>& then) {
+        {
+            std::deque<paused_node> paused;  // so that poll() only writes
+            for (const std::string tag : tags) {
+                paused.emplace_back(node_of(tag));
+                count(tag + "first", then);
+            }
+            loop_.poll();
+        }
+        for (const std::string tag : tags) {
+            poll_until("the first command", [&] { return counted(tag + "first") == 1; });
+            EXPECT_EQ(counted(tag + "first"), 1);  // a later turn of the server: it has written its reply
+        }
+    }
     static valkey_server& node_of(const std::string& key) { return nodes().node_serving(key_slot(key)); }
 
     int open_ = 0;
     boost::asio::io_context loop_{1};
-    async_cluster client_{loop_, config_for(nodes())};
+    async_cluster client_;
     cluster other_{config_for(nodes())};
 };
 
@@ -68,19 +84,7 @@ TEST_F(shared_writes, begin_when_all_replies_that_came_together_were_handled) {
             count(tag + "second");
         }
     };
-    {
-        std::deque<paused_node> paused;  // so that poll() only writes
-        for (const std::string tag : tags) {
-            paused.emplace_back(node_of(tag));
-            count(tag + "first", start_three);
-        }
-        loop_.poll();
-    }
-    for (const std::string tag : tags) {
-        poll_until("the first command", [&] { return counted(tag + "first") == 1; });
-        EXPECT_EQ(counted(tag + "first"), 1);  // a later turn of the server: it has written its reply
-    }
-
+    let_replies_come_together(start_three);
     run_until_all_have_ended();
     EXPECT_EQ(seen, (std::vector<std::int64_t>{0, 0, 0}));
     for (const std::string tag : tags) EXPECT_EQ(counted(tag + "second"), 3);
@@ -120,6 +124,35 @@ TEST_F(shared_writes, are_made_although_the_callback_stops_the_loop) {
     poll_until("both commands of the callback", [&] { return counted("{a}n") == 2 && counted("{b}n") == 2; });
     loop_.restart();
     run_until_all_have_ended();
+}
+
+class shared_writes_at_the_limit : public shared_writes {
+  protected:
+    shared_writes_at_the_limit() : shared_writes{with_room_for_five()} {}
+
+    static config with_room_for_five() {
+        config settings = config_for(nodes());
+        settings.max_in_flight = settings.max_in_flight_per_shard = 5;
+        return settings;
+    }
+};
+
+// While a command waits for room, the client refuses new ones. So it must not wait longer than there is no room.
+TEST_F(shared_writes_at_the_limit, do_not_keep_a_command_waiting_for_which_there_is_room) {
+    int replies = 0;
+    let_replies_come_together([&] {
+        if (++replies == 1) {
+            pipeline four;  // there is room for three
+            for (const std::string tag : tags) four.add(incr(tag + "n"));
+            four.add(incr("{a}n"));
+            ++open_;
+            client_.execute(std::move(four), [this](const pipeline_result& /*results*/) { --open_; });
+        } else if (replies == 3) {
+            count("{a}n");
+        }
+    });
+    run_until_all_have_ended();
+    EXPECT_EQ(counted("{a}n"), 3);
 }
 
 }  // namespace
