@@ -98,7 +98,8 @@ class router {
         const auto index = shard_of_[slot];
         return index == nobody ? no_node : heads_[index];
     }
-    /// Begins to load what primary() needs for the slot: the table is too large to stay in the fastest cache.
+    /// Begins to load what primary() needs for the slot: the table is too large to stay in the fastest cache. Reads
+    /// nothing, so any thread may call it at any time.
     void prefetch(std::uint16_t slot) const noexcept { __builtin_prefetch(&shard_of_[slot]); }
     /// Chooses the node for a read of the slot; `no_node` if no node is known to serve it.
     node_id reader(std::uint16_t slot, read_from how);

@@ -179,7 +179,7 @@ class multiplexer {
     [[nodiscard]] std::span<const entry> first_entries() const noexcept {
         return {&at(head_), std::min(size(), static_cast<std::size_t>(mask_ + 1 - (head_ & mask_)))};
     }
-    /// The `lone` entry at `position` belongs to this request now.
+    /// The `lone` or `awaited` entry at `position` belongs to this request now.
     void complete(std::uint64_t position, Request& owner) noexcept {
         entry& e = ring_[position & mask_];
         e = {&owner, e.end(), slot_kind::request};

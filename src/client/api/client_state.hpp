@@ -10,6 +10,7 @@
 #include "base/brief_error.hpp"
 #include "client/api/awaited_call.hpp"
 #include "client/api/known_nodes.hpp"
+#include "client/api/served_call.hpp"
 #include "client/api/submit_command.hpp"
 #include "client/api/transaction_receiver.hpp"
 #include "client/api/waiting_batch.hpp"
@@ -99,11 +100,18 @@ struct client::state {
     // The same for one that may not need a request: see lone_command::suits().
     [[gnu::flatten]] void run_lone(const encoded_command& c, detail::receiver& r) {
         if (waiters.takes_errands()) [[unlikely]]
-            return run(c, nullptr, false, r);
+            return run_served(c, r);
         std::unique_lock lock{engine->mutex()};
         const auto now = arrive(lock);
         if (!exchange(lock, now, c, r)) [[unlikely]]
             run_as_request(lock, now, c, r);
+    }
+    [[gnu::noinline]] void run_served(const encoded_command& c, detail::receiver& r) {
+        engine->router().prefetch(c.facts().slot);  // for the background thread, if it runs on this processor
+        clients::served_call call{*engine, waiters, c, r};
+        auto start = [&call](clients::engine& /*e*/, clients::waiting_request& /*request*/) { call.start(); };
+        if (!run_by_thread(call.waited_for(), c.options(), start)) [[unlikely]]
+            run(c, nullptr, false, r);
     }
     [[gnu::noinline]] void run_as_request(std::unique_lock<std::mutex>& lock, io::time_point now,
                                           const encoded_command& c, detail::receiver& r) {

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "client/connection/lone_command.hpp"
 #include "client/connection/request.hpp"
 #include "client/engine/leader_follower.hpp"
 #include "client/engine/session_binding.hpp"
@@ -22,6 +23,13 @@ class waiting_request final : public request, public waiter {
         if (session() != nullptr) session()->replied(*this, reply);
         receiver_.deliver(reply);
         delivered();
+    }
+    /// In place of on_reply(), if the command was sent without this request.
+    void on_reply_to(const lone_command& c, reply_view reply, routing::node_id by) noexcept {
+        receiver_.deliver(reply);
+        if (const error* const why = receiver_.misread()) [[unlikely]]
+            receiver_.fail(owner().with_circumstances(c, by, *why));
+        leader_follower_.finish(*this);
     }
     void on_text(std::string text) noexcept override {
         if (session() != nullptr) session()->replied(*this, detail::text_reply{text});

@@ -134,12 +134,14 @@ class connection final : public std::enable_shared_from_this<connection>,
     /// Sets the state of all such requests that have no reply yet. Lone commands become requests, too.
     void complete_bare() noexcept;
     /// Adds a command that needs nothing but its reply. False: it needs a request.
-    [[nodiscard, gnu::always_inline]] bool add_lone(async_command& c, std::string_view bytes) noexcept {
+    /// @param kind  `lone` for an async_command, `awaited` for an awaited_command
+    [[nodiscard, gnu::always_inline]] bool add_lone(lone_command& c, std::string_view bytes,
+                                                    sessions::slot_kind kind) noexcept {
         if (!marked_ && has_rested() && !try_look_for_end()) [[unlikely]]
             return false;
         if (!is_open_to(1, bytes.size()) || mux_.is_full() || !copy_out(bytes)) [[unlikely]]
             return false;
-        mux_.add_in_room(c.as_owner(), bytes.size(), sessions::slot_kind::lone);
+        mux_.add_in_room(c.as_owner(), bytes.size(), kind);
         limit_.enter(bytes.size());
         mark();
         return true;

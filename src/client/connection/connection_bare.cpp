@@ -133,7 +133,7 @@ void connection::complete_lone(std::uint64_t position) noexcept {
 
 io::time_point connection::complete_due(io::time_point now) noexcept {
     for (auto position = mux_.front(); position != next(); ++position) {
-        if (mux_.kind_at(position) != sessions::slot_kind::lone) continue;
+        if (mux_.kind_at(position) < sessions::slot_kind::lone) continue;
         const auto deadline = lone_command::of(mux_.owner_at(position)).deadline();
         if (deadline > now) return deadline;
         complete_bare();  // all, or each later deadline would have to pass over those that were given up

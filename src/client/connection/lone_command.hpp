@@ -68,7 +68,7 @@ class lone_command {
     io::time_point deadline_;
 };
 
-/// The thread that has sent the command also reads the reply. The multiplexer has it as slot_kind::awaited.
+/// A command of a synchronous client: a thread waits for its reply. The multiplexer has it as slot_kind::awaited.
 class awaited_command : public lone_command {
   public:
     /// Called under the engine's lock. The reply is not an error.

@@ -130,6 +130,9 @@ class engine final : public connection_context, private retry_queue::owner {
     /// The same for a thread that waits, if no other one does and nothing else is in progress. Returns the connection
     /// whose replies the thread must read; nullptr: nothing was sent.
     [[nodiscard]] inline connection* start_awaited(awaited_command& c) noexcept;
+    /// Like start_lone(), for a thread that waits while the background thread does the I/O. False: nothing was written,
+    /// and the command needs a request.
+    [[nodiscard]] inline bool start_served(awaited_command& c) noexcept;
     /// Sets the state that submit() would have given to a request, whose command and deadline are set. Before, it was
     /// a lone command.
     void complete_lone(request& r, std::uint64_t number, connection& on, std::uint64_t position) noexcept {
@@ -393,8 +396,10 @@ class engine final : public connection_context, private retry_queue::owner {
     [[nodiscard]] io::time_point lone_time() const noexcept {
         return exact_times_ ? io::clock::now() : io::recent_time();
     }
+    // False: the command needs a request.
+    [[nodiscard]] inline bool try_write(lone_command& c, sessions::slot_kind kind) noexcept;
     inline void write_lone(async_command& c) noexcept;
-    void watch_deadline(const async_command& c) noexcept {
+    void watch_deadline(const lone_command& c) noexcept {
         if (!lone_deadlines_.scheduled()) [[unlikely]]
             lone_deadlines_.begin(c.deadline());
     }
@@ -613,7 +618,7 @@ class engine final : public connection_context, private retry_queue::owner {
     [[nodiscard]] routing::retry_policy policy_for(const request& r) const noexcept;
 
     // One timer for the deadlines of all lone commands. Those on one connection have their deadlines in their order,
-    // except that one may be late by the time that its thread has waited for the lock.
+    // except that one may be late by the time between its thread's look at the clock and its place in that order.
     class lone_deadlines final : public timed {
       public:
         explicit lone_deadlines(engine& of) noexcept : of_{of} {}

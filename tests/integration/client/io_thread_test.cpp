@@ -1,13 +1,19 @@
 // The thread that does the I/O where callers keep meeting: when there is one, and that nothing is different with it.
 #include <gtest/gtest.h>
 
+#include <algorithm>
+#include <array>
 #include <atomic>
 #include <chrono>
+#include <cstddef>
+#include <cstdint>
 #include <functional>
+#include <future>
 #include <optional>
 #include <semaphore>
 #include <string>
 #include <thread>
+#include <utility>
 #include <vector>
 
 #include "integration/client_world.hpp"
@@ -100,17 +106,116 @@ TEST_F(io_thread, gives_each_caller_its_own_replies_of_every_kind) {
     poll_until("some more rounds", [&] { return rounds > then + 300; });
 }
 
+TEST_F(io_thread, passes_on_long_values_and_says_where_a_reply_was_not_what_the_caller_expected) {
+    cluster c{settings};
+    std::atomic<int> rounds = 0;
+    const crowd busy{[&](int i) {
+        const std::string key = "{" + std::to_string(i) + "}";
+        const std::string value(std::size_t{1} << (4 + (2 * i)), static_cast<char>('a' + i));  // up to 256 KiB
+        c.execute(set(key, value));
+        EXPECT_TRUE(c.execute(get(key)) == value);
+        const auto number = c.try_execute(raw<std::int64_t>("GETRANGE", key, 0, 3));
+        ASSERT_FALSE(number);
+        EXPECT_EQ(number.error(), errc::unexpected_reply);
+        EXPECT_EQ(number.error().command(), "GETRANGE");
+        EXPECT_EQ(number.error().node(), c.topology()->shard_of(key_slot(key))->primary.address.text());
+        ++rounds;
+    }};
+    wait_for_it();
+    const int then = rounds;
+    poll_until("some more rounds", [&] { return rounds > then + 300; });
+}
+
+TEST_F(io_thread, follows_a_slot_that_moves_and_runs_each_write_once) {
+    cluster c{settings};
+    const std::uint16_t slot = key_slot("{a}");
+    valkey_server& home = nodes().node_serving(slot);
+    std::array<std::int64_t, callers> counted{};
+    std::atomic<int> rounds = 0;
+    const crowd busy{[&](int i) {
+        const auto n = c.try_execute(incr("{a}" + std::to_string(i)));
+        ASSERT_TRUE(n) << n.error().message();
+        EXPECT_EQ(*n, ++counted.at(static_cast<std::size_t>(i)));
+        ++rounds;
+    }};
+    wait_for_it();
+    for (valkey_server* const to : {&nodes().node_serving(key_slot("{b}")), &home}) {
+        nodes().move_slot(slot, *to);
+        const int then = rounds;
+        poll_until("some more rounds", [&] { return rounds > then + 100; });
+    }
+}
+
+TEST_F(io_thread, repeats_reads_but_no_writes_whose_connection_was_lost) {
+    cluster c{settings};
+    for (int i = 0; i < callers; ++i) c.execute(set("k" + std::to_string(i), i));
+    std::array<std::int64_t, callers> may_have_run{};
+    std::array<std::atomic<int>, callers> rounds{};
+    {
+        const crowd busy{[&](int i) {
+            const auto caller = static_cast<std::size_t>(i);
+            const auto value = c.try_execute(get("k" + std::to_string(i)));
+            ASSERT_TRUE(value) << value.error().message();
+            EXPECT_EQ(*value, std::to_string(i));
+            const auto n = c.try_execute(incr("n" + std::to_string(i)));
+            if (n || n.error().may_have_run()) ++may_have_run.at(caller);
+            EXPECT_LE(n ? *n : 0, may_have_run.at(caller));
+            ++rounds.at(caller);
+        }};
+        wait_for_it();
+        for (int losses = 0; losses < 10; ++losses) {
+            c.disconnect();
+            for (const auto& of_caller : rounds) {  // so that no command loses more than one connection
+                const int then = of_caller;
+                poll_until("some more rounds", [&] { return of_caller > then + 2; });
+            }
+        }
+    }
+    EXPECT_EQ(c.statistics().under_way, 0U);
+}
+
+TEST_F(io_thread, keeps_the_deadline_of_the_last_caller) {
+    settings.command_timeout = stretched(1s);
+    settings.connect_timeout = settings.suspect_after = 1h;  // nothing but its deadline ends the command
+    cluster c{settings};
+    const std::string stuck = key_served_by(nodes(), nodes().node(0), "stuck:");
+    const std::string free = key_served_by(nodes(), nodes().node(1), "free:");
+    c.execute(get(stuck));
+    std::optional<crowd> busy{std::in_place, [&](int /*caller*/) { static_cast<void>(c.try_execute(get(free))); }};
+    wait_for_it();
+    std::future<result<std::optional<std::string>>> last;
+    {
+        const paused_node pause{nodes().node(0)};
+        last = std::async(std::launch::async, [&] { return c.try_execute(get(stuck)); });
+        const auto has_ended = [&] { return last.wait_for(0s) == std::future_status::ready; };
+        poll_until("the command to be sent", [&] {
+            const auto all = c.node_statistics();
+            return has_ended() || std::any_of(all.begin(), all.end(), [](const node_stats& n) {
+                       return n.node.port == nodes().node(0).port() && n.in_flight != 0;
+                   });
+        });
+        busy.reset();
+        poll_until("its deadline", has_ended);
+    }
+    const auto outcome = last.get();
+    ASSERT_FALSE(outcome);
+    EXPECT_EQ(outcome.error(), errc::timed_out);
+    EXPECT_EQ(c.statistics().under_way, 0U);
+}
+
 TEST_F(io_thread, keeps_deadlines_of_a_node_that_hangs) {
     settings.command_timeout = stretched(300ms);
+    settings.connect_timeout = settings.suspect_after = 1h;  // nothing but its deadline ends a command
     cluster c{settings};
     const std::string stuck = key_served_by(nodes(), nodes().node(0), "stuck:");
     const std::string free = key_served_by(nodes(), nodes().node(1), "free:");
     std::atomic<int> served = 0;
     std::atomic<int> late = 0;
     const crowd busy{[&](int i) {
-        if (c.try_execute(get(i < 2 ? stuck : free))) {
+        if (const auto outcome = c.try_execute(get(i < 2 ? stuck : free))) {
             ++served;
         } else {
+            EXPECT_EQ(outcome.error(), errc::timed_out) << outcome.error().message();
             ++late;
         }
     }};
