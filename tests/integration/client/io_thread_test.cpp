@@ -183,6 +183,9 @@ TEST_F(io_thread, keeps_the_deadline_of_the_last_caller) {
     c.execute(get(stuck));
     std::optional<crowd> busy{std::in_place, [&](int /*caller*/) { static_cast<void>(c.try_execute(get(free))); }};
     wait_for_it();
+    // The timer is then set for the deadline of a command that has long had its reply.
+    const auto then = c.statistics().commands;
+    poll_until("some more commands", [&] { return c.statistics().commands > then + 2000; });
     std::future<result<std::optional<std::string>>> last;
     {
         const paused_node pause{nodes().node(0)};
