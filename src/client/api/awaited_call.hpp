@@ -28,10 +28,8 @@ class awaited_call final : public awaited_command {
     [[nodiscard]] std::optional<waiting_request>& as_request() noexcept { return request_; }
 
     void take(reply_view reply, routing::node_id by) noexcept override {
-        receiver_.deliver(reply);
         done_ = true;
-        if (receiver_.misread() != nullptr) [[unlikely]]
-            explain_misread(by);
+        deliver_lone(engine_, *this, receiver_, reply, by);
     }
     request& become_request(connection& on, std::uint64_t position) noexcept override {
         request_.emplace(engine_, waiters_, receiver_);
@@ -42,10 +40,6 @@ class awaited_call final : public awaited_command {
     }
 
   private:
-    [[gnu::noinline]] void explain_misread(routing::node_id by) noexcept {
-        receiver_.fail(engine_.with_circumstances(*this, by, *receiver_.misread()));
-    }
-
     engine& engine_;
     leader_follower& waiters_;
     detail::receiver& receiver_;

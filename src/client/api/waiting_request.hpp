@@ -13,6 +13,15 @@
 
 namespace valkeyxx::clients {
 
+/// Passes the reply of the node `by` to the receiver of a command that has no request. If it cannot be decoded, the
+/// error says which command and node that was. Requires the engine's lock.
+[[gnu::always_inline]] inline void deliver_lone(const engine& e, const lone_command& c, detail::receiver& to,
+                                                reply_view reply, routing::node_id by) noexcept {
+    to.deliver(reply);
+    if (const error* const why = to.misread()) [[unlikely]]
+        to.fail(e.with_circumstances(c, by, *why));
+}
+
 class waiting_request final : public request, public waiter {
   public:
     /// @param served  for leader_follower::leave_to_thread()
@@ -26,9 +35,7 @@ class waiting_request final : public request, public waiter {
     }
     /// In place of on_reply(), if the command was sent without this request.
     void on_reply_to(const lone_command& c, reply_view reply, routing::node_id by) noexcept {
-        receiver_.deliver(reply);
-        if (const error* const why = receiver_.misread()) [[unlikely]]
-            receiver_.fail(owner().with_circumstances(c, by, *why));
+        deliver_lone(owner(), c, receiver_, reply, by);
         leader_follower_.finish(*this);
     }
     void on_text(std::string text) noexcept override {

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <functional>
 #include <future>
+#include <memory>
 #include <optional>
 #include <semaphore>
 #include <string>
@@ -20,7 +21,10 @@
 #include "integration/in_child.hpp"
 #include "integration/paused_node.hpp"
 #include "integration/three_primaries.hpp"
+#include "support/exposition_parser.hpp"
 #include "support/thread_count.hpp"
+
+#include <valkeyxx/metrics.hpp>
 
 namespace valkeyxx::testing::io_thread_test {
 namespace {
@@ -126,6 +130,43 @@ TEST_F(io_thread, passes_on_long_values_and_says_where_a_reply_was_not_what_the_
     poll_until("some more rounds", [&] { return rounds > then + 300; });
 }
 
+TEST_F(io_thread, tells_the_observer_of_each_command) {
+    const auto seen = std::make_shared<metrics>();
+    settings.watcher = seen;
+    cluster c{settings};
+    std::atomic<int> calls = 0;
+    {
+        const crowd busy{[&](int i) {
+            c.execute(incr("n" + std::to_string(i)));
+            ++calls;
+        }};
+        wait_for_it();
+        const int then = calls;
+        poll_until("some more calls", [&] { return calls > then + 2000; });
+    }
+    EXPECT_EQ(exposition_parser{seen->prometheus_text()}.sum("valkeyxx_commands_total"), static_cast<double>(calls));
+}
+
+TEST_F(io_thread, keeps_the_limit_for_commands_in_progress) {
+    settings.max_in_flight = settings.max_in_flight_per_shard = callers / 2;
+    settings.when_full = full_policy::wait;
+    cluster c{settings};
+    std::array<std::int64_t, callers> counted{};
+    std::atomic<int> calls = 0;
+    const crowd busy{[&](int i) {
+        const auto n = c.try_execute(incr("n" + std::to_string(i)));
+        ASSERT_TRUE(n) << n.error().message();
+        EXPECT_EQ(*n, ++counted.at(static_cast<std::size_t>(i)));
+        ++calls;
+    }};
+    wait_for_it();
+    const int then = calls;
+    poll_until("some more calls", [&] {
+        EXPECT_LE(c.statistics().under_way, settings.max_in_flight);
+        return calls > then + 2000;
+    });
+}
+
 TEST_F(io_thread, follows_a_slot_that_moves_and_runs_each_write_once) {
     cluster c{settings};
     const std::uint16_t slot = key_slot("{a}");
@@ -174,12 +215,19 @@ TEST_F(io_thread, repeats_reads_but_no_writes_whose_connection_was_lost) {
     EXPECT_EQ(c.statistics().under_way, 0U);
 }
 
-TEST_F(io_thread, keeps_the_deadline_of_the_last_caller) {
+/// For tests in which the first node hangs.
+class io_thread_with_deadlines : public io_thread {
+  protected:
+    // Nothing but its deadline ends a command.
+    io_thread_with_deadlines() { settings.connect_timeout = settings.suspect_after = 1h; }
+
+    std::string stuck = key_served_by(nodes(), nodes().node(0), "stuck:");
+    std::string free = key_served_by(nodes(), nodes().node(1), "free:");
+};
+
+TEST_F(io_thread_with_deadlines, keeps_that_of_the_last_caller) {
     settings.command_timeout = stretched(1s);
-    settings.connect_timeout = settings.suspect_after = 1h;  // nothing but its deadline ends the command
     cluster c{settings};
-    const std::string stuck = key_served_by(nodes(), nodes().node(0), "stuck:");
-    const std::string free = key_served_by(nodes(), nodes().node(1), "free:");
     c.execute(get(stuck));
     std::optional<crowd> busy{std::in_place, [&](int /*caller*/) { static_cast<void>(c.try_execute(get(free))); }};
     wait_for_it();
@@ -206,12 +254,9 @@ TEST_F(io_thread, keeps_the_deadline_of_the_last_caller) {
     EXPECT_EQ(c.statistics().under_way, 0U);
 }
 
-TEST_F(io_thread, keeps_deadlines_of_a_node_that_hangs) {
+TEST_F(io_thread_with_deadlines, keeps_those_of_a_node_that_hangs) {
     settings.command_timeout = stretched(300ms);
-    settings.connect_timeout = settings.suspect_after = 1h;  // nothing but its deadline ends a command
     cluster c{settings};
-    const std::string stuck = key_served_by(nodes(), nodes().node(0), "stuck:");
-    const std::string free = key_served_by(nodes(), nodes().node(1), "free:");
     std::atomic<int> served = 0;
     std::atomic<int> late = 0;
     const crowd busy{[&](int i) {
