@@ -78,7 +78,7 @@ class stream {
     transfer write_gathered(std::span<const std::string_view> pieces) const noexcept;
     /// After a write() that took only a part, the next one must begin with the same bytes, up to this number: they may
     /// already be encrypted.
-    [[nodiscard]] std::size_t promised() const noexcept { return tls_ ? tls_layer::longest_record : 0; }
+    [[nodiscard]] std::size_t promised() const noexcept { return tls_ ? tls_->pending() : 0; }
     /// Like read(), but waits for up to `slice`. May run while another thread writes or calls interrupt().
     [[gnu::always_inline]] transfer read_blocking(std::span<char> into) const noexcept {
         return outcome_of(::recv(fd_, into.data(), into.size(), 0));

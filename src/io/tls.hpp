@@ -43,8 +43,9 @@ class tls_layer {
     /// Requires a completed handshake, as write() does.
     transfer read(std::span<char> into) noexcept;
     /// Sends at most one record. If it returns 0 bytes, a part of the record may have been sent: the next call must
-    /// begin with the same bytes, up to `longest_record`.
+    /// begin with the same pending() bytes.
     transfer write(std::string_view bytes) noexcept;
+    [[nodiscard]] std::size_t pending() const noexcept { return pending_; }
     /// The next read() may return data or an error although the socket is not readable.
     [[nodiscard]] bool may_hold_more() const noexcept { return filled_; }
 

@@ -9,11 +9,13 @@
 #include <optional>
 #include <string>
 #include <thread>
+#include <utility>
 #include <vector>
 
 #include <boost/asio/use_future.hpp>
 
 #include "integration/cache_world.hpp"
+#include "integration/cancellation_world.hpp"
 #include "integration/client_world.hpp"
 #include "integration/paused_node.hpp"
 #include "integration/tls_world.hpp"
@@ -202,6 +204,32 @@ TEST(tls, stays_whole_when_commands_are_given_up_before_they_are_sent) {
     EXPECT_GT(unsent, 100);
     EXPECT_GT(done, 0);
     EXPECT_EQ(hasty.statistics().disconnects, 0U) << "what was sent could not be understood";
+}
+
+TEST(tls, takes_back_a_command_that_is_cancelled_before_it_is_encrypted) {
+    asio::io_context loop{1};
+    async_client c{loop, tls_config_to(those().one.port)};
+    std::optional<result<std::int64_t>> last;
+    const auto start = [&](command<std::int64_t> what) {
+        last.reset();
+        c.execute(std::move(what), [&last](const result<std::int64_t>& n) { last = n; });
+    };
+    const auto reply = [&] {
+        while (!last) loop.run_one();
+        return last->value();
+    };
+    start(del("n"));
+    reply();
+
+    start(incr("n"));
+    pending_result<std::int64_t> second;
+    c.try_execute(incr("n"), second.token());
+    second.cancel();
+    EXPECT_EQ(reply(), 1);
+    start(incr("n"));
+    EXPECT_EQ(reply(), 2);
+    EXPECT_EQ(second.why(), errc::cancelled);
+    EXPECT_EQ(second.why().executed(), executed::no);
 }
 
 TEST(tls, waits_for_what_blocks_and_ends_by_the_deadline) {
