@@ -134,6 +134,7 @@ const registration by_taking{"valkeyxx+take", {"casync1024"}, run<&async_run::wi
 const registration by_visit{"valkeyxx+visit", {"async1024", "casync1024"}, run<&async_run::with_visit>};
 const registration by_coroutine{"valkeyxx+coroutine", {"casync1024"}, run<&async_run::with_coroutine>};
 const registration by_asio{"valkeyxx+awaitable", {"casync1024"}, run<&async_run::with_asio>};
+const registration undelayed{"valkeyxx+nodelay", {"casync64", "casync1024"}, without_delays<callbacks>};
 const registration async_metrics{"valkeyxx+metrics", {"casync64"}, with_metrics<callbacks>};
 const registration async_log{"valkeyxx+log", {"casync64"}, with_log<callbacks>};
 // NOLINTEND(cert-err58-cpp)

@@ -16,10 +16,13 @@ namespace valkeyxx::bench {
 
 /// The client's observer; nullptr in most scenarios.
 inline std::shared_ptr<observer> watcher;
+/// config::delay_writes.
+inline bool delays_writes = true;
 
 inline config settings(const job& j) {
     config c;
     c.watcher = watcher;
+    c.delay_writes = delays_writes;
     for (const std::uint16_t port : j.ports()) c.seeds.push_back({.host = "127.0.0.1", .port = port});
     c.cache.enabled = j.what.cached;
     // Instructions are counted with a tool that slows the client down. That must not look like a fault, nor put the
@@ -30,6 +33,12 @@ inline config settings(const job& j) {
 
 [[noreturn]] inline void die_of(const error& why) {
     die(why.message());
+}
+
+template <driver Run>
+void without_delays(job& j) {
+    delays_writes = false;
+    Run(j);
 }
 
 // What it costs to be observed.

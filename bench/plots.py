@@ -23,7 +23,7 @@ WIDTH = 840  # pixels, as wide as a page on GitHub
 MARGIN = 20
 # Observers and other ways to get a result are compared with the plain client, not with raw.
 VARIANTS = {"valkeyxx+metrics", "valkeyxx+log", "valkeyxx+visit", "valkeyxx+take", "valkeyxx+coroutine",
-            "valkeyxx+awaitable"}
+            "valkeyxx+awaitable", "valkeyxx+nodelay"}
 
 Summary = dict[str, Any]  # as summarize() in report.py returns it
 

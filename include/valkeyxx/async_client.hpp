@@ -55,9 +55,10 @@ class scan_operation;
 /// destructor ends a call, its callback runs on the thread that called them. An exception that a callback throws leaves
 /// io_context::run(), as usual with Asio; on the client's own thread, or in the destructor, it terminates the program.
 ///
-/// Commands that are started in the same turn of the event loop are sent with one write to each node. The commands of a
-/// pipeline keep their order. Commands that are started separately can overtake each other while their slot moves: if
-/// their order matters, start each one when the previous one has completed.
+/// Commands that are started in the same turn of the event loop are sent with one write to each node; for a busy node,
+/// see `config::delay_writes`. The commands of a pipeline keep their order. Commands that are started separately can
+/// overtake each other while their slot moves: if their order matters, start each one when the previous one has
+/// completed.
 ///
 /// Calls with an Asio token support cancellation: they then fail with `errc::cancelled`. See docs/cancellation.md.
 ///

@@ -265,6 +265,7 @@ constexpr std::array ours{
     option{"client_name", a_name, take_text<&config::client_name>},
     option{"command_timeout", a_duration, take_duration<&config::command_timeout>},
     option{"connect_timeout", a_duration, take_duration<&config::connect_timeout>},
+    option{"delay_writes", yes_or_no, take_flag<&config::delay_writes>},
     option{"dynamic_seeds", yes_or_no, take_flag<&config::dynamic_seeds>},
     option{"framework", a_name, take_text<&config::framework>},
     option{"lanes", a_number, take_number<&config::lanes>},

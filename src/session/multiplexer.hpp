@@ -141,6 +141,11 @@ class multiplexer {
     [[nodiscard]] bool is_full() const noexcept { return tail_ - head_ > mask_; }
     /// How many bytes the network has not taken yet, including those in gaps.
     [[nodiscard]] std::size_t unwritten() const noexcept { return static_cast<std::size_t>(queued_ - written_); }
+    /// How many bytes it has taken that follow the oldest entry, whose beginning is not known. 0 unless that entry has
+    /// been sent, so that a reply is due.
+    [[nodiscard]] std::size_t unanswered() const noexcept {
+        return empty() || !sent(at(head_)) ? 0 : static_cast<std::size_t>(written_ - at(head_).end());
+    }
 
     /// The network took `size` more bytes.
     void wrote(std::size_t size) noexcept { written_ += size; }

@@ -179,6 +179,15 @@ void workload::next(std::uint32_t caller) {
     }
 }
 
+// Every other call is sent as if a callback had made it: by a turn of the event loop, which may delay the write.
+void workload::send_soon() {
+    if (++calls_ % 2 == 0) {
+        engine_->flush_soon();
+    } else {
+        io::post(engine_->loop(), [e = engine_->shared_from_this()] { const clients::engine::turn piece{*e}; });
+    }
+}
+
 void workload::start_one(std::uint32_t caller, std::size_t key, touch how, const burst_owner& of) {
     if (left_ != 0 && caller != nobody_waits) --left_;
     auto command = make(caller, key, of ? of->number : 0, how);
@@ -193,7 +202,7 @@ void workload::start_one(std::uint32_t caller, std::size_t key, touch how, const
         ++of->under_way;
     }
     c->start(world_.commands.of(n).deadline);
-    engine_->flush_soon();
+    send_soon();
 }
 
 void workload::start_pipeline(std::uint32_t caller, const burst_owner& of) {
@@ -223,7 +232,7 @@ void workload::start_pipeline(std::uint32_t caller, const burst_owner& of) {
         ++of->under_way;
     }
     b->start(first, world_.commands.of(first).deadline);
-    engine_->flush_soon();
+    send_soon();
 }
 
 void workload::start_burst(std::uint32_t caller) {

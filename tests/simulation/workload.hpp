@@ -50,6 +50,8 @@ class workload {
     encoded_command make_plain(std::uint32_t caller, std::size_t key, std::uint32_t batch, touch how);
     void ended(std::uint32_t caller, const burst_owner& of);
     void done(std::uint32_t caller);
+    // Requires the lock of the engine.
+    void send_soon();
     [[nodiscard]] bool closed() const noexcept { return closing_; }
 
     world& world_;
@@ -59,6 +61,7 @@ class workload {
     std::size_t failures_ = 0;
     std::size_t next_chunk_ = 0;
     std::uint32_t batches_ = 0;
+    std::uint32_t calls_ = 0;
     bool closing_ = false;
 
   public:

@@ -81,7 +81,7 @@ void workload::start_transaction(std::uint32_t caller) {
     ++under_way_;
     const std::unique_lock lock{engine_->mutex()};
     t->start(first, world_.commands.of(first).deadline);
-    engine_->flush_soon();
+    send_soon();
 }
 
 }  // namespace valkeyxx::simulation

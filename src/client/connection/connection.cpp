@@ -84,6 +84,8 @@ void connection::flush() noexcept {
         if (lends_ && !waits_for_lent_) write_lent();
         return;
     }
+    delayed_ = false;
+    if (!delay_.measures()) time_write();
     if (!borrowed_.empty()) [[unlikely]]
         write_at_once();
     if (unwritable_) [[unlikely]] {
@@ -331,6 +333,8 @@ void connection::shut_down() noexcept {
     limit_.leave_all();
     reading_ = writing_ = blocking_allowed_ = paused_ = answered_first_ = spent_ = incomplete_ = false;
     life_.reset();
+    delay_ = {};
+    delayed_ = false;
     client_id_ = 0;
     transactions_ = transactions::untried;
     parked_ &= by_owner;

@@ -38,6 +38,7 @@
 #include "session/liveness.hpp"
 #include "session/multiplexer.hpp"
 #include "session/proxy_dialogue.hpp"
+#include "session/write_delay.hpp"
 
 #include <valkeyxx/credentials.hpp>
 
@@ -192,6 +193,14 @@ class connection final : public std::enable_shared_from_this<connection>,
         marked_ = false;
         flush();
     }
+    /// Whether the node is so busy that what is queued may wait for more: see sessions::write_delay.
+    [[nodiscard]] bool write_can_wait() const noexcept;
+    /// Instead of flush_marked(). The connection returns to the flush_queue with its next command or reply.
+    void delay_write() noexcept {
+        marked_ = false;
+        delayed_ = true;
+    }
+    [[nodiscard]] bool delays_write() const noexcept { return delayed_; }
 
     /// Whether a thread may wait for this connection alone: it is ready, has nothing left to write, and no other thread
     /// waits for it.
@@ -394,6 +403,9 @@ class connection final : public std::enable_shared_from_this<connection>,
             begin_watch();
     }
     void flush() noexcept;
+    void time_write() noexcept;
+    // Called after each read of the event loop.
+    void review_delay() noexcept;
     void write_specially(request& r, bool asking);
     void write_large(request& r);
     void write_failed(std::error_code why) noexcept;
@@ -530,6 +542,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     std::size_t queued_questions_ = 0;  // how many of them are the client's own commands
     sessions::connect_sequence<io::address> connect_;
     sessions::liveness life_;
+    sessions::write_delay delay_;
 
     std::uint32_t watched_ = 0;     // place in watched_connections; 0: none
     std::uint64_t generation_ = 0;  // counts streams: handlers of earlier ones are ignored
@@ -540,6 +553,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     std::uint64_t first_request_ = 0;           // the position of the first one on this stream
     state state_ = state::idle;
     bool marked_ = false;   // in the flush_queue
+    bool delayed_ = false;  // delay_write() has left data in `out_`
     bool reading_ = false;  // waiting until the socket is readable
     bool writing_ = false;  // waiting until the socket is writable
     std::uint8_t parked_ = 0;

@@ -61,7 +61,9 @@ void connection::await_readable() noexcept {
 }
 
 void connection::on_readable() {
-    if (read_what_came() && !paused_) await_readable();
+    if (!read_what_came()) return;
+    review_delay();
+    if (!paused_) await_readable();
 }
 
 // Where to read into. Empty: there is no memory for the next reply, and the connection has been closed.

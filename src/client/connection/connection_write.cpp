@@ -124,6 +124,7 @@ void connection::close_gaps() noexcept {
                         [](request& r, std::uint64_t position) { r.position_ = position; }));
     not_requests_ -= before - mux_.size();
     scripts_.moved(mux_.next());
+    delay_.moved();
 }
 
 void connection::set_abandoned_bytes(std::size_t bytes) noexcept {

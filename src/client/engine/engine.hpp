@@ -673,8 +673,9 @@ class engine final : public connection_context, private retry_queue::owner {
     std::vector<connection*> full_;
     starting* starting_ = nullptr;  // the latest one
     bool flush_posted_ = false;
-    bool is_last_ = false;     // each turn runs all completions
-    bool introduced_ = false;  // the observer has its monitor
+    bool called_from_outside_ = false;  // of completions, since the last flush: the next one delays no write
+    bool is_last_ = false;              // each turn runs all completions
+    bool introduced_ = false;           // the observer has its monitor
     // In a forked child: objects of the parent, which must be neither used nor destroyed.
     struct {
         std::shared_ptr<connection_context> self;

@@ -72,6 +72,7 @@ void engine::give_up(request& r, giving_up why, bool& may_have_run) {
     }
     const bool queued = r.place_ == request::place::queued;
     const bool written = r.place_ == request::place::in_flight;
+    const bool delayed = written && r.on_->delays_write();
     may_have_run = detach(r);
     r.place_ = request::place::nowhere;
     if (may_have_run && !cancelled) timed_out_on_its_way(r);
@@ -103,6 +104,7 @@ void engine::give_up(request& r, giving_up why, bool& may_have_run) {
         return;
     }
     std::string text = queued                     ? "no connection"
+                       : delayed && !may_have_run ? "the node did not answer earlier commands"
                        : written && !may_have_run ? "the connection accepted no more data"
                                                   : "no reply";
     text += " within the deadline";

@@ -39,6 +39,7 @@ void engine::cancel(pause& p) noexcept {
 }
 
 void engine::flush_dirty() noexcept {
+    const bool may_delay = !std::exchange(called_from_outside_, false);
     // A failed flush moves requests to other connections, which need a flush then, too. So do connections of requests
     // that are admitted because others have ended.
     do {
@@ -47,7 +48,11 @@ void engine::flush_dirty() noexcept {
         while (!dirty_.empty()) {
             connection& next = dirty_.front();
             dirty_.pop_front();
-            next.flush_marked();
+            if (may_delay && next.write_can_wait() && !loop_.stopped()) {
+                next.delay_write();
+            } else {
+                next.flush_marked();
+            }
         }
     } while (room_is_waited_for() && somebody_can_go());
     retired_.clear();
@@ -58,7 +63,8 @@ void engine::flush_soon() noexcept {
     if (drive_ == drive::by_waiters) {
         flush_dirty();
         arm_timer();
-    } else if (!flush_posted_ && !completing_here()) {
+    } else if (!completing_here()) {
+        called_from_outside_ = true;
         // Not immediately: commands that are submitted before the loop runs this leave in the same write.
         post_flush();
     }

@@ -1,4 +1,4 @@
-// Commands that the callbacks of several connections start leave in one write to each node, and never wait for a reply.
+// Commands that the callbacks of several connections start leave in one write to each node.
 #include <gtest/gtest.h>
 
 #include <array>

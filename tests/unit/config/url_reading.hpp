@@ -102,6 +102,7 @@ inline std::map<std::string, std::string> fields_of(const config& c) {
             {"no_evict", text(c.no_evict)},
             {"no_touch", text(c.no_touch)},
             {"io_thread", text(c.io_thread)},
+            {"delay_writes", text(c.delay_writes)},
             {"on_connect", commands},
             {"ping_interval", text(c.ping_interval)},
             {"protocol", text(c.protocol)},

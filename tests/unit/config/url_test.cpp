@@ -128,6 +128,7 @@ const std::vector<other_value> other_values{
     {"no_evict", "yes", "1"},
     {"no_touch", "yes", "1"},
     {"io_thread", "no", "0"},
+    {"delay_writes", "no", "0"},
     {"on_connect", "READONLY;CLIENT%20NO-TOUCH%20on", "READONLY,;CLIENT,NO-TOUCH,on,;"},
     {"ping_interval", "7s", "7000 ms"},
     {"proxy", "socks5://ada:pw@bastion:1080", "socks5://bastion:1080 ada:pw"},

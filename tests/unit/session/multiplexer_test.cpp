@@ -34,6 +34,24 @@ TEST(multiplexer, pairs_replies_in_the_order_of_requests) {
     EXPECT_TRUE(m.empty());
 }
 
+TEST(multiplexer, counts_unanswered_bytes_only_while_a_reply_is_due) {
+    mux m;
+    int a = 0;
+    EXPECT_EQ(m.unanswered(), 0U);
+    for (int i = 0; i < 4; ++i) m.add(&a, 10);
+    m.wrote(9);
+    EXPECT_EQ(m.unanswered(), 0U);
+    m.wrote(16);
+    EXPECT_EQ(m.unanswered(), 15U);
+    m.match();
+    EXPECT_EQ(m.unanswered(), 5U);
+    m.match();
+    EXPECT_EQ(m.unanswered(), 0U) << "the third was only sent in part";
+    m.wrote(15);
+    m.match(2);
+    EXPECT_EQ(m.unanswered(), 0U);
+}
+
 TEST(multiplexer, a_reply_to_the_abandoned_still_takes_its_turn) {
     mux m;
     int a = 0;
