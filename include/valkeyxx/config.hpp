@@ -168,8 +168,8 @@ struct config {
     /// them. Without it, the calling threads do the I/O in turn. See docs/threads.md.
     /// URL: io_thread=yes|no
     bool io_thread = true;
-    /// Commands that callbacks of an asynchronous client start for a busy node may wait behind its backlog, so that
-    /// more of them share a write. This saves CPU time. See docs/connections.md. URL: delay_writes=yes|no
+    /// Commands that callbacks start for a busy node may wait for a larger write, to save CPU. See docs/connections.md.
+    /// URL: delay_writes=yes|no
     bool delay_writes = true;
     /// The number of event loops of an asynchronous client. Each has a thread, connections and slots of its own, so
     /// that the client can use more than one core. From 1 to 64. A client that uses your `io_context` has one. Without

@@ -673,7 +673,7 @@ class engine final : public connection_context, private retry_queue::owner {
     std::vector<connection*> full_;
     starting* starting_ = nullptr;  // the latest one
     bool flush_posted_ = false;
-    bool called_from_outside_ = false;  // of completions, since the last flush: the next one delays no write
+    bool called_from_outside_ = false;  // not by a completion; the next flush then delays no write
     bool is_last_ = false;              // each turn runs all completions
     bool introduced_ = false;           // the observer has its monitor
     // In a forked child: objects of the parent, which must be neither used nor destroyed.
