@@ -63,9 +63,15 @@ std::string sentinel_discovery::reason_against(const sentinel_report& r) const {
 }
 
 bool sentinel_discovery::answered(const endpoint& sentinel, sentinel_report says, time_point now) {
+    if (const std::string why = roster_.objection(sentinel, says.id, says.peers); !why.empty()) {
+        failed(sentinel, why);
+        return false;
+    }
     const bool expected = running_ && std::erase(open_, sentinel) > 0;
     roster_.identify(sentinel, says.id);
     testimony t{.by = sentinel, .voter = says.id.empty() ? sentinel.text() : says.id, .unfit = reason_against(says)};
+    t.down = !t.unfit.empty() && says.primary && says.tells_state && says.state.flags.primary &&
+             says.state.other_sentinels >= rules_.min_other_sentinels;
     t.report = std::move(says);
     const bool news = found_ && t.unfit.empty() && t.report.state.epoch > found_->epoch;
     if (!expected) return news && !running_;
@@ -124,10 +130,10 @@ void sentinel_discovery::complain(const std::string& text) {
 }
 
 // Sorted by epoch, the newest first, then by the number of voters.
-std::vector<sentinel_discovery::claim> sentinel_discovery::claims() const {
+std::vector<sentinel_discovery::claim> sentinel_discovery::claims(bool also_down) const {
     std::vector<claim> all;
     for (const testimony& t : heard_) {
-        if (!t.unfit.empty()) continue;
+        if (!t.unfit.empty() && !(also_down && t.down)) continue;
         const auto epoch = t.report.state.epoch;
         auto found = std::find_if(all.begin(), all.end(),
                                   [&](const claim& c) { return c.epoch == epoch && c.primary == *t.report.primary; });
@@ -203,9 +209,28 @@ sentinel_discovery::step sentinel_discovery::next(time_point now) {
         if (contains(refused_, c.primary) || !believable(c, all.front(), now)) continue;
         const bool same = found_ && found_->primary == c.primary;
         if (same || contains(verified_, c.primary)) return conclude(c);
-        return {.what = what::verify, .node = c.primary};
+        return {.what = what::verify, .node = c.primary, .replaces = found_ && c.voters.size() >= majority()};
     }
+    // The sentinels that have not answered yet may still confirm the known primary, or that it was replaced.
+    if (const auto other = successor(now); other && other->voters.size() >= majority()) return conclude(*other);
+    if (found_ && !open_.empty() && first_claim_ && now < *first_claim_ + rules_.patience) {
+        return {.what = what::wait, .until = *first_claim_ + rules_.patience};
+    }
+    if (const auto other = successor(now)) return conclude(*other);
     return give_up(all);
+}
+
+// The node that has replaced the known primary according to most sentinels, or to all that answer, although it cannot
+// be used at the moment. The known one may still answer as a primary, perhaps without data, and what it accepts is
+// lost.
+std::optional<sentinel_discovery::claim> sentinel_discovery::successor(time_point now) const {
+    if (!found_) return std::nullopt;
+    const auto all = claims(true);
+    for (const claim& c : all) {
+        const bool agreed = c.voters.size() >= majority() || all.size() == 1;
+        if (agreed && c.primary != found_->primary && believable(c, all.front(), now)) return c;
+    }
+    return std::nullopt;
 }
 
 sentinel_discovery::step sentinel_discovery::conclude(const claim& c) {

@@ -62,7 +62,7 @@ class sentinel_discovery {
         nothing,  ///< no round is running
         wait,     ///< for answers, up to `until`
         verify,   ///< ask `node` for its ROLE, then call role_told()
-        adopt,    ///< the round is over: found() has changed
+        adopt,    ///< the round is over: found() has changed. If it has replaced a primary, it may be unusable for now
         keep,     ///< the round is over: found() is still correct
         give_up,  ///< the round is over: problems() says why there is no primary
     };
@@ -70,6 +70,7 @@ class sentinel_discovery {
         enum what what = what::nothing;
         endpoint node = {};
         time_point until = {};
+        bool replaces = false;  ///< verify: most sentinels name this node instead of the known primary
 
         bool operator==(const step&) const = default;
     };
@@ -121,6 +122,7 @@ class sentinel_discovery {
         std::string voter;
         sentinel_report report = {};
         std::string unfit;  // why the answer cannot be used; empty: it can
+        bool down = false;  // only because the primary that it names is down
     };
     struct claim {
         endpoint primary;
@@ -129,7 +131,8 @@ class sentinel_discovery {
     };
 
     [[nodiscard]] std::string reason_against(const sentinel_report& r) const;
-    [[nodiscard]] std::vector<claim> claims() const;
+    [[nodiscard]] std::vector<claim> claims(bool also_down = false) const;
+    [[nodiscard]] std::optional<claim> successor(time_point now) const;
     [[nodiscard]] std::size_t voters() const;
     [[nodiscard]] std::size_t majority() const;
     [[nodiscard]] bool awaits_announcers() const noexcept;

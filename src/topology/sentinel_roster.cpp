@@ -31,6 +31,19 @@ void sentinel_roster::identify(const endpoint& at, std::string_view id) {
     if (known_better) std::erase_if(seats_, [&](const seat& s) { return s.at == self; });
 }
 
+std::string sentinel_roster::objection(const endpoint& at, std::string_view id,
+                                       const std::vector<commands::sentinel_peer>& peers) const {
+    const auto found = std::find_if(seats_.begin(), seats_.end(), [&](const seat& s) { return s.at == at; });
+    if (found == seats_.end() || found->seed || found->id.empty() || found->id == id) return {};
+    if (!id.empty()) return "its ID is not the one under which other sentinels have named it (" + found->id + ")";
+    const auto is_known = [&](const commands::sentinel_peer& peer) {
+        return std::any_of(seats_.begin(), seats_.end(), [&](const seat& s) {
+            return s.at != at && (s.at == peer.address || (!s.id.empty() && s.id == peer.id));
+        });
+    };
+    return std::any_of(peers.begin(), peers.end(), is_known) ? "" : "it tells no ID, and names no known sentinel";
+}
+
 std::string sentinel_roster::voter(const endpoint& at) const {
     const auto found = std::find_if(seats_.begin(), seats_.end(), [&](const seat& s) { return s.at == at; });
     return found != seats_.end() && !found->id.empty() ? found->id : at.text();
@@ -43,7 +56,11 @@ void sentinel_roster::move_to_front(const endpoint& at) {
 
 void sentinel_roster::learn(const std::vector<commands::sentinel_peer>& peers) {
     for (const auto& peer : peers) {
-        if (find(peer.address) != seats_.end()) continue;
+        if (const auto there = find(peer.address); there != seats_.end()) {
+            // It has restarted with another ID. Others may still list the old one, as down.
+            if (!there->seed && !peer.id.empty() && !peer.flags.s_down) there->id = peer.id;
+            continue;
+        }
         const auto moved = std::find_if(seats_.begin(), seats_.end(),
                                         [&](const seat& s) { return !peer.id.empty() && s.id == peer.id; });
         if (moved == seats_.end()) {

@@ -28,11 +28,16 @@ class sentinel_roster {
     /// The sentinel has reported its ID. If it was known under two addresses, only one is kept: that of the
     /// configuration, if there is one.
     void identify(const endpoint& at, std::string_view id);
+    /// Why the answer from this address does not count; empty: it does. An address that was learned may have passed to
+    /// a sentinel of another deployment, so it only counts with the ID under which it was learned. A sentinel that does
+    /// not tell its ID must name one of the others instead. An address of the configuration counts with any ID.
+    [[nodiscard]] std::string objection(const endpoint& at, std::string_view id,
+                                        const std::vector<commands::sentinel_peer>& peers) const;
     /// The identity of a voter: the ID if it is known, else the address. A sentinel has one vote, whatever its
     /// addresses.
     [[nodiscard]] std::string voter(const endpoint& at) const;
     void move_to_front(const endpoint& at);
-    /// Adds the sentinels that another one names.
+    /// Adds the sentinels that another one names, and takes over their IDs.
     void learn(const std::vector<commands::sentinel_peer>& peers);
     /// Removes a sentinel that does not answer and that no other sentinel names any more. Seeds stay.
     void forget(const endpoint& at);

@@ -83,6 +83,7 @@ class world {
 
 // One round, whose answers come in any order and as late as it pleases. How it ended.
 what play(world& w, sentinel_discovery& d, time_point& now) {
+    const auto before = d.found();
     auto open = d.begin(now);
     std::set<endpoint> told_replica;
     for (int steps = 0; steps < 1000; ++steps) {
@@ -116,7 +117,10 @@ what play(world& w, sentinel_discovery& d, time_point& now) {
                 d.role_told(s.node, w.roles[s.node]);
                 break;
             case what::adopt:
-                EXPECT_FALSE(told_replica.contains(d.found()->primary));
+                // A node that cannot be used is only adopted in order to leave a primary that was replaced.
+                if (told_replica.contains(d.found()->primary)) {
+                    EXPECT_TRUE(before && before->primary != d.found()->primary && before->epoch < d.found()->epoch);
+                }
                 return s.what;
             default:
                 return s.what;
