@@ -12,6 +12,10 @@
 
 namespace valkeyxx {
 
+namespace detail {
+class optimistic_course;
+}
+
 /// The asynchronous form of `session`: an exclusive connection to one node. Any thread may start commands, but only one
 /// at a time: until it has completed, others fail with `invalid_argument`.
 ///
@@ -69,6 +73,7 @@ class async_session {
 
   private:
     friend class async_client;
+    friend class detail::optimistic_course;
     template <class Client, class Handler>
     friend void detail::start_transaction(Client&, transaction, Handler&&);
 
@@ -96,6 +101,7 @@ class async_session {
     void run(const encoded_command& c, detail::receiver& r, detail::call_storage& storage,
              detail::cancel_ticket* ticket);
     void run(const transaction& t, detail::receiver& r, detail::call_storage& storage, detail::cancel_ticket* ticket);
+    [[nodiscard]] const config& settings() const noexcept;
 
     detail::movable_state<std::shared_ptr<state>> state_;
 };

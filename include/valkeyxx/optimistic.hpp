@@ -13,6 +13,7 @@
 #include <optional>
 #include <utility>
 
+#include <valkeyxx/config.hpp>
 #include <valkeyxx/detail/exceptions.hpp>
 #include <valkeyxx/session.hpp>
 #include <valkeyxx/strings.hpp>
@@ -20,8 +21,8 @@
 namespace valkeyxx {
 
 struct optimistic_options {
-    /// The number of attempts, at least 1. If the last one ends in a conflict, a redirect or a lost connection, that is
-    /// the error.
+    /// The number of attempts that may end in a conflict, at least 1. Attempts that fail for a reason that the client
+    /// waits out for any command (a redirect, `config::retries`) do not count: `config::command_timeout` limits them.
     int tries = 100;
 };
 
@@ -30,19 +31,32 @@ namespace detail {
 /// Decides whether and when to make another attempt, for the synchronous and the coroutine form.
 class optimistic_course {
   public:
+    using time_point = std::chrono::steady_clock::time_point;
+
     optimistic_course(const optimistic_options& options, const command<void>& watch) noexcept
         : left_{options.tries}, watched_{watch.encoded().facts().slot} {}
 
     /// Whether the attempt has failed and another one has to follow after delay(). Replaces a redirect for keys of
-    /// another slot with `cross_slot`.
+    /// another slot with `cross_slot`, and a temporary failure that has lasted for too long with `timed_out`.
     /// @param harmless  what the attempt has done can safely be repeated
-    bool again(result<pipeline_result>& done, bool harmless);
+    bool again(result<pipeline_result>& done, bool harmless, const config& settings, time_point now);
+    /// The same for an attempt that has just ended in this session.
+    template <class Session>
+    bool again(result<pipeline_result>& done, const Session& in) {
+        return again(done, in.harmless(), in.settings(), std::chrono::steady_clock::now());
+    }
     /// The pause before the next attempt. Grows with their number and is random, so that competing clients diverge.
-    [[nodiscard]] std::chrono::microseconds delay() const noexcept;
+    [[nodiscard]] std::chrono::microseconds delay() const noexcept { return delay_; }
 
   private:
+    bool wait_out(result<pipeline_result>& done, const config& settings, time_point now);
+    bool use_try();
+
     int left_;
     int tried_ = 0;
+    int retries_ = 0;        // failures that were waited out since the last conflict
+    time_point deadline_{};  // for them
+    std::chrono::microseconds delay_{};
     std::uint16_t watched_;  // the slot
 };
 
@@ -53,12 +67,13 @@ command<void> watch(const strings& keys);
 
 /// Watches the keys, which must be in one slot. Then calls `build(session&, transaction&)`, which reads in the session
 /// and fills the transaction, and runs the transaction. If a watched key has changed in the meantime, it starts again
-/// with a new session. It also does so after a redirect or a lost connection, unless something may have run that is not
-/// safe to repeat. What `build` writes in the session is written again by each attempt. An empty transaction is not
-/// sent; its result is empty.
+/// with a new session. It also does so after a redirect, a lost connection or another temporary failure, unless
+/// something may have run that is not safe to repeat. What `build` writes in the session is written again by each
+/// attempt. An empty transaction is not sent; its result is empty.
 ///
-/// Errors: `transaction_conflict` after the last attempt; `cross_slot` if other keys are in other slots; errors of the
-/// transaction and of commands in the session. Other exceptions that `build` throws are passed on.
+/// Errors: `transaction_conflict` after the last attempt; `timed_out` if temporary failures last for
+/// `config::command_timeout`; `cross_slot` if other keys are in other slots; errors of the transaction and of commands
+/// in the session. Other exceptions that `build` throws are passed on.
 template <std::invocable<session&, transaction&> Build>
 result<pipeline_result> try_optimistic(client& c, const strings& watched, Build build,
                                        optimistic_options options = {}) {
@@ -85,7 +100,7 @@ result<pipeline_result> try_optimistic(client& c, const strings& watched, Build 
                 done = detail::caught_error();
             }
         }
-        if (!course.again(done, s->harmless())) return done;
+        if (!course.again(done, *s)) return done;
         detail::pause(c, course.delay());
     }
 }

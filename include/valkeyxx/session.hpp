@@ -20,6 +20,10 @@
 
 namespace valkeyxx {
 
+namespace detail {
+class optimistic_course;
+}
+
 /// An exclusive connection to one node. Commands that change the state of their connection (WATCH, MULTI, SELECT,
 /// CLIENT TRACKING ...) can only run in a session.
 ///
@@ -78,9 +82,11 @@ class session {
 
   private:
     friend class client;
+    friend class detail::optimistic_course;
 
     explicit session(client::state& of);
     void run(const encoded_command& c, detail::receiver& r);
+    [[nodiscard]] const config& settings() const noexcept;
 
     struct state;
     detail::movable_state<std::unique_ptr<state>> state_;

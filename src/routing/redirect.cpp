@@ -76,6 +76,40 @@ rejection read_condition(std::string_view error) noexcept {
     return error.starts_with("OOM ") || error.starts_with("MISCONF ") ? rejection::no_resources : rejection::none;
 }
 
+retry_on retry_needs(rejection kind) noexcept {
+    switch (kind) {
+        case rejection::try_again:
+        case rejection::cluster_down:
+        case rejection::master_down:
+        case rejection::read_only:
+        case rejection::unblocked:
+            return retry_on::topology;
+        case rejection::loading:
+        case rejection::no_replicas:
+            return retry_on::not_ready;
+        case rejection::busy:
+            return retry_on::busy;
+        case rejection::no_resources:
+            return retry_on::resources;
+        case rejection::none:
+        case rejection::moved:
+        case rejection::ask:
+        case rejection::redirect:
+        case rejection::no_script:
+            return retry_on::nothing;
+    }
+    return retry_on::nothing;
+}
+
+bool is_waited_out(const error& why, retry_on retries) {
+    const auto contain = [retries](retry_on needed) { return (retries & needed) == needed; };
+    if (why == errc::connection_lost || why == errc::cannot_connect) return contain(retry_on::connection);
+    if (why != errc::server_error) return false;
+    rejection kind = read_redirect(why.text()).kind;
+    if (kind == rejection::none) kind = read_condition(why.text());
+    return kind != rejection::none && kind != rejection::no_script && contain(retry_needs(kind));
+}
+
 bool passes_by_itself(const error& why) {
     switch (why.which()) {
         case errc::transaction_conflict:

@@ -9,6 +9,7 @@
 
 #include <valkeyxx/endpoint.hpp>
 #include <valkeyxx/error.hpp>
+#include <valkeyxx/retry_on.hpp>
 
 namespace valkeyxx::routing {
 
@@ -54,6 +55,12 @@ redirect read_redirect(std::string_view error);
 /// Reads what concerns the server and not the command, and passes, too: `busy` or `no_resources`, else `none`. A
 /// command is only tried again after it if that is asked for (retry_on).
 rejection read_condition(std::string_view error) noexcept;
+
+/// What `config::retries` must contain for a retry after this rejection.
+retry_on retry_needs(rejection kind) noexcept;
+/// Whether a client with these `config::retries` goes on with a command after this error, until its deadline. This does
+/// not say whether the command has run.
+bool is_waited_out(const error& why, retry_on retries);
 
 /// Whether another attempt may succeed after this error: a server has refused it for a temporary reason, the connection
 /// was lost or could not be made, or a watched key was changed. This does not say whether the command has run.

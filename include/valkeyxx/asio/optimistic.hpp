@@ -46,7 +46,7 @@ boost::asio::awaitable<result<pipeline_result>> try_optimistic(async_client& c, 
                 done = e.error();
             }
         }
-        if (!course.again(done, s.harmless())) co_return done;
+        if (!course.again(done, s)) co_return done;
         boost::asio::steady_timer timer{executor, course.delay()};
         co_await timer.async_wait(boost::asio::use_awaitable);
     }

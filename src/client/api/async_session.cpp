@@ -56,6 +56,10 @@ void async_session::run(const transaction& t, detail::receiver& r, detail::call_
     clients::start(*state_->engine, t, r, storage, &state_->held, ticket);
 }
 
+const config& async_session::settings() const noexcept {
+    return state_->engine->settings();
+}
+
 bool async_session::harmless() const {
     const std::lock_guard lock{state_->engine->mutex()};
     return state_->held.harmless();

@@ -9,12 +9,17 @@
 
 namespace valkeyxx::clients {
 
+/// The random numbers of the calling thread.
+inline base::random& dice_of_thread() {
+    thread_local base::random dice{std::random_device{}()};
+    return dice;
+}
+
 /// Returns a duration from `low` to `high`, both included. Requires low <= high. Thread-safe.
 template <class Duration>
 Duration jitter(Duration low, Duration high) {
-    thread_local base::random dice{std::random_device{}()};
     return Duration{static_cast<typename Duration::rep>(
-        dice.between(static_cast<std::uint64_t>(low.count()), static_cast<std::uint64_t>(high.count())))};
+        dice_of_thread().between(static_cast<std::uint64_t>(low.count()), static_cast<std::uint64_t>(high.count())))};
 }
 
 }  // namespace valkeyxx::clients

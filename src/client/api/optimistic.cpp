@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "base/later.hpp"
 #include "client/api/jitter.hpp"
+#include "routing/backoff.hpp"
 #include "routing/redirect.hpp"
 
 #include <valkeyxx/command_id.hpp>
@@ -18,7 +20,7 @@ constexpr std::chrono::microseconds longest{20'000};
 
 }  // namespace
 
-bool optimistic_course::again(result<pipeline_result>& done, bool harmless) {
+bool optimistic_course::again(result<pipeline_result>& done, bool harmless, const config& settings, time_point now) {
     if (done) return false;
     const error why = done.error();
     const routing::redirect to = routing::read_redirect(why.text());
@@ -28,14 +30,39 @@ bool optimistic_course::again(result<pipeline_result>& done, bool harmless) {
             why.command(), why.node(), why.attempts(), why.executed());
         return false;
     }
-    ++tried_;
     // After a conflict it is certain what has run, and build() must expect to be called again.
-    return --left_ > 0 && (harmless || why == errc::transaction_conflict) && routing::passes_by_itself(why);
+    const bool may_repeat = (harmless || why == errc::transaction_conflict);
+    if (!may_repeat) return false;
+    if (retries_ < settings.max_retries && routing::is_waited_out(why, settings.retries)) {
+        return wait_out(done, settings, now);
+    }
+    if (why == errc::transaction_conflict) retries_ = 0;  // the transaction got through, so the disturbance is over
+    return routing::passes_by_itself(why) && use_try();
 }
 
-std::chrono::microseconds optimistic_course::delay() const noexcept {
-    const auto most = std::min(shortest * (std::int64_t{1} << std::min(tried_, 10)), longest);
-    return clients::jitter(0us, most);
+// The time counts from the first failure, not from the call: build() and conflicts may take any time.
+bool optimistic_course::wait_out(result<pipeline_result>& done, const config& settings, time_point now) {
+    using std::chrono::microseconds;
+    if (retries_++ == 0) {
+        deadline_ = base::later(now, settings.command_timeout);
+        delay_ = {};
+    }
+    if (now >= deadline_) {
+        const error last = done.error();
+        const error late{errc::timed_out, "not completed within the deadline; the last error was: " + last.text()};
+        done = late.with(last.command(), last.node(), retries_, last.executed());
+        return false;
+    }
+    const auto pause = routing::pause_after<microseconds>(
+        retries_, delay_, settings.retry_delay, settings.max_retry_delay, settings.pauses, clients::dice_of_thread());
+    delay_ = std::min(pause, std::chrono::ceil<microseconds>(deadline_ - now));
+    return true;
+}
+
+bool optimistic_course::use_try() {
+    ++tried_;
+    delay_ = clients::jitter(0us, std::min(shortest * (std::int64_t{1} << std::min(tried_, 10)), longest));
+    return --left_ > 0;
 }
 
 command<void> watch(const strings& keys) {

@@ -37,6 +37,10 @@ result<pipeline_result> session::try_execute(const transaction& t) {
     return state_->of.run(t, &state_->held);
 }
 
+const config& session::settings() const noexcept {
+    return state_->of.engine->settings();
+}
+
 bool session::harmless() const {
     const std::lock_guard lock{state_->of.engine->mutex()};
     return state_->held.harmless();

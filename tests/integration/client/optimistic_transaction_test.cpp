@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <exception>
 #include <optional>
@@ -15,6 +16,7 @@
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/use_awaitable.hpp>
+#include <boost/asio/use_future.hpp>
 
 #include "integration/replicated_cluster.hpp"
 #include "support/server.hpp"
@@ -87,6 +89,99 @@ TEST_P(optimistic_transactions, begun_again_follow_their_slot) {
     EXPECT_EQ(calls, 2);
     EXPECT_EQ(c.execute(get(key)), "2");
     nodes().move_slot(slot, home);
+}
+
+// A migration that has moved one of the keys {split}1 and {split}2, and stands still until finish().
+class split_keys {
+  public:
+    split_keys(valkey_cluster& nodes, const config& settings)
+        : nodes_{nodes}, home_{nodes.node_serving(slot_)}, to_{other_primary(nodes, slot_)} {
+        cluster{settings}.execute(raw("MSET", "{split}1", "0", "{split}2", "0"));
+        nodes_.begin_migration(slot_, to_);
+        nodes_.migrate_keys(slot_, to_, 1);
+    }
+    void finish() {
+        nodes_.migrate_keys(slot_, to_);
+        nodes_.finish_migration(slot_, to_);
+    }
+    void move_back() { nodes_.move_slot(slot_, home_); }
+
+    static void change_both(transaction& t) {
+        t.add(incr("{split}1"));
+        t.add(incr("{split}2"));
+    }
+
+  private:
+    std::uint16_t slot_ = key_slot("split");
+    valkey_cluster& nodes_;
+    valkey_server& home_;
+    valkey_server& to_;
+};
+
+TEST_P(optimistic_transactions, wait_out_a_migration_without_using_their_tries) {
+    settings.command_timeout = std::chrono::minutes{1};
+    cluster c{settings};
+    for (const char* const watched : {"{split}1", "{split}2"}) {  // one is at each node
+        split_keys migration{nodes(), settings};
+        int calls = 0;
+        const auto build = [&](session&, transaction& t) {
+            if (++calls == 4) migration.finish();
+            split_keys::change_both(t);
+        };
+        const auto done = try_optimistic(c, {watched}, build, {.tries = 2});
+        ASSERT_TRUE(done) << done.error().message();
+        EXPECT_GE(calls, 4);
+        EXPECT_EQ(c.execute(get("{split}1")), "1");
+        EXPECT_EQ(c.execute(get("{split}2")), "1");
+        migration.move_back();
+    }
+}
+
+TEST_P(optimistic_transactions, in_coroutines_wait_out_a_migration_without_using_their_tries) {
+    settings.command_timeout = std::chrono::minutes{1};
+    split_keys migration{nodes(), settings};
+    async_cluster c{settings};
+    int calls = 0;
+    const auto build = [&](async_session&, transaction& t) -> asio::awaitable<void> {
+        if (++calls == 4) migration.finish();
+        split_keys::change_both(t);
+        co_return;
+    };
+    asio::io_context loop;
+    auto running = asio::co_spawn(loop, optimistic(c, {"{split}1"}, build, {.tries = 2}), asio::use_future);
+    loop.run();
+    EXPECT_EQ(running.get().size(), 2U);
+    EXPECT_GE(calls, 4);
+    EXPECT_EQ(c.execute(get("{split}2"), asio::use_future).get(), "1");
+    migration.move_back();
+}
+
+TEST_P(optimistic_transactions, time_out_in_a_migration_that_does_not_end) {
+    split_keys migration{nodes(), settings};
+    settings.command_timeout = std::chrono::milliseconds{300};
+    cluster c{settings};
+    poll_until("the topology", [&] { return c.try_execute(ping()).has_value(); });
+    const auto done =
+        try_optimistic(c, {"{split}1"}, [](session&, transaction& t) { split_keys::change_both(t); }, {.tries = 1});
+    migration.finish();
+    migration.move_back();
+    ASSERT_FALSE(done);
+    EXPECT_EQ(done.error(), errc::timed_out) << done.error().message();
+}
+
+TEST_P(optimistic_transactions, wait_out_a_primary_that_lacks_replicas) {
+    settings.command_timeout = std::chrono::minutes{1};
+    cluster c{settings};
+    auto primary = nodes().node_serving(key_slot("lonely")).admin();
+    int calls = 0;
+    const auto build = [&](session&, transaction& t) {
+        primary({"CONFIG", "SET", "min-replicas-to-write", ++calls < 4 ? "5" : "0"});
+        t.add(incr("lonely"));
+    };
+    const auto done = try_optimistic(c, {"lonely"}, build, {.tries = 1});
+    primary({"CONFIG", "SET", "min-replicas-to-write", "0"});
+    ASSERT_TRUE(done) << done.error().message();
+    EXPECT_EQ(c.execute(get("lonely")), "1");
 }
 
 TEST_P(optimistic_transactions, are_not_begun_again_for_ever_nor_for_every_reason) {
