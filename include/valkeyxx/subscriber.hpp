@@ -49,8 +49,9 @@ class basic_subscriber {
 
     // These three have to be called before the first subscription; otherwise they throw `exception` with
     // `invalid_argument`.
-    /// The node for channels and patterns; the client does not move them to another one. Shard channels and keyspace
-    /// notifications are not affected. Without it, the client chooses a node, and another one if it fails.
+    /// The node for channels and patterns; the client does not move them to another one. They get only the keyspace
+    /// notifications of that node. Shard channels and subscribe_keyspace() are not affected. Without it, the client
+    /// chooses a node, and another one if it fails.
     void use_node(const endpoint& node);
     /// `handler` gets what other handlers throw, and the message as they have left it. Without it, the exception leaves
     /// next() of a `subscriber`, or io_context::run().
@@ -60,7 +61,8 @@ class basic_subscriber {
     /// must not call the client. Exceptions that it throws are counted in `stats::exceptions`.
     void on_push(std::function<void(const endpoint& node, reply_view push)> handler);
 
-    /// Subscribes to channels. In a cluster, messages arrive no matter which node they were published to.
+    /// Subscribes to channels. In a cluster, messages arrive no matter which node they were published to, and
+    /// a channel of keyspace notifications ("__keyevent@0__:expired") gets those of all primaries.
     /// Source: https://valkey.io/commands/subscribe
     void subscribe(const strings& channels);
     template <std::convertible_to<std::string_view>... More>
@@ -73,7 +75,8 @@ class basic_subscriber {
     void subscribe(const strings& channels, message_handler handler) {
         subscribe(channels, subscription_options{.handler = std::move(handler)});
     }
-    /// Subscribes to the channels that match glob patterns.
+    /// Subscribes to the channels that match glob patterns. In a cluster, a pattern with "__", "keyspace" or
+    /// "keyevent" in it gets the matching keyspace notifications of all primaries; others, such as "*", of one node.
     /// Source: https://valkey.io/commands/psubscribe
     void psubscribe(const strings& patterns);
     template <std::convertible_to<std::string_view>... More>

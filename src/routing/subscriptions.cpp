@@ -44,12 +44,19 @@ auto subscriptions::find(channel_kind kind, std::string_view name) const -> item
     return found == those.end() ? no_item : found->second;
 }
 
+// A user who names a node wants the notifications of that one, and may have a subscriber for each of the others.
+bool subscriptions::needs_all_primaries(channel_kind kind, std::string_view name) const noexcept {
+    if (one_server_ || named_home_ || kind == channel_kind::shard) return false;
+    return kind == channel_kind::pattern ? asks_for_notifications(name) : is_notification_channel(name);
+}
+
 auto subscriptions::want(channel_kind kind, std::string_view name, scope where) -> item_id {
     item_id id = find(kind, name);
     if (id == no_item) {
         const auto known = ids_[static_cast<std::size_t>(kind)].emplace(std::string{name}, no_item).first;
         try {
             item fresh{.name = std::string{name}, .kind = kind, .slot = key_slot(name), .used = true};
+            fresh.notifications = needs_all_primaries(kind, name);
             if (free_.empty()) {
                 id = static_cast<item_id>(items_.size());
                 items_.push_back(std::move(fresh));
@@ -380,7 +387,7 @@ node_id subscriptions::best_home(router& routes) const {
 
 std::vector<node_id> subscriptions::targets(const item& i, const router& routes) const {
     std::vector<node_id> where;
-    if (i.wanted_everywhere != 0) where = routes.primaries();
+    if (i.wanted_everywhere != 0 || (i.notifications && i.wanted())) where = routes.primaries();
     if (i.wanted_once != 0) {
         const node_id one = i.kind == channel_kind::shard ? routes.primary(i.slot) : home_;
         if (one != no_node && std::find(where.begin(), where.end(), one) == where.end()) where.push_back(one);

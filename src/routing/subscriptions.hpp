@@ -12,6 +12,8 @@
 // A link is a connection to one node that carries pushes. Shard channels are subscribed at the primary of their slot.
 // All other channels and patterns share one link, "home", because servers forward published messages to each other.
 // Keyspace notifications (`everywhere`) need a link to each primary, because each server reports only its own keys.
+// So does a channel or pattern whose name shows that it is for them, in addition to home, unless the user has named the
+// home.
 //
 // When a subscription moves, messages of the old node are ignored before the new node is asked. The gap between the two
 // is reported, but no message arrives twice or out of order.
@@ -28,6 +30,7 @@
 #include <utility>
 #include <vector>
 
+#include "routing/key_pattern.hpp"
 #include "routing/node_id.hpp"
 #include "routing/redirect.hpp"
 #include "routing/router.hpp"
@@ -66,6 +69,14 @@ class subscriptions {
         std::vector<item_id> items = {};
 
         bool operator==(const step&) const = default;
+    };
+
+    struct delivery {
+        bool once = false;         ///< to the subscribers with scope::one
+        bool everywhere = false;   ///< to those with scope::everywhere
+        bool may_be_echo = false;  ///< the node that had the subscription before may have sent the same message
+
+        bool operator==(const delivery&) const = default;
     };
 
     /// A notification for the subscribers of an item.
@@ -120,12 +131,18 @@ class subscriptions {
     [[nodiscard]] item_id find(channel_kind kind, std::string_view name) const;
     /// Whether to accept messages for the item from `node`.
     [[nodiscard]] bool takes(item_id id, node_id node) const noexcept;
-    /// Whether subscribers that want the item from one node get it from this one.
-    [[nodiscard]] bool is_home(item_id id, node_id node) const noexcept {
-        return items_[id].kind == channel_kind::shard || node == home_;
+    /// Who gets a message that takes() accepts.
+    [[nodiscard]] delivery delivery_of(item_id id, node_id node, std::string_view channel,
+                                       const router& routes) const noexcept {
+        const item& i = items_[id];
+        const bool home = i.kind == channel_kind::shard || node == home_;
+        if (i.wanted_everywhere == 0 && !i.notifications) [[likely]]
+            return {.once = home, .may_be_echo = true};
+        // A replica repeats the notifications of its primary. Each node repeats what was published.
+        const bool primary = routes.is_primary(node);
+        if (i.notifications && is_notification_channel(channel)) return {.once = primary, .everywhere = primary};
+        return {.once = home, .everywhere = primary, .may_be_echo = home && i.wanted_everywhere == 0};
     }
-    /// Whether a subscriber wants the item from every node, because each node sends different messages.
-    [[nodiscard]] bool is_everywhere(item_id id) const noexcept { return items_[id].wanted_everywhere != 0; }
     /// Whether all nodes from which the item is wanted have confirmed the subscription.
     [[nodiscard]] bool live(item_id id) const noexcept { return items_[id].live; }
     [[nodiscard]] const std::string& name(item_id id) const noexcept { return items_[id].name; }
@@ -166,10 +183,11 @@ class subscriptions {
         time_point lost_at{};
         time_point read_until = time_point::max();  // set by begin_anew(): as link::sure, of all its nodes together
         time_point retry_at{};
-        duration delay{};     // the last delay before a retry
-        int redirects = 0;    // in a row, without a pause
-        bool used = false;    // false: the ID is free
-        bool marked = false;  // settle() will check it
+        duration delay{};            // the last delay before a retry
+        int redirects = 0;           // in a row, without a pause
+        bool used = false;           // false: the ID is free
+        bool notifications = false;  // scope::one includes the keyspace notifications of all primaries
+        bool marked = false;         // settle() will check it
         bool live = false;
         bool was_live = false;
         bool alone = false;  // subscribed by a command of its own, since a command with several items was refused
@@ -227,6 +245,7 @@ class subscriptions {
         auto operator<=>(const group&) const = default;
     };
 
+    [[nodiscard]] bool needs_all_primaries(channel_kind kind, std::string_view name) const noexcept;
     void mark(item_id id) noexcept;
     void mark_waiting(link& l);
     void pace(link& l, base::random& dice, time_point now) noexcept;

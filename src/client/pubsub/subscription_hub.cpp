@@ -443,16 +443,17 @@ void subscription_hub::message(const subscription_link& by, channel_kind kind, s
     }
     const item_id item = last_item_;
     if (!subscriptions_.takes(item, by.node())) return;
-    const bool home = subscriptions_.is_home(item, by.node());
+    const auto goes = subscriptions_.delivery_of(item, by.node(), channel, engine_.router());
     audience& to = audiences_[item];
-    if (!subscriptions_.is_everywhere(item)) {
+    if (goes.may_be_echo) {
         const bool one_channel = kind != channel_kind::pattern;
         const auto print = sessions::echo_filter::print_of(one_channel ? std::string_view{} : channel, payload);
         if (is_echo(to, kind, by, print)) return;
     }
     const std::string_view pattern = kind == channel_kind::pattern ? name : std::string_view{};
     for (const member& m : to.members) {
-        if (m.everywhere || home) m.who->accept(kind, channel, pattern, payload, by.on()->at(), m.how.handler);
+        const bool gets_it = (m.once && goes.once) || (m.everywhere && goes.everywhere);
+        if (gets_it) m.who->accept(kind, channel, pattern, payload, by.on()->at(), m.how.handler);
     }
     if (!failed_.empty()) [[unlikely]]
         settle();

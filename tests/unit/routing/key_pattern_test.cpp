@@ -32,5 +32,15 @@ TEST(key_pattern, may_match_notifications_if_its_beginning_does) {
     }
 }
 
+TEST(key_pattern, asks_for_notifications_if_it_spells_out_a_part_of_their_prefix) {
+    for (const std::string_view glob : {"__keyspace@0__:user:*", "__keyevent@*__:expired", "__key*__:*", "__key*",
+                                        "__*", "*keyevent*", "??keyspace@0*", "*__:expired"}) {
+        EXPECT_TRUE(asks_for_notifications(glob)) << glob;
+    }
+    for (const std::string_view glob : {"*", "*.news", "news:*", "my__keyspace@*", "__sentinel__:*", "keyspace*", ""}) {
+        EXPECT_FALSE(asks_for_notifications(glob)) << glob;
+    }
+}
+
 }  // namespace
 }  // namespace valkeyxx::routing::key_pattern_test

@@ -316,6 +316,47 @@ TEST_F(subscribing, everywhere_is_every_primary_and_follows_them) {
     EXPECT_FALSE(s_.takes(id, node(1)));
 }
 
+TEST_F(subscribing, a_channel_of_notifications_is_subscribed_at_every_primary_and_left_there) {
+    const std::string name = "__keyevent@0__:set";
+    const auto id = want(channel_kind::channel, name);
+    EXPECT_EQ(done(), (lines{"open h:1", "open h:2"}));
+    for (const auto port : {std::uint16_t{1}, std::uint16_t{2}}) {
+        EXPECT_FALSE(s_.live(id));
+        ready(port);
+        confirm(port, channel_kind::channel, name);
+        const auto goes = s_.delivery_of(id, node(port), name, routes_);
+        EXPECT_TRUE(goes.once);
+        EXPECT_FALSE(goes.may_be_echo);
+    }
+    EXPECT_EQ(told(), lines{"subscribed " + name});
+    done();
+    unwant(id);
+    EXPECT_EQ(done(), (lines{"unsubscribe " + name + " at h:1", "unsubscribe " + name + " at h:2"}));
+}
+
+TEST_F(subscribing, a_pattern_takes_notifications_from_primaries_and_other_messages_from_home) {
+    const auto id = want(channel_kind::pattern, "__*");
+    confirm_everywhere("__*");
+    const auto delivered = [&](std::uint16_t port, std::string_view channel) {
+        return s_.takes(id, node(port)) && s_.delivery_of(id, node(port), channel, routes_).once;
+    };
+    EXPECT_TRUE(delivered(1, "__keyspace@0__:a") && delivered(2, "__keyspace@0__:a"));
+    EXPECT_FALSE(delivered(1, "__news"));
+    EXPECT_TRUE(delivered(2, "__news"));
+    // Home becomes a replica of the first.
+    routes_.adopt(map(1, 3, {2}), routes_.tick());
+    settle();
+    EXPECT_FALSE(delivered(2, "__keyspace@0__:a"));
+    EXPECT_TRUE(delivered(2, "__news"));
+}
+
+TEST_F(subscribing, a_named_node_is_the_only_one_for_a_channel_of_notifications) {
+    s_.stay_at({"h", 3});
+    const auto id = want(channel_kind::channel, "__keyevent@0__:set");
+    EXPECT_EQ(done(), lines{"open h:3"});
+    EXPECT_TRUE(s_.delivery_of(id, node(3), "__keyevent@0__:set", routes_).once);
+}
+
 TEST_F(subscribing, everywhere_may_be_a_thousand_primaries) {
     constexpr std::uint16_t count = 1000;
     std::vector<shard_info> shards;
