@@ -21,9 +21,7 @@ std::optional<milliseconds> from_number(std::string_view text, double in_ms) noe
 
 }  // namespace
 
-std::optional<milliseconds> blocking_time(const listed_command& command,
-                                          std::span<const std::string_view> words) noexcept {
-    if (command.how != handling::blocks || !command.takes(words.size())) return std::nullopt;
+std::size_t blocking_time_at(const listed_command& command, std::span<const std::string_view> words) noexcept {
     switch (command.id) {
         case command_id::blpop:
         case command_id::brpop:
@@ -31,20 +29,27 @@ std::optional<milliseconds> blocking_time(const listed_command& command,
         case command_id::brpoplpush:
         case command_id::bzpopmin:
         case command_id::bzpopmax:
-            return from_number(words.back(), 1000);
+            return words.size() - 1;
         case command_id::blmpop:
         case command_id::bzmpop:
-            return from_number(words[1], 1000);
+            return 1;
         case command_id::xread:
         case command_id::xreadgroup: {
             const stream_words found = find_stream_words(words);
-            // The server refuses the command without STREAMS.
-            if (found.first_key == 0 || found.time_to_block == 0) return std::nullopt;
-            return from_number(words[found.time_to_block], 1);
+            return found.first_key != 0 ? found.time_to_block : 0;  // the server refuses the command without STREAMS
         }
         default:
-            return milliseconds::max();
+            return 0;
     }
+}
+
+std::optional<milliseconds> blocking_time(const listed_command& command,
+                                          std::span<const std::string_view> words) noexcept {
+    if (command.how != handling::blocks || !command.takes(words.size())) return std::nullopt;
+    const std::size_t at = blocking_time_at(command, words);
+    const bool reads_streams = command.id == command_id::xread || command.id == command_id::xreadgroup;
+    if (at != 0) return from_number(words[at], reads_streams ? 1 : 1000);
+    return reads_streams ? std::nullopt : std::optional{milliseconds::max()};
 }
 
 handling handling_of(const listed_command& command, std::span<const std::string_view> words) noexcept {

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <optional>
 #include <span>
 #include <string_view>
@@ -18,6 +19,9 @@ namespace valkeyxx {
 /// command's name.
 std::optional<std::chrono::milliseconds> blocking_time(const listed_command& command,
                                                        std::span<const std::string_view> words) noexcept;
+
+/// The position of that time among the words; 0: there is none, or it is unknown. Requires the right number of words.
+std::size_t blocking_time_at(const listed_command& command, std::span<const std::string_view> words) noexcept;
 
 /// How to send the request: as the table says for the command, or `ordinary` if its arguments need nothing special
 /// (XREAD without BLOCK, HELLO without arguments).
