@@ -1,0 +1,79 @@
+// Decides whether the reply to WAIT or WAITAOF is true for the writes of a client.
+//
+// The server counts the replicas that have the writes of the connection on which WAIT arrives. If that connection has
+// carried none, it counts all replicas. So the count is misleading if writes went another way: on a connection that has
+// ended since, on an exclusive one, or to another node than the one that serves their slot now.
+//
+// A doubt lasts until a WAIT has reported it and the client has written again. So a second WAIT does not confirm what
+// the first could not.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <vector>
+
+#include "routing/node_id.hpp"
+
+namespace valkeyxx::routing {
+
+class wait_ledger {
+  public:
+    enum class doubt : std::uint8_t {
+        none,
+        reconnected,       ///< the connection that carried writes has ended
+        other_connection,  ///< the last write ran on an exclusive connection
+        retried,           ///< a write is sent again, and may run after WAIT
+    };
+    /// Stands for the time at which a WAIT was started.
+    using ticket = std::uint64_t;
+
+    /// All other functions require that the ID of their node is less than this.
+    void reserve(std::size_t nodes) {
+        if (nodes > nodes_.size()) nodes_.resize(nodes);
+    }
+
+    /// The shared connection to the node carries commands that may be writes.
+    void may_write(node_id node) noexcept { nodes_[node].shared = writes::open; }
+    /// A write has succeeded at the node.
+    void wrote(node_id node, bool on_shared_connection) noexcept;
+    /// The node has writes for slots that another node serves. Has no effect while it has none.
+    void is_not_owner(node_id node) noexcept { nodes_[node].not_owner = nodes_[node].has_writes(); }
+    /// The shared connection to the node has ended.
+    void connection_ended(node_id node) noexcept;
+    /// A write has run, or may have run, on a connection to the node that has ended.
+    void wrote_before(node_id node) noexcept { nodes_[node].ended = writes::open; }
+    /// A write for the node will be sent again.
+    void retries(node_id node) noexcept { nodes_[node].retried_at = ++now_; }
+
+    /// The nodes that a WAIT has to ask in addition to those that serve its slots.
+    [[nodiscard]] std::vector<node_id> former_owners() const;
+    [[nodiscard]] ticket begin_wait() const noexcept { return now_; }
+    /// A write on an exclusive connection may be that of another caller, such as a consumer of the same queue. It is no
+    /// reason for doubt if the shared connection has a new write to count for.
+    /// @param own_exclusive  it is known to be that of this caller
+    [[nodiscard]] doubt doubt_at(node_id node, ticket begun, bool own_exclusive) const noexcept;
+    /// The caller gets the result of a WAIT at the node, be it a count or an error.
+    void reported(node_id node) noexcept;
+
+  private:
+    // `open`: no WAIT has ended since.
+    enum class writes : std::uint8_t { none, reported, open };
+    struct record {
+        writes shared = writes::none;     // on the current shared connection
+        writes ended = writes::none;      // on earlier ones
+        writes exclusive = writes::none;  // after the last write on the shared connection
+        bool not_owner = false;
+        ticket retried_at = 0;
+
+        [[nodiscard]] bool has_writes() const noexcept {
+            return shared != writes::none || ended != writes::none || exclusive != writes::none;
+        }
+        void replace(writes before, writes after) noexcept;
+    };
+
+    std::vector<record> nodes_;
+    ticket now_ = 0;
+    bool any_reported_ = false;
+};
+
+}  // namespace valkeyxx::routing
