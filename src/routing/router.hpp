@@ -20,6 +20,7 @@
 #include "base/random.hpp"
 #include "routing/node_id.hpp"
 #include "routing/slot_set.hpp"
+#include "topology/age.hpp"
 
 #include <valkeyxx/config.hpp>
 #include <valkeyxx/shard_map.hpp>
@@ -144,13 +145,15 @@ class router {
     /// The node that has reported the last of them; `no_node`: none.
     [[nodiscard]] node_id told_by() const noexcept { return told_by_; }
 
+    /// How old the topology is.
+    [[nodiscard]] topology::age& age() noexcept { return age_; }
     /// When the sentinels of a service were asked that have last confirmed its primary. Their answers are only adopted
     /// if something has changed. nullopt: there is no such service.
     [[nodiscard]] std::optional<std::chrono::steady_clock::time_point> confirmed_at() const noexcept {
-        return confirmed_at_;
+        return age_.confirmed_at();
     }
     void set_confirmed_at(std::optional<std::chrono::steady_clock::time_point> asked) noexcept {
-        confirmed_at_ = asked;
+        age_.set_confirmed_at(asked);
     }
 
     /// Sets whether the node may answer reads. Nodes are `well` until this is called.
@@ -221,7 +224,7 @@ class router {
     node_id only_reader_ = no_node;
     std::uint64_t adoptions_ = 0;
     node_id told_by_ = no_node;
-    std::optional<std::chrono::steady_clock::time_point> confirmed_at_;
+    topology::age age_;
     base::random random_;
 };
 

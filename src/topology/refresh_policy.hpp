@@ -6,6 +6,7 @@
 //                                          // was for news that the answer has confirmed()
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -46,6 +47,16 @@ class refresh_policy {
         return true;
     }
 
+    /// A command waits for the next refresh. It follows the last one within a second, whatever the interval is.
+    void hurry() noexcept {
+        urgent_ = true;
+        earliest_ = std::min(earliest_, began_ + std::chrono::seconds{1});
+    }
+    /// Whether a refresh is running that began at that time or later.
+    [[nodiscard]] bool runs_since(time_point since) const noexcept { return running_ && began_ >= since; }
+    /// When the last refresh began.
+    [[nodiscard]] time_point began() const noexcept { return began_; }
+
     /// The running refresh has confirmed all news that arrived while it ran.
     void confirmed() noexcept { told_ = false; }
 
@@ -54,6 +65,7 @@ class refresh_policy {
     void done(std::size_t questions = 1) noexcept {
         running_ = false;
         if (questions > 1) earliest_ += interval_ * static_cast<int>(questions - 1);
+        if (urgent_) hurry();
     }
 
     /// When a postponed refresh is due; nullopt if there is none, or while one is running.
@@ -66,13 +78,16 @@ class refresh_policy {
   private:
     void begin(time_point now, base::random& random) noexcept {
         running_ = true;
-        wanted_ = told_ = false;
+        wanted_ = told_ = urgent_ = false;
+        began_ = now;
         earliest_ = now + refresh_gap(interval_, random);
     }
 
     duration interval_;
     time_point earliest_{};
+    time_point began_{};
     bool running_ = false;
+    bool urgent_ = false;
     bool wanted_ = false;  // because of doubt
     bool told_ = false;    // because of news
 };
