@@ -208,7 +208,8 @@ class async_client {
     /// The nodes in use, and the slots that each shard serves. There are no shards before the first command, except for
     /// a client of a single server.
     [[nodiscard]] std::shared_ptr<const shard_map> topology() const;
-    /// Asks for a newer topology, also if `config::auto_refresh` is off. Returns at once.
+    /// Asks for a newer topology, also if `config::auto_refresh` is off. Returns at once. To wait for the answer,
+    /// execute topology_refresh() instead.
     void refresh_topology();
     [[nodiscard]] stats statistics() const;
     /// Statistics of each node that the client uses or has used.

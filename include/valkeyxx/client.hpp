@@ -210,7 +210,8 @@ class client {
     /// a client of a single server.
     [[nodiscard]] std::shared_ptr<const shard_map> topology() const;
     /// Asks for a newer topology, also if `config::auto_refresh` is off. Returns at once; the answer arrives during the
-    /// next calls. The client of a single server has nothing to ask for.
+    /// next calls. To wait for it, execute topology_refresh() instead. The client of a single server has nothing to ask
+    /// for.
     void refresh_topology();
     [[nodiscard]] stats statistics() const;
     /// Statistics of each node that the client uses or has used.

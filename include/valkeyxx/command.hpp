@@ -142,6 +142,11 @@ class encoded_command {
     }
     /// @param name  identifies the command; must not be empty
     void take_effect_once(std::string_view name, std::chrono::milliseconds kept_for);
+    /// Makes it the command of topology_refresh().
+    void stand_for_refresh() noexcept {
+        facts_.route = key_route::any;
+        facts_.how = handling::refreshes;
+    }
     /// Allows the client to cache the reply; see command::cached().
     void allow_cache(std::chrono::milliseconds ttl) noexcept;
     /// The failures after which the client tries it again, whatever the configuration says.
@@ -270,7 +275,21 @@ class command {
         return std::move(effective_once(name, kept_for));
     }
 
+    /// The same write, but it succeeds only when so many replicas (at most 30) have it, so that a failover to one of
+    /// them does not lose it. Example: `set("user:1", "Ada").confirmed_by(1)`
+    ///
+    /// If too few confirm it within the deadline, it fails with `timed_out`, and `executed()` is `yes`. It runs on an
+    /// exclusive connection, so it delays no other call and has no defined order relative to them. A run that changes
+    /// nothing (SADD of a member that exists) has nothing to confirm, and succeeds. Has no effect on reads. Other
+    /// commands that replicas do not get (PUBLISH, CONFIG SET) fail with `invalid_argument`.
+    [[nodiscard]] command confirmed_by(int replicas) const& { return command{*this}.replicated_to(replicas); }
+    [[nodiscard]] command confirmed_by(int replicas) && { return std::move(replicated_to(replicas)); }
+
   private:
+    command& replicated_to(int replicas) noexcept {
+        encoded_.options().set_replicas(replicas);
+        return *this;
+    }
     command& limited_to(std::chrono::milliseconds limit) noexcept {
         encoded_.options().set_within(limit);
         return *this;

@@ -198,15 +198,21 @@ struct config {
     /// block is added to it, and commands that block indefinitely have no deadline.
     /// URL: limit_blocking=yes|no
     bool limit_blocking = false;
+    /// A command that may block for longer is sent for this long at a time, and again while the server has nothing for
+    /// it. So the client notices a node that hangs or was replaced, and a broken connection: the command fails or moves
+    /// when a reply is overdue by `command_timeout`. 0: the server gets the whole time, and the client does not check.
+    /// URL: blocking_check_interval
+    std::chrono::milliseconds blocking_check_interval{3000};
     /// The number of redirects (MOVED, ASK) in a row that a command follows before it fails with `too_many_redirects`.
     /// URL: max_redirects
     int max_redirects = 1000;
     /// Whether the client repeats a command whose reply was lost.
     /// URL: repeat=at_most_once|at_least_once|exactly_once
     repeat_policy repeat = repeat_policy::at_most_once;
-    /// For commands that take effect exactly once: the caller gets the reply only after so many replicas have confirmed
-    /// the write, so that a failover does not lose it. It takes two more round trips. If too few confirm it within the
-    /// deadline, the command fails with `timed_out`, and `executed()` is `yes`. 0: does not wait.
+    /// For commands that take effect exactly once, as if they had confirmed_by(): the caller gets the reply only after
+    /// so many replicas have confirmed the write, so that a failover does not lose it. It takes two more round trips.
+    /// If too few confirm it within the deadline, the command fails with `timed_out`, and `executed()` is `yes`. 0:
+    /// does not wait.
     /// URL: min_replicas_acknowledging
     int min_replicas_acknowledging = 0;
     /// The number of retries of a command that was rejected or lost. After that it fails with the last error; usually
@@ -258,10 +264,15 @@ struct config {
     /// the command fails in the same way. From 1024 to 2^30.
     /// URL: max_reply_values
     std::size_t max_reply_values = 16'777'216;
-    /// The maximum number of exclusive connections to a node. Each blocking command (BLPOP, XREAD BLOCK ...) and each
-    /// session uses one. If all are in use, a command waits for one until its deadline. At least 1.
+    /// The maximum number of exclusive connections to a node. Each blocking command (BLPOP, XREAD BLOCK ...), each
+    /// session and each call with confirmed_by() uses one. If all are in use, a command waits for one until its
+    /// deadline, and the log reports it. At least 1.
     /// URL: max_exclusive_connections
     std::size_t max_exclusive_connections = 256;
+    /// An exclusive connection is closed when it has not been used for this long. A synchronous client closes it in its
+    /// next call.
+    /// URL: exclusive_idle_timeout
+    std::chrono::milliseconds exclusive_idle_timeout{60'000};
     /// A node is suspected if it has not answered its oldest command, and has sent nothing else, for this long. The
     /// client then asks the other nodes whether the node was replaced, and sends reads elsewhere. Detection takes up to
     /// twice this time.
@@ -290,7 +301,7 @@ struct config {
     /// URL: auto_refresh=yes|no
     bool auto_refresh = true;
     /// The minimum time from the start of one topology refresh to the next; the client adds up to half of it at random.
-    /// 0: no minimum.
+    /// 0: no minimum. At most 1 s of it applies while a command for all shards or nodes, or topology_refresh(), waits.
     /// URL: refresh_interval
     std::chrono::milliseconds refresh_interval{350};
     /// Refresh the topology regularly, at this interval. 0: when something indicates a change, and also about every 5 s

@@ -61,6 +61,9 @@ class pipeline {
     /// With false, a command that gets a redirect (MOVED, ASK) fails with that error and does not run, instead of being
     /// sent to the other node. The client still learns from it where the slot is now. clear() does not change this.
     void follow_redirects(bool follow) noexcept { follows_ = follow; }
+    /// Each write succeeds only when so many replicas have it; see command::confirmed_by(). The pipeline uses one
+    /// exclusive connection to each node, and asks once for all its writes there. clear() does not change this.
+    void confirmed_by(int replicas) noexcept { options_.set_replicas(replicas); }
 
     [[nodiscard]] std::size_t size() const noexcept { return entries_.size(); }
     [[nodiscard]] bool empty() const noexcept { return entries_.empty(); }
@@ -73,6 +76,7 @@ class pipeline {
         targets_.clear();
         all_plain_ = true;
         once_ = false;
+        own_replicas_ = 0;
     }
 
   private:
@@ -106,6 +110,8 @@ class pipeline {
     detail::command_bytes bytes_;
     std::vector<entry> entries_;
     std::vector<target> targets_;
+    detail::call_options options_;  // for all writes
+    int own_replicas_ = 0;          // the most that one of the commands asks for
     bool follows_ = true;
     bool all_plain_ = true;  // none has a target, and each is detail::is_plain()
     bool once_ = false;      // one of them takes effect exactly once

@@ -57,6 +57,9 @@ class transaction {
     /// The client may repeat the transaction if its reply is lost: a second run does no harm. clear() does not change
     /// this.
     void repeatable() noexcept { options_.set_repeatable(); }
+    /// The transaction succeeds only when so many replicas have its writes; see command::confirmed_by(). clear() does
+    /// not change this.
+    void confirmed_by(int replicas) noexcept { options_.set_replicas(replicas); }
 
     [[nodiscard]] std::size_t size() const noexcept { return entries_.size(); }
     [[nodiscard]] bool empty() const noexcept { return entries_.empty(); }

@@ -29,4 +29,5 @@
 #include <valkeyxx/shared_cache.hpp>
 #include <valkeyxx/subscriber.hpp>
 #include <valkeyxx/topology_change.hpp>
+#include <valkeyxx/topology_refresh.hpp>
 #include <valkeyxx/version.hpp>

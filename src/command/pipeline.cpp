@@ -1,5 +1,6 @@
 #include <valkeyxx/pipeline.hpp>
 
+#include <algorithm>
 #include <cstdint>
 #include <utility>
 
@@ -11,6 +12,7 @@ void pipeline::append(std::string_view bytes, const command_facts& facts, const 
     bytes_.append_in_room(bytes, false);
     all_plain_ = all_plain_ && detail::is_plain(facts, options);
     once_ = once_ || options.once();
+    own_replicas_ = std::max(own_replicas_, options.replicas());
 }
 
 void pipeline::append_for(target to, std::string_view bytes, const command_facts& facts,

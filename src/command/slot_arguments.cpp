@@ -122,6 +122,7 @@ void route_by_slot_arguments(command_facts& facts, words_view words) noexcept {
         const auto slot = read_slot(args[0]);
         if (!slot) return;
         facts.slot = *slot;
+        facts.how = handling::names_slot;
     }
     facts.route = found->route;
 }

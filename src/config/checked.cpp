@@ -100,6 +100,8 @@ config checked(config settings, layout servers) {
     check_duration("refresh_every", settings.refresh_every, 0ms);
     check_duration("suspect_after", settings.suspect_after, 1ms);
     check_duration("ping_interval", settings.ping_interval, 0ms);
+    check_duration("blocking_check_interval", settings.blocking_check_interval, 0ms);
+    check_duration("exclusive_idle_timeout", settings.exclusive_idle_timeout, 0ms);
     check_duration("subscription_timeout", settings.subscription_timeout, 2ms);
     // Limits of the kernel: TCP_KEEPIDLE is at most 32767 s.
     if (settings.tcp_keepalive < 0ms) refuse("config::tcp_keepalive is negative");

@@ -270,6 +270,8 @@ constexpr std::array ours{
     option{"framework", a_name, take_text<&config::framework>},
     option{"lanes", a_number, take_number<&config::lanes>},
     option{"limit_blocking", yes_or_no, take_flag<&config::limit_blocking>},
+    option{"blocking_check_interval", a_duration, take_duration<&config::blocking_check_interval>},
+    option{"exclusive_idle_timeout", a_duration, take_duration<&config::exclusive_idle_timeout>},
     option{"max_bytes_in_flight", a_number, take_bytes<&config::max_bytes_in_flight>},
     option{"max_exclusive_connections", a_number, take_number<&config::max_exclusive_connections>},
     option{"max_in_flight", a_number, take_number<&config::max_in_flight>},

@@ -18,32 +18,6 @@ constexpr std::int32_t redirects_at_once = 4;
 // commands were answered. A command above the lowest possible limit is suspected at once.
 constexpr std::uint8_t cuts_of_a_suspect = 2;
 
-// The kind of failure that retry_policy::retries must contain for a retry.
-retry_on failure_of(rejection kind) noexcept {
-    switch (kind) {
-        case rejection::try_again:
-        case rejection::cluster_down:
-        case rejection::master_down:
-        case rejection::read_only:
-        case rejection::unblocked:
-            return retry_on::topology;
-        case rejection::loading:
-        case rejection::no_replicas:
-            return retry_on::not_ready;
-        case rejection::busy:
-            return retry_on::busy;
-        case rejection::no_resources:
-            return retry_on::resources;
-        case rejection::none:
-        case rejection::moved:
-        case rejection::ask:
-        case rejection::redirect:
-        case rejection::no_script:
-            return retry_on::nothing;
-    }
-    return retry_on::nothing;
-}
-
 bool tries_again(const retry_policy& policy, retry_on after) noexcept {
     return (policy.retries & after) == after;
 }
@@ -207,6 +181,7 @@ step attempt::on_error(const redirect& r, router& routes, const retry_policy& po
         return s;
     }
     if (r.kind == rejection::none) return finish(verdict::reply);
+    if (so_far_.from_now) return r.by_cluster() ? refuse_redirect(r, routes) : finish(verdict::refused, true);
     if (r.kind == rejection::redirect && r.of_read &&
         routes.reads_where_named(at_, r.target ? routes.named(*r.target, at_) : no_node)) {
         subject_.reads = so_far_.at_named = true;
@@ -218,7 +193,7 @@ step attempt::on_error(const redirect& r, router& routes, const retry_policy& po
     if (subject_.pinned != no_node && r.kind == rejection::redirect) {
         return refuse_replica(r.target ? &*r.target : nullptr, routes, policy);
     }
-    if (subject_.pinned != no_node || !tries_again(policy, failure_of(r.kind))) return finish(verdict::refused);
+    if (subject_.pinned != no_node || !tries_again(policy, retry_needs(r.kind))) return finish(verdict::refused);
     switch (r.kind) {
         case rejection::none:
         case rejection::no_script:
@@ -255,8 +230,6 @@ step attempt::on_error(const redirect& r, router& routes, const retry_policy& po
             return redirected(r.target ? &*r.target : nullptr, routes, policy);
         // The topology is older than a failover, or a failover is in progress.
         case rejection::unblocked:
-            if (subject_.from_now) return finish(verdict::refused, true);
-            [[fallthrough]];
         case rejection::cluster_down:
         case rejection::master_down:
         case rejection::read_only:

@@ -95,8 +95,8 @@ struct subject {
     bool by_reader : 1 = false;     ///< if pinned: on the connection for reads from replicas
     /// It is sent until it has a reply, even if connections keep ending with it.
     bool persistent : 1 = false;
-    /// A read that waits for later events (XREAD ... $): a second attempt would miss some.
-    bool from_now : 1 = false;
+    /// On a connection of its call, but in the same order as on the shared one.
+    bool by_lease : 1 = false;
     read_from policy = read_from::primary;  ///< `reads`: which nodes answer it; `primary`: as retry_policy::reads
     node_id pinned = no_node;               ///< the only node for the command; its redirects are returned to the caller
     node_id shard = no_node;  ///< with key_route::any: go to the primary of the shard that this node is or was part of
@@ -125,7 +125,7 @@ class attempt {
     /// Starts again with another command.
     void reset(const subject& s) noexcept {
         subject_ = s;
-        straight_ = s.route == key_route::slot && s.pinned == no_node && !s.reads && !s.apart;
+        straight_ = s.route == key_route::slot && s.pinned == no_node && !s.reads && !s.apart && !s.by_lease;
         at_ = no_node;
         so_far_ = {};
     }
@@ -165,6 +165,16 @@ class attempt {
     step on_shut_out(router& routes, const retry_policy& policy);
     /// The delay has passed, or there is a new topology.
     step on_timer(router& routes, const retry_policy& policy) noexcept { return start(routes, policy); }
+
+    /// The command has blocked for a slice of its time without a result. The next slice has all retries again.
+    step next_slice(router& routes, const retry_policy& policy) noexcept {
+        so_far_ = {.sends = so_far_.sends - 1, .may_have_run = so_far_.may_have_run};
+        return start(routes, policy);
+    }
+    /// It has turned out that a second run is harmless.
+    void allow_repeat() noexcept { subject_.repeatable = true; }
+    /// This attempt waits for later events (XREAD ... $), and another one would miss some.
+    void reads_from_now() noexcept { so_far_.from_now = true; }
 
     /// The command has run, and will run once more.
     void runs_again() noexcept { so_far_.may_have_run = true; }
@@ -238,6 +248,7 @@ class attempt {
         bool split : 1 = false;     // the last reply was TRYAGAIN
         bool apart : 1 = false;     // the command may be the reason why connections end
         bool over : 1 = false;      // start_over() was called
+        bool from_now : 1 = false;  // reads_from_now() was called
         std::uint8_t shut_out = 0;  // nodes that refuse the credentials
         std::uint8_t cuts = 0;      // consecutive connections that a server has closed with the command on them
     };

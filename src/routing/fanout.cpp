@@ -13,8 +13,7 @@ namespace {
 
 // These commands concern the connection on which they run, which only the client itself can choose.
 bool is_bound_to_connection(command_id id) noexcept {
-    return id == command_id::client_setname || id == command_id::client_setinfo || id == command_id::wait ||
-           id == command_id::waitaof;
+    return id == command_id::client_setname || id == command_id::client_setinfo;
 }
 
 // A key and its value, if there is one, as in the request: "$1\r\nk\r\n", for MSET "$1\r\nk\r\n$5\r\nvalue\r\n".
@@ -45,6 +44,12 @@ spread spread_without_slot(const command_facts& facts) noexcept {
             break;
     }
     return spread::one;
+}
+
+bool concerns_later_commands(const command_facts& facts) noexcept {
+    const command_id id = facts.info->id;
+    return facts.info->has(command_flags::write) || id == command_id::script_load || id == command_id::script_flush ||
+           id == command_id::config_set;
 }
 
 std::vector<fragment> split_by_slot(std::string_view request, const command_facts& facts) {

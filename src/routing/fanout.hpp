@@ -28,10 +28,13 @@ enum class spread : std::uint8_t {
 spread spread_without_slot(const command_facts& facts) noexcept;
 
 /// According to the policies in the command table. Commands whose replies cannot be joined (INFO, RANDOMKEY, SCAN,
-/// LATENCY ...) and those that concern their own connection (CLIENT SETNAME and SETINFO, WAIT, WAITAOF) go to one node.
+/// LATENCY ...) and those that concern their own connection (CLIENT SETNAME and SETINFO) go to one node.
 inline spread spread_of(const command_facts& facts) noexcept {
     return facts.route == key_route::slot ? spread::one : spread_without_slot(facts);
 }
+
+/// Whether later commands may depend on the effect of this command for all nodes, and so must not overtake it.
+bool concerns_later_commands(const command_facts& facts) noexcept;
 
 /// One part of a command that was split by slot.
 struct fragment {

@@ -42,6 +42,8 @@ enum class slot_kind : std::uint8_t {
     multi,      ///< the reply to MULTI, if nothing else of the owner's transaction has been sent yet
     exec,       ///< as `request`, for the EXEC of such a transaction, or the DISCARD instead of it
     sign,       ///< the reply to a PING that commands wait for
+    last_id,    ///< the reply to a question for the next `blocking` request: see routing::blocking_call
+    blocking,   ///< as `request`, but after a null reply the request may be sent again
     large,      ///< as `request`, but its bytes may still be sent from the owner's memory
     bare,       ///< as `request`, but `owner` has no state yet: complete() ends this
     lone,       ///< the same, but `owner` is not a request yet: it stands for something that can become one
@@ -53,7 +55,7 @@ static_assert(static_cast<unsigned>(slot_kind::awaited) < 32, "multiplexer::entr
 /// Whether the entry is a request of a user, even if the user has given up.
 constexpr bool takes_room(slot_kind kind) noexcept {
     return kind == slot_kind::request || kind == slot_kind::cached || kind == slot_kind::exec ||
-           kind == slot_kind::large || kind >= slot_kind::bare;
+           kind >= slot_kind::blocking;
 }
 
 template <class Request>

@@ -356,8 +356,9 @@ struct sort_options {
 /// until `timeout` has passed. 0: limited only by config::command_timeout. Returns how many replicas have acknowledged
 /// them. Fails after config::command_timeout in any case: to wait for longer, add within().
 ///
-/// Name the node that has the keys: `execute(wait(1, 100ms), on_slot(key_slot(key)))`. Other commands on the same
-/// connection wait in the meantime. Never repeated, since a new connection has no previous writes.
+/// Prefer command::confirmed_by(): WAIT delays the commands behind it, and fails with `connection_lost` if earlier
+/// writes went another way than its connection. In a cluster it goes to all primaries and returns the lowest count,
+/// unless a target names the shard: `execute(wait(1, 100ms), on_slot(key_slot(key)))`. Never repeated.
 /// Source: https://valkey.io/commands/wait
 [[nodiscard]] command<std::int64_t> wait(std::int64_t replicas, std::chrono::milliseconds timeout);
 

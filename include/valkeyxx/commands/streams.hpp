@@ -129,8 +129,9 @@ struct xread_options {
 
 /// Returns the entries after an ID from one or more streams: `xread({{"log", "0"}, {"{log}2", "$"}})`. "$" is the
 /// current last ID, which is only useful with `block`; "+" requests the last entry. Streams without new entries are
-/// omitted. With "$", not repeated if its reply is lost. Errors: `cross_slot` if the keys are in different slots.
-/// Source: https://valkey.io/commands/xread
+/// omitted. With "$" and `block`, the client first asks for the last ID (XREVRANGE), so that it misses no entry if it
+/// has to send the command again. Errors: `cross_slot` if the keys are in different slots. Source:
+/// https://valkey.io/commands/xread
 [[nodiscard]] command<std::vector<stream_batch>> xread(const string_pairs& keys_and_ids, xread_options options = {});
 /// The same for one stream. Example: `xread("log", "$", {.block = 5s})`
 template <std::convertible_to<std::string_view> Key>

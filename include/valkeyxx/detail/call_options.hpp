@@ -16,11 +16,21 @@ namespace detail {
 /// All zero for nearly all commands, which a single comparison finds out: any().
 class call_options {
   public:
+    /// The limit of command::confirmed_by().
+    static constexpr int most_replicas = 30;
+
     constexpr void set_within(std::chrono::milliseconds limit) noexcept {
         within_ = brief_time{limit};
         set(no_time, limit.count() <= 0);
     }
-    constexpr void set_reads(read_from how) noexcept { reads_ = static_cast<std::uint8_t>(how) + 1; }
+    constexpr void set_reads(read_from how) noexcept {
+        nodes_ = static_cast<std::uint8_t>((nodes_ & ~reads_mask) | (static_cast<unsigned>(how) + 1));
+    }
+    /// A number that is out of range is stored as most_replicas + 1, which the client refuses.
+    constexpr void set_replicas(int count) noexcept {
+        const auto stored = static_cast<unsigned>(count >= 0 && count <= most_replicas ? count : most_replicas + 1);
+        nodes_ = static_cast<std::uint8_t>(reads() | stored << reads_bits);
+    }
     constexpr void set_repeatable(bool yes = true) noexcept { set(repeats, yes); }
     /// Only notes that the command needs attention: `command_facts` has the details.
     constexpr void set_cached(bool yes) noexcept { set(cached, yes); }
@@ -31,13 +41,13 @@ class call_options {
     [[nodiscard]] constexpr bool any() const noexcept { return std::bit_cast<std::uint32_t>(*this) != 0; }
     /// The same, apart from caching.
     [[nodiscard]] constexpr bool for_this_call() const noexcept {
-        return !within_.is_zero() || reads_ != 0 || (flags_ & (repeats | no_time)) != 0;
+        return !within_.is_zero() || nodes_ != 0 || (flags_ & (repeats | no_time)) != 0;
     }
 
     /// The same, apart from reading from these nodes.
     [[nodiscard]] constexpr bool for_this_call_except(read_from how) const noexcept {
         call_options others = *this;
-        if (reads_ == static_cast<std::uint8_t>(how) + 1) others.reads_ = 0;
+        if (reads() == static_cast<unsigned>(how) + 1) others.nodes_ = static_cast<std::uint8_t>(nodes_ & ~reads_mask);
         return others.for_this_call();
     }
 
@@ -48,10 +58,12 @@ class call_options {
     }
     /// The limit is zero or negative.
     [[nodiscard]] constexpr bool has_no_time() const noexcept { return (flags_ & no_time) != 0; }
-    [[nodiscard]] constexpr bool has_reads() const noexcept { return reads_ != 0; }
+    [[nodiscard]] constexpr bool has_reads() const noexcept { return reads() != 0; }
     [[nodiscard]] constexpr read_from reads_or(read_from configured) const noexcept {
-        return reads_ != 0 ? static_cast<read_from>(reads_ - 1) : configured;
+        return has_reads() ? static_cast<read_from>(reads() - 1) : configured;
     }
+    /// How many replicas must confirm the write.
+    [[nodiscard]] constexpr int replicas() const noexcept { return nodes_ >> reads_bits; }
     [[nodiscard]] constexpr bool once() const noexcept { return (flags_ & effective_once) != 0; }
     [[nodiscard]] constexpr bool named() const noexcept { return (flags_ & named_once) != 0; }
     [[nodiscard]] constexpr bool repeatable() const noexcept { return (flags_ & repeats) != 0; }
@@ -62,13 +74,16 @@ class call_options {
     static constexpr std::uint8_t no_time = 4;
     static constexpr std::uint8_t effective_once = 8;
     static constexpr std::uint8_t named_once = 16;
+    static constexpr unsigned reads_bits = 3;
+    static constexpr unsigned reads_mask = (1U << reads_bits) - 1;
 
+    [[nodiscard]] constexpr unsigned reads() const noexcept { return nodes_ & reads_mask; }
     constexpr void set(std::uint8_t flag, bool yes) noexcept {
         flags_ = static_cast<std::uint8_t>(yes ? flags_ | flag : flags_ & ~flag);
     }
 
     brief_time within_ = {};  // zero: not set, or no_time
-    std::uint8_t reads_ = 0;  // a `read_from` plus 1; 0: not set
+    std::uint8_t nodes_ = 0;  // low bits: a `read_from` plus 1, or 0 if not set; high bits: replicas()
     std::uint8_t flags_ = 0;
 };
 

@@ -7,11 +7,13 @@ namespace valkeyxx {
 
 enum class handling : std::uint8_t {
     ordinary,      ///< on the shared connection
-    blocks,        ///< may block at the server: on an exclusive connection
     binds,         ///< changes the state of its connection (WATCH, SELECT): only in a session
     breaks,        ///< does not have exactly one reply (SUBSCRIBE, MONITOR): not allowed as a command
+    names_slot,    ///< has a slot, but no key, so that no server redirects it (CLUSTER COUNTKEYSINSLOT)
+    refreshes,     ///< is not sent, but waits for a refresh of the topology
     once,          ///< takes effect once, however often it is sent
     named_once,    ///< the same; the name that the user has chosen follows the command, as another request
+    blocks,        ///< may block at the server: on an exclusive connection
     script,        ///< EVAL with the script, followed by the SHA1 digest of the script
     once_script,   ///< the call of the script that runs such a command
     transaction,   ///< MULTI, the commands and EXEC; only the last reply counts

@@ -34,6 +34,7 @@ void pipeline_split::add(const pipeline& whole) {
         part.bytes_.reserve(whole.bytes_.size() / of_lane_.size());
         part.entries_.reserve(whole.entries_.size() / of_lane_.size());
         part.follows_ = whole.follows_;
+        part.options_ = whole.options_;
     }
     for (const auto& e : whole.entries_) {
         add({whole.bytes_.data() + e.at, e.size}, e.facts, e.options,

@@ -87,6 +87,10 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] std::size_t queued_bytes() const noexcept { return lent_.size() + out_.size(); }
     /// Requests that were written and are not in the node's tally yet.
     [[nodiscard]] std::uint64_t untold_requests() const noexcept { return requests() - told_requests_; }
+    /// Whether users' commands were written since the connection became ready, apart from those that were refused.
+    [[nodiscard]] bool has_carried_commands() const noexcept { return ready() && requests() > without_effect_; }
+    /// The server has refused a user's command without running it.
+    void count_refusal() noexcept { ++without_effect_; }
     /// Whether there is room for the request, and no other request waits for it. False if the request exceeds the limit
     /// by itself: see shard_limit::takes().
     [[nodiscard]] bool has_room(const request& r) const noexcept { return limit_.open_to(backlog(), r.bytes_.size()); }
@@ -234,7 +238,9 @@ class connection final : public std::enable_shared_from_this<connection>,
     void give_back(const error& why);
     /// The server does not know the script of this request: it has lost all that were sent before the request.
     void forget_scripts_before(const request& r) noexcept { scripts_.lost(r.position_); }
-    /// Whether a session owns the connection, even between its commands.
+    /// The error to report for this call of a script: see sessions::known_scripts::explain().
+    [[nodiscard]] std::string_view explain_script_error(const request& r, std::string_view error);
+    /// Whether a session or a connection_lease owns the connection, even between its commands.
     void hold(bool held) noexcept { held_ = held; }
     [[nodiscard]] bool held() const noexcept { return held_; }
     /// The ID that the server has given to the connection (CLIENT ID); 0: unknown, as in RESP2.
@@ -381,7 +387,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     // There was no memory for the request.
     void not_taken(const request& r) noexcept;
     void write(request& r, bool asking) {
-        if (asking || r.facts_.how >= handling::script || !r.counted_) [[unlikely]] {
+        if (asking || r.facts_.how >= handling::blocks || !r.counted_) [[unlikely]] {
             write_specially(r, asking);
         } else if (copy_out(r.bytes_)) [[likely]] {
             r.position_ = mux_.add(&r, r.bytes_.size());
@@ -417,6 +423,13 @@ class connection final : public std::enable_shared_from_this<connection>,
     // A request that may not have been sent completely is about to end.
     void give_back_bytes() noexcept;
     void give_back_lent() noexcept;
+    void write_asking();
+    void write_blocking(request& r, bool asking);
+    // The command that blocks and is in flight; nullptr: there is none, or it was given up.
+    [[nodiscard]] request* blocking_request() const noexcept;
+    void last_id_reply(reply_view reply);
+    void blocking_reply(request* whose, reply_view reply);
+    void check_blocking(io::time_point now);
     void write_script(request& r);
     void write_once(request& r);
     void write_transaction(request& r);
@@ -549,6 +562,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     std::uint64_t tries_ = 0;       // counts addresses: handlers of earlier ones are ignored
     std::uint64_t waits_ = 0;       // counts waits for data: handlers of earlier ones are ignored
     io::time_point ready_at_{};
+    io::time_point reply_due_{};  // of a command that blocks; max(): it has no limit
+    std::optional<io::time_point> overdue_since_;
     io::clock::duration greets_again_after_{};  // for may_get_more(); grows while the handshakes stay incomplete
     std::uint64_t first_request_ = 0;           // the position of the first one on this stream
     state state_ = state::idle;
@@ -572,6 +587,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     bool incomplete_ = false;         // a new connection may get what the server has refused to this one for the moment
     bool outdated_ = false;           // the credentials have changed since they were requested
     std::uint64_t not_requests_ = 0;  // entries of mux_ that are no requests: handshakes, ASKING and others
+    // Of requests(): those of earlier streams, the client's own, and those that the server has refused.
+    std::uint64_t without_effect_ = 0;
     std::uint64_t told_requests_ = 0;  // already counted in the node's tally
     std::optional<error> doomed_;  // fail() was called while a thread was in block_for(): that thread calls it again
     ended_by doomed_by_ = ended_by::client;

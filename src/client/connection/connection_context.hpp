@@ -135,7 +135,12 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     [[nodiscard]] timer_queue& timers() noexcept { return timers_; }
     /// When the client was last called.
     [[nodiscard]] io::time_point called_at() const noexcept { return called_at_; }
-    void called(io::time_point now) noexcept { called_at_ = now; }
+    void called(io::time_point now) noexcept {
+        if (now - std::exchange(called_at_, now) > long_rest) [[unlikely]]
+            resumed(now);
+    }
+    /// A client that was not called for longer may not have run its event loop either.
+    static constexpr std::chrono::milliseconds long_rest{100};
     /// A connection that was idle for longer is checked before it is used. A server takes at least this time to
     /// restart.
     static constexpr std::chrono::milliseconds rest{5};
@@ -227,6 +232,8 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     /// @param bytes  size of the requests
     void answered(std::size_t requests, std::size_t bytes) noexcept { admission_.leave(requests, bytes); }
     virtual void rejected(request& r, std::string_view text) noexcept = 0;
+    /// A command that blocks has got a null reply.
+    virtual void blocked_in_vain(request& r, reply_view reply) noexcept = 0;
     /// Called before a request is written that has waited for its connection. True: an earlier request for its slot was
     /// refused meanwhile and will be sent again. This one now waits behind it, and has left the connection.
     [[nodiscard]] virtual bool held_back(request& r) = 0;
@@ -250,6 +257,10 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     virtual void connects_again(const connection& c) = 0;
     /// The connection was lost, or could not be made.
     virtual void disconnected(const connection& c, const error& why) noexcept = 0;
+    /// A shared connection that was ready is being closed, for any reason.
+    virtual void shared_ended(const connection& c) noexcept = 0;
+    /// A command has blocked for long, and nothing shows that its node still works.
+    virtual void may_be_replaced(const connection& c) = 0;
     /// The node leaves commands unanswered: for the first time, still, or not any more.
     virtual void suspected(const connection& c) = 0;
     virtual void still_silent(connection& c, io::time_point now) = 0;
@@ -276,6 +287,8 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     // Their completions have run.
     void reuse_replies(std::unique_ptr<lone_replies> done) noexcept;
 
+    /// The first call after a long_rest is about to start its commands.
+    virtual void resumed(io::time_point now) noexcept = 0;
     virtual void end_turn(std::unique_lock<std::mutex>& lock) = 0;
     /// Reports the end of the request to the observer, and changed keys to the cache.
     virtual void tell_end(request& r, const error* why) noexcept = 0;

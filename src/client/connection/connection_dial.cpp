@@ -154,6 +154,7 @@ void connection::became_ready() {
     timer_queue::remove(*this);
     ready_at_ = io::clock::now();
     first_request_ = mux_.front();
+    without_effect_ = requests();
     auto& node = context_.connect_state_of(node_);
     node.dialling.end();
     node.dialling.answered();
@@ -204,6 +205,7 @@ void connection::tell_end() noexcept {
     told_requests_ = requests();
     if (state_ != state::ready) return;
     --tally.open;
+    if (is_common()) context_.shared_ended(*this);
     if (const auto& watcher = context_.settings().watcher) watcher->closed(at_);
 }
 

@@ -41,7 +41,7 @@ void connection::look_for_end() {
 }
 
 void connection::begin_watch() {
-    if (exclusive_) return;  // a command that blocks is silent for long
+    if (exclusive_) return;  // a command that blocks is silent for long: see check_blocking()
     life_.begin_watch();
     context_.timers().add(*this, io::clock::now() + context_.settings().suspect_after);
 }
@@ -112,7 +112,9 @@ void connection::silent(io::time_point now, bool replaceable) {
 }
 
 void connection::on_due(io::time_point now) noexcept try {
-    if (state_ == state::ready && life_.watched()) {
+    if (state_ == state::ready && exclusive_) {
+        check_blocking(now);
+    } else if (state_ == state::ready && life_.watched()) {
         look_for_life(now);
     } else if (state_ == state::ready) {
         ask_for_life(now);

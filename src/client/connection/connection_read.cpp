@@ -167,6 +167,12 @@ inline void connection::take(reply_view reply) {
         case sessions::slot_kind::request:
             answer(entry.owner, reply);
             return;
+        case sessions::slot_kind::last_id:
+            last_id_reply(reply);
+            return;
+        case sessions::slot_kind::blocking:
+            blocking_reply(entry.owner, reply);
+            return;
         case sessions::slot_kind::bare:
             answer_bare(*entry.owner, position, reply);
             return;

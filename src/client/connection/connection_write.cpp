@@ -17,11 +17,10 @@ constexpr std::string_view asking_bytes = "*1\r\n$6\r\nASKING\r\n";
 // ASKING, MULTI and the commands that belong to them are written together, so nothing can come between them. A server
 // remembers ASKING until the end of the transaction that follows it.
 void connection::write_specially(request& r, bool asking) {
-    if (asking) {
-        out_.append(asking_bytes);
-        add_own(asking_bytes.size(), sessions::slot_kind::asking);
-    }
-    if (r.facts_.how == handling::script) {
+    if (asking) write_asking();
+    if (r.facts_.how == handling::blocks && r.counted_) {
+        write_blocking(r, asking);
+    } else if (r.facts_.how == handling::script) {
         write_script(r);
     } else if (r.facts_.how == handling::once_script) {
         write_once(r);
@@ -33,7 +32,17 @@ void connection::write_specially(request& r, bool asking) {
         out_.append(r.bytes_);
         r.position_ =
             mux_.add(&r, r.bytes_.size(), r.counted_ ? sessions::slot_kind::request : sessions::slot_kind::question);
+        if (!r.counted_) ++without_effect_;
     }
+}
+
+void connection::write_asking() {
+    out_.append(asking_bytes);
+    add_own(asking_bytes.size(), sessions::slot_kind::asking);
+}
+
+std::string_view connection::explain_script_error(const request& r, std::string_view error) {
+    return scripts_.explain(script_request{r.bytes_}.digest(), error);
 }
 
 // Sends the whole script for the first time on this connection, and its digest from then on. So the calls keep their
@@ -109,6 +118,7 @@ bool connection::withdraw(request& r) noexcept {
     if (first > mux_.front() && mux_.kind_at(first - 1) == sessions::slot_kind::asking) --first;
     if (!mux_.withdraw(first, r.position_, stream_->promised())) return false;
     ++not_requests_;
+    if (!r.counted_) --without_effect_;
     // Gaps may take at most a quarter of the memory, so closing them costs no more than making them.
     constexpr std::size_t entry_size = sizeof(sessions::multiplexer<request>::entry);
     const auto useless = mux_.gap_bytes() + entry_size * mux_.withdrawn();

@@ -15,6 +15,7 @@
 #include "client/connection/timer_queue.hpp"
 #include "command/table.hpp"
 #include "routing/attempt.hpp"
+#include "routing/blocking_call.hpp"
 #include "routing/once_script.hpp"
 
 #include <valkeyxx/command.hpp>
@@ -32,14 +33,17 @@ class session_binding;
 class scatter;
 class once_call;
 class once_order;
+class replica_wait;
 class retry_queue;
+class topology_gate;
 
 /// The sender of commands that take effect in their order within a slot: those of one pipeline, or of several that
 /// follow each other.
 struct caller {
-    std::uint64_t since = 0;    ///< the number of its first command; 0: none yet
-    std::uint32_t waiting = 0;  ///< how many of its commands wait for a retry, or for others of this caller
-    std::uint32_t once = 0;     ///< how many of its calls in a once_order have no result yet
+    std::uint64_t since = 0;              ///< the number of its first command; 0: none yet
+    std::uint32_t waiting = 0;            ///< how many of its commands wait for a retry, or for others of this caller
+    std::uint32_t once = 0;               ///< how many of its calls in a once_order have no result yet
+    std::uint32_t awaiting_topology = 0;  ///< how many of its commands are in the topology_gate
     /// The number of its last write whose deadline has passed after it was sent; 0: none. The server may still run it.
     std::uint64_t timed_out = 0;
     std::uint16_t timed_out_slot = 0;  ///< slot_count: there are such writes for several slots
@@ -61,6 +65,13 @@ enum class giving_up : std::uint8_t {
     cancelled,  ///< the caller does not need it any more, which says nothing about the node
 };
 
+/// How recent the topology must be for a request.
+struct topology_need {
+    io::time_point since;   ///< it must have been requested at this time or later
+    bool or_known = false;  ///< if a refresh fails, the known one will do
+    bool demanded = false;  ///< by the user: also if config::auto_refresh is off
+};
+
 /// The requests that are sent in place of one that is not sent itself.
 class substitute : public retirable<std::unique_ptr<substitute>> {
   public:
@@ -69,7 +80,9 @@ class substitute : public retirable<std::unique_ptr<substitute>> {
     substitute& operator=(const substitute&) = delete;
     virtual ~substitute() = default;
 
-    /// Starts them. Requires a topology.
+    /// nullopt: any topology will do.
+    [[nodiscard]] virtual std::optional<topology_need> needs() const noexcept { return std::nullopt; }
+    /// Starts them. Requires such a topology.
     virtual void start() = 0;
     /// Ends all of them that have no result.
     virtual void give_up(giving_up why) noexcept = 0;
@@ -94,6 +107,7 @@ class request : public timed,
         awaiting_connection,  ///< for an exclusive connection
         awaiting_admission,   ///< for room in the client's limits, before it starts
         awaiting_shard,       ///< for room in its shard's limits, before it is first sent
+        awaiting_topology,    ///< in the topology_gate, before it is first sent
     };
 
     /// The result. Exactly one of these is called, once, under the engine's lock. It must not call the engine.
@@ -136,11 +150,21 @@ class request : public timed,
         wishes_ |= own_way;
     }
     [[nodiscard]] session_binding* session() const noexcept { return session_; }
+    /// Sends it on the connections of `wait`, which learns of its writes, and must outlive the request.
+    void confirm_by(replica_wait& wait) noexcept {
+        confirmation_ = &wait;
+        wishes_ |= confirmed;
+    }
+    [[nodiscard]] replica_wait* confirmation() const noexcept { return confirmation_; }
+    [[nodiscard]] bool uses_shared_connection() const noexcept {
+        return session_ == nullptr && confirmation_ == nullptr && facts_.how != handling::blocks;
+    }
     /// For a transaction: the number of commands between MULTI and EXEC.
     void set_inner_commands(std::uint32_t count) {
         queueing_ = std::make_unique<queueing>();
         queueing_->replies = count + 1;
     }
+    [[nodiscard]] std::uint32_t inner_commands() const noexcept { return queueing_->replies - 1; }
     [[nodiscard]] std::string_view bytes() const noexcept { return bytes_; }
     [[nodiscard]] const command_facts& facts() const noexcept { return facts_; }
     /// Replaces the facts by those that were found out after the submission.
@@ -176,6 +200,16 @@ class request : public timed,
     [[nodiscard]] io::time_point deadline() const noexcept { return deadline_; }
     [[nodiscard]] place where() const noexcept { return place_; }
 
+    /// What its command says about its own execution.
+    [[nodiscard]] detail::call_options own() const noexcept {
+        return wants(own_options) ? own_ : detail::call_options{};
+    }
+    [[nodiscard]] bool has_caller() const noexcept { return caller_ != nullptr; }
+    /// The observer's value for it; nullptr: there is none.
+    [[nodiscard]] void* started() const noexcept { return is_watched() ? started_ : nullptr; }
+    /// Whether an earlier attempt has lost its reply.
+    [[nodiscard]] bool may_have_run_before() const noexcept { return attempt_.may_have_run(); }
+
     /// In on_reply(): the node that has replied.
     [[nodiscard]] routing::node_id answered_by() const noexcept { return attempt_.at(); }
     /// nullptr if it is not in flight.
@@ -195,6 +229,8 @@ class request : public timed,
         last_error_.reset();
         substitute_.reset();
         queueing_.reset();
+        blocking_.reset();
+        confirmation_ = nullptr;
         wishes_ &= own_way;
         behind_ = late_ = 0;
         counted_ = false;
@@ -209,12 +245,13 @@ class request : public timed,
         wishes_ = whole.wishes_ & static_cast<std::uint8_t>(~own_way);
         own_ = whole.own_;
         caller_ = whole.caller_;
+        confirmation_ = whole.confirmation_;
     }
     /// It completes a command that has run, so it must not fail for lack of room. If it has to wait, it takes the place
-    /// of that command.
-    void follow_up(const request& done) noexcept {
+    /// of that command, which has this number.
+    void follow_up(std::uint64_t number) noexcept {
         part_ = patient_ = true;
-        number_ = done.number_;
+        number_ = number;
     }
     [[nodiscard]] caller* whose() const noexcept { return caller_; }
     ~request() override = default;
@@ -244,6 +281,7 @@ class request : public timed,
     friend class scatter;
     friend class once_call;
     friend class once_order;
+    friend class topology_gate;
 
     // Flags in at_end_.
     static constexpr std::uint8_t nothing = 0;
@@ -251,6 +289,7 @@ class request : public timed,
     static constexpr std::uint8_t tell_watcher = 2;
     static constexpr std::uint8_t tell_cache = 4;    // the request has changed keys
     static constexpr std::uint8_t tell_starter = 8;  // see engine::outlives()
+    static constexpr std::uint8_t tell_write = 16;   // to the write_tracker, and to confirmation_
 
     // Bits of wishes_. Requests without any of them are sent without further checks.
     static constexpr std::uint8_t own_way = 1;  // pinned_, shard_, by_reader_ or session_ is set
@@ -260,12 +299,9 @@ class request : public timed,
     static constexpr std::uint8_t own_options = 16;  // own_ is set
     static constexpr std::uint8_t only_once = 32;    // it takes effect exactly once
     static constexpr std::uint8_t for_group = 64;    // it is sent for several commands of its slot
+    static constexpr std::uint8_t confirmed = 128;   // confirmation_ was set
 
     [[nodiscard]] bool wants(std::uint8_t wish) const noexcept { return (wishes_ & wish) != 0; }
-    /// What its command says about its own execution.
-    [[nodiscard]] detail::call_options own() const noexcept {
-        return wants(own_options) ? own_ : detail::call_options{};
-    }
     [[nodiscard]] bool has_own_clock() const noexcept { return (at_end_ & leave_timers) == 0; }
     [[nodiscard]] bool is_watched() const noexcept { return (at_end_ & tell_watcher) != 0; }
     void on_due(io::time_point now) noexcept final;
@@ -282,6 +318,8 @@ class request : public timed,
     std::unique_ptr<substitute> substitute_;  // set if the request is not sent itself
     session_binding* session_ = nullptr;
     std::unique_ptr<queueing> queueing_;
+    std::unique_ptr<routing::blocking_call> blocking_;  // for a user's command that blocks, if the table knows it
+    replica_wait* confirmation_ = nullptr;
     routing::node_id pinned_ = routing::no_node;
     routing::node_id shard_ = routing::no_node;
     routing::node_id waits_for_ = routing::no_node;

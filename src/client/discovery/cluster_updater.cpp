@@ -84,6 +84,16 @@ void cluster_updater::want(io::time_point now, routing::node_id informed, reason
     }
 }
 
+bool cluster_updater::refreshes(bool demanded) const noexcept {
+    return demanded || engine_.settings().auto_refresh;
+}
+
+void cluster_updater::need(io::time_point since, io::time_point now) {
+    if (policy_.runs_since(since)) return;
+    policy_.hurry();
+    demand(now);
+}
+
 void cluster_updater::break_off() noexcept {
     policy_.done();
     candidates_.clear();
@@ -242,7 +252,8 @@ void cluster_updater::adopt(const topology::view& chosen) {
     if (engine_.router().adopt(chosen.map, asked_at_, chosen.told_by)) policy_.confirmed();
     adopted_ = chosen.map;
     // Before finish(): from then on, commands that continue may start the next refresh, which replaces `chosen`.
-    if (lanes_) lanes_->tell_map(adopted_, engine_.router().at(chosen.told_by));
+    if (lanes_) lanes_->tell_map(adopted_, engine_.router().at(chosen.told_by), policy_.began());
+    engine_.refreshed(policy_.began());
     finish();
     engine_.map_changed();
     if (opinions_wanted_ > 0 && engine_.router().known_nodes() > 1) want(io::clock::now());
@@ -253,17 +264,19 @@ void cluster_updater::give_up() {
                                  ? "the server does not run in cluster mode (" + problems_ + ")"
                                  : "no node reported the cluster's topology (" + problems_ + ")";
     const bool never_had_one = !engine_.router().ready();
+    // While a cluster is starting, commands wait for it until their deadlines. Wrong settings and missing permissions
+    // do not go away by waiting.
+    const bool may_pass = worst_ == errc::no_topology && server_code_ != "NOPERM" && !unreadable_;
+    const error why{{.code = worst_, .text = text, .server_code = server_code_}};
     finish();
     if (never_had_one) {
-        // While a cluster is starting, commands wait for it until their deadlines. Wrong settings and missing
-        // permissions do not go away by waiting.
-        const bool may_pass = worst_ == errc::no_topology && server_code_ != "NOPERM" && !unreadable_;
         problem_ = may_pass ? text : std::string{};
-        const error why{{.code = worst_, .text = text, .server_code = server_code_}};
         engine_.no_map(why, may_pass);
         if (lanes_) lanes_->tell_no_map(why, may_pass, problem_);
         return;
     }
+    engine_.refresh_failed(policy_.began(), why, may_pass);
+    if (lanes_) lanes_->tell_failure(policy_.began(), why, may_pass);
     // Commands use the old topology until their deadlines, and request new ones meanwhile. But there may be no commands
     // at the moment, and the reason for this refresh remains. So another one follows.
     failures_ = std::min(failures_ + 1, most_doublings);

@@ -31,6 +31,8 @@ class cluster_updater final : public node_watching_updater, private timed {
         demanded_ = demanded_since_ = true;
         want(now);
     }
+    [[nodiscard]] bool refreshes(bool demanded) const noexcept override;
+    void need(io::time_point since, io::time_point now) override;
     [[nodiscard]] bool busy() const noexcept override { return policy_.running(); }
     void stop() noexcept override;
     [[nodiscard]] std::string problem() const override { return problem_; }

@@ -42,6 +42,14 @@ void following_updater::demand(io::time_point /*now*/) {
     ask(topology_exchange::obey, routing::no_node);
 }
 
+bool following_updater::refreshes(bool demanded) const noexcept {
+    return demanded || engine_.settings().auto_refresh;
+}
+
+void following_updater::need(io::time_point /*since*/, io::time_point /*now*/) {
+    ask(topology_exchange::hurry, routing::no_node);
+}
+
 void following_updater::patched(io::time_point /*now*/, routing::node_id informed) {
     ask(topology_exchange::confirm, informed);
 }
@@ -50,11 +58,13 @@ void following_updater::slot_moved(std::uint16_t slot) noexcept {
     if (!stopped_) all_->tell_move(lane_, engine_, slot);
 }
 
-void following_updater::adopt(const shard_map& map, std::uint32_t asked, const endpoint& told_by) noexcept {
+void following_updater::adopt(const shard_map& map, std::uint32_t asked, const endpoint& told_by,
+                              io::time_point began) noexcept {
     try {
         auto& router = engine_.router();
         router.adopt(map, asked, router.intern(told_by));
         problem_.clear();
+        engine_.refreshed(began);
         engine_.map_changed();
     } catch (const std::bad_alloc&) {
         engine_.timers().add(*this, io::clock::now() + timer_queue::a_moment);

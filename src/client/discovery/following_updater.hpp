@@ -27,6 +27,8 @@ class following_updater final : public node_watching_updater, private timed {
     void want(io::time_point now, routing::node_id informed) override;
     void demand(io::time_point now) override;
     void patched(io::time_point now, routing::node_id informed) override;
+    [[nodiscard]] bool refreshes(bool demanded) const noexcept override;
+    void need(io::time_point since, io::time_point now) override;
     [[nodiscard]] bool busy() const noexcept override { return false; }
     void stop() noexcept override;
     void slot_moved(std::uint16_t slot) noexcept override;
@@ -36,7 +38,8 @@ class following_updater final : public node_watching_updater, private timed {
     // News from the first lane.
 
     /// @param asked  the tick of this lane's router when the topology was requested
-    void adopt(const shard_map& map, std::uint32_t asked, const endpoint& told_by) noexcept;
+    /// @param began  when that was
+    void adopt(const shard_map& map, std::uint32_t asked, const endpoint& told_by, io::time_point began) noexcept;
     void give_up(const error& why, bool may_pass, const std::string& problem) noexcept;
 
   private:

@@ -22,8 +22,9 @@ constexpr auto least_pause = 20ms;  // between the starts of two rounds, in any 
 constexpr auto longest_hold = 500ms;
 constexpr auto first_retry = 100ms;
 constexpr auto longest_retry = 1000ms;
-constexpr auto listening_period = 10s;  // while announcements arrive; one may get lost
-constexpr auto deaf_period = 1s;
+constexpr auto hold_after_no_answer = 200ms;  // after a round in which no sentinel has answered
+constexpr auto listening_period = topology::age::listening_period;
+constexpr auto deaf_period = topology::age::polling_period;
 
 }  // namespace
 
@@ -47,6 +48,32 @@ void sentinel_updater::demand(io::time_point now) {
     } else {
         want(now, routing::no_node);
     }
+}
+
+void sentinel_updater::need(io::time_point since, io::time_point now) {
+    if (discovery_.running() && last_start_ >= since) return;
+    const auto at = std::max(std::min(earliest_, last_start_ + deaf_period), now);
+    if (discovery_.running()) {
+        due_ = std::min(due_, at);
+    } else {
+        ask_again(at, now);
+    }
+}
+
+// A replaced primary accepts writes until a sentinel tells it, which takes seconds, and then loses them. So commands
+// wait for the sentinels if the client may have missed a failover. They keep half of their time for the case that no
+// sentinel answers.
+void sentinel_updater::resumed(io::time_point now) noexcept {
+    topology::age& age = engine_.router().age();
+    if (stopped_ || !engine_.router().ready() || !age.overdue(now)) return;
+    age.waited_for(now);
+    io::clock::duration limit = engine_.settings().command_timeout / 2;
+    if (unanswered_) limit = std::min<io::clock::duration>(limit, hold_after_no_answer);
+    const bool has_just_begun = discovery_.running() && last_start_ >= now - engine::long_rest;
+    carry_out([&] {
+        hold(has_just_begun ? round_ : round_ + 1, now + limit);
+        if (!has_just_begun) start(now);
+    });
 }
 
 void sentinel_updater::hint(io::time_point now) {
@@ -75,6 +102,7 @@ void sentinel_updater::lost_answer() noexcept {
 
 void sentinel_updater::start(io::time_point now) {
     ++round_;
+    if (now - last_start_ > deaf_period / 2) first_recent_round_ = round_;
     pace_.asked();
     refusal_.reset();
     engine_.refresh_started();
@@ -129,7 +157,7 @@ void sentinel_updater::told(sentinel_answer answer) {
     const bool outdated = answer.round != round_ && discovery_.running();
     const bool has_change =
         answer.problem.empty() && discovery_.found() && answer.report.state.epoch > discovery_.found()->epoch;
-    if (outdated && !has_change && discovery_.awaits(answer.sentinel)) {
+    if (outdated && !has_change && (answer.round < first_recent_round_ || discovery_.awaits(answer.sentinel))) {
         ask(answer.sentinel, now);
         return;
     }
@@ -138,6 +166,9 @@ void sentinel_updater::told(sentinel_answer answer) {
     if (answer.problem.empty()) {
         const auto understand = [&](endpoint& told) { told = engine_.router().meant(told, answer.sentinel.host); };
         topology::for_each_address(answer.report, understand);
+        answer.problem = discovery_.roster().objection(answer.sentinel, answer.report.id, answer.report.peers);
+    }
+    if (answer.problem.empty()) {
         another = discovery_.found() && answer.report.primary != discovery_.found()->primary;
         news = discovery_.answered(answer.sentinel, std::move(answer.report), now);
         for (const endpoint& other : discovery_.take_called_in()) ask(other, now);
@@ -159,6 +190,7 @@ void sentinel_updater::told(sentinel_answer answer) {
 void sentinel_updater::advance(io::time_point now) {
     using what = sentinel_discovery::what;
     const auto step = discovery_.next(now);
+    const auto round = round_;  // commands that continue may start the next one
     switch (step.what) {
         case what::nothing:
             return;
@@ -166,16 +198,19 @@ void sentinel_updater::advance(io::time_point now) {
             if (step.until != io::time_point::max()) engine_.timers().add(*this, step.until);
             return;
         case what::verify:
+            if (step.replaces) hold(round_, io::time_point::max());  // the question has a time limit
             verify(step.node, now);
             return;
         case what::adopt:
             failures_ = 0;
             unadopted_ = true;
+            engine_.refreshed(last_start_, channel_->listens());
             finish(now);
             adopt();
             break;
         case what::keep:
             failures_ = 0;
+            engine_.refreshed(last_start_, channel_->listens());
             finish(now);
             if (unadopted_) adopt();
             break;
@@ -183,9 +218,14 @@ void sentinel_updater::advance(io::time_point now) {
             give_up(now);
             break;
     }
+    unanswered_ = step.what == what::give_up && !discovery_.may_pass();
     // Only now: subscriptions that have just left the old primary had to know when it was confirmed.
     engine_.router().set_confirmed_at(discovery_.confirmed_at());
-    if (round_ >= held_until_) end_hold();
+    if (round >= held_until_) {
+        end_hold();
+    } else if (held_ != routing::no_node && limit_.due() == io::time_point::max()) {
+        engine_.timers().add(limit_, now + longest_hold);
+    }
 }
 
 void sentinel_updater::verify(const endpoint& candidate, io::time_point now) {
@@ -271,12 +311,13 @@ void sentinel_updater::give_up(io::time_point now) {
                 : std::min<io::clock::duration>(first_retry * (1 << std::min(failures_ - 1, 4)), longest_retry);
     due_ = std::min(due_, now + pause);
     finish(now);
-    if (engine_.router().ready() || discovery_.may_pass()) return;
     const bool shut_out = refusal_ && refusal_->which() == errc::authentication_failed;
-    engine_.no_map(error{{.code = shut_out ? errc::authentication_failed : errc::no_topology,
-                          .text = "no sentinel reported the primary of \"" + engine_.settings().service + "\" (" +
-                                  discovery_.problems() + ")",
-                          .server_code = refusal_ ? std::string{refusal_->server_code()} : std::string{}}});
+    const error why{{.code = shut_out ? errc::authentication_failed : errc::no_topology,
+                     .text = "no sentinel reported the primary of \"" + engine_.settings().service + "\" (" +
+                             discovery_.problems() + ")",
+                     .server_code = refusal_ ? std::string{refusal_->server_code()} : std::string{}}};
+    engine_.refresh_failed(last_start_, why, !shut_out || discovery_.may_pass());
+    if (!engine_.router().ready() && !discovery_.may_pass()) engine_.no_map(why);
 }
 
 // Another round follows within listening_period, except between the calls of a synchronous client. What the sentinels
@@ -312,6 +353,12 @@ void sentinel_updater::gone(routing::node_id node) {
     if (channel_->lost(node)) deaf();
 }
 
+void sentinel_updater::deaf() {
+    const auto now = io::clock::now();
+    engine_.router().age().may_have_missed_announcement(now);
+    want(now, routing::no_node);
+}
+
 bool sentinel_updater::linked(routing::node_id replica) const {
     return !cut_off_.contains(replica);
 }
@@ -342,21 +389,25 @@ void sentinel_updater::announced(const topology::sentinel_event& event) {
 // A sentinel reports another primary. Writes that the known one still accepts might be lost, so commands wait. But only
 // if the next round starts immediately: otherwise a sentinel that repeats such reports could block all commands.
 void sentinel_updater::expect_switch(const endpoint& told_by, io::time_point now) {
-    if (pace_.heard(now) <= now) hold(told_by, now);
+    if (pace_.heard(now) > now || stopped_ || !engine_.router().ready()) return;
+    hold(round_ + 1, now + longest_hold);
+    if (std::find(announcers_.begin(), announcers_.end(), told_by) == announcers_.end()) announcers_.push_back(told_by);
 }
 
-void sentinel_updater::hold(const endpoint& told_by, io::time_point now) {
-    if (stopped_ || !engine_.router().ready()) return;
-    held_until_ = round_ + 1;
+// Commands for the primary wait until that round is over. A second reason does not extend a limit that is still
+// running, except to none.
+void sentinel_updater::hold(std::uint64_t round, io::time_point until) {
+    held_until_ = std::max(held_until_, round);
     const auto primary = engine_.router().primary(0);
     if (primary == routing::no_node) return;
     if (held_ != primary) {
         end_hold();
-        held_ = primary;
         engine_.hold(primary);
-        engine_.timers().add(limit_, now + longest_hold);
+        held_ = primary;
+        engine_.timers().add(limit_, until);
+    } else if (until == io::time_point::max() || limit_.due() <= io::clock::now()) {
+        engine_.timers().add(limit_, until);
     }
-    if (std::find(announcers_.begin(), announcers_.end(), told_by) == announcers_.end()) announcers_.push_back(told_by);
 }
 
 void sentinel_updater::end_hold() {

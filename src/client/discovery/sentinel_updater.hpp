@@ -1,8 +1,9 @@
 // Keeps the primary of a Sentinel service current: asks the sentinels, and listens to their announcements.
 //
 // topology::sentinel_discovery decides which sentinel is right; this class performs the decisions. Sentinels are asked
-// when something suggests a change, when they announce one, and at regular intervals. With RESP3, announcements arrive
-// on the same connections. These may be shared with other clients: see sentinel_channel.
+// when something suggests a change, when they announce one, at regular intervals, and before the first command after a
+// pause. With RESP3, announcements arrive on the same connections. These may be shared with other clients: see
+// sentinel_channel.
 #pragma once
 
 #include <memory>
@@ -28,6 +29,9 @@ class sentinel_updater final : public node_watching_updater, private timed, priv
 
     void want(io::time_point now, routing::node_id informed) override;
     void demand(io::time_point now) override;
+    [[nodiscard]] bool refreshes(bool /*demanded*/) const noexcept override { return true; }
+    void need(io::time_point since, io::time_point now) override;
+    void resumed(io::time_point now) noexcept override;
     [[nodiscard]] bool busy() const noexcept override { return discovery_.running(); }
     void stop() noexcept override;
     void hint(io::time_point now) override;
@@ -44,7 +48,7 @@ class sentinel_updater final : public node_watching_updater, private timed, priv
         internal_query query;
     };
 
-    // Limits how long commands wait if sentinels announce a change and then do not answer.
+    // Limits how long commands wait if sentinels do not answer.
     struct hold_limit final : timed {
         explicit hold_limit(sentinel_updater& k) noexcept : updater{k} {}
         void on_due(io::time_point /*now*/) noexcept override { updater.end_hold(); }
@@ -74,10 +78,10 @@ class sentinel_updater final : public node_watching_updater, private timed, priv
     void ask(const endpoint& sentinel, io::time_point now);
     void told(sentinel_answer answer) override;
     void announced(const topology::sentinel_event& event) override;
-    void deaf() override { want(io::clock::now(), routing::no_node); }
+    void deaf() override;
     void forget_unlisted();
     void expect_switch(const endpoint& told_by, io::time_point now);
-    void hold(const endpoint& told_by, io::time_point now);
+    void hold(std::uint64_t round, io::time_point until);
     void end_hold();
     void on_due(io::time_point now) noexcept override;
 
@@ -88,6 +92,7 @@ class sentinel_updater final : public node_watching_updater, private timed, priv
     std::vector<std::unique_ptr<role_question>> questions_;
     std::set<routing::node_id> cut_off_;  // replicas whose link to the primary is down, according to the sentinels
     std::uint64_t round_ = 0;
+    std::uint64_t first_recent_round_ = 0;  // answers to earlier ones may have waited through a pause
     topology::news_pace pace_;
     io::time_point last_start_{};
     io::time_point earliest_{};  // start of the next round, unless there is a stronger reason than want()
@@ -101,6 +106,7 @@ class sentinel_updater final : public node_watching_updater, private timed, priv
     int failures_ = 0;                          // consecutive rounds that found no primary
     bool begins_again_ = false;                 // the current round was cancelled
     bool unadopted_ = false;                    // the last result is not in use yet
+    bool unanswered_ = false;                   // no sentinel that knows the service has answered in the last round
     bool stopped_ = false;
 };
 

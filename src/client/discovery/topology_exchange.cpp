@@ -50,6 +50,7 @@ void topology_exchange::fulfil(engine& first, std::size_t from, std::uint8_t wis
     try {
         const auto node = informed ? first.router().intern(*informed) : routing::no_node;
         if ((wishes & watch_replicas) != 0) first.want_replicas();
+        if ((wishes & hurry) != 0) first.updater().need(now - topology::age::most_for_all_nodes, now);
         if ((wishes & obey) != 0) first.updater().demand(now);
         if ((wishes & refresh) != 0) first.updater().want(now, node);
         if ((wishes & confirm) != 0) first.updater().patched(now, node);
@@ -91,12 +92,18 @@ void topology_exchange::refresh_begins() noexcept {
     for (member& l : lanes_) l.tick_at_refresh = l.tick;
 }
 
-void topology_exchange::tell_map(const shard_map& map, const endpoint& told_by) {
+void topology_exchange::tell_map(const shard_map& map, const endpoint& told_by, io::time_point began) {
     const auto shared = std::make_shared<const shard_map>(map);
     for (std::size_t i = 1; i < lanes_.size(); ++i) {
-        post(lanes_[i], [shared, told_by, asked = lanes_[i].tick_at_refresh](engine& e) {
-            follower(e).adopt(*shared, asked, told_by);
+        post(lanes_[i], [shared, told_by, began, asked = lanes_[i].tick_at_refresh](engine& e) {
+            follower(e).adopt(*shared, asked, told_by, began);
         });
+    }
+}
+
+void topology_exchange::tell_failure(io::time_point began, const error& why, bool may_pass) {
+    for (std::size_t i = 1; i < lanes_.size(); ++i) {
+        post(lanes_[i], [began, why, may_pass](engine& e) { e.refresh_failed(began, why, may_pass); });
     }
 }
 

@@ -33,6 +33,7 @@ class topology_exchange : public std::enable_shared_from_this<topology_exchange>
         confirm = 2,         ///< topology_updater::patched()
         obey = 4,            ///< topology_updater::demand()
         watch_replicas = 8,  ///< engine::want_replicas()
+        hurry = 16,          ///< topology_updater::need()
     };
 
     /// `server_kind::connect` for clusters. The first engine has a cluster_updater, the others have a
@@ -59,7 +60,10 @@ class topology_exchange : public std::enable_shared_from_this<topology_exchange>
     /// It begins to ask nodes for the topology.
     void refresh_begins() noexcept;
     /// It has adopted the topology that the node at `told_by` has reported since then. Throws std::bad_alloc.
-    void tell_map(const shard_map& map, const endpoint& told_by);
+    /// @param began  when that was
+    void tell_map(const shard_map& map, const endpoint& told_by, io::time_point began);
+    /// The refresh has failed, and the old topology stays in use. Throws std::bad_alloc.
+    void tell_failure(io::time_point began, const error& why, bool may_pass);
     /// No node has reported a topology: see engine::no_map().
     /// @param problem  see topology_updater::problem(). Throws std::bad_alloc.
     void tell_no_map(const error& why, bool may_pass, const std::string& problem);

@@ -2,11 +2,15 @@
 
 #include <algorithm>
 #include <new>
+#include <optional>
+#include <string>
 #include <utility>
 
+#include "base/brief_error.hpp"
 #include "client/engine/batch_part.hpp"
 #include "client/engine/batch_report.hpp"
 #include "resp/server_error.hpp"
+#include "routing/replication.hpp"
 
 namespace valkeyxx {
 namespace detail {
@@ -39,13 +43,17 @@ void batch::prepare(std::size_t index) noexcept {
     p.set_deadline(usual_deadline_);
     if (!commands_->follows_) [[unlikely]]
         p.refuse_redirects();
+    if (confirmation_) [[unlikely]]
+        p.confirm_by(*confirmation_);
 }
 
 void batch::submit(std::size_t index) noexcept {
     const auto& entry = commands_->entries_[index];
     part& p = parts_[index];
-    if (entry.options.any()) [[unlikely]] {
-        if (!engine_->adopt(p, entry.options)) return;
+    if (entry.options.any() || confirmation_) [[unlikely]] {
+        call_options options = entry.options;
+        options.set_replicas(replicas_for(index));
+        if (!engine_->adopt(p, options)) return;
         deadline_ = std::min(deadline_, p.deadline());
     }
     if (entry.target != 0) [[unlikely]] {
@@ -147,6 +155,12 @@ void batch::start(clients::engine& e, const pipeline& commands, io::time_point d
     open_.begin(size_);
     // If there is room for the first command, the others wait for room instead of failing, however many they are.
     let_in_ = continues || size_ == 0 || e.has_room(commands.entries_.front().size);
+    confirmation_.reset();
+    stage_ = stage::last;
+    if ((commands.options_.any() || commands.own_replicas_ != 0) && !begin_confirmation(whose != nullptr)) {
+        one_done();
+        return;
+    }
     if (e.runs_once() || commands.once_) {
         for (std::size_t i = 0; i < size_; ++i) prepare(i);
         start_groups(whose != nullptr);
@@ -154,6 +168,67 @@ void batch::start(clients::engine& e, const pipeline& commands, io::time_point d
         start_each();
     }
     if (!own_clock && !open_.all_done()) e.timers().add(*this, deadline_);
+    one_done();
+}
+
+// All commands go on the connections of the replica_wait, so that they keep their order.
+bool batch::begin_confirmation(bool stream) noexcept {
+    const int replicas = std::max(commands_->options_.replicas(), commands_->own_replicas_);
+    std::optional<error> why;
+    if (stream) {
+        why = base::brief_error(errc::invalid_argument,
+                                "a command stream cannot keep its order with confirmed_by(): use a pipeline");
+    } else if (replicas > call_options::most_replicas) {
+        why = base::brief_error(errc::invalid_argument,
+                                "the number of replicas for confirmed_by() is not between 0 and 30");
+    } else {
+        try {
+            clients::replica_wait::owner& self = *this;
+            confirmation_ = std::make_unique<clients::replica_wait>(*engine_, self, replicas, false);
+            stage_ = stage::before_replicas;
+            shares_.clear();
+            return true;
+        } catch (const std::bad_alloc&) {
+            why = base::no_memory(executed::no);
+        }
+    }
+    shares_.clear();
+    for (std::size_t i = 0; i < size_; ++i) {
+        prepare(i);
+        engine_->refuse(parts_[i], *why);
+    }
+    return false;
+}
+
+int batch::replicas_for(std::size_t index) const noexcept {
+    const auto& entry = commands_->entries_[index];
+    return std::max(entry.options.replicas(), routing::is_replicated(entry.facts) ? commands_->options_.replicas() : 0);
+}
+
+void batch::await_replicas() noexcept {
+    stage_ = stage::replicas;
+    open_.begin(0);
+    deadline_ = std::max(usual_deadline_, confirmation_->deadline());
+    confirmation_->all_written();
+}
+
+void batch::replicas_counted() noexcept {
+    for (std::size_t i = 0; i < size_; ++i) {
+        const part& p = parts_[i];
+        const int replicas = replicas_for(i);
+        const bool is_write = routing::is_replicated(commands_->entries_[i].facts);
+        if (replicas == 0 || !is_write || p.confirmation() == nullptr || out_.failed(i)) continue;
+        const part& sent = p.group() != nullptr ? parts_[p.group()->commands.front()] : p;
+        const auto why = confirmation_->failure(sent.answered_by(), replicas);
+        if (!why) continue;
+        try {
+            const std::string name = request_name(*commands_->entries_[i].facts.info, p.bytes());
+            out_.store(i, why->with(name, std::string{why->node()}, 1, executed::yes));
+        } catch (const std::bad_alloc&) {
+            out_.store(i, *why);
+        }
+    }
+    stage_ = stage::last;
     one_done();
 }
 
@@ -193,6 +268,10 @@ void batch::postpone(io::clock::duration by) noexcept {
 }
 
 void batch::expire(io::time_point now) noexcept {
+    if (stage_ == stage::replicas) {
+        if (deadline_ <= now || engine_->inherited()) confirmation_->give_up(clients::giving_up::expired);
+        return;
+    }
     open_.hold();  // the owner is notified after the loop, not within it
     complete_all();
     auto next = io::time_point::max();
@@ -216,6 +295,7 @@ void batch::cancel() noexcept {
         if (parts_[i].under_way()) engine_->give_up(parts_[i], clients::giving_up::cancelled);
     }
     one_done();
+    if (stage_ == stage::replicas) confirmation_->give_up(clients::giving_up::cancelled);
 }
 
 bool batch::unnoticed() noexcept {

@@ -10,6 +10,7 @@
 #include "client/connection/bare_requests.hpp"
 #include "client/engine/engine.hpp"
 #include "client/engine/open_parts.hpp"
+#include "client/engine/replica_wait.hpp"
 #include "client/engine/result_writer.hpp"
 #include "routing/once_groups.hpp"
 
@@ -18,7 +19,7 @@
 namespace valkeyxx::detail {
 
 /// The pipeline_result keeps it between executions, so that its requests are not allocated again.
-class batch final : private clients::timed, private clients::bare_requests {
+class batch final : private clients::timed, private clients::bare_requests, private clients::replica_wait::owner {
   public:
     /// Called once, under the engine's lock, when every command has its result.
     class owner {
@@ -76,6 +77,12 @@ class batch final : private clients::timed, private clients::bare_requests {
     void group(bool stream) noexcept;
     void submit_group(const routing::once_group& group) noexcept;
     void start_each() noexcept;
+    // For confirmed_by(). False: the commands have failed.
+    [[nodiscard]] bool begin_confirmation(bool stream) noexcept;
+    // How many replicas must confirm the command.
+    [[nodiscard]] int replicas_for(std::size_t index) const noexcept;
+    void await_replicas() noexcept;
+    void replicas_counted() noexcept override;
     void make_shares() noexcept;
     [[nodiscard]] bool may_write_bare(std::size_t first) const noexcept;
     void complete_all() noexcept;
@@ -116,6 +123,9 @@ class batch final : private clients::timed, private clients::bare_requests {
     std::size_t first_open_ = 0;  // all commands before this one have a result
     clients::open_parts open_;
     std::vector<routing::once_group> groups_;
+    std::unique_ptr<clients::replica_wait> confirmation_;  // nullptr: no command needs replicas
+    enum class stage : std::uint8_t { last, before_replicas, replicas };
+    stage stage_ = stage::last;
     std::vector<bare_share> shares_;  // by node
     std::uint32_t checks_ = 0;        // counts how often the connections have to be checked again
 };

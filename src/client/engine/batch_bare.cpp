@@ -133,7 +133,7 @@ void batch::make_shares() noexcept {
 }
 
 bool batch::may_write_bare(std::size_t first) const noexcept {
-    if (!commands_->follows_ || caller_->once != 0) return false;
+    if (!commands_->follows_ || caller_->once != 0 || confirmation_) return false;
     return engine_->takes_bare(size_ - first, commands_->bytes_.size() - commands_->entries_[first].at);
 }
 

@@ -14,6 +14,8 @@ inline void batch::one_done() noexcept {
 
 inline void batch::ended(std::size_t requests) noexcept {
     if (!open_.some_done(requests)) return;
+    if (stage_ == stage::before_replicas) [[unlikely]]
+        return await_replicas();
     engine_->end_caller();
     clients::timer_queue::remove(*this);
     owner_->batch_done();
@@ -44,6 +46,8 @@ class batch::part final : public clients::request {
     void on_reply(reply_view reply) noexcept override {
         if (whose()->waiting != 0 && of_->engine_->runs_again(*this, reply)) [[unlikely]]
             return;
+        if (confirmation() != nullptr) [[unlikely]]
+            confirmation()->ask_idle_nodes();
         if (group_ != nullptr) [[unlikely]] {
             of_->store(*group_, reply);
         } else {
@@ -52,6 +56,7 @@ class batch::part final : public clients::request {
     }
     void on_error(error why) noexcept override {
         if (whose()->waiting != 0 && why.executed() == executed::yes) of_->engine_->fail_overtaken(*this);
+        if (confirmation() != nullptr) confirmation()->ask_idle_nodes();
         if (group_ != nullptr) {
             of_->fail(*group_, why);
         } else {

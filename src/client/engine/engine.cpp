@@ -5,7 +5,8 @@
 #include <string>
 
 #include "base/brief_error.hpp"
-#include "base/later.hpp"
+#include "client/engine/confirmed_call.hpp"
+#include "client/engine/refresh_call.hpp"
 #include "command/blocking.hpp"
 #include "command/keys.hpp"
 #include "command/without_keys.hpp"
@@ -13,6 +14,7 @@
 #include "resp/server_error.hpp"
 #include "routing/fanout.hpp"
 #include "routing/program_error.hpp"
+#include "routing/replication.hpp"
 #include "routing/request_text.hpp"
 
 #include <valkeyxx/detail/movable_state.hpp>
@@ -22,6 +24,9 @@
 
 namespace valkeyxx::clients {
 namespace {
+
+constexpr const char* wait_needs_slot =
+    "with several lanes, only the target on_slot() leads it to the connection of a write: use that, or confirmed_by()";
 
 // The deadline of a command that may block forever.
 io::time_point far_future(io::time_point from) {
@@ -130,7 +135,7 @@ void engine::ask(request& r) noexcept {
 
 bool engine::prepare(request& r) {
     if (r.facts_.how == handling::once_script) {  // sent in place of another request, which was prepared
-        if (r.session_ != nullptr && r.session_->begin()) r.session_ = nullptr;  // never: it is the first one there
+        watch_write(r);
         r.attempt_.reset(special_subject(r));
         return true;
     }
@@ -162,23 +167,17 @@ bool engine::prepare(request& r) {
         const auto* const why = r.facts_.how == handling::breaks
                                     ? "the client cannot send this command, since it does not have exactly one reply"
                                     : "it changes the state of the connection, which is shared: run it in a session";
-        r.session_ = nullptr;  // the request has not started there
-        fail(r, error{errc::invalid_argument, why}, executed::no);
-        return false;
+        return refuse_argument(r, why);
     }
-    if (r.facts_.how == handling::blocks) {
-        const auto own = *blocking_time(*r.facts_.info, words);
-        const bool endless = own == std::chrono::milliseconds::max();
-        if (!config_.limit_blocking && !r.own().has_limit()) {
-            r.deadline_ = endless ? far_future(r.deadline_) : r.deadline_ + own;
-        }
-    }
+    if (r.facts_.how == handling::blocks) prepare_blocking(r, words);
     if (runs_once() || r.facts_.how == handling::once || r.facts_.how == handling::named_once ||
         r.wants(request::only_once)) {
         if (!take_effect_once(r)) return false;
     }
+    if (!r.substitute_ && !r.part_ && !choose_substitute(r)) return false;
     if (r.session_ != nullptr) {
-        if (const auto why = r.session_->begin()) {
+        // A part is sent in place of the session's command.
+        if (const auto why = r.part_ ? std::nullopt : r.session_->begin()) {
             r.session_ = nullptr;  // the request has not started there
             fail(r, *why, executed::no);
             return false;
@@ -186,19 +185,82 @@ bool engine::prepare(request& r) {
         if (!r.session_->open()) r.pinned_ = r.session_->node();
     }
     if (!r.has_own_clock()) timers_.add(r, r.deadline_);
+    watch_write(r);
     r.attempt_.reset(special_subject(r));
     return true;
 }
 
-void engine::renew_blocking_time(request& r) {
-    const bool blocks = r.facts_.how == handling::blocks && r.counted_;  // the client's own commands do not
-    if (!blocks || r.part_ || config_.limit_blocking || r.own().has_limit()) return;
-    const auto own = blocking_time(*r.facts_.info, routing::words_of(r.bytes_));
-    if (!own || *own == std::chrono::milliseconds::max()) return;
-    const auto until = base::later(io::clock::now(), *own) + config_.command_timeout;
-    if (until - r.deadline_ < rest) return;  // it was submitted just now
-    r.deadline_ = until;
-    if (!r.has_own_clock()) timers_.add(r, until);
+bool engine::refuse_argument(request& r, const char* why) {
+    r.session_ = nullptr;  // the request has not started there
+    r.attempt_.reset({});
+    fail(r, error{errc::invalid_argument, why}, executed::no);
+    return false;
+}
+
+// The time to block counts from the call. A part has the deadline of the whole command, which includes that time.
+void engine::prepare_blocking(request& r, std::span<const std::string_view> words) {
+    // It would hold up its pipeline, so it gets a confirmed_call.
+    if (!r.part_ && !r.substitute_) r.confirmation_ = nullptr;
+    const detail::call_options own = r.own();
+    const auto now = io::clock::now();
+    const auto begun =
+        r.part_ ? now : std::min(now, r.deadline_ - (own.has_limit() ? own.within() : config_.command_timeout));
+    if (r.session_ == nullptr || !r.session_->in_multi()) {  // where nothing blocks
+        r.blocking_ =
+            std::make_unique<routing::blocking_call>(*r.facts_.info, r.bytes_, begun, config_.blocking_check_interval);
+    }
+    if (r.part_ || config_.limit_blocking || own.has_limit()) return;
+    const auto time = *blocking_time(*r.facts_.info, words);
+    r.deadline_ = time == std::chrono::milliseconds::max() ? far_future(r.deadline_) : r.deadline_ + time;
+}
+
+// The commands of a pipeline have its replica_wait already.
+bool engine::asks_for_confirmation(const request& r) noexcept {
+    return r.own().replicas() != 0 && !r.part_ && r.confirmation_ == nullptr && routing::is_replicated(r.facts_);
+}
+
+bool engine::choose_substitute(request& r) {
+    if (r.facts_.how == handling::refreshes) {
+        if (r.session_ != nullptr) return refuse_argument(r, "it cannot run in a session");
+        r.substitute_ = std::make_unique<refresh_call>(*this, r);
+    } else if (routing::asks_for_replicas(r.facts_) && r.session_ == nullptr) {
+        if (!has_waiters_ && config_.lanes > 1) return refuse_argument(r, wait_needs_slot);
+        r.substitute_ = std::make_unique<scatter>(*this, r, routing::spread::primaries);
+    } else if (r.facts_.how == handling::names_slot && !r.wants(request::own_way) && !one_shard()) {
+        r.substitute_ = std::make_unique<scatter>(*this, r, on_slot(r.facts_.slot), false);
+    } else if (asks_for_confirmation(r)) {
+        r.substitute_ = std::make_unique<confirmed_call>(*this, r, nullptr);
+    }
+    if (r.substitute_) r.facts_.route = key_route::any;  // the substitute has a route of its own
+    return true;
+}
+
+void engine::watch_write(request& r) noexcept {
+    if (r.substitute_ || (r.uses_shared_connection() && !writes_.follows_all())) return;
+    if (!routing::is_replicated(r.facts_)) return;
+    r.at_end_ |= request::tell_write;
+    if (!r.uses_shared_connection()) writes_.exclusive_write_begins();
+}
+
+// A write that has failed does not count: its caller expects nothing of it.
+void engine::tell_write(request& r, const error* why) noexcept {
+    r.at_end_ &= static_cast<std::uint8_t>(~request::tell_write);
+    if (why != nullptr || r.place_ != request::place::in_flight || r.on_->reading()) return;
+    writes_.written(r, *r.on_);
+    if (r.confirmation_ != nullptr) r.confirmation_->written(r, *r.on_);
+}
+
+void engine::blocked_in_vain(request& r, reply_view reply) noexcept {
+    if (!r.blocking_ || !r.blocking_->goes_on(io::clock::now())) {
+        r.at_end_ &= static_cast<std::uint8_t>(~request::tell_write);
+        replied(r, reply);
+        return;
+    }
+    r.place_ = request::place::nowhere;
+    r.last_error_.reset();
+    // Requests that wait for a connection get this one first.
+    if (r.on_->unused()) exclusive_.idle(*r.on_);
+    proceed(r, [&] { perform(r, r.attempt_.next_slice(router_, policy_for(r))); });
 }
 
 void engine::answer_without_keys(request& r) {
@@ -228,21 +290,22 @@ routing::subject engine::special_subject(const request& r) const noexcept {
             .repeatable = r.facts_.repeatable || r.own().repeatable() || config_.repeat == repeat_policy::at_least_once,
             .reads = reads,
             .any_will_do = r.facts_.info->has(command_flags::no_mandatory_keys),
-            .apart = r.session_ != nullptr || r.facts_.how == handling::blocks,
+            .apart = r.session_ != nullptr || r.facts_.how == handling::blocks ||
+                     (r.confirmation_ != nullptr && r.caller_ == nullptr),
             .by_replica = r.wants(request::by_replica),
             .no_redirects = r.wants(request::no_redirects),
             .has_script = r.facts_.how == handling::script || r.facts_.how == handling::once_script,
             .by_reader = r.by_reader_ || (where_named && reads && r.pinned_ == router_.only_reader()),
             .persistent = r.facts_.how == handling::once_script,
-            .from_now =
-                r.facts_.how == handling::blocks && !r.facts_.repeatable && r.facts_.info->has(command_flags::readonly),
+            .by_lease = r.confirmation_ != nullptr,
             .policy = policy,
             .pinned = r.pinned_,
             .shard = r.shard_};
 }
 
 bool engine::must_wait(request& r) {
-    if (r.attempt_.leads_to_primary()) {
+    if (gate_.keeps_behind(r)) return true;
+    if (r.attempt_.leads_to_primary() && r.confirmation_ == nullptr) {
         const auto head = router_.primary(r.attempt_.slot());
         if (waiting_.count_for(head) != 0) {
             connection& c = connection_to(head);
@@ -258,6 +321,15 @@ bool engine::must_wait(request& r) {
 }
 
 void engine::submit(request& r, const target& to, bool each) noexcept try {
+    if (r.facts_.how == handling::refreshes && (each || to.to() != target::where::by_command)) {
+        refuse(r, error{errc::invalid_argument, "it cannot have a target: the client chooses the nodes to ask"});
+        return;
+    }
+    // Another lane has other connections.
+    if (routing::asks_for_replicas(r.facts_) && to.to() != target::where::slot && !has_waiters_ && config_.lanes > 1) {
+        refuse(r, error{errc::invalid_argument, wait_needs_slot});
+        return;
+    }
     if (r.facts_.how == handling::without_keys) {
         if (!each) {
             submit(r);
@@ -306,7 +378,14 @@ void engine::submit(request& r, const target& to, bool each) noexcept try {
         default:
             break;
     }
-    r.substitute_ = std::make_unique<scatter>(*this, r, to, each);
+    if (!asks_for_confirmation(r)) {
+        r.substitute_ = std::make_unique<scatter>(*this, r, to, each);
+    } else if (!each) {
+        r.substitute_ = std::make_unique<confirmed_call>(*this, r, &to);
+    } else {
+        refuse(r, error{errc::invalid_argument, "confirmed_by() needs one result for all nodes: use execute()"});
+        return;
+    }
     r.facts_.route = key_route::any;  // the parts have routes of their own
     submit(r);
 } catch (const std::bad_alloc&) {
@@ -326,6 +405,7 @@ void engine::start_elsewhere(request& r) {
 
 // Routes a request, for the first time or after a wait.
 void engine::begin(request& r) {
+    if (gate_.keeps_behind(r)) return;
     // The keys of a command that the table does not have are looked up, unless its node is known.
     if (r.facts_.route == key_route::unlisted && r.pinned_ == routing::no_node && router_.ready() && !one_shard()) {
         if (!resolver_.resolve(r)) {
@@ -338,6 +418,7 @@ void engine::begin(request& r) {
     } else if (!r.substitute_) {
         perform(r, r.attempt_.start(router_, policy_));
     } else if (router_.ready()) {
+        if (gate_.keeps(r)) return;
         r.place_ = request::place::scattered;
         r.substitute_->start();
     } else {
@@ -362,7 +443,9 @@ void engine::perform(request& r, const routing::step& s) {
                 return;
             } else if (r.session_ != nullptr || r.facts_.how == handling::blocks) {
                 exclusive_.send(r, s.node, s.reading, s.asking);
-            } else if (s.apart) [[unlikely]] {
+            } else if (r.confirmation_ != nullptr && !s.reading && !s.asking) [[unlikely]] {
+                send_confirmed(r, s.node);
+            } else if (s.apart || (r.confirmation_ != nullptr && !s.reading)) [[unlikely]] {
                 send_apart(r, s);
             } else if (r.caller_ != nullptr && s.asking) [[unlikely]] {
                 send_ahead(r, s);
@@ -459,6 +542,7 @@ routing::retry_policy engine::policy_for(const request& r) const noexcept {
 void engine::rejected(request& r, std::string_view text) noexcept try {
     r.place_ = request::place::nowhere;
     if (r.facts_.how == handling::once_script && must_start_over(r, text)) return;
+    if (r.facts_.how == handling::script) text = r.on_->explain_script_error(r, text);
     const bool by_its_parts = r.queueing_ && r.queueing_->refusal;
     if (by_its_parts) {
         text = *r.queueing_->refusal;  // the error of EXEC is only a consequence of this one
@@ -481,7 +565,9 @@ void engine::rejected(request& r, std::string_view text) noexcept try {
     }
     const routing::node_id from = r.attempt_.at();
     const auto before = router_.tick();
+    if (said.kind != routing::rejection::none && r.counted_) r.on_->count_refusal();
     const routing::step s = r.attempt_.on_error(said, router_, policy);
+    writes_.sent_again(r, from, s);
     if (router_.tick() != before) {  // a MOVED, whether the command follows it now or after a wait
         map_outdated();
         note_departures();
@@ -562,6 +648,7 @@ void engine::close() noexcept {
             fail(r, why, executed::no);
         }
     }
+    gate_.close(why);
     no_map(why);
     if (subscriptions_) subscriptions_->close(why);  // before their connections fail, which they would replace
     // The client is closed, so a failing connection can end requests, but start none.

@@ -36,7 +36,9 @@
 #include "client/engine/stalled_connection_check.hpp"
 #include "client/engine/starting.hpp"
 #include "client/engine/subscription_service.hpp"
+#include "client/engine/topology_gate.hpp"
 #include "client/engine/topology_updater.hpp"
+#include "client/engine/write_tracker.hpp"
 #include "command/table.hpp"
 #include "io/clock.hpp"
 #include "io/forward.hpp"
@@ -243,6 +245,7 @@ class engine final : public connection_context, private retry_queue::owner {
     /// Whether the observer must learn of each command on the thread that starts it.
     [[nodiscard]] bool wants_starts() const noexcept { return wants_starts_; }
     [[nodiscard]] exclusive_pool& exclusive() noexcept { return exclusive_; }
+    [[nodiscard]] write_tracker& writes() noexcept { return writes_; }
     [[nodiscard]] stats statistics() const noexcept;
     /// One entry for each node that is or was in use.
     [[nodiscard]] std::vector<node_stats> node_statistics() const;
@@ -253,6 +256,16 @@ class engine final : public connection_context, private retry_queue::owner {
         if (place < connections_.size() && connections_[place]) [[likely]]
             return *connections_[place];
         return new_connection(node, reading);
+    }
+    /// nullptr: the client has never needed it.
+    [[nodiscard]] const connection* shared_connection(routing::node_id node) const noexcept {
+        const std::size_t place = place_of(node, false);
+        return place < connections_.size() ? connections_[place].get() : nullptr;
+    }
+    /// Whether requests for the primary wait for a retry or for room.
+    [[nodiscard]] bool has_waiting_for(routing::node_id node) const noexcept {
+        const connection* const c = shared_connection(node);
+        return waiting_.count_for(node) != 0 || (c != nullptr && !c->limit().waiting().empty());
     }
     [[nodiscard]] std::shared_ptr<connection> new_exclusive(routing::node_id node, bool reading);
     /// Whether the connection to the node is ready.
@@ -307,6 +320,7 @@ class engine final : public connection_context, private retry_queue::owner {
         return cache_ && router_.primary(slot) == node;
     }
     void rejected(request& r, std::string_view text) noexcept override;
+    void blocked_in_vain(request& r, reply_view reply) noexcept override;
     [[nodiscard]] bool held_back(request& r) override;
     void unsent(request& r, const error& why) noexcept override;
     void lost(std::span<const casualty> all, const connection_end& how) noexcept override;
@@ -314,6 +328,8 @@ class engine final : public connection_context, private retry_queue::owner {
     void no_memory(request& r, executed ran) noexcept override;
     void connects_again(const connection& c) override { primary_unreachable(c); }
     void disconnected(const connection& c, const error& why) noexcept override;
+    void shared_ended(const connection& c) noexcept override { writes_.ended(c); }
+    void may_be_replaced(const connection& /*c*/) override { want_map(routing::no_node); }
     void suspected(const connection& c) override;
     void still_silent(connection& c, io::time_point now) override { stalled_.check(c, now); }
     void recovered(const connection& c) override;
@@ -344,6 +360,21 @@ class engine final : public connection_context, private retry_queue::owner {
         waiting_.take_all([this](retry_queue::group& ready) { resume(ready); });
     }
 
+    // For substitutes.
+    /// The requests of the substitute count towards the client's limits, not the whole one.
+    void count_substitute_of(request& whole) noexcept {
+        if (std::exchange(whole.counted_, false)) admission_.leave(whole.bytes_.size());
+    }
+    /// Called before the whole request gets its result. The substitute is destroyed later, since it is on the stack.
+    void end_substitute(request& whole, const error* why) noexcept {
+        retire(std::move(whole.substitute_));
+        finished(whole, why);
+    }
+    /// Whether the request may be repeated for the nth time, after a lost connection.
+    [[nodiscard]] bool may_send_again(const request& r, int nth) const noexcept {
+        return nth <= policy_.max_retries && (policy_for(r).retries & retry_on::connection) != retry_on::nothing;
+    }
+
     // For callers whose commands have an order.
     /// A caller begins to send several commands that belong together.
     void begin_caller(caller& whose) noexcept {
@@ -361,9 +392,26 @@ class engine final : public connection_context, private retry_queue::owner {
     void fail_overtaken(const request& r) noexcept;
 
     // For topology updaters.
-    /// Commands for this primary wait at its connection until release(), since it may have been replaced.
-    void hold(routing::node_id primary) { connection_to(primary).park(); }
-    void release(routing::node_id primary) { connection_to(primary).unpark(); }
+    /// Commands for this primary wait at its connections until release(), since it may have been replaced.
+    void hold(routing::node_id primary) {
+        connection_to(primary).park();
+        exclusive_.hold(primary);
+    }
+    void release(routing::node_id primary) {
+        connection_to(primary).unpark();
+        exclusive_.release();
+    }
+    /// A refresh that began at `asked` has brought the topology in use, or confirmed it.
+    /// @param listening  announcements of later changes are received
+    void refreshed(io::time_point asked, bool listening = false) noexcept {
+        router_.age().refreshed(asked, listening);
+        gate_.refreshed();
+    }
+    /// Such a refresh has had no result. @param may_pass  a later one may succeed
+    void refresh_failed(io::time_point asked, const error& why, bool may_pass) noexcept {
+        router_.age().failed(asked);
+        gate_.failed(why, may_pass);
+    }
     void map_changed();
     /// Closes the ordinary connection to the node, also one that is being made, unless the topology or the updater
     /// needs it.
@@ -409,6 +457,7 @@ class engine final : public connection_context, private retry_queue::owner {
     friend class scatter;
     friend class once_call;
     friend class staged_writer;
+    friend class topology_gate;
 
     static constexpr std::size_t place_of(routing::node_id node, bool reading) noexcept {
         return std::size_t{node} * 2 + (reading ? 1 : 0);
@@ -427,6 +476,10 @@ class engine final : public connection_context, private retry_queue::owner {
             r.attempt_.reset({.route = key_route::slot, .slot = r.facts_.slot, .repeatable = r.facts_.repeatable});
             if (!r.has_own_clock()) timers_.add(r, r.deadline_);
         }
+        dispatch(r);
+    }
+    // Routes a request that has not been sent yet, unless it must wait for others.
+    [[gnu::always_inline]] void dispatch(request& r) {
         if (!waiting_.empty() && must_wait(r)) [[unlikely]]
             return;
         const routing::node_id node = r.attempt_.start_quickly(router_);
@@ -493,8 +546,18 @@ class engine final : public connection_context, private retry_queue::owner {
     // True: the server has not run the request because the clocks differ, or because one before it has not run. It is
     // sent again.
     [[nodiscard]] bool must_start_over(request& r, std::string_view text);
-    // A command that blocks is about to be sent, perhaps again: the server lets it block for its whole time.
-    void renew_blocking_time(request& r);
+    // Fails a request in prepare(). Returns false.
+    bool refuse_argument(request& r, const char* why);
+    void prepare_blocking(request& r, std::span<const std::string_view> words);
+    // False: the request has failed.
+    [[nodiscard]] bool choose_substitute(request& r);
+    // Whether the request needs a confirmed_call.
+    [[nodiscard]] static bool asks_for_confirmation(const request& r) noexcept;
+    void watch_write(request& r) noexcept;
+    void tell_write(request& r, const error* why) noexcept;
+    void resumed(io::time_point now) noexcept override {
+        if (!closed_) updater_->resumed(now);
+    }
     void adopt_seeds();
     [[nodiscard]] routing::subject special_subject(const request& r) const noexcept;
     // True: the request waits, or has failed. An earlier request for its slot waits, or its shard has no room because
@@ -514,6 +577,8 @@ class engine final : public connection_context, private retry_queue::owner {
     void perform(request& r, const routing::step& s);
     // Sends the request on an exclusive connection. Others of its caller for the same slot wait for its reply.
     void send_apart(request& r, const routing::step& s);
+    // Sends the request on the connection of its replica_wait.
+    void send_confirmed(request& r, routing::node_id node);
     // Sends a command whose caller has several. Its other commands for the slot wait for the reply.
     void send_ahead(request& r, const routing::step& s);
     // The request waits if an earlier call of its caller, which takes effect once, has no reply yet: see once_order.
@@ -523,7 +588,8 @@ class engine final : public connection_context, private retry_queue::owner {
     [[nodiscard]] static std::string refused_part(const request& r);
     void look_for_special() noexcept {
         nothing_is_bare_ = config_.reads != read_from::primary || config_.repeat != repeat_policy::at_most_once ||
-                           wants_starts_ || config_.cache.enabled || router_.only_reader() != routing::no_node;
+                           wants_starts_ || config_.cache.enabled || router_.only_reader() != routing::no_node ||
+                           writes_.follows_all();
         nothing_is_ordinary_ = nothing_is_bare_ || wants_commands_;
     }
     void wait(request& r, io::time_point until, bool alone);
@@ -637,6 +703,8 @@ class engine final : public connection_context, private retry_queue::owner {
     stalled_connection_check stalled_{*this};
     command_resolver resolver_{*this};
     exclusive_pool exclusive_{*this};
+    topology_gate gate_{*this};
+    write_tracker writes_{*this};
     late_writes late_writes_{*this};
     std::unique_ptr<once_calls> once_;
     primary_question primary_question_{*this};

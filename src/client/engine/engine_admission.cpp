@@ -76,7 +76,7 @@ void engine::wait_for_room(request& r, connection& c) {
 }
 
 bool engine::waits_for_room_behind_others(request& r) {
-    if (r.attempt_.sends() != 0 || !r.attempt_.leads_to_primary()) return false;
+    if (r.attempt_.sends() != 0 || !r.attempt_.leads_to_primary() || r.confirmation_ != nullptr) return false;
     const routing::node_id node = router_.primary(r.attempt_.slot());
     if (node == routing::no_node) return false;
     connection& c = connection_to(node);

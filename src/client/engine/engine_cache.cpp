@@ -32,7 +32,7 @@ bool engine::ended_by_cache(request& r) {
         return true;
     }
     const bool by_its_keys =
-        !r.substitute_ && r.session_ == nullptr && r.pinned_ == routing::no_node && r.shard_ == routing::no_node;
+        !r.substitute_ && r.uses_shared_connection() && r.pinned_ == routing::no_node && r.shard_ == routing::no_node;
     if (!cache_ || !by_its_keys) {
         r.facts_.how = handling::ordinary;
         return false;

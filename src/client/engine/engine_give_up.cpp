@@ -25,6 +25,9 @@ bool engine::detach(request& r) noexcept {
         case request::place::awaiting_shard:
             leave_shard_queue(r);
             return false;
+        case request::place::awaiting_topology:
+            gate_.remove(r);
+            return false;
         case request::place::scattered:
         case request::place::nowhere:
             return false;
@@ -67,6 +70,18 @@ void engine::give_up(request& r, giving_up why, bool& may_have_run) {
     if (r.place_ == request::place::awaiting_shard) {
         const error why_not = no_room(load_of(*r.on_));
         leave_shard_queue(r);
+        fail(r, why_not, executed::no);
+        return;
+    }
+    if (!cancelled && r.place_ == request::place::awaiting_topology) {
+        const error why_not = gate_.expired();
+        gate_.remove(r);
+        fail(r, why_not, executed::no);
+        return;
+    }
+    if (!cancelled && r.place_ == request::place::awaiting_connection && exclusive_.is_full_for(r)) {
+        const error why_not{errc::timed_out, "no connection within the deadline: " + exclusive_.limit_text()};
+        exclusive_.forget(r);
         fail(r, why_not, executed::no);
         return;
     }
@@ -120,6 +135,11 @@ void engine::expire(request& r) noexcept {
 // If the request was sent, its reply may still arrive. An exclusive connection is closed, so that the server does not
 // take an element from a list (BLPOP) that is then lost. On a shared connection, the reply is discarded.
 void engine::forsake(connection& on, const request& r, giving_up why) {
+    // The other requests of its call go on there, and the replica_wait closes the connection after them.
+    if (r.confirmation_ != nullptr && r.caller_ != nullptr && r.facts_.how != handling::blocks && on.exclusive()) {
+        if (why == giving_up::expired) updater_->want(io::clock::now());
+        return;
+    }
     if (why == giving_up::cancelled) {
         // The caller wanted this, so it says nothing about the node.
         if (on.exclusive()) on.fail(base::brief_error(errc::client_closed, "its command was cancelled"));
@@ -145,6 +165,7 @@ bool engine::unnoticed(const request& r) const noexcept {
             return reads;  // it has ended
         case request::place::awaiting_admission:
         case request::place::awaiting_shard:
+        case request::place::awaiting_topology:
             return true;
         case request::place::scattered:
             return reads || r.substitute_->unnoticed();

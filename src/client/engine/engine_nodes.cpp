@@ -217,6 +217,7 @@ void engine::no_map(const error& why, bool may_pass) {
 
 std::shared_ptr<connection> engine::new_exclusive(routing::node_id node, bool reading) {
     introduce();
+    writes_.reserve(router_.known_nodes());
     return std::make_shared<connection>(*this, dirty_, node, reading, true);
 }
 
@@ -225,6 +226,7 @@ connection& engine::new_connection(routing::node_id node, bool reading) {
         connections_.resize(router_.known_nodes() * 2);
     }
     introduce();
+    writes_.reserve(router_.known_nodes());
     auto made = std::make_shared<connection>(*this, dirty_, node, reading);
     auto& c = connections_[place_of(node, reading)];
     c = std::move(made);

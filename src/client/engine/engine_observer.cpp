@@ -130,6 +130,7 @@ void engine::tell_end(request& r, const error* why) noexcept {
         if (starting_ != nullptr) starting_->ended(r);
     }
     if ((r.at_end_ & request::tell_cache) != 0) keys_changed(r);
+    if ((r.at_end_ & request::tell_write) != 0) tell_write(r, why);
     if (r.is_watched()) tell_observer(r, why);
 }
 

@@ -113,7 +113,9 @@ bool engine::must_start_over(request& r, std::string_view text) {
         return false;  // without a caller, it is part of a replica_confirmation, which decides itself
     }
     if (r.caller_ != nullptr) come_back_first(r);
+    const routing::node_id from = r.attempt_.at();
     const routing::step s = r.attempt_.start_over(router_, policy_);
+    writes_.sent_again(r, from, s);
     if (s.act != routing::action::send) r.last_error_ = resp::read_server_error(text);
     perform(r, s);
     return true;

@@ -1,10 +1,12 @@
-// Commands that say something about their own execution: command::within(), read() and repeatable().
+// Commands that say something about their own execution: command::within(), read(), repeatable(), confirmed_by().
 #include <algorithm>
 #include <new>
+#include <string>
 
 #include "base/brief_error.hpp"
 #include "base/later.hpp"
 #include "client/engine/engine.hpp"
+#include "routing/replication.hpp"
 
 namespace valkeyxx::clients {
 
@@ -18,6 +20,16 @@ bool engine::adopt(request& r, const detail::call_options& own) noexcept try {
     const read_from reads = own.reads_or(config_.reads);
     if (reads == read_from::same_zone && config_.availability_zone.empty()) {
         refuse(r, error{errc::invalid_argument, "read_from::same_zone needs config::availability_zone"});
+        return false;
+    }
+    if (own.replicas() > detail::call_options::most_replicas) {
+        refuse(r, error{errc::invalid_argument, "the number of replicas for confirmed_by() is not between 0 and " +
+                                                    std::to_string(detail::call_options::most_replicas)});
+        return false;
+    }
+    const bool has_effect = r.facts_.how != handling::without_keys && !r.facts_.info->has(command_flags::readonly);
+    if (own.replicas() != 0 && has_effect && !routing::is_replicated(r.facts_)) {
+        refuse(r, error{errc::invalid_argument, "replicas do not get this command, so it cannot have confirmed_by()"});
         return false;
     }
     r.own_ = own;

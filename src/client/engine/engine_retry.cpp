@@ -124,6 +124,7 @@ void engine::come_back_first(request& r) {
 void engine::note_departures() {
     for (const auto& d : router_.take_departures()) {
         const std::size_t place = place_of(d.from, false);
+        writes_.slots_left(d.from);
         if (callers_ == 0 || place >= connections_.size() || !connections_[place]) continue;
         connection& c = *connections_[place];
         if (c.backlog() == 0 && c.limit().waiting().empty()) continue;
@@ -169,8 +170,19 @@ void engine::send_apart(request& r, const routing::step& s) {
     }
     reserve_barrier(s.node);
     if (!outlives(r, send) || (r.place_ != request::place::in_flight && r.place_ != request::place::queued)) return;
-    barriers_.add(*r.on_, r.caller_, r.attempt_.slot(), 0);
+    barriers_.add(*r.on_, r.caller_, r.attempt_.slot(), r.confirmation_ != nullptr ? r.number_ : 0);
     watch_barriers(*r.on_);
+}
+
+// There are no barriers for such connections when a slot moves. So a command that starts late, after it has waited for
+// room, finds out itself whether earlier ones for its slot are still at another node.
+void engine::send_confirmed(request& r, routing::node_id node) {
+    const bool is_first = r.caller_ != nullptr && r.attempt_.leads_to_primary() && !r.last_error_;
+    if (is_first && !r.confirmation_->may_send(r.attempt_.slot(), node)) {
+        wait(r, io::clock::now() + policy_.first_delay, true);
+    } else {
+        exclusive_.send(r, node, false, false);
+    }
 }
 
 // After ASK, the node that is giving the slot away may accept a later command of the caller, and may do so for a long
@@ -342,8 +354,10 @@ void engine::lost(request& r, const routing::loss& how, const connection_end& en
     // A connection that the client itself has closed does not count as a failure of the command.
     const bool own_doing = end.by_user || end.why == errc::client_closed;
     if (own_doing && !how.sent) policy.retries = policy.retries | retry_on::connection;
+    const routing::node_id from = r.attempt_.at();
     const routing::step s =
         shut_out ? r.attempt_.on_shut_out(router_, policy) : r.attempt_.on_lost(how, router_, policy);
+    writes_.sent_again(r, from, s);
     if (shut_out) look_for_special();  // a named replica may have lost its reads
     if (s.act == routing::action::wait) {
         ++stats_.retries;

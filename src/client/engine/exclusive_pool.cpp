@@ -6,12 +6,14 @@
 
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
+#include "client/engine/replica_wait.hpp"
+
+#include <valkeyxx/observer.hpp>
 
 namespace valkeyxx::clients {
 namespace {
 
 constexpr std::string_view unwatch_bytes = "*1\r\n$7\r\nUNWATCH\r\n";
-constexpr std::size_t kept_idle = 8;  // connections in each pool
 
 }  // namespace
 
@@ -25,6 +27,14 @@ std::vector<exclusive_pool::member>::iterator exclusive_pool::node_pool::find(co
 
 void exclusive_pool::send(request& r, routing::node_id node, bool reading, bool asking) {
     session_binding* const session = r.session_;
+    connection_lease* const lease = r.confirmation_ != nullptr ? &r.confirmation_->lease_for(node) : nullptr;
+    if (session == nullptr && lease != nullptr && lease->on) {
+        if (lease->on->ready() || lease->on->connecting()) {
+            lease->on->submit(r, asking);
+            return;
+        }
+        give_back(*lease);
+    }
     if (session != nullptr && session->on_ && session->on_->has_rested()) session->on_->look_for_end();
     if (session != nullptr && session->state_ == session_binding::state::bound) {
         if (session->on_->ready()) {
@@ -52,12 +62,40 @@ void exclusive_pool::send(request& r, routing::node_id node, bool reading, bool 
                d.failing() && !d.under_way() && !may_dial(r, node)) {
         engine_.unsent(r, error{d.why()});  // too early to reconnect
     } else {
-        r.place_ = request::place::awaiting_connection;
-        r.on_ = nullptr;
-        r.waits_for_ = node;
-        r.waits_in_ = reading ? 1 : 0;
-        h.queue.push_back(r);
+        enqueue(h, r, node, reading);
+        if (lease != nullptr) ++lease->queued;
     }
+}
+
+void exclusive_pool::enqueue(node_pool& h, request& r, routing::node_id node, bool reading) {
+    r.on_ = nullptr;
+    r.waits_for_ = node;
+    r.waits_in_ = reading ? 1 : 0;
+    if (const auto& watcher = engine_.settings().watcher; watcher && h.queue.empty() && is_full_for(r)) {
+        const error why{errc::queue_full, "commands wait for a connection: " + limit_text()};
+        watcher->happened({.name = "exclusive_connections_full",
+                           .level = log_level::warning,
+                           .node = &engine_.router().at(node),
+                           .why = &why});
+    }
+    r.place_ = request::place::awaiting_connection;
+    h.queue.push_back(r);
+}
+
+bool exclusive_pool::is_full_for(const request& r) const noexcept {
+    const auto found = pools_.find(engine::place_of(r.waits_for_, r.waits_in_ != 0));
+    return found != pools_.end() && found->second.members.size() >= engine_.settings().max_exclusive_connections;
+}
+
+bool exclusive_pool::has_queued(const replica_wait& whose, routing::node_id node) {
+    const auto& queue = pool_of(node, false).queue;
+    return std::any_of(queue.begin(), queue.end(), [&](const request& r) { return r.confirmation_ == &whose; });
+}
+
+std::string exclusive_pool::limit_text() const {
+    return "blocking commands, sessions and confirmed writes use all " +
+           std::to_string(engine_.settings().max_exclusive_connections) +
+           " exclusive connections to the node (see config::max_exclusive_connections)";
 }
 
 // Drops free connections that the server has closed, up to the first one that is still open.
@@ -70,6 +108,7 @@ void exclusive_pool::drop_ended(node_pool& h) {
 }
 
 bool exclusive_pool::has_connection_for(const request& r, routing::node_id node, bool reading) {
+    if (r.confirmation_ != nullptr && r.confirmation_->lease_for(node).on) return true;
     node_pool& h = pool_of(node, reading);
     return h.queue.empty() && (h.free() != nullptr || may_grow(h, r, node));
 }
@@ -99,18 +138,22 @@ std::shared_ptr<connection> exclusive_pool::take(node_pool& from, const request&
     }
     if (!may_grow(from, r, node)) return nullptr;
     from.members.push_back({.on = engine_.new_exclusive(node, reading), .taken = true});
+    if (node == held_ && !reading) from.members.back().on->park();
     return from.members.back().on;
 }
 
 void exclusive_pool::start(request& r, std::shared_ptr<connection> on, bool asking) {
     connection& c = *on;
-    engine_.renew_blocking_time(r);
     if (r.session_ != nullptr) {
         r.session_->on_ = std::move(on);
         r.session_->asking_ = asking;
         c.hold(true);
     }
     try {
+        if (r.session_ == nullptr && r.confirmation_ != nullptr) {
+            r.confirmation_->lease_for(c.node()).on = on;
+            c.hold(true);
+        }
         if (r.attempt_.is_suspect()) c.ask_first();
         c.submit(r, asking);
     } catch (const std::bad_alloc&) {
@@ -146,6 +189,27 @@ void exclusive_pool::leave(session_binding& session) noexcept {
     if (on->unused()) idle(*on);
 }
 
+void exclusive_pool::give_back(connection_lease& lease) noexcept {
+    session_binding user;
+    user.on_ = std::move(lease.on);
+    leave(user);
+}
+
+void exclusive_pool::hold(routing::node_id node) noexcept {
+    held_ = node;
+    const auto found = pools_.find(engine::place_of(node, false));
+    if (found == pools_.end()) return;
+    for (const member& s : found->second.members) s.on->park();
+}
+
+void exclusive_pool::release() {
+    const auto found = pools_.find(engine::place_of(std::exchange(held_, routing::no_node), false));
+    if (found == pools_.end()) return;
+    const auto& members = found->second.members;
+    // NOLINTNEXTLINE(modernize-loop-convert): a connection that is free may start others
+    for (std::size_t i = 0; i < members.size(); ++i) members[i].on->unpark();
+}
+
 void exclusive_pool::end(session_binding& session) noexcept {
     if (!engine_.inherited()) leave(session);
     session.state_ = session_binding::state::ended;
@@ -157,11 +221,31 @@ void exclusive_pool::idle(connection& c) noexcept {
     node_pool& h = pool_of(c);
     const auto found = h.find(c);
     if (found == h.members.end()) return;
-    found->taken = false;
+    if (std::exchange(found->taken, false)) {
+        found->idle_since = io::clock::now();
+        if (!scheduled() && !engine_.closed()) {
+            engine_.timers().add(*this, found->idle_since + engine_.settings().exclusive_idle_timeout);
+        }
+    }
     serve_queue(h, c.node(), c.reading());
-    const auto free = std::count_if(h.members.begin(), h.members.end(), [](const member& s) { return !s.taken; });
-    if (std::cmp_greater(free, kept_idle))
-        c.fail(base::brief_error(errc::client_closed, "there are enough idle connections"));
+}
+
+void exclusive_pool::on_due(io::time_point now) {
+    std::vector<std::shared_ptr<connection>> old;
+    auto next = io::time_point::max();
+    for (const auto& [place, h] : pools_) {
+        for (const member& s : h.members) {
+            if (s.taken) continue;
+            const auto until = s.idle_since + engine_.settings().exclusive_idle_timeout;
+            if (until <= now) {
+                old.push_back(s.on);
+            } else {
+                next = std::min(next, until);
+            }
+        }
+    }
+    if (next != io::time_point::max()) engine_.timers().add(*this, next);
+    for (const auto& c : old) c->fail(base::brief_error(errc::client_closed, "the connection was idle for long"));
 }
 
 void exclusive_pool::lost(connection& c) noexcept {
@@ -182,8 +266,28 @@ void exclusive_pool::serve_queue(node_pool& h, routing::node_id node, bool readi
             if (!served) return;
             h.queue.pop_front();
             next.place_ = request::place::nowhere;
+            replica_wait* const whose = next.session_ == nullptr ? next.confirmation_ : nullptr;
             start(next, std::move(on), next.asking_);
+            if (whose != nullptr) serve_lease(h, whose, whose->lease_for(node));
         });
+    }
+}
+
+// The first request of the lease has just got its connection. The others follow in their order.
+void exclusive_pool::serve_lease(node_pool& h, const replica_wait* whose, connection_lease& lease) noexcept {
+    if (!lease.on) return;
+    boost::intrusive::list<request> own;
+    const std::size_t most = std::exchange(lease.queued, 0);
+    for (auto each = h.queue.begin(); each != h.queue.end() && own.size() + 1 < most;) {
+        const auto here = each++;
+        if (here->confirmation_ == whose) own.splice(own.end(), h.queue, here);
+    }
+    const routing::node_id node = lease.on->node();
+    while (!own.empty()) {
+        request& r = own.front();
+        own.pop_front();
+        r.place_ = request::place::nowhere;
+        engine_.proceed(r, [&] { send(r, node, false, r.asking_); });
     }
 }
 
@@ -221,6 +325,14 @@ void exclusive_pool::send_back(node_pool& h, const error& why) {
 }
 
 void exclusive_pool::close_unneeded() {
+    const error why{errc::client_closed, "the node has left the cluster or was replaced"};
+    // First the queues: otherwise the end of a connection would open another one for them.
+    std::vector<node_pool*> left;
+    for (auto& [place, h] : pools_) {
+        if (!h.queue.empty() && !h.members.empty() && !engine_.needed(*h.members.front().on)) left.push_back(&h);
+    }
+    for (node_pool* const h : left) send_back(*h, why);
+
     std::vector<std::shared_ptr<connection>> unneeded;
     for (auto& [place, h] : pools_) {
         for (const member& s : h.members) {
@@ -230,7 +342,7 @@ void exclusive_pool::close_unneeded() {
             if ((!s.taken || replaced) && !engine_.needed(*s.on)) unneeded.push_back(s.on);
         }
     }
-    for (const auto& c : unneeded) c->fail(error{errc::client_closed, "the node has left the cluster or was replaced"});
+    for (const auto& c : unneeded) c->fail(why);
 }
 
 void exclusive_pool::collect(std::vector<std::shared_ptr<connection>>& into) const {
@@ -240,6 +352,7 @@ void exclusive_pool::collect(std::vector<std::shared_ptr<connection>>& into) con
 }
 
 void exclusive_pool::close(const error& why) {
+    timer_queue::remove(*this);
     for (auto& [place, h] : pools_) {
         while (!h.queue.empty()) {
             request& r = h.queue.front();

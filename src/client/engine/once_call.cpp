@@ -7,6 +7,7 @@
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
 #include "resp/server_error.hpp"
+#include "routing/replication.hpp"
 #include "routing/request_text.hpp"
 
 #include <valkeyxx/observer.hpp>
@@ -96,8 +97,7 @@ once_call::~once_call() {
 }
 
 void once_call::start() {
-    // Only one of both counts towards the client's limits.
-    if (std::exchange(whole_.counted_, false)) engine_.admission_.leave(whole_.bytes_.size());
+    engine_.count_substitute_of(whole_);
     call_->set_deadline(whole_.deadline_);
     engine_.once().order.enter(place_);
     call_->bytes_ = request_.bytes();
@@ -152,17 +152,25 @@ void once_call::replied(reply_view reply) noexcept {
                 {.name = "found_done", .level = log_level::debug, .node = &engine_.router().at(call_->answered_by())});
         }
     }
+    const routing::node_id node = call_->answered_by();
+    int replicas = std::max(engine_.settings().min_replicas_acknowledging, whole_.own().replicas());
+    if (replica_wait* const of_whole = call_->confirmation()) {  // the pipeline or split command waits for them
+        of_whole->require(engine_.settings().min_replicas_acknowledging);
+        if (routing::has_not_renewed(reply)) {
+            of_whole->cannot_confirm(node, base::brief_error(errc::server_error, "the server refuses writes now"));
+        }
+        replicas = 0;
+    }
     try {
-        const routing::node_id node = call_->answered_by();
         engine_.once().eviction.check(node);
-        if (engine_.settings().min_replicas_acknowledging != 0) {
+        if (replicas != 0) {
             repeated(reply);
-            confirmation_ = std::make_unique<replica_confirmation>(engine_, *call_, *this);
+            confirmation_ = std::make_unique<replica_confirmation>(engine_, *call_, replicas, *this);
             confirmation_->start();
             return;
         }
     } catch (const std::bad_alloc&) {
-        if (engine_.settings().min_replicas_acknowledging != 0) {
+        if (replicas != 0) {
             failed(base::no_memory(executed::yes));
             return;
         }

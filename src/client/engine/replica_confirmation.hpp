@@ -1,9 +1,8 @@
 // Waits until replicas have the effect of a command that takes effect once.
 //
-// WAIT is about the writes of its own connection, and holds up what follows on it. So the request is sent again on an
-// exclusive connection, where the server finds it done and writes its record anew, and WAIT follows there. If a
-// failover has lost the effect meanwhile, the request runs again, after those before it in its once_order. While the
-// server refuses writes, WAIT would be about none, so the client tries again later.
+// The request is sent again on the connection of a replica_wait, where the server finds it done and writes its record
+// anew. If a failover has lost the effect meanwhile, the request runs again, after those before it in its once_order.
+// While the server refuses writes, WAIT would be about none, so the client tries again later.
 //
 // The owner of the whole request checks its deadline, and then calls give_up(). Requires the engine's lock.
 #pragma once
@@ -11,13 +10,13 @@
 #include <memory>
 
 #include "client/connection/request.hpp"
-#include "client/engine/session_binding.hpp"
+#include "client/engine/replica_wait.hpp"
 
 #include <valkeyxx/result.hpp>
 
 namespace valkeyxx::clients {
 
-class replica_confirmation {
+class replica_confirmation final : private replica_wait::owner {
   public:
     class owner {
       public:
@@ -33,7 +32,7 @@ class replica_confirmation {
     };
 
     /// @param like  the request as it was sent before; its bytes must exist until the end
-    replica_confirmation(engine& e, const request& like, owner& who);
+    replica_confirmation(engine& e, const request& like, int replicas, owner& who);
     ~replica_confirmation();
 
     void start() noexcept;
@@ -44,21 +43,16 @@ class replica_confirmation {
     class step;
     class delay;
 
-    void submit(step& next) noexcept;
-    void ask_replicas() noexcept;
-    void start_over() noexcept;
     void start_later() noexcept;
     void repeated(const result<reply_view>& answer) noexcept;
-    void waited(const result<reply_view>& answer) noexcept;
+    void replicas_counted() noexcept override;
     void end(const error* why) noexcept;
 
     engine& engine_;
     owner& owner_;
-    session_binding connection_;
-    std::string wait_;              // the request
-    io::time_point waits_until_{};  // the deadline when it was sent
+    int replicas_;
+    replica_wait wait_;
     std::unique_ptr<step> repeat_;
-    std::unique_ptr<step> waiting_;
     std::unique_ptr<delay> delay_;  // before the next try
 };
 

@@ -41,6 +41,8 @@ class result_writer {
         return into_->items_[index].base;
     }
 
+    [[nodiscard]] bool failed(std::size_t index) const noexcept { return into_->failed(index); }
+
     /// Makes room for all texts at once: otherwise a small one behind a large one would copy it.
     void reserve(std::size_t bytes) { into_->bytes_.reserve(bytes); }
 

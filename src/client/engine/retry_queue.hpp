@@ -37,7 +37,7 @@ class retry_queue {
         return reasons_ == ((expected_ & static_cast<std::uint8_t>(expected::once_calls)) != 0 ? 1U : 0U);
     }
     /// Why new requests may have to wait although none waits yet.
-    enum class expected : std::uint8_t { barriers = 1, once_calls = 2 };
+    enum class expected : std::uint8_t { barriers = 1, once_calls = 2, topology = 4 };
     void expect(expected why, bool somebody) noexcept {
         const auto flag = static_cast<std::uint8_t>(why);
         if (((expected_ & flag) != 0) == somebody) return;

@@ -8,6 +8,8 @@
 #include "client/engine/engine.hpp"
 #include "routing/joined_error.hpp"
 #include "routing/owner_split.hpp"
+#include "routing/replication.hpp"
+#include "topology/age.hpp"
 
 namespace valkeyxx::clients {
 
@@ -23,12 +25,14 @@ class scatter::part final : public request {
         failed_ = true;
         of_.failed(index_, std::move(why));
     }
-    [[nodiscard]] void* whole_started() noexcept override {
-        return of_.whole_.is_watched() ? of_.whole_.started_ : nullptr;
-    }
+    [[nodiscard]] void* whole_started() noexcept override { return of_.whole_.started(); }
     [[nodiscard]] bool under_way() const noexcept { return where() != place::nowhere; }
     [[nodiscard]] bool has_failed() const noexcept { return failed_; }
 
+    /// The node that it was meant for at first; `no_node`: its keys decide, or there is none.
+    [[nodiscard]] routing::node_id first_node() const noexcept {
+        return pinned_ != routing::no_node ? pinned_ : shard_;
+    }
     /// The node to name in an error if the part was never sent.
     void set_meant_for(endpoint whom) { meant_for_ = std::move(whom); }
     [[nodiscard]] const endpoint& meant_for() const noexcept { return meant_for_; }
@@ -170,12 +174,63 @@ void scatter::aim_at_nodes() {
     }
 }
 
+// No server corrects a choice of nodes that an outdated topology has made.
+std::optional<topology_need> scatter::needs() const noexcept {
+    // WAIT concerns only nodes that the client has used.
+    if (how_ == routing::spread::slots || routing::asks_for_replicas(facts_)) return std::nullopt;
+    // The caller of `each` sees which nodes have answered. A service goes on without its sentinels.
+    topology_need need{.since = called_ - topology::age::most_for_all_nodes, .or_known = each_ || engine_.of_service()};
+    if (how_ != routing::spread::one) return need;
+    const bool has_keys = facts_.route == key_route::slot && facts_.how != handling::names_slot;
+    const auto is_member = [this](const endpoint& at) { return engine_.router().member_at(at) != routing::no_node; };
+    switch (to_->to()) {
+        case target::where::all_primaries:
+        case target::where::all_nodes:
+        case target::where::all_replicas:
+            return need;
+        case target::where::slot:
+            if (has_keys || engine_.one_shard()) return std::nullopt;
+            return need;
+        case target::where::node:
+        case target::where::some_nodes:
+            if (std::all_of(to_->nodes().begin(), to_->nodes().end(), is_member)) return std::nullopt;
+            need.or_known = true;
+            return need;
+        default:
+            return std::nullopt;
+    }
+}
+
+// Writes that have followed ASK, or whose slot has moved since, are at other nodes than the topology says.
+void scatter::begin_wait() {
+    const auto others = engine_.writes().begin_wait();
+    engine_.look_for_special();
+    wait_ = engine_.writes().now();
+    if (each_ || parts_.empty()) return;
+    for (const routing::node_id node : others) {
+        const auto is_for_it = [node](const auto& p) { return p->first_node() == node; };
+        if (std::any_of(parts_.begin(), parts_.end(), is_for_it)) continue;
+        part& p = add_part();
+        p.pin(node);
+        p.set_meant_for(engine_.router().at(node));
+    }
+}
+
+std::optional<error> scatter::objection_to_wait(const part& p, bool has_reply) const noexcept {
+    const write_tracker& writes = engine_.writes();
+    auto why = has_reply ? writes.objection(p.first_node(), *wait_) : writes.objection(p.first_node());
+    if (!why && has_reply) why = writes.objection(p.answered_by(), *wait_);
+    if (!why) return std::nullopt;
+    return engine_.with_circumstances(p, *why, executed::no);
+}
+
 void scatter::start() {
     const bool apart = how_ == routing::spread::slots || how_ == routing::spread::owners;
     if (apart) {
         take_apart();
     } else {
         aim_at_nodes();
+        if (routing::asks_for_replicas(facts_)) begin_wait();
         gather_.emplace(*facts_.info, parts_.size());
     }
     open_.begin(parts_.size());
@@ -183,6 +238,8 @@ void scatter::start() {
         const bool nowhere = !apart && p->pinned_ == routing::no_node && p->shard_ == routing::no_node;
         if (nowhere) {
             p->on_error(not_a_member(p->meant_for()));
+        } else if (auto why = wait_ ? objection_to_wait(*p, false) : std::nullopt) {
+            p->on_error(*std::move(why));
         } else {
             p->number_ = whole_.number_;  // if it has to wait, it takes the place of the whole command
             engine_.submit(*p);
@@ -218,6 +275,10 @@ bool scatter::unnoticed() const noexcept {
 
 void scatter::replied(std::size_t index, reply_view reply) noexcept {
     const part& p = *parts_[index];
+    if (wait_) {
+        if (auto why = objection_to_wait(p, true)) return failed(index, *std::move(why));
+        engine_.writes().reported(p.answered_by());
+    }
     if (each_) {
         whole_.on_part(engine_.router().at(p.attempt_.at()), reply);
     } else {
@@ -232,6 +293,7 @@ void scatter::replied(std::size_t index, reply_view reply) noexcept {
 
 void scatter::failed(std::size_t index, error why) noexcept {
     const part& p = *parts_[index];
+    if (wait_ && p.first_node() != routing::no_node) engine_.writes().reported(p.first_node());
     const bool knows_only_its_slot = p.meant_for().host.empty() && p.attempt_.at() != routing::no_node;
     const endpoint& where = knows_only_its_slot ? engine_.router().at(p.attempt_.at()) : p.meant_for();
     try {
@@ -239,6 +301,9 @@ void scatter::failed(std::size_t index, error why) noexcept {
             why = why.with(why.command(), where.text(), why.attempts(), why.executed());
         }
         errors_.push_back(why);
+        // The node may have left. A part for one node is not retried, so nothing else starts a refresh.
+        const bool unreachable = why == errc::cannot_connect || why == errc::connection_lost;
+        if (unreachable && p.pinned_ != routing::no_node) engine_.want_map(routing::no_node);
     } catch (const std::bad_alloc&) {
         no_memory_ = true;
     }

@@ -8,6 +8,7 @@
 
 #include "client/connection/request.hpp"
 #include "client/engine/open_parts.hpp"
+#include "client/engine/write_tracker.hpp"
 #include "routing/fanout.hpp"
 #include "routing/gather.hpp"
 
@@ -24,6 +25,7 @@ class scatter final : public substitute {
     scatter(engine& e, request& whole, target to, bool each);
     ~scatter() override;
 
+    [[nodiscard]] std::optional<topology_need> needs() const noexcept override;
     void start() override;
     void give_up(giving_up why) noexcept override;
     void postpone(io::time_point deadline) noexcept override;
@@ -39,6 +41,8 @@ class scatter final : public substitute {
     void aim_at_reader();
     void pin_to(routing::node_id node);
     void take_apart();
+    void begin_wait();
+    [[nodiscard]] std::optional<error> objection_to_wait(const part& p, bool has_reply) const noexcept;
     void replied(std::size_t index, reply_view reply) noexcept;
     void failed(std::size_t index, error why) noexcept;
     [[nodiscard]] error not_a_member(const endpoint& node) const noexcept;
@@ -52,6 +56,8 @@ class scatter final : public substitute {
     routing::spread how_ = routing::spread::one;
     std::optional<target> to_;
     bool each_ = false;
+    io::time_point called_ = io::clock::now();
+    std::optional<write_tracker::ticket> wait_;  // set for WAIT and WAITAOF
     std::vector<routing::fragment> fragments_;
     std::vector<std::unique_ptr<part>> parts_;
     std::optional<routing::gather> gather_;

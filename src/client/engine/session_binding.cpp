@@ -25,6 +25,10 @@ bool only_watches(const listed_command& command) noexcept {
     return command.id == command_id::watch || command.id == command_id::unwatch;
 }
 
+bool ends_multi(const listed_command& command) noexcept {
+    return command.id == command_id::exec || command.id == command_id::discard;
+}
+
 }  // namespace
 
 std::optional<error> session_binding::begin() {
@@ -51,6 +55,7 @@ void session_binding::replied(const request& r, reply_view reply) noexcept {
         marked_ = marked_ || leaves_a_mark(*r.facts().info);
         return;
     }
+    in_multi_ = r.facts().info->id == command_id::multi || (in_multi_ && !ends_multi(*r.facts().info));
     switch (r.facts().info->id) {
         case command_id::watch:
             watching_ = true;
@@ -74,6 +79,7 @@ void session_binding::failed(const request& r, const error& why) noexcept {
     }
     if (why == errc::server_error && on_ && on_->ready()) {  // an error reply
         state_ = state::bound;
+        in_multi_ = in_multi_ && !ends_multi(*r.facts().info);
         if (r.facts().how == handling::transaction) watching_ = false;
         return;
     }

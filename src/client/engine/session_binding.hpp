@@ -28,6 +28,8 @@ class session_binding {
     [[nodiscard]] routing::node_id node() const noexcept { return on_->node(); }
     /// Whether everything that may have run in the session can safely run again.
     [[nodiscard]] bool harmless() const noexcept { return harmless_; }
+    /// After the user's own MULTI, until EXEC or DISCARD.
+    [[nodiscard]] bool in_multi() const noexcept { return in_multi_; }
 
   private:
     friend class exclusive_pool;
@@ -39,6 +41,7 @@ class session_binding {
     bool asking_ = false;    // the slot is being migrated to the node: ASKING before each command
     bool busy_ = false;      // a command is in progress
     bool watching_ = false;  // after WATCH, before EXEC
+    bool in_multi_ = false;
     bool harmless_ = true;
     bool marked_ = false;  // the session has changed the connection's state: others must not use it
 };

@@ -28,6 +28,12 @@ class topology_updater {
     virtual void want(io::time_point now, routing::node_id informed = routing::no_node) = 0;
     /// Refreshes the topology at the user's request, whatever the configuration says.
     virtual void demand(io::time_point now) { want(now); }
+    /// Whether need() leads to a refresh. @param demanded  by the user, whatever the configuration says
+    [[nodiscard]] virtual bool refreshes(bool /*demanded*/) const noexcept { return false; }
+    /// A command waits for a refresh that begins at `since` or later. engine::refreshed() or refresh_failed() follows.
+    virtual void need(io::time_point /*since*/, io::time_point now) { demand(now); }
+    /// The client is called after a pause, in which nobody may have run its event loop.
+    virtual void resumed(io::time_point /*now*/) noexcept {}
     /// A node has reported a change, which the router has applied. Every topology that contains the change will do,
     /// even one that was requested before.
     /// @param informed  the node that knows the change

@@ -36,6 +36,18 @@ const std::vector<std::string> errors{"TRYAGAIN quota used up", "READONLY the ac
                                       "NOSCRIPT for this film", "NOREPLICAS of this painting",
                                       "UNBLOCKED by somebody",  "MOVED 1 127.0.0.1:1"};
 
+TEST_F(script_errors, of_the_compiler_are_reported_at_each_call) {
+    for (const char* const code : {"return +", "#!lua flags=unheard-of\nreturn 1", "#!cobol\nreturn 1"}) {
+        const script broken{code};
+        const auto [first, second, write] = c.try_execute(broken.call({"a"}), broken.call({"a"}), set("a", "1"));
+        ASSERT_FALSE(first);
+        EXPECT_EQ(first.error().server_code(), "ERR");
+        EXPECT_EQ(second.error().text(), first.error().text());
+        EXPECT_EQ(c.try_execute(broken.call({"a"})).error().text(), first.error().text());
+        EXPECT_TRUE(write);
+    }
+}
+
 TEST_F(script_errors, are_the_callers_and_end_the_call_whatever_their_first_word) {
     for (const std::string& text : errors) {
         const std::string code = "redis.call('INCR', KEYS[1]) return redis.error_reply('" + text + "')";

@@ -87,6 +87,8 @@ inline std::map<std::string, std::string> fields_of(const config& c) {
             {"framework", text(c.framework)},
             {"lanes", text(c.lanes)},
             {"limit_blocking", text(c.limit_blocking)},
+            {"blocking_check_interval", text(c.blocking_check_interval)},
+            {"exclusive_idle_timeout", text(c.exclusive_idle_timeout)},
             {"max_bytes_in_flight", text(c.max_bytes_in_flight)},
             {"max_bytes_in_flight_per_shard", text(c.max_bytes_in_flight_per_shard)},
             {"max_exclusive_connections", text(c.max_exclusive_connections)},

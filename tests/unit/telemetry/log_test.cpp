@@ -194,7 +194,8 @@ TEST(log_observer, has_the_events_of_the_documentation) {
         log.subscription_changed({.what = message_kind::gap_began, .name = "c", .node = &a});
         log.subscription_changed({.what = message_kind::gap, .name = "c", .node = &a});
         log.subscription_changed({.what = message_kind::refused, .name = "c", .node = &a});
-        for (const char* name : {"messages_dropped", "late_write_possible", "once_records_evictable"}) {
+        for (const char* name :
+             {"messages_dropped", "late_write_possible", "once_records_evictable", "exclusive_connections_full"}) {
             log.happened({.name = name, .level = log_level::warning, .node = &a, .why = &why});
         }
         log.happened({.name = "found_done", .level = log_level::debug, .node = &a});

@@ -127,7 +127,8 @@ TEST(metrics, are_there_with_0_before_the_first_event) {
         EXPECT_EQ(text.count(name, {{"node", node}, {"kind", kind}}), 1U) << kind;
         EXPECT_EQ(text.sum(name, {{"node", node}, {"kind", kind}}), 0) << kind;
     };
-    for (const char* name : {"messages_dropped", "late_write_possible", "once_records_evictable", "found_done"}) {
+    for (const char* name : {"messages_dropped", "late_write_possible", "once_records_evictable", "found_done",
+                             "exclusive_connections_full"}) {
         expect_0("valkeyxx_events_total", "10.0.0.2:6379", name);
     }
     expect_0("valkeyxx_events_total", "none", "cache_not_shared");

@@ -1,0 +1,90 @@
+// How an exclusive connection sends a command that blocks, and notices that its reply is overdue: see
+// routing::blocking_call.
+#include <algorithm>
+#include <chrono>
+
+#include "base/brief_error.hpp"
+#include "client/connection/connection.hpp"
+
+namespace valkeyxx::clients {
+
+void connection::write_blocking(request& r, bool asking) {
+    const auto now = io::clock::now();
+    const config& settings = context_.settings();
+    std::optional<std::chrono::milliseconds> blocks_for;
+    if (r.blocking_) {
+        const auto next = r.blocking_->send(now);
+        for (const std::string& question : next.questions) {
+            out_.append(question);
+            add_own(question.size(), sessions::slot_kind::last_id);
+            if (asking) write_asking();
+        }
+        out_.append(next.command);
+        r.position_ = mux_.add(&r, next.command.size(), sessions::slot_kind::blocking);
+        if (r.blocking_->must_not_be_sent_again()) r.attempt_.reads_from_now();
+        blocks_for = next.blocks_for;
+    } else {
+        out_.append(r.bytes_);
+        r.position_ = mux_.add(&r, r.bytes_.size(), sessions::slot_kind::blocking);
+    }
+    if (settings.blocking_check_interval.count() == 0) return;
+    reply_due_ = blocks_for ? now + *blocks_for + settings.suspect_after : io::time_point::max();
+    overdue_since_.reset();
+    context_.timers().add(*this, blocks_for ? reply_due_ : now + settings.blocking_check_interval);
+}
+
+request* connection::blocking_request() const noexcept {
+    for (std::size_t i = 0; i != mux_.size(); ++i) {
+        if (mux_.at_front(i).kind() == sessions::slot_kind::blocking) return mux_.at_front(i).owner;
+    }
+    return nullptr;
+}
+
+void connection::last_id_reply(reply_view reply) {
+    request* const r = blocking_request();
+    if (r == nullptr) return;
+    r->blocking_->answered(reply);
+    if (!r->blocking_->reads_from_ids()) return;
+    r->facts_.repeatable = true;
+    r->attempt_.allow_repeat();
+}
+
+void connection::blocking_reply(request* whose, reply_view reply) {
+    if (whose == nullptr || !reply.is_null()) {
+        answer(whose, reply);
+        return;
+    }
+    limit_.leave(whose->bytes_.size());
+    context_.blocked_in_vain(*whose, reply);
+}
+
+// The time to give up counts from the first check that finds the reply overdue, since the event loop may not have run
+// before.
+void connection::check_blocking(io::time_point now) {
+    constexpr std::chrono::milliseconds between_checks{1000};
+    if (blocking_request() == nullptr) return;
+    const config& settings = context_.settings();
+    const auto self = shared_from_this();
+    if (now < reply_due_) {  // there is no limit, but the node may have been replaced
+        context_.timers().add(*this, now + settings.blocking_check_interval);
+        context_.may_be_replaced(*this);
+        return;
+    }
+    const auto generation = generation_;
+    const auto awaited = next();
+    look();
+    if (generation != generation_ || awaited != next() || blocking_request() == nullptr) return;
+    const bool silent = life_.look(mux_.front(), true) == sessions::liveness::finding::silent;
+    if (!overdue_since_ || !silent) overdue_since_ = now;
+    const auto limit = *overdue_since_ + settings.command_timeout;
+    if (now >= limit) {
+        fail(base::brief_error(errc::connection_lost,
+                               "the node did not answer when the time to block was over: it hangs, or the connection "
+                               "is broken"));
+        return;
+    }
+    context_.timers().add(*this, std::min(now + between_checks, limit));
+    context_.may_be_replaced(*this);
+}
+
+}  // namespace valkeyxx::clients

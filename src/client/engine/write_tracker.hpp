@@ -1,0 +1,61 @@
+// Tells a routing::wait_ledger where the writes of a client run, so that WAIT and WAITAOF do not mislead.
+//
+// Plain commands cost nothing until the client's first WAIT: any command on a shared connection counts as a write.
+// From then on each command has a request, and only writes count. Requires the engine's lock.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <thread>
+#include <vector>
+
+#include "client/connection/request.hpp"
+#include "routing/wait_ledger.hpp"
+
+namespace valkeyxx::clients {
+
+class write_tracker {
+  public:
+    /// What is known when a WAIT starts.
+    struct ticket {
+        routing::wait_ledger::ticket begun;
+        bool own_exclusive;
+    };
+
+    explicit write_tracker(engine& e) noexcept : engine_{e} {}
+
+    /// Called before a connection is created.
+    void reserve(std::size_t nodes) { ledger_.reserve(nodes); }
+    /// Whether written() must be called for writes on shared connections, too.
+    [[nodiscard]] bool follows_all() const noexcept { return follows_all_; }
+
+    /// Called by the thread that starts it.
+    void exclusive_write_begins() noexcept;
+    /// The write has its reply, from this connection.
+    void written(const request& r, const connection& on) noexcept;
+    /// The node `from` has not run the request, or its reply is lost. `next` is what happens to it now.
+    void sent_again(const request& r, routing::node_id from, const routing::step& next);
+    /// The node no longer serves some of its slots.
+    void slots_left(routing::node_id node);
+    void ended(const connection& shared) noexcept;
+
+    /// A WAIT starts. Returns the nodes that it has to ask in addition to its target.
+    [[nodiscard]] std::vector<routing::node_id> begin_wait();
+    [[nodiscard]] ticket now() const noexcept;
+    /// Why WAIT must not be sent to the node; nullopt: it may.
+    [[nodiscard]] std::optional<error> objection(routing::node_id node) const noexcept;
+    /// Why the count of the node cannot be trusted; nullopt: it can.
+    [[nodiscard]] std::optional<error> objection(routing::node_id node, ticket begun) const noexcept;
+    void reported(routing::node_id node) noexcept { ledger_.reported(node); }
+
+  private:
+    void assume_writes(const connection& shared) noexcept;
+
+    engine& engine_;
+    routing::wait_ledger ledger_;
+    // The thread of a synchronous client that has started the last write on an exclusive connection, if that is known.
+    std::thread::id exclusive_writer_;
+    bool follows_all_ = false;
+};
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,135 @@
+// WAIT and WAITAOF return a true count or an error. A paused replica has no new write, but still counts as connected.
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <cstdint>
+#include <future>
+#include <string>
+
+#include <boost/asio/use_future.hpp>
+
+#include "integration/paused_node.hpp"
+#include "integration/replication_world.hpp"
+#include "support/server_report.hpp"
+
+#include <valkeyxx/asio.hpp>
+
+namespace valkeyxx::testing::wait_test {
+namespace {
+
+using namespace std::chrono_literals;
+using namespace commands;
+
+struct waiting_for_replicas : replication_test {
+    result<std::int64_t> briefly(cluster& c) const { return c.try_execute(wait(1, 50ms), on_slot(key_slot(key))); }
+    result<std::int64_t> patiently(cluster& c) const {
+        return c.try_execute(wait(1, stretched(4s)), on_slot(key_slot(key)));
+    }
+};
+
+TEST_F(waiting_for_replicas, fails_after_a_reconnect_until_the_client_has_written_again) {
+    cluster c{settings};
+    for (int round = 0; round < 2; ++round) {  // the client counts writes exactly only after its first WAIT
+        {
+            const paused_node behind{home_replica};
+            c.execute(set(key, "1"));
+            cut_clients(home);
+            c.execute(get(key));
+            EXPECT_EQ(briefly(c).error(), errc::connection_lost);
+            EXPECT_EQ(briefly(c).error(), errc::connection_lost);
+            EXPECT_EQ(c.try_execute(waitaof(0, 1, 50ms), on_slot(key_slot(key))).error(), errc::connection_lost);
+        }
+        c.execute(set(key, "2"));
+        EXPECT_EQ(patiently(c).value(), 1);
+    }
+}
+
+TEST_F(waiting_for_replicas, is_not_disturbed_by_a_reconnect_before_the_write_or_at_another_node) {
+    cluster c{settings};
+    c.execute(set(key, "1"));
+    EXPECT_EQ(patiently(c).value(), 1);
+    c.execute(set(elsewhere, "1"));
+    cut_clients(home);
+    cut_clients(other);
+    c.execute(get(key));
+    c.execute(set(key, "2"));
+    EXPECT_EQ(patiently(c).value(), 1);
+
+    cut_clients(home);
+    c.execute(get(key));
+    pipeline batch;
+    batch.add(set(key, "3"));
+    const auto counted = batch.add(wait(1, stretched(4s)), on_slot(key_slot(key)));
+    EXPECT_EQ(c.execute(batch)[counted].value(), 1);
+}
+
+TEST_F(waiting_for_replicas, counts_for_all_shards_without_a_target) {
+    cluster c{settings};
+    const paused_node behind{other_replica};
+    ASSERT_TRUE(c.try_execute(get(key)));
+    ASSERT_TRUE(c.set_default_node({home.host(), home.port()}));
+    c.execute(set(elsewhere, "1"));
+    EXPECT_EQ(c.execute(wait(1, 50ms)), 0);
+}
+
+TEST_F(waiting_for_replicas, does_not_confirm_a_write_of_its_pipeline_that_is_redirected) {
+    settings.auto_refresh = false;
+    cluster c{settings};
+    c.execute(get(key));
+    nodes().move_slot(key_slot(key), other);
+    const paused_node behind{other_replica};
+    pipeline batch;
+    const auto written = batch.add(set(key, "1"));
+    const auto counted = batch.add(wait(1, 50ms), on_slot(key_slot(key)));
+    const auto done = c.execute(batch);
+    EXPECT_TRUE(done[written]);
+    EXPECT_EQ(done[counted].error(), errc::connection_lost);
+    EXPECT_EQ(briefly(c).value(), 0);
+}
+
+TEST_F(waiting_for_replicas, counts_at_the_node_to_which_ask_has_led_the_write) {
+    cluster c{settings};
+    nodes().begin_migration(key_slot(key), other);
+    {
+        const paused_node behind{other_replica};
+        c.execute(set(key, "1"));
+        EXPECT_EQ(briefly(c).value(), 0);
+    }
+    EXPECT_EQ(patiently(c).value(), 1);
+    nodes().finish_migration(key_slot(key), other);
+}
+
+TEST_F(waiting_for_replicas, fails_after_a_write_on_an_exclusive_connection) {
+    cluster c{settings};
+    c.execute(rpush(key, "job"));
+    const paused_node behind{home_replica};
+    ASSERT_TRUE(c.execute(blpop({key}, 1s)));
+    EXPECT_EQ(briefly(c).error(), errc::connection_lost);
+
+    session own = c.new_session();
+    own.execute(set(key, "1"));
+    EXPECT_EQ(own.execute(wait(1, 50ms)), 0) << "in the session it counts";
+    EXPECT_EQ(briefly(c).error(), errc::connection_lost);
+    c.execute(set(key, "2"));
+    EXPECT_EQ(briefly(c).value(), 0);
+}
+
+TEST_F(waiting_for_replicas, counts_for_a_producer_whose_client_also_consumes) {
+    cluster c{settings};
+    auto consumed = std::async(std::launch::async, [&] { return c.execute(blpop({key}, 0s)); });
+    wait_for_blocked(home, 1);
+    c.execute(rpush(key, "job"));
+    EXPECT_TRUE(consumed.get());
+    EXPECT_EQ(patiently(c).value(), 1);
+}
+
+TEST_F(waiting_for_replicas, needs_the_slot_if_there_are_lanes) {
+    settings.lanes = 2;
+    async_cluster c{settings};
+    c.execute(set(key, "1"), boost::asio::use_future).get();
+    EXPECT_EQ(c.try_execute(wait(1, 50ms), boost::asio::use_future).get().error(), errc::invalid_argument);
+    EXPECT_EQ(c.execute(wait(1, stretched(4s)), on_slot(key_slot(key)), boost::asio::use_future).get(), 1);
+}
+
+}  // namespace
+}  // namespace valkeyxx::testing::wait_test
