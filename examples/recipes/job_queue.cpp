@@ -20,7 +20,6 @@
 #include <valkeyxx/commands/generic.hpp>
 #include <valkeyxx/commands/server.hpp>
 #include <valkeyxx/commands/streams.hpp>
-#include <valkeyxx/session.hpp>
 
 namespace vk = valkeyxx;
 using namespace std::chrono_literals;
@@ -34,9 +33,7 @@ class job_queue {
 
     /// Returns true when a replica has the job as well. If false, add it again: a failover could lose it.
     bool add(const std::string& work) {
-        vk::session connection = cluster_.new_session();  // WAIT is about the writes of its own connection
-        return connection.try_execute(xadd(key_, {{"work", work}})) &&
-               connection.try_execute(wait(1, 1s)).value_or(0) > 0;
+        return cluster_.try_execute(xadd(key_, {{"work", work}}).confirmed_by(1)).has_value();
     }
 
     /// Returns an abandoned job or else a new one; nullopt if there is none for a second.
@@ -112,7 +109,7 @@ void run_jobs(job_queue queue) {
     std::cout << finished.size() << " of 1000 jobs are finished\n";
 }
 
-// Without a replica, WAIT never confirms a write.
+// Without a replica, no write is ever confirmed.
 bool has_replicas(const vk::config& settings) {
     const auto primaries = vk::cluster{settings}.execute_each(info("replication"), vk::on_all_primaries());
     return std::ranges::none_of(primaries, [](const auto& primary) {

@@ -18,7 +18,8 @@
 #include <valkeyxx/commands/generic.hpp>
 #include <valkeyxx/commands/server.hpp>
 #include <valkeyxx/commands/sorted_sets.hpp>
-#include <valkeyxx/session.hpp>
+#include <valkeyxx/commands/strings.hpp>
+#include <valkeyxx/transaction.hpp>
 
 namespace vk = valkeyxx;
 using namespace std::chrono_literals;
@@ -40,9 +41,12 @@ class leaderboard {
     /// next call sends them again. That is harmless: ZADD with GT keeps the best score of each player.
     bool flush() {
         if (unsent_.empty()) return true;
-        vk::session connection = cluster_.new_session();  // WAIT is about the writes of its own connection
-        if (!connection.try_execute(zadd(key_, unsent_, {.condition = zadd_if::greater}))) return false;
-        if (connection.try_execute(wait(1, 1s)).value_or(0) == 0) return false;
+        vk::transaction t;
+        t.add(zadd(key_, unsent_, {.condition = zadd_if::greater}));
+        t.add(incr("{" + key_ + "}:flushes"));  // so that there is a write to confirm, also the second time
+        t.confirmed_by(1);
+        const auto done = cluster_.try_execute(t);
+        if (!done || !done->ok()) return false;
         unsent_.clear();
         return true;
     }
@@ -76,7 +80,7 @@ void play(leaderboard& board) {
     std::cout << "player 7 has place " << board.place_of("player 7").value_or(0) << '\n';
 }
 
-// Without a replica, WAIT never confirms a write.
+// Without a replica, no write is ever confirmed.
 bool has_replicas(const vk::config& settings) {
     const auto primaries = vk::cluster{settings}.execute_each(info("replication"), vk::on_all_primaries());
     return std::ranges::none_of(primaries, [](const auto& primary) {

@@ -19,7 +19,7 @@
 #include <valkeyxx/commands/hashes.hpp>
 #include <valkeyxx/commands/server.hpp>
 #include <valkeyxx/script.hpp>
-#include <valkeyxx/session.hpp>
+#include <valkeyxx/transaction.hpp>
 
 namespace vk = valkeyxx;
 using namespace std::chrono_literals;
@@ -68,10 +68,10 @@ class session_store {
     bool end(const std::string& id) {
         vk::transaction t;
         t.add(del(key(id)));
-        t.add(hset(key(id), "ended", "yes"));  // so that there is a write to wait for, also the second time
+        t.add(hset(key(id), "ended", "yes"));  // so that there is a write to confirm, also the second time
         t.add(expire(key(id), lifetime));
-        vk::session connection = cluster_.new_session();  // WAIT is about the writes of its own connection
-        return connection.try_execute(t) && connection.try_execute(wait(1, 1s)).value_or(0) > 0;
+        t.confirmed_by(1);
+        return cluster_.try_execute(t).has_value();
     }
 
   private:
@@ -102,7 +102,7 @@ void log_in_and_out(session_store& store) {
     std::cout << kept << " of 500 users are logged in, " << undone << " of 500 logouts were undone\n";
 }
 
-// Without a replica, WAIT never confirms a write.
+// Without a replica, no write is ever confirmed.
 bool has_replicas(const vk::config& settings) {
     const auto primaries = vk::cluster{settings}.execute_each(info("replication"), vk::on_all_primaries());
     return std::ranges::none_of(primaries, [](const auto& primary) {
