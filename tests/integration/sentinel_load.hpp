@@ -56,6 +56,8 @@ class recovery_times {
 /// shorter than any failover.
 class service_load {
   public:
+    static constexpr int clients = 3;
+
     /// @param c  whose deadline outlasts failovers
     service_load(sentinel_set& set, config c, recovery_times& times)
         : set_{set}, times_{times}, deadline_{c.command_timeout}, waiting_{c}, started_{c}, hasty_{hurried(c)} {}

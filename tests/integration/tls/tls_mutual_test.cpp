@@ -434,17 +434,19 @@ TEST(mutual_sentinels, are_listened_to_when_another_primary_takes_over) {
     c.command_timeout = 60s;
     service_load writers{watched(), c, recovered};
     writers.wait_for_new_ones();
-    poll_until("the sentinels to be listened to", [] {
+    poll_until("each client to listen to each sentinel", [] {
         for (int i = 0; i < watched().sentinels(); ++i) {
             const auto all = watched().sentinel(i).admin()({"CLIENT", "LIST"});
             const auto tls = ":" + std::to_string(watched().sentinel(i).secure_port()) + " ";
             std::istringstream lines{all};
-            bool heard = false;
+            int listeners = 0;
             for (std::string line; std::getline(lines, line);) {
-                heard |= line.find("laddr=127.0.0.1" + tls) != std::string::npos &&
-                         line.find(" sub=0 ") == std::string::npos && line.find("resp=3") != std::string::npos;
+                const bool listens = line.find("laddr=127.0.0.1" + tls) != std::string::npos &&
+                                     line.find(" sub=0 ") == std::string::npos &&
+                                     line.find("resp=3") != std::string::npos;
+                listeners += listens ? 1 : 0;
             }
-            if (!heard) return false;
+            if (listeners < service_load::clients) return false;
         }
         return true;
     });
