@@ -7,6 +7,7 @@
 #include <atomic>
 #include <chrono>
 #include <deque>
+#include <future>
 #include <memory>
 #include <optional>
 #include <string>
@@ -373,6 +374,27 @@ TEST_F(reused_sentinel_address, counts_if_it_is_configured) {
     expect_ours_for_rounds(c, 2, 2);
     sentinels.give_third_address_away(new_primary().port());
     poll_until("the client to follow that sentinel", [&] { return c.execute(commands::get("whose")) == "theirs"; });
+}
+
+// --- commands that wait for an exclusive connection
+// --------------------------------------------------------------------
+
+TEST(sentinel_outdated, command_that_waits_for_a_connection_goes_to_the_new_primary) {
+    fake_trio sentinels;
+    client c{sentinels.settings("?max_exclusive_connections=1")};
+    new_primary().admin()({"RPUSH", "queued from", "item"});
+    old_primary().admin()({"RPUSH", "queued from", "item"});
+    session holder = c.new_session();
+    holder.execute(commands::get("any"));
+    auto moved = std::async(std::launch::async, [&] {
+        return c.try_execute(raw("BLMOVE", "queued from", "queued to", "LEFT", "LEFT", "0"));
+    });
+    poll_until("it to wait", [&] { return c.statistics().under_way == 1; });
+    sentinels.name(new_primary().port());
+    sentinels.announce(new_primary().port());
+    EXPECT_TRUE(moved.get());
+    EXPECT_TRUE(has(new_primary(), "queued to"));
+    EXPECT_FALSE(has(old_primary(), "queued to"));
 }
 
 }  // namespace
