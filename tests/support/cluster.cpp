@@ -37,16 +37,18 @@ constexpr const char* full_coverage = "cluster-require-full-coverage";
 }  // namespace
 
 valkey_cluster::valkey_cluster(cluster_options options) : options_(std::move(options)) {
-    for (int i = 0; i < options_.shards * (1 + options_.replicas); ++i) add_node(i);
+    for (int i = 0; i < options_.shards * (1 + options_.replicas); ++i) {
+        add_node(i % shards(), i < shards() ? state_of_a_replica() : std::string{});
+    }
     // Not in wait(): nodes that run alone for 2 s first count as cut off and then stay down for another node_timeout.
     forming_ = std::async(std::launch::async, [this] { form(); });
 }
 
 valkey_cluster::~valkey_cluster() = default;
 
-void valkey_cluster::add_node(int index) {
+void valkey_cluster::add_node(int shard, std::string first_state) {
     node_options own;
-    if (options_.customize) options_.customize(index, own);
+    if (options_.customize) options_.customize(size(), own);
     const auto port = next_port();
     const auto bus_port = next_port();
     auto proxy = options_.proxies ? std::make_unique<fault_proxy>(port, own.host) : nullptr;
@@ -62,13 +64,13 @@ void valkey_cluster::add_node(int index) {
         .tls_port = own.tls_port,
         .bind = own.host,
         .password = options_.password,
-        .cluster_state = index < shards() ? state_of_a_replica() : std::string{},
+        .cluster_state = std::move(first_state),
         .program = options_.program};
     auto& extra = server.extra;
     if (proxy) extra.insert(extra.end(), {"--cluster-announce-port", std::to_string(proxy->port())});
     extra.insert(extra.end(), options_.extra.begin(), options_.extra.end());
     extra.insert(extra.end(), own.extra.begin(), own.extra.end());
-    nodes_.emplace_back(std::move(server), index % shards(), bus_port, std::move(proxy));
+    nodes_.emplace_back(std::move(server), shard, bus_port, std::move(proxy));
 }
 
 void valkey_cluster::wait() {
@@ -110,8 +112,7 @@ void valkey_cluster::form() {
     poll_until("cluster nodes to know who serves what", [this] { return all_met() && all_know_slots(); });
     for (int i = 0; i < shards(); ++i) node(i).admin()({"CONFIG", "SET", full_coverage, coverage});
     for (int i = shards(); i < size(); ++i) {
-        const auto& primary_id = nodes_[static_cast<std::size_t>(i % shards())].id;
-        poll_until("CLUSTER REPLICATE", [&] { return node(i).admin()({"CLUSTER", "REPLICATE", primary_id}) == "OK"; });
+        follow(nodes_[static_cast<std::size_t>(i)], nodes_[static_cast<std::size_t>(i % shards())]);
     }
     // A replica that has replicated nothing yet counts as loading.
     for (int i = shards(); i < size(); ++i) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -43,7 +44,7 @@ enum class failover_mode { graceful, force, takeover };
 /// fixtures of a program first, wait second. Until wait() has returned nothing else
 /// may be called.
 ///
-/// A shard is a set of nodes that never changes (replica migration is off); roles inside it do. primary() and replica()
+/// No node changes its shard (replica migration is off); roles inside a shard do change. primary() and replica()
 /// go by the roles of now and ask the nodes for them. Nodes that are killed or paused are not asked.
 class valkey_cluster {
   public:
@@ -83,6 +84,16 @@ class valkey_cluster {
     void heal();
     /// FLUSHALL on all primaries, and waits for their replicas to have done it.
     void flush_all();
+    /// Until each replica has all that its primary has now. Requires that all nodes run.
+    void wait_replicated();
+
+    /// A new primary without slots, and its replicas. These four wait as wait() does, and require that all nodes run.
+    valkey_server& add_shard();
+    valkey_server& add_replica(int shard);
+    /// Nodes leave in the reverse order of their joining: they are killed, and the others forget them. A shard must
+    /// have given its slots away.
+    void remove_last_shard();
+    void remove_last_replica();
 
     /// Promotes the shard's first replica and waits until all agree. Voters refuse a second election about the same old
     /// primary within 2 x node_timeout: take another shard next, or takeover, which holds no election.
@@ -115,7 +126,10 @@ class valkey_cluster {
         nodes_view view;
     };
 
-    void add_node(int index);
+    void add_node(int shard, std::string first_state);
+    void introduce_from(std::size_t first);
+    static void follow(cluster_node& replica, const cluster_node& primary);
+    void remove_from(std::size_t first);
     void form();
     void assign_slots();
     void replace(const cluster_node& dead);

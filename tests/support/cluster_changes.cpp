@@ -77,6 +77,23 @@ void valkey_cluster::flush_all() {
     }
 }
 
+void valkey_cluster::wait_replicated() {
+    for (int shard = 0; shard < shards(); ++shard) {
+        auto& head = primary(shard);
+        const auto written = std::stoll(head.admin().call({"ROLE"}).items.at(1).text);
+        for (auto& one : nodes_) {
+            if (one.shard != shard || &one.server == &head) continue;
+            poll_until(
+                "a replica to catch up",
+                [&] {
+                    const auto role = one.server.admin().call({"ROLE"}).items;
+                    return role.at(3).text == "connected" && std::stoll(role.at(4).text) >= written;
+                },
+                std::chrono::seconds{30});
+        }
+    }
+}
+
 void valkey_cluster::failover(int shard, failover_mode mode) {
     auto& next = replica(shard);
     admin::request command{"CLUSTER", "FAILOVER"};
