@@ -1,6 +1,7 @@
 #include "chaos/caller.hpp"
 
 #include <array>
+#include <stdexcept>
 #include <utility>
 
 #include <valkeyxx/commands.hpp>
@@ -8,9 +9,7 @@
 namespace valkeyxx::chaos {
 namespace {
 
-using clock = std::chrono::steady_clock;
-using namespace std::chrono_literals;
-
+constexpr std::uint64_t calls_when_all_is_well = 30;
 constexpr std::size_t keys_at_once = 12;
 constexpr std::size_t steps_of_a_key = 60;  // then comes a new one: old stories are long and tell nothing new
 constexpr std::size_t open_ends = 3;        // so much may be unknown of one key; then too much could be true
@@ -41,43 +40,22 @@ numbers numbers_in(reply_view reply) {
 
 }  // namespace
 
-caller::caller(std::string name, face& way, const risks& losses, std::uint64_t seed)
-    : name_{std::move(name)}, way_{way}, losses_{losses}, random_{seed}, keys_(keys_at_once) {
+caller::caller(std::string name, tally& counts, std::uint64_t seed, face& way, const risks& losses)
+    : user{calls_when_all_is_well},
+      name_{std::move(name)},
+      counts_{counts},
+      way_{way},
+      losses_{losses},
+      random_{seed},
+      keys_(keys_at_once) {
     for (std::size_t i = 0; i < keys_.size(); ++i) renew(i);
-}
-
-void caller::stop() {
-    over_ = true;
-    if (thread_.joinable()) thread_.join();
-}
-
-caller::summary caller::so_far() const {
-    const std::lock_guard lock{mutex_};
-    return so_far_;
-}
-
-std::string caller::contradiction() const {
-    const std::lock_guard lock{mutex_};
-    return contradiction_;
-}
-
-clock::duration caller::waiting() const {
-    const clock::rep at = called_at_;
-    return at == 0 ? clock::duration{} : clock::now().time_since_epoch() - clock::duration{at};
-}
-
-void caller::work() {
-    while (!over_ && contradiction().empty()) {
-        call();
-        std::this_thread::sleep_for(std::chrono::microseconds{random_.below(2000)});  // as programs do in between
-    }
 }
 
 void caller::renew(std::size_t which) {
     key& k = keys_[which];
     const auto tag = random_.below(tag_count);
-    const std::lock_guard lock{mutex_};
-    k = {.name = name_ + tag_text(tag) + std::to_string(++so_far_.keys),
+    counts_.add("keys");
+    k = {.name = name_ + tag_text(tag) + std::to_string(++last_key_),
          .tag = tag,
          .holds = static_cast<content>(random_.below(3)),
          .begun = losses_.now()};
@@ -112,7 +90,8 @@ command<value> caller::written(const key& k, const step& s) {
     return raw("PING");
 }
 
-void caller::call() {
+bool caller::round() {
+    rest(std::chrono::microseconds{random_.below(2000)});
     const auto way = random_.below(10);
     const bool together = way < 2;
     std::vector<part> parts;
@@ -130,21 +109,15 @@ void caller::call() {
         const auto commands = way < 5 ? 2 + random_.below(20) : 1;
         for (std::size_t i = 0; i < commands; ++i) add(random_.below(keys_.size()), 1);
     }
-    called_at_ = clock::now().time_since_epoch().count();
-    const auto replies = together ? way_.run_together(all, way == 0) : way_.run(all);
-    called_at_ = 0;
+    const auto replies = watched([&] { return together ? way_.run_together(all, way == 0) : way_.run(all); });
 
     bool good = true;
-    {
-        const std::lock_guard lock{mutex_};
-        so_far_.commands += all.size();
-        for (const auto& r : replies) {
-            if (r) continue;
-            good = false;
-            ++so_far_.failures[std::string{to_string(r.error().which())}];
-        }
+    counts_.add("commands", all.size());
+    for (const auto& r : replies) {
+        if (r) continue;
+        good = false;
+        counts_.add("commands, " + std::string{to_string(r.error().which())});
     }
-    good_calls_ = good ? good_calls_ + 1 : 0;
     std::size_t first = 0;
     for (const part& p : parts) {
         judge(p, replies, first);
@@ -155,6 +128,7 @@ void caller::call() {
         const bool settled = k.model.lossy() && !losses_.active(k.tag);
         if (settled || k.story.size() > steps_of_a_key || k.model.open() >= open_ends) renew(i);
     }
+    return good;
 }
 
 void caller::judge(const part& p, const replies_of_a_call& replies, std::size_t first) {
@@ -186,10 +160,9 @@ void caller::judge(const part& p, const replies_of_a_call& replies, std::size_t 
     }
     k.story.push_back(std::move(line));
     if (k.model.explained()) return;
-    const std::lock_guard lock{mutex_};
-    if (!contradiction_.empty()) return;
-    contradiction_ = "no single run of each command explains what was told of " + k.name + ":\n";
-    for (const auto& each : k.story) contradiction_ += "  " + each + "\n";
+    std::string text = "no single run of each command explains what was told of " + k.name + ":\n";
+    for (const auto& each : k.story) text += "  " + each + "\n";
+    throw std::runtime_error(text);
 }
 
 }  // namespace valkeyxx::chaos

@@ -41,6 +41,16 @@ class face_of final : public face {
         return done ? each(*done) : replies_of_a_call(all.size(), done.error());
     }
 
+    result<value> run_on(const command<value>& one, const target& to) override {
+        if constexpr (waits) {
+            return client_.try_execute(one, to);
+        } else {
+            return client_.try_execute(one, to, asio::use_future).get();
+        }
+    }
+
+    void close() override { client_.close(); }
+
   private:
     static constexpr bool waits = requires(Client& c, const command<value>& one) { c.try_execute(one); };
 

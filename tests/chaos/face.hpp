@@ -7,6 +7,7 @@
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/config.hpp>
 #include <valkeyxx/result.hpp>
+#include <valkeyxx/target.hpp>
 #include <valkeyxx/value.hpp>
 
 namespace valkeyxx::chaos {
@@ -25,6 +26,9 @@ class face {
     virtual replies_of_a_call run(const commands_of_a_call& all) = 0;
     /// As one transaction. @param in_session  on a connection of its own, if the client has sessions
     virtual replies_of_a_call run_together(const commands_of_a_call& all, bool in_session) = 0;
+    virtual result<value> run_on(const command<value>& one, const target& to) = 0;
+    /// Ends all calls, also those of other threads.
+    virtual void close() = 0;
 };
 
 enum class face_kind : std::uint8_t { waiting_cluster, async_cluster, waiting_client, async_client };

@@ -1,6 +1,7 @@
 // What goes wrong with real servers, and with the network before them. Each fault ends what it began.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -21,6 +22,7 @@ namespace valkeyxx::chaos {
 struct fault {
     std::string name;
     std::function<void()> happen;
+    std::chrono::seconds needs{0};  ///< it does not begin if less of the run is left
 };
 
 /// Stops this whole program, and so each client in it, for so long.
@@ -36,17 +38,24 @@ class cluster_under_test {
     std::vector<fault> faults();
     void heal();
 
-  private:
-    testing::valkey_server& any_primary();
+    // What further faults are made of. Only for the thread that injects them.
+    testing::valkey_cluster& nodes() { return nodes_; }
+    base::random& random() { return random_; }
+    int any_shard();
     testing::fault_proxy& any_proxy();
     std::chrono::milliseconds between(int low, int high);
+    /// Those whose slots the shard serves.
+    std::vector<std::size_t> tags_of(int shard);
+    void replace_primary(const std::function<void(testing::valkey_server&)>& end_it);
+
+  private:
+    testing::valkey_server& any_primary();
     void for_each_node(const std::function<void(testing::valkey_server&)>& act);
     void risk(int shard);
 
     std::vector<fault> of_network();
     std::vector<fault> of_servers();
     std::vector<fault> of_topology();
-    void replace_primary(const std::function<void(testing::valkey_server&)>& end_it);
     void move_slots();
     void change_all_ports();
 
@@ -66,9 +75,13 @@ class service_under_test {
     std::vector<fault> faults();
     void heal();
 
-  private:
+    // What further faults are made of. Only for the thread that injects them.
+    testing::sentinel_set& servers() { return servers_; }
+    base::random& random() { return random_; }
+    /// Acknowledged writes may be lost while `how` runs. Heals afterwards.
     void replace(const std::function<void()>& how);
 
+  private:
     risks& losses_;
     base::random random_;
     testing::sentinel_set servers_;

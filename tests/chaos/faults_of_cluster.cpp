@@ -46,8 +46,12 @@ void cluster_under_test::heal() {
     losses_.end_all();
 }
 
+int cluster_under_test::any_shard() {
+    return static_cast<int>(random_.below(shards));
+}
+
 valkey_server& cluster_under_test::any_primary() {
-    return nodes_.primary(static_cast<int>(random_.below(shards)));
+    return nodes_.primary(any_shard());
 }
 
 fault_proxy& cluster_under_test::any_proxy() {
@@ -63,11 +67,17 @@ void cluster_under_test::for_each_node(const std::function<void(valkey_server&)>
     for (int i = 0; i < nodes_.size(); ++i) act(nodes_.node(i));
 }
 
-void cluster_under_test::risk(int shard) {
-    const auto& owner = nodes_.primary(shard);
+std::vector<std::size_t> cluster_under_test::tags_of(int shard) {
+    const auto view = testing::parse_nodes(nodes_.primary(shard).admin()({"CLUSTER", "NODES"}));
+    std::vector<std::size_t> tags;
     for (std::size_t tag = 0; tag < tag_count; ++tag) {
-        if (&nodes_.node_serving(key_slot(tag_text(tag))) == &owner) losses_.begin(tag);
+        if (view.myself().serves(key_slot(tag_text(tag)))) tags.push_back(tag);
     }
+    return tags;
+}
+
+void cluster_under_test::risk(int shard) {
+    for (const auto tag : tags_of(shard)) losses_.begin(tag);
 }
 
 std::vector<fault> cluster_under_test::faults() {
@@ -154,11 +164,10 @@ std::vector<fault> cluster_under_test::of_servers() {
 
 std::vector<fault> cluster_under_test::of_topology() {
     return {
-        {"planned failover",
-         [this] { nodes_.failover(static_cast<int>(random_.below(shards)), testing::failover_mode::graceful); }},
+        {"planned failover", [this] { nodes_.failover(any_shard(), testing::failover_mode::graceful); }},
         {"forced takeover",
          [this] {
-             const auto shard = static_cast<int>(random_.below(shards));
+             const auto shard = any_shard();
              risk(shard);
              nodes_.failover(shard, testing::failover_mode::takeover);
              heal();
@@ -172,7 +181,7 @@ std::vector<fault> cluster_under_test::of_topology() {
 
 // Only that shard's replica may take over: another primary may be silent for too long, too, on a busy machine.
 void cluster_under_test::replace_primary(const std::function<void(valkey_server&)>& end_it) {
-    const auto shard = static_cast<int>(random_.below(shards));
+    const auto shard = any_shard();
     risk(shard);
     auto& old = nodes_.primary(shard);
     auto& next = nodes_.replica(shard);

@@ -1,13 +1,13 @@
 // valkeyxx_chaos: callers use a real cluster and a real Sentinel service through every client, servers and network fail
 // in all ways, and a model checks each reply. Exit code 0 only if everything can be explained.
-#include <algorithm>
 #include <array>
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <cstdlib>
 #include <exception>
+#include <functional>
 #include <iostream>
-#include <memory>
 #include <mutex>
 #include <random>
 #include <string>
@@ -17,8 +17,9 @@
 #include "chaos/caller.hpp"
 #include "chaos/exactly_once.hpp"
 #include "chaos/faults.hpp"
+#include "chaos/load.hpp"
+#include "chaos/schedule.hpp"
 #include "support/network.hpp"
-#include "support/poll.hpp"
 
 namespace valkeyxx::chaos {
 namespace {
@@ -26,13 +27,11 @@ namespace {
 using namespace std::chrono_literals;
 using clock = std::chrono::steady_clock;
 
-constexpr auto hangs = 60s;  // who waits for so long waits for ever
-constexpr std::uint64_t calls_when_all_is_well = 30;
-
 struct settings {
     std::chrono::seconds length{120};
     std::uint64_t seed = 0;
-    int once_faults = 0;  // run_exactly_once() with so many faults, instead
+    int once_faults = 0;    // run_exactly_once() with so many faults, instead
+    std::string only = {};  // faults whose names do not contain this are left out
 };
 
 std::uint64_t derived(std::uint64_t seed, std::uint64_t part) {
@@ -42,77 +41,67 @@ std::uint64_t derived(std::uint64_t seed, std::uint64_t part) {
     return (std::uint64_t{words[0]} << 32U) | words[1];
 }
 
-// Clients, and who uses them.
-class load {
-  public:
-    load(config c, const std::vector<face_kind>& kinds, const risks& losses, std::uint64_t seed) {
-        base::random random{seed};
-        c.command_timeout = testing::stretched(std::chrono::milliseconds{random.between(1000, 5000)});
-        c.connect_timeout = testing::stretched(1s);
-        for (const auto kind : kinds) {
-            c.protocol = random.below(4) == 0 ? 2 : 3;
-            faces_.push_back(make_face(kind, c));
-            for (int i = 0; i < 2; ++i) {
-                callers_.push_back(std::make_unique<caller>("caller" + std::to_string(callers_.size()), *faces_.back(),
-                                                            losses, random.next()));
-            }
-        }
-        for (const auto& each : callers_) each->start();
-    }
+void append(std::vector<fault>& all, const std::vector<fault>& more) {
+    all.insert(all.end(), more.begin(), more.end());
+}
 
-    /// Throws if something is wrong.
-    void check() const {
-        for (const auto& each : callers_) {
-            if (const auto what = each->contradiction(); !what.empty()) throw std::runtime_error(what);
-            if (each->waiting() > testing::stretched(hangs)) throw std::runtime_error("a call does not end");
-        }
-    }
-    /// Requires that all servers are well.
-    void finish() {
-        testing::poll_until(
-            "all calls to succeed",
-            [this] {
-                check();
-                return std::all_of(callers_.begin(), callers_.end(),
-                                   [](const auto& each) { return each->good_calls() >= calls_when_all_is_well; });
-            },
-            30s);
-        for (const auto& each : callers_) each->stop();
-        check();
-    }
-    void print(const std::string& name) const {
-        caller::summary all;
-        for (const auto& each : callers_) {
-            const auto one = each->so_far();
-            all.commands += one.commands;
-            all.keys += one.keys;
-            for (const auto& [code, count] : one.failures) all.failures[code] += count;
-        }
-        std::cout << name << ": " << all.commands << " commands on " << all.keys << " keys";
-        for (const auto& [code, count] : all.failures) std::cout << ", " << count << " " << code;
-        std::cout << '\n';
-    }
-
-  private:
-    std::vector<std::unique_ptr<face>> faces_;
-    std::vector<std::unique_ptr<caller>> callers_;
+// What happens to the cluster, or to the service.
+struct stage {
+    std::vector<fault> faults;
+    std::function<void()> heal;
+    load& users;
+    std::uint64_t seed = 0;
 };
 
-// One fault after the other until the time is up.
-void inject_faults(const std::vector<fault>& faults, const load& users, std::uint64_t seed, clock::time_point end) {
+// One fault after the other until the time is up, or the other stage has failed.
+void inject_faults(const stage& on, const settings& s, const std::atomic<bool>& failed) {
     static std::mutex printing;
+    auto faults = on.faults;
+    std::erase_if(faults, [&](const fault& each) { return each.name.find(s.only) == std::string::npos; });
+    if (faults.empty()) return;
+    for (const auto& each : faults) on.users.counts().add("fault, " + each.name, 0);
     const auto from = clock::now();
-    base::random random{seed};
-    while (clock::now() < end) {
+    const auto end = from + s.length;
+    base::random random{on.seed};
+    schedule order{faults.size(), random.next()};
+    while (clock::now() < end && !failed) {
         std::this_thread::sleep_for(std::chrono::milliseconds{random.below(1500)});
-        const fault& next = faults[random.below(faults.size())];
+        const fault& next = faults[order.next()];
+        if (next.needs != 0s && clock::now() + next.needs > end) continue;
         {
             const std::lock_guard lock{printing};
             std::cout << std::chrono::duration_cast<std::chrono::milliseconds>(clock::now() - from).count()
                       << " ms: " << next.name << std::endl;
         }
         next.happen();
-        users.check();
+        on.users.counts().add("fault, " + next.name);
+        on.users.check();
+    }
+}
+
+// Both at the same time. Throws the first failure.
+void play(const stage& one, const stage& another, const settings& s) {
+    std::atomic<bool> failed = false;
+    std::exception_ptr problem;
+    const auto run = [&](const stage& on) {
+        try {
+            inject_faults(on, s, failed);
+            if (failed) return;
+            on.heal();
+            on.users.finish();
+        } catch (...) {
+            if (!failed.exchange(true)) problem = std::current_exception();
+        }
+    };
+    std::thread other{[&] { run(another); }};
+    run(one);
+    other.join();
+    if (problem) std::rethrow_exception(problem);
+}
+
+void add_callers(load& to, const risks& losses) {
+    for (const auto& way : to.faces()) {
+        for (int i = 0; i < 2; ++i) to.add<caller>(*way, losses);
     }
 }
 
@@ -121,42 +110,32 @@ void run_chaos(const settings& s) {
     risks of_service;
     cluster_under_test nodes{of_cluster, derived(s.seed, 1)};
     service_under_test service{of_service, derived(s.seed, 2)};
-    load on_cluster{
-        nodes.settings(), {face_kind::waiting_cluster, face_kind::async_cluster}, of_cluster, derived(s.seed, 3)};
-    load on_service{
-        service.settings(), {face_kind::waiting_client, face_kind::async_client}, of_service, derived(s.seed, 4)};
-    const auto end = clock::now() + s.length;
-    auto faults = nodes.faults();
-    faults.push_back({"the client is stopped", [] { stop_ourselves(1500ms); }});
+    const std::vector cluster_kinds{face_kind::waiting_cluster, face_kind::async_cluster};
+    const std::vector service_kinds{face_kind::waiting_client, face_kind::async_client};
+    load on_cluster{nodes.settings(), cluster_kinds, derived(s.seed, 3)};
+    load on_service{service.settings(), service_kinds, derived(s.seed, 4)};
+    stage cluster_stage{nodes.faults(), [&] { nodes.heal(); }, on_cluster, derived(s.seed, 6)};
+    stage service_stage{service.faults(), [&] { service.heal(); }, on_service, derived(s.seed, 5)};
 
-    std::exception_ptr problem;
-    std::thread other{[&] {
-        try {
-            inject_faults(service.faults(), on_service, derived(s.seed, 5), end);
-            service.heal();
-            on_service.finish();
-        } catch (...) {
-            problem = std::current_exception();
-        }
-    }};
-    try {
-        inject_faults(faults, on_cluster, derived(s.seed, 6), end);
-        nodes.heal();
-        on_cluster.finish();
-    } catch (...) {
-        other.join();
-        throw;
-    }
-    other.join();
-    if (problem) std::rethrow_exception(problem);
-    on_cluster.print("cluster");
-    on_service.print("service");
+    add_callers(on_cluster, of_cluster);
+    add_callers(on_service, of_service);
+    append(cluster_stage.faults, {{"the client is stopped", [] { stop_ourselves(1500ms); }}});
+
+    play(cluster_stage, service_stage, s);
+    std::cout << "cluster:\n";
+    on_cluster.counts().print(std::cout);
+    std::cout << "service:\n";
+    on_service.counts().print(std::cout);
 }
 
 settings read_options(int argc, char** argv) {
     settings s{.seed = std::random_device{}()};
     for (int i = 1; i + 1 < argc; i += 2) {
         const std::string name = argv[i];
+        if (name == "--only") {
+            s.only = argv[i + 1];
+            continue;
+        }
         const auto number = std::stoull(argv[i + 1]);
         if (name == "--seconds") {
             s.length = std::chrono::seconds{number};
@@ -168,7 +147,7 @@ settings read_options(int argc, char** argv) {
             throw std::invalid_argument("unknown option " + name);
         }
     }
-    if (argc % 2 == 0) throw std::invalid_argument("an option without its number");
+    if (argc % 2 == 0) throw std::invalid_argument("an option without its value");
     return s;
 }
 
@@ -182,7 +161,8 @@ int main(int argc, char** argv) {
     try {
         s = chaos::read_options(argc, argv);
     } catch (const std::exception& e) {
-        std::cerr << "usage: valkeyxx_chaos [--seconds N | --exactly-once FAULTS] [--seed N]: " << e.what() << '\n';
+        std::cerr << "usage: valkeyxx_chaos [--seconds N [--only FAULT] | --exactly-once FAULTS] [--seed N]: "
+                  << e.what() << '\n';
         return 2;
     }
     std::cout << "seed " << s.seed << std::endl;
@@ -200,7 +180,7 @@ int main(int argc, char** argv) {
         std::cerr << "FAILED with seed " << s.seed << ": " << e.what() << "\nagain with: valkeyxx_chaos "
                   << (s.once_faults != 0 ? "--exactly-once " + std::to_string(s.once_faults)
                                          : "--seconds " + std::to_string(s.length.count()))
-                  << " --seed " << s.seed << '\n';
+                  << (s.only.empty() ? "" : " --only '" + s.only + "'") << " --seed " << s.seed << '\n';
         return EXIT_FAILURE;
     }
     std::cout << "every reply can be explained\n";
