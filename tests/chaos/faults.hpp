@@ -11,6 +11,7 @@
 
 #include "base/random.hpp"
 #include "chaos/risks.hpp"
+#include "chaos/stillness.hpp"
 #include "support/cluster.hpp"
 #include "support/fault_proxy.hpp"
 #include "support/sentinel_set.hpp"
@@ -37,6 +38,7 @@ class cluster_under_test {
     [[nodiscard]] config settings();
     std::vector<fault> faults();
     void heal();
+    [[nodiscard]] const stillness& slots() const { return slots_; }
 
     // What further faults are made of. Only for the thread that injects them.
     testing::valkey_cluster& nodes() { return nodes_; }
@@ -47,6 +49,8 @@ class cluster_under_test {
     /// Those whose slots the shard serves.
     std::vector<std::size_t> tags_of(int shard);
     void replace_primary(const std::function<void(testing::valkey_server&)>& end_it);
+    /// Returns when the keys that `move` has moved are at the replicas of their new shards, too.
+    void while_slots_move(const std::function<void()>& move);
 
   private:
     testing::valkey_server& any_primary();
@@ -61,6 +65,7 @@ class cluster_under_test {
 
     risks& losses_;
     base::random random_;
+    stillness slots_;
     testing::valkey_cluster nodes_;
     std::unique_ptr<testing::fault_proxy> entrance_;                     // what never changes: one of the seeds
     std::deque<std::unique_ptr<testing::fault_proxy>> other_entrances_;  // of each node, at another port

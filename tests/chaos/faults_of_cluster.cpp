@@ -174,7 +174,7 @@ std::vector<fault> cluster_under_test::of_topology() {
          }},
         {"a primary is killed and replaced", [this] { replace_primary([](valkey_server& node) { node.kill9(); }); }},
         {"a primary hangs and is replaced", [this] { replace_primary([](valkey_server& node) { node.pause(); }); }},
-        {"slots move", [this] { move_slots(); }},
+        {"slots move", [this] { while_slots_move([this] { move_slots(); }); }},
         {"all nodes change their ports", [this] { change_all_ports(); }},
     };
 }
@@ -193,14 +193,23 @@ void cluster_under_test::replace_primary(const std::function<void(valkey_server&
     losses_.end_all();
 }
 
-// One key after the other, while they are in use.
+void cluster_under_test::while_slots_move(const std::function<void()>& move) {
+    slots_.begin_change();
+    move();
+    nodes_.wait_replicated();
+    slots_.end_change(std::chrono::steady_clock::now());
+}
+
+// A few keys at a time, while they are in use. In a long run a slot has thousands, which must not take minutes.
 void cluster_under_test::move_slots() {
     for (int i = 0; i < 3; ++i) {
         const auto slot = key_slot(tag_text(random_.below(tag_count)));
         auto& to = any_primary();
         if (&nodes_.node_serving(slot) == &to) continue;
         nodes_.begin_migration(slot, to);
-        while (nodes_.migrate_keys(slot, to, 2) != 0) std::this_thread::sleep_for(between(1, 50));
+        for (int step = 0; nodes_.migrate_keys(slot, to, step < 40 ? 2 : 200) != 0; ++step) {
+            std::this_thread::sleep_for(between(1, 50));
+        }
         nodes_.finish_migration(slot, to);
     }
 }

@@ -18,7 +18,9 @@
 #include "chaos/exactly_once.hpp"
 #include "chaos/faults.hpp"
 #include "chaos/load.hpp"
+#include "chaos/membership.hpp"
 #include "chaos/schedule.hpp"
+#include "chaos/surveyor.hpp"
 #include "support/network.hpp"
 
 namespace valkeyxx::chaos {
@@ -120,6 +122,11 @@ void run_chaos(const settings& s) {
     add_callers(on_cluster, of_cluster);
     add_callers(on_service, of_service);
     append(cluster_stage.faults, {{"the client is stopped", [] { stop_ourselves(1500ms); }}});
+
+    place_landmarks(nodes.nodes());
+    for (const auto kind : cluster_kinds) on_cluster.add<surveyor>(on_cluster.private_face(kind), nodes.slots());
+    membership members{nodes, on_cluster, cluster_kinds};
+    append(cluster_stage.faults, members.faults());
 
     play(cluster_stage, service_stage, s);
     std::cout << "cluster:\n";
