@@ -14,6 +14,7 @@
 #include <thread>
 #include <vector>
 
+#include "chaos/blocking.hpp"
 #include "chaos/caller.hpp"
 #include "chaos/exactly_once.hpp"
 #include "chaos/faults.hpp"
@@ -127,6 +128,11 @@ void run_chaos(const settings& s) {
     for (const auto kind : cluster_kinds) on_cluster.add<surveyor>(on_cluster.private_face(kind), nodes.slots());
     membership members{nodes, on_cluster, cluster_kinds};
     append(cluster_stage.faults, members.faults());
+
+    blocking blocked_in_cluster{on_cluster, cluster_kinds, of_cluster};
+    blocking blocked_in_service{on_service, service_kinds, of_service};
+    append(cluster_stage.faults, blocked_in_cluster.faults(nodes));
+    append(service_stage.faults, blocked_in_service.faults(service));
 
     play(cluster_stage, service_stage, s);
     std::cout << "cluster:\n";
