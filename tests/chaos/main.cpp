@@ -16,6 +16,7 @@
 
 #include "chaos/blocking.hpp"
 #include "chaos/caller.hpp"
+#include "chaos/cut_off.hpp"
 #include "chaos/exactly_once.hpp"
 #include "chaos/faults.hpp"
 #include "chaos/load.hpp"
@@ -133,6 +134,9 @@ void run_chaos(const settings& s) {
     blocking blocked_in_service{on_service, service_kinds, of_service};
     append(cluster_stage.faults, blocked_in_cluster.faults(nodes));
     append(service_stage.faults, blocked_in_service.faults(service));
+
+    cut_off from_new_primary{service, on_service.counts()};
+    append(service_stage.faults, from_new_primary.faults());
 
     play(cluster_stage, service_stage, s);
     std::cout << "cluster:\n";
