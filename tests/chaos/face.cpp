@@ -18,6 +18,17 @@ replies_of_a_call each(const pipeline_result& done) {
     return all;
 }
 
+replies_of_a_call each(const result<pipeline_result>& done, std::size_t commands) {
+    return done ? each(*done) : replies_of_a_call(commands, done.error());
+}
+
+template <class Batch>
+Batch filled(const commands_of_a_call& all) {
+    Batch batch;
+    for (const auto& one : all) batch.add(one);
+    return batch;
+}
+
 template <class Client>
 class face_of final : public face {
   public:
@@ -25,20 +36,23 @@ class face_of final : public face {
 
     replies_of_a_call run(const commands_of_a_call& all) override {
         if (all.size() == 1) return {single(all[0])};
-        pipeline batch;
-        for (const auto& each : all) batch.add(each);
-        if constexpr (waits) {
-            return each(client_.execute(batch));
-        } else {
-            return each(client_.execute(std::move(batch), asio::use_future).get());
-        }
+        return in_turn(filled<pipeline>(all));
     }
 
     replies_of_a_call run_together(const commands_of_a_call& all, bool in_session) override {
-        transaction t;
-        for (const auto& each : all) t.add(each);
-        const auto done = together(std::move(t), in_session);
-        return done ? each(*done) : replies_of_a_call(all.size(), done.error());
+        return each(together(filled<transaction>(all), in_session), all.size());
+    }
+
+    replies_of_a_call run_confirmed(const commands_of_a_call& all, bool as_transaction) override {
+        if (as_transaction) {
+            auto t = filled<transaction>(all);
+            t.confirmed_by(1);
+            return each(together(std::move(t), false), all.size());
+        }
+        if (all.size() == 1) return {single(all[0].confirmed_by(1))};
+        auto batch = filled<pipeline>(all);
+        batch.confirmed_by(1);
+        return in_turn(std::move(batch));
     }
 
     result<value> run_on(const command<value>& one, const target& to) override {
@@ -59,6 +73,13 @@ class face_of final : public face {
             return client_.try_execute(c);
         } else {
             return client_.try_execute(c, asio::use_future).get();
+        }
+    }
+    replies_of_a_call in_turn(pipeline batch) {
+        if constexpr (waits) {
+            return each(client_.execute(batch));
+        } else {
+            return each(client_.execute(std::move(batch), asio::use_future).get());
         }
     }
     result<pipeline_result> together(transaction t, bool in_session) {

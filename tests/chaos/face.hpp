@@ -26,6 +26,8 @@ class face {
     virtual replies_of_a_call run(const commands_of_a_call& all) = 0;
     /// As one transaction. @param in_session  on a connection of its own, if the client has sessions
     virtual replies_of_a_call run_together(const commands_of_a_call& all, bool in_session) = 0;
+    /// As run() or run_together(), and one replica has to confirm it.
+    virtual replies_of_a_call run_confirmed(const commands_of_a_call& all, bool as_transaction) = 0;
     virtual result<value> run_on(const command<value>& one, const target& to) = 0;
     /// Ends all calls, also those of other threads.
     virtual void close() = 0;

@@ -16,9 +16,11 @@
 
 #include "chaos/blocking.hpp"
 #include "chaos/caller.hpp"
+#include "chaos/confirmer.hpp"
 #include "chaos/cut_off.hpp"
 #include "chaos/exactly_once.hpp"
 #include "chaos/faults.hpp"
+#include "chaos/hanging_replica.hpp"
 #include "chaos/load.hpp"
 #include "chaos/membership.hpp"
 #include "chaos/schedule.hpp"
@@ -112,6 +114,8 @@ void add_callers(load& to, const risks& losses) {
 void run_chaos(const settings& s) {
     risks of_cluster;
     risks of_service;
+    risks unreplicated_in_cluster;
+    risks unreplicated_in_service;
     cluster_under_test nodes{of_cluster, derived(s.seed, 1)};
     service_under_test service{of_service, derived(s.seed, 2)};
     const std::vector cluster_kinds{face_kind::waiting_cluster, face_kind::async_cluster};
@@ -137,6 +141,11 @@ void run_chaos(const settings& s) {
 
     cut_off from_new_primary{service, on_service.counts()};
     append(service_stage.faults, from_new_primary.faults());
+
+    for (const auto& way : on_cluster.faces()) on_cluster.add<confirmer>(*way, of_cluster, unreplicated_in_cluster);
+    for (const auto& way : on_service.faces()) on_service.add<confirmer>(*way, of_service, unreplicated_in_service);
+    append(cluster_stage.faults, hanging_replica_faults(nodes, unreplicated_in_cluster));
+    append(service_stage.faults, hanging_replica_faults(service, unreplicated_in_service));
 
     play(cluster_stage, service_stage, s);
     std::cout << "cluster:\n";

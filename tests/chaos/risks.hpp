@@ -45,6 +45,11 @@ class risks {
         const std::lock_guard lock{mutex_};
         return of_[tag].active || of_[tag].last > then;
     }
+    /// Whether the tag was at risk all the time since `then`.
+    [[nodiscard]] bool throughout(moment then, std::size_t tag) const {
+        const std::lock_guard lock{mutex_};
+        return of_[tag].active && of_[tag].last <= then;
+    }
 
   private:
     struct state {

@@ -28,5 +28,18 @@ TEST(risks, concern_what_began_before_their_end) {
     EXPECT_FALSE(losses.since(0, 4)) << "it never was at risk";
 }
 
+TEST(risks, last_throughout_a_call_only_if_they_began_before_it_and_go_on) {
+    risks losses;
+    const auto before = losses.now();
+    losses.begin(3);
+    const auto meanwhile = losses.now();
+    EXPECT_FALSE(losses.throughout(before, 3));
+    EXPECT_TRUE(losses.throughout(meanwhile, 3));
+    losses.end_all();
+    EXPECT_FALSE(losses.throughout(meanwhile, 3));
+    losses.begin(3);
+    EXPECT_FALSE(losses.throughout(meanwhile, 3)) << "there was a gap";
+}
+
 }  // namespace
 }  // namespace valkeyxx::chaos::risks_test
