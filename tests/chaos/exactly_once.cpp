@@ -138,10 +138,12 @@ void run_exactly_once(const once_plan& plan) {
     async_cluster async{settings};
 
     std::vector<counting_thread> users;
+    users.reserve(threads);
     for (std::size_t i = 0; i < threads; ++i) users.emplace_back(i, waiting, async, random.next());
     std::atomic<bool> over = false;
     std::atomic<std::uint64_t> calls = 0;
     std::vector<std::thread> running;
+    running.reserve(threads);
     for (auto& user : users) running.emplace_back([&] { user.run(over, calls); });
 
     std::exception_ptr problem;
@@ -149,7 +151,7 @@ void run_exactly_once(const once_plan& plan) {
         const auto faults = nodes.faults();
         for (int i = 0; i < plan.faults; ++i) {
             const fault& next = faults[random.below(faults.size())];
-            std::cout << calls << " calls: " << next.name << std::endl;
+            std::cout << calls << " calls: " << next.name << '\n' << std::flush;
             next.happen();
         }
         nodes.heal();

@@ -77,7 +77,8 @@ void inject_faults(const stage& on, const settings& s, const std::atomic<bool>& 
         {
             const std::lock_guard lock{printing};
             std::cout << std::chrono::duration_cast<std::chrono::milliseconds>(clock::now() - from).count()
-                      << " ms: " << next.name << std::endl;
+                      << " ms: " << next.name << '\n'
+                      << std::flush;
         }
         next.happen();
         on.users.counts().add("fault, " + next.name);
@@ -191,7 +192,7 @@ int main(int argc, char** argv) {
                   << e.what() << '\n';
         return 2;
     }
-    std::cout << "seed " << s.seed << std::endl;
+    std::cout << "seed " << s.seed << '\n' << std::flush;
     try {
         if (s.once_faults != 0) {  // 50 faults: 200,000 calls; a short run needs few
             chaos::run_exactly_once({.calls = 80 * static_cast<std::uint64_t>(s.once_faults * s.once_faults),

@@ -1,6 +1,8 @@
 // Which element a call that blocks may return.
 #include "chaos/feed.hpp"
 
+#include <initializer_list>
+
 #include <gtest/gtest.h>
 
 namespace valkeyxx::chaos::feed_test {

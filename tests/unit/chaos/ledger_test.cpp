@@ -1,6 +1,9 @@
 // Which writes must be found, and which must not.
 #include "chaos/ledger.hpp"
 
+#include <cstdint>
+#include <set>
+
 #include <gtest/gtest.h>
 
 namespace valkeyxx::chaos::ledger_test {

@@ -1,6 +1,7 @@
 // The order of the faults of a run.
 #include "chaos/schedule.hpp"
 
+#include <cstddef>
 #include <set>
 
 #include <gtest/gtest.h>

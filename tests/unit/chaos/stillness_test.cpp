@@ -1,6 +1,8 @@
 // Which commands for all shards must find each key once.
 #include "chaos/stillness.hpp"
 
+#include <chrono>
+
 #include <gtest/gtest.h>
 
 namespace valkeyxx::chaos::stillness_test {
