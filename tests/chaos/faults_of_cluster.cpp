@@ -15,12 +15,14 @@ using testing::valkey_server;
 
 constexpr int shards = 3;
 
+// With replica-lazy-flush, a replica of Valkey 8.0.1 can crash in a full synchronization if it has a library of
+// functions.
 testing::cluster_options options() {
     return {.shards = shards,
             .replicas = 1,
             .node_timeout = 2000ms,
             .extra = {"--appendonly", "yes", "--appendfsync", "no", "--cluster-replica-no-failover", "yes",
-                      "--cluster-replica-validity-factor", "0"},
+                      "--cluster-replica-validity-factor", "0", "--replica-lazy-flush", "no"},
             .proxies = true};
 }
 
