@@ -91,7 +91,7 @@ void topology_gate::on_due(io::time_point /*now*/) noexcept {
 
 error topology_gate::expired() const {
     const std::string text = "not sent, since the topology could not be refreshed within the deadline";
-    return failure_ ? error{errc::no_topology, text + ": " + failure_->text()} : error{errc::timed_out, text};
+    return error{errc::timed_out, failure_ ? text + ": " + failure_->text() : text};
 }
 
 void topology_gate::close(const error& why) noexcept {

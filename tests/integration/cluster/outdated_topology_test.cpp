@@ -196,7 +196,8 @@ TEST(failing_refresh, fails_commands_for_all_shards_and_delays_no_others) {
     const auto behind = batch.add(incr("k"));
     const auto done = c.execute(batch, asio::use_future).get();
     ASSERT_FALSE(done[counted]);
-    EXPECT_EQ(done[counted].error(), errc::no_topology) << done[counted].error();
+    EXPECT_EQ(done[counted].error(), errc::timed_out) << done[counted].error();
+    EXPECT_NE(done[counted].error().text().find("knows no node"), std::string::npos) << done[counted].error();
     EXPECT_EQ(done[counted].error().executed(), executed::no);
     EXPECT_EQ(node.count("DBSIZE"), 1);
     EXPECT_TRUE(done[behind]);
