@@ -7,11 +7,13 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <filesystem>
 #include <functional>
 #include <future>
 #include <memory>
 #include <optional>
 #include <semaphore>
+#include <set>
 #include <string>
 #include <thread>
 #include <utility>
@@ -22,7 +24,6 @@
 #include "integration/paused_node.hpp"
 #include "integration/three_primaries.hpp"
 #include "support/exposition_parser.hpp"
-#include "support/thread_count.hpp"
 
 #include <valkeyxx/metrics.hpp>
 
@@ -55,16 +56,25 @@ class io_thread : public ::testing::Test {
   protected:
     io_thread() {
         nodes().flush_all();
-        before = thread_count();  // threads of earlier tests have ended by now
+        before = threads();
+    }
+
+    static std::set<std::filesystem::path> threads() {
+        return {std::filesystem::directory_iterator{"/proc/self/task"}, std::filesystem::directory_iterator{}};
+    }
+    /// Not by their number: the kernel may still list a thread of an earlier test that has been joined.
+    std::ptrdiff_t new_threads() const {
+        const auto all = threads();
+        return std::count_if(all.begin(), all.end(), [this](const auto& one) { return !before.contains(one); });
     }
 
     /// Returns when there is one thread more than the callers.
     void wait_for_it() const {
-        poll_until("the client's thread", [this] { return thread_count() == before + callers + 1; });
+        poll_until("the client's thread", [this] { return new_threads() == callers + 1; });
     }
 
     config settings = config_for(nodes());
-    std::ptrdiff_t before = 0;
+    std::set<std::filesystem::path> before;
 };
 
 TEST_F(io_thread, is_there_while_callers_meet) {
@@ -81,7 +91,7 @@ TEST_F(io_thread, is_there_while_callers_meet) {
         std::int64_t sum = 0;
         for (int i = 0; i < callers; ++i) sum += std::stoll(c.execute(getdel("n" + std::to_string(i))).value());
         EXPECT_EQ(sum, counted);
-        poll_until("its end", [this] { return thread_count() == before; });
+        poll_until("its end", [this] { return new_threads() == 0; });
         EXPECT_TRUE(c.execute(set("k", "v"))) << "the callers do the I/O again";
     }
 }
@@ -329,7 +339,7 @@ TEST_F(io_thread, can_be_forbidden) {
         ++done;
     }};
     poll_until("many meetings", [&] { return done > 5000; });
-    EXPECT_LE(thread_count(), before + callers);
+    EXPECT_LE(new_threads(), callers);
 }
 
 }  // namespace
