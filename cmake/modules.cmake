@@ -2,6 +2,7 @@
 
 # Declares a folder of src/ as a module: valkeyxx_NAME gives its headers and those of the modules that it may see.
 # tools/check_layers.py reads the same declarations, and fails if a file includes others.
+# Subfolders only group files by subject: they belong to the module, and may include each other.
 function(valkeyxx_module folder)
   cmake_parse_arguments(MODULE "" "" "SEES;LINKS" ${ARGN})
   string(REPLACE / _ name ${folder})
@@ -23,7 +24,7 @@ function(valkeyxx_part name)
   set(target valkeyxx_part_${name})
   add_library(${target} OBJECT)
   foreach(folder IN LISTS ARGN)
-    file(GLOB sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/${folder}/*.cpp)
+    file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/${folder}/*.cpp)
     target_sources(${target} PRIVATE ${sources})
     string(REPLACE / _ module ${folder})
     target_link_libraries(${target} PUBLIC valkeyxx_${module})

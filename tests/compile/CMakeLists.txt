@@ -85,7 +85,7 @@ endif()
 # The build keeps its parts apart: with the include roots that a part is built with, the header of a module above it is not
 # found, while the same lines find that of a module below. structure.layers checks the modules within a part.
 function(valkeyxx_include_test from to expected)
-  file(GLOB header RELATIVE ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/src/${to}/*.hpp)
+  file(GLOB_RECURSE header RELATIVE ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/src/${to}/*.hpp)
   if(NOT header)
     message(FATAL_ERROR "src/${to} has no headers to try")
   endif()
