@@ -1,7 +1,7 @@
 #include "routing/lane_rule.hpp"
 
-#include "routing/fanout.hpp"
-#include "routing/once_request.hpp"
+#include "routing/exactly_once/once_request.hpp"
+#include "routing/fanout/fanout.hpp"
 
 namespace valkeyxx::routing {
 

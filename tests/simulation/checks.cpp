@@ -5,7 +5,7 @@
 #include <cmath>
 #include <set>
 
-#include "routing/attempt.hpp"
+#include "routing/retry/attempt.hpp"
 #include "server.hpp"
 
 namespace valkeyxx::simulation {

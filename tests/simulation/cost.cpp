@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "routing/attempt.hpp"
+#include "routing/retry/attempt.hpp"
 #include "routing/router.hpp"
 
 #include <valkeyxx/shard_map.hpp>

@@ -9,7 +9,7 @@
 
 #include "refusals.hpp"
 #include "replies.hpp"
-#include "routing/once_script.hpp"
+#include "routing/exactly_once/once_script.hpp"
 #include "scripts.hpp"
 #include "server.hpp"
 #include "world.hpp"

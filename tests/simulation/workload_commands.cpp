@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <array>
 
-#include "routing/once_request.hpp"
+#include "routing/exactly_once/once_request.hpp"
 #include "scripts.hpp"
 #include "workload.hpp"
 

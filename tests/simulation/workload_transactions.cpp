@@ -1,7 +1,7 @@
 // Callers' transactions: some commands for one slot between MULTI and EXEC.
 #include "checks.hpp"
 #include "client/engine/transaction.hpp"
-#include "routing/once_request.hpp"
+#include "routing/exactly_once/once_request.hpp"
 #include "workload.hpp"
 
 #include <valkeyxx/transaction.hpp>

@@ -7,7 +7,7 @@
 #include "client/engine/pause.hpp"
 #include "client/engine/result_writer.hpp"
 #include "io/event.hpp"
-#include "routing/not_offered.hpp"
+#include "routing/retry/not_offered.hpp"
 
 #include <valkeyxx/commands/connection.hpp>
 #include <valkeyxx/session.hpp>

@@ -10,7 +10,7 @@
 #include "base/later.hpp"
 #include "client/api/jitter.hpp"
 #include "command/longest_expiry.hpp"
-#include "routing/not_offered.hpp"
+#include "routing/retry/not_offered.hpp"
 
 #include <valkeyxx/commands/generic.hpp>
 #include <valkeyxx/commands/strings.hpp>

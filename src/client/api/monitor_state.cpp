@@ -4,7 +4,7 @@
 
 #include "client/pubsub/monitor_hub.hpp"
 #include "client/pubsub/subscription_hubs.hpp"
-#include "routing/monitored_nodes.hpp"
+#include "routing/pubsub/monitored_nodes.hpp"
 #include "session/monitor_line.hpp"
 
 namespace valkeyxx {

@@ -5,8 +5,8 @@
 
 #include "base/later.hpp"
 #include "client/api/jitter.hpp"
-#include "routing/backoff.hpp"
-#include "routing/redirect.hpp"
+#include "routing/retry/backoff.hpp"
+#include "routing/retry/redirect.hpp"
 
 #include <valkeyxx/command_id.hpp>
 

@@ -6,8 +6,8 @@
 
 #include "base/brief_error.hpp"
 #include "command/table.hpp"
-#include "routing/gather.hpp"
-#include "routing/joined_error.hpp"
+#include "routing/fanout/gather.hpp"
+#include "routing/fanout/joined_error.hpp"
 
 namespace valkeyxx::detail {
 

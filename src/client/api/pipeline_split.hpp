@@ -11,7 +11,7 @@
 
 #include "client/engine/result_writer.hpp"
 #include "command/table.hpp"
-#include "routing/fanout.hpp"
+#include "routing/fanout/fanout.hpp"
 #include "routing/lane_rule.hpp"
 
 #include <valkeyxx/pipeline.hpp>

@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "client/engine/round.hpp"
-#include "routing/element_scan.hpp"
-#include "routing/key_scan.hpp"
+#include "routing/scan/element_scan.hpp"
+#include "routing/scan/key_scan.hpp"
 
 #include <valkeyxx/detail/scan_run.hpp>
 

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "client/connection/timer_queue.hpp"
-#include "routing/backoff.hpp"
 #include "routing/node_id.hpp"
+#include "routing/retry/backoff.hpp"
 
 #include <valkeyxx/config.hpp>
 #include <valkeyxx/credentials.hpp>

@@ -25,7 +25,7 @@
 #include "io/clock.hpp"
 #include "io/forward.hpp"
 #include "io/tls.hpp"
-#include "routing/node_dialling.hpp"
+#include "routing/retry/node_dialling.hpp"
 #include "routing/router.hpp"
 #include "session/address_memory.hpp"
 #include "session/connect_command.hpp"

@@ -5,7 +5,7 @@
 
 #include "command/script_request.hpp"
 #include "io/stream.hpp"
-#include "routing/once_request.hpp"
+#include "routing/exactly_once/once_request.hpp"
 
 namespace valkeyxx::clients {
 namespace {

@@ -15,7 +15,7 @@
 
 #include <sys/types.h>
 
-#include "routing/cache_rules.hpp"
+#include "routing/caching/cache_rules.hpp"
 #include "routing/node_id.hpp"
 #include "session/client_cache.hpp"
 

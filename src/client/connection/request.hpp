@@ -14,9 +14,9 @@
 #include "client/connection/retired.hpp"
 #include "client/connection/timer_queue.hpp"
 #include "command/table.hpp"
-#include "routing/attempt.hpp"
-#include "routing/blocking_call.hpp"
-#include "routing/once_script.hpp"
+#include "routing/blocking/blocking_call.hpp"
+#include "routing/exactly_once/once_script.hpp"
+#include "routing/retry/attempt.hpp"
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/detail/text_reply.hpp>

@@ -1,6 +1,6 @@
 #include "client/discovery/role_probe.hpp"
 
-#include "routing/redirect.hpp"
+#include "routing/retry/redirect.hpp"
 
 namespace valkeyxx::clients {
 

@@ -10,7 +10,7 @@
 #include "client/engine/batch_part.hpp"
 #include "client/engine/batch_report.hpp"
 #include "resp/server_error.hpp"
-#include "routing/replication.hpp"
+#include "routing/replication/replication.hpp"
 
 namespace valkeyxx {
 namespace detail {

@@ -12,7 +12,7 @@
 #include "client/engine/open_parts.hpp"
 #include "client/engine/replica_wait.hpp"
 #include "client/engine/result_writer.hpp"
-#include "routing/once_groups.hpp"
+#include "routing/exactly_once/once_groups.hpp"
 
 #include <valkeyxx/pipeline.hpp>
 

@@ -12,10 +12,10 @@
 #include "command/without_keys.hpp"
 #include "io/context.hpp"
 #include "resp/server_error.hpp"
-#include "routing/fanout.hpp"
-#include "routing/program_error.hpp"
-#include "routing/replication.hpp"
+#include "routing/fanout/fanout.hpp"
+#include "routing/replication/replication.hpp"
 #include "routing/request_text.hpp"
+#include "routing/retry/program_error.hpp"
 
 #include <valkeyxx/detail/movable_state.hpp>
 #include <valkeyxx/observer.hpp>

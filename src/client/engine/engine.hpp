@@ -42,7 +42,7 @@
 #include "command/table.hpp"
 #include "io/clock.hpp"
 #include "io/forward.hpp"
-#include "routing/repeat_rule.hpp"
+#include "routing/retry/repeat_rule.hpp"
 
 #include <valkeyxx/config.hpp>
 #include <valkeyxx/detail/layout.hpp>

@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "command/keys.hpp"
-#include "routing/fanout.hpp"
+#include "routing/caching/slot_status.hpp"
+#include "routing/fanout/fanout.hpp"
 #include "routing/request_text.hpp"
-#include "routing/slot_status.hpp"
 
 #include <valkeyxx/observer.hpp>
 

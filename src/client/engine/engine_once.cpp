@@ -6,7 +6,7 @@
 #include "client/engine/engine.hpp"
 #include "client/engine/once_call.hpp"
 #include "resp/server_error.hpp"
-#include "routing/once_script.hpp"
+#include "routing/exactly_once/once_script.hpp"
 #include "routing/request_text.hpp"
 
 namespace valkeyxx::clients {

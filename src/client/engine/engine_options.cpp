@@ -6,7 +6,7 @@
 #include "base/brief_error.hpp"
 #include "base/later.hpp"
 #include "client/engine/engine.hpp"
-#include "routing/replication.hpp"
+#include "routing/replication/replication.hpp"
 
 namespace valkeyxx::clients {
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "client/engine/engine.hpp"
-#include "routing/repeat_rule.hpp"
+#include "routing/retry/repeat_rule.hpp"
 
 #include <valkeyxx/observer.hpp>
 #include <valkeyxx/slot.hpp>

@@ -7,7 +7,7 @@
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
 #include "resp/server_error.hpp"
-#include "routing/replication.hpp"
+#include "routing/replication/replication.hpp"
 #include "routing/request_text.hpp"
 
 #include <valkeyxx/observer.hpp>

@@ -14,8 +14,8 @@
 #include "client/engine/eviction_check.hpp"
 #include "client/engine/once_order.hpp"
 #include "client/engine/replica_confirmation.hpp"
-#include "routing/once_records.hpp"
-#include "routing/once_request.hpp"
+#include "routing/exactly_once/once_records.hpp"
+#include "routing/exactly_once/once_request.hpp"
 
 namespace valkeyxx::clients {
 

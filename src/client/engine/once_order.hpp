@@ -14,7 +14,7 @@
 #include <unordered_map>
 
 #include "client/connection/request.hpp"
-#include "routing/once_request.hpp"
+#include "routing/exactly_once/once_request.hpp"
 
 namespace valkeyxx::clients {
 

@@ -6,9 +6,9 @@
 #include "client/engine/engine.hpp"
 #include "command/table.hpp"
 #include "resp/encoder.hpp"
-#include "routing/program_error.hpp"
-#include "routing/redirect.hpp"
 #include "routing/request_text.hpp"
+#include "routing/retry/program_error.hpp"
+#include "routing/retry/redirect.hpp"
 
 namespace valkeyxx::clients {
 

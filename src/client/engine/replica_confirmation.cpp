@@ -5,8 +5,8 @@
 
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
-#include "routing/once_script.hpp"
-#include "routing/replication.hpp"
+#include "routing/exactly_once/once_script.hpp"
+#include "routing/replication/replication.hpp"
 
 namespace valkeyxx::clients {
 

@@ -12,8 +12,8 @@
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
 #include "resp/encoder.hpp"
-#include "routing/redirect.hpp"
-#include "routing/replication.hpp"
+#include "routing/replication/replication.hpp"
+#include "routing/retry/redirect.hpp"
 
 namespace valkeyxx::clients {
 namespace {

@@ -9,7 +9,7 @@
 #include "client/engine/engine.hpp"
 #include "client/engine/open_parts.hpp"
 #include "client/engine/pause.hpp"
-#include "routing/key_scan.hpp"
+#include "routing/scan/key_scan.hpp"
 
 namespace valkeyxx::clients {
 

@@ -6,9 +6,9 @@
 
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
-#include "routing/joined_error.hpp"
-#include "routing/owner_split.hpp"
-#include "routing/replication.hpp"
+#include "routing/fanout/joined_error.hpp"
+#include "routing/fanout/owner_split.hpp"
+#include "routing/replication/replication.hpp"
 #include "topology/age.hpp"
 
 namespace valkeyxx::clients {

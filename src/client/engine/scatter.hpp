@@ -9,8 +9,8 @@
 #include "client/connection/request.hpp"
 #include "client/engine/open_parts.hpp"
 #include "client/engine/write_tracker.hpp"
-#include "routing/fanout.hpp"
-#include "routing/gather.hpp"
+#include "routing/fanout/fanout.hpp"
+#include "routing/fanout/gather.hpp"
 
 #include <valkeyxx/target.hpp>
 

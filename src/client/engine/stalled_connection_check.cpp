@@ -9,7 +9,7 @@
 #include "client/engine/engine.hpp"
 #include "client/engine/internal_query.hpp"
 #include "command/table.hpp"
-#include "routing/redirect.hpp"
+#include "routing/retry/redirect.hpp"
 #include "topology/node_facts.hpp"
 
 namespace valkeyxx::clients {

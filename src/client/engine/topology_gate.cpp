@@ -4,7 +4,7 @@
 #include <string>
 
 #include "client/engine/engine.hpp"
-#include "routing/fanout.hpp"
+#include "routing/fanout/fanout.hpp"
 
 namespace valkeyxx::clients {
 

@@ -8,9 +8,9 @@
 #include "command/table.hpp"
 #include "command/without_keys.hpp"
 #include "resp/server_error.hpp"
-#include "routing/fanout.hpp"
-#include "routing/once_request.hpp"
-#include "routing/repeat_rule.hpp"
+#include "routing/exactly_once/once_request.hpp"
+#include "routing/fanout/fanout.hpp"
+#include "routing/retry/repeat_rule.hpp"
 
 #include <valkeyxx/detail/movable_state.hpp>
 #include <valkeyxx/slot.hpp>

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "client/connection/request.hpp"
-#include "routing/wait_ledger.hpp"
+#include "routing/replication/wait_ledger.hpp"
 
 namespace valkeyxx::clients {
 

@@ -11,7 +11,7 @@
 #include "client/engine/engine.hpp"
 #include "resp/encoder.hpp"
 #include "resp/server_error.hpp"
-#include "routing/monitored_nodes.hpp"
+#include "routing/pubsub/monitored_nodes.hpp"
 #include "topology/refresh_policy.hpp"
 
 namespace valkeyxx::clients {

@@ -8,7 +8,7 @@
 
 #include "client/connection/connection.hpp"
 #include "client/connection/timer_queue.hpp"
-#include "routing/backoff.hpp"
+#include "routing/retry/backoff.hpp"
 #include "session/heartbeat.hpp"
 
 namespace valkeyxx::clients {

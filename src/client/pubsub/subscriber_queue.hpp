@@ -23,7 +23,7 @@
 #include "client/pubsub/channel_handler.hpp"
 #include "client/pubsub/message_queue.hpp"
 #include "client/pubsub/message_source.hpp"
-#include "routing/subscriptions.hpp"
+#include "routing/pubsub/subscriptions.hpp"
 #include "session/consumer_patience.hpp"
 
 #include <valkeyxx/detail/subscriber_wait.hpp>

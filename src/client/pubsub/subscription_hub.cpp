@@ -7,7 +7,7 @@
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
 #include "resp/server_error.hpp"
-#include "routing/redirect.hpp"
+#include "routing/retry/redirect.hpp"
 
 #include <valkeyxx/observer.hpp>
 

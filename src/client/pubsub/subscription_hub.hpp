@@ -16,7 +16,7 @@
 #include "client/pubsub/subscriber_queue.hpp"
 #include "client/pubsub/subscription_hubs.hpp"
 #include "client/pubsub/subscription_link.hpp"
-#include "routing/subscriptions.hpp"
+#include "routing/pubsub/subscriptions.hpp"
 #include "session/echo_filter.hpp"
 
 namespace valkeyxx::clients {

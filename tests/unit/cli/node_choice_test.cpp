@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "command/table.hpp"
-#include "routing/fanout.hpp"
+#include "routing/fanout/fanout.hpp"
 
 #include <valkeyxx/command.hpp>
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "routing/pubsub/subscriptions.hpp"
 #include "routing/router.hpp"
-#include "routing/subscriptions.hpp"
 #include "session/client_cache.hpp"
 #include "unit/memory/allocations.hpp"
 

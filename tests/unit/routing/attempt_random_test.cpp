@@ -1,6 +1,6 @@
 // Whatever the world says, an attempt keeps its promises: it ends, it repeats nothing that may have run, it never
 // spins.
-#include "routing/attempt.hpp"
+#include "routing/retry/attempt.hpp"
 
 #include <gtest/gtest.h>
 

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "routing/attempt.hpp"
+#include "routing/retry/attempt.hpp"
 
 namespace valkeyxx::routing {
 

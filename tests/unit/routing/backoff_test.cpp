@@ -1,5 +1,5 @@
 // When to try again: delays with jitter, what connections to one node have in common, and the order of its addresses.
-#include "routing/backoff.hpp"
+#include "routing/retry/backoff.hpp"
 
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@
 #include <set>
 #include <vector>
 
-#include "routing/node_dialling.hpp"
+#include "routing/retry/node_dialling.hpp"
 #include "session/address_memory.hpp"
 
 namespace valkeyxx::routing::backoff_test {

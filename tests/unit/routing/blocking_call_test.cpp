@@ -1,5 +1,5 @@
 // What is sent for a command that blocks, at first and each time again.
-#include "routing/blocking_call.hpp"
+#include "routing/blocking/blocking_call.hpp"
 
 #include <gtest/gtest.h>
 

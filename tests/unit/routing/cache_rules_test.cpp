@@ -1,5 +1,5 @@
 // Which replies the configuration allows to be cached.
-#include "routing/cache_rules.hpp"
+#include "routing/caching/cache_rules.hpp"
 
 #include <gtest/gtest.h>
 

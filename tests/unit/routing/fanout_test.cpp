@@ -1,5 +1,5 @@
 // Which commands spread by themselves, and what a command becomes that is taken apart by slot.
-#include "routing/fanout.hpp"
+#include "routing/fanout/fanout.hpp"
 #include "routing/request_text.hpp"
 
 #include <gtest/gtest.h>

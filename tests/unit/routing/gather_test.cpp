@@ -1,5 +1,5 @@
 // How replies of several nodes, and of a command taken apart, become one.
-#include "routing/gather.hpp"
+#include "routing/fanout/gather.hpp"
 #include "routing/request_text.hpp"
 
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
 // A scan while everything moves: whatever happens in the model, no key that was there throughout is missed. A failure
 // prints its seed; VALKEYXX_SCAN_SEEDS=N runs N of them.
-#include "routing/key_scan.hpp"
+#include "routing/scan/key_scan.hpp"
 
 #include <gtest/gtest.h>
 

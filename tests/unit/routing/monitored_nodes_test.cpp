@@ -1,5 +1,5 @@
 // Which nodes a monitor reports of, by its target and the topology.
-#include "routing/monitored_nodes.hpp"
+#include "routing/pubsub/monitored_nodes.hpp"
 
 #include <gtest/gtest.h>
 

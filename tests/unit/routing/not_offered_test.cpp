@@ -1,4 +1,4 @@
-#include "routing/not_offered.hpp"
+#include "routing/retry/not_offered.hpp"
 
 #include <gtest/gtest.h>
 

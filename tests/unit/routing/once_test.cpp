@@ -1,8 +1,8 @@
 // Commands that take effect once: their request, their records, and which of a pipeline go together.
-#include "routing/once_groups.hpp"
-#include "routing/once_records.hpp"
-#include "routing/once_request.hpp"
-#include "routing/once_script.hpp"
+#include "routing/exactly_once/once_groups.hpp"
+#include "routing/exactly_once/once_records.hpp"
+#include "routing/exactly_once/once_request.hpp"
+#include "routing/exactly_once/once_script.hpp"
 
 #include <gtest/gtest.h>
 

@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "routing/attempt.hpp"
-#include "routing/redirect.hpp"
+#include "routing/retry/attempt.hpp"
+#include "routing/retry/redirect.hpp"
 #include "routing/router.hpp"
 
 namespace valkeyxx::routing::own_machine_test {

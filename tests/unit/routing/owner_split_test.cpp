@@ -1,5 +1,5 @@
 // What becomes of a command that names slots of several primaries.
-#include "routing/owner_split.hpp"
+#include "routing/fanout/owner_split.hpp"
 #include "routing/request_text.hpp"
 
 #include <gtest/gtest.h>

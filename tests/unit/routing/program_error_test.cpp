@@ -1,5 +1,5 @@
 // Whose words an error reply is, where a script, a function or a module's command may have chosen them.
-#include "routing/program_error.hpp"
+#include "routing/retry/program_error.hpp"
 
 #include <gtest/gtest.h>
 

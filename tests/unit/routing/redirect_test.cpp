@@ -1,5 +1,5 @@
 // What an error reply says to a router, also if a liar wrote it.
-#include "routing/redirect.hpp"
+#include "routing/retry/redirect.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // What was sent together and has no reply runs again only if nobody can tell.
-#include "routing/repeat_rule.hpp"
+#include "routing/retry/repeat_rule.hpp"
 
 #include <gtest/gtest.h>
 

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "routing/node_snapshot.hpp"
+#include "routing/scan/node_snapshot.hpp"
 #include "support/wire.hpp"
 
 #include <valkeyxx/shard_map.hpp>

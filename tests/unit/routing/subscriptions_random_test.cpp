@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "base/random.hpp"
-#include "routing/subscriptions.hpp"
+#include "routing/pubsub/subscriptions.hpp"
 #include "support/sanitizer.hpp"
 
 #include <valkeyxx/slot.hpp>

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "routing/subscriptions.hpp"
+#include "routing/pubsub/subscriptions.hpp"
 
 #include <valkeyxx/slot.hpp>
 

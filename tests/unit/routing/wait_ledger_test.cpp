@@ -1,5 +1,5 @@
 // When the count of WAIT says nothing about the writes of a client.
-#include "routing/wait_ledger.hpp"
+#include "routing/replication/wait_ledger.hpp"
 
 #include <gtest/gtest.h>
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "command/table.hpp"
-#include "routing/slot_status.hpp"
+#include "routing/caching/slot_status.hpp"
 #include "support/wire.hpp"
 
 #include <valkeyxx/command.hpp>

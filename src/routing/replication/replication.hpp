@@ -1,0 +1,39 @@
+// Which commands replicas get, and which commands ask about that.
+#pragma once
+
+#include "command/table.hpp"
+#include "routing/retry/program_error.hpp"
+#include "routing/retry/repeat_rule.hpp"
+
+#include <valkeyxx/command.hpp>
+#include <valkeyxx/value.hpp>
+
+namespace valkeyxx::routing {
+
+/// Whether the command may change data, so that the server passes something on to its replicas.
+inline bool is_replicated(const command_facts& command) noexcept {
+    const listed_command& info = *command.info;
+    if (command.how == handling::once_script || info.id == command_id::exec) return true;
+    if (command.how == handling::refreshes || command.how == handling::without_keys) return false;
+    return info.has(command_flags::write) || (runs_program(command) && !info.has(command_flags::readonly));
+}
+
+/// Whether a second run is passed on, too. Otherwise it may change nothing, and WAIT after it does not wait for the
+/// effect of the first run.
+inline bool is_replicated_each_time(const command_facts& command) noexcept {
+    const second_run again = second_run_of(command);
+    return again == second_run::overwrites || again == second_run::skipped;
+}
+
+/// For the reply of a once_script: whether the server has found the commands done, and has refused to write their
+/// record anew. WAIT after it counts for nothing.
+inline bool has_not_renewed(reply_view reply) noexcept {
+    return !reply.empty() && reply[0].text() == "2";
+}
+
+/// WAIT and WAITAOF.
+inline bool asks_for_replicas(const command_facts& command) noexcept {
+    return command.info->id == command_id::wait || command.info->id == command_id::waitaof;
+}
+
+}  // namespace valkeyxx::routing

@@ -1,0 +1,51 @@
+#include "routing/replication/wait_ledger.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace valkeyxx::routing {
+
+void wait_ledger::record::replace(writes before, writes after) noexcept {
+    for (writes* const each : {&shared, &ended, &exclusive}) {
+        if (*each == before) *each = after;
+    }
+    not_owner = not_owner && has_writes();
+}
+
+void wait_ledger::wrote(node_id node, bool on_shared_connection) noexcept {
+    if (std::exchange(any_reported_, false)) {
+        for (record& each : nodes_) each.replace(writes::reported, writes::none);
+    }
+    // A replica that has a write has all earlier ones of that server, whatever their connections.
+    record& at = nodes_[node];
+    at.exclusive = on_shared_connection ? writes::none : writes::open;
+    if (on_shared_connection) at.shared = writes::open;
+}
+
+// A later write does not remove this doubt: the new connection may lead to another server, or to a restarted one.
+void wait_ledger::connection_ended(node_id node) noexcept {
+    record& at = nodes_[node];
+    at.ended = std::max(at.ended, std::exchange(at.shared, writes::none));
+}
+
+std::vector<node_id> wait_ledger::former_owners() const {
+    std::vector<node_id> all;
+    for (std::size_t node = 0; node < nodes_.size(); ++node) {
+        if (nodes_[node].not_owner) all.push_back(static_cast<node_id>(node));
+    }
+    return all;
+}
+
+auto wait_ledger::doubt_at(node_id node, ticket begun, bool own_exclusive) const noexcept -> doubt {
+    const record& at = nodes_[node];
+    if (at.ended != writes::none) return doubt::reconnected;
+    if (at.exclusive != writes::none && (own_exclusive || at.shared != writes::open)) return doubt::other_connection;
+    return at.retried_at > begun ? doubt::retried : doubt::none;
+}
+
+void wait_ledger::reported(node_id node) noexcept {
+    nodes_[node].replace(writes::open, writes::reported);
+    any_reported_ = true;
+}
+
+}  // namespace valkeyxx::routing

@@ -1,0 +1,324 @@
+#include "routing/retry/attempt.hpp"
+
+#include <algorithm>
+#include <limits>
+
+#include "routing/retry/backoff.hpp"
+
+namespace valkeyxx::routing {
+namespace {
+
+// A topology from before a migration leads to two redirects, and one from before several changes perhaps to three. If
+// there are more, the nodes disagree about the slot, and it is useless to send the command again before they agree.
+constexpr std::int32_t redirects_at_once = 4;
+
+// A server closes a connection that sends more than its limit, or to which it would have to send more than its limit,
+// and all commands on that connection are lost. It also closes connections for reasons that have nothing to do with a
+// command. So a command only counts as the reason if it was on several such connections in a row, on which other
+// commands were answered. A command above the lowest possible limit is suspected at once.
+constexpr std::uint8_t cuts_of_a_suspect = 2;
+
+bool tries_again(const retry_policy& policy, retry_on after) noexcept {
+    return (policy.retries & after) == after;
+}
+
+duration pause_before(int retry, duration last, duration longest, const retry_policy& policy, base::random& dice) {
+    using namespace std::chrono_literals;
+    if (policy.pause_before == nullptr) {
+        return pause_after(retry, last, policy.first_delay, longest, policy.pauses, dice);
+    }
+    return std::clamp<std::chrono::milliseconds>((*policy.pause_before)(retry), 1ms, 24h);
+}
+
+step finish(verdict how, bool refresh = false) noexcept {
+    return {.act = action::finish, .how = how, .refresh = refresh};
+}
+
+}  // namespace
+
+step attempt::start_over(router& routes, const retry_policy& policy) noexcept {
+    so_far_.whole = false;
+    if (!so_far_.over) {
+        so_far_.over = true;
+        return start(routes, policy);
+    }
+    step s = back_off(false, routes, policy);
+    s.alone = true;
+    return s;
+}
+
+step attempt::start_elsewhere(router& routes, const retry_policy& policy) noexcept {
+    if (subject_.pinned != no_node) {
+        so_far_.at_named = subject_.by_reader && subject_.pinned == routes.only_reader();
+        step s = sent_to(at_ = subject_.pinned);
+        s.reading = subject_.by_reader;
+        return s;
+    }
+    if (subject_.shard != no_node) {
+        at_ = routes.head_of(subject_.shard);
+        return at_ != no_node ? sent_to(at_) : finish(verdict::nowhere);
+    }
+    if (subject_.reads && routes.only_reader() != no_node) {
+        so_far_.at_named = true;
+        step s = sent_to(at_ = routes.only_reader());
+        s.reading = true;
+        return s;
+    }
+    switch (subject_.route) {
+        case key_route::cross_slot:
+            return finish(verdict::cross_slot);
+        case key_route::named_node:
+            at_ = routes.implied_node();
+            if (at_ == no_node) return finish(verdict::no_target);
+            break;
+        case key_route::any:
+        case key_route::owners:  // where it is not taken apart, any node can refuse it
+            at_ = subject_.any_will_do ? routes.random_primary() : routes.default_node();
+            break;
+        case key_route::slot:
+        case key_route::unlisted:
+            at_ = subject_.reads ? routes.reader(subject_.slot, readers(policy)) : routes.primary(subject_.slot);
+            so_far_.reading = at_ != no_node && routes.is_replica(at_);
+            break;
+    }
+    if (at_ != no_node) {
+        step s = sent_to(at_);
+        s.reading = so_far_.reading;
+        return s;
+    }
+    // No node is known to serve it. The wait ends early if a topology arrives; the delay is only an upper limit.
+    return {.act = action::wait, .refresh = true, .delay = policy.max_delay};
+}
+
+read_from attempt::readers(const retry_policy& policy) const noexcept {
+    const read_from how = subject_.policy != read_from::primary ? subject_.policy : policy.reads;
+    return subject_.by_replica ? with_replicas(how) : how;
+}
+
+// The next command for the slot goes to the right node all the same.
+step attempt::refuse_redirect(const redirect& r, router& routes) const {
+    const bool moved = r.kind == rejection::moved;
+    if (moved && r.target) {
+        const node_id node = routes.named(*r.target, at_);
+        if (node != no_node && node != at_ && routes.primary(r.slot) != node) routes.moved(r.slot, node);
+    }
+    return finish(verdict::refused, moved);
+}
+
+// The only node for the command has become a replica. If the router does not know this yet, later commands would fail
+// there, too.
+step attempt::refuse_replica(const endpoint* primary, router& routes, const retry_policy& policy) const {
+    if (!routes.is_primary(at_)) return finish(verdict::refused);
+    const node_id node = policy.follow_redirect && primary != nullptr ? routes.named(*primary, at_) : no_node;
+    if (node == no_node || node == at_) return finish(verdict::refused, true);
+    routes.redirected(node);
+    return finish(verdict::refused);
+}
+
+step attempt::follow(bool ask, const endpoint* target, router& routes, const retry_policy& policy) {
+    if (++so_far_.redirects > policy.max_redirects) return finish(verdict::too_many_redirects, true);
+    if (target == nullptr) return back_off(true, routes, policy);
+    const node_id node = routes.named(*target, at_);
+    if (node == no_node) return back_off(true, routes, policy);
+    // A replica redirects commands for slots that its shard does not serve. As a primary, the same node may well serve
+    // them.
+    if (!ask && node == at_ && !so_far_.reading)
+        return back_off(true, routes, policy);  // it names itself: its view is changing, so the client waits
+    // If the router knows this already, the command was sent before the change, or its keys were guessed.
+    const bool news = !ask && routes.primary(subject_.slot) != node;
+    if (news) routes.moved(subject_.slot, node);
+    so_far_.reading = false;
+    if (so_far_.redirects > redirects_at_once) return back_off(true, routes, policy);
+    at_ = node;
+    step s = sent_to(node);
+    s.asking = so_far_.asking = ask;
+    s.refresh = news;
+    return s;
+}
+
+// The server has become a replica: a failover without a cluster.
+step attempt::redirected(const endpoint* target, router& routes, const retry_policy& policy) {
+    if (!policy.follow_redirect || target == nullptr) return back_off(true, routes, policy);
+    if (++so_far_.redirects > policy.max_redirects) return finish(verdict::too_many_redirects, true);
+    const node_id node = routes.named(*target, at_);
+    if (node == no_node || node == at_) return back_off(true, routes, policy);
+    routes.redirected(node);
+    // Two servers that redirect to each other are in the middle of a failover.
+    if (so_far_.redirects > 1) return back_off(true, routes, policy);
+    at_ = node;
+    return sent_to(node);
+}
+
+step attempt::back_off(bool refresh, router& routes, const retry_policy& policy, duration longest) noexcept {
+    so_far_.whole = false;
+    if (++so_far_.retries > policy.max_retries) return finish(verdict::exhausted, refresh);
+    if (subject_.route == key_route::any && subject_.pinned == no_node) routes.replace_default_node(at_);
+    so_far_.last_delay = pause_before(so_far_.retries, so_far_.last_delay, longest, policy, routes.random());
+    return {.act = action::wait, .refresh = refresh, .delay = so_far_.last_delay};
+}
+
+// A replica cannot answer at the moment, but another node of the shard can, without a wait. This happens at most once
+// for each replica, since it is not chosen again before it has recovered.
+step attempt::read_elsewhere(router& routes, const retry_policy& policy) noexcept {
+    routes.set_health(at_, health::silent);
+    if (++so_far_.retries > policy.max_retries) return finish(verdict::exhausted);
+    return start_elsewhere(routes, policy);
+}
+
+step attempt::on_error(const redirect& r, router& routes, const retry_policy& policy) {
+    so_far_.split = r.kind == rejection::try_again;
+    if (policy.one_server && r.by_cluster()) {
+        return finish(verdict::of_a_cluster);
+    }
+    if (r.kind == rejection::no_script && subject_.has_script) {
+        if (so_far_.whole) return finish(verdict::reply);  // this error comes from the script itself
+        // The scripts were flushed. The command did not run, and the node has no problem.
+        if (++so_far_.retries > policy.max_retries) return finish(verdict::exhausted);
+        step s = sent_to(at_);
+        s.reading = so_far_.reading || subject_.by_reader;
+        s.asking = so_far_.asking;
+        s.lost_script = true;
+        return s;
+    }
+    if (r.kind == rejection::none) return finish(verdict::reply);
+    if (so_far_.from_now) return r.by_cluster() ? refuse_redirect(r, routes) : finish(verdict::refused, true);
+    if (r.kind == rejection::redirect && r.of_read &&
+        routes.reads_where_named(at_, r.target ? routes.named(*r.target, at_) : no_node)) {
+        subject_.reads = so_far_.at_named = true;
+        straight_ = false;
+        step s = sent_to(at_);
+        s.reading = true;
+        return s;
+    }
+    if (subject_.pinned != no_node && r.kind == rejection::redirect) {
+        return refuse_replica(r.target ? &*r.target : nullptr, routes, policy);
+    }
+    if (subject_.pinned != no_node || !tries_again(policy, retry_needs(r.kind))) return finish(verdict::refused);
+    switch (r.kind) {
+        case rejection::none:
+        case rejection::no_script:
+            return finish(verdict::refused);
+        case rejection::moved:
+        case rejection::ask:
+            if (subject_.shard != no_node) return finish(verdict::refused, true);  // it is not routed by its keys
+            if (subject_.no_redirects) return refuse_redirect(r, routes);
+            if (r.target) {
+                // Nearly always, this is the known slot. If the keys were guessed, the server knows better.
+                subject_.route = key_route::slot;
+                subject_.slot = r.slot;
+            }
+            return follow(r.kind == rejection::ask, r.target ? &*r.target : nullptr, routes, policy);
+        // A migration has split the keys of the command, which is temporary. The earlier redirects do not count: during
+        // a migration, each attempt follows the same ASK again.
+        case rejection::try_again: {
+            so_far_.redirects = 0;
+            step s = back_off(false, routes, policy);
+            s.alone = true;  // commands with one key continue during the migration
+            return s;
+        }
+        // The node is still loading its data, which is temporary, too.
+        case rejection::loading:
+            so_far_.redirects = 0;
+            if (so_far_.reading) return read_elsewhere(routes, policy);
+            return back_off(false, routes, policy, policy.max_patience);
+        case rejection::no_replicas:
+        case rejection::busy:
+        case rejection::no_resources:
+            so_far_.redirects = 0;
+            return back_off(false, routes, policy, policy.max_patience);
+        case rejection::redirect:
+            return redirected(r.target ? &*r.target : nullptr, routes, policy);
+        // The topology is older than a failover, or a failover is in progress.
+        case rejection::unblocked:
+        case rejection::cluster_down:
+        case rejection::master_down:
+        case rejection::read_only:
+            so_far_.redirects = 0;
+            if (so_far_.reading) return read_elsewhere(routes, policy);
+            return back_off(true, routes, policy);
+    }
+    return finish(verdict::reply);
+}
+
+bool attempt::note_cut(const loss& how) noexcept {
+    if (how.no_way) {  // the server was shutting down, or is still down
+        so_far_.cuts = 0;
+        so_far_.apart = false;
+    }
+    if (how.cut_off && how.served) {
+        if (!ends_connections()) ++so_far_.cuts;  // a persistent command may go on for very long
+        so_far_.apart = so_far_.cuts >= (how.bytes >= least_request_limit ? 1 : cuts_of_a_suspect);
+    } else if (how.cut_off) {  // possibly by a proxy that has no server
+        so_far_.cuts = 1;
+        so_far_.apart = false;
+    }
+    if (so_far_.apart) straight_ = false;
+    return ends_connections();
+}
+
+bool attempt::may_go_elsewhere(const router& routes, const retry_policy& policy) const noexcept {
+    return subject_.pinned == no_node && subject_.repeatable && routes.only_reader() == no_node &&
+           so_far_.retries < policy.max_retries && tries_again(policy, retry_on::connection);
+}
+
+step attempt::on_lost(const loss& how, router& routes, const retry_policy& policy) {
+    so_far_.may_have_run = so_far_.may_have_run || how.sent;
+    so_far_.split = false;
+    const bool to_blame = note_cut(how);
+    if (how.sent && !(subject_.repeatable && how.repeatable)) return finish(verdict::lost);
+    if (to_blame && !subject_.persistent) return finish(verdict::ends_connections);
+    if (subject_.pinned != no_node) return finish(how.sent ? verdict::lost : verdict::nowhere);
+    if (how.by_client && !how.sent) {
+        // The node is as good as before, also as the default node.
+        if (subject_.route == key_route::any)
+            return {.act = action::wait, .refresh = true, .delay = policy.first_delay};
+        --so_far_.retries;  // nothing has failed, so the next attempt is no retry
+    }
+    if (!tries_again(policy, retry_on::connection)) return finish(how.sent ? verdict::lost : verdict::exhausted);
+    so_far_.redirects = 0;
+    if (so_far_.reading) return read_elsewhere(routes, policy);
+    // The previous node has refused the credentials, and this one cannot be reached.
+    if (!how.sent && was_shut_out() && all_have_been_tried(routes)) return finish(verdict::shut_out, true);
+    step s = back_off(true, routes, policy);
+    s.late = s.act == action::wait && how.sent && how.on_its_way;
+    return s;
+}
+
+// Tries the other nodes that may run the command, once each: the one that serves the slot now, or any other node for a
+// command without a slot.
+step attempt::on_shut_out(router& routes, const retry_policy& policy) {
+    // The named replica answers reads only after READONLY, which the user may not run. The primary does not need it. A
+    // scan asks the replica once more, and follows its REDIRECT.
+    if (so_far_.at_named) {
+        so_far_.at_named = false;
+        routes.read_by_policy();
+        subject_.by_reader = false;
+        if (subject_.pinned != no_node) return sent_to(at_);
+    }
+    if (subject_.pinned != no_node) return finish(verdict::shut_out);
+    if (so_far_.reading) return read_elsewhere(routes, policy);
+    node_id next = no_node;
+    if (subject_.shard != no_node) {
+        next = routes.head_of(subject_.shard);
+    } else if (has_slot()) {
+        next = routes.primary(subject_.slot);
+    } else {
+        routes.replace_default_node(at_);
+        next = routes.default_node();
+    }
+    if (all_have_been_tried(routes) || next == at_) return finish(verdict::shut_out);
+    step s = back_off(false, routes, policy);
+    s.alone = true;
+    return s;
+}
+
+// Counts one more refusal.
+bool attempt::all_have_been_tried(const router& routes) {
+    // If one of several nodes takes the commands (sentinels), each of the others may be the next one.
+    const auto heads = routes.primaries().size();
+    const bool anywhere = subject_.shard == no_node && !has_slot() && heads > 1;
+    const auto candidates = anywhere ? heads : routes.members().size();
+    return ++so_far_.shut_out >= std::min<std::size_t>(candidates, std::numeric_limits<std::uint8_t>::max());
+}
+
+}  // namespace valkeyxx::routing

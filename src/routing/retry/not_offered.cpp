@@ -1,0 +1,16 @@
+#include "routing/retry/not_offered.hpp"
+
+#include <algorithm>
+#include <string>
+
+namespace valkeyxx::routing {
+
+bool is_not_offered(const error& why, std::string_view command) {
+    if (!(why == errc::server_error)) return false;
+    const std::string& text = why.text();
+    if (why.server_code() != "NOPERM" && text.find("unknown command") == std::string::npos) return false;
+    const auto same = [](char a, char b) { return (a | 0x20) == (b | 0x20); };
+    return std::search(text.begin(), text.end(), command.begin(), command.end(), same) != text.end() || command.empty();
+}
+
+}  // namespace valkeyxx::routing

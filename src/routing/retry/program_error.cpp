@@ -1,0 +1,76 @@
+#include "routing/retry/program_error.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "command/table.hpp"
+
+#include <valkeyxx/slot.hpp>
+
+namespace valkeyxx::routing {
+namespace {
+
+using namespace std::string_view_literals;
+
+// Complete errors of Valkey up to 9.1 and of Redis since 5. Commands inside a program never get them, but others, such
+// as "Script attempted to access a non local key".
+constexpr std::array before_it_starts{
+    "TRYAGAIN Multiple keys request during rehashing of slot"sv,
+    "CLUSTERDOWN Hash slot not served"sv,
+    "CLUSTERDOWN The cluster is down"sv,
+    "CLUSTERDOWN The cluster is down and only accepts read commands"sv,
+    "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'."sv,
+    "MASTERDOWN Link with MASTER is down and slave-serve-stale-data is set to 'no'."sv,
+    "MASTERDOWN Link with MASTER is down, replica-serve-stale-data is set to 'no' and 'allow-stale' flag is not set on the script."sv,
+    "READONLY Can not run script with write flag on readonly replica"sv,
+    "NOSCRIPT No matching script."sv,
+    "NOSCRIPT No matching script. Please use EVAL."sv,
+};
+
+// The beginnings of errors that commands inside a program may get. Newer servers append the name of the script.
+constexpr std::array also_inside{
+    "READONLY You can't write against a read only "sv,
+    "NOREPLICAS Not enough good "sv,
+};
+
+// "LOADING Valkey is loading the dataset in memory": the text contains the name of the server.
+bool is_loading(std::string_view error) noexcept {
+    return error.starts_with("LOADING "sv) && error.ends_with(" is loading the dataset in memory"sv);
+}
+
+// Whether the error is a redirect in the exact form of a server: nothing follows the target.
+bool is_redirect(std::string_view error, const redirect& read, std::uint16_t slot) noexcept {
+    const auto words = std::count(error.begin(), error.end(), ' ') + 1;
+    if (read.kind == rejection::redirect) return words == 2 && read.target;
+    if (read.kind != rejection::moved && read.kind != rejection::ask) return false;
+    return words == 3 && read.target && (slot >= slot_count || read.slot == slot);
+}
+
+}  // namespace
+
+bool runs_program(const command_facts& command) noexcept {
+    switch (command.info->id) {
+        case command_id::eval:
+        case command_id::eval_ro:
+        case command_id::evalsha:
+        case command_id::evalsha_ro:
+        case command_id::fcall:
+        case command_id::fcall_ro:
+        case command_id::raw:  // not in the command table, so it may belong to a module
+            return true;
+        default:
+            return command.info->has(command_flags::module);
+    }
+}
+
+redirect read_program_error(std::string_view error, std::uint16_t slot, bool harmless) {
+    const redirect read = read_redirect(error);
+    const bool by_server =
+        std::find(before_it_starts.begin(), before_it_starts.end(), error) != before_it_starts.end() ||
+        is_loading(error) || is_redirect(error, read, slot);
+    const bool passed_on = harmless && std::any_of(also_inside.begin(), also_inside.end(),
+                                                   [=](std::string_view words) { return error.starts_with(words); });
+    return by_server || passed_on ? read : redirect{};
+}
+
+}  // namespace valkeyxx::routing

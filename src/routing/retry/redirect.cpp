@@ -1,0 +1,137 @@
+#include "routing/retry/redirect.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <utility>
+
+#include <valkeyxx/slot.hpp>
+
+namespace valkeyxx::routing {
+namespace {
+
+using namespace std::string_view_literals;
+
+constexpr std::array<std::pair<std::string_view, rejection>, 11> rejections{{
+    {"MOVED"sv, rejection::moved},
+    {"ASK"sv, rejection::ask},
+    {"TRYAGAIN"sv, rejection::try_again},
+    {"CLUSTERDOWN"sv, rejection::cluster_down},
+    {"LOADING"sv, rejection::loading},
+    {"MASTERDOWN"sv, rejection::master_down},
+    {"READONLY"sv, rejection::read_only},
+    {"REDIRECT"sv, rejection::redirect},
+    {"NOREPLICAS"sv, rejection::no_replicas},
+    {"UNBLOCKED"sv, rejection::unblocked},
+    {"NOSCRIPT"sv, rejection::no_script},
+}};
+
+// Removes the next word from the front of `text` and returns it. Words are separated by spaces.
+std::string_view take_word(std::string_view& text) {
+    const auto n = std::min(text.find(' '), text.size());
+    const auto word = text.substr(0, n);
+    text.remove_prefix(std::min(n + 1, text.size()));
+    return word;
+}
+
+constexpr std::size_t longest_host = 255;  // the limit of DNS; longer ones are not stored
+
+// A node sends "?" if it does not know the address of the other node. This cannot be used.
+std::optional<endpoint> usable(std::optional<endpoint> target) {
+    if (target && (target->host == "?" || target->host.size() > longest_host)) return std::nullopt;
+    return target;
+}
+
+}  // namespace
+
+redirect read_redirect(std::string_view error) {
+    redirect r;
+    // EXEC adds this prefix: nothing of the transaction has run, and the reason follows.
+    constexpr auto discarded = "EXECABORT Transaction discarded because of: "sv;
+    if (error.starts_with(discarded)) error.remove_prefix(discarded.size());
+    const auto word = take_word(error);
+    const auto found = std::find_if(rejections.begin(), rejections.end(), [&](auto& e) { return e.first == word; });
+    if (found == rejections.end()) return r;
+    r.kind = found->second;
+    // If another client has ended the wait (CLIENT UNBLOCK ... ERROR), the error is the result of the command.
+    // Otherwise the node has become a replica.
+    if (r.kind == rejection::unblocked && error.starts_with("client unblocked via")) r.kind = rejection::none;
+    if (r.kind == rejection::redirect) r.target = usable(parse_endpoint(take_word(error)));
+    if (r.kind != rejection::moved && r.kind != rejection::ask) return r;
+
+    const auto digits = take_word(error);
+    const auto [end, failure] = std::from_chars(digits.data(), digits.data() + digits.size(), r.slot);
+    if (failure != std::errc{} || end != digits.data() + digits.size() || r.slot >= slot_count) {
+        r.slot = 0;
+        return r;
+    }
+    r.target = usable(parse_endpoint(take_word(error)));
+    return r;
+}
+
+rejection read_condition(std::string_view error) noexcept {
+    constexpr auto discarded = "EXECABORT Transaction discarded because of: "sv;
+    if (error.starts_with(discarded)) error.remove_prefix(discarded.size());
+    if (error.starts_with("BUSY ")) return rejection::busy;
+    return error.starts_with("OOM ") || error.starts_with("MISCONF ") ? rejection::no_resources : rejection::none;
+}
+
+retry_on retry_needs(rejection kind) noexcept {
+    switch (kind) {
+        case rejection::try_again:
+        case rejection::cluster_down:
+        case rejection::master_down:
+        case rejection::read_only:
+        case rejection::unblocked:
+            return retry_on::topology;
+        case rejection::loading:
+        case rejection::no_replicas:
+            return retry_on::not_ready;
+        case rejection::busy:
+            return retry_on::busy;
+        case rejection::no_resources:
+            return retry_on::resources;
+        case rejection::none:
+        case rejection::moved:
+        case rejection::ask:
+        case rejection::redirect:
+        case rejection::no_script:
+            return retry_on::nothing;
+    }
+    return retry_on::nothing;
+}
+
+bool is_waited_out(const error& why, retry_on retries) {
+    const auto contain = [retries](retry_on needed) { return (retries & needed) == needed; };
+    if (why == errc::connection_lost || why == errc::cannot_connect) return contain(retry_on::connection);
+    if (why != errc::server_error) return false;
+    rejection kind = read_redirect(why.text()).kind;
+    if (kind == rejection::none) kind = read_condition(why.text());
+    return kind != rejection::none && kind != rejection::no_script && contain(retry_needs(kind));
+}
+
+bool passes_by_itself(const error& why) {
+    switch (why.which()) {
+        case errc::transaction_conflict:
+        case errc::connection_lost:
+        case errc::cannot_connect:
+            return true;
+        case errc::server_error: {
+            const auto kind = read_redirect(why.text()).kind;
+            return kind != rejection::none && kind != rejection::no_script;
+        }
+        default:
+            return false;
+    }
+}
+
+bool may_confirm_later(const error& why) {
+    return passes_by_itself(why) ||
+           (why == errc::server_error && why.text().starts_with("ERR WAIT cannot be used with replica instances"));
+}
+
+bool may_answer_later(const error& why) {
+    return why.server_code() == "BUSY" || passes_by_itself(why);
+}
+
+}  // namespace valkeyxx::routing
