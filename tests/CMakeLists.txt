@@ -160,8 +160,9 @@ if(TARGET valkeyxx_cli)
   valkeyxx_test_entry(integration.demo integration 600 valkeyxx_demo)
 endif()
 if(TARGET unit_cli)
-  foreach(part bench_schedule command_line command_reader command_role csv familiar_words input_encoding key_output
-          line_doubt node_choice reported_address server_choice show signal_wait text)
+  foreach(part bench/bench_schedule common/signal_wait connection/node_choice options/familiar_words
+          options/server_choice output/csv output/show output/text pipe/command_line pipe/command_reader
+          pipe/command_role pipe/input_encoding pipe/line_doubt scan/key_output topology/reported_address)
     target_sources(unit_cli PRIVATE ${PROJECT_SOURCE_DIR}/tools/valkeyxx_cli/${part}.cpp)
   endforeach()
   target_include_directories(unit_cli PRIVATE ${PROJECT_SOURCE_DIR}/tools)

@@ -5,7 +5,7 @@ if(NOT TARGET valkeyxx_fixtures)
   add_subdirectory(${PROJECT_SOURCE_DIR}/tests/support ${PROJECT_BINARY_DIR}/tests/support)
 endif()
 
-file(GLOB cli_sources CONFIGURE_DEPENDS valkeyxx_cli/*.cpp)
+file(GLOB_RECURSE cli_sources CONFIGURE_DEPENDS valkeyxx_cli/*.cpp)
 add_executable(valkeyxx_cli ${cli_sources})
 set_target_properties(valkeyxx_cli PROPERTIES OUTPUT_NAME valkeyxx)
 target_include_directories(valkeyxx_cli PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})

@@ -13,18 +13,18 @@
 
 #include <valkeyxx/version.hpp>
 
-#include "valkeyxx_cli/bench.hpp"
-#include "valkeyxx_cli/exec.hpp"
-#include "valkeyxx_cli/familiar_words.hpp"
-#include "valkeyxx_cli/misplaced_url.hpp"
-#include "valkeyxx_cli/monitor.hpp"
-#include "valkeyxx_cli/pipe.hpp"
-#include "valkeyxx_cli/playground.hpp"
-#include "valkeyxx_cli/pubsub.hpp"
-#include "valkeyxx_cli/scan.hpp"
-#include "valkeyxx_cli/sentinel.hpp"
-#include "valkeyxx_cli/text.hpp"
-#include "valkeyxx_cli/topology.hpp"
+#include "valkeyxx_cli/bench/bench.hpp"
+#include "valkeyxx_cli/exec/exec.hpp"
+#include "valkeyxx_cli/monitor/monitor.hpp"
+#include "valkeyxx_cli/options/familiar_words.hpp"
+#include "valkeyxx_cli/options/misplaced_url.hpp"
+#include "valkeyxx_cli/output/text.hpp"
+#include "valkeyxx_cli/pipe/pipe.hpp"
+#include "valkeyxx_cli/playground/playground.hpp"
+#include "valkeyxx_cli/pubsub/pubsub.hpp"
+#include "valkeyxx_cli/scan/scan.hpp"
+#include "valkeyxx_cli/sentinel/sentinel.hpp"
+#include "valkeyxx_cli/topology/topology.hpp"
 
 namespace {
 

@@ -7,7 +7,7 @@
 #include <CLI/Error.hpp>
 
 #include "unit/config/url_reading.hpp"
-#include "valkeyxx_cli/server_choice.hpp"
+#include "valkeyxx_cli/options/server_choice.hpp"
 
 namespace valkeyxx::testing::server_choice_test {
 

@@ -1,0 +1,145 @@
+// Commands of other clients as lines.
+#include "valkeyxx_cli/monitor/monitor.hpp"
+
+#include <chrono>
+#include <string_view>
+#include <utility>
+
+#include <CLI/Config.hpp>
+#include <CLI/Formatter.hpp>
+
+#include "valkeyxx_cli/common/signal_wait.hpp"
+#include "valkeyxx_cli/connection/connect.hpp"
+#include "valkeyxx_cli/connection/node_choice.hpp"
+#include "valkeyxx_cli/connection/time_limit.hpp"
+#include "valkeyxx_cli/output/date.hpp"
+#include "valkeyxx_cli/output/show.hpp"
+#include "valkeyxx_cli/output/text.hpp"
+
+namespace valkeyxx::cli {
+
+namespace {
+
+constexpr std::chrono::milliseconds signals_are_looked_for_every{100};
+constexpr std::size_t most_at_once = 65'536;  // bytes of output, before signals are looked for
+constexpr std::size_t most_waiting = 100'000;
+
+std::string json_of(const monitored_command& c) {
+    std::string line = R"({"event":")" + std::string{to_string(c.what)} + '"';
+    if (!c.node.host.empty()) line += R"(,"node":)" + json_text(c.node.text());
+    if (c.is_command()) {
+        line += R"(,"time":)" + date_of(c.time) + R"(,"database":)" + std::to_string(c.database) + R"(,"client":)" +
+                json_text(c.client) + R"(,"command":[)";
+        for (std::size_t i = 0; i < c.words.size(); ++i) line += (i == 0 ? "" : ",") + json_text(c.words[i]);
+        line += "]";
+    }
+    if (!c.reason.empty()) line += R"(,"reason":)" + json_text(c.reason);
+    const bool of_gap = c.what == monitor_event::gap_began || c.what == monitor_event::gap;
+    if (of_gap) line += R"(,"from":)" + date_of(c.from);
+    if (c.what == monitor_event::gap) line += R"(,"to":)" + date_of(c.to);
+    return line + "}\n";
+}
+
+// As valkey-cli has it, behind the node.
+std::string line_of(const monitored_command& c) {
+    std::string line = c.node.text() + " " + date_of(c.time) + " [" + std::to_string(c.database) + " " + c.client + "]";
+    for (const std::string& word : c.words) line += " " + quoted_text(word);
+    return line + "\n";
+}
+
+std::string sentence_of(const monitored_command& c) {
+    const std::string node = c.node.text() + ": ";
+    switch (c.what) {
+        case monitor_event::gap_began:
+            return node + "the connection was lost";
+        case monitor_event::gap:
+            return node + "connected again; the commands of " +
+                   std::to_string(std::chrono::duration_cast<std::chrono::milliseconds>(c.to - c.from).count()) +
+                   " ms are missing";
+        case monitor_event::refused:
+            return node + c.reason;
+        default:
+            return node + std::string{to_string(c.what)};
+    }
+}
+
+}  // namespace
+
+monitoring::monitoring(CLI::App& program)
+    : app_{*program.add_subcommand("monitor", "Print the commands that the servers run for all their clients")} {
+    connection_.add_cluster(app_, "Time limit for connecting, such as 250ms or 5s (default: 5s)");
+    auto* named = app_.add_option("--node", nodes_, "Only this node; can be given several times")
+                      ->type_name("HOST:PORT")
+                      ->expected(1)
+                      ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll)
+                      ->check(CLI::Validator{check_endpoint, "", "address"});
+    auto* primaries = app_.add_flag("--all-primaries", all_primaries_, "Only primaries")->excludes(named);
+    app_.add_flag("--all-replicas", all_replicas_, "Only replicas")->excludes(named)->excludes(primaries);
+    app_.add_flag("--json", json_, "Print commands and events as lines of JSON");
+    app_.add_option("--count", count_, "Exit after this many commands")->type_name("N")->check(CLI::PositiveNumber);
+    app_.footer(
+        "Prints one line for each command until Ctrl-C: the node, the time, the database, the client, and the command "
+        "with its arguments. MONITOR slows the servers down. Events, such as lost connections, go to stderr; with "
+        "--json, all go to stdout.\n"
+        "Example: valkeyxx monitor --url valkey://127.0.0.1:7000 --all-primaries");
+}
+
+target monitoring::chosen_target() const {
+    if (all_primaries_) return on_all_primaries();
+    if (all_replicas_) return on_all_replicas();
+    if (nodes_.empty()) return on_all_nodes();
+    std::vector<endpoint> named;
+    named.reserve(nodes_.size());
+    for (const std::string& node : nodes_) named.push_back(*parse_endpoint(node));
+    return on(std::move(named));
+}
+
+void monitoring::print(const monitored_command& c, std::string& lines) const {
+    if (json_) {
+        lines += json_of(c);
+    } else if (c.is_command()) {
+        lines += line_of(c);
+    } else if (c.what != monitor_event::started) {
+        complain(sentence_of(c));
+    }
+}
+
+void monitoring::report_dropped(std::uint64_t count, std::string& lines) const {
+    if (json_) {
+        lines += R"({"event":"dropped","count":)" + std::to_string(count) + "}\n";
+    } else {
+        complain(std::to_string(count) + " commands are left out: they come faster than they can be printed");
+    }
+}
+
+int monitoring::run() const {
+    const auto settings = connection_.settings();
+    const time_limit limit{settings.command_timeout};
+    client nodes = connected(settings).take();
+    signal_wait signals;  // until here, a signal ends the program at once
+    // A server would keep what is not read, without a limit: so it is read, and dropped where the output is too slow.
+    auto feed = nodes.command_monitor(chosen_target(), {.max_messages = most_waiting});
+    int exit_code = 0;
+    if (const auto ready = feed.ready(limit.left()); !ready) {
+        if (feed.statistics().live == 0) throw exception{ready.error()};
+        complain(ready.error().message());
+        exit_code = 1;
+    }
+    std::size_t left = count_;
+    std::uint64_t dropped = 0;
+    do {
+        std::string lines;
+        for (auto c = feed.next(signals_are_looked_for_every); c; c = feed.try_next()) {
+            print(*c, lines);
+            if (c->is_command() && count_ != 0 && --left == 0) break;
+            if (lines.size() > most_at_once) break;
+        }
+        const auto all_dropped = feed.statistics().dropped;
+        if (all_dropped != dropped) report_dropped(all_dropped - std::exchange(dropped, all_dropped), lines);
+        write_result(lines);
+        if (count_ != 0 && left == 0) return exit_code;
+    } while (signals.wait(signal_wait::clock::now()) != signal_wait::reason::signal);
+    return exit_code;
+}
+
+}  // namespace valkeyxx::cli

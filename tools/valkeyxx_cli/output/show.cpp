@@ -1,0 +1,116 @@
+// Which replies are reports, and writing to stdout.
+#include "valkeyxx_cli/output/show.hpp"
+
+#include <fcntl.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <system_error>
+
+#include <valkeyxx/print.hpp>
+
+#include "valkeyxx_cli/common/same_word.hpp"
+#include "valkeyxx_cli/common/signal_wait.hpp"
+#include "valkeyxx_cli/output/csv.hpp"
+#include "valkeyxx_cli/output/text.hpp"
+
+namespace valkeyxx::cli {
+
+namespace {
+
+struct report {
+    std::string_view command;
+    std::string_view subcommand;  // empty: any subcommand
+};
+
+constexpr std::array reports{
+    report{"INFO", ""},          report{"LOLWUT", ""},
+    report{"CLUSTER", "INFO"},   report{"CLUSTER", "NODES"},
+    report{"CLIENT", "INFO"},    report{"CLIENT", "LIST"},
+    report{"MEMORY", "DOCTOR"},  report{"MEMORY", "MALLOC-STATS"},
+    report{"LATENCY", "DOCTOR"}, report{"LATENCY", "GRAPH"},
+    report{"DEBUG", "HTSTATS"},  report{"DEBUG", "HTSTATS-KEY"},
+};
+
+bool is_report(std::span<const std::string_view> words) {
+    return std::any_of(reports.begin(), reports.end(), [words](const report& r) {
+        return same_word(words[0], r.command) &&
+               (r.subcommand.empty() || (words.size() > 1 && same_word(words[1], r.subcommand)));
+    });
+}
+
+// Writes to stdout without waiting for the reader of a pipe or socket: while write() waits, signals that signal_wait
+// blocks have no effect.
+class stdout_writer {
+  public:
+    stdout_writer() {
+        struct stat facts {};
+        if (::fstat(STDOUT_FILENO, &facts) != 0) return;
+        is_socket_ = S_ISSOCK(facts.st_mode);
+        if (!S_ISFIFO(facts.st_mode)) return;
+        // O_NONBLOCK on stdout itself would also apply to other programs that write to the pipe.
+        const int own = ::open("/proc/self/fd/1", O_WRONLY | O_NONBLOCK | O_CLOEXEC);
+        if (own >= 0) fd_ = own;
+    }
+
+    [[nodiscard]] int descriptor() const noexcept { return fd_; }
+    /// As write(2). EAGAIN: there is no room.
+    [[nodiscard]] ssize_t write(std::string_view text) const noexcept {
+        return is_socket_ ? ::send(fd_, text.data(), text.size(), MSG_DONTWAIT)
+                          : ::write(fd_, text.data(), text.size());
+    }
+
+  private:
+    int fd_ = STDOUT_FILENO;
+    bool is_socket_ = false;
+};
+
+}  // namespace
+
+format default_format() {
+    return ::isatty(STDOUT_FILENO) != 0 ? format::terminal : format::raw;
+}
+
+std::string shown(reply_view reply, std::span<const std::string_view> words, format how, std::string_view delimiter) {
+    if (how == format::json) return to_json(reply) + "\n";
+    if (how == format::csv) return to_csv(reply) + "\n";
+    // Reports have a line end of their own.
+    if (is_report(words)) return to_raw_text(reply);
+    return how == format::terminal ? to_cli_text(reply) + "\n" : to_raw_text(reply).append(delimiter);
+}
+
+std::string shown(std::span<const node_result<value>> replies, std::span<const std::string_view> words, format how) {
+    std::string all;
+    if (how == format::json) {
+        for (const auto& [node, reply] : replies) {
+            all += all.empty() ? "{" : ",";
+            all += json_text(node.text()) + ":";
+            all += reply ? to_json(*reply) : "{\"error\":" + json_text(reply.error().message()) + "}";
+        }
+        return (all.empty() ? "{" : all) + "}\n";
+    }
+    for (const auto& [node, reply] : replies) {
+        if (reply) all += to_line(node.text()) + "\n" + shown(*reply, words, how);
+    }
+    return all;
+}
+
+void write_result(std::string_view text) {
+    static const stdout_writer out;
+    while (!text.empty()) {
+        const auto written = out.write(text);
+        if (written >= 0) {
+            text.remove_prefix(static_cast<std::size_t>(written));
+        } else if (errno == EAGAIN) {
+            wait_for_reader(out.descriptor());
+        } else if (errno != EINTR) {
+            throw std::system_error{errno, std::generic_category(), "cannot write the result"};
+        }
+    }
+}
+
+}  // namespace valkeyxx::cli

@@ -1,0 +1,51 @@
+#include "valkeyxx_cli/pipe/databases.hpp"
+
+#include <string>
+#include <utility>
+
+#include <valkeyxx/session.hpp>
+
+#include "valkeyxx_cli/connection/connect.hpp"
+
+namespace valkeyxx::cli {
+
+namespace {
+
+constexpr std::size_t most_open = 16;  // the default number of databases of a server
+
+}  // namespace
+
+databases::databases(config settings) : settings_{std::move(settings)} {
+    auto first = connected(settings_);
+    of_cluster_ = first.of_cluster() != nullptr;
+    selected_ = &open_.emplace(settings_.database, std::move(first).take()).first->second;
+}
+
+client databases::open(const config& settings) const {
+    client one = of_cluster_ ? client{cluster{settings}} : client{settings};
+    one.connect();
+    return one;
+}
+
+result<void> databases::select(int number) {
+    auto found = open_.find(number);
+    if (found == open_.end()) {
+        auto settings = settings_;
+        settings.database = number;
+        // A client retries a SELECT that fails, so a session first finds out whether the database exists.
+        const auto there = selected_->new_session().try_execute(raw<void>("SELECT", std::to_string(number)));
+        if (!there) return there;
+        try {
+            auto one = open(settings);
+            if (open_.size() == most_open) open_.clear();
+            found = open_.emplace(number, std::move(one)).first;
+        } catch (const exception& failure) {
+            return failure.error();
+        }
+    }
+    selected_ = &found->second;
+    settings_.database = number;
+    return {};
+}
+
+}  // namespace valkeyxx::cli
