@@ -1,5 +1,5 @@
-# Each folder of tests/unit/ and tests/integration/ is a test program. Each file in it is a CTest entry, so that files run
-# side by side: `ctest -R pubsub_fault_test`.
+# Each folder of tests/unit/ and tests/integration/ is a test program, except integration/fixtures/. Each file in it is a
+# CTest entry, so that files run side by side: `ctest -R pubsub_fault_test`.
 find_package(GTest REQUIRED)
 
 # GCC takes twice as long as Clang for unoptimized tests. The library that they test, the tools and the examples remain as
@@ -24,7 +24,7 @@ foreach(kind unit integration)  # main()
   target_link_libraries(valkeyxx_${kind}_main PUBLIC valkeyxx_test_support)
   valkeyxx_warnings(valkeyxx_${kind}_main)
 endforeach()
-add_library(valkeyxx_all_faces STATIC integration/all_faces.cpp)
+add_library(valkeyxx_all_faces STATIC integration/fixtures/clients/all_faces.cpp)
 target_link_libraries(valkeyxx_all_faces PUBLIC valkeyxx valkeyxx_test_support)
 valkeyxx_warnings(valkeyxx_all_faces)
 # With Clang, a third of the time for an unoptimized test goes into headers that all tests include. GCC gains next to

@@ -7,10 +7,10 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/one_server.hpp"
-#include "integration/paused_node.hpp"
-#include "integration/replicated_cluster.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/faults/paused_node.hpp"
+#include "integration/fixtures/servers/one_server.hpp"
+#include "integration/fixtures/servers/replicated_cluster.hpp"
 #include "support/fault_proxy.hpp"
 #include "support/server_report.hpp"
 

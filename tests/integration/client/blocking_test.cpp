@@ -9,10 +9,10 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/fake_node.hpp"
-#include "integration/paused_node.hpp"
-#include "integration/replicated_cluster.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/fakes/fake_node.hpp"
+#include "integration/fixtures/faults/paused_node.hpp"
+#include "integration/fixtures/servers/replicated_cluster.hpp"
 #include "support/server_report.hpp"
 
 #include <valkeyxx/asio.hpp>

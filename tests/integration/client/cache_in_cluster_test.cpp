@@ -10,7 +10,7 @@
 #include <type_traits>
 #include <vector>
 
-#include "integration/cache_world.hpp"
+#include "integration/fixtures/clients/cache_world.hpp"
 #include "support/cluster.hpp"
 #include "support/poll.hpp"
 #include "support/server.hpp"

@@ -10,9 +10,9 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/cache_world.hpp"
-#include "integration/one_server.hpp"
-#include "integration/paused_node.hpp"
+#include "integration/fixtures/clients/cache_world.hpp"
+#include "integration/fixtures/faults/paused_node.hpp"
+#include "integration/fixtures/servers/one_server.hpp"
 #include "support/poll.hpp"
 
 #include <valkeyxx/asio.hpp>

@@ -14,8 +14,8 @@
 #include <utility>
 #include <vector>
 
-#include "integration/cache_world.hpp"
-#include "integration/kill.hpp"
+#include "integration/fixtures/clients/cache_world.hpp"
+#include "integration/fixtures/faults/kill.hpp"
 #include "support/cluster.hpp"
 #include "support/poll.hpp"
 #include "support/server.hpp"

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "integration/cache_world.hpp"
-#include "integration/one_server.hpp"
+#include "integration/fixtures/clients/cache_world.hpp"
+#include "integration/fixtures/servers/one_server.hpp"
 #include "support/exposition_parser.hpp"
 #include "support/poll.hpp"
 #include "support/server_report.hpp"

@@ -22,9 +22,9 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/strand.hpp>
 
-#include "integration/cancellation_world.hpp"
-#include "integration/client_world.hpp"
-#include "integration/three_primaries.hpp"
+#include "integration/fixtures/clients/cancellation_world.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/servers/three_primaries.hpp"
 #include "support/poll.hpp"
 
 #include <valkeyxx/asio.hpp>

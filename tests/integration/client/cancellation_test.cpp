@@ -17,11 +17,11 @@
 #include <boost/asio/cancellation_signal.hpp>
 #include <boost/asio/io_context.hpp>
 
-#include "integration/cancellation_world.hpp"
-#include "integration/client_world.hpp"
-#include "integration/one_server.hpp"
-#include "integration/paused_node.hpp"
-#include "integration/three_primaries.hpp"
+#include "integration/fixtures/clients/cancellation_world.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/faults/paused_node.hpp"
+#include "integration/fixtures/servers/one_server.hpp"
+#include "integration/fixtures/servers/three_primaries.hpp"
 
 #include <valkeyxx/asio.hpp>
 

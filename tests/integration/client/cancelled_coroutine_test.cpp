@@ -24,9 +24,9 @@
 #include <boost/asio/use_future.hpp>
 #include <boost/system/error_code.hpp>
 
-#include "integration/cancellation_world.hpp"
-#include "integration/one_server.hpp"
-#include "integration/three_primaries.hpp"
+#include "integration/fixtures/clients/cancellation_world.hpp"
+#include "integration/fixtures/servers/one_server.hpp"
+#include "integration/fixtures/servers/three_primaries.hpp"
 
 #include <valkeyxx/asio.hpp>
 

@@ -9,7 +9,7 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
 #include "support/server.hpp"
 #include "support/thrown.hpp"
 #include "support/world.hpp"

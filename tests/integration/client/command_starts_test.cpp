@@ -13,9 +13,9 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/paused_node.hpp"
-#include "integration/three_primaries.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/faults/paused_node.hpp"
+#include "integration/fixtures/servers/three_primaries.hpp"
 #include "support/thread_count.hpp"
 
 #include <valkeyxx/asio.hpp>

@@ -26,7 +26,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
 #include "support/fake_server.hpp"
 #include "support/network.hpp"
 #include "support/poll.hpp"

@@ -19,10 +19,10 @@
 #include <utility>
 #include <vector>
 
-#include "integration/client_world.hpp"
-#include "integration/in_child.hpp"
-#include "integration/paused_node.hpp"
-#include "integration/three_primaries.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/faults/paused_node.hpp"
+#include "integration/fixtures/processes/in_child.hpp"
+#include "integration/fixtures/servers/three_primaries.hpp"
 #include "support/exposition_parser.hpp"
 
 #include <valkeyxx/metrics.hpp>

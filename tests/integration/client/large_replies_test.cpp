@@ -19,8 +19,8 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/in_child.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/processes/in_child.hpp"
 #include "support/admin.hpp"
 #include "support/answer.hpp"
 #include "support/certificates.hpp"

@@ -22,7 +22,7 @@
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
 
-#include "integration/client_world.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
 #include "support/cluster.hpp"
 #include "support/environment.hpp"
 #include "support/poll.hpp"

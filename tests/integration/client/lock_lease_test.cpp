@@ -10,8 +10,8 @@
 #include <boost/asio/thread_pool.hpp>
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/one_server.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/servers/one_server.hpp"
 #include "support/fault_proxy.hpp"
 #include "support/server_report.hpp"
 #include "support/thrown.hpp"

@@ -10,7 +10,7 @@
 
 #include <boost/asio/co_spawn.hpp>
 
-#include "integration/client_world.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
 #include "support/cluster.hpp"
 #include "support/server_binary.hpp"
 #include "support/world.hpp"

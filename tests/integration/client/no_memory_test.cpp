@@ -9,7 +9,7 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/in_child.hpp"
+#include "integration/fixtures/processes/in_child.hpp"
 #include "support/admin.hpp"
 #include "support/sanitizer.hpp"
 #include "support/server.hpp"

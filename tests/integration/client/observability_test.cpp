@@ -17,7 +17,7 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/observability_world.hpp"
+#include "integration/fixtures/clients/observability_world.hpp"
 #include "support/poll.hpp"
 #include "support/server.hpp"
 

@@ -10,9 +10,9 @@
 #include <thread>
 #include <vector>
 
-#include "integration/client_world.hpp"
-#include "integration/observability_world.hpp"
-#include "integration/sentinel_world.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/clients/observability_world.hpp"
+#include "integration/fixtures/sentinel/sentinel_world.hpp"
 #include "support/exposition_parser.hpp"
 #include "support/poll.hpp"
 #include "support/sentinel_set.hpp"

@@ -18,7 +18,7 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/asio/use_future.hpp>
 
-#include "integration/replicated_cluster.hpp"
+#include "integration/fixtures/servers/replicated_cluster.hpp"
 #include "support/server.hpp"
 
 #include <valkeyxx/asio.hpp>

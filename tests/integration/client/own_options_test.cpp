@@ -11,10 +11,10 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/all_faces.hpp"
-#include "integration/client_world.hpp"
-#include "integration/paused_node.hpp"
-#include "integration/reads_world.hpp"
+#include "integration/fixtures/clients/all_faces.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/faults/paused_node.hpp"
+#include "integration/fixtures/replicas/reads_world.hpp"
 #include "support/fake_server.hpp"
 #include "support/thrown.hpp"
 #include "support/world.hpp"

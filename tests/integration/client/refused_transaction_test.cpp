@@ -8,8 +8,8 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/one_server.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/servers/one_server.hpp"
 
 #include <valkeyxx/asio.hpp>
 

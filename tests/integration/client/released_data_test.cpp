@@ -6,7 +6,7 @@
 #include <set>
 #include <string>
 
-#include "integration/client_world.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
 #include "support/cluster.hpp"
 #include "support/world.hpp"
 

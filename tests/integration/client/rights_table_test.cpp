@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "integration/client_world.hpp"
-#include "integration/sentinel_world.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/sentinel/sentinel_world.hpp"
 #include "support/cluster.hpp"
 #include "support/poll.hpp"
 #include "support/sentinel_set.hpp"

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "integration/client_world.hpp"
-#include "integration/one_server.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/servers/one_server.hpp"
 #include "support/poll.hpp"
 #include "support/server_report.hpp"
 

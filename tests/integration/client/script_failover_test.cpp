@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-#include "integration/client_world.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
 #include "support/server.hpp"
 #include "support/world.hpp"
 

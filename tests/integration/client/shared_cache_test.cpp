@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "integration/cache_world.hpp"
-#include "integration/fake_node.hpp"
+#include "integration/fixtures/clients/cache_world.hpp"
+#include "integration/fixtures/fakes/fake_node.hpp"
 #include "support/thrown.hpp"
 #include "support/world.hpp"
 

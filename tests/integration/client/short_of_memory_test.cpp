@@ -7,8 +7,8 @@
 #include <string>
 #include <utility>
 
-#include "integration/described_write.hpp"
-#include "integration/view_node.hpp"
+#include "integration/fixtures/fakes/view_node.hpp"
+#include "integration/fixtures/servers/described_write.hpp"
 #include "support/fake_server.hpp"
 #include "support/program.hpp"
 #include "support/resp_text.hpp"

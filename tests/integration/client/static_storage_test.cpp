@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "integration/one_server.hpp"
+#include "integration/fixtures/servers/one_server.hpp"
 #include "support/program.hpp"
 
 namespace valkeyxx::testing::static_storage_test {

@@ -18,8 +18,8 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/asio/use_future.hpp>
 
-#include "integration/one_server.hpp"
-#include "integration/replicated_cluster.hpp"
+#include "integration/fixtures/servers/one_server.hpp"
+#include "integration/fixtures/servers/replicated_cluster.hpp"
 #include "support/poll.hpp"
 #include "support/server.hpp"
 #include "support/thrown.hpp"

@@ -12,8 +12,8 @@
 #include <thread>
 #include <utility>
 
-#include "integration/client_world.hpp"
-#include "integration/three_primaries.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/servers/three_primaries.hpp"
 #include "support/poll.hpp"
 
 namespace valkeyxx::testing::any_coroutine_test {

@@ -8,8 +8,8 @@
 #include <string>
 #include <utility>
 
-#include "integration/client_world.hpp"
-#include "integration/three_primaries.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/servers/three_primaries.hpp"
 #include "support/poll.hpp"
 
 namespace valkeyxx::testing::async_visit_test {

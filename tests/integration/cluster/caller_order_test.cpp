@@ -12,8 +12,8 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/fake_node.hpp"
-#include "integration/proxied_cluster.hpp"
+#include "integration/fixtures/fakes/fake_node.hpp"
+#include "integration/fixtures/servers/proxied_cluster.hpp"
 #include "support/server_report.hpp"
 
 #include <valkeyxx/asio.hpp>

@@ -8,9 +8,9 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/all_faces.hpp"
-#include "integration/client_world.hpp"
-#include "integration/kill.hpp"
+#include "integration/fixtures/clients/all_faces.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/faults/kill.hpp"
 #include "support/cluster.hpp"
 #include "support/world.hpp"
 

@@ -10,9 +10,9 @@
 #include <thread>
 #include <vector>
 
-#include "integration/all_faces.hpp"
-#include "integration/client_world.hpp"
-#include "integration/kill.hpp"
+#include "integration/fixtures/clients/all_faces.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/faults/kill.hpp"
 #include "support/cluster.hpp"
 #include "support/world.hpp"
 

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "integration/all_faces.hpp"
-#include "integration/client_world.hpp"
+#include "integration/fixtures/clients/all_faces.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
 #include "support/cluster.hpp"
 #include "support/server_report.hpp"
 #include "support/world.hpp"

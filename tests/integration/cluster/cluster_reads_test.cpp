@@ -12,9 +12,9 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/fake_node.hpp"
-#include "integration/reads_world.hpp"
-#include "integration/view_node.hpp"
+#include "integration/fixtures/fakes/fake_node.hpp"
+#include "integration/fixtures/fakes/view_node.hpp"
+#include "integration/fixtures/replicas/reads_world.hpp"
 #include "support/cluster.hpp"
 #include "support/world.hpp"
 

@@ -13,7 +13,7 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
 #include "support/cluster.hpp"
 #include "support/world.hpp"
 

@@ -13,8 +13,8 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/kill.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/faults/kill.hpp"
 #include "support/cluster.hpp"
 #include "support/server_report.hpp"
 #include "support/world.hpp"

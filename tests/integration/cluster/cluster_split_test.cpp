@@ -14,8 +14,8 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/all_faces.hpp"
-#include "integration/client_world.hpp"
+#include "integration/fixtures/clients/all_faces.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
 #include "support/cluster.hpp"
 #include "support/sanitizer.hpp"
 #include "support/world.hpp"

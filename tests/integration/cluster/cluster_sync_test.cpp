@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "integration/client_world.hpp"
-#include "integration/three_primaries.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/servers/three_primaries.hpp"
 #include "support/server_report.hpp"
 #include "support/thrown.hpp"
 

@@ -9,9 +9,9 @@
 #include <thread>
 #include <vector>
 
-#include "integration/client_world.hpp"
-#include "integration/paused_node.hpp"
-#include "integration/three_primaries.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/faults/paused_node.hpp"
+#include "integration/fixtures/servers/three_primaries.hpp"
 
 namespace valkeyxx::testing::cluster_threads_test {
 namespace {

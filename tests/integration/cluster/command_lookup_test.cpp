@@ -12,11 +12,11 @@
 
 #include "command/described.hpp"
 #include "command/keys.hpp"
-#include "integration/all_faces.hpp"
-#include "integration/client_world.hpp"
-#include "integration/described_write.hpp"
-#include "integration/fake_node.hpp"
-#include "integration/reads_world.hpp"
+#include "integration/fixtures/clients/all_faces.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/fakes/fake_node.hpp"
+#include "integration/fixtures/replicas/reads_world.hpp"
+#include "integration/fixtures/servers/described_write.hpp"
 #include "support/cluster.hpp"
 #include "support/world.hpp"
 

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "command/table.hpp"
-#include "integration/table_server.hpp"
+#include "integration/fixtures/servers/table_server.hpp"
 #include "support/server_binary.hpp"
 
 namespace valkeyxx::command_table_test {

@@ -15,7 +15,7 @@
 
 #include "command/keys.hpp"
 #include "command/table.hpp"
-#include "integration/table_server.hpp"
+#include "integration/fixtures/servers/table_server.hpp"
 #include "support/environment.hpp"
 
 namespace valkeyxx::find_keys_test {

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string>
 
-#include "integration/replicated_cluster.hpp"
+#include "integration/fixtures/servers/replicated_cluster.hpp"
 #include "support/server_report.hpp"
 
 namespace valkeyxx::testing::find_outcome_test {

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "integration/fake_node.hpp"
-#include "integration/proxied_cluster.hpp"
+#include "integration/fixtures/fakes/fake_node.hpp"
+#include "integration/fixtures/servers/proxied_cluster.hpp"
 
 namespace valkeyxx::testing::guarantees_test {
 namespace {

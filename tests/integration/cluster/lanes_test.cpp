@@ -24,9 +24,9 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/in_child.hpp"
-#include "integration/reads_world.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/processes/in_child.hpp"
+#include "integration/fixtures/replicas/reads_world.hpp"
 #include "support/cluster.hpp"
 #include "support/server.hpp"
 #include "support/thrown.hpp"

@@ -11,9 +11,9 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/fake_node.hpp"
-#include "integration/one_server.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/fakes/fake_node.hpp"
+#include "integration/fixtures/servers/one_server.hpp"
 #include "support/cluster.hpp"
 #include "support/poll.hpp"
 #include "support/server_report.hpp"

@@ -10,8 +10,8 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/paused_node.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/faults/paused_node.hpp"
 #include "support/cluster.hpp"
 #include "support/server_report.hpp"
 #include "support/world.hpp"

@@ -12,9 +12,9 @@
 
 #include <boost/asio/io_context.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/paused_node.hpp"
-#include "integration/three_primaries.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/faults/paused_node.hpp"
+#include "integration/fixtures/servers/three_primaries.hpp"
 #include "support/poll.hpp"
 
 #include <valkeyxx/valkeyxx.hpp>

@@ -18,9 +18,9 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/in_child.hpp"
-#include "integration/three_primaries.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/processes/in_child.hpp"
+#include "integration/fixtures/servers/three_primaries.hpp"
 #include "support/poll.hpp"
 
 #include <valkeyxx/asio.hpp>

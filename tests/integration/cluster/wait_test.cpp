@@ -8,8 +8,8 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/paused_node.hpp"
-#include "integration/replication_world.hpp"
+#include "integration/fixtures/faults/paused_node.hpp"
+#include "integration/fixtures/replicas/replication_world.hpp"
 #include "support/server_report.hpp"
 
 #include <valkeyxx/asio.hpp>

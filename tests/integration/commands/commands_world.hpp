@@ -15,7 +15,7 @@
 #include <utility>
 #include <variant>
 
-#include "integration/client_world.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
 #include "support/cluster.hpp"
 #include "support/world.hpp"
 

@@ -13,7 +13,7 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/proxied_cluster.hpp"
+#include "integration/fixtures/servers/proxied_cluster.hpp"
 #include "support/server_report.hpp"
 
 #include <valkeyxx/asio.hpp>

@@ -10,8 +10,8 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/fake_node.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/fakes/fake_node.hpp"
 #include "support/network.hpp"
 
 #include <valkeyxx/asio.hpp>

@@ -18,7 +18,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/use_future.hpp>
 
-#include "integration/proxied_cluster.hpp"
+#include "integration/fixtures/servers/proxied_cluster.hpp"
 #include "support/memory.hpp"
 #include "support/sanitizer.hpp"
 

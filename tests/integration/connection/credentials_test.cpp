@@ -19,12 +19,12 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/credentials_world.hpp"
-#include "integration/guarded_service.hpp"
-#include "integration/one_server.hpp"
-#include "integration/sentinel_world.hpp"
-#include "integration/three_primaries.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/clients/credentials_world.hpp"
+#include "integration/fixtures/sentinel/guarded_service.hpp"
+#include "integration/fixtures/sentinel/sentinel_world.hpp"
+#include "integration/fixtures/servers/one_server.hpp"
+#include "integration/fixtures/servers/three_primaries.hpp"
 #include "support/poll.hpp"
 #include "support/server_report.hpp"
 #include "support/thrown.hpp"

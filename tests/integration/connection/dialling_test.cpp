@@ -13,7 +13,7 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
 #include "support/fake_server.hpp"
 #include "support/poll.hpp"
 #include "support/resp_text.hpp"

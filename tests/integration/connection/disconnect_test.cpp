@@ -7,8 +7,8 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/either_client.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/clients/either_client.hpp"
 #include "support/server.hpp"
 #include "support/server_report.hpp"
 #include "support/thrown.hpp"

@@ -10,8 +10,8 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/fake_node.hpp"
-#include "integration/proxied_cluster.hpp"
+#include "integration/fixtures/fakes/fake_node.hpp"
+#include "integration/fixtures/servers/proxied_cluster.hpp"
 #include "support/network.hpp"
 #include "support/poll.hpp"
 #include "support/thrown.hpp"

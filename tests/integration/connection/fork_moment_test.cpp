@@ -20,9 +20,9 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/fork_world.hpp"
-#include "integration/in_child.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/processes/fork_world.hpp"
+#include "integration/fixtures/processes/in_child.hpp"
 #include "support/cluster.hpp"
 #include "support/poll.hpp"
 #include "support/server.hpp"

@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "integration/client_world.hpp"
-#include "integration/one_server.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/servers/one_server.hpp"
 #include "support/fake_server.hpp"
 #include "support/poll.hpp"
 #include "support/resp_text.hpp"

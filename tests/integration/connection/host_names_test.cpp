@@ -22,8 +22,8 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/one_server.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/servers/one_server.hpp"
 #include "support/poll.hpp"
 #include "support/private_hosts.hpp"
 #include "support/sanitizer.hpp"

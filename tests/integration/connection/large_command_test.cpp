@@ -13,8 +13,8 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/in_child.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/processes/in_child.hpp"
 #include "support/memory.hpp"
 #include "support/sanitizer.hpp"
 #include "support/server.hpp"

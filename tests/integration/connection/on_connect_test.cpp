@@ -7,7 +7,7 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
 #include "support/sentinel_set.hpp"
 #include "support/server.hpp"
 #include "support/server_report.hpp"

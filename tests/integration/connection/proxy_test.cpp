@@ -7,8 +7,8 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/sentinel_world.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/sentinel/sentinel_world.hpp"
 #include "support/network.hpp"
 #include "support/tunnel_proxy.hpp"
 #include "support/world.hpp"

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "integration/one_server.hpp"
+#include "integration/fixtures/servers/one_server.hpp"
 #include "support/fake_server.hpp"
 #include "support/poll.hpp"
 #include "support/resp_text.hpp"

@@ -11,7 +11,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/use_future.hpp>
 
-#include "integration/proxied_cluster.hpp"
+#include "integration/fixtures/servers/proxied_cluster.hpp"
 #include "support/fake_server.hpp"
 
 #include <valkeyxx/asio.hpp>

@@ -22,8 +22,8 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/one_server.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/servers/one_server.hpp"
 #include "support/poll.hpp"
 #include "support/server_report.hpp"
 #include "support/thrown.hpp"

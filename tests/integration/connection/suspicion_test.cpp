@@ -18,8 +18,8 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/suspicion_world.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/faults/suspicion_world.hpp"
 #include "support/cluster.hpp"
 #include "support/poll.hpp"
 #include "support/server.hpp"

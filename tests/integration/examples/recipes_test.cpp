@@ -20,7 +20,7 @@
 
 #include <valkeyxx/slot.hpp>
 
-#include "integration/kill.hpp"
+#include "integration/fixtures/faults/kill.hpp"
 #include "support/cluster.hpp"
 #include "support/network.hpp"
 #include "support/process.hpp"

@@ -27,7 +27,7 @@
 #include <opentelemetry/sdk/trace/tracer_provider_factory.h>
 #include <opentelemetry/trace/scope.h>
 
-#include "integration/client_world.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
 #include "support/cluster.hpp"
 #include "support/program.hpp"
 #include "support/world.hpp"

@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 #include <signal.h>
 
-#include "integration/cli_bench_program.hpp"
+#include "integration/fixtures/processes/cli_bench_program.hpp"
 #include "support/poll.hpp"
 #include "support/process.hpp"
 #include "support/temp_dir.hpp"

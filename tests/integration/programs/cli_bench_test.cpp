@@ -8,7 +8,7 @@
 #include <thread>
 #include <utility>
 
-#include "integration/cli_bench_program.hpp"
+#include "integration/fixtures/processes/cli_bench_program.hpp"
 #include "support/fake_server.hpp"
 #include "support/resp_text.hpp"
 

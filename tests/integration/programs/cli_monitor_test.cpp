@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 #include <signal.h>
 
-#include "integration/cli_program.hpp"
+#include "integration/fixtures/processes/cli_program.hpp"
 #include "support/cluster.hpp"
 #include "support/poll.hpp"
 #include "support/process.hpp"

@@ -17,8 +17,8 @@
 #include <boost/asio/read.hpp>
 #include <boost/asio/write.hpp>
 
-#include "integration/cli_program.hpp"
-#include "integration/full_pipe.hpp"
+#include "integration/fixtures/processes/cli_program.hpp"
+#include "integration/fixtures/processes/full_pipe.hpp"
 #include "support/cluster.hpp"
 #include "support/exposition_parser.hpp"
 #include "support/fake_server.hpp"

@@ -9,7 +9,7 @@
 #include <fstream>
 #include <string>
 
-#include "integration/cli_program.hpp"
+#include "integration/fixtures/processes/cli_program.hpp"
 #include "support/server.hpp"
 #include "support/socket.hpp"
 #include "support/temp_dir.hpp"

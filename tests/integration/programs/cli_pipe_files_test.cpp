@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "integration/cli_program.hpp"
+#include "integration/fixtures/processes/cli_program.hpp"
 #include "support/cluster.hpp"
 #include "support/fake_server.hpp"
 #include "support/poll.hpp"

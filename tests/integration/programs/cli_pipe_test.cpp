@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "integration/cli_program.hpp"
+#include "integration/fixtures/processes/cli_program.hpp"
 #include "support/cluster.hpp"
 #include "support/poll.hpp"
 #include "support/process.hpp"

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "integration/cli_program.hpp"
+#include "integration/fixtures/processes/cli_program.hpp"
 #include "support/saved_text.hpp"
 #include "support/server.hpp"
 #include "support/temp_dir.hpp"

@@ -11,7 +11,7 @@
 #include <string>
 #include <utility>
 
-#include "integration/cli_program.hpp"
+#include "integration/fixtures/processes/cli_program.hpp"
 #include "support/cluster.hpp"
 #include "support/fake_server.hpp"
 #include "support/poll.hpp"

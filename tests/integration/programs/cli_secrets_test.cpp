@@ -14,9 +14,9 @@
 #include <utility>
 #include <vector>
 
-#include "integration/cli_program.hpp"
-#include "integration/client_world.hpp"
-#include "integration/fake_node.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/fakes/fake_node.hpp"
+#include "integration/fixtures/processes/cli_program.hpp"
 #include "support/poll.hpp"
 #include "support/sentinel_set.hpp"
 #include "support/server.hpp"

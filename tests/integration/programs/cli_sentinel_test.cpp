@@ -5,9 +5,9 @@
 #include <fstream>
 #include <string>
 
-#include "integration/cli_program.hpp"
-#include "integration/fake_service.hpp"
-#include "integration/full_pipe.hpp"
+#include "integration/fixtures/fakes/fake_service.hpp"
+#include "integration/fixtures/processes/cli_program.hpp"
+#include "integration/fixtures/processes/full_pipe.hpp"
 #include "support/poll.hpp"
 #include "support/process.hpp"
 #include "support/sentinel_set.hpp"

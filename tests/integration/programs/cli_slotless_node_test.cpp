@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "integration/cli_program.hpp"
+#include "integration/fixtures/processes/cli_program.hpp"
 #include "support/poll.hpp"
 #include "support/server.hpp"
 

@@ -5,7 +5,7 @@
 
 #include <valkeyxx/slot.hpp>
 
-#include "integration/cli_program.hpp"
+#include "integration/fixtures/processes/cli_program.hpp"
 #include "support/cluster.hpp"
 #include "support/poll.hpp"
 #include "support/world.hpp"

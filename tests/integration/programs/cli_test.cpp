@@ -9,8 +9,8 @@
 #include <valkeyxx/slot.hpp>
 #include <valkeyxx/version.hpp>
 
-#include "integration/cli_program.hpp"
-#include "integration/fake_node.hpp"
+#include "integration/fixtures/fakes/fake_node.hpp"
+#include "integration/fixtures/processes/cli_program.hpp"
 #include "support/cluster.hpp"
 #include "support/fake_server.hpp"
 #include "support/poll.hpp"

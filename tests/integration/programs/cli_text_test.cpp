@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "integration/cli_program.hpp"
-#include "integration/view_node.hpp"
+#include "integration/fixtures/fakes/view_node.hpp"
+#include "integration/fixtures/processes/cli_program.hpp"
 #include "support/server.hpp"
 #include "support/world.hpp"
 

@@ -12,8 +12,8 @@
 
 #include <valkeyxx/slot.hpp>
 
-#include "integration/cli_program.hpp"
-#include "integration/fake_node.hpp"
+#include "integration/fixtures/fakes/fake_node.hpp"
+#include "integration/fixtures/processes/cli_program.hpp"
 #include "support/cluster.hpp"
 #include "support/fake_server.hpp"
 #include "support/nodes_view.hpp"

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "integration/cli_program.hpp"
-#include "integration/view_node.hpp"
+#include "integration/fixtures/fakes/view_node.hpp"
+#include "integration/fixtures/processes/cli_program.hpp"
 #include "support/cluster.hpp"
 #include "support/poll.hpp"
 #include "support/process.hpp"

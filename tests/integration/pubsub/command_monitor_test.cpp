@@ -12,8 +12,8 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/sentinel_world.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/sentinel/sentinel_world.hpp"
 #include "support/server.hpp"
 #include "support/server_report.hpp"
 #include "support/thrown.hpp"

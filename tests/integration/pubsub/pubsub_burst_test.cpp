@@ -9,7 +9,7 @@
 #include <string>
 #include <thread>
 
-#include "integration/client_world.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
 #include "support/cluster.hpp"
 #include "support/poll.hpp"
 #include "support/processor_wait.hpp"

@@ -16,9 +16,9 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/fake_node.hpp"
-#include "integration/fake_service.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/fakes/fake_node.hpp"
+#include "integration/fixtures/fakes/fake_service.hpp"
 #include "support/poll.hpp"
 #include "support/thrown.hpp"
 

@@ -8,8 +8,8 @@
 #include <thread>
 #include <vector>
 
-#include "integration/client_world.hpp"
-#include "integration/kill.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/faults/kill.hpp"
 #include "support/cluster.hpp"
 #include "support/fake_server.hpp"
 #include "support/fault_proxy.hpp"

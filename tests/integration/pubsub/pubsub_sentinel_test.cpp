@@ -6,9 +6,9 @@
 #include <thread>
 #include <vector>
 
-#include "integration/client_world.hpp"
-#include "integration/pubsub_world.hpp"
-#include "integration/sentinel_world.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/pubsub/pubsub_world.hpp"
+#include "integration/fixtures/sentinel/sentinel_world.hpp"
 #include "support/world.hpp"
 
 #include <valkeyxx/valkeyxx.hpp>

@@ -22,8 +22,8 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/asio/use_future.hpp>
 
-#include "integration/pubsub_place.hpp"
-#include "integration/three_primaries.hpp"
+#include "integration/fixtures/pubsub/pubsub_place.hpp"
+#include "integration/fixtures/servers/three_primaries.hpp"
 #include "support/poll.hpp"
 #include "support/thrown.hpp"
 

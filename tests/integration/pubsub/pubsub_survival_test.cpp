@@ -13,9 +13,9 @@
 #include <thread>
 #include <vector>
 
-#include "integration/client_world.hpp"
-#include "integration/kill.hpp"
-#include "integration/pubsub_world.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/faults/kill.hpp"
+#include "integration/fixtures/pubsub/pubsub_world.hpp"
 #include "support/cluster.hpp"
 #include "support/environment.hpp"
 #include "support/fault_proxy.hpp"

@@ -13,8 +13,8 @@
 #include <utility>
 #include <vector>
 
-#include "integration/pubsub_place.hpp"
-#include "integration/three_primaries.hpp"
+#include "integration/fixtures/pubsub/pubsub_place.hpp"
+#include "integration/fixtures/servers/three_primaries.hpp"
 #include "support/network.hpp"
 #include "support/poll.hpp"
 #include "support/server.hpp"

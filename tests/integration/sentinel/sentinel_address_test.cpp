@@ -6,8 +6,8 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/three_sentinels.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/sentinel/three_sentinels.hpp"
 #include "support/sentinel_set.hpp"
 
 #include <valkeyxx/asio.hpp>

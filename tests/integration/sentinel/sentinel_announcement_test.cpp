@@ -11,7 +11,7 @@
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/use_future.hpp>
 
-#include "integration/fake_service.hpp"
+#include "integration/fixtures/fakes/fake_service.hpp"
 #include "support/poll.hpp"
 
 #include <valkeyxx/asio.hpp>

@@ -7,8 +7,8 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/cache_world.hpp"
-#include "integration/three_sentinels.hpp"
+#include "integration/fixtures/clients/cache_world.hpp"
+#include "integration/fixtures/sentinel/three_sentinels.hpp"
 
 namespace valkeyxx::testing::sentinel_cache_test {
 namespace {

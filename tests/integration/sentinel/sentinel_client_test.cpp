@@ -11,10 +11,10 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/guarded_service.hpp"
-#include "integration/one_server.hpp"
-#include "integration/three_sentinels.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/sentinel/guarded_service.hpp"
+#include "integration/fixtures/sentinel/three_sentinels.hpp"
+#include "integration/fixtures/servers/one_server.hpp"
 #include "support/network.hpp"
 #include "support/poll.hpp"
 #include "support/server_report.hpp"

@@ -11,9 +11,9 @@
 #include <utility>
 #include <vector>
 
-#include "integration/client_world.hpp"
-#include "integration/sentinel_load.hpp"
-#include "integration/sentinel_world.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/sentinel/sentinel_load.hpp"
+#include "integration/fixtures/sentinel/sentinel_world.hpp"
 #include "support/environment.hpp"
 #include "support/fake_server.hpp"
 #include "support/resp_text.hpp"

@@ -5,7 +5,7 @@
 #include <chrono>
 #include <string>
 
-#include "integration/client_world.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
 #include "support/fake_server.hpp"
 #include "support/poll.hpp"
 #include "support/resp_text.hpp"

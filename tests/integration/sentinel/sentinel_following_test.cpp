@@ -16,8 +16,8 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/three_sentinels.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/sentinel/three_sentinels.hpp"
 #include "support/poll.hpp"
 #include "support/server_report.hpp"
 

@@ -11,7 +11,7 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/sentinel_world.hpp"
+#include "integration/fixtures/sentinel/sentinel_world.hpp"
 #include "support/world.hpp"
 
 #include <valkeyxx/asio.hpp>

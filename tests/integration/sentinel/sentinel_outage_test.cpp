@@ -6,8 +6,8 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/fake_service.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/fakes/fake_service.hpp"
 #include "support/network.hpp"
 #include "support/poll.hpp"
 

@@ -15,8 +15,8 @@
 #include <thread>
 #include <vector>
 
-#include "integration/either_client.hpp"
-#include "integration/fake_service.hpp"
+#include "integration/fixtures/clients/either_client.hpp"
+#include "integration/fixtures/fakes/fake_service.hpp"
 #include "support/at_once.hpp"
 #include "support/fault_proxy.hpp"
 #include "support/poll.hpp"

@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
-#include "integration/fake_service.hpp"
-#include "integration/sentinel_world.hpp"
+#include "integration/fixtures/fakes/fake_service.hpp"
+#include "integration/fixtures/sentinel/sentinel_world.hpp"
 #include "support/fake_server.hpp"
 #include "support/poll.hpp"
 #include "support/resp_text.hpp"

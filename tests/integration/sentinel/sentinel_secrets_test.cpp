@@ -8,7 +8,7 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/fake_service.hpp"
+#include "integration/fixtures/fakes/fake_service.hpp"
 #include "support/poll.hpp"
 #include "support/tunnel_proxy.hpp"
 

@@ -13,9 +13,9 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/tls_files.hpp"
-#include "integration/tls_world.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/tls/tls_files.hpp"
+#include "integration/fixtures/tls/tls_world.hpp"
 #include "support/certificates.hpp"
 #include "support/network.hpp"
 #include "support/poll.hpp"

@@ -18,11 +18,11 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/kill.hpp"
-#include "integration/sentinel_load.hpp"
-#include "integration/sentinel_world.hpp"
-#include "integration/tls_files.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/faults/kill.hpp"
+#include "integration/fixtures/sentinel/sentinel_load.hpp"
+#include "integration/fixtures/sentinel/sentinel_world.hpp"
+#include "integration/fixtures/tls/tls_files.hpp"
 #include "support/at_once.hpp"
 #include "support/certificates.hpp"
 #include "support/network.hpp"

@@ -14,11 +14,11 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/cache_world.hpp"
-#include "integration/cancellation_world.hpp"
-#include "integration/client_world.hpp"
-#include "integration/paused_node.hpp"
-#include "integration/tls_world.hpp"
+#include "integration/fixtures/clients/cache_world.hpp"
+#include "integration/fixtures/clients/cancellation_world.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/faults/paused_node.hpp"
+#include "integration/fixtures/tls/tls_world.hpp"
 #include "support/poll.hpp"
 #include "support/server_report.hpp"
 

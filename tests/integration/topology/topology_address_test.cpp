@@ -9,8 +9,8 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/view_node.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/fakes/view_node.hpp"
 #include "support/cluster.hpp"
 #include "support/fault_proxy.hpp"
 #include "support/network.hpp"

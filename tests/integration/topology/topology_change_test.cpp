@@ -10,7 +10,7 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "integration/reads_world.hpp"
+#include "integration/fixtures/replicas/reads_world.hpp"
 #include "support/cluster.hpp"
 #include "support/world.hpp"
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "integration/client_world.hpp"
-#include "integration/fake_node.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/fakes/fake_node.hpp"
 #include "support/at_once.hpp"
 
 namespace valkeyxx::testing::topology_hostile_test {

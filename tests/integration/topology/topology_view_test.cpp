@@ -20,8 +20,8 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/use_future.hpp>
 
-#include "integration/client_world.hpp"
-#include "integration/view_node.hpp"
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/fakes/view_node.hpp"
 
 #include <valkeyxx/asio.hpp>
 
