@@ -108,6 +108,14 @@ bool may_be_locked_out(const world& w) {
 void completed(world& w, command_number n) {
     record& r = w.commands.of(n);
     r.done = scheduler::now();
+    fingerprint& observed = w.net.observed();
+    if (r.failure) {
+        observed.add(fingerprint::event::failure, n, r.failure->message());
+        observed.add(static_cast<std::uint64_t>(r.failure->which()));
+        observed.add(static_cast<std::uint64_t>(r.failure->executed()));
+    } else {
+        observed.add(fingerprint::event::reply, n, r.reply);
+    }
     if (++r.completions != 1) w.judgement.fail("a command was completed twice: " + w.commands.describe(n));
     if (r.done > r.deadline + late) w.judgement.fail("completed after its deadline: " + w.commands.describe(n));
 }

@@ -16,7 +16,8 @@ std::error_code closed() {
 
 }  // namespace
 
-link::link(network& net, listener& server, std::size_t window) : net_{net}, server_{server}, window_{window} {}
+link::link(network& net, listener& server, std::size_t window, std::uint64_t number)
+    : net_{net}, server_{server}, window_{window}, number_{number} {}
 
 std::size_t link::room() const noexcept {
     const std::size_t held = up_.wire.size() + up_.arrived.size();
@@ -39,6 +40,12 @@ io::transfer link::read(std::span<char> into) noexcept {
 }
 
 io::transfer link::write(std::string_view bytes) noexcept {
+    const io::transfer done = take(bytes);
+    if (done.bytes != 0) net_.observed().add(fingerprint::event::write, number_, bytes.substr(0, done.bytes));
+    return done;
+}
+
+io::transfer link::take(std::string_view bytes) noexcept {
     if (down_.ended || !client_open_) {
         return {.bytes = 0, .failure = std::make_error_code(std::errc::broken_pipe)};
     }
@@ -69,6 +76,7 @@ void link::await_writable(waiter ready) {
 void link::close_by_client() noexcept {
     if (!client_open_) return;
     client_open_ = false;
+    net_.observed().add(fingerprint::event::close, number_);
     session_.given_up = true;
     abort(readable_);
     abort(writable_);

@@ -20,7 +20,8 @@ class link final : public std::enable_shared_from_this<link> {
   public:
     using waiter = task<boost::system::error_code>;
 
-    link(network& net, listener& server, std::size_t window);
+    /// @param number  among the connections of the run
+    link(network& net, listener& server, std::size_t window, std::uint64_t number);
 
     // The client's end.
     io::transfer read(std::span<char> into) noexcept;
@@ -77,6 +78,7 @@ class link final : public std::enable_shared_from_this<link> {
         bool ended = false;        // the end has arrived
     };
 
+    io::transfer take(std::string_view bytes) noexcept;
     void send(pipe& p, std::string_view bytes);
     void segment(pipe& p, std::size_t size);
     void send_end(pipe& p);
@@ -92,6 +94,7 @@ class link final : public std::enable_shared_from_this<link> {
     network& net_;
     listener& server_;
     std::size_t window_;
+    std::uint64_t number_;
     pipe up_;
     pipe down_;
     waiter readable_;

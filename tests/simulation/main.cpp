@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "cost.hpp"
+#include "fingerprint.hpp"
 #include "run.hpp"
 
 namespace {
@@ -22,6 +23,7 @@ struct options {
     std::uint64_t first_seed = 1;
     bool verbose = false;
     bool keep_going = false;
+    bool fingerprints = false;
     bool cost = false;
     bool failovers = false;
     wishes wanted;
@@ -33,7 +35,7 @@ struct options {
 
 constexpr const char* usage =
     "usage: valkeyxx_simulation [--runs N] [--first-seed S] [--seed X [--verbose]] [--nodes N] [--profile FAULT]\n"
-    "                           [--failovers] [--keep-going] [--cost]\n";
+    "                           [--failovers] [--keep-going] [--fingerprints] [--cost]\n";
 
 [[noreturn]] void refuse(const std::string& what) {
     std::fprintf(stderr, "%s\n%s", what.c_str(), usage);
@@ -67,6 +69,8 @@ options parse(int argc, char** argv) {
             o.verbose = true;
         } else if (name == "--keep-going") {
             o.keep_going = true;
+        } else if (name == "--fingerprints") {
+            o.fingerprints = true;
         } else if (name == "--failovers") {
             o.failovers = true;
         } else if (name == "--cost") {
@@ -106,9 +110,11 @@ struct totals {
     std::array<std::uint64_t, fault_kinds> faults{};
     duration virtual_time{};
     std::vector<double> recovery_ms;
+    fingerprint observed;
 
     void add(const outcome& r) {
         ++runs;
+        observed.add(r.fingerprint);
         violated += r.violation.has_value();
         commands += r.commands;
         failed += r.failed;
@@ -148,6 +154,7 @@ void print(totals& t, double seconds) {
     };
     std::printf("\nthe client is well after the cluster is (ms): median %.0f, 90 %% %.0f, 99 %% %.0f, longest %.0f\n",
                 at(0.5), at(0.9), at(0.99), at(1));
+    std::printf("fingerprint %016llx\n", n(t.observed.value()));
 }
 
 // Again, with the trace: only a violation costs the time to write it.
@@ -174,6 +181,10 @@ int main(int argc, char** argv) {
         note_seed(o, seed);
         const outcome r = run(o.of(seed), o.verbose ? trace::mode::all : trace::mode::off);
         all.add(r);
+        if (o.fingerprints) {
+            std::printf("seed %llu has %016llx\n", static_cast<unsigned long long>(seed),
+                        static_cast<unsigned long long>(r.fingerprint));
+        }
         if (!r.violation) continue;
         if (o.keep_going) {
             std::printf("seed %llu: %s\n", static_cast<unsigned long long>(seed), r.violation->c_str());

@@ -14,6 +14,7 @@ constexpr auto empty_way = 200us;  // to an address where no machine is
 }  // namespace
 
 void network::dial(const address& to, const std::shared_ptr<dialling>& d) {
+    observed_.add(fingerprint::event::dial, to.port(), to.address().to_string());
     const auto found = listeners_.find(to);
     const auto way = found == listeners_.end() ? duration{empty_way} : found->second->latency();
     time_.after(way, [this, to, d] { knock(to, d); });
@@ -38,7 +39,8 @@ void network::knock(const address& to, const std::shared_ptr<dialling>& d) {
         });
         return;
     }
-    auto made = std::make_shared<link>(*this, *who, settings_.window);
+    auto made = std::make_shared<link>(*this, *who, settings_.window, ++links_made_);
+    observed_.add(fingerprint::event::connected, links_made_, to.address().to_string());
     if (links_.size() > 64) std::erase_if(links_, [](const auto& l) { return l.expired(); });
     links_.push_back(made);
     who->accepted(made);
@@ -52,6 +54,7 @@ void network::knock(const address& to, const std::shared_ptr<dialling>& d) {
 }
 
 void network::resolve(const endpoint& at, task<std::error_code, std::vector<address>> done) {
+    observed_.add(fingerprint::event::lookup, at.port, at.host);
     const auto way = random_.between(duration{0}, settings_.name_lookup);
     time_.after(way, [this, at, done = std::move(done)]() mutable {
         std::vector<address> found;

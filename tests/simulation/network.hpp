@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "dice.hpp"
+#include "fingerprint.hpp"
 #include "link.hpp"
 #include "listener.hpp"
 
@@ -39,6 +40,8 @@ class network {
     [[nodiscard]] scheduler& time() noexcept { return time_; }
     [[nodiscard]] dice& random() noexcept { return random_; }
     [[nodiscard]] const settings& how() const noexcept { return settings_; }
+    /// Of all that the client has done so far. The checks add the results of its commands.
+    [[nodiscard]] fingerprint& observed() noexcept { return observed_; }
 
     void listen(const address& at, listener& who) { listeners_[at] = &who; }
     void unlisten(const address& at) { listeners_.erase(at); }
@@ -64,6 +67,8 @@ class network {
     std::map<address, listener*> listeners_;
     std::map<std::string, std::vector<address>> names_;
     std::vector<std::weak_ptr<link>> links_;
+    std::uint64_t links_made_ = 0;
+    fingerprint observed_;
 };
 
 }  // namespace valkeyxx::simulation

@@ -176,13 +176,9 @@ class one_run {
         if (!good()) o.violation = world_.judgement.what();
         o.trace = world_.log.lines();
         o.commands = world_.commands.all().size();
-        for (const record& r : world_.commands.all()) {
-            o.failed += r.failure.has_value();
-            o.fingerprint = o.fingerprint * 1'000'003 + static_cast<std::uint64_t>(r.done.time_since_epoch().count()) +
-                            r.arrivals.size() * 7 + r.executions;
-        }
+        for (const record& r : world_.commands.all()) o.failed += r.failure.has_value();
         o.events = world_.time.events();
-        o.fingerprint = o.fingerprint * 1'000'003 + o.events;
+        o.fingerprint = world_.net.observed().value();
         o.client = stats_;
         o.faults = faults_.happened();
         o.virtual_time = scheduler::elapsed();

@@ -25,7 +25,7 @@ struct outcome {
     std::array<std::uint32_t, fault_kinds> faults{};
     duration virtual_time{};
     duration recovery{};            ///< from the cluster's being well to the client's
-    std::uint64_t fingerprint = 0;  ///< of everything that happened: the same seed has the same
+    std::uint64_t fingerprint = 0;  ///< see fingerprint.hpp
 };
 
 outcome run(plan p, trace::mode m);
