@@ -43,13 +43,13 @@ connection::~connection() = default;
 
 void connection::enqueue(request& r, bool asking) {
     queued_.push_back(&r);
-    r.position_ = queued_.size() - 1;
-    r.place_ = request::place::queued;
-    r.asking_ = asking;
-    if (!r.counted_) ++queued_questions_;
+    r.wire.position = queued_.size() - 1;
+    r.move_to(request::place::queued);
+    r.route.asking = asking;
+    if (!r.room.counted) ++queued_questions_;
     // Connects without the usual delay for the updater, which limits its own queries and needs current answers, and for
     // the exclusive_pool, which limits its own connections.
-    if (state_ == state::idle) dial(exclusive_ || r.pinned_ != routing::no_node);
+    if (state_ == state::idle) dial(exclusive_ || r.route.pinned != routing::no_node);
 }
 
 // A request that returns after a refusal goes before those that were submitted after it, but not before the client's
@@ -60,7 +60,7 @@ std::vector<request*> connection::take_queued() noexcept {
     queued_questions_ = 0;
     std::erase(all, nullptr);
     for (auto from = all.begin(); from != all.end();) {
-        const auto to = std::find_if(from, all.end(), [](const request* r) { return !r->counted_; });
+        const auto to = std::find_if(from, all.end(), [](const request* r) { return !r->room.counted; });
         std::stable_sort(from, to, [](const request* a, const request* b) { return a->number() < b->number(); });
         from = to == all.end() ? to : to + 1;
     }
@@ -68,9 +68,9 @@ std::vector<request*> connection::take_queued() noexcept {
 }
 
 void connection::not_taken(const request& r) noexcept {
-    const bool is_here = r.place_ == request::place::in_flight || r.place_ == request::place::queued;
+    const bool is_here = r.where() == request::place::in_flight || r.where() == request::place::queued;
     if (is_here) return;
-    limit_.leave(r.bytes_.size());
+    limit_.leave(r.bytes().size());
     out_.cut_to(mux_.unwritten() - lent_.size());  // removes the part of this request that has no entry
 }
 
@@ -130,7 +130,7 @@ bool connection::goes_on(std::uint64_t generation) const noexcept {
 
 void connection::write_queued() noexcept {
     for (request* const r : take_queued()) {
-        r->place_ = request::place::nowhere;
+        r->move_to(request::place::nowhere);
         try {
             write_or_hold(*r);
         } catch (const std::bad_alloc&) {
@@ -143,11 +143,11 @@ void connection::write_queued() noexcept {
 
 void connection::write_or_hold(request& r) {
     if (parked_ != 0) {  // by an earlier transaction
-        enqueue(r, r.asking_);
-    } else if (r.counted_ && !r.asking_ && is_common() && context_.held_back(r)) {
-        limit_.leave(r.bytes_.size());
+        enqueue(r, r.route.asking);
+    } else if (r.room.counted && !r.route.asking && is_common() && context_.held_back(r)) {
+        limit_.leave(r.bytes().size());
     } else {
-        write(r, r.asking_);
+        write(r, r.route.asking);
     }
 }
 
@@ -187,7 +187,7 @@ void connection::greet_again() {
     if (!reading_only_) give_back(base::brief_error(errc::client_closed, repeats_handshake));
     shut_down();
     for (const request* const r : queued_) {
-        if (r != nullptr) limit_.enter(r->bytes_.size());
+        if (r != nullptr) limit_.enter(r->bytes().size());
     }
     dial(true);
 }
@@ -253,8 +253,9 @@ void connection::fail(const error& why, ended_by whom) noexcept {
         const auto entry = mux_.match();
         const bool is_request = takes_room(entry.kind()) || entry.kind() == sessions::slot_kind::question;
         if (entry.owner != nullptr && is_request) {
-            all.add(
-                {.who = entry.owner, .sent = mux_.sent(entry), .begun = mux_.begun(entry, entry.owner->bytes_.size())});
+            all.add({.who = entry.owner,
+                     .sent = mux_.sent(entry),
+                     .begun = mux_.begun(entry, entry.owner->bytes().size())});
         } else if (entry.owner != nullptr && entry.kind() == sessions::slot_kind::multi) {
             all.add({entry.owner, false});
         }
@@ -288,14 +289,14 @@ void connection::casualties::add(casualty one) noexcept {
 void connection::casualties::tell(connection_context& context, const connection_end& how) noexcept {
     // The client's own questions come last: the end of one may bring a new topology, and then all requests that wait go
     // on. They must find those before them waiting, too.
-    std::stable_partition(listed_.begin(), listed_.end(), [](const casualty& c) { return c.who->counted_; });
-    for (const casualty& c : listed_) c.who->place_ = request::place::nowhere;
+    std::stable_partition(listed_.begin(), listed_.end(), [](const casualty& c) { return c.who->room.counted; });
+    for (const casualty& c : listed_) c.who->move_to(request::place::nowhere);
     if (!listed_.empty()) context.lost(listed_, how);
     for (auto* const line : {&sent_, &unsent_}) {
         while (!line->empty()) {
             request& r = line->front();
             line->pop_front();
-            r.place_ = request::place::nowhere;
+            r.move_to(request::place::nowhere);
             context.no_memory(r, line == &sent_ ? executed::unknown : executed::no);
         }
     }

@@ -93,7 +93,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     void count_refusal() noexcept { ++without_effect_; }
     /// Whether there is room for the request, and no other request waits for it. False if the request exceeds the limit
     /// by itself: see shard_limit::takes().
-    [[nodiscard]] bool has_room(const request& r) const noexcept { return limit_.open_to(backlog(), r.bytes_.size()); }
+    [[nodiscard]] bool has_room(const request& r) const noexcept { return limit_.open_to(backlog(), r.bytes().size()); }
     [[nodiscard]] shard_limit& limit() noexcept { return limit_; }
     [[nodiscard]] const shard_limit& limit() const noexcept { return limit_; }
     /// Whether the connection has no requests and no listener.
@@ -105,8 +105,8 @@ class connection final : public std::enable_shared_from_this<connection>,
         // If the connection already has something to write, it need not be checked.
         if (!marked_ && has_rested() && !exclusive_) [[unlikely]]
             look_for_end();
-        r.on_ = this;
-        limit_.enter(r.bytes_.size());
+        r.wire.on = this;
+        limit_.enter(r.bytes().size());
         try {
             if (state_ == state::ready && parked_ == 0) [[likely]] {
                 write(r, asking);
@@ -237,7 +237,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     /// this node stay.
     void give_back(const error& why);
     /// The server does not know the script of this request: it has lost all that were sent before the request.
-    void forget_scripts_before(const request& r) noexcept { scripts_.lost(r.position_); }
+    void forget_scripts_before(const request& r) noexcept { scripts_.lost(r.wire.position); }
     /// The error to report for this call of a script: see sessions::known_scripts::explain().
     [[nodiscard]] std::string_view explain_script_error(const request& r, std::string_view error);
     /// Whether a session or a connection_lease owns the connection, even between its commands.
@@ -387,14 +387,14 @@ class connection final : public std::enable_shared_from_this<connection>,
     // There was no memory for the request.
     void not_taken(const request& r) noexcept;
     void write(request& r, bool asking) {
-        if (asking || r.facts_.how >= handling::blocks || !r.counted_) [[unlikely]] {
+        if (asking || r.facts().how >= handling::blocks || !r.room.counted) [[unlikely]] {
             write_specially(r, asking);
-        } else if (copy_out(r.bytes_)) [[likely]] {
-            r.position_ = mux_.add(&r, r.bytes_.size());
+        } else if (copy_out(r.bytes())) [[likely]] {
+            r.wire.position = mux_.add(&r, r.bytes().size());
         } else {
             write_large(r);
         }
-        r.place_ = request::place::in_flight;
+        r.move_to(request::place::in_flight);
         mark();
     }
     // False: it needs write_large().
@@ -471,7 +471,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     // `whose` is nullptr if the request was given up.
     void answer(request* whose, reply_view reply) {
         if (whose == nullptr) return;
-        limit_.leave(whose->bytes_.size());
+        limit_.leave(whose->bytes().size());
         context_.replied(*whose, reply);
     }
     [[nodiscard]] bool is_open_to(std::size_t commands, std::size_t bytes) const noexcept {

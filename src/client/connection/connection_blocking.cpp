@@ -12,20 +12,20 @@ void connection::write_blocking(request& r, bool asking) {
     const auto now = io::clock::now();
     const config& settings = context_.settings();
     std::optional<std::chrono::milliseconds> blocks_for;
-    if (r.blocking_) {
-        const auto next = r.blocking_->send(now);
+    if (r.wire.blocking) {
+        const auto next = r.wire.blocking->send(now);
         for (const std::string& question : next.questions) {
             out_.append(question);
             add_own(question.size(), sessions::slot_kind::last_id);
             if (asking) write_asking();
         }
         out_.append(next.command);
-        r.position_ = mux_.add(&r, next.command.size(), sessions::slot_kind::blocking);
-        if (r.blocking_->must_not_be_sent_again()) r.attempt_.reads_from_now();
+        r.wire.position = mux_.add(&r, next.command.size(), sessions::slot_kind::blocking);
+        if (r.wire.blocking->must_not_be_sent_again()) r.route.attempt.reads_from_now();
         blocks_for = next.blocks_for;
     } else {
-        out_.append(r.bytes_);
-        r.position_ = mux_.add(&r, r.bytes_.size(), sessions::slot_kind::blocking);
+        out_.append(r.bytes());
+        r.wire.position = mux_.add(&r, r.bytes().size(), sessions::slot_kind::blocking);
     }
     if (settings.blocking_check_interval.count() == 0) return;
     reply_due_ = blocks_for ? now + *blocks_for + settings.suspect_after : io::time_point::max();
@@ -43,10 +43,10 @@ request* connection::blocking_request() const noexcept {
 void connection::last_id_reply(reply_view reply) {
     request* const r = blocking_request();
     if (r == nullptr) return;
-    r->blocking_->answered(reply);
-    if (!r->blocking_->reads_from_ids()) return;
-    r->facts_.repeatable = true;
-    r->attempt_.allow_repeat();
+    r->wire.blocking->answered(reply);
+    if (!r->wire.blocking->reads_from_ids()) return;
+    r->facts().repeatable = true;
+    r->route.attempt.allow_repeat();
 }
 
 void connection::blocking_reply(request* whose, reply_view reply) {
@@ -54,7 +54,7 @@ void connection::blocking_reply(request* whose, reply_view reply) {
         answer(whose, reply);
         return;
     }
-    limit_.leave(whose->bytes_.size());
+    limit_.leave(whose->bytes().size());
     context_.blocked_in_vain(*whose, reply);
 }
 

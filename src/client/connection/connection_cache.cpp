@@ -54,18 +54,18 @@ void connection::write_cached(request& r, bool asking) {
     const auto now = io::clock::now();
     if (!tracks()) {
         cache.note_untracked();
-    } else if (!asking && context_.may_keep(node_, r.facts_.slot)) {
-        const auto words = routing::words_of(r.bytes_);
+    } else if (!asking && context_.may_keep(node_, r.facts().slot)) {
+        const auto words = routing::words_of(r.bytes());
         std::vector<std::uint32_t> positions;
-        if (find_keys(*r.facts_.info, words, positions) == key_search::found) {
+        if (find_keys(*r.facts().info, words, positions) == key_search::found) {
             for (const auto at : positions) keys.push_back(words[at]);
-            const auto ttl = static_cast<std::chrono::milliseconds>(r.facts_.kept_for);
-            ticket = cache.begin({.request = r.bytes_, .keys = keys, .ttl = ttl, .by = node_}, now);
+            const auto ttl = static_cast<std::chrono::milliseconds>(r.facts().kept_for);
+            ticket = cache.begin({.request = r.bytes(), .keys = keys, .ttl = ttl, .by = node_}, now);
         }
     }
     if (ticket == 0) {
-        out_.append(r.bytes_);
-        r.position_ = mux_.add(&r, r.bytes_.size());
+        out_.append(r.bytes());
+        r.wire.position = mux_.add(&r, r.bytes().size());
         return;
     }
     std::vector<std::string> questions;
@@ -73,9 +73,9 @@ void connection::write_cached(request& r, bool asking) {
         questions.reserve(keys.size());
         for (const std::string_view key : keys) questions.push_back(question_of("PTTL", key));
         mux_.reserve(2 + questions.size());
-        out_.prepare(std::accumulate(questions.begin(), questions.end(), caching_bytes.size() + r.bytes_.size(),
+        out_.prepare(std::accumulate(questions.begin(), questions.end(), caching_bytes.size() + r.bytes().size(),
                                      [](std::size_t sum, const std::string& q) { return sum + q.size(); }));
-        kept_reads_->push_back({ticket, now, r.facts_.slot, keys.size()});
+        kept_reads_->push_back({ticket, now, r.facts().slot, keys.size()});
     } catch (const std::bad_alloc&) {
         cache.give_up(ticket);
         throw;
@@ -83,8 +83,8 @@ void connection::write_cached(request& r, bool asking) {
     // From here on nothing throws: all of this is written, or nothing.
     out_.append(caching_bytes);
     add_own(caching_bytes.size(), sessions::slot_kind::caching);
-    out_.append(r.bytes_);
-    r.position_ = mux_.add(&r, r.bytes_.size(), sessions::slot_kind::cached);
+    out_.append(r.bytes());
+    r.wire.position = mux_.add(&r, r.bytes().size(), sessions::slot_kind::cached);
     for (const std::string& question : questions) {
         out_.append(question);
         add_own(question.size(), sessions::slot_kind::expiry);

@@ -295,13 +295,13 @@ class connection_context : public std::enable_shared_from_this<connection_contex
 
     /// Called before the owner gets the result. @param why  nullptr: there is a reply
     void finished(request& r, const error* why) noexcept {
-        if (r.counted_) admission_.leave(r.bytes_.size());  // the client's own commands do not count
-        if (r.at_end_ != 0) {
-            if ((r.at_end_ & ~request::leave_timers) != 0) [[unlikely]]
+        if (r.room.counted) admission_.leave(r.bytes().size());  // the client's own commands do not count
+        if (!r.at_end.empty()) {
+            if (r.at_end.has_other_than(on_end::leave_timers)) [[unlikely]]
                 tell_end(r, why);
             if (!r.has_own_clock()) timer_queue::remove(r);
         }
-        r.place_ = request::place::nowhere;
+        r.move_to(request::place::nowhere);
     }
 
     completion_queue completions_;

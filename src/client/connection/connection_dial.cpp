@@ -252,14 +252,14 @@ void connection::give_back(const error& why) {
     const std::vector<request*> all = take_queued();
     queued_ = std::move(kept);
     for (request* const r : all) {
-        if (r->pinned_ != routing::no_node) {
-            r->position_ = queued_.size();
+        if (r->route.pinned != routing::no_node) {
+            r->wire.position = queued_.size();
             queued_.push_back(r);
-            if (!r->counted_) ++queued_questions_;
+            if (!r->room.counted) ++queued_questions_;
             continue;
         }
-        r->place_ = request::place::nowhere;
-        limit_.leave(r->bytes_.size());
+        r->move_to(request::place::nowhere);
+        limit_.leave(r->bytes().size());
         context_.unsent(*r, why);
     }
 }

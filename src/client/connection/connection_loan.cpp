@@ -35,7 +35,7 @@ void connection::write_at_once() noexcept {
 
 // Called if the request is long, or larger than the free space in `out_`.
 void connection::write_large(request& r) {
-    const std::string_view bytes = r.bytes_;
+    const std::string_view bytes = r.bytes();
     const bool is_lent = bytes.size() > kept_buffer;
     const bool is_borrowed = !is_lent && bytes.size() > longest_copied && stream_->gathers();
     const auto has_room = [&] { return out_.size() + bytes.size() <= kept_buffer && !borrowed_.is_full(); };
@@ -45,16 +45,16 @@ void connection::write_large(request& r) {
         // In one step, since each would copy the places of the earlier ones.
         if (out_.room() < bytes.size()) out_.prepare(kept_buffer - out_.size());
         borrowed_.append(out_, bytes);
-        r.position_ = mux_.add(&r, bytes.size(), sessions::slot_kind::large);
+        r.wire.position = mux_.add(&r, bytes.size(), sessions::slot_kind::large);
         return;
     }
     if (!is_lent || writing_ || !out_.empty()) {
         out_.append(bytes);
-        r.position_ = mux_.add(&r, bytes.size());
+        r.wire.position = mux_.add(&r, bytes.size());
         return;
     }
-    r.position_ = mux_.add(&r, r.bytes_.size(), sessions::slot_kind::large);
-    lent_ = r.bytes_;
+    r.wire.position = mux_.add(&r, r.bytes().size(), sessions::slot_kind::large);
+    lent_ = r.bytes();
     lends_ = writing_ = true;
     // a thread has to run the event loop, which writes the rest
     blocked_by_lent_ = std::exchange(blocking_allowed_, false);

@@ -186,9 +186,9 @@ inline void connection::take(reply_view reply) {
             return;
         case sessions::slot_kind::part:
             if (entry.owner != nullptr && reply.is_error()) {
-                auto& queueing = *entry.owner->queueing_;
-                const auto left =
-                    entry.owner->position_ - mux_.front();  // before the reply to EXEC; the first of them is for MULTI
+                auto& queueing = *entry.owner->wire.transaction;
+                const auto left = entry.owner->wire.position -
+                                  mux_.front();  // before the reply to EXEC; the first of them is for MULTI
                 if (left + 1 == queueing.replies) {
                     queueing.multi_refused = true;
                     transactions_ = transactions::untried;
@@ -331,7 +331,7 @@ void connection::refuse_reply() {
     const auto entry = mux_.match();
     if (entry.kind() == sessions::slot_kind::large && !mux_.sent(entry)) give_back_bytes();
     if (entry.owner != nullptr) {
-        limit_.leave(entry.owner->bytes_.size());
+        limit_.leave(entry.owner->bytes().size());
         context_.unreadable(*entry.owner, error{errc::protocol_error,
                                                 "the reply is above the client's limits "
                                                 "(config::max_reply_bytes, max_reply_values): " +

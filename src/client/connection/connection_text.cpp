@@ -69,7 +69,7 @@ void connection::take_text() {
         give_back_bytes();
     }
     if (whose == nullptr) return;  // given up meanwhile
-    limit_.leave(whose->bytes_.size());
+    limit_.leave(whose->bytes().size());
     context_.replied(*whose, std::move(*text_).text());
 }
 

@@ -20,7 +20,7 @@ constexpr std::string_view discard_bytes = "*1\r\n$7\r\nDISCARD\r\n";
 }  // namespace
 
 void connection::write_transaction(request& r) {
-    request::queueing& parts = *r.queueing_;
+    request::transaction_replies& parts = *r.wire.transaction;
     parts.refusal.reset();
     parts.multi_refused = false;
     if (transactions_ == transactions::untried) {
@@ -28,18 +28,18 @@ void connection::write_transaction(request& r) {
         return;
     }
     mux_.reserve(parts.replies + 1);
-    out_.append(r.bytes_);
+    out_.append(r.bytes());
     not_requests_ += parts.replies;
     parts.before = parts.replies;
-    mux_.add(&r, r.bytes_.size(), sessions::slot_kind::part);  // for MULTI; only the last entry needs the exact bytes
+    mux_.add(&r, r.bytes().size(), sessions::slot_kind::part);  // for MULTI; only the last entry needs the exact bytes
     for (std::uint32_t i = 1; i < parts.replies; ++i) mux_.add(&r, 0, sessions::slot_kind::part);
-    r.position_ = mux_.add(&r, 0);
+    r.wire.position = mux_.add(&r, 0);
 }
 
 void connection::begin_first_transaction(request& r) {
     out_.append(multi_bytes);
-    r.position_ = mux_.add(&r, multi_bytes.size(), sessions::slot_kind::multi);
-    r.queueing_->before = 0;
+    r.wire.position = mux_.add(&r, multi_bytes.size(), sessions::slot_kind::multi);
+    r.wire.transaction->before = 0;
     transactions_ = transactions::begun;
     parked_ |= by_transaction;
     ++not_requests_;
@@ -52,18 +52,18 @@ void connection::multi_reply(request* whose, reply_view reply) {
     }
     request& r = *whose;
     if (reply.is_error()) {
-        limit_.leave(r.bytes_.size());
+        limit_.leave(r.bytes().size());
         context_.rejected(r, reply.text());
         end_first_transaction(transactions::untried);
         return;
     }
-    const std::string_view rest = r.bytes_.substr(multi_bytes.size());
-    request::queueing& parts = *r.queueing_;
+    const std::string_view rest = r.bytes().substr(multi_bytes.size());
+    request::transaction_replies& parts = *r.wire.transaction;
     try {
         mux_.reserve(parts.replies);
         out_.prepare(rest.size());
     } catch (const std::bad_alloc&) {
-        r.place_ = request::place::nowhere;
+        r.move_to(request::place::nowhere);
         context_.no_memory(r, executed::no);
         throw;  // the server has started a transaction, so the connection must be closed
     }
@@ -74,7 +74,7 @@ void connection::multi_reply(request* whose, reply_view reply) {
     for (std::uint32_t i = 0; i < parts.before; ++i) {
         mux_.add(&r, i == 0 ? rest.size() : 0, sessions::slot_kind::part);
     }
-    r.position_ = mux_.add(&r, parts.before == 0 ? rest.size() : 0, sessions::slot_kind::exec);
+    r.wire.position = mux_.add(&r, parts.before == 0 ? rest.size() : 0, sessions::slot_kind::exec);
     flush();
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <algorithm>
+#include <cassert>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -11,6 +12,7 @@
 
 #include <boost/intrusive/list.hpp>
 
+#include "base/flag_set.hpp"
 #include "client/connection/retired.hpp"
 #include "client/connection/timer_queue.hpp"
 #include "command/table.hpp"
@@ -28,14 +30,8 @@ namespace valkeyxx::clients {
 class bare_requests;
 class connection;
 class engine;
-class exclusive_pool;
-class session_binding;
-class scatter;
-class once_call;
-class once_order;
 class replica_wait;
-class retry_queue;
-class topology_gate;
+class session_binding;
 
 /// The sender of commands that take effect in their order within a slot: those of one pipeline, or of several that
 /// follow each other.
@@ -94,6 +90,27 @@ class substitute : public retirable<std::unique_ptr<substitute>> {
     [[nodiscard]] virtual connection* awaited() const noexcept { return nullptr; }
 };
 
+/// What the caller demands of a request. One without any of these is sent without further checks.
+enum class demand : std::uint8_t {
+    own_target = 1,     ///< it has a node, a shard or a session
+    primary = 2,        ///< the primary answers, even if the command only reads
+    replica = 4,        ///< a replica answers a read, even if the client otherwise reads from primaries
+    no_redirects = 8,   ///< MOVED and ASK are returned as errors
+    own_options = 16,   ///< request::own() is set
+    exactly_once = 32,  ///< it takes effect exactly once
+    for_group = 64,     ///< it is sent for several commands of its slot
+    confirmed = 128,    ///< it is sent on the connections of a replica_wait
+};
+
+/// What the engine has to do when a request ends; mostly nothing.
+enum class on_end : std::uint8_t {
+    leave_timers = 1,   ///< the engine checks its deadline
+    tell_observer = 2,  ///< the observer gets its end
+    tell_cache = 4,     ///< it has changed keys
+    tell_starter = 8,   ///< see `starting`
+    tell_write = 16,    ///< to the write_tracker, and to its replica_wait
+};
+
 class request : public timed,
                 public boost::intrusive::list_base_hook<boost::intrusive::link_mode<boost::intrusive::safe_link>> {
   public:
@@ -108,6 +125,61 @@ class request : public timed,
         awaiting_admission,   ///< for room in the client's limits, before it starts
         awaiting_shard,       ///< for room in its shard's limits, before it is first sent
         awaiting_topology,    ///< in the topology_gate, before it is first sent
+    };
+
+    /// The replies to MULTI and to the commands after it, which arrive before that to EXEC.
+    struct transaction_replies {
+        std::uint32_t replies = 0;           ///< due before the reply to EXEC
+        std::uint32_t before = 0;            ///< those of them whose commands were written together with EXEC
+        bool multi_refused = false;          ///< then the server runs the commands after it immediately
+        std::optional<std::string> refusal;  ///< the first error
+        std::uint32_t refused = 0;           ///< the index of the command that got it; 0 is MULTI
+    };
+
+    // The state of a request in progress, by the part of the engine that keeps it. Owners do not use it.
+
+    /// Kept by its connection.
+    struct wire_state {
+        connection* on = nullptr;
+        std::uint64_t position = 0;  ///< in the multiplexer, or in the queue of a connection that is not ready
+        std::unique_ptr<transaction_replies> transaction;
+        std::unique_ptr<routing::blocking_call> blocking;  ///< for a user's command that blocks, if the table knows it
+    };
+    /// Where it may go, and what has happened to it so far.
+    struct route_state {
+        routing::attempt attempt;
+        std::optional<error> last_error;                  ///< why the last attempt failed
+        std::unique_ptr<clients::substitute> substitute;  ///< set if the request is not sent itself
+        session_binding* session = nullptr;
+        replica_wait* confirmation = nullptr;
+        detail::call_options own;  ///< read it with request::own()
+        routing::node_id pinned = routing::no_node;
+        routing::node_id shard = routing::no_node;
+        base::flag_set<demand> demands;
+        bool by_reader = false;  ///< if pinned: on the connection for reads from replicas
+        bool asking = false;     ///< it waits for a connection, and needs ASKING there
+    };
+    /// Which requests it must not overtake, and where it waits.
+    struct order_state {
+        clients::caller* caller = nullptr;  ///< nullptr: its order does not matter
+        /// For a read that was answered before an earlier command of its caller has run: valid only if that one never
+        /// runs.
+        std::unique_ptr<value> early_reply;
+        std::uint32_t barrier = 0;  ///< the one that it waits for (reply_barriers); 0: none
+        /// The lost connection on which an earlier attempt may still arrive (late_writes); 0: none.
+        std::uint32_t late_write = 0;
+        routing::node_id waits_for = routing::no_node;
+        std::uint16_t waits_in = 0;  ///< its queue in the retry_queue or exclusive_pool
+    };
+    /// For the observer.
+    struct trace_state {
+        io::time_point began{};
+        void* started = nullptr;  ///< the observer's value for it
+    };
+    /// For the client's limits.
+    struct room_state {
+        bool counted = false;  ///< it counts towards them
+        bool waits = false;    ///< for room, whatever config::when_full says
     };
 
     /// The result. Exactly one of these is called, once, under the engine's lock. It must not call the engine.
@@ -137,207 +209,153 @@ class request : public timed,
         bytes_ = bytes;
         facts_ = facts;
     }
-    /// Sends it only to this node.
-    /// @param reading  on the connection for reads from replicas
-    void pin(routing::node_id only, bool reading = false) noexcept {
-        pinned_ = only;
-        by_reader_ = reading;
-        wishes_ |= own_way;
-    }
-    /// Runs it on the connection of a session, which must outlive the request.
-    void run_on(session_binding& session) noexcept {
-        session_ = &session;
-        wishes_ |= own_way;
-    }
-    [[nodiscard]] session_binding* session() const noexcept { return session_; }
-    /// Sends it on the connections of `wait`, which learns of its writes, and must outlive the request.
-    void confirm_by(replica_wait& wait) noexcept {
-        confirmation_ = &wait;
-        wishes_ |= confirmed;
-    }
-    [[nodiscard]] replica_wait* confirmation() const noexcept { return confirmation_; }
-    [[nodiscard]] bool uses_shared_connection() const noexcept {
-        return session_ == nullptr && confirmation_ == nullptr && facts_.how != handling::blocks;
-    }
-    /// For a transaction: the number of commands between MULTI and EXEC.
-    void set_inner_commands(std::uint32_t count) {
-        queueing_ = std::make_unique<queueing>();
-        queueing_->replies = count + 1;
-    }
-    [[nodiscard]] std::uint32_t inner_commands() const noexcept { return queueing_->replies - 1; }
     [[nodiscard]] std::string_view bytes() const noexcept { return bytes_; }
     [[nodiscard]] const command_facts& facts() const noexcept { return facts_; }
-    /// Replaces the facts by those that were found out after the submission.
-    void route_by(const command_facts& facts) noexcept { facts_ = facts; }
+    /// For what is found out after the submission.
+    [[nodiscard]] command_facts& facts() noexcept { return facts_; }
     /// The name in errors; empty if there is no command yet.
     [[nodiscard]] std::string name() const {
         return facts_.info == nullptr ? std::string{} : request_name(*facts_.info, bytes_);
     }
-    /// Numbers are given in the order of submission.
-    [[nodiscard]] std::uint64_t number() const noexcept { return number_; }
-    [[nodiscard]] bool by_reader() const noexcept { return by_reader_; }
+    /// For a transaction: the number of commands between MULTI and EXEC.
+    void set_inner_commands(std::uint32_t count) {
+        wire.transaction = std::make_unique<transaction_replies>();
+        wire.transaction->replies = count + 1;
+    }
+    [[nodiscard]] std::uint32_t inner_commands() const noexcept { return wire.transaction->replies - 1; }
+
+    /// Sends it only to this node.
+    /// @param reading  on the connection for reads from replicas
+    void pin(routing::node_id only, bool reading = false) noexcept {
+        route.pinned = only;
+        route.by_reader = reading;
+        route.demands.add(demand::own_target);
+    }
     /// Sends it to the primary of this node's shard, whatever the command's keys are.
     void lead_to_shard_of(routing::node_id member) noexcept {
-        shard_ = member;
+        route.shard = member;
         facts_.route = key_route::any;
-        wishes_ |= own_way;
+        route.demands.add(demand::own_target);
     }
-    /// Sends it to the primary, even if it only reads.
-    void insist_on_primary() noexcept { wishes_ |= by_primary; }
-    /// Sends a read to a replica even if the client otherwise reads from primaries.
+    /// Runs it on the connection of a session, which must outlive the request.
+    void run_on(session_binding& session) noexcept {
+        route.session = &session;
+        route.demands.add(demand::own_target);
+    }
+    /// Sends it on the connections of `wait`, which learns of its writes, and must outlive the request.
+    void confirm_by(replica_wait& wait) noexcept {
+        route.confirmation = &wait;
+        route.demands.add(demand::confirmed);
+    }
+    void insist_on_primary() noexcept { route.demands.add(demand::primary); }
     void prefer_replica() noexcept {
-        wishes_ = static_cast<std::uint8_t>((wishes_ & ~by_primary) | by_replica);  // overrides command::read()
+        route.demands.remove(demand::primary);  // overrides command::read()
+        route.demands.add(demand::replica);
     }
-    /// Returns MOVED and ASK as errors instead of following them.
-    void refuse_redirects() noexcept { wishes_ |= no_redirects; }
-
-    void set_deadline(io::time_point deadline) noexcept { deadline_ = deadline; }
-    /// The same while it is in progress. Requires that its owner checks the deadline.
-    void postpone(io::time_point deadline) noexcept {
-        deadline_ = deadline;
-        if (substitute_) substitute_->postpone(deadline);
-    }
-    [[nodiscard]] io::time_point deadline() const noexcept { return deadline_; }
-    [[nodiscard]] place where() const noexcept { return place_; }
-
-    /// What its command says about its own execution.
-    [[nodiscard]] detail::call_options own() const noexcept {
-        return wants(own_options) ? own_ : detail::call_options{};
-    }
-    [[nodiscard]] bool has_caller() const noexcept { return caller_ != nullptr; }
-    /// The observer's value for it; nullptr: there is none.
-    [[nodiscard]] void* started() const noexcept { return is_watched() ? started_ : nullptr; }
-    /// Whether an earlier attempt has lost its reply.
-    [[nodiscard]] bool may_have_run_before() const noexcept { return attempt_.may_have_run(); }
-
-    /// In on_reply(): the node that has replied.
-    [[nodiscard]] routing::node_id answered_by() const noexcept { return attempt_.at(); }
-    /// nullptr if it is not in flight.
-    [[nodiscard]] connection* in_flight_on() const noexcept {
-        if (place_ == place::in_flight) [[likely]]
-            return on_;
-        return place_ == place::scattered ? substitute_->awaited() : nullptr;
-    }
-
-  protected:
-    /// @param own_clock  the owner checks the deadline itself and calls engine::expire()
-    request(engine& e, bool own_clock) noexcept : engine_{&e}, at_end_{own_clock ? nothing : leave_timers} {}
-    explicit request(bool own_clock) noexcept : at_end_{own_clock ? nothing : leave_timers} {}
-    /// For a request that is used again, or that gets its engine later. Requires place::nowhere.
-    void prepare(engine& e) noexcept {
-        engine_ = &e;
-        last_error_.reset();
-        substitute_.reset();
-        queueing_.reset();
-        blocking_.reset();
-        confirmation_ = nullptr;
-        wishes_ &= own_way;
-        behind_ = late_ = 0;
-        counted_ = false;
-    }
-    void set_caller(caller& whose) noexcept { caller_ = &whose; }
-    /// @param waits  for room, whatever `config::when_full` says
-    void set_patient(bool waits) noexcept { patient_ = waits; }
+    void refuse_redirects() noexcept { route.demands.add(demand::no_redirects); }
     /// It is sent in place of `whole`, or for a part of it, and on the same conditions.
     void stand_for(const request& whole) noexcept {
         part_ = true;
-        patient_ = whole.patient_;
-        wishes_ = whole.wishes_ & static_cast<std::uint8_t>(~own_way);
-        own_ = whole.own_;
-        caller_ = whole.caller_;
-        confirmation_ = whole.confirmation_;
+        room.waits = whole.room.waits;
+        route.demands = whole.route.demands;
+        route.demands.remove(demand::own_target);
+        route.own = whole.route.own;
+        route.confirmation = whole.route.confirmation;
+        order.caller = whole.order.caller;
+    }
+
+    [[nodiscard]] bool wants(demand what) const noexcept { return route.demands.has(what); }
+    /// What its command says about its own execution.
+    [[nodiscard]] detail::call_options own() const noexcept {
+        return wants(demand::own_options) ? route.own : detail::call_options{};
+    }
+    [[nodiscard]] session_binding* session() const noexcept { return route.session; }
+    [[nodiscard]] replica_wait* confirmation() const noexcept { return route.confirmation; }
+    [[nodiscard]] bool uses_shared_connection() const noexcept {
+        return route.session == nullptr && route.confirmation == nullptr && facts_.how != handling::blocks;
+    }
+    /// Whether it is sent for another request.
+    [[nodiscard]] bool is_part() const noexcept { return part_; }
+    [[nodiscard]] bool has_caller() const noexcept { return order.caller != nullptr; }
+
+    /// Numbers are given in the order of submission.
+    [[nodiscard]] std::uint64_t number() const noexcept { return number_; }
+    void set_number(std::uint64_t number) noexcept { number_ = number; }
+
+    [[nodiscard]] io::time_point deadline() const noexcept { return deadline_; }
+    void set_deadline(io::time_point deadline) noexcept { deadline_ = deadline; }
+    /// The same while it is in progress. Requires has_own_clock().
+    void postpone(io::time_point deadline) noexcept {
+        deadline_ = deadline;
+        if (route.substitute) route.substitute->postpone(deadline);
+    }
+    /// Whether its owner checks the deadline.
+    [[nodiscard]] bool has_own_clock() const noexcept { return !at_end.has(on_end::leave_timers); }
+
+    [[nodiscard]] place where() const noexcept { return place_; }
+    void move_to(place next) noexcept { place_ = next; }
+    /// nullptr if it is not in flight.
+    [[nodiscard]] connection* in_flight_on() const noexcept {
+        if (place_ == place::in_flight) [[likely]]
+            return wire.on;
+        return place_ == place::scattered ? route.substitute->awaited() : nullptr;
+    }
+
+    /// The observer's value for it; nullptr: there is none.
+    [[nodiscard]] void* started() const noexcept { return at_end.has(on_end::tell_observer) ? trace.started : nullptr; }
+    /// Whether an earlier attempt has lost its reply.
+    [[nodiscard]] bool may_have_run_before() const noexcept { return route.attempt.may_have_run(); }
+    /// In on_reply(): the node that has replied.
+    [[nodiscard]] routing::node_id answered_by() const noexcept { return route.attempt.at(); }
+
+  protected:
+    /// @param own_clock  the owner checks the deadline itself and calls engine::expire()
+    request(engine& e, bool own_clock) noexcept : request{own_clock} { engine_ = &e; }
+    explicit request(bool own_clock) noexcept {
+        if (!own_clock) at_end.add(on_end::leave_timers);
+    }
+    ~request() override = default;
+
+    /// For a request that is used again, or that gets its engine later. Requires place::nowhere.
+    void prepare(engine& e) noexcept {
+        assert(place_ == place::nowhere);
+        engine_ = &e;
+        wire.transaction.reset();
+        wire.blocking.reset();
+        route.last_error.reset();
+        route.substitute.reset();
+        route.confirmation = nullptr;
+        route.demands.keep_only(demand::own_target);
+        order.early_reply.reset();
+        order.barrier = order.late_write = 0;
+        room.counted = false;
     }
     /// It completes a command that has run, so it must not fail for lack of room. If it has to wait, it takes the place
     /// of that command, which has this number.
     void follow_up(std::uint64_t number) noexcept {
-        part_ = patient_ = true;
+        part_ = room.waits = true;
         number_ = number;
     }
-    [[nodiscard]] caller* whose() const noexcept { return caller_; }
-    ~request() override = default;
-
     [[nodiscard]] engine& owner() const noexcept { return *engine_; }
 
   private:
-    /// Replies that arrive before the result is known.
-    struct queueing {
-        // For a transaction: the replies to MULTI and to the commands after it, before that to EXEC.
-        std::uint32_t replies = 0;           // due before the reply to EXEC
-        std::uint32_t before = 0;            // those of them whose commands were written together with EXEC
-        bool multi_refused = false;          // then the server runs the commands after it immediately
-        std::optional<std::string> refusal;  // the first error
-        std::uint32_t refused = 0;           // the index of the command that got it; 0 is MULTI
-        // For a read that was answered before an earlier command of its caller has run: valid only if that one never
-        // runs.
-        std::optional<value> early_reply;
-    };
-
-    friend class engine;
-    friend class connection;
-    friend class connection_context;
-    friend class exclusive_pool;
-    friend class reply_barriers;
-    friend class retry_queue;
-    friend class scatter;
-    friend class once_call;
-    friend class once_order;
-    friend class topology_gate;
-
-    // Flags in at_end_.
-    static constexpr std::uint8_t nothing = 0;
-    static constexpr std::uint8_t leave_timers = 1;
-    static constexpr std::uint8_t tell_watcher = 2;
-    static constexpr std::uint8_t tell_cache = 4;    // the request has changed keys
-    static constexpr std::uint8_t tell_starter = 8;  // see engine::outlives()
-    static constexpr std::uint8_t tell_write = 16;   // to the write_tracker, and to confirmation_
-
-    // Bits of wishes_. Requests without any of them are sent without further checks.
-    static constexpr std::uint8_t own_way = 1;  // pinned_, shard_, by_reader_ or session_ is set
-    static constexpr std::uint8_t by_primary = 2;
-    static constexpr std::uint8_t by_replica = 4;
-    static constexpr std::uint8_t no_redirects = 8;
-    static constexpr std::uint8_t own_options = 16;  // own_ is set
-    static constexpr std::uint8_t only_once = 32;    // it takes effect exactly once
-    static constexpr std::uint8_t for_group = 64;    // it is sent for several commands of its slot
-    static constexpr std::uint8_t confirmed = 128;   // confirmation_ was set
-
-    [[nodiscard]] bool wants(std::uint8_t wish) const noexcept { return (wishes_ & wish) != 0; }
-    [[nodiscard]] bool has_own_clock() const noexcept { return (at_end_ & leave_timers) == 0; }
-    [[nodiscard]] bool is_watched() const noexcept { return (at_end_ & tell_watcher) != 0; }
     void on_due(io::time_point now) noexcept final;
 
     engine* engine_ = nullptr;
     std::string_view bytes_;
     command_facts facts_;
-    connection* on_ = nullptr;
-    std::uint64_t position_ = 0;
-    std::uint64_t number_ = 0;  // in the order of submission
+    std::uint64_t number_ = 0;
     io::time_point deadline_{};
-    routing::attempt attempt_;
-    std::optional<error> last_error_;         // why the last attempt failed, for the error text after the deadline
-    std::unique_ptr<substitute> substitute_;  // set if the request is not sent itself
-    session_binding* session_ = nullptr;
-    std::unique_ptr<queueing> queueing_;
-    std::unique_ptr<routing::blocking_call> blocking_;  // for a user's command that blocks, if the table knows it
-    replica_wait* confirmation_ = nullptr;
-    routing::node_id pinned_ = routing::no_node;
-    routing::node_id shard_ = routing::no_node;
-    routing::node_id waits_for_ = routing::no_node;
-    caller* caller_ = nullptr;  // nullptr: its order does not matter
-    std::uint32_t behind_ = 0;  // the barrier that it waits for (reply_barriers); 0: none
-    std::uint32_t late_ = 0;  // the lost connection on which an earlier attempt may still arrive (late_writes); 0: none
-    std::uint16_t waits_in_ = 0;  // its queue in the retry_queue or exclusive_pool
     place place_ = place::nowhere;
-    bool by_reader_ = false;
-    std::uint8_t wishes_ = 0;
-    bool counted_ = false;  // it counts towards the client's limits
-    bool asking_ = false;
-    bool part_ = false;         // it is a part of another request
-    bool patient_ = false;      // it waits for room, whatever config::when_full says
-    std::uint8_t at_end_;       // what finished() has to do; mostly nothing
-    detail::call_options own_;  // read it with own()
-    io::time_point began_{};    // if the observer gets its end
-    void* started_;             // if is_watched(): the observer's value for it; otherwise not initialized
+    bool part_ = false;
+
+  public:
+    base::flag_set<on_end> at_end;
+    room_state room;
+    wire_state wire;
+    trace_state trace;
+    route_state route;
+    order_state order;
 };
 
 }  // namespace valkeyxx::clients

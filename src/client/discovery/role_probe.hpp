@@ -30,7 +30,7 @@ class role_probe final {
     }
     [[nodiscard]] bool under_way() const noexcept { return query_.under_way(); }
     [[nodiscard]] routing::node_id node() const noexcept { return query_.node(); }
-    [[nodiscard]] bool by_reader() const noexcept { return query_.by_reader(); }
+    [[nodiscard]] bool by_reader() const noexcept { return query_.route.by_reader; }
     [[nodiscard]] io::time_point asked_at() const noexcept { return asked_at_; }
 
   private:

@@ -38,13 +38,13 @@ class batch::part final : public clients::request {
     void prepare() noexcept {
         group_ = nullptr;
         request::prepare(*of_->engine_);
-        set_caller(*of_->caller_);
-        set_patient(of_->let_in_);
+        order.caller = of_->caller_;
+        room.waits = of_->let_in_;
     }
     [[nodiscard]] clients::bare_requests* together() noexcept override { return of_; }
 
     void on_reply(reply_view reply) noexcept override {
-        if (whose()->waiting != 0 && of_->engine_->runs_again(*this, reply)) [[unlikely]]
+        if (order.caller->waiting != 0 && of_->engine_->runs_again(*this, reply)) [[unlikely]]
             return;
         if (confirmation() != nullptr) [[unlikely]]
             confirmation()->ask_idle_nodes();
@@ -55,7 +55,7 @@ class batch::part final : public clients::request {
         }
     }
     void on_error(error why) noexcept override {
-        if (whose()->waiting != 0 && why.executed() == executed::yes) of_->engine_->fail_overtaken(*this);
+        if (order.caller->waiting != 0 && why.executed() == executed::yes) of_->engine_->fail_overtaken(*this);
         if (confirmation() != nullptr) confirmation()->ask_idle_nodes();
         if (group_ != nullptr) {
             of_->fail(*group_, why);

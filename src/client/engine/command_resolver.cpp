@@ -49,7 +49,7 @@ bool command_resolver::resolve(request& r) {
     command_facts guess = r.facts();
     guess.route = words.size() > 1 && !is_sub ? key_route::slot : key_route::any;
     if (!entries_.contains(name) && entries_.size() >= most_entries) {
-        r.route_by(guess);
+        r.facts() = guess;
         return true;
     }
     entry& found = entries_[name];
@@ -64,7 +64,7 @@ bool command_resolver::resolve(request& r) {
         info.ask(engine_.default_deadline());
     }
     if (!found.asked) {
-        r.route_by(guess);
+        r.facts() = guess;
         return true;
     }
     found.waiting.insert(r.facts().slot);
@@ -84,11 +84,11 @@ bool command_resolver::resolve_by(const described_command& known, request& r,
         std::vector<std::uint32_t> positions;
         find_keys(info, words, positions);
         for (std::uint32_t at : positions) note_key(facts, words[at]);
-        r.route_by(facts);
+        r.facts() = facts;
         return true;
     }
     if (const auto answer = keys_.find(r.number()); answer != keys_.end()) {
-        if (answer->second) r.route_by(*answer->second);
+        if (answer->second) r.facts() = *answer->second;
         return answer->second.has_value();
     }
     if (words.size() > info.words) note_key(facts, words[info.words]);
@@ -101,7 +101,7 @@ bool command_resolver::resolve_by(const described_command& known, request& r,
     keys_.emplace(r.number(), std::nullopt);
     getkeys.ask(engine_.default_deadline());
     if (keys_.contains(r.number())) return false;
-    r.route_by(facts);  // the question has failed already
+    r.facts() = facts;  // the question has failed already
     return true;
 }
 

@@ -127,7 +127,7 @@ void confirmed_call::failed(error why) noexcept {
 
 void confirmed_call::end(const error* why) noexcept {
     wait_.reset();
-    whole_.route_by(facts_);  // again: the cache drops what the command has changed
+    whole_.facts() = facts_;  // again: the cache drops what the command has changed
     engine_.end_substitute(whole_, why);
 }
 

@@ -127,72 +127,72 @@ void engine::ask(request& r) noexcept {
         r.on_error(end_reason());
         return;
     }
-    r.counted_ = false;
-    r.attempt_.reset({.by_reader = r.by_reader_, .pinned = r.pinned_});
-    timers_.add(r, r.deadline_);
-    proceed(r, [&] { perform(r, r.attempt_.start(router_, policy_)); });
+    r.room.counted = false;
+    r.route.attempt.reset({.by_reader = r.route.by_reader, .pinned = r.route.pinned});
+    timers_.add(r, r.deadline());
+    proceed(r, [&] { perform(r, r.route.attempt.start(router_, policy_)); });
 }
 
 bool engine::prepare(request& r) {
-    if (r.facts_.how == handling::once_script) {  // sent in place of another request, which was prepared
+    if (r.facts().how == handling::once_script) {  // sent in place of another request, which was prepared
         watch_write(r);
-        r.attempt_.reset(special_subject(r));
+        r.route.attempt.reset(special_subject(r));
         return true;
     }
     if (wants_commands_) watch(r);
-    if (r.facts_.how == handling::moved_from) {
-        r.session_ = nullptr;  // the request has not started there
-        r.attempt_.reset({});
+    if (r.facts().how == handling::moved_from) {
+        r.route.session = nullptr;  // the request has not started there
+        r.route.attempt.reset({});
         fail(r, detail::moved_from(), executed::no);
         return false;
     }
     // From the first write on, reads follow the configuration, so that the client reads its own writes.
-    if (router_.only_reader() != routing::no_node && routing::may_change_keys(r.facts_, r.bytes_)) {
+    if (router_.only_reader() != routing::no_node && routing::may_change_keys(r.facts(), r.bytes())) {
         router_.read_by_policy();
         look_for_special();
     }
-    if (r.facts_.how == handling::without_keys) {
+    if (r.facts().how == handling::without_keys) {
         answer_without_keys(r);
         return false;
     }
-    if (r.facts_.how >= handling::cached && ended_by_cache(r)) return false;
-    if (cache_ && !r.facts_.info->has(command_flags::readonly)) {
+    if (r.facts().how >= handling::cached && ended_by_cache(r)) return false;
+    if (cache_ && !r.facts().info->has(command_flags::readonly)) {
         overwrite(r);
-        r.at_end_ |= request::tell_cache;
+        r.at_end.add(on_end::tell_cache);
     }
-    const bool by_words = r.facts_.how == handling::binds || r.facts_.how == handling::blocks;
-    const auto words = by_words ? routing::words_of(r.bytes_) : std::vector<std::string_view>{};
-    if (by_words) r.facts_.how = handling_of(*r.facts_.info, words);
-    if (r.facts_.how == handling::breaks || (r.facts_.how == handling::binds && r.session_ == nullptr)) {
-        const auto* const why = r.facts_.how == handling::breaks
+    const bool by_words = r.facts().how == handling::binds || r.facts().how == handling::blocks;
+    const auto words = by_words ? routing::words_of(r.bytes()) : std::vector<std::string_view>{};
+    if (by_words) r.facts().how = handling_of(*r.facts().info, words);
+    if (r.facts().how == handling::breaks || (r.facts().how == handling::binds && r.route.session == nullptr)) {
+        const auto* const why = r.facts().how == handling::breaks
                                     ? "the client cannot send this command, since it does not have exactly one reply"
                                     : "it changes the state of the connection, which is shared: run it in a session";
         return refuse_argument(r, why);
     }
-    if (r.facts_.how == handling::blocks) prepare_blocking(r, words);
-    if (runs_once() || r.facts_.how == handling::once || r.facts_.how == handling::named_once ||
-        r.wants(request::only_once)) {
+    if (r.facts().how == handling::blocks) prepare_blocking(r, words);
+    if (runs_once() || r.facts().how == handling::once || r.facts().how == handling::named_once ||
+        r.wants(demand::exactly_once)) {
         if (!take_effect_once(r)) return false;
     }
-    if (!r.substitute_ && !r.part_ && !choose_substitute(r)) return false;
-    if (r.session_ != nullptr) {
+    if (!r.route.substitute && !r.is_part() && !choose_substitute(r)) return false;
+    if (r.route.session != nullptr) {
         // A part is sent in place of the session's command.
-        if (const auto why = r.part_ ? std::nullopt : r.session_->begin()) {
-            r.session_ = nullptr;  // the request has not started there
+        if (const auto why = r.is_part() ? std::nullopt : r.route.session->begin()) {
+            r.route.session = nullptr;  // the request has not started there
             fail(r, *why, executed::no);
             return false;
         }
-        if (!r.session_->open()) r.pinned_ = r.session_->node();
+        if (!r.route.session->open()) r.route.pinned = r.route.session->node();
     }
-    if (!r.has_own_clock()) timers_.add(r, r.deadline_);
+    if (!r.has_own_clock()) timers_.add(r, r.deadline());
     watch_write(r);
-    r.attempt_.reset(special_subject(r));
+    r.route.attempt.reset(special_subject(r));
     return true;
 }
 
 bool engine::refuse_argument(request& r, const char* why) {
-    r.session_ = nullptr;  // the request has not started there
-    r.attempt_.reset({});
+    r.route.session = nullptr;  // the request has not started there
+    r.route.attempt.reset({});
     fail(r, error{errc::invalid_argument, why}, executed::no);
     return false;
 }
@@ -200,74 +200,75 @@ bool engine::refuse_argument(request& r, const char* why) {
 // The time to block counts from the call. A part has the deadline of the whole command, which includes that time.
 void engine::prepare_blocking(request& r, std::span<const std::string_view> words) {
     // It would hold up its pipeline, so it gets a confirmed_call.
-    if (!r.part_ && !r.substitute_) r.confirmation_ = nullptr;
+    if (!r.is_part() && !r.route.substitute) r.route.confirmation = nullptr;
     const detail::call_options own = r.own();
     const auto now = io::clock::now();
     const auto begun =
-        r.part_ ? now : std::min(now, r.deadline_ - (own.has_limit() ? own.within() : config_.command_timeout));
-    if (r.session_ == nullptr || !r.session_->in_multi()) {  // where nothing blocks
-        r.blocking_ =
-            std::make_unique<routing::blocking_call>(*r.facts_.info, r.bytes_, begun, config_.blocking_check_interval);
+        r.is_part() ? now : std::min(now, r.deadline() - (own.has_limit() ? own.within() : config_.command_timeout));
+    if (r.route.session == nullptr || !r.route.session->in_multi()) {  // where nothing blocks
+        r.wire.blocking = std::make_unique<routing::blocking_call>(*r.facts().info, r.bytes(), begun,
+                                                                   config_.blocking_check_interval);
     }
-    if (r.part_ || config_.limit_blocking || own.has_limit()) return;
-    const auto time = *blocking_time(*r.facts_.info, words);
-    r.deadline_ = time == std::chrono::milliseconds::max() ? far_future(r.deadline_) : r.deadline_ + time;
+    if (r.is_part() || config_.limit_blocking || own.has_limit()) return;
+    const auto time = *blocking_time(*r.facts().info, words);
+    r.set_deadline(time == std::chrono::milliseconds::max() ? far_future(r.deadline()) : r.deadline() + time);
 }
 
 // The commands of a pipeline have its replica_wait already.
 bool engine::asks_for_confirmation(const request& r) noexcept {
-    return r.own().replicas() != 0 && !r.part_ && r.confirmation_ == nullptr && routing::is_replicated(r.facts_);
+    return r.own().replicas() != 0 && !r.is_part() && r.route.confirmation == nullptr &&
+           routing::is_replicated(r.facts());
 }
 
 bool engine::choose_substitute(request& r) {
-    if (r.facts_.how == handling::refreshes) {
-        if (r.session_ != nullptr) return refuse_argument(r, "it cannot run in a session");
-        r.substitute_ = std::make_unique<refresh_call>(*this, r);
-    } else if (routing::asks_for_replicas(r.facts_) && r.session_ == nullptr) {
+    if (r.facts().how == handling::refreshes) {
+        if (r.route.session != nullptr) return refuse_argument(r, "it cannot run in a session");
+        r.route.substitute = std::make_unique<refresh_call>(*this, r);
+    } else if (routing::asks_for_replicas(r.facts()) && r.route.session == nullptr) {
         if (!has_waiters_ && config_.lanes > 1) return refuse_argument(r, wait_needs_slot);
-        r.substitute_ = std::make_unique<scatter>(*this, r, routing::spread::primaries);
-    } else if (r.facts_.how == handling::names_slot && !r.wants(request::own_way) && !one_shard()) {
-        r.substitute_ = std::make_unique<scatter>(*this, r, on_slot(r.facts_.slot), false);
+        r.route.substitute = std::make_unique<scatter>(*this, r, routing::spread::primaries);
+    } else if (r.facts().how == handling::names_slot && !r.wants(demand::own_target) && !one_shard()) {
+        r.route.substitute = std::make_unique<scatter>(*this, r, on_slot(r.facts().slot), false);
     } else if (asks_for_confirmation(r)) {
-        r.substitute_ = std::make_unique<confirmed_call>(*this, r, nullptr);
+        r.route.substitute = std::make_unique<confirmed_call>(*this, r, nullptr);
     }
-    if (r.substitute_) r.facts_.route = key_route::any;  // the substitute has a route of its own
+    if (r.route.substitute) r.facts().route = key_route::any;  // the substitute has a route of its own
     return true;
 }
 
 void engine::watch_write(request& r) noexcept {
-    if (r.substitute_ || (r.uses_shared_connection() && !writes_.follows_all())) return;
-    if (!routing::is_replicated(r.facts_)) return;
-    r.at_end_ |= request::tell_write;
+    if (r.route.substitute || (r.uses_shared_connection() && !writes_.follows_all())) return;
+    if (!routing::is_replicated(r.facts())) return;
+    r.at_end.add(on_end::tell_write);
     if (!r.uses_shared_connection()) writes_.exclusive_write_begins();
 }
 
 // A write that has failed does not count: its caller expects nothing of it.
 void engine::tell_write(request& r, const error* why) noexcept {
-    r.at_end_ &= static_cast<std::uint8_t>(~request::tell_write);
-    if (why != nullptr || r.place_ != request::place::in_flight || r.on_->reading()) return;
-    writes_.written(r, *r.on_);
-    if (r.confirmation_ != nullptr) r.confirmation_->written(r, *r.on_);
+    r.at_end.remove(on_end::tell_write);
+    if (why != nullptr || r.where() != request::place::in_flight || r.wire.on->reading()) return;
+    writes_.written(r, *r.wire.on);
+    if (r.route.confirmation != nullptr) r.route.confirmation->written(r, *r.wire.on);
 }
 
 void engine::blocked_in_vain(request& r, reply_view reply) noexcept {
-    if (!r.blocking_ || !r.blocking_->goes_on(io::clock::now())) {
-        r.at_end_ &= static_cast<std::uint8_t>(~request::tell_write);
+    if (!r.wire.blocking || !r.wire.blocking->goes_on(io::clock::now())) {
+        r.at_end.remove(on_end::tell_write);
         replied(r, reply);
         return;
     }
-    r.place_ = request::place::nowhere;
-    r.last_error_.reset();
+    r.move_to(request::place::nowhere);
+    r.route.last_error.reset();
     // Requests that wait for a connection get this one first.
-    if (r.on_->unused()) exclusive_.idle(*r.on_);
-    proceed(r, [&] { perform(r, r.attempt_.next_slice(router_, policy_for(r))); });
+    if (r.wire.on->unused()) exclusive_.idle(*r.wire.on);
+    proceed(r, [&] { perform(r, r.route.attempt.next_slice(router_, policy_for(r))); });
 }
 
 void engine::answer_without_keys(request& r) {
-    r.session_ = nullptr;  // it does not need its turn there
-    r.attempt_.reset({});
+    r.route.session = nullptr;  // it does not need its turn there
+    r.route.attempt.reset({});
     finished(r, nullptr);
-    r.on_reply(*reply_without_keys(r.facts_.info->id));
+    r.on_reply(*reply_without_keys(r.facts().info->id));
 }
 
 void engine::want_replicas() {
@@ -281,32 +282,33 @@ void engine::want_replicas() {
 routing::subject engine::special_subject(const request& r) const noexcept {
     const bool where_named = router_.only_reader() != routing::no_node;
     const read_from policy = r.own().reads_or(config_.reads);
-    const bool by_policy = policy != read_from::primary && r.facts_.how != handling::cached;
-    const bool from_replicas = where_named || by_policy || r.wants(request::by_replica);
-    const bool reads = from_replicas && r.facts_.info->has(command_flags::readonly) && !r.wants(request::by_primary);
-    const bool any_slot = one_shard() && r.facts_.route != key_route::any;
-    return {.route = any_slot ? key_route::slot : r.facts_.route,
-            .slot = r.facts_.slot,
-            .repeatable = r.facts_.repeatable || r.own().repeatable() || config_.repeat == repeat_policy::at_least_once,
-            .reads = reads,
-            .any_will_do = r.facts_.info->has(command_flags::no_mandatory_keys),
-            .apart = r.session_ != nullptr || r.facts_.how == handling::blocks ||
-                     (r.confirmation_ != nullptr && r.caller_ == nullptr),
-            .by_replica = r.wants(request::by_replica),
-            .no_redirects = r.wants(request::no_redirects),
-            .has_script = r.facts_.how == handling::script || r.facts_.how == handling::once_script,
-            .by_reader = r.by_reader_ || (where_named && reads && r.pinned_ == router_.only_reader()),
-            .persistent = r.facts_.how == handling::once_script,
-            .by_lease = r.confirmation_ != nullptr,
-            .policy = policy,
-            .pinned = r.pinned_,
-            .shard = r.shard_};
+    const bool by_policy = policy != read_from::primary && r.facts().how != handling::cached;
+    const bool from_replicas = where_named || by_policy || r.wants(demand::replica);
+    const bool reads = from_replicas && r.facts().info->has(command_flags::readonly) && !r.wants(demand::primary);
+    const bool any_slot = one_shard() && r.facts().route != key_route::any;
+    return {
+        .route = any_slot ? key_route::slot : r.facts().route,
+        .slot = r.facts().slot,
+        .repeatable = r.facts().repeatable || r.own().repeatable() || config_.repeat == repeat_policy::at_least_once,
+        .reads = reads,
+        .any_will_do = r.facts().info->has(command_flags::no_mandatory_keys),
+        .apart = r.route.session != nullptr || r.facts().how == handling::blocks ||
+                 (r.route.confirmation != nullptr && r.order.caller == nullptr),
+        .by_replica = r.wants(demand::replica),
+        .no_redirects = r.wants(demand::no_redirects),
+        .has_script = r.facts().how == handling::script || r.facts().how == handling::once_script,
+        .by_reader = r.route.by_reader || (where_named && reads && r.route.pinned == router_.only_reader()),
+        .persistent = r.facts().how == handling::once_script,
+        .by_lease = r.route.confirmation != nullptr,
+        .policy = policy,
+        .pinned = r.route.pinned,
+        .shard = r.route.shard};
 }
 
 bool engine::must_wait(request& r) {
     if (gate_.keeps_behind(r)) return true;
-    if (r.attempt_.leads_to_primary() && r.confirmation_ == nullptr) {
-        const auto head = router_.primary(r.attempt_.slot());
+    if (r.route.attempt.leads_to_primary() && r.route.confirmation == nullptr) {
+        const auto head = router_.primary(r.route.attempt.slot());
         if (waiting_.count_for(head) != 0) {
             connection& c = connection_to(head);
             if (!shard_takes(c, r)) {
@@ -321,23 +323,23 @@ bool engine::must_wait(request& r) {
 }
 
 void engine::submit(request& r, const target& to, bool each) noexcept try {
-    if (r.facts_.how == handling::refreshes && (each || to.to() != target::where::by_command)) {
+    if (r.facts().how == handling::refreshes && (each || to.to() != target::where::by_command)) {
         refuse(r, error{errc::invalid_argument, "it cannot have a target: the client chooses the nodes to ask"});
         return;
     }
     // Another lane has other connections.
-    if (routing::asks_for_replicas(r.facts_) && to.to() != target::where::slot && !has_waiters_ && config_.lanes > 1) {
+    if (routing::asks_for_replicas(r.facts()) && to.to() != target::where::slot && !has_waiters_ && config_.lanes > 1) {
         refuse(r, error{errc::invalid_argument, wait_needs_slot});
         return;
     }
-    if (r.facts_.how == handling::without_keys) {
+    if (r.facts().how == handling::without_keys) {
         if (!each) {
             submit(r);
             return;
         }
-        r.facts_.how = handling::ordinary;  // the caller asks what each node says
+        r.facts().how = handling::ordinary;  // the caller asks what each node says
     }
-    const bool to_one = !each || r.facts_.route == key_route::named_node;
+    const bool to_one = !each || r.facts().route == key_route::named_node;
     switch (to.to()) {
         case target::where::by_command:
             if (to_one) {
@@ -368,8 +370,8 @@ void engine::submit(request& r, const target& to, bool each) noexcept try {
             }
             // For the slot of its own keys, the target says nothing new, and the command follows redirects. But
             // exactly_once() refuses each target that names nodes: see take_effect_once().
-            if (to_one && r.facts_.route == key_route::slot && r.facts_.slot == to.slot() &&
-                !r.wants(request::only_once)) {
+            if (to_one && r.facts().route == key_route::slot && r.facts().slot == to.slot() &&
+                !r.wants(demand::exactly_once)) {
                 r.insist_on_primary();
                 submit(r);
                 return;
@@ -379,26 +381,27 @@ void engine::submit(request& r, const target& to, bool each) noexcept try {
             break;
     }
     if (!asks_for_confirmation(r)) {
-        r.substitute_ = std::make_unique<scatter>(*this, r, to, each);
+        r.route.substitute = std::make_unique<scatter>(*this, r, to, each);
     } else if (!each) {
-        r.substitute_ = std::make_unique<confirmed_call>(*this, r, &to);
+        r.route.substitute = std::make_unique<confirmed_call>(*this, r, &to);
     } else {
         refuse(r, error{errc::invalid_argument, "confirmed_by() needs one result for all nodes: use execute()"});
         return;
     }
-    r.facts_.route = key_route::any;  // the parts have routes of their own
+    r.facts().route = key_route::any;  // the parts have routes of their own
     submit(r);
 } catch (const std::bad_alloc&) {
     no_memory(r, executed::no);
 }
 
 void engine::start_elsewhere(request& r) {
-    if (r.facts_.route != key_route::slot && r.facts_.route != key_route::unlisted && !r.substitute_ &&
-        r.pinned_ == routing::no_node && r.shard_ == routing::no_node && r.session_ == nullptr && !one_shard()) {
-        const auto how = routing::spread_of(r.facts_);
+    if (r.facts().route != key_route::slot && r.facts().route != key_route::unlisted && !r.route.substitute &&
+        r.route.pinned == routing::no_node && r.route.shard == routing::no_node && r.route.session == nullptr &&
+        !one_shard()) {
+        const auto how = routing::spread_of(r.facts());
         // A command that is not in the command table cannot be split: its parts would lack the encoded name.
-        const bool whole = how == routing::spread::slots && r.facts_.info->id == command_id::raw;
-        if (how != routing::spread::one && !whole) r.substitute_ = std::make_unique<scatter>(*this, r, how);
+        const bool whole = how == routing::spread::slots && r.facts().info->id == command_id::raw;
+        if (how != routing::spread::one && !whole) r.route.substitute = std::make_unique<scatter>(*this, r, how);
     }
     begin(r);
 }
@@ -407,20 +410,21 @@ void engine::start_elsewhere(request& r) {
 void engine::begin(request& r) {
     if (gate_.keeps_behind(r)) return;
     // The keys of a command that the table does not have are looked up, unless its node is known.
-    if (r.facts_.route == key_route::unlisted && r.pinned_ == routing::no_node && router_.ready() && !one_shard()) {
+    if (r.facts().route == key_route::unlisted && r.route.pinned == routing::no_node && router_.ready() &&
+        !one_shard()) {
         if (!resolver_.resolve(r)) {
             // The answer ends the wait. The time is for later requests: this one may be given up before.
             wait(r, io::clock::now() + policy_.max_delay, false);
             return;
         }
-        r.attempt_.reset(special_subject(r));
+        r.route.attempt.reset(special_subject(r));
         start_elsewhere(r);
-    } else if (!r.substitute_) {
-        perform(r, r.attempt_.start(router_, policy_));
+    } else if (!r.route.substitute) {
+        perform(r, r.route.attempt.start(router_, policy_));
     } else if (router_.ready()) {
         if (gate_.keeps(r)) return;
-        r.place_ = request::place::scattered;
-        r.substitute_->start();
+        r.move_to(request::place::scattered);
+        r.route.substitute->start();
     } else {
         perform(r, {.act = routing::action::wait, .refresh = true, .delay = policy_.max_delay});
     }
@@ -436,18 +440,18 @@ void engine::perform(request& r, const routing::step& s) {
     }
     switch (s.act) {
         case routing::action::send:
-            if (r.late_ != 0 && !first_try_is_over(r, s.node)) return;
+            if (r.order.late_write != 0 && !first_try_is_over(r, s.node)) return;
             if (waiting_.blocks(r)) {
                 wait_behind(r);
             } else if ((!s.asking || s.lost_script) && waits_for_siblings(r)) {
                 return;
-            } else if (r.session_ != nullptr || r.facts_.how == handling::blocks) {
+            } else if (r.route.session != nullptr || r.facts().how == handling::blocks) {
                 exclusive_.send(r, s.node, s.reading, s.asking);
-            } else if (r.confirmation_ != nullptr && !s.reading && !s.asking) [[unlikely]] {
+            } else if (r.route.confirmation != nullptr && !s.reading && !s.asking) [[unlikely]] {
                 send_confirmed(r, s.node);
-            } else if (s.apart || (r.confirmation_ != nullptr && !s.reading)) [[unlikely]] {
+            } else if (s.apart || (r.route.confirmation != nullptr && !s.reading)) [[unlikely]] {
                 send_apart(r, s);
-            } else if (r.caller_ != nullptr && s.asking) [[unlikely]] {
+            } else if (r.order.caller != nullptr && s.asking) [[unlikely]] {
                 send_ahead(r, s);
             } else {
                 connection_to(s.node, s.reading).submit(r, s.asking);
@@ -459,19 +463,20 @@ void engine::perform(request& r, const routing::step& s) {
         case routing::action::finish:
             break;
     }
-    const auto because = [&r] { return r.last_error_ ? ": " + r.last_error_->text() : std::string{}; };
+    const auto because = [&r] { return r.route.last_error ? ": " + r.route.last_error->text() : std::string{}; };
     switch (s.how) {
         case routing::verdict::reply:
             // An error instead of a transaction's replies: the transaction was discarded.
-            fail(r, *r.last_error_, r.facts_.how == handling::transaction ? executed::no : executed::yes);
+            fail(r, *r.route.last_error, r.facts().how == handling::transaction ? executed::no : executed::yes);
             return;
         case routing::verdict::refused:
-            fail(r, *r.last_error_, executed::no);
+            fail(r, *r.route.last_error, executed::no);
             return;
         case routing::verdict::of_a_cluster:
             fail(r,
-                 error{errc::server_error, r.last_error_->text() + " (the server is part of a cluster, for which there "
-                                                                   "is valkeyxx::cluster)"},
+                 error{errc::server_error, r.route.last_error->text() +
+                                               " (the server is part of a cluster, for which there "
+                                               "is valkeyxx::cluster)"},
                  executed::no);
             return;
         case routing::verdict::too_many_redirects:
@@ -481,7 +486,7 @@ void engine::perform(request& r, const routing::step& s) {
         case routing::verdict::lost:
             fail(r,
                  error{errc::connection_lost, "the connection was lost before the reply arrived" + because() +
-                                                  (r.attempt_.was_cut_off() ? likely_limit(r) : std::string{})},
+                                                  (r.route.attempt.was_cut_off() ? likely_limit(r) : std::string{})},
                  executed::unknown);
             return;
         case routing::verdict::ends_connections:
@@ -493,12 +498,13 @@ void engine::perform(request& r, const routing::step& s) {
                  executed::no);
             return;
         case routing::verdict::nowhere:
-            fail(r, r.last_error_ ? *r.last_error_ : error{errc::unknown_node, "the node has left the cluster"},
+            fail(r,
+                 r.route.last_error ? *r.route.last_error : error{errc::unknown_node, "the node has left the cluster"},
                  executed::no);
             return;
         case routing::verdict::exhausted:
         case routing::verdict::shut_out:
-            fail(r, *r.last_error_, executed::no);
+            fail(r, *r.route.last_error, executed::no);
             return;
         case routing::verdict::no_target:
             fail(r,
@@ -511,7 +517,7 @@ void engine::perform(request& r, const routing::step& s) {
             fail(r,
                  error{errc::cross_slot,
                        "the keys hash to different slots, which no single node can serve" +
-                           slots_of_keys(*r.facts_.info, r.bytes_) +
+                           slots_of_keys(*r.facts().info, r.bytes()) +
                            "; give them a common hash tag such as {user:1}, or use across_slots to send "
                            "one command for each"},
                  executed::no);
@@ -520,33 +526,33 @@ void engine::perform(request& r, const routing::step& s) {
 }
 
 std::string engine::likely_limit(const request& r) {
-    if (r.bytes_.size() >= routing::least_request_limit) {
-        return ": its " + std::to_string(r.bytes_.size()) +
+    if (r.bytes().size() >= routing::least_request_limit) {
+        return ": its " + std::to_string(r.bytes().size()) +
                " bytes may exceed the server's limit (client-query-buffer-limit)";
     }
-    if (!r.attempt_.ends_connections()) return {};
+    if (!r.route.attempt.ends_connections()) return {};
     return ": its reply may exceed the server's limit (client-output-buffer-limit normal)";
 }
 
 // The command of a transaction that the server has refused.
 std::string engine::refused_part(const request& r) {
-    return std::string{routing::name_in(routing::words_of(r.bytes_, r.queueing_->refused))};
+    return std::string{routing::name_in(routing::words_of(r.bytes(), r.wire.transaction->refused))};
 }
 
 routing::retry_policy engine::policy_for(const request& r) const noexcept {
     routing::retry_policy policy = policy_;
-    if (r.facts_.own_retries) policy.retries = static_cast<retry_on>(r.facts_.retries);
+    if (r.facts().own_retries) policy.retries = static_cast<retry_on>(r.facts().retries);
     return policy;
 }
 
 void engine::rejected(request& r, std::string_view text) noexcept try {
-    r.place_ = request::place::nowhere;
-    if (r.facts_.how == handling::once_script && must_start_over(r, text)) return;
-    if (r.facts_.how == handling::script) text = r.on_->explain_script_error(r, text);
-    const bool by_its_parts = r.queueing_ && r.queueing_->refusal;
+    r.move_to(request::place::nowhere);
+    if (r.facts().how == handling::once_script && must_start_over(r, text)) return;
+    if (r.facts().how == handling::script) text = r.wire.on->explain_script_error(r, text);
+    const bool by_its_parts = r.wire.transaction && r.wire.transaction->refusal;
     if (by_its_parts) {
-        text = *r.queueing_->refusal;  // the error of EXEC is only a consequence of this one
-        if (r.queueing_->multi_refused) {
+        text = *r.wire.transaction->refusal;  // the error of EXEC is only a consequence of this one
+        if (r.wire.transaction->multi_refused) {
             fail(r, resp::read_server_error(text), executed::unknown);
             return;
         }
@@ -555,18 +561,18 @@ void engine::rejected(request& r, std::string_view text) noexcept try {
     routing::redirect said = said_by(r, text, policy.retries);
     // The connection of a session cannot change to reading from a replica.
     said.of_read =
-        r.facts_.info->has(command_flags::readonly) && !r.wants(request::by_primary) && r.session_ == nullptr;
+        r.facts().info->has(command_flags::readonly) && !r.wants(demand::primary) && r.route.session == nullptr;
     if (servers_ == detail::layout::one_server) {
         primary_question_.refused(r, text);
         // A script may have run before one of its writes was refused, but the server is a replica all the same.
         const bool in_script =
             routing::read_program_error(text, slot_count, true).kind == routing::rejection::read_only;
-        if (in_script || said.kind == routing::rejection::read_only) r.on_->renew();
+        if (in_script || said.kind == routing::rejection::read_only) r.wire.on->renew();
     }
-    const routing::node_id from = r.attempt_.at();
+    const routing::node_id from = r.route.attempt.at();
     const auto before = router_.tick();
-    if (said.kind != routing::rejection::none && r.counted_) r.on_->count_refusal();
-    const routing::step s = r.attempt_.on_error(said, router_, policy);
+    if (said.kind != routing::rejection::none && r.room.counted) r.wire.on->count_refusal();
+    const routing::step s = r.route.attempt.on_error(said, router_, policy);
     writes_.sent_again(r, from, s);
     if (router_.tick() != before) {  // a MOVED, whether the command follows it now or after a wait
         map_outdated();
@@ -576,13 +582,14 @@ void engine::rejected(request& r, std::string_view text) noexcept try {
     }
     // After ASK, others have followed it to the new node: see send_ahead().
     const bool follows_ask = s.asking && !s.lost_script;
-    if (r.caller_ != nullptr && s.act != routing::action::finish && !follows_ask && r.attempt_.leads_to_primary()) {
+    if (r.order.caller != nullptr && s.act != routing::action::finish && !follows_ask &&
+        r.route.attempt.leads_to_primary()) {
         come_back_first(r);
     }
-    r.last_error_ = resp::read_server_error(text);
-    if (by_its_parts) r.last_error_ = r.last_error_->refusing(refused_part(r));
+    r.route.last_error = resp::read_server_error(text);
+    if (by_its_parts) r.route.last_error = r.route.last_error->refusing(refused_part(r));
     if (from != routing::no_node) ++tally(from).errors;
-    if (s.lost_script) r.on_->forget_scripts_before(r);
+    if (s.lost_script) r.wire.on->forget_scripts_before(r);
     if ((s.act == routing::action::wait || s.lost_script) && is_overtaken(r)) return;
     const bool same_node = s.lost_script || (s.node == from && !s.asking);
     // If the server does not send it on, a replica could not answer a read, which goes to the next node.
@@ -590,7 +597,7 @@ void engine::rejected(request& r, std::string_view text) noexcept try {
         note_redirect(s, r, from);
     } else if (s.act != routing::action::finish) {
         ++stats_.retries;
-        if (config_.watcher) tell_retry(r, *r.last_error_);
+        if (config_.watcher) tell_retry(r, *r.route.last_error);
     }
     perform(r, s);
 } catch (const std::bad_alloc&) {
@@ -601,15 +608,16 @@ void engine::note_redirect(const routing::step& s, const request& r, routing::no
     ++(s.asking ? stats_.ask : stats_.moved);
     if (config_.watcher) {
         config_.watcher->redirected(s.asking ? observer::redirect_kind::ask : observer::redirect_kind::moved,
-                                    r.attempt_.slot(), router_.at(from), router_.at(s.node));
+                                    r.route.attempt.slot(), router_.at(from), router_.at(s.node));
         tell_redirect(r, s, from);
     }
 }
 
 error engine::with_circumstances(const request& r, const error& why, executed ran) const noexcept {
     try {
-        const bool sent = r.attempt_.at() != routing::no_node;
-        return why.with(r.name(), sent ? router_.at(r.attempt_.at()).text() : std::string{}, r.attempt_.sends(), ran);
+        const bool sent = r.route.attempt.at() != routing::no_node;
+        return why.with(r.name(), sent ? router_.at(r.route.attempt.at()).text() : std::string{},
+                        r.route.attempt.sends(), ran);
     } catch (const std::bad_alloc&) {
         return error{{.code = why.which(), .executed = ran}};
     }
@@ -617,12 +625,12 @@ error engine::with_circumstances(const request& r, const error& why, executed ra
 
 void engine::no_memory(request& r, executed ran) noexcept {
     if (detach(r)) ran = executed::unknown;
-    r.place_ = request::place::nowhere;
+    r.move_to(request::place::nowhere);
     fail(r, base::no_memory(ran), ran);
 }
 
 void engine::fail(request& r, const error& why, executed ran) noexcept {
-    if (ran == executed::no && r.attempt_.may_have_run()) ran = executed::unknown;
+    if (ran == executed::no && r.route.attempt.may_have_run()) ran = executed::unknown;
     error whole = with_circumstances(r, why, ran);
     retire_substitute(r);
     finished(r, &whole);

@@ -96,7 +96,7 @@ class engine final : public connection_context, private retry_queue::owner {
     /// path.
     [[gnu::always_inline]] void submit(request& r) noexcept {
         try {
-            if (!admission_.open_to(r.bytes_.size())) [[unlikely]] {
+            if (!admission_.open_to(r.bytes().size())) [[unlikely]] {
                 if (!admits(r)) return;
             }
             start(r);
@@ -138,8 +138,8 @@ class engine final : public connection_context, private retry_queue::owner {
     /// Sets the state that submit() would have given to a request, whose command and deadline are set. Before, it was
     /// a lone command.
     void complete_lone(request& r, std::uint64_t number, connection& on, std::uint64_t position) noexcept {
-        complete_bare(r, number, &on, position, r.deadline_ - config_.command_timeout);
-        timers_.add(r, r.deadline_);
+        complete_bare(r, number, &on, position, r.deadline() - config_.command_timeout);
+        timers_.add(r, r.deadline());
     }
     /// Takes over what the command says about its own execution, before submit(). False: the request has failed.
     [[nodiscard]] bool adopt(request& r, const detail::call_options& own) noexcept;
@@ -153,7 +153,7 @@ class engine final : public connection_context, private retry_queue::owner {
     void look_for_primary(const request& script) {
         if (servers_ != detail::layout::one_server) return;
         primary_question_.ask(script);
-        script.on_->renew();
+        script.wire.on->renew();
     }
     /// For commands that take effect once. Created on first use.
     [[nodiscard]] once_calls& once();
@@ -314,7 +314,7 @@ class engine final : public connection_context, private retry_queue::owner {
         return connected(node, false) && !connections_[place_of(node, false)]->suspected();
     }
     [[nodiscard]] bool may_go_elsewhere(const request& r) const noexcept override {
-        return r.attempt_.may_go_elsewhere(router_, policy_for(r));
+        return r.route.attempt.may_go_elsewhere(router_, policy_for(r));
     }
     [[nodiscard]] bool may_keep(routing::node_id node, std::uint16_t slot) const noexcept override {
         return cache_ && router_.primary(slot) == node;
@@ -363,11 +363,11 @@ class engine final : public connection_context, private retry_queue::owner {
     // For substitutes.
     /// The requests of the substitute count towards the client's limits, not the whole one.
     void count_substitute_of(request& whole) noexcept {
-        if (std::exchange(whole.counted_, false)) admission_.leave(whole.bytes_.size());
+        if (std::exchange(whole.room.counted, false)) admission_.leave(whole.bytes().size());
     }
     /// Called before the whole request gets its result. The substitute is destroyed later, since it is on the stack.
     void end_substitute(request& whole, const error* why) noexcept {
-        retire(std::move(whole.substitute_));
+        retire(std::move(whole.route.substitute));
         finished(whole, why);
     }
     /// Whether the request may be repeated for the nth time, after a lost connection.
@@ -466,15 +466,16 @@ class engine final : public connection_context, private retry_queue::owner {
     // Starts a request for which there is room.
     void start(request& r) {
         ++stats_.commands;
-        if (!r.part_) [[likely]]
-            r.number_ = stats_.commands;
+        if (!r.is_part()) [[likely]]
+            r.set_number(stats_.commands);
         count(r);
-        if (r.wishes_ != 0 || nothing_is_ordinary_ || r.facts_.route != key_route::slot ||
-            r.facts_.how != handling::ordinary) [[unlikely]] {
+        if (!r.route.demands.empty() || nothing_is_ordinary_ || r.facts().route != key_route::slot ||
+            r.facts().how != handling::ordinary) [[unlikely]] {
             if (!prepare(r)) return;
         } else {
-            r.attempt_.reset({.route = key_route::slot, .slot = r.facts_.slot, .repeatable = r.facts_.repeatable});
-            if (!r.has_own_clock()) timers_.add(r, r.deadline_);
+            r.route.attempt.reset(
+                {.route = key_route::slot, .slot = r.facts().slot, .repeatable = r.facts().repeatable});
+            if (!r.has_own_clock()) timers_.add(r, r.deadline());
         }
         dispatch(r);
     }
@@ -482,7 +483,7 @@ class engine final : public connection_context, private retry_queue::owner {
     [[gnu::always_inline]] void dispatch(request& r) {
         if (!waiting_.empty() && must_wait(r)) [[unlikely]]
             return;
-        const routing::node_id node = r.attempt_.start_quickly(router_);
+        const routing::node_id node = r.route.attempt.start_quickly(router_);
         if (node != routing::no_node) [[likely]] {
             connection& c = connection_to(node);
             if (c.has_room(r)) [[likely]] {
@@ -500,8 +501,8 @@ class engine final : public connection_context, private retry_queue::owner {
     void admit_waiting() noexcept;
     void stop_waiting_for_admission(request& r) noexcept;
     void count(request& r) noexcept {
-        admission_.enter(r.bytes_.size());
-        r.counted_ = true;
+        admission_.enter(r.bytes().size());
+        r.room.counted = true;
     }
     // The request's shard has no room for it, or others are waiting for that room. It fails, or waits as well.
     void shard_is_full(request& r, connection& c);
@@ -655,15 +656,15 @@ class engine final : public connection_context, private retry_queue::owner {
     // The request fails. A substitute that was never started must not stay in it: the owner may destroy the request
     // without the lock, or after the engine.
     void retire_substitute(request& r) noexcept {
-        if (r.substitute_) [[unlikely]]
-            retire(std::move(r.substitute_));
+        if (r.route.substitute) [[unlikely]]
+            retire(std::move(r.route.substitute));
     }
     // Calls start(), which sends the request or ends it. False: it has ended. Its caller may have returned then,
     // without waiting for the lock, and the request may be gone.
     template <class Start>
     [[nodiscard]] bool outlives(request& r, Start start) {
         const starting here{starting_, r};
-        r.at_end_ |= request::tell_starter;
+        r.at_end.add(on_end::tell_starter);
         start();
         return !here.is_over();
     }

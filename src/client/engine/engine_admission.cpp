@@ -10,18 +10,18 @@
 namespace valkeyxx::clients {
 
 bool engine::admits(request& r) {
-    const bool waits = (config_.when_full == full_policy::wait || r.patient_) && !closed_;
-    if (waits && r.part_) return true;  // the whole command is admitted and waits for its parts
-    if (!closed_ && admission_.waiting().empty() && admission_.takes(r.bytes_.size())) return true;
-    r.counted_ = false;
+    const bool waits = (config_.when_full == full_policy::wait || r.room.waits) && !closed_;
+    if (waits && r.is_part()) return true;  // the whole command is admitted and waits for its parts
+    if (!closed_ && admission_.waiting().empty() && admission_.takes(r.bytes().size())) return true;
+    r.room.counted = false;
     if (!waits) {
         refuse(r);
         return false;
     }
     if (wants_commands_) watch(r);
-    r.place_ = request::place::awaiting_admission;
+    r.move_to(request::place::awaiting_admission);
     admission_.enqueue(r);
-    if (!r.has_own_clock()) timers_.add(r, r.deadline_);
+    if (!r.has_own_clock()) timers_.add(r, r.deadline());
     return false;
 }
 
@@ -48,7 +48,7 @@ void engine::admit_waiting() noexcept {
 void engine::stop_waiting_for_admission(request& r) noexcept {
     admission_.dequeue(r);
     timer_queue::remove(r);
-    r.place_ = request::place::nowhere;
+    r.move_to(request::place::nowhere);
 }
 
 void engine::shard_is_full(request& r, connection& c) {
@@ -57,7 +57,7 @@ void engine::shard_is_full(request& r, connection& c) {
         return;
     }
     // A shard that answers will soon have room again.
-    const bool waits = config_.when_full == full_policy::wait || (r.patient_ && !c.suspected());
+    const bool waits = config_.when_full == full_policy::wait || (r.room.waits && !c.suspected());
     if (!waits || closed_) {
         fail(r, error{errc::queue_full, load_of(c)}, executed::no);
         return;
@@ -66,36 +66,37 @@ void engine::shard_is_full(request& r, connection& c) {
 }
 
 void engine::wait_for_room(request& r, connection& c) {
-    admission_.leave(r.bytes_.size());
-    r.counted_ = false;
-    r.attempt_.reset(special_subject(r));  // it has not been sent
-    r.on_ = &c;
-    r.place_ = request::place::awaiting_shard;
+    admission_.leave(r.bytes().size());
+    r.room.counted = false;
+    r.route.attempt.reset(special_subject(r));  // it has not been sent
+    r.wire.on = &c;
+    r.move_to(request::place::awaiting_shard);
     c.limit().enqueue(r);
     if (std::find(full_.begin(), full_.end(), &c) == full_.end()) full_.push_back(&c);
 }
 
 bool engine::waits_for_room_behind_others(request& r) {
-    if (r.attempt_.sends() != 0 || !r.attempt_.leads_to_primary() || r.confirmation_ != nullptr) return false;
-    const routing::node_id node = router_.primary(r.attempt_.slot());
+    if (r.route.attempt.sends() != 0 || !r.route.attempt.leads_to_primary() || r.route.confirmation != nullptr)
+        return false;
+    const routing::node_id node = router_.primary(r.route.attempt.slot());
     if (node == routing::no_node) return false;
     connection& c = connection_to(node);
     const auto& line = c.limit().waiting();
-    if (line.empty() || line.front().number() > r.number_) return false;
+    if (line.empty() || line.front().number() > r.number()) return false;
     wait_for_room(r, c);
     return true;
 }
 
 bool engine::shard_takes(const connection& c, const request& r) const noexcept {
-    return c.limit().takes(c.backlog() + waiting_.count_for(c.node()), r.bytes_.size(), waiting_.bytes_for(c.node()));
+    return c.limit().takes(c.backlog() + waiting_.count_for(c.node()), r.bytes().size(), waiting_.bytes_for(c.node()));
 }
 
 bool engine::shard_queue_moves(connection& c) const noexcept {
     if (c.limit().waiting().empty()) return false;
     const request& r = c.limit().next();
-    if (!r.part_ && !admission_.takes(r.bytes_.size())) return false;  // the whole command of a part is admitted
+    if (!r.is_part() && !admission_.takes(r.bytes().size())) return false;  // the whole command of a part is admitted
     const bool elsewhere =
-        r.attempt_.has_slot() && !r.attempt_.reads() && router_.primary(r.attempt_.slot()) != c.node();
+        r.route.attempt.has_slot() && !r.route.attempt.reads() && router_.primary(r.route.attempt.slot()) != c.node();
     // The requests before it are redirected to the new node, too, and must not be overtaken.
     return elsewhere ? c.backlog() == 0 : shard_takes(c, r);
 }
@@ -114,7 +115,7 @@ void engine::take_from_shard_queue(connection& c) noexcept {
             return;
         }
         if (waits_for_siblings(r)) return;
-        const routing::node_id node = r.attempt_.start_quickly(router_);
+        const routing::node_id node = r.route.attempt.start_quickly(router_);
         if (node == routing::no_node) {
             start_elsewhere(r);
         } else if (connection& to = connection_to(node); &to == &c || to.has_room(r)) {
@@ -126,8 +127,8 @@ void engine::take_from_shard_queue(connection& c) noexcept {
 }
 
 void engine::leave_shard_queue(request& r) noexcept {
-    r.on_->limit().dequeue(r);
-    r.place_ = request::place::nowhere;
+    r.wire.on->limit().dequeue(r);
+    r.move_to(request::place::nowhere);
 }
 
 std::size_t engine::waiting_for_room() const noexcept {

@@ -20,33 +20,33 @@
 namespace valkeyxx::clients {
 
 bool engine::ended_by_cache(request& r) {
-    if (r.facts_.how == handling::uncacheable) {
-        const auto* const why = r.facts_.kept_for.is_zero()
+    if (r.facts().how == handling::uncacheable) {
+        const auto* const why = r.facts().kept_for.is_zero()
                                     ? "the time for which to cache its reply is zero"
                                     : "its reply cannot be cached: the command changes its keys, or its reply "
                                       "depends on more than their values";
-        r.substitute_.reset();
-        r.session_ = nullptr;
-        r.attempt_.reset({});
+        r.route.substitute.reset();
+        r.route.session = nullptr;
+        r.route.attempt.reset({});
         fail(r, error{errc::invalid_argument, why}, executed::no);
         return true;
     }
-    const bool by_its_keys =
-        !r.substitute_ && r.uses_shared_connection() && r.pinned_ == routing::no_node && r.shard_ == routing::no_node;
+    const bool by_its_keys = !r.route.substitute && r.uses_shared_connection() && r.route.pinned == routing::no_node &&
+                             r.route.shard == routing::no_node;
     if (!cache_ || !by_its_keys) {
-        r.facts_.how = handling::ordinary;
+        r.facts().how = handling::ordinary;
         return false;
     }
-    if (r.facts_.route != key_route::slot && !one_shard()) return false;  // it will be split by slot, or refused
-    if (!cache_->allows(*r.facts_.info, r.bytes_)) {
-        r.facts_.how = handling::ordinary;
+    if (r.facts().route != key_route::slot && !one_shard()) return false;  // it will be split by slot, or refused
+    if (!cache_->allows(*r.facts().info, r.bytes())) {
+        r.facts().how = handling::ordinary;
         return false;
     }
-    const auto ttl = static_cast<std::chrono::milliseconds>(r.facts_.kept_for);
-    const auto found = cache_->find(r.bytes_, ttl, io::clock::now());
+    const auto ttl = static_cast<std::chrono::milliseconds>(r.facts().kept_for);
+    const auto found = cache_->find(r.bytes(), ttl, io::clock::now());
     if (!found) return false;
     if (found->ask != routing::no_node) connection_to(found->ask).probe(found->key);
-    r.attempt_.reset({});
+    r.route.attempt.reset({});
     finished(r, nullptr);
     r.on_reply(found->reply);
     return true;
@@ -56,34 +56,34 @@ bool engine::ended_by_cache(request& r) {
 // reads do not get the old value. The server's invalidation comes too late for this: after the reply, or on another
 // connection.
 void engine::overwrite(const request& r) {
-    if (r.wants(request::for_group)) {  // it has the bytes of the first command only
-        cache_->overwrite_slot(r.facts_.slot);
+    if (r.wants(demand::for_group)) {  // it has the bytes of the first command only
+        cache_->overwrite_slot(r.facts().slot);
         return;
     }
-    const bool by_slot = r.facts_.route == key_route::slot && !one_shard();
-    if (by_slot && !cache_->knows(r.facts_.slot)) return;
+    const bool by_slot = r.facts().route == key_route::slot && !one_shard();
+    if (by_slot && !cache_->knows(r.facts().slot)) return;
     // The keys of a transaction are in its commands, and a script may write others than it declares. But with the route
     // `any`, a script has no keys or a target: then those that it declares are looked up.
-    const bool is_routed_script = r.facts_.how == handling::script && r.facts_.route != key_route::any;
-    if (r.facts_.how == handling::transaction || is_routed_script) {
+    const bool is_routed_script = r.facts().how == handling::script && r.facts().route != key_route::any;
+    if (r.facts().how == handling::transaction || is_routed_script) {
         if (by_slot) {
-            cache_->overwrite_slot(r.facts_.slot);
+            cache_->overwrite_slot(r.facts().slot);
         } else {
             cache_->overwrite_all();
         }
         return;
     }
-    const listed_command& info = *r.facts_.info;
+    const listed_command& info = *r.facts().info;
     if (&info == &info_of(command_id::raw)) {
-        cache_->overwrite_slot(r.facts_.slot);  // a module's command: its first argument is probably its key
+        cache_->overwrite_slot(r.facts().slot);  // a module's command: its first argument is probably its key
         return;
     }
-    const auto words = routing::words_of(r.bytes_);
+    const auto words = routing::words_of(r.bytes());
     std::vector<std::uint32_t> positions;
     if (find_keys(info, words, positions) == key_search::found) {
         for (const auto at : positions) cache_->overwrite(words[at]);
     } else if (by_slot) {
-        cache_->overwrite_slot(r.facts_.slot);
+        cache_->overwrite_slot(r.facts().slot);
     } else if (info.has(command_flags::write) || info.id == command_id::exec) {
         cache_->overwrite_all();  // FLUSHALL, SWAPDB, and the commands of a session between MULTI and EXEC
     }
@@ -91,7 +91,7 @@ void engine::overwrite(const request& r) {
 
 // Called at the end of a request, which must not fail.
 void engine::keys_changed(request& r) noexcept {
-    r.at_end_ &= static_cast<std::uint8_t>(~request::tell_cache);
+    r.at_end.remove(on_end::tell_cache);
     try {
         overwrite(r);
     } catch (const std::bad_alloc&) {

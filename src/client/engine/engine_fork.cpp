@@ -49,8 +49,8 @@ error engine::end_reason() const noexcept {
 void engine::expire_inherited(request& r) noexcept {
     using queue = admission::queue;  // all queues of requests use the same hook
     queue::node_algorithms::init(queue::value_traits::to_node_ptr(r));
-    if (r.substitute_) parents_.retired.add(std::move(r.substitute_));
-    r.place_ = request::place::nowhere;
+    if (r.route.substitute) parents_.retired.add(std::move(r.route.substitute));
+    r.move_to(request::place::nowhere);
     try {
         turn_away(r, end_reason().with(r.name(), {}, 0, executed::unknown));
     } catch (const std::bad_alloc&) {

@@ -9,10 +9,10 @@
 namespace valkeyxx::clients {
 
 bool engine::detach(request& r) noexcept {
-    switch (r.place_) {
+    switch (r.where()) {
         case request::place::queued:
         case request::place::in_flight:
-            return r.on_->abandon(r);
+            return r.wire.on->abandon(r);
         case request::place::awaiting_connection:
             exclusive_.forget(r);
             return false;
@@ -45,15 +45,15 @@ void engine::give_up(request& r, giving_up why) noexcept {
         give_up(r, why, may_have_run);
     } catch (const std::bad_alloc&) {
         may_have_run = detach(r) || may_have_run;
-        r.place_ = request::place::nowhere;
+        r.move_to(request::place::nowhere);
         const auto code = why == giving_up::cancelled ? errc::cancelled : errc::timed_out;
         fail(r, error{{.code = code}}, may_have_run ? executed::unknown : executed::no);
     }
 }
 
 void engine::give_up(request& r, giving_up why, bool& may_have_run) {
-    if (r.place_ == request::place::scattered) {
-        r.substitute_->give_up(why);
+    if (r.where() == request::place::scattered) {
+        r.route.substitute->give_up(why);
         return;
     }
     const bool cancelled = why == giving_up::cancelled;
@@ -61,41 +61,41 @@ void engine::give_up(request& r, giving_up why, bool& may_have_run) {
         const auto* const what = cancelled ? "cancelled while it waited for room: " : "no room within the deadline: ";
         return error{cancelled ? errc::cancelled : errc::timed_out, what + crowd};
     };
-    if (r.place_ == request::place::awaiting_admission) {
+    if (r.where() == request::place::awaiting_admission) {
         error why_not = no_room(load()).with(r.name(), {}, 0, executed::no);
         stop_waiting_for_admission(r);
         turn_away(r, std::move(why_not));
         return;
     }
-    if (r.place_ == request::place::awaiting_shard) {
-        const error why_not = no_room(load_of(*r.on_));
+    if (r.where() == request::place::awaiting_shard) {
+        const error why_not = no_room(load_of(*r.wire.on));
         leave_shard_queue(r);
         fail(r, why_not, executed::no);
         return;
     }
-    if (!cancelled && r.place_ == request::place::awaiting_topology) {
+    if (!cancelled && r.where() == request::place::awaiting_topology) {
         const error why_not = gate_.expired();
         gate_.remove(r);
         fail(r, why_not, executed::no);
         return;
     }
-    if (!cancelled && r.place_ == request::place::awaiting_connection && exclusive_.is_full_for(r)) {
+    if (!cancelled && r.where() == request::place::awaiting_connection && exclusive_.is_full_for(r)) {
         const error why_not{errc::timed_out, "no connection within the deadline: " + exclusive_.limit_text()};
         exclusive_.forget(r);
         fail(r, why_not, executed::no);
         return;
     }
-    const bool queued = r.place_ == request::place::queued;
-    const bool written = r.place_ == request::place::in_flight;
-    const bool delayed = written && r.on_->delays_write();
+    const bool queued = r.where() == request::place::queued;
+    const bool written = r.where() == request::place::in_flight;
+    const bool delayed = written && r.wire.on->delays_write();
     may_have_run = detach(r);
-    r.place_ = request::place::nowhere;
+    r.move_to(request::place::nowhere);
     if (may_have_run && !cancelled) timed_out_on_its_way(r);
-    if (written) forsake(*r.on_, r, why);
-    if (queued && !cancelled && r.counted_) {
+    if (written) forsake(*r.wire.on, r, why);
+    if (queued && !cancelled && r.room.counted) {
         const auto doubtful = doubtful_from(r);
         // If there is a connection, the request has waited for another reply, such as that of MULTI.
-        r.on_->doubt(connection::doubt_by::command, doubtful);
+        r.wire.on->doubt(connection::doubt_by::command, doubtful);
         // Else the node may be at another address now.
         if (doubtful <= io::clock::now()) updater_->want(io::clock::now());
     }
@@ -103,9 +103,9 @@ void engine::give_up(request& r, giving_up why, bool& may_have_run) {
         fail(r, error{errc::cancelled, "cancelled"}, may_have_run ? executed::unknown : executed::no);
         return;
     }
-    if (!may_have_run && router_.ready() && r.attempt_.has_slot() &&
-        router_.primary(r.attempt_.slot()) == routing::no_node) {
-        const std::string slot = std::to_string(r.attempt_.slot());
+    if (!may_have_run && router_.ready() && r.route.attempt.has_slot() &&
+        router_.primary(r.route.attempt.slot()) == routing::no_node) {
+        const std::string slot = std::to_string(r.route.attempt.slot());
         fail(r, error{errc::slot_not_served, "no node serves slot " + slot}, executed::no);
         return;
     }
@@ -113,7 +113,7 @@ void engine::give_up(request& r, giving_up why, bool& may_have_run) {
     // Sentinels may find the primary down that the topology names.
     const bool no_primary = !router_.ready() || (of_service() && !may_have_run);
     // Not for the client's own commands: that problem consists of their errors.
-    const std::string no_map = no_primary && r.counted_ ? updater_->problem() : std::string{};
+    const std::string no_map = no_primary && r.room.counted ? updater_->problem() : std::string{};
     if (!no_map.empty() && servers_ == detail::layout::cluster) {
         fail(r, error{errc::no_topology, no_map}, ran);
         return;
@@ -123,7 +123,7 @@ void engine::give_up(request& r, giving_up why, bool& may_have_run) {
                        : written && !may_have_run ? "the connection accepted no more data"
                                                   : "no reply";
     text += " within the deadline";
-    if (r.last_error_) text += "; the last error was: " + r.last_error_->text();
+    if (r.route.last_error) text += "; the last error was: " + r.route.last_error->text();
     if (!no_map.empty()) text += "; " + no_map;
     fail(r, error{errc::timed_out, std::move(text)}, ran);
 }
@@ -136,7 +136,8 @@ void engine::expire(request& r) noexcept {
 // take an element from a list (BLPOP) that is then lost. On a shared connection, the reply is discarded.
 void engine::forsake(connection& on, const request& r, giving_up why) {
     // The other requests of its call go on there, and the replica_wait closes the connection after them.
-    if (r.confirmation_ != nullptr && r.caller_ != nullptr && r.facts_.how != handling::blocks && on.exclusive()) {
+    if (r.route.confirmation != nullptr && r.order.caller != nullptr && r.facts().how != handling::blocks &&
+        on.exclusive()) {
         if (why == giving_up::expired) updater_->want(io::clock::now());
         return;
     }
@@ -149,18 +150,18 @@ void engine::forsake(connection& on, const request& r, giving_up why) {
     if (on.exclusive()) {
         on.fail(base::brief_error(errc::timed_out, "a command had no reply within its deadline"));
     } else {
-        on.doubt(r.counted_ ? connection::doubt_by::command : connection::doubt_by::question, doubtful);
+        on.doubt(r.room.counted ? connection::doubt_by::command : connection::doubt_by::question, doubtful);
     }
     // A silent node may have been replaced. (A command of the client's own is followed by another one anyway.)
     const auto now = io::clock::now();
-    if (r.counted_ && doubtful <= now) updater_->want(now);
+    if (r.room.counted && doubtful <= now) updater_->want(now);
 }
 
 bool engine::unnoticed(const request& r) const noexcept {
-    const bool reads = r.facts_.info->has(command_flags::readonly);
-    switch (r.place_) {
+    const bool reads = r.facts().info->has(command_flags::readonly);
+    switch (r.where()) {
         case request::place::in_flight:
-            return reads && r.session_ == nullptr;  // the session would lose its connection
+            return reads && r.route.session == nullptr;  // the session would lose its connection
         case request::place::nowhere:
             return reads;  // it has ended
         case request::place::awaiting_admission:
@@ -168,11 +169,11 @@ bool engine::unnoticed(const request& r) const noexcept {
         case request::place::awaiting_topology:
             return true;
         case request::place::scattered:
-            return reads || r.substitute_->unnoticed();
+            return reads || r.route.substitute->unnoticed();
         case request::place::queued:
         case request::place::awaiting_connection:
         case request::place::waiting:
-            return reads || !r.attempt_.may_have_run();
+            return reads || !r.route.attempt.may_have_run();
     }
     return false;
 }

@@ -18,17 +18,17 @@ connection* engine::begin_bare(routing::node_id node, std::size_t commands, std:
 void engine::complete_bare(request& r, std::uint64_t number, connection* on, std::uint64_t position,
                            io::time_point began) const noexcept {
     if (wants_commands_) {
-        r.began_ = began;
-        r.started_ = nullptr;
-        r.at_end_ |= request::tell_watcher;
+        r.trace.began = began;
+        r.trace.started = nullptr;
+        r.at_end.add(on_end::tell_observer);
     }
-    r.number_ = number;
-    r.counted_ = true;
-    r.attempt_.reset({.route = key_route::slot, .slot = r.facts_.slot, .repeatable = r.facts_.repeatable});
-    r.attempt_.was_sent_to(on != nullptr ? on->node() : routing::no_node);
-    r.on_ = on;
-    r.position_ = position;
-    r.place_ = request::place::in_flight;
+    r.set_number(number);
+    r.room.counted = true;
+    r.route.attempt.reset({.route = key_route::slot, .slot = r.facts().slot, .repeatable = r.facts().repeatable});
+    r.route.attempt.was_sent_to(on != nullptr ? on->node() : routing::no_node);
+    r.wire.on = on;
+    r.wire.position = position;
+    r.move_to(request::place::in_flight);
 }
 
 void engine::start_all_staged() noexcept {

@@ -60,7 +60,7 @@ void engine::close_if_unneeded(routing::node_id node) {
 }
 
 void engine::try_other_addresses(const request& answered) {
-    connection& c = *answered.on_;
+    connection& c = *answered.wire.on;
     if (!io::stream::address_of(c.at())) c.renew();
 }
 

@@ -87,19 +87,19 @@ void engine::refresh_started() {
 }
 
 void engine::watch(request& r) const noexcept {
-    if (r.is_watched()) return;  // since it began to wait for admission
-    r.began_ = io::clock::now();
-    r.started_ = tell_start(r);
-    r.at_end_ |= request::tell_watcher;
+    if (r.at_end.has(on_end::tell_observer)) return;  // since it began to wait for admission
+    r.trace.began = io::clock::now();
+    r.trace.started = tell_start(r);
+    r.at_end.add(on_end::tell_observer);
 }
 
 void* engine::tell_start(request& r) const noexcept {
     if (!wants_starts_) return nullptr;
     void* const whole = r.whole_started();
     const std::string unlisted = unlisted_name(r);
-    const contents inside = contents_of(r.facts_, r.bytes_);
-    return config_.watcher->command_started({.name = unlisted.empty() ? r.facts_.info->name : unlisted,
-                                             .what = class_of(r.facts_),
+    const contents inside = contents_of(r.facts(), r.bytes());
+    return config_.watcher->command_started({.name = unlisted.empty() ? r.facts().info->name : unlisted,
+                                             .what = class_of(r.facts()),
                                              .whole = whole,
                                              .database = config_.database,
                                              .commands = inside.commands,
@@ -108,48 +108,48 @@ void* engine::tell_start(request& r) const noexcept {
 
 void engine::tell_retry(const request& r, const error& why) {
     config_.watcher->retried(r.name(), why.text());
-    if (!wants_starts_ || !r.is_watched()) return;
-    const routing::node_id from = r.attempt_.at();
-    config_.watcher->command_repeated({.started = r.started_,
+    if (!wants_starts_ || !r.at_end.has(on_end::tell_observer)) return;
+    const routing::node_id from = r.route.attempt.at();
+    config_.watcher->command_repeated({.started = r.trace.started,
                                        .how = repeated_command::cause::retry,
                                        .from = from == routing::no_node ? nullptr : &router_.at(from),
                                        .why = &why});
 }
 
 void engine::tell_redirect(const request& r, const routing::step& s, routing::node_id from) {
-    if (!wants_starts_ || !r.is_watched()) return;
-    config_.watcher->command_repeated({.started = r.started_,
+    if (!wants_starts_ || !r.at_end.has(on_end::tell_observer)) return;
+    config_.watcher->command_repeated({.started = r.trace.started,
                                        .how = s.asking ? repeated_command::cause::ask : repeated_command::cause::moved,
                                        .from = &router_.at(from),
                                        .to = &router_.at(s.node)});
 }
 
 void engine::tell_end(request& r, const error* why) noexcept {
-    if ((r.at_end_ & request::tell_starter) != 0) {
-        r.at_end_ &= static_cast<std::uint8_t>(~request::tell_starter);
+    if (r.at_end.has(on_end::tell_starter)) {
+        r.at_end.remove(on_end::tell_starter);
         if (starting_ != nullptr) starting_->ended(r);
     }
-    if ((r.at_end_ & request::tell_cache) != 0) keys_changed(r);
-    if ((r.at_end_ & request::tell_write) != 0) tell_write(r, why);
-    if (r.is_watched()) tell_observer(r, why);
+    if (r.at_end.has(on_end::tell_cache)) keys_changed(r);
+    if (r.at_end.has(on_end::tell_write)) tell_write(r, why);
+    if (r.at_end.has(on_end::tell_observer)) tell_observer(r, why);
 }
 
 void engine::tell_observer(request& r, const error* why) noexcept {
-    r.at_end_ &= static_cast<std::uint8_t>(~request::tell_watcher);
+    r.at_end.remove(on_end::tell_observer);
     const std::string unlisted = unlisted_name(r);
-    const routing::node_id at = r.attempt_.at();
-    const bool several = r.place_ == request::place::scattered;
+    const routing::node_id at = r.route.attempt.at();
+    const bool several = r.where() == request::place::scattered;
     config_.watcher->command_ended({
-        .name = unlisted.empty() ? r.facts_.info->name : unlisted,
-        .what = class_of(r.facts_),
-        .of = several   ? ended_command::scope::several
-              : r.part_ ? ended_command::scope::part
-                        : ended_command::scope::one,
+        .name = unlisted.empty() ? r.facts().info->name : unlisted,
+        .what = class_of(r.facts()),
+        .of = several       ? ended_command::scope::several
+              : r.is_part() ? ended_command::scope::part
+                            : ended_command::scope::one,
         .node = several || at == routing::no_node ? nullptr : &router_.at(at),
         .why = why,
-        .sends = several ? 0 : r.attempt_.sends(),
-        .took = std::chrono::duration_cast<std::chrono::nanoseconds>(io::clock::now() - r.began_),
-        .started = r.started_,
+        .sends = several ? 0 : r.route.attempt.sends(),
+        .took = std::chrono::duration_cast<std::chrono::nanoseconds>(io::clock::now() - r.trace.began),
+        .started = r.trace.started,
     });
 }
 
@@ -173,17 +173,17 @@ void engine::tell_lone(const sessions::multiplexer<request>& due, std::size_t co
 }
 
 void engine::turn_away(request& r, error why) noexcept {
-    r.session_ = nullptr;  // the request has not started there
+    r.route.session = nullptr;  // the request has not started there
     retire_substitute(r);
     if (wants_commands_) {
         watch(r);  // every end has a start
-        r.at_end_ &= static_cast<std::uint8_t>(~request::tell_watcher);
+        r.at_end.remove(on_end::tell_observer);
         const std::string unlisted = unlisted_name(r);
-        config_.watcher->command_ended({.name = unlisted.empty() ? r.facts_.info->name : unlisted,
-                                        .what = class_of(r.facts_),
-                                        .of = r.part_ ? ended_command::scope::part : ended_command::scope::one,
+        config_.watcher->command_ended({.name = unlisted.empty() ? r.facts().info->name : unlisted,
+                                        .what = class_of(r.facts()),
+                                        .of = r.is_part() ? ended_command::scope::part : ended_command::scope::one,
                                         .why = &why,
-                                        .started = r.started_});
+                                        .started = r.trace.started});
     }
     r.on_error(std::move(why));
 }

@@ -51,53 +51,54 @@ once_calls& engine::once() {
 }
 
 bool engine::take_effect_once(request& r) {
-    const bool named = r.facts_.how == handling::named_once;
-    const bool asked_for = named || r.facts_.how == handling::once || r.wants(request::only_once);
-    if (named || r.facts_.how == handling::once) r.facts_.how = handling::ordinary;
+    const bool named = r.facts().how == handling::named_once;
+    const bool asked_for = named || r.facts().how == handling::once || r.wants(demand::exactly_once);
+    if (named || r.facts().how == handling::once) r.facts().how = handling::ordinary;
     // The parts of a command with a target are checked one by one. With a name, they would be sent with the name behind
     // them.
-    if (!named && (r.substitute_ || !routing::harmful_twice(r.facts_) || r.own().repeatable())) return true;
+    if (!named && (r.route.substitute || !routing::harmful_twice(r.facts()) || r.own().repeatable())) return true;
 
-    const char* why = r.session_ != nullptr ? "it runs in a session, which cannot be continued on another connection"
-                      : r.substitute_ || r.wants(request::own_way) ? "its target names the nodes"
-                                                                   : nullptr;
-    if (r.facts_.how == handling::transaction && why == nullptr) {
+    const char* why = r.route.session != nullptr
+                          ? "it runs in a session, which cannot be continued on another connection"
+                      : r.route.substitute || r.wants(demand::own_target) ? "its target names the nodes"
+                                                                          : nullptr;
+    if (r.facts().how == handling::transaction && why == nullptr) {
         const transaction_parts parts{r};
         const auto commands = parts.members();
-        why = r.facts_.route == key_route::slot ? obstacle_in(commands) : "it has no key";
+        why = r.facts().route == key_route::slot ? obstacle_in(commands) : "it has no key";
         if (why == nullptr) {
             substitute_once(r, once_request::form::transaction, commands, nullptr);
             return true;
         }
     }
-    const once_member command{named ? routing::without_once_name(r.bytes_) : r.bytes_, &r.facts_};
-    const auto name = named ? routing::read_once_name(r.bytes_) : routing::once_name{};
+    const once_member command{named ? routing::without_once_name(r.bytes()) : r.bytes(), &r.facts()};
+    const auto name = named ? routing::read_once_name(r.bytes()) : routing::once_name{};
     // All commands without a name would share one record, and only the first would run.
     if (why == nullptr && named && name.text.empty()) why = "its name is empty";
     if (why == nullptr) why = routing::once_obstacle(command);
     if (why == nullptr) {
-        const auto form = routing::has_program(r.facts_) ? once_request::form::script : once_request::form::one;
+        const auto form = routing::has_program(r.facts()) ? once_request::form::script : once_request::form::one;
         substitute_once(r, form, std::array{command}, named ? &name : nullptr);
         return true;
     }
     if (!asked_for) return true;  // at most once
-    r.session_ = nullptr;         // the request has not started there
-    r.attempt_.reset({});
+    r.route.session = nullptr;    // the request has not started there
+    r.route.attempt.reset({});
     fail(r, error{errc::invalid_argument, std::string{"it cannot take effect exactly once: "} + why}, executed::no);
     return false;
 }
 
 void engine::substitute_once(request& r, once_request::form how, std::span<const once_member> commands,
                              const routing::once_name* name) {
-    r.substitute_ = std::make_unique<once_call>(*this, r, how, commands, name);
-    r.facts_.route = key_route::any;  // the substitute has a route of its own
+    r.route.substitute = std::make_unique<once_call>(*this, r, how, commands, name);
+    r.facts().route = key_route::any;  // the substitute has a route of its own
 }
 
 void engine::submit_together(request& r, std::span<const once_member> commands) noexcept {
     try {
         // Then the group can be sent again.
         const bool patient = (policy_for(r).retries & retry_on::resources) != retry_on::nothing;
-        r.wishes_ |= request::for_group;
+        r.route.demands.add(demand::for_group);
         substitute_once(r, patient ? once_request::form::with_memory : once_request::form::several, commands, nullptr);
     } catch (const std::bad_alloc&) {
         no_memory(r, executed::no);
@@ -108,15 +109,15 @@ void engine::submit_together(request& r, std::span<const once_member> commands) 
 
 bool engine::must_start_over(request& r, std::string_view text) {
     if (const auto now = routing::read_clock_error(text)) {
-        once().learn_clock(r.attempt_.at(), *now - io::unix_time());
-    } else if (!routing::is_order_error(text) || r.caller_ == nullptr) {
+        once().learn_clock(r.route.attempt.at(), *now - io::unix_time());
+    } else if (!routing::is_order_error(text) || r.order.caller == nullptr) {
         return false;  // without a caller, it is part of a replica_confirmation, which decides itself
     }
-    if (r.caller_ != nullptr) come_back_first(r);
-    const routing::node_id from = r.attempt_.at();
-    const routing::step s = r.attempt_.start_over(router_, policy_);
+    if (r.order.caller != nullptr) come_back_first(r);
+    const routing::node_id from = r.route.attempt.at();
+    const routing::step s = r.route.attempt.start_over(router_, policy_);
     writes_.sent_again(r, from, s);
-    if (s.act != routing::action::send) r.last_error_ = resp::read_server_error(text);
+    if (s.act != routing::action::send) r.route.last_error = resp::read_server_error(text);
     perform(r, s);
     return true;
 }

@@ -11,7 +11,7 @@
 namespace valkeyxx::clients {
 
 bool engine::adopt(request& r, const detail::call_options& own) noexcept try {
-    if (own.once()) r.wishes_ |= request::only_once;
+    if (own.once()) r.route.demands.add(demand::exactly_once);
     if (!own.for_this_call()) return true;
     if (own.has_no_time()) {
         refuse(r, error{errc::invalid_argument, "the time for within() is not positive"});
@@ -27,14 +27,14 @@ bool engine::adopt(request& r, const detail::call_options& own) noexcept try {
                                                     std::to_string(detail::call_options::most_replicas)});
         return false;
     }
-    const bool has_effect = r.facts_.how != handling::without_keys && !r.facts_.info->has(command_flags::readonly);
-    if (own.replicas() != 0 && has_effect && !routing::is_replicated(r.facts_)) {
+    const bool has_effect = r.facts().how != handling::without_keys && !r.facts().info->has(command_flags::readonly);
+    if (own.replicas() != 0 && has_effect && !routing::is_replicated(r.facts())) {
         refuse(r, error{errc::invalid_argument, "replicas do not get this command, so it cannot have confirmed_by()"});
         return false;
     }
-    r.own_ = own;
-    r.wishes_ |= request::own_options;
-    if (own.has_limit()) r.deadline_ = deadline_of(own, r.deadline_ - config_.command_timeout);
+    r.route.own = own;
+    r.route.demands.add(demand::own_options);
+    if (own.has_limit()) r.set_deadline(deadline_of(own, r.deadline() - config_.command_timeout));
     if (own.has_reads() && reads == read_from::primary) {
         r.insist_on_primary();
     } else if (own.has_reads()) {
@@ -55,7 +55,7 @@ io::time_point engine::deadline_of(const detail::call_options& own, io::time_poi
 io::time_point engine::doubtful_from(const request& r) const noexcept {
     const auto now = io::clock::now();
     const detail::call_options own = r.own();
-    return own.has_limit() ? std::max(now, r.deadline_ - own.within() + config_.command_timeout) : now;
+    return own.has_limit() ? std::max(now, r.deadline() - own.within() + config_.command_timeout) : now;
 }
 
 }  // namespace valkeyxx::clients

@@ -37,25 +37,26 @@ error as_lost(const error& why) {
 // --- waiting ---------------------------------------------------------------------------------------------------------
 
 void engine::wait(request& r, io::time_point until, bool alone) {
-    waiting_.add(r, until, alone, r.attempt_.has_slot() ? router_.primary(r.attempt_.slot()) : routing::no_node,
+    waiting_.add(r, until, alone,
+                 r.route.attempt.has_slot() ? router_.primary(r.route.attempt.slot()) : routing::no_node,
                  !router_.ready());
-    r.place_ = request::place::waiting;
+    r.move_to(request::place::waiting);
 }
 
 void engine::wait_untimed(request& r, bool alone) {
-    waiting_.join(r, alone, r.attempt_.has_slot() ? router_.primary(r.attempt_.slot()) : routing::no_node,
+    waiting_.join(r, alone, r.route.attempt.has_slot() ? router_.primary(r.route.attempt.slot()) : routing::no_node,
                   !router_.ready());
-    r.place_ = request::place::waiting;
+    r.move_to(request::place::waiting);
 }
 
 bool engine::held_back(request& r) {
-    if (waiting_.empty() || !r.attempt_.leads_to_primary()) return false;
+    if (waiting_.empty() || !r.route.attempt.leads_to_primary()) return false;
     if (waiting_.blocks(r)) {
         wait_behind(r);
         return true;
     }
     // The call that it follows may have been given up meanwhile.
-    return r.facts_.how == handling::once_script && waits_for_siblings(r);
+    return r.facts().how == handling::once_script && waits_for_siblings(r);
 }
 
 void engine::wait_behind(request& r) {
@@ -70,30 +71,30 @@ void engine::resume(retry_queue::group& ready) noexcept {
     while (!ready.empty()) {
         request& r = ready.front();
         ready.pop_front();
-        r.place_ = request::place::nowhere;
-        if (r.caller_ != nullptr && r.caller_ == given_up) {
+        r.move_to(request::place::nowhere);
+        if (r.order.caller != nullptr && r.order.caller == given_up) {
             no_memory(r, executed::no);
             continue;
         }
         try {
-            if (r.late_ != 0 && !first_try_is_over(r, next_node_of(r))) continue;
+            if (r.order.late_write != 0 && !first_try_is_over(r, next_node_of(r))) continue;
             for (const auto& [whose, barrier] : split) {
-                if (whose == r.caller_) r.behind_ = barrier;
+                if (whose == r.order.caller) r.order.barrier = barrier;
             }
             if (waiting_.blocks(r)) {
                 wait_behind(r);  // an earlier request went straight back to waiting
             } else if (!waits_for_siblings(r) && !waits_for_room_behind_others(r)) {
-                if (r.caller_ != nullptr) r.queueing_.reset();
-                const bool was_split = r.caller_ != nullptr && r.attempt_.was_split();
+                r.order.early_reply.reset();
+                const bool was_split = r.order.caller != nullptr && r.route.attempt.was_split();
                 if (!was_split) {
                     begin(r);
-                } else if (outlives(r, [&] { begin(r); }) && r.place_ == request::place::in_flight) {
-                    split.emplace_back(r.caller_, barriers_.add(*r.on_, true));
-                    watch_barriers(*r.on_);
+                } else if (outlives(r, [&] { begin(r); }) && r.where() == request::place::in_flight) {
+                    split.emplace_back(r.order.caller, barriers_.add(*r.wire.on, true));
+                    watch_barriers(*r.wire.on);
                 }
             }
         } catch (const std::bad_alloc&) {
-            given_up = r.caller_;
+            given_up = r.order.caller;
             no_memory(r, executed::no);
         }
     }
@@ -115,9 +116,9 @@ void engine::watch_barriers(connection& at) {
 }
 
 void engine::come_back_first(request& r) {
-    connection& c = *r.on_;
+    connection& c = *r.wire.on;
     if (c.in_flight() == 0) return;
-    r.behind_ = barriers_.add(c, r.attempt_.was_split());
+    r.order.barrier = barriers_.add(c, r.route.attempt.was_split());
     watch_barriers(c);
 }
 
@@ -141,44 +142,44 @@ void engine::pass_barriers() {
 }
 
 bool engine::waits_for_siblings(request& r) {
-    if (r.caller_ == nullptr || !r.attempt_.leads_to_primary()) return false;
+    if (r.order.caller == nullptr || !r.route.attempt.leads_to_primary()) return false;
     if (once_ && !once_->order.empty()) wait_for_once_call(r);
     if (barriers_.empty()) return false;
-    r.behind_ = barriers_.before(r, router_.primary(r.attempt_.slot()));
-    if (r.behind_ == 0) return false;
-    wait_untimed(r, barriers_.hold(r.behind_, r.attempt_.slot()));
+    r.order.barrier = barriers_.before(r, router_.primary(r.route.attempt.slot()));
+    if (r.order.barrier == 0) return false;
+    wait_untimed(r, barriers_.hold(r.order.barrier, r.route.attempt.slot()));
     return true;
 }
 
 void engine::wait_for_once_call(request& r) {
     const request* const earlier = once_->order.before(r);
     if (earlier == nullptr) return;
-    if (earlier->place_ != request::place::in_flight && earlier->place_ != request::place::queued) return;
-    r.behind_ = barriers_.add(*earlier->on_, true);
-    watch_barriers(*earlier->on_);
+    if (earlier->where() != request::place::in_flight && earlier->where() != request::place::queued) return;
+    r.order.barrier = barriers_.add(*earlier->wire.on, true);
+    watch_barriers(*earlier->wire.on);
 }
 
 void engine::send_apart(request& r, const routing::step& s) {
-    if (r.caller_ != nullptr && !exclusive_.has_connection_for(r, s.node, s.reading)) {
+    if (r.order.caller != nullptr && !exclusive_.has_connection_for(r, s.node, s.reading)) {
         wait(r, io::clock::now() + policy_.max_delay, true);  // in the retry queue, where it blocks its siblings
         return;
     }
     const auto send = [&] { exclusive_.send(r, s.node, s.reading, s.asking); };
-    if (r.caller_ == nullptr) {
+    if (r.order.caller == nullptr) {
         send();
         return;
     }
     reserve_barrier(s.node);
-    if (!outlives(r, send) || (r.place_ != request::place::in_flight && r.place_ != request::place::queued)) return;
-    barriers_.add(*r.on_, r.caller_, r.attempt_.slot(), r.confirmation_ != nullptr ? r.number_ : 0);
-    watch_barriers(*r.on_);
+    if (!outlives(r, send) || (r.where() != request::place::in_flight && r.where() != request::place::queued)) return;
+    barriers_.add(*r.wire.on, r.order.caller, r.route.attempt.slot(), r.route.confirmation != nullptr ? r.number() : 0);
+    watch_barriers(*r.wire.on);
 }
 
 // There are no barriers for such connections when a slot moves. So a command that starts late, after it has waited for
 // room, finds out itself whether earlier ones for its slot are still at another node.
 void engine::send_confirmed(request& r, routing::node_id node) {
-    const bool is_first = r.caller_ != nullptr && r.attempt_.leads_to_primary() && !r.last_error_;
-    if (is_first && !r.confirmation_->may_send(r.attempt_.slot(), node)) {
+    const bool is_first = r.order.caller != nullptr && r.route.attempt.leads_to_primary() && !r.route.last_error;
+    if (is_first && !r.route.confirmation->may_send(r.route.attempt.slot(), node)) {
         wait(r, io::clock::now() + policy_.first_delay, true);
     } else {
         exclusive_.send(r, node, false, false);
@@ -189,9 +190,9 @@ void engine::send_confirmed(request& r, routing::node_id node) {
 // time while the other node cannot be reached.
 void engine::send_ahead(request& r, const routing::step& s) {
     connection& c = connection_to(s.node, s.reading);
-    const caller* const whose = r.caller_;
-    const std::uint16_t slot = r.attempt_.slot();
-    const std::uint64_t number = r.number_;
+    const caller* const whose = r.order.caller;
+    const std::uint16_t slot = r.route.attempt.slot();
+    const std::uint64_t number = r.number();
     reserve_barrier(s.node);
     c.submit(r, s.asking);
     barriers_.add(c, whose, slot, number);
@@ -201,20 +202,18 @@ void engine::send_ahead(request& r, const routing::step& s) {
 bool engine::runs_again(request& r, const reply_view& reply) noexcept {
     // The server keeps the order of calls that take effect once. What they replace cannot be sent: the bytes are those
     // of the first command only, or have a name behind them.
-    if (!r.facts_.info->has(command_flags::readonly) || r.facts_.how == handling::once_script) {
+    if (!r.facts().info->has(command_flags::readonly) || r.facts().how == handling::once_script) {
         fail_overtaken(r);
         return false;
     }
     if (waiting_.earlier_of_caller(r, 0) == nullptr) return false;
     try {
-        auto kept = std::make_unique<request::queueing>();
-        kept->early_reply.emplace(reply);
-        r.queueing_ = std::move(kept);
+        r.order.early_reply = std::make_unique<value>(reply);
     } catch (const std::bad_alloc&) {
         fail_overtaken(r);
         return false;
     }
-    r.attempt_.runs_again();
+    r.route.attempt.runs_again();
     count(r);
     proceed(r, [&] { wait_behind(r); });
     return true;
@@ -227,7 +226,7 @@ void engine::fail_overtaken(const request& r) noexcept {
         // Without memory for a list, finds them one at a time.
         std::uint64_t last = 0;
         while (request* const e = waiting_.earlier_of_caller(r, last)) {
-            last = e->number_;
+            last = e->number();
             overtaken(*e);
         }
     }
@@ -235,36 +234,38 @@ void engine::fail_overtaken(const request& r) noexcept {
 
 void engine::unreadable(request& r, const error& why) noexcept {
     // Also if it only reads: the error is about what it has found before the earlier commands.
-    if (r.caller_ != nullptr && r.caller_->waiting != 0) fail_overtaken(r);
+    if (r.order.caller != nullptr && r.order.caller->waiting != 0) fail_overtaken(r);
     fail(r, why, why == errc::out_of_memory ? executed::yes : executed::unknown);
 }
 
 void engine::timed_out_on_its_way(request& r) noexcept {
     const bool careful = config_.repeat != repeat_policy::at_least_once;
-    if (!careful || r.caller_ == nullptr || routing::second_run_of(r.facts_) == routing::second_run::reads) return;
-    r.caller_->has_timed_out(r.number_, slot_for_order(r));
-    if (r.caller_->waiting != 0) fail_overtaken(r);
+    if (!careful || r.order.caller == nullptr || routing::second_run_of(r.facts()) == routing::second_run::reads)
+        return;
+    r.order.caller->has_timed_out(r.number(), slot_for_order(r));
+    if (r.order.caller->waiting != 0) fail_overtaken(r);
 }
 
 bool engine::is_overtaken(request& r) {
-    if (r.caller_ == nullptr || r.facts_.how == handling::once_script) return false;  // the server keeps their order
-    if (!r.caller_->may_have_written_after(r.number_, slot_for_order(r))) return false;
-    fail(r, not_retried(*r.last_error_), executed::no);
+    if (r.order.caller == nullptr || r.facts().how == handling::once_script)
+        return false;  // the server keeps their order
+    if (!r.order.caller->may_have_written_after(r.number(), slot_for_order(r))) return false;
+    fail(r, not_retried(*r.route.last_error), executed::no);
     return true;
 }
 
 std::uint16_t engine::slot_for_order(const request& r) const noexcept {
-    return one_shard() && r.facts_.route != key_route::slot ? slot_count : r.facts_.slot;
+    return one_shard() && r.facts().route != key_route::slot ? slot_count : r.facts().slot;
 }
 
 void engine::overtaken(request& r) noexcept {
-    if (r.queueing_ && r.queueing_->early_reply) {  // the commands before it have failed by now
+    if (r.order.early_reply) {  // the commands before it have failed by now
         waiting_.remove(r);
         finished(r, nullptr);
-        r.on_reply(*r.queueing_->early_reply);
-    } else if (r.last_error_ && r.facts_.how != handling::once_script) {  // the server keeps the order of those
+        r.on_reply(*r.order.early_reply);
+    } else if (r.route.last_error && r.facts().how != handling::once_script) {  // the server keeps the order of those
         waiting_.remove(r);
-        fail(r, not_retried(*r.last_error_), executed::no);
+        fail(r, not_retried(*r.route.last_error), executed::no);
     }
 }
 
@@ -273,7 +274,7 @@ void engine::overtaken(request& r) noexcept {
 void engine::unsent(request& r, const error& why) noexcept {
     late_number none{};
     const routing::loss loss{
-        .no_way = why == errc::cannot_connect, .by_client = why == errc::client_closed, .bytes = r.bytes_.size()};
+        .no_way = why == errc::cannot_connect, .by_client = why == errc::client_closed, .bytes = r.bytes().size()};
     const connection_end end{.why = why, .node = routing::no_node, .client_id = 0, .since = {}, .by_server = true};
     proceed(r, [&] { lost(r, loss, end, none); });
 }
@@ -285,12 +286,12 @@ std::vector<routing::unanswered> engine::which_may_repeat(std::span<const casual
         const request& r = *c.who;
         const bool allowed = r.own().repeatable();
         const bool written_after =
-            r.caller_ != nullptr && r.caller_->may_have_written_after(r.number_, slot_for_order(r));
-        auto again = routing::second_run_of(r.facts_);
+            r.order.caller != nullptr && r.order.caller->may_have_written_after(r.number(), slot_for_order(r));
+        auto again = routing::second_run_of(r.facts());
         if (written_after && again != routing::second_run::skipped) again = routing::second_run::shows;
-        sent.push_back({.caller = r.caller_,
-                        .slot = r.facts_.slot,
-                        .other_slots = one_shard() && r.facts_.route != key_route::slot,
+        sent.push_back({.caller = r.order.caller,
+                        .slot = r.facts().slot,
+                        .other_slots = one_shard() && r.facts().route != key_route::slot,
                         .again = allowed && again == routing::second_run::shows ? routing::second_run::same : again,
                         .allowed = allowed});
     }
@@ -303,8 +304,8 @@ void engine::lost(std::span<const casualty> all, const connection_end& how) noex
     if (careful) {
         // Before one of them waits for a retry itself.
         for (const casualty& c : all) {
-            const bool waited_for = c.sent && c.who->caller_ != nullptr && c.who->caller_->waiting != 0;
-            if (waited_for && !c.who->facts_.info->has(command_flags::readonly)) fail_overtaken(*c.who);
+            const bool waited_for = c.sent && c.who->order.caller != nullptr && c.who->order.caller->waiting != 0;
+            if (waited_for && !c.who->facts().info->has(command_flags::readonly)) fail_overtaken(*c.who);
         }
     }
     std::vector<routing::unanswered> sent;
@@ -318,14 +319,14 @@ void engine::lost(std::span<const casualty> all, const connection_end& how) noex
     late_number late{};
     // The server is asked until one second after the last deadline, so a command whose deadline passes ends with
     // timed_out.
-    for (const casualty& c : all) late.until = std::max(late.until, c.who->deadline_);
+    for (const casualty& c : all) late.until = std::max(late.until, c.who->deadline());
     if (late.until < io::time_point::max() - 1s) late.until += 1s;
     for (const casualty& c : all) {
         routing::loss l{.sent = c.sent,
                         .cut_off = c.begun && how.by_server,
                         .served = how.served,
                         .no_way = how.why == errc::cannot_connect,
-                        .bytes = c.who->bytes_.size()};
+                        .bytes = c.who->bytes().size()};
         if (c.sent && careful) {
             l.repeatable = decided->may_repeat;
             l.on_its_way = !how.by_server && decided->again != routing::second_run::reads &&
@@ -348,15 +349,15 @@ void engine::lost(request& r, const routing::loss& how, const connection_end& en
     }
     const bool shut_out = !how.sent && end.why.which() == errc::authentication_failed;
     // else the refused credentials are the better reason
-    if (shut_out || !r.attempt_.was_shut_out()) r.last_error_ = as_lost(end.why);
-    if (r.attempt_.at() != routing::no_node) ++tally(r.attempt_.at()).errors;
+    if (shut_out || !r.route.attempt.was_shut_out()) r.route.last_error = as_lost(end.why);
+    if (r.route.attempt.at() != routing::no_node) ++tally(r.route.attempt.at()).errors;
     routing::retry_policy policy = policy_for(r);
     // A connection that the client itself has closed does not count as a failure of the command.
     const bool own_doing = end.by_user || end.why == errc::client_closed;
     if (own_doing && !how.sent) policy.retries = policy.retries | retry_on::connection;
-    const routing::node_id from = r.attempt_.at();
+    const routing::node_id from = r.route.attempt.at();
     const routing::step s =
-        shut_out ? r.attempt_.on_shut_out(router_, policy) : r.attempt_.on_lost(how, router_, policy);
+        shut_out ? r.route.attempt.on_shut_out(router_, policy) : r.route.attempt.on_lost(how, router_, policy);
     writes_.sent_again(r, from, s);
     if (shut_out) look_for_special();  // a named replica may have lost its reads
     if (s.act == routing::action::wait) {
@@ -368,34 +369,35 @@ void engine::lost(request& r, const routing::loss& how, const connection_end& en
         return;
     }
     if (late.number == 0) late.number = late_writes_.add(end, late.until);
-    if (r.late_ != 0) late_writes_.join(late.number, r.late_);  // an earlier attempt may still arrive, too
-    r.late_ = late.number;
+    if (r.order.late_write != 0)
+        late_writes_.join(late.number, r.order.late_write);  // an earlier attempt may still arrive, too
+    r.order.late_write = late.number;
     updater_->want(io::clock::now());
     if (first_try_is_over(r, next_node_of(r))) perform(r, s);
 }
 
 routing::node_id engine::next_node_of(const request& r) const noexcept {
-    return r.attempt_.has_slot() ? router_.primary(r.attempt_.slot()) : r.attempt_.at();
+    return r.route.attempt.has_slot() ? router_.primary(r.route.attempt.slot()) : r.route.attempt.at();
 }
 
 bool engine::first_try_is_over(request& r, routing::node_id next) {
-    const auto state = late_writes_.before(r.late_, next);
+    const auto state = late_writes_.before(r.order.late_write, next);
     if (state == late_writes::state::elsewhere) return true;  // checked again before the next attempt
     if (state == late_writes::state::prevented) {
-        r.late_ = 0;
+        r.order.late_write = 0;
         return true;
     }
     if (state == late_writes::state::open) {
         wait_untimed(r, true);
         return false;
     }
-    r.late_ = 0;
+    r.order.late_write = 0;
     fail(
         r,
         error{errc::connection_lost,
               "the connection was lost before the reply arrived; it is not repeated, since the first attempt may still "
               "reach the server; the last error was: " +
-                  r.last_error_->text()},
+                  r.route.last_error->text()},
         executed::unknown);
     return false;
 }

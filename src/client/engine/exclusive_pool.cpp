@@ -26,8 +26,8 @@ std::vector<exclusive_pool::member>::iterator exclusive_pool::node_pool::find(co
 }
 
 void exclusive_pool::send(request& r, routing::node_id node, bool reading, bool asking) {
-    session_binding* const session = r.session_;
-    connection_lease* const lease = r.confirmation_ != nullptr ? &r.confirmation_->lease_for(node) : nullptr;
+    session_binding* const session = r.route.session;
+    connection_lease* const lease = r.route.confirmation != nullptr ? &r.route.confirmation->lease_for(node) : nullptr;
     if (session == nullptr && lease != nullptr && lease->on) {
         if (lease->on->ready() || lease->on->connecting()) {
             lease->on->submit(r, asking);
@@ -54,7 +54,7 @@ void exclusive_pool::send(request& r, routing::node_id node, bool reading, bool 
         leave(*session);
     }
     node_pool& h = pool_of(node, reading);
-    r.asking_ = asking;
+    r.route.asking = asking;
     if (h.queue.empty()) drop_ended(h);
     if (auto on = h.queue.empty() ? take(h, r, node, reading) : nullptr) {
         start(r, std::move(on), asking);
@@ -68,9 +68,9 @@ void exclusive_pool::send(request& r, routing::node_id node, bool reading, bool 
 }
 
 void exclusive_pool::enqueue(node_pool& h, request& r, routing::node_id node, bool reading) {
-    r.on_ = nullptr;
-    r.waits_for_ = node;
-    r.waits_in_ = reading ? 1 : 0;
+    r.wire.on = nullptr;
+    r.order.waits_for = node;
+    r.order.waits_in = reading ? 1 : 0;
     if (const auto& watcher = engine_.settings().watcher; watcher && h.queue.empty() && is_full_for(r)) {
         const error why{errc::queue_full, "commands wait for a connection: " + limit_text()};
         watcher->happened({.name = "exclusive_connections_full",
@@ -78,18 +78,18 @@ void exclusive_pool::enqueue(node_pool& h, request& r, routing::node_id node, bo
                            .node = &engine_.router().at(node),
                            .why = &why});
     }
-    r.place_ = request::place::awaiting_connection;
+    r.move_to(request::place::awaiting_connection);
     h.queue.push_back(r);
 }
 
 bool exclusive_pool::is_full_for(const request& r) const noexcept {
-    const auto found = pools_.find(engine::place_of(r.waits_for_, r.waits_in_ != 0));
+    const auto found = pools_.find(engine::place_of(r.order.waits_for, r.order.waits_in != 0));
     return found != pools_.end() && found->second.members.size() >= engine_.settings().max_exclusive_connections;
 }
 
 bool exclusive_pool::has_queued(const replica_wait& whose, routing::node_id node) {
     const auto& queue = pool_of(node, false).queue;
-    return std::any_of(queue.begin(), queue.end(), [&](const request& r) { return r.confirmation_ == &whose; });
+    return std::any_of(queue.begin(), queue.end(), [&](const request& r) { return r.route.confirmation == &whose; });
 }
 
 std::string exclusive_pool::limit_text() const {
@@ -108,7 +108,7 @@ void exclusive_pool::drop_ended(node_pool& h) {
 }
 
 bool exclusive_pool::has_connection_for(const request& r, routing::node_id node, bool reading) {
-    if (r.confirmation_ != nullptr && r.confirmation_->lease_for(node).on) return true;
+    if (r.route.confirmation != nullptr && r.route.confirmation->lease_for(node).on) return true;
     node_pool& h = pool_of(node, reading);
     return h.queue.empty() && (h.free() != nullptr || may_grow(h, r, node));
 }
@@ -127,7 +127,7 @@ bool exclusive_pool::may_grow(const node_pool& h, const request& r, routing::nod
 bool exclusive_pool::may_dial(const request& r, routing::node_id node) const {
     const auto& d = engine_.connect_state_of(node).dialling;
     if (!d.failing()) return true;
-    return !d.under_way() && (r.pinned_ != routing::no_node || !d.too_early(io::clock::now()));
+    return !d.under_way() && (r.route.pinned != routing::no_node || !d.too_early(io::clock::now()));
 }
 
 std::shared_ptr<connection> exclusive_pool::take(node_pool& from, const request& r, routing::node_id node,
@@ -144,17 +144,17 @@ std::shared_ptr<connection> exclusive_pool::take(node_pool& from, const request&
 
 void exclusive_pool::start(request& r, std::shared_ptr<connection> on, bool asking) {
     connection& c = *on;
-    if (r.session_ != nullptr) {
-        r.session_->on_ = std::move(on);
-        r.session_->asking_ = asking;
+    if (r.route.session != nullptr) {
+        r.route.session->on_ = std::move(on);
+        r.route.session->asking_ = asking;
         c.hold(true);
     }
     try {
-        if (r.session_ == nullptr && r.confirmation_ != nullptr) {
-            r.confirmation_->lease_for(c.node()).on = on;
+        if (r.route.session == nullptr && r.route.confirmation != nullptr) {
+            r.route.confirmation->lease_for(c.node()).on = on;
             c.hold(true);
         }
-        if (r.attempt_.is_suspect()) c.ask_first();
+        if (r.route.attempt.is_suspect()) c.ask_first();
         c.submit(r, asking);
     } catch (const std::bad_alloc&) {
         if (c.unused()) c.fail(base::brief_error(errc::client_closed, "there was no memory for its command"));
@@ -163,7 +163,7 @@ void exclusive_pool::start(request& r, std::shared_ptr<connection> on, bool aski
 }
 
 void exclusive_pool::forget(request& r) noexcept {
-    node_pool& h = pool_of(r.waits_for_, r.waits_in_ != 0);
+    node_pool& h = pool_of(r.order.waits_for, r.order.waits_in != 0);
     h.queue.erase(h.queue.iterator_to(r));
 }
 
@@ -265,9 +265,9 @@ void exclusive_pool::serve_queue(node_pool& h, routing::node_id node, bool readi
             served = on != nullptr;
             if (!served) return;
             h.queue.pop_front();
-            next.place_ = request::place::nowhere;
-            replica_wait* const whose = next.session_ == nullptr ? next.confirmation_ : nullptr;
-            start(next, std::move(on), next.asking_);
+            next.move_to(request::place::nowhere);
+            replica_wait* const whose = next.route.session == nullptr ? next.route.confirmation : nullptr;
+            start(next, std::move(on), next.route.asking);
             if (whose != nullptr) serve_lease(h, whose, whose->lease_for(node));
         });
     }
@@ -280,14 +280,14 @@ void exclusive_pool::serve_lease(node_pool& h, const replica_wait* whose, connec
     const std::size_t most = std::exchange(lease.queued, 0);
     for (auto each = h.queue.begin(); each != h.queue.end() && own.size() + 1 < most;) {
         const auto here = each++;
-        if (here->confirmation_ == whose) own.splice(own.end(), h.queue, here);
+        if (here->route.confirmation == whose) own.splice(own.end(), h.queue, here);
     }
     const routing::node_id node = lease.on->node();
     while (!own.empty()) {
         request& r = own.front();
         own.pop_front();
-        r.place_ = request::place::nowhere;
-        engine_.proceed(r, [&] { send(r, node, false, r.asking_); });
+        r.move_to(request::place::nowhere);
+        engine_.proceed(r, [&] { send(r, node, false, r.route.asking); });
     }
 }
 
@@ -319,7 +319,7 @@ void exclusive_pool::send_back(node_pool& h, const error& why) {
     for (auto left = h.queue.size(); left != 0 && !h.queue.empty(); --left) {
         request& r = h.queue.front();
         h.queue.pop_front();
-        r.place_ = request::place::nowhere;
+        r.move_to(request::place::nowhere);
         engine_.unsent(r, why);
     }
 }

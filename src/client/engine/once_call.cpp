@@ -47,7 +47,7 @@ class once_call::call final : public request {
         return of_.prepare(where, protocol);
     }
     void on_reply(reply_view reply) noexcept override {
-        if (whose() != nullptr && whose()->waiting != 0) of_.engine_.fail_overtaken(*this);
+        if (order.caller != nullptr && order.caller->waiting != 0) of_.engine_.fail_overtaken(*this);
         of_.place_.answered = true;
         of_.replied(reply);
     }
@@ -63,7 +63,7 @@ once_call::once_call(engine& e, request& whole, routing::once_request::form how,
       whole_{whole},
       form_{how},
       has_record_{name == nullptr},
-      reserved_{has_record_ ? e.once().records.take(whole.facts_.slot)
+      reserved_{has_record_ ? e.once().records.take(whole.facts().slot)
                             : routing::once_records::reservation{.number = 1}},
       program_{how == routing::once_request::form::script
                    ? e.once().script_with(routing::words_of(commands.front().bytes)[1])
@@ -71,10 +71,10 @@ once_call::once_call(engine& e, request& whole, routing::once_request::form how,
       request_{how, record_for(name), commands, script()},
       call_{std::make_unique<call>(*this)} {
     call& c = *call_;
-    c.set_command(request_.bytes(), whole.facts_);
-    c.facts_.how = handling::once_script;
-    c.facts_.route = key_route::slot;
-    c.facts_.repeatable = true;
+    c.set_command(request_.bytes(), whole.facts());
+    c.facts().how = handling::once_script;
+    c.facts().route = key_route::slot;
+    c.facts().repeatable = true;
     c.stand_for(whole);
     c.insist_on_primary();  // a group may begin with a read, and the record is written in any case
     place_.call = &c;
@@ -83,11 +83,11 @@ once_call::once_call(engine& e, request& whole, routing::once_request::form how,
 }
 
 routing::once_record once_call::record_for(const routing::once_name* name) const {
-    const std::uint16_t slot = whole_.facts_.slot;
+    const std::uint16_t slot = whole_.facts().slot;
     return {.name = name != nullptr ? routing::once_records::name_of(slot, name->text)
                                     : engine_.once().records.name_of(reserved_),
             .number = reserved_.number,
-            .kept_for = std::max({least_kept, 4 * left(whole_.deadline_),
+            .kept_for = std::max({least_kept, 4 * left(whole_.deadline()),
                                   name != nullptr ? name->kept_for : std::chrono::milliseconds{0}})};
 }
 
@@ -98,11 +98,11 @@ once_call::~once_call() {
 
 void once_call::start() {
     engine_.count_substitute_of(whole_);
-    call_->set_deadline(whole_.deadline_);
+    call_->set_deadline(whole_.deadline());
     engine_.once().order.enter(place_);
-    call_->bytes_ = request_.bytes();
+    call_->set_command(request_.bytes(), call_->facts());
     engine_.waiting_.expect(retry_queue::expected::once_calls, !engine_.once().order.empty());
-    call_->number_ = whole_.number_;  // if it has to wait, it takes the place of the whole command
+    call_->set_number(whole_.number());  // if it has to wait, it takes the place of the whole command
     engine_.submit(*call_);
 }
 
@@ -135,7 +135,7 @@ connection* once_call::awaited() const noexcept {
 }
 
 const routing::once_script* once_call::prepare(routing::node_id node, int protocol) noexcept {
-    const auto latest = io::unix_time() + left(whole_.deadline_) + engine_.once().ahead(node) + tolerance;
+    const auto latest = io::unix_time() + left(whole_.deadline()) + engine_.once().ahead(node) + tolerance;
     request_.set_terms(latest, protocol, once_order::follows(place_));
     return &script();
 }
@@ -196,10 +196,10 @@ void once_call::deliver(reply_view inner) noexcept {
         return;
     }
     end(nullptr);
-    whole_.facts_.how = handling::once_script;  // tells runs_again() who has answered
+    whole_.facts().how = handling::once_script;  // tells runs_again() who has answered
     if (form_ == routing::once_request::form::one) {
         resp::node counter{};
-        whole_.on_reply(routing::as_counter(*whole_.facts_.info, inner, counter));
+        whole_.on_reply(routing::as_counter(*whole_.facts().info, inner, counter));
     } else {
         whole_.on_reply(inner);
     }
@@ -210,7 +210,7 @@ void once_call::refused(error why) noexcept {
     const bool none_ran = form_ == routing::once_request::form::transaction && why.executed() == executed::yes &&
                           !why.server_code().empty();
     failed(none_ran ? engine_.with_circumstances(*call_, why,
-                                                 call_->attempt_.may_have_run() ? executed::unknown : executed::no)
+                                                 call_->route.attempt.may_have_run() ? executed::unknown : executed::no)
                     : std::move(why));
 }
 
@@ -222,10 +222,10 @@ void once_call::failed(error why) noexcept {
 void once_call::end(const error* why) noexcept {
     leave_order();
     if (std::exchange(has_record_, false)) engine_.once().records.give_back(reserved_);
-    engine_.retire(std::move(whole_.substitute_));  // this object is still on the stack
-    whole_.attempt_ = call_->attempt_;
-    whole_.facts_.route = key_route::slot;  // again: the cache drops what the commands have changed
-    whole_.place_ = request::place::nowhere;
+    engine_.retire(std::move(whole_.route.substitute));  // this object is still on the stack
+    whole_.route.attempt = call_->route.attempt;
+    whole_.facts().route = key_route::slot;  // again: the cache drops what the commands have changed
+    whole_.move_to(request::place::nowhere);
     engine_.finished(whole_, why);
 }
 

@@ -5,7 +5,7 @@
 namespace valkeyxx::clients {
 
 void once_order::enter(place& p) {
-    caller* const whose = p.call->whose();
+    caller* const whose = p.call->order.caller;
     if (whose == nullptr) return;
     const std::uint16_t slot = p.call->facts().slot;
     place*& latest = latest_[{whose, slot}];
@@ -37,7 +37,7 @@ void once_order::leave(place& p) noexcept {
 const request* once_order::before(const request& r) const noexcept {
     // A server without cluster mode takes keys of several slots, but between slots there is no order.
     if (r.facts().route != key_route::slot) return nullptr;
-    const auto found = latest_.find({r.whose(), r.facts().slot});
+    const auto found = latest_.find({r.order.caller, r.facts().slot});
     if (found == latest_.end()) return nullptr;
     const place* p = found->second;
     while (p != nullptr && p->call != &r && p->whole->number() > r.number()) p = p->previous;

@@ -64,8 +64,10 @@ void reply_barriers::add(connection& c, const caller* whose, std::uint16_t slot,
 std::uint32_t reply_barriers::before(const request& r, routing::node_id target) const noexcept {
     for (const barrier& b : all_) {
         const bool concerned =
-            b.number == r.behind_ || (b.whose == r.caller_ && b.slot == r.attempt_.slot() && b.only != r.number_) ||
-            (b.slots && r.caller_->since <= b.last && b.at->node() != target && b.slots->has(r.attempt_.slot()));
+            b.number == r.order.barrier ||
+            (b.whose == r.order.caller && b.slot == r.route.attempt.slot() && b.only != r.number()) ||
+            (b.slots && r.order.caller->since <= b.last && b.at->node() != target &&
+             b.slots->has(r.route.attempt.slot()));
         if (concerned && !b.passed()) return b.number;
     }
     return 0;

@@ -15,28 +15,28 @@ constexpr std::uint16_t no_slot = slot_count;
 
 // Requests without keys have no order, but may share a queue.
 std::uint16_t retry_queue::slot_of(const request& r) noexcept {
-    return r.attempt_.has_slot() ? r.attempt_.slot() : no_slot;
+    return r.route.attempt.has_slot() ? r.route.attempt.slot() : no_slot;
 }
 
 bool retry_queue::blocks(const request& r) const noexcept {
     // Reads from replicas may return old data anyway, so they do not wait behind writes for the primary.
-    if (!r.attempt_.has_slot() || r.attempt_.reads()) return false;
-    const auto found = queues_.find(r.attempt_.slot());
+    if (!r.route.attempt.has_slot() || r.route.attempt.reads()) return false;
+    const auto found = queues_.find(r.route.attempt.slot());
     if (found == queues_.end()) return false;
     if (!found->second.alone) return true;
     const group& waiting = found->second.waiting;
-    return r.caller_ != nullptr && r.caller_->waiting != 0 &&
+    return r.order.caller != nullptr && r.order.caller->waiting != 0 &&
            std::any_of(waiting.begin(), waiting.end(), [&r](const request& w) { return is_earlier_sibling(w, r); });
 }
 
 bool retry_queue::is_earlier_sibling(const request& one, const request& of) noexcept {
-    return one.caller_ == of.caller_ && one.number_ < of.number_;
+    return one.order.caller == of.order.caller && one.number() < of.number();
 }
 
 std::vector<request*> retry_queue::earlier_of_caller(const request& r) {
     std::vector<request*> earlier;
     const auto found = queues_.find(slot_of(r));
-    if (r.caller_ == nullptr || !r.attempt_.leads_to_primary() || found == queues_.end()) return earlier;
+    if (r.order.caller == nullptr || !r.route.attempt.leads_to_primary() || found == queues_.end()) return earlier;
     for (request& each : found->second.waiting) {
         if (is_earlier_sibling(each, r)) earlier.push_back(&each);
     }
@@ -45,10 +45,10 @@ std::vector<request*> retry_queue::earlier_of_caller(const request& r) {
 
 request* retry_queue::earlier_of_caller(const request& r, std::uint64_t after) noexcept {
     const auto found = queues_.find(slot_of(r));
-    if (r.caller_ == nullptr || !r.attempt_.leads_to_primary() || found == queues_.end()) return nullptr;
+    if (r.order.caller == nullptr || !r.route.attempt.leads_to_primary() || found == queues_.end()) return nullptr;
     group& waiting = found->second.waiting;  // ordered by number
     const auto first = std::find_if(waiting.begin(), waiting.end(), [&](const request& each) {
-        return each.number_ > after && is_earlier_sibling(each, r);
+        return each.number() > after && is_earlier_sibling(each, r);
     });
     return first == waiting.end() ? nullptr : &*first;
 }
@@ -58,21 +58,21 @@ auto retry_queue::place(request& r, bool alone, routing::node_id shard, bool any
     if (shard != routing::no_node && shard >= loads_.size()) loads_.resize(shard + 1);
     const std::uint16_t slot = any ? no_slot : slot_of(r);
     const auto [entry, added] = queues_.try_emplace(slot, *this, slot);
-    r.waits_for_ = shard;
+    r.order.waits_for = shard;
     if (shard != routing::no_node) {
         ++loads_[shard].count;
-        loads_[shard].bytes += r.bytes_.size();
+        loads_[shard].bytes += r.bytes().size();
     }
-    if (r.caller_ != nullptr) ++r.caller_->waiting;
-    r.waits_in_ = slot;
+    if (r.order.caller != nullptr) ++r.order.caller->waiting;
+    r.order.waits_in = slot;
     queue& together = entry->second;
     if (added) ++reasons_;
     auto next = together.waiting.end();
-    if (!together.waiting.empty() && together.waiting.back().number_ > r.number_) {
+    if (!together.waiting.empty() && together.waiting.back().number() > r.number()) {
         // Refused requests return before later ones that already wait: one after the other, and there may be many.
-        const bool after_newest = together.newest != nullptr && together.newest->number_ <= r.number_;
+        const bool after_newest = together.newest != nullptr && together.newest->number() <= r.number();
         next = after_newest ? group::s_iterator_to(*together.newest) : together.waiting.begin();
-        while (next->number_ <= r.number_) ++next;
+        while (next->number() <= r.number()) ++next;
     }
     together.waiting.insert(next, r);
     together.newest = &r;
@@ -87,15 +87,15 @@ void retry_queue::add(request& r, io::time_point until, bool alone, routing::nod
 }
 
 void retry_queue::leave(const request& r) noexcept {
-    if (r.caller_ != nullptr) --r.caller_->waiting;
-    if (r.waits_for_ >= loads_.size()) return;
-    --loads_[r.waits_for_].count;
-    loads_[r.waits_for_].bytes -= r.bytes_.size();
+    if (r.order.caller != nullptr) --r.order.caller->waiting;
+    if (r.order.waits_for >= loads_.size()) return;
+    --loads_[r.order.waits_for].count;
+    loads_[r.order.waits_for].bytes -= r.bytes().size();
 }
 
 void retry_queue::remove(request& r) noexcept {
     leave(r);
-    const auto found = queues_.find(r.waits_in_);
+    const auto found = queues_.find(r.order.waits_in);
     found->second.waiting.erase(group::s_iterator_to(r));
     if (found->second.newest == &r) found->second.newest = nullptr;
     if (!found->second.waiting.empty()) return;

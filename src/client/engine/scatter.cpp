@@ -18,7 +18,7 @@ class scatter::part final : public request {
     part(scatter& of, std::size_t index) : request{of.engine_, true}, of_{of}, index_{index} {}
 
     void on_reply(reply_view reply) noexcept override {
-        if (whose() != nullptr && whose()->waiting != 0 && of_.engine_.runs_again(*this, reply)) return;
+        if (order.caller != nullptr && order.caller->waiting != 0 && of_.engine_.runs_again(*this, reply)) return;
         of_.replied(index_, reply);
     }
     void on_error(error why) noexcept override {
@@ -31,7 +31,7 @@ class scatter::part final : public request {
 
     /// The node that it was meant for at first; `no_node`: its keys decide, or there is none.
     [[nodiscard]] routing::node_id first_node() const noexcept {
-        return pinned_ != routing::no_node ? pinned_ : shard_;
+        return route.pinned != routing::no_node ? route.pinned : route.shard;
     }
     /// The node to name in an error if the part was never sent.
     void set_meant_for(endpoint whom) { meant_for_ = std::move(whom); }
@@ -45,10 +45,10 @@ class scatter::part final : public request {
 };
 
 scatter::scatter(engine& e, request& whole, routing::spread how)
-    : engine_{e}, whole_{whole}, facts_{whole.facts_}, how_{how} {}
+    : engine_{e}, whole_{whole}, facts_{whole.facts()}, how_{how} {}
 
 scatter::scatter(engine& e, request& whole, target to, bool each)
-    : engine_{e}, whole_{whole}, facts_{whole.facts_}, to_{std::move(to)}, each_{each} {
+    : engine_{e}, whole_{whole}, facts_{whole.facts()}, to_{std::move(to)}, each_{each} {
     // Sends it to each of the nodes to which the command would go without a target.
     const bool by_itself = to_->to() == target::where::by_command || to_->to() == target::where::primary ||
                            to_->to() == target::where::replica;
@@ -60,9 +60,9 @@ scatter::~scatter() = default;
 scatter::part& scatter::add_part() {
     parts_.push_back(std::make_unique<part>(*this, parts_.size()));
     part& p = *parts_.back();
-    p.set_command(whole_.bytes_, whole_.facts_);
-    p.facts_.route = key_route::any;
-    p.set_deadline(whole_.deadline_);
+    p.set_command(whole_.bytes(), whole_.facts());
+    p.facts().route = key_route::any;
+    p.set_deadline(whole_.deadline());
     p.stand_for(whole_);
     return p;
 }
@@ -72,7 +72,7 @@ scatter::part& scatter::add_part() {
 void scatter::pin_to(routing::node_id node) {
     const auto& router = engine_.router();
     part& p = add_part();
-    p.pin(node, router.is_replica(node) && (engine_.of_service() || whole_.facts_.info->has(command_flags::readonly)));
+    p.pin(node, router.is_replica(node) && (engine_.of_service() || whole_.facts().info->has(command_flags::readonly)));
     p.set_meant_for(router.at(node));
 }
 
@@ -91,7 +91,7 @@ void scatter::aim_at_head_of(std::uint16_t slot) {
 // Selects the node that answers a read if replicas may.
 void scatter::aim_at_reader() {
     auto& router = engine_.router();
-    const bool reads = whole_.facts_.info->has(command_flags::readonly);
+    const bool reads = whole_.facts().info->has(command_flags::readonly);
     if (facts_.route != key_route::slot) {
         pin_to(router.default_node());
     } else if (!reads) {
@@ -104,8 +104,8 @@ void scatter::aim_at_reader() {
 }
 
 void scatter::take_apart() {
-    fragments_ = how_ == routing::spread::owners ? routing::split_by_owner(whole_.bytes_, facts_, engine_.router())
-                                                 : routing::split_by_slot(whole_.bytes_, facts_);
+    fragments_ = how_ == routing::spread::owners ? routing::split_by_owner(whole_.bytes(), facts_, engine_.router())
+                                                 : routing::split_by_slot(whole_.bytes(), facts_);
     std::size_t keys = 0;
     for (const routing::fragment& f : fragments_) {
         keys += f.places.size();
@@ -235,13 +235,13 @@ void scatter::start() {
     }
     open_.begin(parts_.size());
     for (const auto& p : parts_) {
-        const bool nowhere = !apart && p->pinned_ == routing::no_node && p->shard_ == routing::no_node;
+        const bool nowhere = !apart && p->route.pinned == routing::no_node && p->route.shard == routing::no_node;
         if (nowhere) {
             p->on_error(not_a_member(p->meant_for()));
         } else if (auto why = wait_ ? objection_to_wait(*p, false) : std::nullopt) {
             p->on_error(*std::move(why));
         } else {
-            p->number_ = whole_.number_;  // if it has to wait, it takes the place of the whole command
+            p->set_number(whole_.number());  // if it has to wait, it takes the place of the whole command
             engine_.submit(*p);
         }
     }
@@ -280,7 +280,7 @@ void scatter::replied(std::size_t index, reply_view reply) noexcept {
         engine_.writes().reported(p.answered_by());
     }
     if (each_) {
-        whole_.on_part(engine_.router().at(p.attempt_.at()), reply);
+        whole_.on_part(engine_.router().at(p.route.attempt.at()), reply);
     } else {
         try {
             gather_->add(index, reply);
@@ -294,8 +294,8 @@ void scatter::replied(std::size_t index, reply_view reply) noexcept {
 void scatter::failed(std::size_t index, error why) noexcept {
     const part& p = *parts_[index];
     if (wait_ && p.first_node() != routing::no_node) engine_.writes().reported(p.first_node());
-    const bool knows_only_its_slot = p.meant_for().host.empty() && p.attempt_.at() != routing::no_node;
-    const endpoint& where = knows_only_its_slot ? engine_.router().at(p.attempt_.at()) : p.meant_for();
+    const bool knows_only_its_slot = p.meant_for().host.empty() && p.route.attempt.at() != routing::no_node;
+    const endpoint& where = knows_only_its_slot ? engine_.router().at(p.route.attempt.at()) : p.meant_for();
     try {
         if (why.node().empty() && !where.host.empty()) {
             why = why.with(why.command(), where.text(), why.attempts(), why.executed());
@@ -303,7 +303,7 @@ void scatter::failed(std::size_t index, error why) noexcept {
         errors_.push_back(why);
         // The node may have left. A part for one node is not retried, so nothing else starts a refresh.
         const bool unreachable = why == errc::cannot_connect || why == errc::connection_lost;
-        if (unreachable && p.pinned_ != routing::no_node) engine_.want_map(routing::no_node);
+        if (unreachable && p.route.pinned != routing::no_node) engine_.want_map(routing::no_node);
     } catch (const std::bad_alloc&) {
         no_memory_ = true;
     }
@@ -321,13 +321,13 @@ std::optional<error> scatter::outcome() const {
         return error{errc::unknown_node, "there is no node to send it to"}.with(whole_.name(), {}, 0, executed::no);
     }
     if (each_ || errors_.empty()) return std::nullopt;
-    const bool one_is_enough = whole_.facts_.info->response == response_policy::one_succeeded;
+    const bool one_is_enough = whole_.facts().info->response == response_policy::one_succeeded;
     if (one_is_enough && errors_.size() != parts_.size()) return std::nullopt;
     return routing::joined_error(errors_, parts_.size());
 }
 
 void scatter::finish() noexcept {
-    engine_.retire(std::move(whole_.substitute_));  // this object is still on the stack
+    engine_.retire(std::move(whole_.route.substitute));  // this object is still on the stack
     std::optional<error> why;
     std::optional<result<reply_view>> joined;
     if (no_memory_) {

@@ -21,7 +21,7 @@ class stalled_connection_check::question final {
         : query_{e, about.node(), {}, [this](const auto& answer) { told(answer); }, about.reading()} {}
 
     [[nodiscard]] bool is_for(const connection& c) const noexcept {
-        return query_.node() == c.node() && query_.by_reader() == c.reading();
+        return query_.node() == c.node() && query_.route.by_reader == c.reading();
     }
     [[nodiscard]] bool may_be_asked() const noexcept { return !query_.under_way() && tells_; }
 

@@ -9,14 +9,15 @@
 namespace valkeyxx::clients {
 
 bool topology_gate::keeps_behind(request& r) noexcept {
-    if (waiting_.empty() || r.part_ || r.attempt_.sends() != 0 || r.number_ < waiting_.front().number_) return false;
-    if (!holds_all_ && (r.caller_ == nullptr || r.caller_->awaiting_topology == 0)) return false;
+    if (waiting_.empty() || r.is_part() || r.route.attempt.sends() != 0 || r.number() < waiting_.front().number())
+        return false;
+    if (!holds_all_ && (r.order.caller == nullptr || r.order.caller->awaiting_topology == 0)) return false;
     add(r);
     return true;
 }
 
 bool topology_gate::keeps(request& r) {
-    const auto need = r.substitute_->needs();
+    const auto need = r.route.substitute->needs();
     topology_updater& updater = engine_.updater();
     if (!need || !updater.refreshes(need->demanded)) return false;
     const topology::age& age = engine_.router().age();
@@ -29,7 +30,7 @@ bool topology_gate::keeps(request& r) {
         }
     }
     // Threads that wait for their replies have no order among each other.
-    holds_all_ = holds_all_ || (!engine_.has_waiters() && routing::concerns_later_commands(r.facts_));
+    holds_all_ = holds_all_ || (!engine_.has_waiters() && routing::concerns_later_commands(r.facts()));
     add(r);
     updater.need(need->since, io::clock::now());
     return true;
@@ -37,16 +38,16 @@ bool topology_gate::keeps(request& r) {
 
 void topology_gate::add(request& r) noexcept {
     auto next = waiting_.end();
-    while (next != waiting_.begin() && std::prev(next)->number_ > r.number_) --next;
+    while (next != waiting_.begin() && std::prev(next)->number() > r.number()) --next;
     waiting_.insert(next, r);
-    r.place_ = request::place::awaiting_topology;
-    if (r.caller_ != nullptr) ++r.caller_->awaiting_topology;
-    if (holds_all_ || r.caller_ != nullptr) engine_.waiting_.expect(retry_queue::expected::topology, true);
+    r.move_to(request::place::awaiting_topology);
+    if (r.order.caller != nullptr) ++r.order.caller->awaiting_topology;
+    if (holds_all_ || r.order.caller != nullptr) engine_.waiting_.expect(retry_queue::expected::topology, true);
 }
 
 request& topology_gate::take(line& from, request& r) noexcept {
     from.erase(line::s_iterator_to(r));
-    r.place_ = request::place::nowhere;
+    r.move_to(request::place::nowhere);
     if (waiting_.empty()) {
         holds_all_ = false;
         engine_.waiting_.expect(retry_queue::expected::topology, false);
@@ -55,7 +56,7 @@ request& topology_gate::take(line& from, request& r) noexcept {
 }
 
 void topology_gate::remove(request& r) noexcept {
-    if (r.caller_ != nullptr) --r.caller_->awaiting_topology;
+    if (r.order.caller != nullptr) --r.order.caller->awaiting_topology;
     take(waiting_, r);
     look_again_soon();  // others may have waited only for this one
 }
@@ -81,7 +82,7 @@ void topology_gate::on_due(io::time_point /*now*/) noexcept {
     line all;
     all.swap(waiting_);
     for (const request& r : all) {
-        if (r.caller_ != nullptr) r.caller_->awaiting_topology = 0;
+        if (r.order.caller != nullptr) r.order.caller->awaiting_topology = 0;
     }
     while (!all.empty()) {
         request& r = take(all, all.front());
