@@ -153,7 +153,7 @@ void authenticator::got(const credentials& c) {
 }
 
 void authenticator::failed(const connection& c, const error& why) {
-    if (const auto& watcher = context_.settings().watcher) watcher->authentication_failed(c.at(), why);
+    context_.report().tell(&observer::authentication_failed, c.at(), why);
     if (std::exchange(retrying_, true)) return;  // another connection failed at the same time
     ask_all_by(io::clock::now() + delays_.next(context_.router().random()));
 }

@@ -8,14 +8,11 @@
 #include <functional>
 #include <memory>
 
-#include <valkeyxx/observer.hpp>
+#include <valkeyxx/endpoint.hpp>
 
 namespace valkeyxx::clients {
 
 using exception_count = std::shared_ptr<std::atomic<std::uint64_t>>;
-
-/// Passes all events on to `to`. If `to` throws, the event is lost. Returns nullptr for nullptr.
-std::shared_ptr<observer> careful(std::shared_ptr<observer> to, exception_count thrown);
 
 /// If `remap` throws, the address stays as the cluster has reported it. Empty if `remap` is empty.
 std::function<endpoint(const endpoint&)> careful(std::function<endpoint(const endpoint&)> remap,

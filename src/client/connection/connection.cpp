@@ -233,10 +233,11 @@ void connection::fail(const error& why, ended_by whom) noexcept {
         if (whom != ended_by::user) report_connect_result(why, now);
         if (why.which() == errc::authentication_failed) context_.refused(node_, sends_readonly(), why, now);
         ++context_.counters().disconnects;
-        if (const auto& watcher = context_.settings().watcher) {
+        if (context_.report().active()) {
             // Commands see a lost connection, but for the observer nothing has failed.
             const bool on_request = whom == ended_by::user;
-            watcher->disconnected(at_, on_request ? base::brief_error(errc::client_closed, why.text().c_str()) : why);
+            context_.report().tell(&observer::disconnected, at_,
+                                   on_request ? base::brief_error(errc::client_closed, why.text().c_str()) : why);
         }
     }
     const bool dialled_in_vain = connecting();

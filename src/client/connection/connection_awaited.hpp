@@ -32,7 +32,7 @@ namespace valkeyxx::clients {
 
 [[gnu::always_inline]] inline void connection::answer_awaited(reply_view reply) noexcept {
     auto& c = lone_command::of<awaited_command>(mux_.at_front(0).owner);
-    if (context_.wants_commands()) [[unlikely]]
+    if (context_.report().wants_commands()) [[unlikely]]
         context_.tell_lone(mux_, 1, node_);
     mux_.match(1);
     life_.heard();

@@ -61,7 +61,7 @@ bool connection::take_lone() noexcept {
     }
     const auto replies = static_cast<std::size_t>(next - awaited.begin());
     if (replies == 0) return false;
-    if (context_.wants_commands()) context_.tell_lone(mux_, replies, node_);
+    if (context_.report().wants_commands()) context_.tell_lone(mux_, replies, node_);
     among->text.append(unread.substr(0, taken));
     life_.heard();
     in_.consume(taken);

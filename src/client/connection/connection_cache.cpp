@@ -43,7 +43,7 @@ void connection::begin_tracking() {
 
 void connection::end_tracking(const error& why) {
     kept_reads_.reset();
-    if (const auto& watcher = context_.settings().watcher) watcher->not_tracked(at_, why);
+    context_.report().tell(&observer::not_tracked, at_, why);
 }
 
 // Caches the reply only if the node certainly serves the slot, which is not so during a migration.

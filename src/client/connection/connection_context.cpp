@@ -27,7 +27,6 @@ std::uint64_t fresh_seed(const void* salt) {
 }
 
 config made_careful(config settings, const exception_count& thrown) {
-    settings.watcher = careful(std::move(settings.watcher), thrown);
     settings.address_remap = careful(std::move(settings.address_remap), thrown);
     settings.pause_before = careful(std::move(settings.pause_before), settings.max_retry_delay, thrown);
     return settings;

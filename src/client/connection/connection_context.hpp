@@ -18,6 +18,7 @@
 #include "client/connection/completion.hpp"
 #include "client/connection/lone_command.hpp"
 #include "client/connection/reply_cache.hpp"
+#include "client/connection/reporter.hpp"
 #include "client/connection/request.hpp"
 #include "client/connection/timer_queue.hpp"
 #include "client/connection/watched_connections.hpp"
@@ -146,6 +147,8 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     static constexpr std::chrono::milliseconds rest{5};
     [[nodiscard]] stats& counters() noexcept { return stats_; }
     [[nodiscard]] watched_connections& watched() noexcept { return watched_; }
+    [[nodiscard]] reporter& report() noexcept { return reporter_; }
+    [[nodiscard]] const reporter& report() const noexcept { return reporter_; }
     /// Counts an exception of user code that is not passed on.
     void user_code_threw() noexcept { ++*thrown_; }
     [[nodiscard]] authenticator& authentication() noexcept { return authenticator_; }
@@ -223,8 +226,6 @@ class connection_context : public std::enable_shared_from_this<connection_contex
         finished(r, nullptr);
         r.on_text(std::move(text));
     }
-    /// Whether the observer gets the end of each command.
-    [[nodiscard]] bool wants_commands() const noexcept { return wants_commands_; }
     /// Tells the observer that the next `count` replies are there, which belong to lone commands.
     virtual void tell_lone(const sessions::multiplexer<request>& due, std::size_t count,
                            routing::node_id by) noexcept = 0;
@@ -323,12 +324,12 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     watched_connections watched_;
     admission admission_;
     stats stats_;
+    reporter reporter_{config_, router_, *thrown_};
     authenticator authenticator_{*this};
     std::unique_ptr<reply_cache> cache_;
     std::vector<node_tally> tallies_;                 // by node
     std::vector<node_connect_state> connect_states_;  // by node
     bool replicas_wanted_ = config_.reads != read_from::primary;
-    bool wants_commands_ = false;
     bool closed_ = false;
     bool inherited_ = false;
 

@@ -116,8 +116,9 @@ void connection::connected_to_node() {
         return;
     }
     const auto begun = stream_->encrypt(*tls, at_.host);
-    if (const auto& watcher = context_.settings().watcher) {
-        if (const auto problem = tls->take_problem()) watcher->certificates_not_renewed(*problem);
+    if (context_.report().active()) {
+        if (const auto problem = tls->take_problem())
+            context_.report().tell(&observer::certificates_not_renewed, *problem);
     }
     if (!begun) {
         fail(begun.error());
@@ -192,11 +193,11 @@ void connection::tell_ready() {
     } else {
         ++tally.reconnects;
     }
-    const auto& watcher = context_.settings().watcher;
-    if (!watcher) return;
-    if (const auto* const tls = context_.tls_of(node_); tls != nullptr && !tls->verifies()) watcher->unverified(at_);
-    watcher->connected(at_, protocol_);
-    if (!one_more) watcher->reconnected(at_);
+    const reporter& report = context_.report();
+    const auto* const tls = context_.tls_of(node_);
+    if (tls != nullptr && !tls->verifies()) report.tell(&observer::unverified, at_);
+    report.tell(&observer::connected, at_, protocol_);
+    if (!one_more) report.tell(&observer::reconnected, at_);
 }
 
 void connection::tell_end() noexcept {
@@ -206,7 +207,7 @@ void connection::tell_end() noexcept {
     if (state_ != state::ready) return;
     --tally.open;
     if (is_common()) context_.shared_ended(*this);
-    if (const auto& watcher = context_.settings().watcher) watcher->closed(at_);
+    context_.report().tell(&observer::closed, at_);
 }
 
 // Records what the end means for other connections to the node. A server that accepts a connection and closes it

@@ -49,7 +49,7 @@ void connection::begin_watch() {
 void connection::look_for_life(io::time_point now) {
     const auto found = life_.look(mux_.front(), !paused_);
     if (found == sessions::liveness::finding::recovered) {
-        if (const auto& watcher = context_.settings().watcher) watcher->recovered(at_);
+        context_.report().tell(&observer::recovered, at_);
         context_.recovered(*this);
     }
     if (mux_.empty()) {

@@ -204,7 +204,7 @@ void cluster_updater::failed(probe& p, const error& why) {
     if (p.refresh() != refresh_ || !policy_.running() || stopped_) return;
     --open_;
     const endpoint& at = engine_.router().at(p.node());
-    if (const auto& watcher = engine_.settings().watcher) watcher->refresh_failed(at, why);
+    engine_.report().tell(&observer::refresh_failed, at, why);
     if (why.text().find("cluster support disabled") != std::string::npos) {
         worst_ = errc::not_a_cluster;
         engine::try_other_addresses(p.question());

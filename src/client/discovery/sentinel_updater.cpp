@@ -173,11 +173,10 @@ void sentinel_updater::told(sentinel_answer answer) {
         news = discovery_.answered(answer.sentinel, std::move(answer.report), now);
         for (const endpoint& other : discovery_.take_called_in()) ask(other, now);
     } else {
-        const auto& watcher = engine_.settings().watcher;
         const error why = answer.refusal ? *answer.refusal : error{errc::no_topology, answer.problem};
         const bool worse = answer.refusal && answer.refusal->which() == errc::authentication_failed;
         if (worse || (answer.refusal && !refusal_)) refusal_ = answer.refusal;
-        if (watcher) watcher->refresh_failed(answer.sentinel, why);
+        engine_.report().tell(&observer::refresh_failed, answer.sentinel, why);
         discovery_.failed(answer.sentinel, answer.problem);
     }
     if (outdated) ask(answer.sentinel, now);
@@ -293,8 +292,9 @@ void sentinel_updater::adopt() {
     const auto now = router.primary(0);
     // It has just confirmed its role. Until then, replica_watch took it for a replica that had gone astray.
     if (now != before) router.set_health(now, routing::health::well);
-    if (const auto& watcher = engine_.settings().watcher; watcher && before != routing::no_node && before != now) {
-        watcher->primary_switched(engine_.settings().service, router.at(before), router.at(now));
+    if (before != routing::no_node && before != now) {
+        engine_.report().tell(&observer::primary_switched, engine_.settings().service, router.at(before),
+                              router.at(now));
     }
     engine_.map_changed();
     unadopted_ = false;

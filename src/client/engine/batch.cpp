@@ -150,7 +150,7 @@ void batch::start(clients::engine& e, const pipeline& commands, io::time_point d
     e.begin_caller(*caller_);
     owner_ = &who;
     usual_deadline_ = deadline_ = deadline;
-    if (e.wants_commands()) began_ = io::clock::now();
+    if (e.report().wants_commands()) began_ = io::clock::now();
     first_open_ = 0;
     open_.begin(size_);
     // If there is room for the first command, the others wait for room instead of failing, however many they are.

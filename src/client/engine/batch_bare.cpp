@@ -172,7 +172,7 @@ auto batch::take_replies(const clients::connection& from, std::string_view unrea
     const bool kept = out_.append(unread.substr(0, done.bytes));
     for (std::size_t i = 0; !kept && i < done.replies; ++i)
         out_.store(index_of(due.at_front(i).owner), error{{.code = errc::out_of_memory, .executed = executed::yes}});
-    if (engine_->wants_commands()) tell_answered(due, done.replies, from.node());
+    if (engine_->report().wants_commands()) tell_answered(due, done.replies, from.node());
     shares_[from.node()].due -= done.replies;
     return done;
 }
@@ -187,7 +187,7 @@ void batch::tell_answered(const sessions::multiplexer<clients::request>& due, st
     for (std::size_t first = 0, last = 0; first != count; first = last) {
         const command_facts& each = facts_of(first);
         while (last != count && facts_of(last).info == each.info) ++last;
-        engine_->tell_answered(each, last - first, by, took);
+        engine_->report().answered(each, last - first, by, took);
     }
 }
 
@@ -195,8 +195,8 @@ auto batch::take_reply(const clients::connection& from, const clients::request& 
     -> stored {
     if (caller_->waiting != 0) return {};
     const std::size_t index = index_of(&whose);
-    if (engine_->wants_commands()) {
-        engine_->tell_answered(commands_->entries_[index].facts, 1, from.node(), io::clock::now() - began_);
+    if (engine_->report().wants_commands()) {
+        engine_->report().answered(commands_->entries_[index].facts, 1, from.node(), io::clock::now() - began_);
     }
     out_.store(index, reply);
     --shares_[from.node()].due;

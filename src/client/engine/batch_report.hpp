@@ -20,7 +20,7 @@ class batch_report final : public batch::owner {
         auto* const made = new (std::nothrow) batch_report{e, whose};
         if (made == nullptr) return nullptr;
         made->started_ =
-            e.settings().watcher->pipeline_started({.commands = commands, .database = e.settings().database});
+            e.report().tell(&observer::pipeline_started, {.commands = commands, .database = e.settings().database});
         return made;
     }
 
@@ -28,8 +28,7 @@ class batch_report final : public batch::owner {
 
     void batch_done() noexcept override {
         batch::owner& whose = whose_;
-        // In a forked child, the observer belongs to the parent.
-        if (const auto& watcher = engine_.settings().watcher) watcher->pipeline_ended(started_);
+        engine_.report().tell(&observer::pipeline_ended, started_);
         delete this;
         whose.batch_done();
     }

@@ -83,10 +83,7 @@ engine::engine(io::context& loop, config settings, detail::server_kind servers, 
               .follow_redirect = servers_ == detail::layout::one_server},
       updater_{servers.make_updater(*this)},
       timer_{std::make_unique<io::timer>(loop)} {
-    wants_commands_ = config_.watcher && config_.watcher->wants_commands();
-    wants_starts_ = wants_commands_ && config_.watcher->wants_starts();
-    takes_groups_ = wants_commands_ && config_.watcher->takes_groups();
-    exact_times_ = wants_commands_ || config_.command_timeout < std::chrono::seconds{1};
+    exact_times_ = reporter_.wants_commands() || config_.command_timeout < std::chrono::seconds{1};
     lone_timeout_ = config_.command_timeout + (exact_times_ ? std::chrono::milliseconds{} : io::longest_tick);
     look_for_special();
     router_.set_own_zone(config_.availability_zone);
@@ -139,7 +136,7 @@ bool engine::prepare(request& r) {
         r.route.attempt.reset(special_subject(r));
         return true;
     }
-    if (wants_commands_) watch(r);
+    if (reporter_.wants_commands()) reporter_.started(r);
     if (r.facts().how == handling::moved_from) {
         r.route.session = nullptr;  // the request has not started there
         r.route.attempt.reset({});
@@ -597,7 +594,7 @@ void engine::rejected(request& r, std::string_view text) noexcept try {
         note_redirect(s, r, from);
     } else if (s.act != routing::action::finish) {
         ++stats_.retries;
-        if (config_.watcher) tell_retry(r, *r.route.last_error);
+        reporter_.retried(r, *r.route.last_error);
     }
     perform(r, s);
 } catch (const std::bad_alloc&) {
@@ -606,11 +603,7 @@ void engine::rejected(request& r, std::string_view text) noexcept try {
 
 void engine::note_redirect(const routing::step& s, const request& r, routing::node_id from) {
     ++(s.asking ? stats_.ask : stats_.moved);
-    if (config_.watcher) {
-        config_.watcher->redirected(s.asking ? observer::redirect_kind::ask : observer::redirect_kind::moved,
-                                    r.route.attempt.slot(), router_.at(from), router_.at(s.node));
-        tell_redirect(r, s, from);
-    }
+    reporter_.redirected(r, s, from);
 }
 
 error engine::with_circumstances(const request& r, const error& why, executed ran) const noexcept {

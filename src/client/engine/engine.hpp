@@ -233,17 +233,12 @@ class engine final : public connection_context, private retry_queue::owner {
     [[nodiscard]] error with_circumstances(const request& r, const error& why, executed ran) const noexcept;
     /// The same for the reply to a lone command, which cannot be decoded.
     [[nodiscard]] error with_circumstances(const lone_command& c, routing::node_id by, const error& why) const noexcept;
-    /// Tells the observer of commands without a request that were answered together. Requires wants_commands().
-    void tell_answered(const command_facts& each, std::size_t count, routing::node_id by,
-                       std::chrono::nanoseconds took) const noexcept;
     /// For a command that starts now.
     [[nodiscard]] io::time_point default_deadline() {
         called(io::clock::now());
         return called_at() + config_.command_timeout;
     }
     [[nodiscard]] topology_updater& updater() noexcept { return *updater_; }
-    /// Whether the observer must learn of each command on the thread that starts it.
-    [[nodiscard]] bool wants_starts() const noexcept { return wants_starts_; }
     [[nodiscard]] exclusive_pool& exclusive() noexcept { return exclusive_; }
     [[nodiscard]] write_tracker& writes() noexcept { return writes_; }
     [[nodiscard]] stats statistics() const noexcept;
@@ -523,8 +518,6 @@ class engine final : public connection_context, private retry_queue::owner {
     }
     [[nodiscard]] std::string load_of(const connection& c) const;
     [[nodiscard]] std::string load() const;
-    // The observer gets the end of the request.
-    void watch(request& r) const noexcept;
     // Answers a command for any number of keys that has none.
     void answer_without_keys(request& r);
     // True: the request has ended, with a cached reply or an error.
@@ -589,9 +582,9 @@ class engine final : public connection_context, private retry_queue::owner {
     [[nodiscard]] static std::string refused_part(const request& r);
     void look_for_special() noexcept {
         nothing_is_bare_ = config_.reads != read_from::primary || config_.repeat != repeat_policy::at_most_once ||
-                           wants_starts_ || config_.cache.enabled || router_.only_reader() != routing::no_node ||
-                           writes_.follows_all();
-        nothing_is_ordinary_ = nothing_is_bare_ || wants_commands_;
+                           reporter_.wants_starts() || config_.cache.enabled ||
+                           router_.only_reader() != routing::no_node || writes_.follows_all();
+        nothing_is_ordinary_ = nothing_is_bare_ || reporter_.wants_commands();
     }
     void wait(request& r, io::time_point until, bool alone);
     void wait_behind(request& r);
@@ -623,7 +616,6 @@ class engine final : public connection_context, private retry_queue::owner {
     void refuse(request& r);
     connection& new_connection(routing::node_id node, bool reading);
     void introduce();
-    void tell_map();
     void fail(request& r, const error& why, executed ran) noexcept;
     // The server may still run the request, whose deadline has passed. For its caller's other commands, this is as if
     // it had run.
@@ -635,11 +627,6 @@ class engine final : public connection_context, private retry_queue::owner {
     // The request waits for a retry, but a later command of its caller has run.
     void overtaken(request& r) noexcept;
     void tell_end(request& r, const error* why) noexcept override;
-    void tell_observer(request& r, const error* why) noexcept;
-    void tell_retry(const request& r, const error& why);
-    void tell_redirect(const request& r, const routing::step& s, routing::node_id from);
-    // Returns the observer's value for the request; nullptr if it does not want any.
-    [[nodiscard]] void* tell_start(request& r) const noexcept;
     // Fails a request before it has started.
     void turn_away(request& r, error why) noexcept;
     void expire_inherited(request& r) noexcept;
@@ -711,8 +698,6 @@ class engine final : public connection_context, private retry_queue::owner {
     primary_question primary_question_{*this};
     std::unique_ptr<subscription_service> subscriptions_;
     std::optional<error> why_no_map_;     // set while there is no topology
-    bool wants_starts_ = false;           // the observer wants the start of each command, not only its end
-    bool takes_groups_ = false;           // it can get the ends of several at once
     bool exact_times_ = true;             // lone commands need clock::now(), not only recent_time()
     io::clock::duration lone_timeout_{};  // the command timeout, and the time by which recent_time() may be behind
     // Both are set by look_for_special().
@@ -731,8 +716,7 @@ class engine final : public connection_context, private retry_queue::owner {
     std::condition_variable completed_;  // after close(): a call of run_completions() has ended
     retired<std::unique_ptr<substitute>> retired_;
     retired<std::shared_ptr<connection>> retired_connections_;
-    std::shared_ptr<const shard_map> map_;       // a copy of the router's topology, made when requested
-    std::shared_ptr<const shard_map> told_map_;  // the last topology that the observer got
+    std::shared_ptr<const shard_map> map_;  // a copy of the router's topology, made when requested
     // for code that accesses the engine from outside
     std::shared_ptr<weak_engine> sight_ = std::make_shared<weak_engine>();
 
@@ -748,7 +732,6 @@ class engine final : public connection_context, private retry_queue::owner {
     // In a forked child: objects of the parent, which must be neither used nor destroyed.
     struct {
         std::shared_ptr<connection_context> self;
-        std::shared_ptr<observer> watcher;
         std::unique_ptr<reply_cache> cache;
         boost::intrusive::list<request> waiting_for_admission;
         completion_queue waiting;

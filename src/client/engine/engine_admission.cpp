@@ -18,7 +18,7 @@ bool engine::admits(request& r) {
         refuse(r);
         return false;
     }
-    if (wants_commands_) watch(r);
+    if (reporter_.wants_commands()) reporter_.started(r);
     r.move_to(request::place::awaiting_admission);
     admission_.enqueue(r);
     if (!r.has_own_clock()) timers_.add(r, r.deadline());

@@ -145,10 +145,10 @@ void engine::check_shared_cache() {
         add(shard.primary);
         std::for_each(shard.replicas.begin(), shard.replicas.end(), add);
     }
-    if (names.empty() || cache_->has_nodes(std::move(names)) || !config_.watcher) return;
+    if (names.empty() || cache_->has_nodes(std::move(names)) || !reporter_.active()) return;
     const error why{errc::invalid_argument,
                     "config::cache.shared is used by clients of other servers, so this client has a cache of its own"};
-    config_.watcher->happened({.name = "cache_not_shared", .level = log_level::warning, .why = &why});
+    reporter_.tell(&observer::happened, {.name = "cache_not_shared", .level = log_level::warning, .why = &why});
 }
 
 void engine::take_news(const command_facts& about) {

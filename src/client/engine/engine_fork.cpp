@@ -22,10 +22,8 @@ void engine::became_inherited() noexcept {
     armed_ = io::time_point::min();  // and no timer is set
     dirty_.clear();
     full_.clear();
-    wants_commands_ = false;
-    wants_starts_ = false;
+    reporter_.inherit();
     parents_.self = weak_from_this().lock();
-    parents_.watcher = std::move(config_.watcher);
     parents_.cache = std::move(cache_);
     parents_.waiting_for_admission = admission_.inherit();
     parents_.waiting = std::move(completions_);

@@ -17,7 +17,7 @@ connection* engine::begin_bare(routing::node_id node, std::size_t commands, std:
 
 void engine::complete_bare(request& r, std::uint64_t number, connection* on, std::uint64_t position,
                            io::time_point began) const noexcept {
-    if (wants_commands_) {
+    if (reporter_.wants_commands()) {
         r.trace.began = began;
         r.trace.started = nullptr;
         r.at_end.add(on_end::tell_observer);

@@ -14,7 +14,7 @@ void engine::map_changed() {
     if (cache_ && cache_->is_shared()) check_shared_cache();
     note_departures();
     why_no_map_.reset();
-    if (config_.watcher && updater_->reports_topology()) tell_map();
+    if (reporter_.active() && updater_->reports_topology()) reporter_.topology_changed(current_map());
     close_unneeded();
     go_on_all();
     exclusive_.close_unneeded();
@@ -125,7 +125,7 @@ bool engine::may_be_succeeded(routing::node_id node) const noexcept {
 }
 
 void engine::suspected(const connection& c) {
-    if (config_.watcher) config_.watcher->suspected(c.at());
+    reporter_.tell(&observer::suspected, c.at());
     router_.set_health(c.node(), routing::health::silent);
     if (c.reading()) return;
     router_.replace_default_node(c.node());

@@ -362,7 +362,7 @@ void engine::lost(request& r, const routing::loss& how, const connection_end& en
     if (shut_out) look_for_special();  // a named replica may have lost its reads
     if (s.act == routing::action::wait) {
         ++stats_.retries;
-        if (config_.watcher) tell_retry(r, end.why);
+        reporter_.retried(r, end.why);
     }
     if (!s.late) {
         perform(r, s);

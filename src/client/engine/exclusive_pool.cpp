@@ -71,12 +71,12 @@ void exclusive_pool::enqueue(node_pool& h, request& r, routing::node_id node, bo
     r.wire.on = nullptr;
     r.order.waits_for = node;
     r.order.waits_in = reading ? 1 : 0;
-    if (const auto& watcher = engine_.settings().watcher; watcher && h.queue.empty() && is_full_for(r)) {
+    if (engine_.report().active() && h.queue.empty() && is_full_for(r)) {
         const error why{errc::queue_full, "commands wait for a connection: " + limit_text()};
-        watcher->happened({.name = "exclusive_connections_full",
-                           .level = log_level::warning,
-                           .node = &engine_.router().at(node),
-                           .why = &why});
+        engine_.report().tell(&observer::happened, {.name = "exclusive_connections_full",
+                                                    .level = log_level::warning,
+                                                    .node = &engine_.router().at(node),
+                                                    .why = &why});
     }
     r.move_to(request::place::awaiting_connection);
     h.queue.push_back(r);

@@ -85,11 +85,11 @@ class late_writes::connection_killer final : private timed {
             engine_.timers().add(*this, again);
             return;
         }
-        if (const auto& watcher = engine_.settings().watcher; watcher && answered) {
-            watcher->happened({.name = "late_write_possible",
-                               .level = log_level::warning,
-                               .node = &engine_.router().at(list_.node()),
-                               .why = &why});
+        if (engine_.report().active() && answered) {
+            engine_.report().tell(&observer::happened, {.name = "late_write_possible",
+                                                        .level = log_level::warning,
+                                                        .node = &engine_.router().at(list_.node()),
+                                                        .why = &why});
         }
         end(state::possible);
     }

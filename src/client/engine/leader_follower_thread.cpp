@@ -105,8 +105,8 @@ void leader_follower::serve() {
 
 // Accepts errands. Requires that the watch is open, and closes it.
 void leader_follower::serve_while_callers_meet(std::unique_lock<std::mutex>& lock) {
-    if (!engine_.wants_starts()) errands_.reopen();  // an errand would start its command on this thread
-    loop_due_ = io::time_point{};                    // at once: callers may have posted work
+    if (!engine_.report().wants_starts()) errands_.reopen();  // an errand would start its command on this thread
+    loop_due_ = io::time_point{};                             // at once: callers may have posted work
     engine_.watched().begin(watch_);
     do {
         together_ = 0;

@@ -147,10 +147,9 @@ void once_call::replied(reply_view reply) noexcept {
     }
     if (reply[0].text() != "0") {
         ++engine_.counters().found_done;
-        if (const auto& watcher = engine_.settings().watcher) {
-            watcher->happened(
-                {.name = "found_done", .level = log_level::debug, .node = &engine_.router().at(call_->answered_by())});
-        }
+        engine_.report().tell(
+            &observer::happened,
+            {.name = "found_done", .level = log_level::debug, .node = &engine_.router().at(call_->answered_by())});
     }
     const routing::node_id node = call_->answered_by();
     int replicas = std::max(engine_.settings().min_replicas_acknowledging, whole_.own().replicas());

@@ -132,10 +132,10 @@ error subscriber_queue::too_many() const {
 }
 
 void subscriber_queue::tell_drops(const endpoint& by) const {
-    if (!engine_->settings().watcher) return;
+    if (!engine_->report().active()) return;
     const error why = too_many();
-    engine_->settings().watcher->happened(
-        {.name = "messages_dropped", .level = log_level::warning, .node = &by, .why = &why});
+    engine_->report().tell(&observer::happened,
+                           {.name = "messages_dropped", .level = log_level::warning, .node = &by, .why = &why});
 }
 
 void subscriber_queue::set_live(item_id item, scope where, bool live) noexcept {

@@ -327,12 +327,11 @@ void subscription_hub::tell_one(subscriber_queue& f, message_kind what, channel_
 }
 
 void subscription_hub::tell_watcher(const subscriptions::notice& n) const {
-    const auto& watcher = engine_.settings().watcher;
-    if (!watcher) return;
-    watcher->subscription_changed({.what = n.what,
-                                   .kind = n.kind,
-                                   .name = n.name,
-                                   .node = n.node == routing::no_node ? nullptr : &engine_.router().at(n.node)});
+    engine_.report().tell(&observer::subscription_changed,
+                          {.what = n.what,
+                           .kind = n.kind,
+                           .name = n.name,
+                           .node = n.node == routing::no_node ? nullptr : &engine_.router().at(n.node)});
 }
 
 valkeyxx::message subscription_hub::event_of(const subscriptions::notice& n) const {

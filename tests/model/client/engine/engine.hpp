@@ -216,7 +216,10 @@ class engine {
     [[nodiscard]] drive driven() const { return drive_; }
     void set_drive(drive how) { drive_ = how; }
     [[nodiscard]] static bool inherited() { return false; }
-    [[nodiscard]] static bool wants_starts() { return false; }
+    struct reporter {
+        [[nodiscard]] static bool wants_starts() { return false; }
+    };
+    [[nodiscard]] static reporter report() { return {}; }
     [[nodiscard]] static bool quiet() { return true; }
     [[nodiscard]] static bool at_rest() { return false; }
     void called(io::time_point /*now*/) {}

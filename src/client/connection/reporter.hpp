@@ -1,0 +1,82 @@
+// Reports events to the client's observer. If the observer throws, the event is lost, and the exception is counted.
+// Requires the engine's lock.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <memory>
+#include <type_traits>
+
+#include "client/connection/careful.hpp"
+#include "client/connection/request.hpp"
+#include "routing/router.hpp"
+
+#include <valkeyxx/config.hpp>
+#include <valkeyxx/observer.hpp>
+#include <valkeyxx/shard_map.hpp>
+
+namespace valkeyxx::clients {
+
+class reporter {
+  public:
+    /// The arguments must outlive the reporter.
+    reporter(const config& settings, const routing::router& router, exception_count::element_type& thrown);
+
+    /// Whether there is an observer.
+    [[nodiscard]] bool active() const noexcept { return to_ != nullptr; }
+    /// Whether it gets the end of each command.
+    [[nodiscard]] bool wants_commands() const noexcept { return wants_commands_; }
+    /// Whether it also gets the start of each command, on the thread that starts it.
+    [[nodiscard]] bool wants_starts() const noexcept { return wants_starts_; }
+
+    /// Calls a function of the observer, if there is one: `tell(&observer::closed, node)`.
+    template <class Result, class... Parameters>
+    Result tell(Result (observer::*event)(Parameters...),
+                std::type_identity_t<Parameters>... arguments) const noexcept {
+        try {
+            if (to_ != nullptr) return (to_->*event)(arguments...);
+        } catch (...) {
+            ++thrown_;
+        }
+        return Result();
+    }
+
+    // Each command has one start and one end. These require wants_commands().
+
+    /// The request starts, unless it has started before.
+    void started(request& r) const noexcept;
+    /// @param why  nullptr: there is a reply
+    void ended(request& r, const error* why) const noexcept;
+    /// The request fails before it has been routed.
+    void refused(request& r, const error& why) const noexcept;
+    /// Plain requests with the same name were answered together.
+    void answered(const command_facts& each, std::size_t count, routing::node_id by,
+                  std::chrono::nanoseconds took) const noexcept;
+
+    void retried(const request& r, const error& why) const;
+    void redirected(const request& r, const routing::step& next, routing::node_id from) const noexcept;
+    /// Requires active().
+    void topology_changed(std::shared_ptr<const shard_map> now);
+
+    /// In a forked child: the observer belongs to the parent, and gets nothing more.
+    void inherit() noexcept {
+        to_ = nullptr;
+        wants_commands_ = wants_starts_ = false;
+    }
+
+  private:
+    [[nodiscard]] bool follows(const request& r) const noexcept {
+        return wants_starts_ && r.at_end.has(on_end::tell_observer);
+    }
+
+    observer* to_;
+    const config& settings_;
+    const routing::router& router_;
+    exception_count::element_type& thrown_;
+    std::shared_ptr<const shard_map> topology_;  // the last one that the observer got
+    bool wants_commands_;
+    bool wants_starts_;
+    bool takes_groups_;  // it can get the ends of several commands at once
+};
+
+}  // namespace valkeyxx::clients
