@@ -26,7 +26,7 @@
 
 namespace valkeyxx::sessions {
 
-enum class slot_kind : std::uint8_t {
+enum class entry_kind : std::uint8_t {
     request,    ///< the reply belongs to `owner`; nullptr: the owner has given up, discard the reply
     asking,     ///< the reply to the ASKING before a request; ignored
     handshake,  ///< the reply belongs to the handshake
@@ -50,12 +50,12 @@ enum class slot_kind : std::uint8_t {
     awaited,    ///< as `lone`, but a thread waits for the reply
 };
 
-static_assert(static_cast<unsigned>(slot_kind::awaited) < 32, "multiplexer::entry has five bits for the kind");
+static_assert(static_cast<unsigned>(entry_kind::awaited) < 32, "multiplexer::entry has five bits for the kind");
 
 /// Whether the entry is a request of a user, even if the user has given up.
-constexpr bool takes_room(slot_kind kind) noexcept {
-    return kind == slot_kind::request || kind == slot_kind::cached || kind == slot_kind::exec ||
-           kind >= slot_kind::blocking;
+constexpr bool takes_room(entry_kind kind) noexcept {
+    return kind == entry_kind::request || kind == entry_kind::cached || kind == entry_kind::exec ||
+           kind >= entry_kind::blocking;
 }
 
 template <class Request>
@@ -66,10 +66,10 @@ class multiplexer {
         std::uint64_t end_and_kind = 0;  // five bits for the kind
 
         entry() = default;
-        entry(Request* whose, std::uint64_t end, slot_kind kind) noexcept
+        entry(Request* whose, std::uint64_t end, entry_kind kind) noexcept
             : owner{whose}, end_and_kind{end << 5U | static_cast<std::uint64_t>(kind)} {}
 
-        [[nodiscard]] slot_kind kind() const noexcept { return static_cast<slot_kind>(end_and_kind & 31U); }
+        [[nodiscard]] entry_kind kind() const noexcept { return static_cast<entry_kind>(end_and_kind & 31U); }
         /// The position in the connection's stream of bytes just after this request.
         [[nodiscard]] std::uint64_t end() const noexcept { return end_and_kind >> 5U; }
     };
@@ -77,7 +77,7 @@ class multiplexer {
     multiplexer() : ring_{std::make_unique<entry[]>(initial)} {}
 
     /// Adds a request of `size` bytes that gets one reply. Returns its position, for `abandon`.
-    std::uint64_t add(Request* owner, std::size_t size, slot_kind kind = slot_kind::request) {
+    std::uint64_t add(Request* owner, std::size_t size, entry_kind kind = entry_kind::request) {
         if (is_full()) [[unlikely]]
             grow();
         if (!takes_room(kind)) ++others_;
@@ -87,7 +87,7 @@ class multiplexer {
     }
 
     /// The same for a request of a user, if !is_full().
-    void add_in_room(Request* owner, std::size_t size, slot_kind kind) noexcept {
+    void add_in_room(Request* owner, std::size_t size, entry_kind kind) noexcept {
         assert(!is_full() && takes_room(kind));
         queued_ += size;
         ring_[tail_++ & mask_] = {owner, queued_, kind};
@@ -118,7 +118,7 @@ class multiplexer {
         std::size_t bytes = 0;
     };
     /// Nothing else may change the multiplexer until end_fill().
-    [[nodiscard]] filler begin_fill(slot_kind kind) noexcept {
+    [[nodiscard]] filler begin_fill(entry_kind kind) noexcept {
         assert(takes_room(kind));
         filler f;
         f.next_ = &ring_[tail_ & mask_];
@@ -164,7 +164,7 @@ class multiplexer {
     [[nodiscard]] std::uint64_t next() const noexcept { return tail_; }
 
     /// The kind of the entry that the next reply belongs to; requires !empty().
-    [[nodiscard]] slot_kind front_kind() const noexcept { return ring_[head_ & mask_].kind(); }
+    [[nodiscard]] entry_kind front_kind() const noexcept { return ring_[head_ & mask_].kind(); }
     /// Takes the entry that the next reply belongs to; requires !empty().
     entry match() noexcept {
         assert(!empty());
@@ -189,12 +189,12 @@ class multiplexer {
     /// The `lone` or `awaited` entry at `position` belongs to this request now.
     void complete(std::uint64_t position, Request& owner) noexcept {
         entry& e = ring_[position & mask_];
-        e = {&owner, e.end(), slot_kind::request};
+        e = {&owner, e.end(), entry_kind::request};
     }
     /// The owner of the `bare` entry at `position` has its state now.
     Request& complete(std::uint64_t position) noexcept {
         entry& e = ring_[position & mask_];
-        e = {e.owner, e.end(), slot_kind::request};
+        e = {e.owner, e.end(), entry_kind::request};
         return *e.owner;
     }
 
@@ -213,7 +213,7 @@ class multiplexer {
         const auto end = at(position).end();
         return end <= written_ ? 0 : static_cast<std::size_t>(end - std::max(written_, begin(position)));
     }
-    [[nodiscard]] slot_kind kind_at(std::uint64_t position) const noexcept { return at(position).kind(); }
+    [[nodiscard]] entry_kind kind_at(std::uint64_t position) const noexcept { return at(position).kind(); }
     [[nodiscard]] Request* owner_at(std::uint64_t position) const noexcept { return at(position).owner; }
 
     // --- gaps ---
@@ -227,7 +227,7 @@ class multiplexer {
         for (auto each = first; each <= last; ++each) {
             entry& e = ring_[each & mask_];
             if (takes_room(e.kind())) ++others_;
-            e = {nullptr, e.end(), slot_kind::withdrawn};
+            e = {nullptr, e.end(), entry_kind::withdrawn};
         }
         withdrawn_ += last - first + 1;
         gap_bytes_ += at(last).end() - from;
@@ -248,12 +248,12 @@ class multiplexer {
     /// If a gap comes next, skips it as if it had been sent. Returns its size.
     std::size_t pass_gap() noexcept {
         if (gap_ == no_gap || gap_begin_ != written_) return 0;
-        while (gap_ != tail_ && at(gap_).kind() == slot_kind::withdrawn) ++gap_;
+        while (gap_ != tail_ && at(gap_).kind() == entry_kind::withdrawn) ++gap_;
         const auto end = at(gap_ - 1).end();
         const auto size = end - written_;
         written_ = end;
         gap_bytes_ -= size;
-        while (gap_ != tail_ && at(gap_).kind() != slot_kind::withdrawn) ++gap_;
+        while (gap_ != tail_ && at(gap_).kind() != entry_kind::withdrawn) ++gap_;
         if (gap_ == tail_) {
             gap_ = no_gap;
         } else {
@@ -273,7 +273,7 @@ class multiplexer {
         auto from_byte = gap_begin_;  // correct if the first entry is a gap, and otherwise not used
         for (auto from = head_; from != tail_; ++from) {
             const entry e = at(from);
-            if (e.kind() != slot_kind::withdrawn) {
+            if (e.kind() != entry_kind::withdrawn) {
                 if (closed != 0) keep(from_byte - written_, from_byte - closed - written_, e.end() - from_byte);
                 if (to != from) {
                     ring_[to & mask_] = {e.owner, e.end() - closed, e.kind()};
@@ -323,14 +323,14 @@ class multiplexer {
         return position > head_ ? at(position - 1).end() : 0;
     }
     // Not inlined: not needed while only requests of users are in flight.
-    [[gnu::noinline]] void matched(slot_kind kind) noexcept {
+    [[gnu::noinline]] void matched(entry_kind kind) noexcept {
         if (!takes_room(kind)) --others_;
-        if (kind == slot_kind::withdrawn) --withdrawn_;
+        if (kind == entry_kind::withdrawn) --withdrawn_;
         drop_passed();
     }
     // Removes skipped entries at the front, since no reply will do it.
     void drop_passed() noexcept {
-        while (head_ != tail_ && at(head_).kind() == slot_kind::withdrawn && at(head_).end() <= written_) {
+        while (head_ != tail_ && at(head_).kind() == entry_kind::withdrawn && at(head_).end() <= written_) {
             ++head_;
             --others_;
             --withdrawn_;

@@ -2,7 +2,7 @@
 //
 // Nearly all commands of a pipeline are written to a ready connection, and answered without an error. To set the state
 // of a `request` for each would cost more than the rest of the work. So it is set only if something else happens: an
-// error reply, a lost connection, a timeout. Until then, the multiplexer has the request as slot_kind::bare.
+// error reply, a lost connection, a timeout. Until then, the multiplexer has the request as entry_kind::bare.
 #pragma once
 
 #include <algorithm>

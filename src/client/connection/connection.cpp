@@ -212,7 +212,7 @@ void connection::say(std::string_view bytes) {
     }
     mux_.reserve(1);
     out_.append(bytes);
-    add_own(bytes.size(), sessions::slot_kind::listener);
+    add_own(bytes.size(), sessions::entry_kind::listener);
     mark();
 }
 
@@ -252,12 +252,12 @@ void connection::fail(const error& why, ended_by whom) noexcept {
     casualties all{mux_.size() + queued_.size()};
     while (!mux_.empty()) {
         const auto entry = mux_.match();
-        const bool is_request = takes_room(entry.kind()) || entry.kind() == sessions::slot_kind::question;
+        const bool is_request = takes_room(entry.kind()) || entry.kind() == sessions::entry_kind::question;
         if (entry.owner != nullptr && is_request) {
             all.add({.who = entry.owner,
                      .sent = mux_.sent(entry),
                      .begun = mux_.begun(entry, entry.owner->bytes().size())});
-        } else if (entry.owner != nullptr && entry.kind() == sessions::slot_kind::multi) {
+        } else if (entry.owner != nullptr && entry.kind() == sessions::entry_kind::multi) {
             all.add({entry.owner, false});
         }
     }

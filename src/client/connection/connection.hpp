@@ -126,7 +126,7 @@ class connection final : public std::enable_shared_from_this<connection>,
         return marked_ && is_open_to(commands, bytes);
     }
     /// Nothing else may use the connection until close_sink().
-    [[nodiscard]] bare_sink open_sink(sessions::slot_kind kind) noexcept {
+    [[nodiscard]] bare_sink open_sink(sessions::entry_kind kind) noexcept {
         return {mux_.begin_fill(kind), out_.free().first(std::min(out_.room(), longest_copied))};
     }
     /// Returns what was added.
@@ -141,7 +141,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     /// Adds a command that needs nothing but its reply. False: it needs a request.
     /// @param kind  `lone` for an async_command, `awaited` for an awaited_command
     [[nodiscard, gnu::always_inline]] bool add_lone(lone_command& c, std::string_view bytes,
-                                                    sessions::slot_kind kind) noexcept {
+                                                    sessions::entry_kind kind) noexcept {
         if (!marked_ && has_rested() && !try_look_for_end()) [[unlikely]]
             return false;
         if (!is_open_to(1, bytes.size()) || mux_.is_full() || !copy_out(bytes)) [[unlikely]]
@@ -440,7 +440,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     void end_first_transaction(transactions found);
     [[nodiscard]] bool in_first_transaction() const noexcept { return (parked_ & by_transaction) != 0; }
     // Adds a command of the connection itself, which the node's tally does not count.
-    void add_own(std::size_t bytes, sessions::slot_kind kind) {
+    void add_own(std::size_t bytes, sessions::entry_kind kind) {
         mux_.add(nullptr, bytes, kind);
         ++not_requests_;
     }

@@ -103,8 +103,8 @@ void connection::say_auth(const credentials& with) {
     if (protocol_ == 2 && listener_ != nullptr) return;
     const std::string bytes = sessions::second_auth(with);
     out_.append(bytes);
-    add_own(bytes.size(), sessions::slot_kind::auth);
-    add_own(0, sessions::slot_kind::hello);
+    add_own(bytes.size(), sessions::entry_kind::auth);
+    add_own(0, sessions::entry_kind::hello);
     mark();
 }
 
@@ -112,7 +112,7 @@ void connection::send_handshake(const sessions::handshake::round& round) {
     out_.append(round.bytes);
     // Which byte belongs to which reply matters only for requests.
     for (int i = 0; i < round.replies; ++i) {
-        add_own(i == 0 ? round.bytes.size() : 0, sessions::slot_kind::handshake);
+        add_own(i == 0 ? round.bytes.size() : 0, sessions::entry_kind::handshake);
     }
     flush();
 }

@@ -19,7 +19,7 @@ namespace valkeyxx::clients {
     const auto now = context_.called_at();
     if (now - used_at_ > connection_context::rest) return false;  // its end must be looked for
     used_at_ = now;
-    mux_.add_in_room(c.as_owner(), bytes.size(), sessions::slot_kind::awaited);
+    mux_.add_in_room(c.as_owner(), bytes.size(), sessions::entry_kind::awaited);
     limit_.enter(bytes.size());
     if (!life_.watched()) [[unlikely]]
         begin_watch();
@@ -59,7 +59,7 @@ namespace valkeyxx::clients {
     const io::transfer got = block_for(free, lock);
     // Other threads may have used the connection meanwhile, but none has read from it.
     const bool undisturbed = !doomed_ && reading_ && listener_ == nullptr && parked_ == 0 &&
-                             mux_.front_kind() == sessions::slot_kind::awaited;
+                             mux_.front_kind() == sessions::entry_kind::awaited;
     resp::node reply;
     if (!undisturbed || got.bytes == 0 || decoder_.parse_value({free.data(), got.bytes}, reply) != got.bytes)
         [[unlikely]]

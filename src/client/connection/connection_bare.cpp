@@ -33,9 +33,9 @@ bool connection::try_look_for_end() noexcept try {
 bool connection::take_stateless() noexcept {
     if (mux_.empty() || listener_ != nullptr || !decoder_.is_between_replies()) return false;
     const auto kind = mux_.front_kind();
-    if (kind == sessions::slot_kind::lone) return take_lone();
-    if (kind == sessions::slot_kind::awaited) return take_awaited();
-    return kind == sessions::slot_kind::bare && take_bare();
+    if (kind == sessions::entry_kind::lone) return take_lone();
+    if (kind == sessions::entry_kind::awaited) return take_awaited();
+    return kind == sessions::entry_kind::bare && take_bare();
 }
 
 bool connection::take_lone() noexcept {
@@ -48,7 +48,7 @@ bool connection::take_lone() noexcept {
     auto next = awaited.begin();
     std::size_t taken = 0;
     std::size_t request_bytes = 0;
-    for (; next != awaited.end() && next->kind() == sessions::slot_kind::lone; ++next) {
+    for (; next != awaited.end() && next->kind() == sessions::entry_kind::lone; ++next) {
         if (awaited.end() - next > looks_ahead) prefetch_call(next[looks_ahead].owner);
         resp::node reply;
         const std::size_t size = decoder_.parse_value({unread.data() + taken, unread.size() - taken}, reply);
@@ -117,9 +117,9 @@ void connection::end_bare(bare_requests& together, const bare_requests::stored& 
 
 void connection::complete_bare() noexcept {
     for (auto position = mux_.front(); position != next(); ++position) {
-        if (mux_.kind_at(position) >= sessions::slot_kind::lone) {
+        if (mux_.kind_at(position) >= sessions::entry_kind::lone) {
             complete_lone(position);
-        } else if (mux_.kind_at(position) == sessions::slot_kind::bare) {
+        } else if (mux_.kind_at(position) == sessions::entry_kind::bare) {
             request& r = mux_.complete(position);
             r.together()->complete(r, *this, position);
         }
@@ -133,7 +133,7 @@ void connection::complete_lone(std::uint64_t position) noexcept {
 
 io::time_point connection::complete_due(io::time_point now) noexcept {
     for (auto position = mux_.front(); position != next(); ++position) {
-        if (mux_.kind_at(position) < sessions::slot_kind::lone) continue;
+        if (mux_.kind_at(position) < sessions::entry_kind::lone) continue;
         const auto deadline = lone_command::of(mux_.owner_at(position)).deadline();
         if (deadline > now) return deadline;
         complete_bare();  // all, or each later deadline would have to pass over those that were given up

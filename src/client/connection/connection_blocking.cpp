@@ -16,16 +16,16 @@ void connection::write_blocking(request& r, bool asking) {
         const auto next = r.wire.blocking->send(now);
         for (const std::string& question : next.questions) {
             out_.append(question);
-            add_own(question.size(), sessions::slot_kind::last_id);
+            add_own(question.size(), sessions::entry_kind::last_id);
             if (asking) write_asking();
         }
         out_.append(next.command);
-        r.wire.position = mux_.add(&r, next.command.size(), sessions::slot_kind::blocking);
+        r.wire.position = mux_.add(&r, next.command.size(), sessions::entry_kind::blocking);
         if (r.wire.blocking->must_not_be_sent_again()) r.route.attempt.reads_from_now();
         blocks_for = next.blocks_for;
     } else {
         out_.append(r.bytes());
-        r.wire.position = mux_.add(&r, r.bytes().size(), sessions::slot_kind::blocking);
+        r.wire.position = mux_.add(&r, r.bytes().size(), sessions::entry_kind::blocking);
     }
     if (settings.blocking_check_interval.count() == 0) return;
     reply_due_ = blocks_for ? now + *blocks_for + settings.suspect_after : io::time_point::max();
@@ -35,7 +35,7 @@ void connection::write_blocking(request& r, bool asking) {
 
 request* connection::blocking_request() const noexcept {
     for (std::size_t i = 0; i != mux_.size(); ++i) {
-        if (mux_.at_front(i).kind() == sessions::slot_kind::blocking) return mux_.at_front(i).owner;
+        if (mux_.at_front(i).kind() == sessions::entry_kind::blocking) return mux_.at_front(i).owner;
     }
     return nullptr;
 }

@@ -82,12 +82,12 @@ void connection::write_cached(request& r, bool asking) {
     }
     // From here on nothing throws: all of this is written, or nothing.
     out_.append(caching_bytes);
-    add_own(caching_bytes.size(), sessions::slot_kind::caching);
+    add_own(caching_bytes.size(), sessions::entry_kind::caching);
     out_.append(r.bytes());
-    r.wire.position = mux_.add(&r, r.bytes().size(), sessions::slot_kind::cached);
+    r.wire.position = mux_.add(&r, r.bytes().size(), sessions::entry_kind::cached);
     for (const std::string& question : questions) {
         out_.append(question);
-        add_own(question.size(), sessions::slot_kind::expiry);
+        add_own(question.size(), sessions::entry_kind::expiry);
     }
 }
 
@@ -104,7 +104,7 @@ void connection::probe(std::string_view key) {
     out_.prepare(question.size());
     kept_reads_->push_back({0, io::clock::now(), key_slot(key), 1});
     out_.append(question);
-    add_own(question.size(), sessions::slot_kind::expiry);
+    add_own(question.size(), sessions::entry_kind::expiry);
     mark();
 }
 

@@ -26,7 +26,7 @@ void connection::ask_first() {
     mux_.reserve(1);
     out_.append(ping_bytes);
     parked_ |= by_question;
-    add_own(ping_bytes.size(), sessions::slot_kind::sign);
+    add_own(ping_bytes.size(), sessions::entry_kind::sign);
     mark();
     life_.asked(io::clock::now());
 }
@@ -95,7 +95,7 @@ bool connection::others_can_answer() const noexcept {
     if (!reading_only_) return false;
     for (std::size_t i = 0; i != mux_.size(); ++i) {
         const auto& entry = mux_.at_front(i);  // its owner is a request: lone commands go to primaries
-        const bool is_of_user = entry.owner != nullptr && entry.kind() != sessions::slot_kind::question;
+        const bool is_of_user = entry.owner != nullptr && entry.kind() != sessions::entry_kind::question;
         if (is_of_user && !context_.may_go_elsewhere(*entry.owner)) return false;
     }
     return true;

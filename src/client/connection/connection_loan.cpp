@@ -45,7 +45,7 @@ void connection::write_large(request& r) {
         // In one step, since each would copy the places of the earlier ones.
         if (out_.room() < bytes.size()) out_.prepare(kept_buffer - out_.size());
         borrowed_.append(out_, bytes);
-        r.wire.position = mux_.add(&r, bytes.size(), sessions::slot_kind::large);
+        r.wire.position = mux_.add(&r, bytes.size(), sessions::entry_kind::large);
         return;
     }
     if (!is_lent || writing_ || !out_.empty()) {
@@ -53,7 +53,7 @@ void connection::write_large(request& r) {
         r.wire.position = mux_.add(&r, bytes.size());
         return;
     }
-    r.wire.position = mux_.add(&r, r.bytes().size(), sessions::slot_kind::large);
+    r.wire.position = mux_.add(&r, r.bytes().size(), sessions::entry_kind::large);
     lent_ = r.bytes();
     lends_ = writing_ = true;
     // a thread has to run the event loop, which writes the rest

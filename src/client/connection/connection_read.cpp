@@ -160,31 +160,31 @@ inline void connection::take(reply_view reply) {
     const auto position = mux_.front();
     const auto entry = mux_.match();
     switch (entry.kind()) {
-        case sessions::slot_kind::cached:
+        case sessions::entry_kind::cached:
             cached_reply(reply);
             [[fallthrough]];
-        case sessions::slot_kind::question:
-        case sessions::slot_kind::request:
+        case sessions::entry_kind::question:
+        case sessions::entry_kind::request:
             answer(entry.owner, reply);
             return;
-        case sessions::slot_kind::last_id:
+        case sessions::entry_kind::last_id:
             last_id_reply(reply);
             return;
-        case sessions::slot_kind::blocking:
+        case sessions::entry_kind::blocking:
             blocking_reply(entry.owner, reply);
             return;
-        case sessions::slot_kind::bare:
+        case sessions::entry_kind::bare:
             answer_bare(*entry.owner, position, reply);
             return;
-        case sessions::slot_kind::lone:
-        case sessions::slot_kind::awaited:
+        case sessions::entry_kind::lone:
+        case sessions::entry_kind::awaited:
             answer(&lone_command::of(entry.owner).become_request(*this, position), reply);
             return;
-        case sessions::slot_kind::large:
+        case sessions::entry_kind::large:
             if (!mux_.sent(entry)) give_back_bytes();
             answer(entry.owner, reply);
             return;
-        case sessions::slot_kind::part:
+        case sessions::entry_kind::part:
             if (entry.owner != nullptr && reply.is_error()) {
                 auto& queueing = *entry.owner->wire.transaction;
                 const auto left = entry.owner->wire.position -
@@ -199,44 +199,44 @@ inline void connection::take(reply_view reply) {
                 }
             }
             return;
-        case sessions::slot_kind::multi:
+        case sessions::entry_kind::multi:
             multi_reply(entry.owner, reply);
             return;
-        case sessions::slot_kind::exec: {
+        case sessions::entry_kind::exec: {
             const auto generation = generation_;
             answer(entry.owner, reply);
             if (generation == generation_) exec_reply(reply);
             return;
         }
-        case sessions::slot_kind::sign:
+        case sessions::entry_kind::sign:
             answered_first_ = true;
             first_request_ = mux_.front();
             unpark(by_question);
             return;
-        case sessions::slot_kind::asking:
+        case sessions::entry_kind::asking:
             return;  // if ASKING was refused, so is the command after it
-        case sessions::slot_kind::handshake:
+        case sessions::entry_kind::handshake:
             handshake_reply(reply);
             return;
-        case sessions::slot_kind::auth:
+        case sessions::entry_kind::auth:
             auth_reply(reply);
             return;
-        case sessions::slot_kind::hello:  // the reply to AUTH has arrived before it
+        case sessions::entry_kind::hello:  // the reply to AUTH has arrived before it
             return;
-        case sessions::slot_kind::listener:
+        case sessions::entry_kind::listener:
             // The listener had no memory to go on, and has left before the end of its command. After an error, only it
             // knows whether another reply follows.
             if (reply.is_error()) {
                 fail(base::brief_error(errc::connection_lost, "closed, since replies cannot be told apart any more"));
             }
             return;
-        case sessions::slot_kind::caching:
+        case sessions::entry_kind::caching:
             caching_reply(reply);
             return;
-        case sessions::slot_kind::expiry:
+        case sessions::entry_kind::expiry:
             expiry_reply(reply);
             return;
-        case sessions::slot_kind::withdrawn:
+        case sessions::entry_kind::withdrawn:
             fail(error{errc::protocol_error, "the server sent a reply to a command before it got the command"});
             return;
     }
@@ -257,7 +257,7 @@ bool connection::taken_by_listener(reply_view reply) {
             return true;
         }
     }
-    if (mux_.empty() || mux_.front_kind() != sessions::slot_kind::listener) return false;
+    if (mux_.empty() || mux_.front_kind() != sessions::entry_kind::listener) return false;
     const auto generation = generation_;
     if (listener_->on_reply(reply) && generation == generation_) mux_.match();
     return true;
@@ -292,7 +292,7 @@ void connection::unreadable(const error& why, const error& whole, bool is_reply)
     if (is_reply && !mux_.empty() && !skipper_) {
         // In a transaction, this may be one of the earlier replies. The reply to EXEC will not arrive any more.
         auto entry = mux_.match();
-        while (entry.kind() == sessions::slot_kind::part) entry = mux_.match();
+        while (entry.kind() == sessions::entry_kind::part) entry = mux_.match();
         if (entry.owner != nullptr) context_.unreadable(*entry.owner, why);
     }
     fail(whole);
@@ -305,7 +305,7 @@ bool connection::get_past_reply() {
         complete_bare();
         const bool is_push = push_has_begun();
         const bool is_of_request =
-            !mux_.empty() && (takes_room(mux_.front_kind()) || mux_.front_kind() == sessions::slot_kind::question);
+            !mux_.empty() && (takes_room(mux_.front_kind()) || mux_.front_kind() == sessions::entry_kind::question);
         if (!decoder_.above_limits() || listener_ != nullptr || !(is_push || is_of_request)) return false;
         skipper_.emplace();
         if (!is_push) {
@@ -329,7 +329,7 @@ bool connection::get_past_reply() {
 
 void connection::refuse_reply() {
     const auto entry = mux_.match();
-    if (entry.kind() == sessions::slot_kind::large && !mux_.sent(entry)) give_back_bytes();
+    if (entry.kind() == sessions::entry_kind::large && !mux_.sent(entry)) give_back_bytes();
     if (entry.owner != nullptr) {
         limit_.leave(entry.owner->bytes().size());
         context_.unreadable(*entry.owner, error{errc::protocol_error,
@@ -337,7 +337,7 @@ void connection::refuse_reply() {
                                                 "(config::max_reply_bytes, max_reply_values): " +
                                                     decoder_.problem()});
     }
-    if (entry.kind() == sessions::slot_kind::exec) exec_reply({});  // EXEC has run: its errors are short
+    if (entry.kind() == sessions::entry_kind::exec) exec_reply({});  // EXEC has run: its errors are short
 }
 
 bool connection::parse() noexcept try {

@@ -17,8 +17,8 @@ bool connection::begin_text() {
     const std::size_t from = decoder_.begun_text();
     if (from == 0 || mux_.empty() || listener_ != nullptr) return true;
     const auto kind = mux_.front_kind();
-    const bool is_single = kind == sessions::slot_kind::request || kind == sessions::slot_kind::large ||
-                           kind == sessions::slot_kind::lone || kind == sessions::slot_kind::awaited;
+    const bool is_single = kind == sessions::entry_kind::request || kind == sessions::entry_kind::large ||
+                           kind == sessions::entry_kind::lone || kind == sessions::entry_kind::awaited;
     if (!is_single) return true;
     const std::string_view begun = in_.view().substr(from);
     try {
@@ -63,9 +63,9 @@ void connection::take_text() {
     const auto position = mux_.front();
     const auto entry = mux_.match();
     request* whose = entry.owner;
-    if (entry.kind() == sessions::slot_kind::lone || entry.kind() == sessions::slot_kind::awaited) {
+    if (entry.kind() == sessions::entry_kind::lone || entry.kind() == sessions::entry_kind::awaited) {
         whose = &lone_command::of(entry.owner).become_request(*this, position);
-    } else if (entry.kind() == sessions::slot_kind::large && !mux_.sent(entry)) {
+    } else if (entry.kind() == sessions::entry_kind::large && !mux_.sent(entry)) {
         give_back_bytes();
     }
     if (whose == nullptr) return;  // given up meanwhile

@@ -31,14 +31,14 @@ void connection::write_transaction(request& r) {
     out_.append(r.bytes());
     not_requests_ += parts.replies;
     parts.before = parts.replies;
-    mux_.add(&r, r.bytes().size(), sessions::slot_kind::part);  // for MULTI; only the last entry needs the exact bytes
-    for (std::uint32_t i = 1; i < parts.replies; ++i) mux_.add(&r, 0, sessions::slot_kind::part);
+    mux_.add(&r, r.bytes().size(), sessions::entry_kind::part);  // for MULTI; only the last entry needs the exact bytes
+    for (std::uint32_t i = 1; i < parts.replies; ++i) mux_.add(&r, 0, sessions::entry_kind::part);
     r.wire.position = mux_.add(&r, 0);
 }
 
 void connection::begin_first_transaction(request& r) {
     out_.append(multi_bytes);
-    r.wire.position = mux_.add(&r, multi_bytes.size(), sessions::slot_kind::multi);
+    r.wire.position = mux_.add(&r, multi_bytes.size(), sessions::entry_kind::multi);
     r.wire.transaction->before = 0;
     transactions_ = transactions::begun;
     parked_ |= by_transaction;
@@ -72,9 +72,9 @@ void connection::multi_reply(request* whose, reply_view reply) {
     not_requests_ += parts.before;
     out_.append(rest);
     for (std::uint32_t i = 0; i < parts.before; ++i) {
-        mux_.add(&r, i == 0 ? rest.size() : 0, sessions::slot_kind::part);
+        mux_.add(&r, i == 0 ? rest.size() : 0, sessions::entry_kind::part);
     }
-    r.wire.position = mux_.add(&r, parts.before == 0 ? rest.size() : 0, sessions::slot_kind::exec);
+    r.wire.position = mux_.add(&r, parts.before == 0 ? rest.size() : 0, sessions::entry_kind::exec);
     flush();
 }
 
@@ -86,7 +86,7 @@ void connection::give_up_first_transaction(reply_view multi) {
     }
     mux_.reserve(1);
     out_.append(discard_bytes);
-    add_own(discard_bytes.size(), sessions::slot_kind::exec);
+    add_own(discard_bytes.size(), sessions::entry_kind::exec);
     flush();
 }
 

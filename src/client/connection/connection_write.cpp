@@ -31,14 +31,14 @@ void connection::write_specially(request& r, bool asking) {
     } else {
         out_.append(r.bytes());
         r.wire.position = mux_.add(&r, r.bytes().size(),
-                                   r.room.counted ? sessions::slot_kind::request : sessions::slot_kind::question);
+                                   r.room.counted ? sessions::entry_kind::request : sessions::entry_kind::question);
         if (!r.room.counted) ++without_effect_;
     }
 }
 
 void connection::write_asking() {
     out_.append(asking_bytes);
-    add_own(asking_bytes.size(), sessions::slot_kind::asking);
+    add_own(asking_bytes.size(), sessions::entry_kind::asking);
 }
 
 std::string_view connection::explain_script_error(const request& r, std::string_view error) {
@@ -81,7 +81,7 @@ void connection::write_once(request& r) {
 void connection::tell(std::string_view bytes) {
     mux_.reserve(1);
     out_.append(bytes);
-    add_own(bytes.size(), sessions::slot_kind::question);
+    add_own(bytes.size(), sessions::entry_kind::question);
     mark();
 }
 
@@ -107,7 +107,7 @@ bool connection::abandon(request& r) noexcept {
 
 bool connection::withdraw(request& r) noexcept {
     // An exclusive connection has one command at a time. For a cached read, the cache expects certain replies.
-    if (exclusive_ || mux_.kind_at(r.wire.position) == sessions::slot_kind::cached) return false;
+    if (exclusive_ || mux_.kind_at(r.wire.position) == sessions::entry_kind::cached) return false;
     // Later requests rely on the script being known to the server.
     const auto whole_script = r.bytes().size() - script_request::digest_size;
     if (r.facts().how == handling::script && mux_.unsent(r.wire.position) >= whole_script) return false;
@@ -115,7 +115,7 @@ bool connection::withdraw(request& r) noexcept {
     // Other requests wait until the transaction has ended.
     if (in_first_transaction() && r.facts().how == handling::transaction) return false;
     auto first = r.wire.position - (r.wire.transaction ? r.wire.transaction->before : 0);
-    if (first > mux_.front() && mux_.kind_at(first - 1) == sessions::slot_kind::asking) --first;
+    if (first > mux_.front() && mux_.kind_at(first - 1) == sessions::entry_kind::asking) --first;
     if (!mux_.withdraw(first, r.wire.position, stream_->promised())) return false;
     ++not_requests_;
     if (!r.room.counted) --without_effect_;

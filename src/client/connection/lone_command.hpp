@@ -68,7 +68,7 @@ class lone_command {
     io::time_point deadline_;
 };
 
-/// A command of a synchronous client: a thread waits for its reply. The multiplexer has it as slot_kind::awaited.
+/// A command of a synchronous client: a thread waits for its reply. The multiplexer has it as entry_kind::awaited.
 class awaited_command : public lone_command {
   public:
     /// Called under the engine's lock. The reply is not an error.
@@ -86,7 +86,7 @@ struct lone_replies {
     bool spare_in_use = false;  ///< a completion is running the others, by closing the client
 };
 
-/// A command of an asynchronous client. The multiplexer has it as slot_kind::lone. Its reply is decoded in run(),
+/// A command of an asynchronous client. The multiplexer has it as entry_kind::lone. Its reply is decoded in run(),
 /// without the engine's lock.
 class async_command : public lone_command, public completion {
   public:

@@ -82,7 +82,7 @@ class batch::bare_writer {
         if (to.checked != batch_.checks_) check(to, node, index);
         if (!to.open) return false;
         if (to.has_sink) close_sinks();  // it is full, or at the end of the multiplexer's ring
-        to.sink = to.on->open_sink(sessions::slot_kind::bare);
+        to.sink = to.on->open_sink(sessions::entry_kind::bare);
         to.has_sink = true;
         to.opened_before = std::exchange(opened_, &to);
         return true;
@@ -151,7 +151,7 @@ auto batch::take_replies(const clients::connection& from, std::string_view unrea
     auto next = awaited.begin();
     std::string_view rest = unread;
     std::size_t offset = out_.appended();
-    for (; next != awaited.end() && next->kind() == sessions::slot_kind::bare; ++next) {
+    for (; next != awaited.end() && next->kind() == sessions::entry_kind::bare; ++next) {
         const auto* const whose = static_cast<const part*>(next->owner);
         if (!is_in(own, whose)) break;  // it belongs to the next pipeline
         const std::size_t index = index_in(own, whose);

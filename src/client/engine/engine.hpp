@@ -440,7 +440,7 @@ class engine final : public connection_context, private retry_queue::owner {
         return exact_times_ ? io::clock::now() : io::recent_time();
     }
     // False: the command needs a request.
-    [[nodiscard]] inline bool try_write(lone_command& c, sessions::slot_kind kind) noexcept;
+    [[nodiscard]] inline bool try_write(lone_command& c, sessions::entry_kind kind) noexcept;
     inline void write_lone(async_command& c) noexcept;
     void watch_deadline(const lone_command& c) noexcept {
         if (!lone_deadlines_.scheduled()) [[unlikely]]

@@ -17,7 +17,7 @@ namespace valkeyxx::clients {
     return place < connections_.size() ? connections_[place].get() : nullptr;
 }
 
-[[gnu::always_inline]] inline bool engine::try_write(lone_command& c, sessions::slot_kind kind) noexcept {
+[[gnu::always_inline]] inline bool engine::try_write(lone_command& c, sessions::entry_kind kind) noexcept {
     const std::string_view bytes = c.bytes();
     connection* const on = connection_for(c, 1, bytes.size());
     if (on == nullptr || !on->add_lone(c, bytes, kind)) [[unlikely]]
@@ -28,12 +28,12 @@ namespace valkeyxx::clients {
 }
 
 [[gnu::always_inline]] inline void engine::write_lone(async_command& c) noexcept {
-    if (!try_write(c, sessions::slot_kind::lone)) [[unlikely]]
+    if (!try_write(c, sessions::entry_kind::lone)) [[unlikely]]
         c.submit_as_request();
 }
 
 [[gnu::always_inline]] inline bool engine::start_served(awaited_command& c) noexcept {
-    return try_write(c, sessions::slot_kind::awaited);
+    return try_write(c, sessions::entry_kind::awaited);
 }
 
 [[gnu::always_inline]] inline void engine::start_lone(async_command& c) noexcept {

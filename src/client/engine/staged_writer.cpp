@@ -65,7 +65,7 @@ bare_sink* staged_writer::open_sink(const async_command& c) noexcept {
     }
     share& to = shares_[on->node()];
     if (to.on != nullptr) return nullptr;  // its sink is full, or at the end of the multiplexer's ring
-    to = {.sink = on->open_sink(sessions::slot_kind::lone), .on = on, .opened_before = std::exchange(opened_, &to)};
+    to = {.sink = on->open_sink(sessions::entry_kind::lone), .on = on, .opened_before = std::exchange(opened_, &to)};
     return &to.sink;
 }
 

@@ -21,16 +21,16 @@ TEST(multiplexer, pairs_replies_in_the_order_of_requests) {
     int b = 0;
     EXPECT_TRUE(m.empty());
     m.add(&a, 10);
-    m.add(nullptr, 5, slot_kind::asking);
+    m.add(nullptr, 5, entry_kind::asking);
     m.add(&b, 20);
-    m.add(nullptr, 0, slot_kind::handshake);
+    m.add(nullptr, 0, entry_kind::handshake);
     EXPECT_EQ(m.size(), 4U);
     EXPECT_EQ(m.match().owner, &a);
-    EXPECT_EQ(m.match().kind(), slot_kind::asking);
+    EXPECT_EQ(m.match().kind(), entry_kind::asking);
     const auto third = m.match();
     EXPECT_EQ(third.owner, &b);
-    EXPECT_EQ(third.kind(), slot_kind::request);
-    EXPECT_EQ(m.match().kind(), slot_kind::handshake);
+    EXPECT_EQ(third.kind(), entry_kind::request);
+    EXPECT_EQ(m.match().kind(), entry_kind::handshake);
     EXPECT_TRUE(m.empty());
 }
 
@@ -62,7 +62,7 @@ TEST(multiplexer, a_reply_to_the_abandoned_still_takes_its_turn) {
     EXPECT_EQ(m.size(), 2U);
     const auto dropped = m.match();
     EXPECT_EQ(dropped.owner, nullptr);
-    EXPECT_EQ(dropped.kind(), slot_kind::request);
+    EXPECT_EQ(dropped.kind(), entry_kind::request);
     EXPECT_EQ(m.match().owner, &b);
 }
 
@@ -73,13 +73,13 @@ TEST(multiplexer, a_filler_adds_what_add_would_wherever_the_ring_begins) {
     mux added;
     std::size_t wraps = 0;
     for (int round = 0; round < 500; ++round) {
-        auto filler = filled.begin_fill(slot_kind::bare);
+        auto filler = filled.begin_fill(entry_kind::bare);
         EXPECT_EQ(filler.is_full(), filled.is_full());
         mux::amount expected;
         for (auto n = random() % 40; n != 0 && !filler.is_full(); --n) {
             const std::size_t size = random() % 100;
             filler.add(&owners[size], size);
-            added.add(&owners[size], size, slot_kind::bare);
+            added.add(&owners[size], size, entry_kind::bare);
             ++expected.requests;
             expected.bytes += size;
         }
@@ -108,21 +108,21 @@ TEST(multiplexer, entries_without_state_are_matched_together_or_completed) {
     int a = 0;
     int b = 0;
     int c = 0;
-    m.add(&a, 10, slot_kind::bare);
-    m.add(&b, 20, slot_kind::bare);
-    const auto position = m.add(&c, 30, slot_kind::bare);
+    m.add(&a, 10, entry_kind::bare);
+    m.add(&b, 20, entry_kind::bare);
+    const auto position = m.add(&c, 30, entry_kind::bare);
     m.add(&a, 5);
     EXPECT_EQ(m.requests(), 4U);
     ASSERT_EQ(m.first_entries().size(), 4U);
-    EXPECT_EQ(m.first_entries()[0].kind(), slot_kind::bare);
-    EXPECT_EQ(m.first_entries()[2].kind(), slot_kind::bare);
-    EXPECT_EQ(m.first_entries()[3].kind(), slot_kind::request);
+    EXPECT_EQ(m.first_entries()[0].kind(), entry_kind::bare);
+    EXPECT_EQ(m.first_entries()[2].kind(), entry_kind::bare);
+    EXPECT_EQ(m.first_entries()[3].kind(), entry_kind::request);
     EXPECT_EQ(m.at_front(1).owner, &b);
     m.match(2);
     EXPECT_EQ(&m.complete(position), &c);
-    EXPECT_EQ(m.front_kind(), slot_kind::request);
+    EXPECT_EQ(m.front_kind(), entry_kind::request);
     const auto completed = m.match();
-    EXPECT_EQ(completed.kind(), slot_kind::request);
+    EXPECT_EQ(completed.kind(), entry_kind::request);
     EXPECT_EQ(completed.owner, &c);
     EXPECT_EQ(completed.end(), 60U);
     EXPECT_EQ(m.requests(), 1U);
@@ -132,12 +132,12 @@ TEST(multiplexer, a_lone_entry_gets_its_request_later) {
     mux m;
     int stands_for_it = 0;
     int request = 0;
-    const auto position = m.add(&stands_for_it, 10, slot_kind::lone);
+    const auto position = m.add(&stands_for_it, 10, entry_kind::lone);
     EXPECT_EQ(m.requests(), 1U);
     EXPECT_EQ(m.owner_at(position), &stands_for_it);
     m.complete(position, request);
     const auto completed = m.match();
-    EXPECT_EQ(completed.kind(), slot_kind::request);
+    EXPECT_EQ(completed.kind(), entry_kind::request);
     EXPECT_EQ(completed.owner, &request);
     EXPECT_EQ(completed.end(), 10U);
 }
@@ -266,12 +266,12 @@ TEST(multiplexer, does_what_a_queue_would_whatever_happens) {
 TEST(multiplexer, counts_requests_apart_from_what_a_connection_says_for_itself) {
     mux m;
     int a = 0;
-    m.add(nullptr, 10, slot_kind::handshake);
+    m.add(nullptr, 10, entry_kind::handshake);
     m.add(&a, 10);
-    m.add(nullptr, 10, slot_kind::caching);
-    m.add(&a, 10, slot_kind::cached);
-    m.add(nullptr, 10, slot_kind::expiry);
-    m.add(&a, 10, slot_kind::question);
+    m.add(nullptr, 10, entry_kind::caching);
+    m.add(&a, 10, entry_kind::cached);
+    m.add(nullptr, 10, entry_kind::expiry);
+    m.add(&a, 10, entry_kind::question);
     EXPECT_EQ(m.size(), 6U);
     for (const std::size_t left : {2U, 1U, 1U, 0U, 0U, 0U}) {
         m.match();
@@ -404,7 +404,7 @@ TEST(multiplexer, sends_all_but_what_was_taken_back_whatever_happens) {
             out += who.bytes;
             for (std::size_t n = 0; n < who.entries; ++n) {
                 who.position = m.add(&who, n == 0 ? who.bytes.size() : 0,
-                                     n + 1 == who.entries ? slot_kind::request : slot_kind::part);
+                                     n + 1 == who.entries ? entry_kind::request : entry_kind::part);
             }
             under_way.push_back(&who);
         } else if (roll < 6) {
