@@ -3,11 +3,8 @@
 #include <algorithm>
 
 #include "checks.hpp"
-#include "client/discovery/server_kinds.hpp"
-#include "client/engine/engine.hpp"
-#include "config/checked.hpp"
+#include "driven_client.hpp"
 #include "faults.hpp"
-#include "watcher.hpp"
 #include "workload.hpp"
 
 namespace valkeyxx::simulation {
@@ -24,23 +21,13 @@ constexpr std::uint64_t most_for_a_node = 200;  // of each node
 class one_run {
   public:
     one_run(plan p, trace::mode m) : world_{std::move(p), m} {
-        config settings = world_.settings.client;
-        // For its sake the client asks servers whether they may forget records, so that the run would be another one.
-        const bool once = settings.repeat == repeat_policy::exactly_once || world_.settings.once_percent != 0;
-        if (world_.log.on() || once) settings.watcher = std::make_shared<watcher>(world_.log);
-        engine_ =
-            std::make_shared<clients::engine>(loop_, detail::checked(std::move(settings), detail::layout::cluster),
-                                              clients::whole_cluster, clients::drive::by_loop, world_.random.number());
-        if (world_.settings.wire.window >= 65536 && !faults_.will_hold_up_bytes()) {
-            world_.told.watch(&engine_->router(), &engine_->counters());
-        }
-        load_.emplace(world_, engine_);
+        if (world_.settings.wire.window >= 65536 && !faults_.will_hold_up_bytes()) client_.show_map_to(world_.told);
     }
 
     outcome go() {
         world_.nodes.start();
         faults_.schedule();
-        load_->start();
+        load_.start();
         traffic();
         if (good() && !world_.settings.close_early) {
             settle();
@@ -86,7 +73,7 @@ class one_run {
         faults_.heal();
         // What is under way ends in time; who has more commands may start them.
         const auto most = p.client.command_timeout * static_cast<int>(p.commands) + 2 * p.think * 300;
-        if (!pass(most, [this] { return load_->finished(); }) && good()) {
+        if (!pass(most, [this] { return load_.finished(); }) && good()) {
             world_.judgement.fail("commands are never completed");
         }
     }
@@ -111,15 +98,15 @@ class one_run {
     void recover() {
         const std::size_t chunks = world_.keys.chunks().size();
         const auto touched = [&](workload::touch how) {
-            const std::size_t before = load_->failures();
+            const std::size_t before = client_.failures();
             for (std::size_t done = 0; good() && done < chunks; done += world_.settings.client.max_in_flight) {
-                load_->touch_chunks(std::min(chunks - done, world_.settings.client.max_in_flight), how);
-                if (!pass(2 * world_.settings.client.command_timeout, [this] { return load_->under_way() == 0; }) &&
+                load_.touch_chunks(std::min(chunks - done, world_.settings.client.max_in_flight), how);
+                if (!pass(2 * world_.settings.client.command_timeout, [this] { return load_.under_way() == 0; }) &&
                     good()) {
                     world_.judgement.fail("commands are never completed");
                 }
             }
-            return load_->failures() == before;
+            return client_.failures() == before;
         };
         // What only reads may be answered by replicas, and says nothing of the way to the primary.
         const auto well = [&] {
@@ -142,30 +129,20 @@ class one_run {
         std::string wrong;
         do {
             pass(4 * world_.settings.client.refresh_interval, [] { return false; });
-            const std::unique_lock lock{engine_->mutex()};
-            wrong = wrong_in_map(world_, *engine_->current_map());
+            wrong = wrong_in_map(world_, *client_.current_map());
         } while (good() && !wrong.empty() && scheduler::now() < deadline);
         if (!wrong.empty()) world_.judgement.fail(std::move(wrong));
     }
 
     void close() {
-        stats_ = [this] {
-            const std::unique_lock lock{engine_->mutex()};
-            return engine_->counters();
-        }();
+        stats_ = client_.statistics();
         check_refreshes(world_, stats_);
-        load_->stop();
-        load_->closing();
-        {
-            const clients::engine::turn turn{*engine_};
-            engine_->close();
-        }
-        if (good() && load_->under_way() != 0) world_.judgement.fail("commands survive the client's end");
-        load_->let_go();
+        load_.stop();
+        client_.close();
+        if (good() && load_.under_way() != 0) world_.judgement.fail("commands survive the client's end");
         world_.told.watch(nullptr, nullptr);
-        const std::weak_ptr<clients::engine> remains = engine_;
-        engine_.reset();
-        if (!pass(after_close, [&] { return remains.expired(); }) && good()) {
+        client_.let_go();
+        if (!pass(after_close, [&] { return client_.is_gone(); }) && good()) {
             world_.judgement.fail("something holds the closed client");
         }
         if (good()) pass(1s, [] { return false; });  // what is on its way to the servers still arrives there
@@ -187,10 +164,9 @@ class one_run {
     }
 
     world world_;
-    io::context loop_{world_.time, world_.net};
     faults faults_{world_};
-    std::shared_ptr<clients::engine> engine_;
-    std::optional<workload> load_;
+    driven_client client_{world_};
+    workload load_{world_, client_};
     stats stats_;
     time_point settled_at_{};
     duration recovery_{};

@@ -184,7 +184,7 @@ void cluster_command(call& c) {
     }
 }
 
-constexpr std::array<known_command, 23> commands{{
+constexpr std::array<known_command, 23> known_commands{{
     {"GET", get, first_key | reads},
     {"SET", set, first_key | writes | needs_memory},
     {"INCR", incr, first_key | writes | needs_memory},
@@ -239,8 +239,8 @@ const known_command* find_command(std::string_view name) {
                    return (a >= 'a' && a <= 'z' ? a - 'a' + 'A' : a) == b;
                });
     };
-    const auto found = std::find_if(commands.begin(), commands.end(), same);
-    return found == commands.end() ? nullptr : &*found;
+    const auto found = std::find_if(known_commands.begin(), known_commands.end(), same);
+    return found == known_commands.end() ? nullptr : &*found;
 }
 
 void add_keys(call& c, const std::vector<std::string_view>& words, unsigned traits) {

@@ -1,12 +1,7 @@
 #include "workload.hpp"
 
 #include <algorithm>
-#include <array>
-
-#include "checks.hpp"
-#include "client/engine/batch.hpp"
-#include "client/engine/engine_lone.hpp"
-#include "server.hpp"
+#include <utility>
 
 namespace valkeyxx::simulation {
 
@@ -17,134 +12,14 @@ struct workload::burst {
     std::vector<std::size_t> keys;
     std::size_t left;  // calls still to be made
     std::size_t under_way = 0;
-    std::vector<const call*> single = {};  // of those under way, in their order
-
-    /// The last command that waits in the client at this moment; 0: none does.
-    [[nodiscard]] command_number waiting() const noexcept;
+    std::vector<command_number> single = {};  // its calls that are no pipelines, in their order
 };
 
-// One command, as the asynchronous face starts it.
-class workload::call final : public clients::request, public clients::completion {
-  public:
-    call(workload& w, encoded_command c, command_number n, std::uint32_t caller, burst_owner of)
-        : request{*w.engine_, false},
-          workload_{w},
-          command_{std::move(c)},
-          number_{n},
-          caller_{caller},
-          part_of_{std::move(of)} {
-        set_command(command_.bytes(), command_.facts());
-        static_cast<void>(w.engine_->adopt(*this, command_.options()));  // none of them can fail
-    }
-
-    [[nodiscard]] command_number number() const noexcept { return number_; }
-    /// Starts the command, if possible without a request. Requires the engine's lock.
-    void start(time_point deadline) {
-        set_deadline(deadline);
-        first_.set_deadline(deadline);
-        clients::engine& e = *workload_.engine_;
-        if (!clients::lone_command::suits(command_)) {
-            e.submit(*this);
-        } else if (number_ % 2 == 0 && e.staged().open()) {  // as if a callback had started it
-            e.staged().add(first_);
-            e.start_staged();
-            e.staged().close();
-        } else {
-            e.start_lone(first_);
-        }
-    }
-
-    void on_reply(reply_view reply) noexcept override {
-        check_reply(workload_.world_, number_, reply);
-        workload_.engine_->defer(*this);
-    }
-    void on_error(error why) noexcept override {
-        ++workload_.failures_;
-        check_error(workload_.world_, number_, why, workload_.closed());
-        workload_.engine_->defer(*this);
-    }
-    void run() noexcept override {
-        workload& w = workload_;
-        const std::uint32_t caller = caller_;
-        const burst_owner of = part_of_;
-        if (of) std::erase(of->single, this);
-        delete this;
-        w.ended(caller, of);
-    }
-
-  private:
-    // What the command is until it needs a request.
-    class beginning final : public clients::async_command {
-      public:
-        explicit beginning(call& of) noexcept : async_command{of.command_}, of_{of} {}
-
-        void run() noexcept override {
-            check_reply(of_.workload_.world_, of_.number_, reply());
-            of_.run();
-        }
-        clients::request& become_request(clients::connection& on, std::uint64_t position) noexcept override {
-            of_.workload_.engine_->complete_lone(of_, number(), on, position);
-            return of_;
-        }
-        void submit_as_request() noexcept override { of_.workload_.engine_->submit(of_); }
-
-      private:
-        call& of_;
-    };
-
-    workload& workload_;
-    encoded_command command_;
-    command_number number_;
-    std::uint32_t caller_;
-    burst_owner part_of_;
-    beginning first_{*this};
-};
-
-command_number workload::burst::waiting() const noexcept {
-    const auto found = std::find_if(single.rbegin(), single.rend(),
-                                    [](const call* c) { return c->where() == clients::request::place::waiting; });
-    return found != single.rend() ? (*found)->number() : 0;
+command_number workload::last_waiting(const burst& b) const {
+    const auto found = std::find_if(b.single.rbegin(), b.single.rend(),
+                                    [this](command_number n) { return client_.waits_for_retry(n); });
+    return found != b.single.rend() ? *found : 0;
 }
-
-// One pipeline, as the asynchronous face starts it.
-class workload::batch_call final : public detail::batch::owner, public clients::completion {
-  public:
-    batch_call(workload& w, std::uint32_t caller, burst_owner of)
-        : workload_{w}, caller_{caller}, part_of_{std::move(of)} {}
-
-    pipeline& commands() noexcept { return commands_; }
-    void start(command_number first, time_point deadline) {
-        first_ = first;
-        detail::batch& running = detail::batch::of(outcome_);
-        running.make_room(commands_.size(), outcome_);
-        running.start(*workload_.engine_, commands_, deadline, *this, false);
-    }
-
-    void batch_done() noexcept override { workload_.engine_->defer(*this); }
-    void run() noexcept override {
-        for (std::size_t i = 0; i < outcome_.size(); ++i) {
-            const auto n = static_cast<command_number>(first_ + i);
-            if (outcome_.failed(i)) {
-                check_error(workload_.world_, n, outcome_.failure(i), workload_.closed());
-            } else {
-                check_reply(workload_.world_, n, outcome_.reply(i));
-            }
-        }
-        workload& w = workload_;
-        const std::uint32_t caller = caller_;
-        const burst_owner of = part_of_;
-        delete this;
-        w.ended(caller, of);
-    }
-
-  private:
-    workload& workload_;
-    std::uint32_t caller_;
-    burst_owner part_of_;
-    command_number first_ = 0;
-    pipeline commands_;
-    pipeline_result outcome_;
-};
 
 void workload::start() {
     left_ = world_.settings.commands;
@@ -179,13 +54,10 @@ void workload::next(std::uint32_t caller) {
     }
 }
 
-// Every other call is sent as if a callback had made it: by a turn of the event loop, which may delay the write.
-void workload::send_soon() {
-    if (++calls_ % 2 == 0) {
-        engine_->flush_soon();
-    } else {
-        io::post(engine_->loop(), [e = engine_->shared_from_this()] { const clients::engine::turn piece{*e}; });
-    }
+driven_client::call_options workload::begin_call(std::uint32_t caller, const burst_owner& of) {
+    ++under_way_;
+    if (of) ++of->under_way;
+    return {.done = [this, caller, of] { ended(caller, of); }};
 }
 
 void workload::start_one(std::uint32_t caller, std::size_t key, touch how, const burst_owner& of) {
@@ -193,23 +65,19 @@ void workload::start_one(std::uint32_t caller, std::size_t key, touch how, const
     auto command = make(caller, key, of ? of->number : 0, how);
     const auto n = static_cast<command_number>(world_.commands.all().size());
     world_.log([&] { return "start " + world_.commands.describe(n); });
-    auto* c = new call{*this, std::move(command), n, caller, of};
-    ++under_way_;
-    const std::unique_lock lock{engine_->mutex()};
     if (of) {
-        world_.commands.of(n).behind = of->waiting();
-        of->single.push_back(c);
-        ++of->under_way;
+        world_.commands.of(n).behind = last_waiting(*of);
+        of->single.push_back(n);
     }
-    c->start(world_.commands.of(n).deadline);
-    send_soon();
+    client_.start(n, std::move(command), begin_call(caller, of));
 }
 
 void workload::start_pipeline(std::uint32_t caller, const burst_owner& of) {
     const std::size_t longest = of ? 3 : world_.settings.longest_pipeline;
     const std::size_t size = std::min(left_, world_.random.between<std::size_t>(1, longest));
     left_ -= size;
-    auto* b = new batch_call{*this, caller, of};
+    pipeline commands;
+    const command_number before = of ? last_waiting(*of) : 0;
     const auto first = static_cast<command_number>(world_.commands.all().size() + 1);
     const std::uint32_t number = of ? of->number : ++batches_;
     // Few keys, so that many of the commands concern the same one.
@@ -218,21 +86,13 @@ void workload::start_pipeline(std::uint32_t caller, const burst_owner& of) {
     for (std::size_t i = 0; i < size; ++i) {
         const std::size_t key =
             of ? world_.random.one_of(of->keys) : (from + world_.random.below(some)) % world_.keys.keys().size();
-        b->commands().add(command<value>{make(caller, key, number, touch::try_all)});
-        world_.commands.of(static_cast<command_number>(first + i)).pipeline = first;
+        commands.add(command<value>{make(caller, key, number, touch::try_all)});
+        record& r = world_.commands.of(static_cast<command_number>(first + i));
+        r.pipeline = first;
+        r.behind = before;
     }
     world_.log([&] { return "pipeline of " + std::to_string(size) + " from " + world_.commands.describe(first); });
-    ++under_way_;
-    const std::unique_lock lock{engine_->mutex()};
-    if (of) {
-        const command_number before = of->waiting();
-        for (std::size_t i = 0; i < size; ++i) {
-            world_.commands.of(static_cast<command_number>(first + i)).behind = before;
-        }
-        ++of->under_way;
-    }
-    b->start(first, world_.commands.of(first).deadline);
-    send_soon();
+    client_.start(first, std::move(commands), begin_call(caller, of));
 }
 
 void workload::start_burst(std::uint32_t caller) {

@@ -4,7 +4,7 @@
 #include <cstddef>
 #include <memory>
 
-#include "client/engine/engine.hpp"
+#include "driven_client.hpp"
 #include "world.hpp"
 
 #include <valkeyxx/command.hpp>
@@ -14,7 +14,7 @@ namespace valkeyxx::simulation {
 
 class workload {
   public:
-    workload(world& w, std::shared_ptr<clients::engine> e) : world_{w}, engine_{std::move(e)} {}
+    workload(world& w, driven_client& client) : world_{w}, client_{client} {}
 
     void start();
     /// Every caller has had all its commands.
@@ -26,14 +26,8 @@ class workload {
     enum class touch : std::uint8_t { try_to_write, try_all, promise, together };
     /// A command each for the next `count` chunks, at once. Those that are a promise must succeed.
     void touch_chunks(std::size_t count, touch how);
-    /// Of commands, so far.
-    [[nodiscard]] std::size_t failures() const noexcept { return failures_; }
-    void let_go() noexcept { engine_.reset(); }
 
   private:
-    class call;
-    class batch_call;
-    class transaction_call;
     struct burst;
     using burst_owner = std::shared_ptr<burst>;
 
@@ -50,23 +44,17 @@ class workload {
     encoded_command make_plain(std::uint32_t caller, std::size_t key, std::uint32_t batch, touch how);
     void ended(std::uint32_t caller, const burst_owner& of);
     void done(std::uint32_t caller);
-    // Requires the lock of the engine.
-    void send_soon();
-    [[nodiscard]] bool closed() const noexcept { return closing_; }
+    /// Counts a call that is about to start.
+    driven_client::call_options begin_call(std::uint32_t caller, const burst_owner& of);
+    /// The last single command of the burst that waits in the client at this moment; 0: none does.
+    [[nodiscard]] command_number last_waiting(const burst& b) const;
 
     world& world_;
-    std::shared_ptr<clients::engine> engine_;
+    driven_client& client_;
     std::size_t left_ = 0;
     std::size_t under_way_ = 0;
-    std::size_t failures_ = 0;
     std::size_t next_chunk_ = 0;
     std::uint32_t batches_ = 0;
-    std::uint32_t calls_ = 0;
-    bool closing_ = false;
-
-  public:
-    /// From now on commands may fail because the client is closed.
-    void closing() noexcept { closing_ = true; }
 };
 
 }  // namespace valkeyxx::simulation

@@ -1,0 +1,242 @@
+// The calls of the client under test, in the place of those in src/client/api.
+#include "driven_client.hpp"
+
+#include <mutex>
+#include <utility>
+
+#include "checks.hpp"
+#include "client/discovery/server_kinds.hpp"
+#include "client/engine/batch.hpp"
+#include "client/engine/engine.hpp"
+#include "client/engine/engine_lone.hpp"
+#include "client/engine/transaction.hpp"
+#include "config/checked.hpp"
+#include "watcher.hpp"
+
+namespace valkeyxx::simulation {
+
+// What all kinds of calls share. A call deletes itself when its completion runs.
+class driven_client::call {
+  public:
+    call(driven_client& of, command_number first, call_options how) : of_{of}, first_{first}, how_{std::move(how)} {}
+    call(const call&) = delete;
+    call& operator=(const call&) = delete;
+    virtual ~call() = default;
+
+    [[nodiscard]] command_number first() const noexcept { return first_; }
+    /// Requires the engine's lock.
+    /// @param usual  the deadline without within()
+    virtual void start(time_point usual) = 0;
+    [[nodiscard]] virtual bool waits_for_retry() const noexcept { return false; }
+
+  protected:
+    [[nodiscard]] clients::engine& engine() const noexcept { return *of_.engine_; }
+    void replied(std::size_t index, reply_view reply) const { check_reply(of_.world_, number_of(index), reply); }
+    void failed(std::size_t index, const error& why) const {
+        check_error(of_.world_, number_of(index), why, of_.closed_);
+    }
+    void count_failure() const noexcept { ++of_.failures_; }
+    void has_result() const noexcept { of_.open_.erase(first_); }
+    void finish() {
+        const auto done = std::move(how_.done);
+        delete this;
+        done();
+    }
+
+  private:
+    [[nodiscard]] command_number number_of(std::size_t index) const noexcept {
+        return static_cast<command_number>(first_ + index);
+    }
+
+    driven_client& of_;
+    command_number first_;
+    call_options how_;
+};
+
+class driven_client::command_call final : public call, public clients::request, public clients::completion {
+  public:
+    command_call(driven_client& of, command_number n, encoded_command c, call_options how)
+        : call{of, n, std::move(how)}, request{*of.engine_, false}, command_{std::move(c)} {}
+
+    void start(time_point usual) override {
+        clients::engine& e = engine();
+        set_command(command_.bytes(), command_.facts());
+        set_deadline(usual);
+        lone_.set_deadline(usual);
+        if (!clients::lone_command::suits(command_)) {
+            if (e.adopt(*this, command_.options())) e.submit(*this);
+        } else if (first() % 2 == 0 && e.staged().open()) {  // as if a callback had started it
+            e.staged().add(lone_);
+            e.start_staged();
+            e.staged().close();
+        } else {
+            e.start_lone(lone_);
+        }
+    }
+    [[nodiscard]] bool waits_for_retry() const noexcept override { return where() == place::waiting; }
+
+    void on_reply(reply_view reply) noexcept override {
+        has_result();
+        replied(0, reply);
+        engine().defer(*this);
+    }
+    void on_error(error why) noexcept override {
+        has_result();
+        count_failure();
+        failed(0, why);
+        engine().defer(*this);
+    }
+    void run() noexcept override { finish(); }
+
+  private:
+    // What the command is until it needs a request.
+    class beginning final : public clients::async_command {
+      public:
+        explicit beginning(command_call& of) noexcept : async_command{of.command_}, of_{of} {}
+
+        void run() noexcept override {
+            of_.has_result();
+            of_.replied(0, reply());
+            of_.finish();
+        }
+        clients::request& become_request(clients::connection& on, std::uint64_t position) noexcept override {
+            of_.engine().complete_lone(of_, number(), on, position);
+            return of_;
+        }
+        void submit_as_request() noexcept override { of_.engine().submit(of_); }
+
+      private:
+        command_call& of_;
+    };
+
+    encoded_command command_;
+    beginning lone_{*this};
+};
+
+class driven_client::pipeline_call final : public call, public detail::batch::owner, public clients::completion {
+  public:
+    pipeline_call(driven_client& of, command_number first, pipeline commands, call_options how)
+        : call{of, first, std::move(how)}, commands_{std::move(commands)} {}
+
+    void start(time_point usual) override {
+        detail::batch& running = detail::batch::of(outcome_);
+        running.make_room(commands_.size(), outcome_);
+        running.start(engine(), commands_, usual, *this, false);
+    }
+
+    void batch_done() noexcept override {
+        has_result();
+        engine().defer(*this);
+    }
+    void run() noexcept override {
+        for (std::size_t i = 0; i < outcome_.size(); ++i) {
+            if (outcome_.failed(i)) {
+                failed(i, outcome_.failure(i));
+            } else {
+                replied(i, outcome_.reply(i));
+            }
+        }
+        finish();
+    }
+
+  private:
+    pipeline commands_;
+    pipeline_result outcome_;
+};
+
+class driven_client::transaction_call final : public call, public clients::request, public clients::completion {
+  public:
+    transaction_call(driven_client& of, command_number first, transaction commands, call_options how)
+        : call{of, first, std::move(how)}, request{*of.engine_, false}, commands_{std::move(commands)} {}
+
+    void start(time_point usual) override {
+        set_deadline(usual);
+        if (detail::transaction_access::prepare(commands_, *this, engine())) engine().submit(*this);
+    }
+
+    void on_reply(reply_view reply) noexcept override {
+        has_result();
+        const auto done = detail::read_transaction(commands_, reply);
+        for (std::size_t i = 0; i < commands_.size(); ++i) {
+            if (!done) {
+                failed(i, done.error());
+            } else if (done->failed(i)) {
+                failed(i, done->failure(i));
+            } else {
+                replied(i, done->reply(i));
+            }
+        }
+        engine().defer(*this);
+    }
+    void on_error(error why) noexcept override {
+        has_result();
+        for (std::size_t i = 0; i < commands_.size(); ++i) failed(i, why);
+        engine().defer(*this);
+    }
+    void run() noexcept override { finish(); }
+
+  private:
+    transaction commands_;
+};
+
+driven_client::driven_client(world& w) : world_{w}, loop_{w.time, w.net} {
+    config settings = w.settings.client;
+    // For its sake the client asks servers whether they may forget records, so that the run would be another one.
+    const bool once = settings.repeat == repeat_policy::exactly_once || w.settings.once_percent != 0;
+    if (w.log.on() || once) settings.watcher = std::make_shared<watcher>(w.log);
+    const detail::server_kind servers = clients::whole_cluster;
+    engine_ = std::make_shared<clients::engine>(loop_, detail::checked(std::move(settings), detail::layout::cluster),
+                                                servers, clients::drive::by_loop, w.random.number());
+    remains_ = engine_;
+}
+
+void driven_client::start(command_number n, encoded_command c, call_options how) {
+    launch(*new command_call{*this, n, std::move(c), std::move(how)});
+}
+
+void driven_client::start(command_number first, pipeline commands, call_options how) {
+    launch(*new pipeline_call{*this, first, std::move(commands), std::move(how)});
+}
+
+void driven_client::start(command_number first, transaction commands, call_options how) {
+    launch(*new transaction_call{*this, first, std::move(commands), std::move(how)});
+}
+
+void driven_client::launch(call& c) {
+    open_.emplace(c.first(), &c);
+    const std::unique_lock lock{engine_->mutex()};
+    c.start(scheduler::now() + world_.settings.client.command_timeout);
+    // Every other call is sent as if a callback had made it: by a turn of the event loop, which may delay the write.
+    if (++calls_ % 2 == 0) {
+        engine_->flush_soon();
+    } else {
+        io::post(loop_, [e = engine_] { const clients::engine::turn piece{*e}; });
+    }
+}
+
+bool driven_client::waits_for_retry(command_number n) const {
+    const auto found = open_.find(n);
+    return found != open_.end() && found->second->waits_for_retry();
+}
+
+void driven_client::show_map_to(moves& told) const {
+    told.watch(&engine_->router(), &engine_->counters());
+}
+
+stats driven_client::statistics() const {
+    const std::unique_lock lock{engine_->mutex()};
+    return engine_->statistics();
+}
+
+std::shared_ptr<const shard_map> driven_client::current_map() const {
+    const std::unique_lock lock{engine_->mutex()};
+    return engine_->current_map();
+}
+
+void driven_client::close() {
+    closed_ = true;
+    const clients::engine::turn turn{*engine_};
+    engine_->close();
+}
+
+}  // namespace valkeyxx::simulation

@@ -1,0 +1,69 @@
+// The client under test: an engine that is driven by its loop, as `async_cluster` and `async_client` do it.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+
+#include "io/context.hpp"
+#include "world.hpp"
+
+#include <valkeyxx/command.hpp>
+#include <valkeyxx/pipeline.hpp>
+#include <valkeyxx/shard_map.hpp>
+#include <valkeyxx/stats.hpp>
+#include <valkeyxx/transaction.hpp>
+
+namespace valkeyxx::clients {
+class engine;
+}
+
+namespace valkeyxx::simulation {
+
+/// The only part of a run that uses src/client. It passes each result to the checks. A call is known by the number of
+/// its first command, which must be in the history.
+class driven_client {
+  public:
+    struct call_options {
+        std::function<void()> done;  ///< runs where a callback would
+    };
+
+    explicit driven_client(world& w);
+
+    void start(command_number n, encoded_command c, call_options how);
+    void start(command_number first, pipeline commands, call_options how);
+    void start(command_number first, transaction commands, call_options how);
+    /// Whether this single command waits for a retry, or behind one that does.
+    [[nodiscard]] bool waits_for_retry(command_number n) const;
+    /// Of single commands, so far.
+    [[nodiscard]] std::size_t failures() const noexcept { return failures_; }
+
+    /// Lets `moves` compare the client's map with what MOVED has said.
+    void show_map_to(moves& told) const;
+    [[nodiscard]] stats statistics() const;
+    [[nodiscard]] std::shared_ptr<const shard_map> current_map() const;
+
+    void close();
+    /// Drops the reference to the engine. Afterwards only is_gone() may be called.
+    void let_go() noexcept { engine_.reset(); }
+    [[nodiscard]] bool is_gone() const noexcept { return remains_.expired(); }
+
+  private:
+    class call;
+    class command_call;
+    class pipeline_call;
+    class transaction_call;
+
+    void launch(call& c);
+
+    world& world_;
+    io::context loop_;
+    std::shared_ptr<clients::engine> engine_;
+    std::weak_ptr<clients::engine> remains_;
+    std::map<command_number, call*> open_;  // the calls that have no result yet
+    std::size_t failures_ = 0;
+    std::uint32_t calls_ = 0;
+    bool closed_ = false;
+};
+
+}  // namespace valkeyxx::simulation
