@@ -1,4 +1,5 @@
 // Our asynchronous client, on a loop that the driver runs, with each way to get a result.
+#include <chrono>
 #include <coroutine>
 #include <exception>
 #include <optional>
@@ -60,6 +61,17 @@ class async_run {
             finished(r, *value);
             if (load_.wants_more()) with_callback();
         });
+    }
+
+    // A command with its own time limit takes the general path through the client.
+    void with_own_limit() {
+        const async_load::request r = load_.next();
+        client_.execute(get(r).within(std::chrono::seconds{50}),
+                        [this, r](const result<std::optional<std::string>>& value) {
+                            if (!value) die_of(value.error());
+                            finished(r, *value);
+                            if (load_.wants_more()) with_own_limit();
+                        });
     }
 
     // The string is moved out of the client, so its memory cannot be used again.
@@ -130,6 +142,7 @@ constexpr driver callbacks = run<&async_run::with_callback>;
 
 // NOLINTBEGIN(cert-err58-cpp): a program that runs out of memory while it starts may end
 const registration by_callback{"valkeyxx", {"async64", "async1024", "casync64", "casync1024"}, callbacks};
+const registration limited{"valkeyxx", {"casync1024_within"}, run<&async_run::with_own_limit>};
 const registration by_taking{"valkeyxx+take", {"casync1024"}, run<&async_run::with_taking_callback>};
 const registration by_visit{"valkeyxx+visit", {"async1024", "casync1024"}, run<&async_run::with_visit>};
 const registration by_coroutine{"valkeyxx+coroutine", {"casync1024"}, run<&async_run::with_coroutine>};

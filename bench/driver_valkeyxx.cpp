@@ -1,7 +1,10 @@
 // Our synchronous client.
 #include <chrono>
+#include <string>
+#include <vector>
 
 #include <valkeyxx/cluster.hpp>
+#include <valkeyxx/commands/hashes.hpp>
 #include <valkeyxx/commands/strings.hpp>
 #include <valkeyxx/version.hpp>
 
@@ -41,6 +44,33 @@ void run_sync(job& j) {
     call_one_by_one(j, client);
 }
 
+// A reply that is no scalar takes the general path through the client. It is visited, so that the costs are those of
+// the client and not those of a container.
+void run_hashes(job& j) {
+    constexpr std::uint32_t hash_count = 100;
+    constexpr std::size_t field_count = 4;
+    cluster client{settings(j)};
+    client.connect();
+    std::vector<std::string> names;
+    for (std::uint32_t key = 0; key < hash_count; ++key) {
+        names.push_back("h" + std::string{j.keys.key(key).substr(1)});
+        for (std::size_t field = 0; field < field_count; ++field) {
+            client.execute(raw("HSET", names.back(), "field" + std::to_string(field), j.keys.value(key)));
+        }
+    }
+
+    j.clock.start();
+    while (j.clock.running()) {
+        const std::uint32_t key = j.pick() % hash_count;
+        const auto done = client.visit(commands::hgetall(names[key]), [&](reply_view reply) {
+            if (reply.size() != 2 * field_count || !j.keys.holds(key, reply[1].text())) j.wrong_reply(key);
+        });
+        if (!done) die_of(done.error());
+        j.clock.completed(1);
+    }
+    j.clock.stop();
+}
+
 // One client for all threads.
 void run_threads(job& j) {
     cluster client{settings(j)};
@@ -74,6 +104,7 @@ void run_pipeline(job& j) {
 
 const peer_version this_version{"valkeyxx", version};
 const registration sync_scenarios{"valkeyxx", {"get16", "set16", "get1k", "cached16", "cget16"}, run_sync};
+const registration hashes{"valkeyxx", {"hgetall4"}, run_hashes};
 const registration pipelines{"valkeyxx", {"pipe100", "pipe1000", "pipe1000_1k", "cpipe1000"}, run_pipeline};
 const registration one_for_all{"valkeyxx", thread_scenarios, run_threads};
 const registration sync_metrics{"valkeyxx+metrics", {"get16", "cget16"}, with_metrics<run_sync>};

@@ -16,6 +16,7 @@ constexpr std::array table{
     scenario{"get1k", shape::sync, 1, false, false, 1024},
     scenario{"cached16", shape::sync, 1, false, false, 16, true},
     scenario{"cget16", shape::sync, 1, true, false, 16},
+    scenario{"hgetall4", shape::sync, 1, false, false, 16, false, 0, "HGETALL of 4 fields"},
     scenario{"pipe100", shape::pipeline, 100, false, false, 16},
     scenario{"pipe1000", shape::pipeline, 1000, false, false, 16},
     scenario{"pipe1000_1k", shape::pipeline, 1000, false, false, 1024},
@@ -24,6 +25,7 @@ constexpr std::array table{
     scenario{"async1024", shape::async, 1024, false, false, 16},
     scenario{"casync64", shape::async, 64, true, false, 16},
     scenario{"casync1024", shape::async, 1024, true, false, 16},
+    scenario{"casync1024_within", shape::async, 1024, true, false, 16, false, 0, "GET with within()"},
     scenario{"threads8", shape::threads, 8, true, false, 16},
     scenario{"threads32", shape::threads, 32, true, false, 16},
     scenario{"threads128", shape::threads, 128, true, false, 16},
@@ -58,7 +60,7 @@ std::string_view name_of(shape s) {
 }
 
 std::string title_of(const scenario& s) {
-    const std::string command = s.writes ? "SET" : "GET";
+    const std::string command{!s.command.empty() ? s.command : s.writes ? "SET" : "GET"};
     const std::string many = std::to_string(s.width) + " ";
     std::string title;
     switch (s.shape) {

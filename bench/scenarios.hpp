@@ -25,6 +25,7 @@ struct scenario {
     std::size_t value_size;
     bool cached = false;  // replies may come from the client's own cache, if it has one
     std::size_t lanes = 0;
+    std::string_view command = {};  // for the title, if it is not a plain GET or SET
 };
 
 std::span<const scenario> all_scenarios();
