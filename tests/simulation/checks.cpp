@@ -153,8 +153,11 @@ void check_error(world& w, command_number n, const error& why, bool closed) {
         case errc::partly_failed:
             expected = r.what == operation::ping || r.what == operation::dbsize || !r.more_keys.empty();
             break;
+        case errc::cancelled:
+            expected = r.cancelled;
+            break;
         case errc::queue_full:
-            expected = w.settings.client.max_in_flight < 1000;
+            expected = w.settings.client.max_in_flight < 1000 && w.settings.client.when_full == full_policy::fail;
             break;
         case errc::client_closed:
             expected = closed;

@@ -30,6 +30,19 @@ void check_effects(world& w);
 void check_takeovers(world& w);
 /// What callers were told of transactions that were none.
 void check_transactions(world& w);
+/// What the client may count for the calls that have no result yet. It is exact for single commands of one slot. When a
+/// command of a pipeline ends cannot be seen from outside.
+struct expected_counts {
+    std::size_t least = 0;
+    std::size_t most = 0;
+    std::size_t commands = 0;  ///< `most` without the requests that the client sends in the place of others
+};
+/// How many requests the client may count for this command (docs/limits.md).
+std::size_t most_counted(const world& w, command_number n);
+/// After each event.
+void check_counts(world& w, const stats& now, const expected_counts& expected);
+/// After the client was closed.
+void check_nothing_left(world& w, const std::vector<node_stats>& nodes);
 /// What the cluster still knows in the end.
 void check_data(world& w);
 /// Refreshes asked for until now are not too many.

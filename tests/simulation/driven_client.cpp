@@ -1,6 +1,7 @@
 // The calls of the client under test, in the place of those in src/client/api.
 #include "driven_client.hpp"
 
+#include <algorithm>
 #include <mutex>
 #include <utility>
 
@@ -15,10 +16,21 @@
 
 namespace valkeyxx::simulation {
 
+struct driven_client::stream {
+    clients::caller caller;
+};
+
 // What all kinds of calls share. A call deletes itself when its completion runs.
 class driven_client::call {
   public:
-    call(driven_client& of, command_number first, call_options how) : of_{of}, first_{first}, how_{std::move(how)} {}
+    call(driven_client& of, command_number first, std::size_t size, call_options how)
+        : of_{of}, first_{first}, size_{size}, how_{std::move(how)} {
+        for (std::size_t i = 0; i < size; ++i) most_counted_ += most_counted(of.world_, number_of(i));
+        of.open_.emplace(first, this);
+        ++of.expected_.least;
+        of.expected_.most += most_counted_;
+        of.expected_.commands += size;
+    }
     call(const call&) = delete;
     call& operator=(const call&) = delete;
     virtual ~call() = default;
@@ -27,16 +39,28 @@ class driven_client::call {
     /// Requires the engine's lock.
     /// @param usual  the deadline without within()
     virtual void start(time_point usual) = 0;
+    /// Requires the engine's lock, and that the call has no result.
+    void cancel() {
+        for (std::size_t i = 0; i < size_; ++i) of_.world_.commands.of(number_of(i)).cancelled = true;
+        give_up();
+    }
     [[nodiscard]] virtual bool waits_for_retry() const noexcept { return false; }
 
   protected:
+    virtual void give_up() = 0;
+    [[nodiscard]] const call_options& how() const noexcept { return how_; }
     [[nodiscard]] clients::engine& engine() const noexcept { return *of_.engine_; }
     void replied(std::size_t index, reply_view reply) const { check_reply(of_.world_, number_of(index), reply); }
     void failed(std::size_t index, const error& why) const {
         check_error(of_.world_, number_of(index), why, of_.closed_);
     }
     void count_failure() const noexcept { ++of_.failures_; }
-    void has_result() const noexcept { of_.open_.erase(first_); }
+    void has_result() const noexcept {
+        of_.open_.erase(first_);
+        --of_.expected_.least;
+        of_.expected_.most -= most_counted_;
+        of_.expected_.commands -= size_;
+    }
     void finish() {
         const auto done = std::move(how_.done);
         delete this;
@@ -50,20 +74,22 @@ class driven_client::call {
 
     driven_client& of_;
     command_number first_;
+    std::size_t size_;
+    std::size_t most_counted_ = 0;
     call_options how_;
 };
 
 class driven_client::command_call final : public call, public clients::request, public clients::completion {
   public:
     command_call(driven_client& of, command_number n, encoded_command c, call_options how)
-        : call{of, n, std::move(how)}, request{*of.engine_, false}, command_{std::move(c)} {}
+        : call{of, n, 1, std::move(how)}, request{*of.engine_, false}, command_{std::move(c)} {}
 
     void start(time_point usual) override {
         clients::engine& e = engine();
         set_command(command_.bytes(), command_.facts());
         set_deadline(usual);
         lone_.set_deadline(usual);
-        if (!clients::lone_command::suits(command_)) {
+        if (how().cancellable || !clients::lone_command::suits(command_)) {
             if (e.adopt(*this, command_.options())) e.submit(*this);
         } else if (first() % 2 == 0 && e.staged().open()) {  // as if a callback had started it
             e.staged().add(lone_);
@@ -89,6 +115,8 @@ class driven_client::command_call final : public call, public clients::request, 
     void run() noexcept override { finish(); }
 
   private:
+    void give_up() override { engine().give_up(*this, clients::giving_up::cancelled); }
+
     // What the command is until it needs a request.
     class beginning final : public clients::async_command {
       public:
@@ -116,12 +144,12 @@ class driven_client::command_call final : public call, public clients::request, 
 class driven_client::pipeline_call final : public call, public detail::batch::owner, public clients::completion {
   public:
     pipeline_call(driven_client& of, command_number first, pipeline commands, call_options how)
-        : call{of, first, std::move(how)}, commands_{std::move(commands)} {}
+        : call{of, first, commands.size(), std::move(how)}, commands_{std::move(commands)} {}
 
     void start(time_point usual) override {
         detail::batch& running = detail::batch::of(outcome_);
         running.make_room(commands_.size(), outcome_);
-        running.start(engine(), commands_, usual, *this, false);
+        running.start(engine(), commands_, usual, *this, false, how().part_of ? &how().part_of->caller : nullptr);
     }
 
     void batch_done() noexcept override {
@@ -140,6 +168,8 @@ class driven_client::pipeline_call final : public call, public detail::batch::ow
     }
 
   private:
+    void give_up() override { detail::batch::of(outcome_).cancel(); }
+
     pipeline commands_;
     pipeline_result outcome_;
 };
@@ -147,7 +177,9 @@ class driven_client::pipeline_call final : public call, public detail::batch::ow
 class driven_client::transaction_call final : public call, public clients::request, public clients::completion {
   public:
     transaction_call(driven_client& of, command_number first, transaction commands, call_options how)
-        : call{of, first, std::move(how)}, request{*of.engine_, false}, commands_{std::move(commands)} {}
+        : call{of, first, commands.size(), std::move(how)},
+          request{*of.engine_, false},
+          commands_{std::move(commands)} {}
 
     void start(time_point usual) override {
         set_deadline(usual);
@@ -176,8 +208,14 @@ class driven_client::transaction_call final : public call, public clients::reque
     void run() noexcept override { finish(); }
 
   private:
+    void give_up() override { engine().give_up(*this, clients::giving_up::cancelled); }
+
     transaction commands_;
 };
+
+std::shared_ptr<driven_client::stream> driven_client::make_stream() {
+    return std::make_shared<stream>();
+}
 
 driven_client::driven_client(world& w) : world_{w}, loop_{w.time, w.net} {
     config settings = w.settings.client;
@@ -203,7 +241,6 @@ void driven_client::start(command_number first, transaction commands, call_optio
 }
 
 void driven_client::launch(call& c) {
-    open_.emplace(c.first(), &c);
     const std::unique_lock lock{engine_->mutex()};
     c.start(scheduler::now() + world_.settings.client.command_timeout);
     // Every other call is sent as if a callback had made it: by a turn of the event loop, which may delay the write.
@@ -212,6 +249,16 @@ void driven_client::launch(call& c) {
     } else {
         io::post(loop_, [e = engine_] { const clients::engine::turn piece{*e}; });
     }
+}
+
+void driven_client::cancel(command_number first) {
+    const auto found = open_.find(first);
+    if (found == open_.end()) return;
+    world_.log([&] { return "cancel " + world_.commands.describe(first); });
+    const std::unique_lock lock{engine_->mutex()};
+    found->second->cancel();
+    if (open_.contains(first)) world_.judgement.fail("a cancelled call goes on: " + world_.commands.describe(first));
+    engine_->flush_soon();
 }
 
 bool driven_client::waits_for_retry(command_number n) const {
@@ -226,6 +273,25 @@ void driven_client::show_map_to(moves& told) const {
 stats driven_client::statistics() const {
     const std::unique_lock lock{engine_->mutex()};
     return engine_->statistics();
+}
+
+std::vector<node_stats> driven_client::node_statistics() const {
+    const std::unique_lock lock{engine_->mutex()};
+    return engine_->node_statistics();
+}
+
+void driven_client::check_limits() const {
+    if (engine_) check_counts(world_, statistics(), expected_);
+}
+
+void driven_client::check_bytes() const {
+    const auto nodes = node_statistics();
+    const bool unsent = std::any_of(nodes.begin(), nodes.end(), [](const auto& n) { return n.queued_bytes != 0; });
+    if (!open_.empty() || unsent) return;
+    const std::unique_lock lock{engine_->mutex()};
+    if (!engine_->has_room(world_.settings.client.max_bytes_in_flight)) {
+        world_.judgement.fail("the client counts bytes although no command is in progress");
+    }
 }
 
 std::shared_ptr<const shard_map> driven_client::current_map() const {

@@ -4,7 +4,9 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <vector>
 
+#include "checks.hpp"
 #include "io/context.hpp"
 #include "world.hpp"
 
@@ -24,8 +26,14 @@ namespace valkeyxx::simulation {
 /// its first command, which must be in the history.
 class driven_client {
   public:
+    /// Pipelines that keep their order among each other, as those of a command stream.
+    struct stream;
+    [[nodiscard]] static std::shared_ptr<stream> make_stream();
+
     struct call_options {
         std::function<void()> done;  ///< runs where a callback would
+        bool cancellable = false;
+        std::shared_ptr<stream> part_of = {};  ///< only for a pipeline
     };
 
     explicit driven_client(world& w);
@@ -33,6 +41,8 @@ class driven_client {
     void start(command_number n, encoded_command c, call_options how);
     void start(command_number first, pipeline commands, call_options how);
     void start(command_number first, transaction commands, call_options how);
+    /// Requires that the call is cancellable. Does nothing if it has its result.
+    void cancel(command_number first);
     /// Whether this single command waits for a retry, or behind one that does.
     [[nodiscard]] bool waits_for_retry(command_number n) const;
     /// Of single commands, so far.
@@ -41,10 +51,16 @@ class driven_client {
     /// Lets `moves` compare the client's map with what MOVED has said.
     void show_map_to(moves& told) const;
     [[nodiscard]] stats statistics() const;
+    [[nodiscard]] std::vector<node_stats> node_statistics() const;
     [[nodiscard]] std::shared_ptr<const shard_map> current_map() const;
 
+    /// The commands that the client counts fit the calls without a result.
+    void check_limits() const;
+    /// If no call is in progress and nothing waits to be sent, no bytes count for the client's limit.
+    void check_bytes() const;
+
     void close();
-    /// Drops the reference to the engine. Afterwards only is_gone() may be called.
+    /// Drops the reference to the engine. Afterwards only is_gone(), cancel() and check_limits() may be called.
     void let_go() noexcept { engine_.reset(); }
     [[nodiscard]] bool is_gone() const noexcept { return remains_.expired(); }
 
@@ -61,6 +77,7 @@ class driven_client {
     std::shared_ptr<clients::engine> engine_;
     std::weak_ptr<clients::engine> remains_;
     std::map<command_number, call*> open_;  // the calls that have no result yet
+    expected_counts expected_;              // for those
     std::size_t failures_ = 0;
     std::uint32_t calls_ = 0;
     bool closed_ = false;

@@ -63,13 +63,14 @@ struct record {
     std::vector<std::size_t> more_keys;  ///< of MGET and DEL, in any slots
     std::uint32_t caller = 0;
     std::uint32_t batch = 0;        ///< the pipeline or burst it is part of; 0: none
-    std::uint32_t pipeline = 0;     ///< the one it is part of; 0: none
+    std::uint32_t pipeline = 0;     ///< the first command of its pipeline, or of its stream of pipelines; 0: none
     std::uint32_t transaction = 0;  ///< the first of those between the same MULTI and EXEC; 0: it is in none
     bool several_slots = false;     ///< more_keys are of other slots, too
     command_number behind = 0;  ///< an earlier one of the burst and the slot that waited when this one was submitted
     bool once = false;          ///< must not take effect twice
     bool exactly_once = false;  ///< and is sent again if its reply is lost
     bool probe = false;         ///< must succeed
+    bool cancelled = false;     ///< by its caller, before its call had a result
 
     time_point submitted{};
     time_point deadline{};

@@ -152,7 +152,26 @@ void draw_once(plan& p, dice& random) {
     if (random.percent(30)) p.client_clock = milliseconds{random.between(-1'200'000, 1'200'000)};
 }
 
+void draw_calls(plan& p, dice& random) {
+    if (random.percent(40)) p.stream_percent = random.between(1, 100);
+    if (random.percent(25)) p.cancel_percent = random.between(1, 40);
+    if (random.percent(25)) p.within_percent = random.between(1, 60);
+    if (!random.percent(20)) return;
+    config& c = p.client;
+    c.when_full = full_policy::wait;
+    c.max_in_flight = random.between<std::size_t>(1, 20);
+    c.max_in_flight_per_shard = random.between<std::size_t>(1, c.max_in_flight);
+    if (!random.percent(30)) return;
+    c.max_bytes_in_flight = random.between<std::size_t>(100, 4000);
+    c.max_bytes_in_flight_per_shard = random.between<std::size_t>(50, c.max_bytes_in_flight);
+}
+
 }  // namespace
+
+std::size_t plan::room() const noexcept {
+    if (client.when_full == full_policy::fail) return client.max_in_flight;
+    return client.max_bytes_in_flight_per_shard != 0 ? 1 : client.max_in_flight_per_shard;
+}
 
 plan make_plan(std::uint64_t seed, const wishes& w) {
     dice random{seed ^ 0x5EED'0F'A'91A4ULL};
@@ -166,6 +185,7 @@ plan make_plan(std::uint64_t seed, const wishes& w) {
     draw_load(p, random);
     draw_rights(p, random);
     draw_once(p, random);
+    draw_calls(p, random);
     return p;
 }
 

@@ -88,12 +88,18 @@ struct plan {
     int transaction_percent = 10;
     int script_percent = 20;  ///< of what appends
     int once_percent = 0;     ///< of what must not run twice is marked with exactly_once()
+    int stream_percent = 0;   ///< of the pipelines begin a stream: several that keep their order, for any slots
+    int cancel_percent = 0;   ///< of the calls can be cancelled, and are unless they end before
+    int within_percent = 0;   ///< of the commands and transactions have their own time limit
     bool close_early = false;
 
     duration follow_within{};  ///< so soon after a failover the new primary runs a command; 0: whenever it does
 
     time_point calm;  ///< when the last fault has ended
     std::vector<planned_fault> faults;
+
+    /// How many commands can start together without one waiting for room.
+    [[nodiscard]] std::size_t room() const noexcept;
 };
 
 struct wishes {

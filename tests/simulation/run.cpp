@@ -57,6 +57,7 @@ class one_run {
         while (good()) {
             if (fulfilled()) return true;
             if (!world_.time.step(end)) return fulfilled();
+            client_.check_limits();
             if (world_.time.events_at_once() > most_events) world_.judgement.fail("time stands still");
         }
         return false;
@@ -91,7 +92,7 @@ class one_run {
     // where few commands may be under way.
     [[nodiscard]] duration longest_recovery() const {
         const config& c = world_.settings.client;
-        const auto groups = 1 + world_.keys.chunks().size() / c.max_in_flight;
+        const auto groups = 1 + world_.keys.chunks().size() / world_.settings.room();
         return (c.command_timeout + 2 * c.connect_timeout + 2 * c.refresh_interval + 2s) * static_cast<int>(groups);
     }
 
@@ -99,8 +100,8 @@ class one_run {
         const std::size_t chunks = world_.keys.chunks().size();
         const auto touched = [&](workload::touch how) {
             const std::size_t before = client_.failures();
-            for (std::size_t done = 0; good() && done < chunks; done += world_.settings.client.max_in_flight) {
-                load_.touch_chunks(std::min(chunks - done, world_.settings.client.max_in_flight), how);
+            for (std::size_t done = 0; good() && done < chunks; done += world_.settings.room()) {
+                load_.touch_chunks(std::min(chunks - done, world_.settings.room()), how);
                 if (!pass(2 * world_.settings.client.command_timeout, [this] { return load_.under_way() == 0; }) &&
                     good()) {
                     world_.judgement.fail("commands are never completed");
@@ -138,7 +139,10 @@ class one_run {
         stats_ = client_.statistics();
         check_refreshes(world_, stats_);
         load_.stop();
+        if (good()) client_.check_bytes();
         client_.close();
+        client_.check_limits();
+        check_nothing_left(world_, client_.node_statistics());
         if (good() && load_.under_way() != 0) world_.judgement.fail("commands survive the client's end");
         world_.told.watch(nullptr, nullptr);
         client_.let_go();

@@ -5,7 +5,7 @@
 
 namespace valkeyxx::simulation {
 
-// Commands for one slot, of a caller who does not wait for one before starting the next.
+// Calls of a caller who does not wait for one before starting the next: for one slot, or the pipelines of a stream.
 struct workload::burst {
     std::uint32_t caller;
     std::uint32_t number;  // among the batches
@@ -13,6 +13,8 @@ struct workload::burst {
     std::size_t left;  // calls still to be made
     std::size_t under_way = 0;
     std::vector<command_number> single = {};  // its calls that are no pipelines, in their order
+    std::shared_ptr<driven_client::stream> stream = {};
+    command_number first = 0;  // of the stream
 };
 
 command_number workload::last_waiting(const burst& b) const {
@@ -44,7 +46,11 @@ void workload::ended(std::uint32_t caller, const burst_owner& of) {
 void workload::next(std::uint32_t caller) {
     if (left_ == 0) return;
     if (world_.random.percent(world_.settings.pipeline_percent)) {
-        start_pipeline(caller);
+        if (world_.random.percent(world_.settings.stream_percent)) {
+            start_stream(caller);
+        } else {
+            start_pipeline(caller);
+        }
     } else if (world_.random.percent(world_.settings.burst_percent)) {
         start_burst(caller);
     } else if (world_.random.percent(world_.settings.transaction_percent)) {
@@ -54,10 +60,26 @@ void workload::next(std::uint32_t caller) {
     }
 }
 
-driven_client::call_options workload::begin_call(std::uint32_t caller, const burst_owner& of) {
+driven_client::call_options workload::begin_call(command_number first, std::uint32_t caller, const burst_owner& of) {
     ++under_way_;
     if (of) ++of->under_way;
-    return {.done = [this, caller, of] { ended(caller, of); }};
+    driven_client::call_options how{.done = [this, caller, of] { ended(caller, of); }};
+    if (of) how.part_of = of->stream;
+    // No interface cancels one pipeline of a stream.
+    how.cancellable = caller != nobody_waits && !how.part_of && world_.random.percent(world_.settings.cancel_percent);
+    if (how.cancellable) {
+        // While it is on its way, or while it waits for something that takes longer.
+        const duration latest =
+            world_.random.percent(60) ? 2 * world_.settings.far : world_.settings.client.command_timeout / 2;
+        world_.time.after(world_.random.between(duration{}, latest), [this, first] { client_.cancel(first); });
+    }
+    return how;
+}
+
+std::optional<std::chrono::milliseconds> workload::own_limit(std::uint32_t caller) {
+    if (caller == nobody_waits || !world_.random.percent(world_.settings.within_percent)) return std::nullopt;
+    const std::int64_t longest = world_.random.percent(50) ? 30 : 2 * world_.settings.client.command_timeout.count();
+    return std::chrono::milliseconds{world_.random.between<std::int64_t>(1, longest)};
 }
 
 void workload::start_one(std::uint32_t caller, std::size_t key, touch how, const burst_owner& of) {
@@ -69,17 +91,19 @@ void workload::start_one(std::uint32_t caller, std::size_t key, touch how, const
         world_.commands.of(n).behind = last_waiting(*of);
         of->single.push_back(n);
     }
-    client_.start(n, std::move(command), begin_call(caller, of));
+    client_.start(n, std::move(command), begin_call(n, caller, of));
 }
 
 void workload::start_pipeline(std::uint32_t caller, const burst_owner& of) {
-    const std::size_t longest = of ? 3 : world_.settings.longest_pipeline;
+    const std::size_t longest = of && !of->stream ? 3 : world_.settings.longest_pipeline;
     const std::size_t size = std::min(left_, world_.random.between<std::size_t>(1, longest));
     left_ -= size;
     pipeline commands;
     const command_number before = of ? last_waiting(*of) : 0;
     const auto first = static_cast<command_number>(world_.commands.all().size() + 1);
     const std::uint32_t number = of ? of->number : ++batches_;
+    if (of && of->stream && of->first == 0) of->first = first;
+    time_point last_deadline{};
     // Few keys, so that many of the commands concern the same one.
     const std::size_t some = world_.random.between<std::size_t>(1, 6);
     const std::size_t from = world_.random.below(world_.keys.keys().size());
@@ -88,11 +112,15 @@ void workload::start_pipeline(std::uint32_t caller, const burst_owner& of) {
             of ? world_.random.one_of(of->keys) : (from + world_.random.below(some)) % world_.keys.keys().size();
         commands.add(command<value>{make(caller, key, number, touch::try_all)});
         record& r = world_.commands.of(static_cast<command_number>(first + i));
-        r.pipeline = first;
+        r.pipeline = of && of->stream ? of->first : first;
         r.behind = before;
+        last_deadline = std::max(last_deadline, r.deadline);
     }
+    // The caller gets all results together.
+    for (std::size_t i = 0; i < size; ++i)
+        world_.commands.of(static_cast<command_number>(first + i)).deadline = last_deadline;
     world_.log([&] { return "pipeline of " + std::to_string(size) + " from " + world_.commands.describe(first); });
-    client_.start(first, std::move(commands), begin_call(caller, of));
+    client_.start(first, std::move(commands), begin_call(first, caller, of));
 }
 
 void workload::start_burst(std::uint32_t caller) {
@@ -108,10 +136,20 @@ void workload::start_burst(std::uint32_t caller) {
     go_on(b);
 }
 
+void workload::start_stream(std::uint32_t caller) {
+    auto b = std::make_shared<burst>(
+        burst{.caller = caller, .number = ++batches_, .keys = {}, .left = world_.random.between<std::size_t>(2, 6)});
+    b->stream = driven_client::make_stream();
+    for (auto n = world_.random.between<std::size_t>(1, 6); n != 0; --n) {
+        b->keys.push_back(world_.random.below(world_.keys.keys().size()));
+    }
+    go_on(b);
+}
+
 void workload::go_on(const burst_owner& b) {
     b->left = left_ == 0 ? 0 : b->left - 1;
     if (left_ == 0) return;  // nobody starts anything any more
-    if (world_.random.percent(15)) {
+    if (b->stream || world_.random.percent(15)) {
         start_pipeline(b->caller, b);
     } else {
         start_one(b->caller, world_.random.one_of(b->keys), touch::try_all, b);

@@ -1,8 +1,10 @@
 // The callers: each starts a command, a pipeline or a burst, waits for its outcome, thinks, and starts the next.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <memory>
+#include <optional>
 
 #include "driven_client.hpp"
 #include "world.hpp"
@@ -36,6 +38,7 @@ class workload {
     void start_one(std::uint32_t caller, std::size_t key, touch how, const burst_owner& of = {});
     void start_pipeline(std::uint32_t caller, const burst_owner& of = {});
     void start_burst(std::uint32_t caller);
+    void start_stream(std::uint32_t caller);
     void start_transaction(std::uint32_t caller);
     void go_on(const burst_owner& b);
     /// A command for the key, noted in the history.
@@ -44,8 +47,10 @@ class workload {
     encoded_command make_plain(std::uint32_t caller, std::size_t key, std::uint32_t batch, touch how);
     void ended(std::uint32_t caller, const burst_owner& of);
     void done(std::uint32_t caller);
-    /// Counts a call that is about to start.
-    driven_client::call_options begin_call(std::uint32_t caller, const burst_owner& of);
+    /// Counts a call that is about to start, and perhaps plans to cancel it.
+    driven_client::call_options begin_call(command_number first, std::uint32_t caller, const burst_owner& of);
+    /// The limit for within() of the next command or transaction, if it gets one.
+    std::optional<std::chrono::milliseconds> own_limit(std::uint32_t caller);
     /// The last single command of the burst that waits in the client at this moment; 0: none does.
     [[nodiscard]] command_number last_waiting(const burst& b) const;
 

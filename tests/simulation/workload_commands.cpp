@@ -14,6 +14,10 @@ namespace valkeyxx::simulation {
 encoded_command workload::make(std::uint32_t caller, std::size_t key_number, std::uint32_t batch, touch how) {
     encoded_command made = make_plain(caller, key_number, batch, how);
     record& r = world_.commands.of(static_cast<command_number>(world_.commands.all().size()));
+    if (const auto limit = how == touch::together ? std::nullopt : own_limit(caller)) {
+        made.options().set_within(*limit);
+        r.deadline = r.submitted + *limit;
+    }
     if (r.what != operation::append && r.what != operation::incr && r.what != operation::del) return made;
     const bool possible = routing::once_obstacle({made.bytes(), &made.facts()}) == nullptr;
     const int marked = world_.settings.once_percent;

@@ -30,8 +30,14 @@ void workload::start_transaction(std::uint32_t caller) {
     for (std::size_t i = 0; has_script && i < size; ++i) {
         world_.commands.of(static_cast<command_number>(first + i)).exactly_once = false;  // no script can run it
     }
+    if (const auto limit = own_limit(caller)) {
+        commands.within(*limit);
+        for (std::size_t i = 0; i < size; ++i) {
+            world_.commands.of(static_cast<command_number>(first + i)).deadline = scheduler::now() + *limit;
+        }
+    }
     world_.log([&] { return "transaction of " + std::to_string(size) + " from " + world_.commands.describe(first); });
-    client_.start(first, std::move(commands), begin_call(caller, {}));
+    client_.start(first, std::move(commands), begin_call(first, caller, {}));
 }
 
 }  // namespace valkeyxx::simulation
