@@ -21,12 +21,12 @@ std::string wrong_value(const world& w, std::size_t key, std::string_view value)
         const command_number n = number_in(word);
         if (!w.commands.known(n)) return false;
         const record& r = w.commands.of(n);
-        return r.what == what && r.key == key && r.executions != 0;
+        return r.what == what && r.has_key(key) && r.executions != 0;
     };
     if (value.empty()) return {};
     switch (w.keys.keys()[key].holds) {
         case content::text:
-            return writer(value, operation::set) ? "" : "a value that nobody has set";
+            return writer(value, operation::set) || writer(value, operation::mset) ? "" : "a value that nobody has set";
         case content::list_of_tokens: {
             std::set<std::string_view> seen;
             while (!value.empty()) {
@@ -70,6 +70,7 @@ std::string wrong_reply(const world& w, command_number n, reply_view reply) {
             if (!reply.is_string() || !reply.text().starts_with(mark + "|")) return "the reply of another command";
             return wrong_value(w, r.key, reply.text().substr(mark.size() + 1));
         case operation::set:
+        case operation::mset:
             return reply.text() == "OK " + mark ? "" : "the reply of another command";
         case operation::append:
         case operation::incr:

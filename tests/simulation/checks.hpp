@@ -18,7 +18,7 @@ void check_history(world& w, const stats& s);
 /// Commands of one pipeline for one key, and of one caller who waits for each, have taken effect in their order.
 /// @param prompt  nothing has held up bytes for longer than the network's ordinary delay
 void check_order(world& w, bool prompt);
-/// What a caller was told can be explained by one run of each of his commands for a slot, in the order in which he sent
+/// What a caller was told can be explained by one run of each of his commands for a key, in the order in which he sent
 /// them: those of a pipeline, and each that he sent once he knew of the one before.
 void check_explanation(world& w);
 /// Which commands have left an effect in the data that the cluster has in the end.

@@ -34,10 +34,8 @@ bool left_behind(const record& earlier, const record& later, duration far) {
 }
 
 bool share_a_key(const record& a, const record& b) {
-    const auto has = [](const record& r, std::size_t key) {
-        return r.key == key || std::find(r.more_keys.begin(), r.more_keys.end(), key) != r.more_keys.end();
-    };
-    return has(b, a.key) || std::any_of(a.more_keys.begin(), a.more_keys.end(), [&](auto key) { return has(b, key); });
+    return b.has_key(a.key) ||
+           std::any_of(a.more_keys.begin(), a.more_keys.end(), [&](auto key) { return b.has_key(key); });
 }
 
 // Values and tokens end in the number of who wrote them.
@@ -69,7 +67,8 @@ void check_explanation(world& w) {
         const record& r = w.commands.of(n);
         if (r.caller == nobody_waits || r.last_counted == 0 || r.several_slots) continue;
         if (!changes_its_key(r.what) && w.settings.client.reads != read_from::primary) continue;  // it has no order
-        all[{r.caller, w.keys.keys()[r.key].slot}].push_back(n);
+        // On a single server, commands whose first keys are of different slots may have another key in common.
+        all[{r.caller, w.settings.single ? std::uint16_t{0} : w.keys.keys()[r.key].slot}].push_back(n);
     }
     for (const auto& [whose, commands] : all) {
         for (std::size_t j = 1; j < commands.size(); ++j) {

@@ -172,7 +172,8 @@ void role(const world& w, const node& n, std::string& out) {
 }
 
 void information(const world& w, const node& n, std::string& out) {
-    std::string text = "# Server\r\nvalkey_version:8.0.1\r\nserver_mode:cluster\r\navailability_zone:" + n.zone() +
+    std::string text = std::string{"# Server\r\nvalkey_version:8.0.1\r\nserver_mode:"} +
+                       (w.settings.single ? "standalone" : "cluster") + "\r\navailability_zone:" + n.zone() +
                        "\r\n\r\n# Replication\r\n";
     if (n.is_primary()) {
         text += "role:master\r\n";
@@ -180,7 +181,8 @@ void information(const world& w, const node& n, std::string& out) {
         text += "role:slave\r\nmaster_host:" + preferred(w, n, n.primary).host +
                 "\r\nmaster_link_status:" + (n.linked ? "up" : "down") + "\r\n";
     }
-    text += std::string{"loading:"} + (n.loading() ? "1" : "0") + "\r\n\r\n# Cluster\r\ncluster_enabled:1\r\n";
+    text += std::string{"loading:"} + (n.loading() ? "1" : "0") +
+            "\r\n\r\n# Cluster\r\ncluster_enabled:" + (w.settings.single ? "0" : "1") + "\r\n";
     reply::bulk(out, text);
 }
 

@@ -222,9 +222,10 @@ driven_client::driven_client(world& w) : world_{w}, loop_{w.time, w.net} {
     // For its sake the client asks servers whether they may forget records, so that the run would be another one.
     const bool once = settings.repeat == repeat_policy::exactly_once || w.settings.once_percent != 0;
     if (w.log.on() || once) settings.watcher = std::make_shared<watcher>(w.log);
-    const detail::server_kind servers = clients::whole_cluster;
-    engine_ = std::make_shared<clients::engine>(loop_, detail::checked(std::move(settings), detail::layout::cluster),
-                                                servers, clients::drive::by_loop, w.random.number());
+    const detail::server_kind servers = w.settings.single ? clients::one_server : clients::whole_cluster;
+    const auto layout = w.settings.single ? detail::layout::one_server : detail::layout::cluster;
+    engine_ = std::make_shared<clients::engine>(loop_, detail::checked(std::move(settings), layout), servers,
+                                                clients::drive::by_loop, w.random.number());
     remains_ = engine_;
 }
 

@@ -8,8 +8,8 @@
 namespace valkeyxx::simulation {
 
 std::string_view to_string(operation what) noexcept {
-    static constexpr std::array<std::string_view, 8> names{"GET", "SET",  "APPEND", "INCR",
-                                                           "DEL", "MGET", "PING",   "DBSIZE"};
+    static constexpr std::array<std::string_view, 9> names{"GET",  "SET",  "APPEND", "INCR", "DEL",
+                                                           "MGET", "PING", "DBSIZE", "MSET"};
     return names[static_cast<std::size_t>(what)];
 }
 
@@ -18,9 +18,11 @@ std::string history::describe(command_number n) const {
     const auto ms = [](time_point t) {
         return std::to_string(std::chrono::duration<double, std::milli>(t - scheduler::start).count());
     };
-    std::string text = "#" + std::to_string(n) + " " + std::string{to_string(r.what)} + " key " +
-                       std::to_string(r.key) + " caller " + std::to_string(r.caller) + " batch " +
-                       std::to_string(r.batch) + ", submitted " + ms(r.submitted) + ", deadline " + ms(r.deadline);
+    std::string keys = std::to_string(r.key);
+    for (const std::size_t other : r.more_keys) keys += "," + std::to_string(other);
+    std::string text = "#" + std::to_string(n) + " " + std::string{to_string(r.what)} + " key " + keys + " caller " +
+                       std::to_string(r.caller) + " batch " + std::to_string(r.batch) + ", submitted " +
+                       ms(r.submitted) + ", deadline " + ms(r.deadline);
     if (r.completions != 0) text += ", done " + ms(r.done);
     if (r.failure) {
         static constexpr std::array<const char*, 3> ran{"no", "unknown", "yes"};

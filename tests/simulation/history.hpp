@@ -1,6 +1,7 @@
 // What became of each command: what its caller was told, and what the simulated servers did.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -16,10 +17,11 @@
 
 namespace valkeyxx::simulation {
 
-enum class operation : std::uint8_t { get, set, append, incr, del, mget, ping, dbsize };
+enum class operation : std::uint8_t { get, set, append, incr, del, mget, ping, dbsize, mset };
 std::string_view to_string(operation what) noexcept;
 constexpr bool changes_its_key(operation what) noexcept {
-    return what == operation::set || what == operation::append || what == operation::incr || what == operation::del;
+    return what == operation::set || what == operation::append || what == operation::incr || what == operation::del ||
+           what == operation::mset;
 }
 
 /// The first violated promise of a run; later ones follow from it.
@@ -60,12 +62,15 @@ struct arrival {
 struct record {
     operation what = operation::get;
     std::size_t key = 0;
-    std::vector<std::size_t> more_keys;  ///< of MGET and DEL, in any slots
+    std::vector<std::size_t> more_keys;  ///< of MGET, MSET and DEL, in any slots
+    [[nodiscard]] bool has_key(std::size_t k) const noexcept {
+        return key == k || std::find(more_keys.begin(), more_keys.end(), k) != more_keys.end();
+    }
     std::uint32_t caller = 0;
     std::uint32_t batch = 0;        ///< the pipeline or burst it is part of; 0: none
     std::uint32_t pipeline = 0;     ///< the first command of its pipeline, or of its stream of pipelines; 0: none
     std::uint32_t transaction = 0;  ///< the first of those between the same MULTI and EXEC; 0: it is in none
-    bool several_slots = false;     ///< more_keys are of other slots, too
+    bool several_slots = false;     ///< more_keys are of other slots, too, so that a cluster gets it in parts
     command_number behind = 0;  ///< an earlier one of the burst and the slot that waited when this one was submitted
     bool once = false;          ///< must not take effect twice
     bool exactly_once = false;  ///< and is sent again if its reply is lost

@@ -35,7 +35,7 @@ struct options {
 
 constexpr const char* usage =
     "usage: valkeyxx_simulation [--runs N] [--first-seed S] [--seed X [--verbose]] [--nodes N] [--profile FAULT]\n"
-    "                           [--failovers] [--keep-going] [--fingerprints] [--cost]\n";
+    "                           [--single] [--failovers] [--keep-going] [--fingerprints] [--cost]\n";
 
 [[noreturn]] void refuse(const std::string& what) {
     std::fprintf(stderr, "%s\n%s", what.c_str(), usage);
@@ -65,6 +65,8 @@ options parse(int argc, char** argv) {
             o.wanted.nodes = number();
         } else if (name == "--profile") {
             o.wanted.profile = text();
+        } else if (name == "--single") {
+            o.wanted.single = true;
         } else if (name == "--verbose") {
             o.verbose = true;
         } else if (name == "--keep-going") {
@@ -98,6 +100,7 @@ void note_seed(const options& o, std::uint64_t seed) {
     std::string line = "valkeyxx_simulation --seed " + std::to_string(seed);
     if (o.wanted.nodes != 0) line += " --nodes " + std::to_string(o.wanted.nodes);
     if (!o.wanted.profile.empty()) line += " --profile " + o.wanted.profile;
+    if (o.wanted.single) line += " --single";
     if (o.failovers) line += " --failovers";
     line += " --verbose\n";
     std::snprintf(replay, sizeof replay, "%s", line.c_str());

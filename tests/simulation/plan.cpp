@@ -104,12 +104,38 @@ void draw_client(plan& p, dice& random) {
     }
 }
 
+// Whether the fault can happen to a server that is alone.
+bool needs_no_cluster(fault kind) {
+    static constexpr std::array of_clusters{fault::crash_replica,   fault::split,      fault::stale,
+                                            fault::moved_nowhere,   fault::moved_loop, fault::migrate,
+                                            fault::manual_failover, fault::flicker};
+    return std::find(of_clusters.begin(), of_clusters.end(), kind) == of_clusters.end();
+}
+
+void make_single(plan& p, dice& random) {
+    p.single = true;
+    p.shards = 1;
+    p.replicas = 0;
+    // Few keys, so that commands often have one in common.
+    p.chunks = 2;
+    p.keys = random.between<std::size_t>(4, 12);
+    p.remapped = false;
+    config& c = p.client;
+    c.seeds = {{.host = "seed.sim", .port = 6379}};
+    c.address_remap = {};
+    c.remap_seeds = false;
+    c.reads = read_from::primary;
+}
+
 void draw_faults(plan& p, dice& random, const std::string& profile) {
     std::vector<fault> choice;
     for (std::size_t i = 0; i < fault_kinds; ++i) {
         const auto kind = static_cast<fault>(i);
+        if (p.single && !needs_no_cluster(kind)) continue;
         if (profile.empty() || profile == to_string(kind)) choice.push_back(kind);
     }
+    // A restart, with refused connections and then LOADING, is what a single server meets most.
+    if (p.single && profile.empty()) choice.insert(choice.end(), 6, fault::crash);
     p.calm = scheduler::start + 500ms;
     if (choice.empty()) return;
     const int count = random.between(profile.empty() ? 0 : 1, 5);
@@ -181,6 +207,7 @@ plan make_plan(std::uint64_t seed, const wishes& w) {
     draw_cluster(p, random);
     draw_wire(p, random);
     draw_client(p, random);
+    if ((random.percent(20) && w.nodes == 0) || w.single) make_single(p, random);
     draw_faults(p, random, w.profile);
     draw_load(p, random);
     draw_rights(p, random);

@@ -57,6 +57,8 @@ struct planned_fault {
 struct plan {
     std::uint64_t seed = 0;
 
+    bool single = false;     ///< one server without cluster mode, and a client for such a one
+    bool any_slots = false;  ///< a command for that server may have keys of several slots
     std::size_t shards = 3;
     std::size_t replicas = 1;  ///< of each
     std::size_t chunks = 8;
@@ -104,6 +106,7 @@ struct plan {
 
 struct wishes {
     std::size_t nodes = 0;  ///< 0: as the seed says
+    bool single = false;    ///< only single servers
     std::string profile;    ///< the name of a fault: only that one; empty: all
 };
 

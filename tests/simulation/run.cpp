@@ -32,7 +32,7 @@ class one_run {
         if (good() && !world_.settings.close_early) {
             settle();
             recover();
-            if (good()) compare_maps();
+            if (good() && !world_.settings.single) compare_maps();
         }
         close();
         note_effects(world_);

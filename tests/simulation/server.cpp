@@ -27,6 +27,7 @@ rejection to(const call& c, const char* word, std::uint16_t slot, int target) {
 
 // As the servers' getNodeByQuery; nullopt: it runs the command.
 std::optional<rejection> redirect(call& c, unsigned traits) {
+    if (c.w.settings.single) return std::nullopt;
     if (c.crosses_slots) return rejection{"CROSSSLOT Keys in request don't hash to the same slot"};
     const std::uint16_t slot = *c.slot;
     const chunk_index chunk = c.w.keys.chunk_of(slot);

@@ -45,7 +45,7 @@ void hello(call& c) {
     for (const char* text : {"server", "valkey", "version", "8.0.1"}) reply::bulk(c.out, text);
     reply::bulk(c.out, "proto");
     reply::integer(c.out, c.s.protocol);
-    for (const char* text : {"mode", "cluster"}) reply::bulk(c.out, text);
+    for (const char* text : {"mode", c.w.settings.single ? "standalone" : "cluster"}) reply::bulk(c.out, text);
     reply::bulk(c.out, "availability_zone");
     reply::bulk(c.out, c.n.zone());
 }
@@ -125,6 +125,13 @@ void set(call& c) {
     reply::simple(c.out, "OK #" + std::to_string(c.number));
 }
 
+void mset(call& c) {
+    executed(c, 0);
+    for (std::size_t i = 1; i + 1 < c.words.size(); i += 2)
+        c.n.write(c.w.keys.find(c.words[i]), std::string{c.words[i + 1]});
+    reply::simple(c.out, "OK #" + std::to_string(c.number));
+}
+
 void append(call& c) {
     numbered(c, append_to(c, c.word(2)));
 }
@@ -178,15 +185,20 @@ void information(call& c) {
     words::information(c.w, c.n, c.out);
 }
 void cluster_command(call& c) {
+    if (c.w.settings.single) {
+        reply::error(c.out, "ERR This instance has cluster support disabled");
+        return;
+    }
     c.w.told.told_slots();
     if (!words::cluster(c.w, c.n, c.s, c.word(1), c.out)) {
         reply::error(c.out, "ERR unknown subcommand '" + std::string{c.word(1)} + "'. Try CLUSTER HELP.");
     }
 }
 
-constexpr std::array<known_command, 23> known_commands{{
+constexpr std::array<known_command, 24> known_commands{{
     {"GET", get, first_key | reads},
     {"SET", set, first_key | writes | needs_memory},
+    {"MSET", mset, pairs | writes | needs_memory},
     {"INCR", incr, first_key | writes | needs_memory},
     {"APPEND", append, first_key | writes | needs_memory},
     {"MGET", mget, all_keys | reads},
@@ -245,14 +257,14 @@ const known_command* find_command(std::string_view name) {
 
 void add_keys(call& c, const std::vector<std::string_view>& words, unsigned traits) {
     std::size_t first = 1;
-    std::size_t end = (traits & all_keys) != 0 ? words.size() : (traits & first_key) != 0 ? 2 : 0;
+    std::size_t end = (traits & (all_keys | pairs)) != 0 ? words.size() : (traits & first_key) != 0 ? 2 : 0;
     if ((traits & numbered_keys) != 0) {
         first = 3;
         std::size_t count = 0;
         std::from_chars(words[2].data(), words[2].data() + words[2].size(), count);
         end = first + count;
     }
-    for (std::size_t i = first; i < end; ++i) {
+    for (std::size_t i = first; i < end; i += (traits & pairs) != 0 ? 2 : 1) {
         const std::uint16_t slot = key_slot(words[i]);
         c.crosses_slots = c.crosses_slots || (c.slot && *c.slot != slot);
         c.slot = c.slot.value_or(slot);

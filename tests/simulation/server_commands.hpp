@@ -53,6 +53,7 @@ enum trait : unsigned {
     while_busy = 128,     // "allow_busy"
     before_login = 256,   // "no_auth"
     numbered_keys = 512,  // the third word says how many follow it
+    pairs = 1024,         // keys and values follow the name in turn
     always = while_loading | while_stale,
 };
 

@@ -53,7 +53,7 @@ encoded_command workload::make_plain(std::uint32_t caller, std::size_t key_numbe
     } else {
         switch (k.holds) {
             case content::text:
-                r.what = luck < 90 ? operation::set : operation::del;
+                r.what = luck < 75 ? operation::set : luck < 90 ? operation::mset : operation::del;
                 break;
             case content::list_of_tokens:
                 r.what = operation::append;
@@ -66,11 +66,15 @@ encoded_command workload::make_plain(std::uint32_t caller, std::size_t key_numbe
     const bool repeats = world_.settings.client.repeat == repeat_policy::at_least_once;
     r.once = !repeats && (r.what == operation::append || r.what == operation::incr || r.what == operation::del);
     const operation what = r.what;
-    if ((what == operation::mget || what == operation::del) && caller != nobody_waits) {
-        for (std::size_t more = random.percent(70) ? 0 : random.below(5); more != 0; --more) {
-            std::size_t other = how == touch::together ? key_number : random.below(world_.keys.keys().size());
-            if (how == touch::together ||
-                random.percent(60)) {  // of the same slot, so that nothing has to be taken apart
+    const bool single = world_.settings.single;
+    // Each part of an MSET would have the command's number, so a cluster gets it for one slot.
+    const bool one_slot = how == touch::together || (single ? !world_.settings.any_slots : what == operation::mset);
+    const int one_key_percent = single || what == operation::mset ? 10 : 70;
+    if ((what == operation::mget || what == operation::del || what == operation::mset) && caller != nobody_waits) {
+        for (std::size_t more = random.percent(one_key_percent) ? 0 : random.below(5); more != 0; --more) {
+            std::size_t other = one_slot ? key_number : random.below(world_.keys.keys().size());
+            // Of the same slot, so that nothing has to be taken apart.
+            if (one_slot || (!single && random.percent(60))) {
                 for (std::size_t i = 0; i < world_.keys.keys().size(); ++i) {
                     if (i != key_number && world_.keys.keys()[i].slot == k.slot && random.percent(50)) other = i;
                 }
@@ -82,8 +86,9 @@ encoded_command workload::make_plain(std::uint32_t caller, std::size_t key_numbe
         }
     }
     const std::vector<std::size_t> more_keys = r.more_keys;
-    r.several_slots = std::any_of(more_keys.begin(), more_keys.end(),
-                                  [&](std::size_t other) { return world_.keys.keys()[other].slot != k.slot; });
+    r.several_slots = !single && std::any_of(more_keys.begin(), more_keys.end(), [&](std::size_t other) {
+        return world_.keys.keys()[other].slot != k.slot;
+    });
     const command_number n = world_.commands.add(std::move(r));
     const std::string mark = "#" + std::to_string(n);
     // Not by the words alone: the number is one word more than the server knows, and the table would be at a loss.
@@ -108,6 +113,11 @@ encoded_command workload::make_plain(std::uint32_t caller, std::size_t key_numbe
             // The value ends in the number; sometimes it is long.
             return command(command_id::set, keys::first, k.name,
                            std::string(random.percent(5) ? random.below(3000) : 0, 'x') + mark);
+        case operation::mset: {
+            std::vector<std::string_view> words{k.name, mark};
+            for (const std::size_t other : more_keys) words.insert(words.end(), {world_.keys.keys()[other].name, mark});
+            return encoded_command{command_id::mset, words, keys::every_other};
+        }
         case operation::append:
             // In a transaction, a script cannot be marked, nor what is with it.
             if (caller != nobody_waits && (how != touch::together || world_.settings.once_percent == 0) &&
