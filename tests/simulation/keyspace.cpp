@@ -41,7 +41,10 @@ keyspace::keyspace(dice& random, std::size_t chunks, std::size_t keys) {
     }
     keys_.reserve(std::max(keys, chunks_.size()));
     const auto some_content = [&] { return static_cast<content>(random.below(3)); };
-    for (const chunk& c : chunks_) add_key(random.between(c.first, c.last), some_content());
+    for (const chunk& c : chunks_) {
+        const auto slot = random.between(c.first, c.last);  // not an argument: compilers differ in their order
+        add_key(slot, some_content());
+    }
     while (keys_.size() < keys) {
         // Some share a slot with another one.
         const std::uint16_t slot =
