@@ -27,35 +27,39 @@
 namespace valkeyxx::sessions {
 
 enum class entry_kind : std::uint8_t {
-    request,    ///< the reply belongs to `owner`; nullptr: the owner has given up, discard the reply
-    asking,     ///< the reply to the ASKING before a request; ignored
-    handshake,  ///< the reply belongs to the handshake
-    part,       ///< one of several replies to the owner's request; the last one is its `request`
-    auth,       ///< the reply to a later AUTH of the connection, if there is one: see second_auth.hpp
-    hello,      ///< the reply to the HELLO after it
-    listener,   ///< the reply belongs to the listener for pushes, which decides whether more will follow
-    caching,    ///< the reply to the CLIENT CACHING before a request
-    cached,     ///< as `request`; the client's cache gets the reply, too
-    expiry,     ///< the reply to a PTTL after such a request, or to a probe; only for the cache
-    question,   ///< as `request`, but sent by the client itself: does not count against the limits
-    withdrawn,  ///< removed before it was sent: there is no reply
-    multi,      ///< the reply to MULTI, if nothing else of the owner's transaction has been sent yet
-    exec,       ///< as `request`, for the EXEC of such a transaction, or the DISCARD instead of it
-    sign,       ///< the reply to a PING that commands wait for
-    last_id,    ///< the reply to a question for the next `blocking` request: see routing::blocking_call
-    blocking,   ///< as `request`, but after a null reply the request may be sent again
-    large,      ///< as `request`, but its bytes may still be sent from the owner's memory
-    bare,       ///< as `request`, but `owner` has no state yet: complete() ends this
-    lone,       ///< the same, but `owner` is not a request yet: it stands for something that can become one
-    awaited,    ///< as `lone`, but a thread waits for the reply
+    request,     ///< the reply belongs to `owner`; nullptr: the owner has given up, discard the reply
+    asking,      ///< the reply to the ASKING before a request; ignored
+    handshake,   ///< the reply belongs to the handshake
+    part,        ///< one of several replies to the owner's request; the last one is its `request`
+    auth,        ///< the reply to a later AUTH of the connection, if there is one: see second_auth.hpp
+    hello,       ///< the reply to the HELLO after it
+    listener,    ///< the reply belongs to the listener for pushes, which decides whether more will follow
+    caching,     ///< the reply to the CLIENT CACHING before a request
+    cached,      ///< as `request`; the client's cache gets the reply, too
+    expiry,      ///< the reply to a PTTL after such a request, or to a probe; only for the cache
+    question,    ///< as `request`, but sent by the client itself: does not count against the limits
+    withdrawn,   ///< removed before it was sent: there is no reply
+    multi,       ///< the reply to MULTI, if nothing else of the owner's transaction has been sent yet
+    exec,        ///< as `request`, for the EXEC of such a transaction, or the DISCARD instead of it
+    sign,        ///< the reply to a PING that commands wait for
+    last_id,     ///< the reply to a question for the next `blocking` request: see routing::blocking_call
+    blocking,    ///< as `request`, but after a null reply the request may be sent again
+    large,       ///< as `request`, but its bytes may still be sent from the owner's memory
+    plain_part,  ///< as `request`, but `owner` is a part of a pipeline that has no state yet: track() ends this
+    plain,       ///< the same for a single command
 };
 
-static_assert(static_cast<unsigned>(entry_kind::awaited) < 32, "multiplexer::entry has five bits for the kind");
+static_assert(static_cast<unsigned>(entry_kind::plain) < 32, "multiplexer::entry has five bits for the kind");
 
 /// Whether the entry is a request of a user, even if the user has given up.
 constexpr bool takes_room(entry_kind kind) noexcept {
     return kind == entry_kind::request || kind == entry_kind::cached || kind == entry_kind::exec ||
            kind >= entry_kind::blocking;
+}
+
+/// Whether the owner of the entry has no state yet.
+constexpr bool is_plain(entry_kind kind) noexcept {
+    return kind >= entry_kind::plain_part;
 }
 
 template <class Request>
@@ -84,13 +88,6 @@ class multiplexer {
         queued_ += size;
         ring_[tail_ & mask_] = {owner, queued_, kind};
         return tail_++;
-    }
-
-    /// The same for a request of a user, if !is_full().
-    void add_in_room(Request* owner, std::size_t size, entry_kind kind) noexcept {
-        assert(!is_full() && takes_room(kind));
-        queued_ += size;
-        ring_[tail_++ & mask_] = {owner, queued_, kind};
     }
 
     /// Adds many requests of users faster than add(), as far as there is room without wrapping around.
@@ -186,13 +183,8 @@ class multiplexer {
     [[nodiscard]] std::span<const entry> first_entries() const noexcept {
         return {&at(head_), std::min(size(), static_cast<std::size_t>(mask_ + 1 - (head_ & mask_)))};
     }
-    /// The `lone` or `awaited` entry at `position` belongs to this request now.
-    void complete(std::uint64_t position, Request& owner) noexcept {
-        entry& e = ring_[position & mask_];
-        e = {&owner, e.end(), entry_kind::request};
-    }
-    /// The owner of the `bare` entry at `position` has its state now.
-    Request& complete(std::uint64_t position) noexcept {
+    /// The owner of the plain entry at `position` gets its state now.
+    Request& track(std::uint64_t position) noexcept {
         entry& e = ring_[position & mask_];
         e = {e.owner, e.end(), entry_kind::request};
         return *e.owner;
@@ -265,7 +257,7 @@ class multiplexer {
     /// Removes all gaps. Returns how many bytes are left to send.
     /// @param keep   keep(from, to, size) moves bytes towards the front; both offsets count from the first unsent byte
     /// @param moved  moved(owner, position) reports the new position of an entry; entries of one owner come in order.
-    ///               There must be no `lone` entries, whose owners have no position
+    ///               There must be no plain entries, whose owners have no position
     template <class Keep, class Moved>
     std::size_t close_gaps(Keep keep, Moved moved) {
         std::uint64_t closed = 0;

@@ -16,6 +16,7 @@ target_link_libraries(valkeyxx_client_simulated PUBLIC ${pure_modules} Boost::he
 valkeyxx_compiled_together(valkeyxx_client_simulated 100)
 valkeyxx_warnings(valkeyxx_client_simulated)
 target_compile_options(valkeyxx_client_simulated PRIVATE -O1)  # -O3 takes twice the time to compile
+target_compile_options(valkeyxx_client_simulated PUBLIC -UNDEBUG)  # the assertions are checked in every build
 valkeyxx_unoptimized_with_sanitizers(valkeyxx_client_simulated)
 
 file(GLOB simulation CONFIGURE_DEPENDS *.cpp io/*.cpp)

@@ -7,9 +7,9 @@
 
 #include "checks.hpp"
 #include "client/discovery/server_kinds.hpp"
+#include "client/engine/async_request.hpp"
 #include "client/engine/batch.hpp"
 #include "client/engine/engine.hpp"
-#include "client/engine/engine_lone.hpp"
 #include "client/engine/transaction.hpp"
 #include "config/checked.hpp"
 #include "watcher.hpp"
@@ -79,66 +79,56 @@ class driven_client::call {
     call_options how_;
 };
 
-class driven_client::command_call final : public call, public clients::request, public clients::completion {
+class driven_client::command_call final : public call, private detail::receiver {
   public:
     command_call(driven_client& of, command_number n, encoded_command c, call_options how)
-        : call{of, n, 1, std::move(how)}, request{*of.engine_, false}, command_{std::move(c)} {}
+        : call{of, n, 1, std::move(how)}, receiver{true}, command_{std::move(c)} {}
 
     void start(time_point usual) override {
         clients::engine& e = engine();
-        set_command(command_.bytes(), command_.facts());
-        set_deadline(usual);
-        lone_.set_deadline(usual);
-        if (how().cancellable || !clients::lone_command::suits(command_)) {
-            if (e.adopt(*this, command_.options())) e.submit(*this);
-        } else if (first() % 2 == 0 && e.staged().open()) {  // as if a callback had started it
-            e.staged().add(lone_);
+        if (how().cancellable || !clients::async_request::suits(command_, *this)) {
+            request_ = new (storage_.bytes) clients::async_request{e, *this};
+            request_->set_command(command_.bytes(), command_.facts());
+            request_->set_deadline(usual);
+            if (e.adopt(*request_, command_.options())) e.submit(*request_);
+            return;
+        }
+        request_ = &clients::async_request::make_plain(e, command_, *this, storage_);
+        request_->set_deadline(usual);
+        if (first() % 2 == 0 && e.staged().open()) {  // as if a callback had started it
+            e.staged().add(*request_);
             e.start_staged();
             e.staged().close();
         } else {
-            e.start_lone(lone_);
+            e.called(e.times().time_of_call(usual));
+            e.submit(*request_);
         }
     }
-    [[nodiscard]] bool waits_for_retry() const noexcept override { return where() == place::waiting; }
+    [[nodiscard]] bool waits_for_retry() const noexcept override {
+        return request_->where() == clients::request::place::waiting;
+    }
 
-    void on_reply(reply_view reply) noexcept override {
+  private:
+    void deliver(reply_view reply) noexcept override {
         has_result();
         replied(0, reply);
-        engine().defer(*this);
     }
-    void on_error(error why) noexcept override {
+    void fail(error why) noexcept override {
         has_result();
         count_failure();
         failed(0, why);
-        engine().defer(*this);
     }
-    void run() noexcept override { finish(); }
-
-  private:
-    void give_up() override { engine().give_up(*this, clients::giving_up::cancelled); }
-
-    // What the command is until it needs a request.
-    class beginning final : public clients::async_command {
-      public:
-        explicit beginning(command_call& of) noexcept : async_command{of.command_}, of_{of} {}
-
-        void run() noexcept override {
-            of_.has_result();
-            of_.replied(0, reply());
-            of_.finish();
-        }
-        clients::request& become_request(clients::connection& on, std::uint64_t position) noexcept override {
-            of_.engine().complete_lone(of_, number(), on, position);
-            return of_;
-        }
-        void submit_as_request() noexcept override { of_.engine().submit(of_); }
-
-      private:
-        command_call& of_;
-    };
+    void finish() override { call::finish(); }
+    bool complete(reply_view reply, detail::spare_text& /*spare*/) override {
+        deliver(reply);
+        finish();
+        return true;
+    }
+    void give_up() override { engine().give_up(*request_, clients::giving_up::cancelled); }
 
     encoded_command command_;
-    beginning lone_{*this};
+    clients::request* request_ = nullptr;  // in storage_
+    detail::call_storage storage_;
 };
 
 class driven_client::pipeline_call final : public call, public detail::batch::owner, public clients::completion {

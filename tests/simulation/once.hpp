@@ -1,5 +1,5 @@
-// The client's script that runs commands once (routing/once_script.hpp), at a simulated node. Its record is a key like
-// any other: it is replicated, moves with its slot, expires, and is lost with what a failover loses.
+// The client's script that runs commands once (routing/exactly_once/once_script.hpp), at a simulated node. Its record
+// is a key like any other: it is replicated, moves with its slot, expires, and is lost with what a failover loses.
 #pragma once
 
 #include <string_view>

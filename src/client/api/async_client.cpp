@@ -9,13 +9,11 @@
 #include "client/api/async_client_state.hpp"
 #include "client/api/cancellable.hpp"
 #include "client/api/lane_statistics.hpp"
-#include "client/api/lone_call.hpp"
 #include "client/api/pipeline_split.hpp"
 #include "client/api/split_call.hpp"
 #include "client/api/started_request.hpp"
 #include "client/api/submit_command.hpp"
 #include "client/engine/batch.hpp"
-#include "client/engine/engine_lone.hpp"
 #include "client/engine/result_writer.hpp"
 
 #include <valkeyxx/sentinel_link.hpp>
@@ -81,19 +79,22 @@ template <class... Ticket>
     clients::start(e, r, storage, submit, ticket...);
 }
 
-[[gnu::flatten, gnu::noinline]] void start_lone(clients::engine& e, clients::async_command& c) {
+[[gnu::flatten, gnu::noinline]] void submit_at_once(clients::engine& e, clients::request& r) {
     const clients::engine::visit visit{e};
-    e.start_lone(c);
+    e.called(e.times().time_of_call(r.deadline()));
+    e.submit(r);
 }
 
 // A command without a target, which cannot be cancelled. Nearly all commands take this path.
 [[gnu::always_inline]] inline void start_plain(clients::engine& e, const encoded_command& c, detail::receiver& r,
                                                detail::call_storage& storage) {
-    if (!clients::lone_command::suits(c) || !r.decodes_alone()) [[unlikely]]
+    if (!clients::async_request::suits(c, r)) [[unlikely]]
         return start(e, c, nullptr, false, r, storage);
-    clients::lone_call& call = clients::lone_call::make(e, c, r, storage);
-    if (!e.staged().open_here()) return start_lone(e, call);
-    e.staged().add(call);
+    const auto deadline = e.times().deadline();
+    clients::request& request = clients::async_request::make_plain(e, c, r, storage);
+    request.set_deadline(deadline);
+    if (!e.staged().open_here()) return submit_at_once(e, request);
+    e.staged().add(request);
 }
 
 // The lanes of a client for a Sentinel service share their connections to the sentinels.

@@ -38,8 +38,6 @@ void client::connect() {
 }
 
 void client::run(const encoded_command& c, const target* to, detail::receiver& r) {
-    if (state_ && to == nullptr && clients::lone_command::suits(c)) [[likely]]
-        return state_->run_lone(c, r);
     run(c, to, false, r);
 }
 

@@ -8,15 +8,13 @@
 #include <utility>
 
 #include "base/brief_error.hpp"
-#include "client/api/awaited_call.hpp"
 #include "client/api/known_nodes.hpp"
-#include "client/api/served_call.hpp"
 #include "client/api/submit_command.hpp"
 #include "client/api/transaction_receiver.hpp"
 #include "client/api/waiting_batch.hpp"
 #include "client/api/waiting_request.hpp"
 #include "client/discovery/server_kinds.hpp"
-#include "client/engine/engine_lone.hpp"
+#include "client/engine/engine.hpp"
 #include "client/engine/leader_follower.hpp"
 #include "config/checked.hpp"
 #include "io/context.hpp"
@@ -88,39 +86,7 @@ struct client::state {
             if (run_by_thread(request, own, submit)) return;
         }
         std::unique_lock lock{engine->mutex()};
-        run_locked(lock, arrive(lock), r, submit);
-    }
-
-    // The same for a command.
-    // @param to    nullptr: the command's keys decide
-    // @param each  the receiver wants the reply of each node
-    [[gnu::noinline]] void run(const encoded_command& c, const target* to, bool each, detail::receiver& r) {
-        run(r, c.options(), submission(c, to, each));
-    }
-    // The same for one that may not need a request: see lone_command::suits().
-    [[gnu::flatten]] void run_lone(const encoded_command& c, detail::receiver& r) {
-        if (waiters.takes_errands()) [[unlikely]]
-            return run_served(c, r);
-        std::unique_lock lock{engine->mutex()};
         const auto now = arrive(lock);
-        if (!exchange(lock, now, c, r)) [[unlikely]]
-            run_as_request(lock, now, c, r);
-    }
-    [[gnu::noinline]] void run_served(const encoded_command& c, detail::receiver& r) {
-        engine->router().prefetch(c.facts().slot);  // for the background thread, if it runs on this processor
-        clients::served_call call{*engine, waiters, c, r};
-        auto start = [&call](clients::engine& /*e*/, clients::waiting_request& /*request*/) { call.start(); };
-        if (!run_by_thread(call.waited_for(), c.options(), start)) [[unlikely]]
-            run(c, nullptr, false, r);
-    }
-    [[gnu::noinline]] void run_as_request(std::unique_lock<std::mutex>& lock, io::time_point now,
-                                          const encoded_command& c, detail::receiver& r) {
-        run_locked(lock, now, r, submission(c, nullptr, false));
-    }
-
-    template <class Submit>
-    [[gnu::always_inline]] void run_locked(std::unique_lock<std::mutex>& lock, io::time_point now, detail::receiver& r,
-                                           Submit submit) {
         clients::waiting_request request{*engine, waiters, r};
         request.set_deadline(now + engine->settings().command_timeout);
         begin(request, submit);
@@ -128,42 +94,22 @@ struct client::state {
         wait(lock, request);
     }
 
-    // @param patient  see wait_and_leave()
-    [[gnu::noinline]] void wait(std::unique_lock<std::mutex>& lock, clients::waiting_request& request,
-                                bool patient = true) {
-        while (!waiters.wait_and_leave(lock, request, request.deadline(), std::exchange(patient, true))) {
+    // The same for a command.
+    // @param to    nullptr: the command's keys decide
+    // @param each  the receiver wants the reply of each node
+    [[gnu::noinline]] void run(const encoded_command& c, const target* to, bool each, detail::receiver& r) {
+        engine->router().prefetch(c.facts().slot);
+        run(r, c.options(), submission(c, to, each));
+    }
+
+    [[gnu::always_inline]] void wait(std::unique_lock<std::mutex>& lock, clients::waiting_request& request) {
+        while (!waiters.wait_and_leave(lock, request, request.deadline())) {
             // A request that has waited for room gets more time if its command blocks.
             if (io::clock::now() < request.deadline() && !engine->inherited()) continue;
             engine->expire(request);
             engine->flush_soon();  // others may wait for its room
             return;
         }
-    }
-
-    // The usual case: this thread is alone, sends the command on an idle connection and reads the reply. False: nothing
-    // was sent.
-    [[nodiscard, gnu::always_inline]] bool exchange(std::unique_lock<std::mutex>& lock, io::time_point now,
-                                                    const encoded_command& c, detail::receiver& r) {
-        if (!waiters.caller_is_alone()) return false;
-        clients::awaited_call call{*engine, waiters, c, r};
-        call.set_deadline(now + engine->settings().command_timeout);
-        clients::connection* const on = engine->start_awaited(call);
-        if (on == nullptr) return false;
-        bool patient = true;
-        if (on->has_sent_all()) [[likely]] {
-            patient = on->read_awaited(lock);
-            if (!engine->at_rest()) [[unlikely]]
-                engine->flush_soon();
-        }
-        if (call.done() || (call.as_request() && call.as_request()->done())) [[likely]] {
-            waiters.left();
-            return true;
-        }
-        // If the connection had ended, the command would be a request.
-        if (!call.as_request()) on->complete_bare();
-        engine->flush_soon();
-        wait(lock, *call.as_request(), patient);
-        return true;
     }
 
     // `submit` may need memory before it passes the request to the engine.

@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "client/connection/lone_command.hpp"
+#include "client/connection/plain_io.hpp"
 #include "client/connection/request.hpp"
 #include "client/engine/leader_follower.hpp"
 #include "client/engine/session_binding.hpp"
@@ -13,30 +13,30 @@
 
 namespace valkeyxx::clients {
 
-/// Passes the reply of the node `by` to the receiver of a command that has no request. If it cannot be decoded, the
-/// error says which command and node that was. Requires the engine's lock.
-[[gnu::always_inline]] inline void deliver_lone(const engine& e, const lone_command& c, detail::receiver& to,
-                                                reply_view reply, routing::node_id by) noexcept {
-    to.deliver(reply);
-    if (const error* const why = to.misread()) [[unlikely]]
-        to.fail(e.with_circumstances(c, by, *why));
-}
-
 class waiting_request final : public request, public waiter {
   public:
     /// @param served  for leader_follower::leave_to_thread()
     waiting_request(engine& e, leader_follower& b, detail::receiver& r, bool served = false)
-        : request{e, !served}, leader_follower_{b}, receiver_{r} {}
+        : request{e, !served}, leader_follower_{b}, receiver_{r} {
+        allow_plain();
+    }
 
     void on_reply(reply_view reply) noexcept override {
         if (session() != nullptr) session()->replied(*this, reply);
         receiver_.deliver(reply);
         delivered();
     }
-    /// In place of on_reply(), if the command was sent without this request.
-    void on_reply_to(const lone_command& c, reply_view reply, routing::node_id by) noexcept {
-        deliver_lone(owner(), c, receiver_, reply, by);
-        leader_follower_.finish(*this);
+    taken take_replies(const unread_replies& offered) noexcept override {
+        resp::node reply;
+        const std::size_t size = offered.decoder.parse_value(offered.bytes, reply);
+        if (size == 0) return {};
+        if (const engine& e = owner(); e.report().wants_commands()) [[unlikely]]
+            e.report().answered(facts(), 1, offered.from, io::clock::now() - e.time_of_call(*this));
+        const taken one{.replies = 1, .bytes = size, .request_bytes = bytes().size()};
+        route.attempt.was_sent_to(offered.from);
+        receiver_.deliver({offered.bytes.data(), &reply});
+        delivered();
+        return one;
     }
     void on_text(std::string text) noexcept override {
         if (session() != nullptr) session()->replied(*this, detail::text_reply{text});

@@ -6,6 +6,10 @@
 
 #include <boost/intrusive/slist.hpp>
 
+#include "base/bytes.hpp"
+
+#include <valkeyxx/detail/spare_text.hpp>
+
 namespace valkeyxx::clients {
 
 class completion
@@ -20,6 +24,13 @@ class completion
 
 using completion_queue = boost::intrusive::slist<completion, boost::intrusive::constant_time_size<false>,
                                                  boost::intrusive::cache_last<true>>;
+
+/// The replies to those plain requests whose completions one thread runs in one round.
+struct stored_replies {
+    base::bytes text;
+    detail::spare_text spare;
+    bool spare_in_use = false;  ///< a completion is running the others, by closing the client
+};
 
 /// If many commands are in flight, they are not in the fastest cache any more when they end. Begins to load two cache
 /// lines of one. Any address is harmless.

@@ -41,6 +41,18 @@ connection::connection(connection_context& context, flush_queue& dirty, routing:
 
 connection::~connection() = default;
 
+auto connection::progress_now() const noexcept -> progress {
+    const auto& line = limit_.waiting();
+    return {.node = node_,
+            .generation = generation_,
+            .oldest = mux_.front(),
+            .next = mux_.next(),
+            .in_flight = in_flight(),
+            .has_queued = !queued_.empty(),  // the last one is never null
+            .is_down = !ready() && backlog() == 0,
+            .first_without_room = line.empty() ? std::nullopt : std::optional{line.front().number()}};
+}
+
 void connection::enqueue(request& r, bool asking) {
     queued_.push_back(&r);
     r.wire.position = queued_.size() - 1;
@@ -135,16 +147,16 @@ void connection::write_queued() noexcept {
             write_or_hold(*r);
         } catch (const std::bad_alloc&) {
             not_taken(*r);
-            context_.no_memory(*r, executed::no);
+            context_.request_listener().no_memory(*r, executed::no);
         }
     }
-    if (exclusive_ && unused()) context_.exclusive_idle(*this);
+    if (exclusive_ && unused()) context_.node_listener().exclusive_idle(*this);
 }
 
 void connection::write_or_hold(request& r) {
     if (parked_ != 0) {  // by an earlier transaction
         enqueue(r, r.route.asking);
-    } else if (r.room.counted && !r.route.asking && is_common() && context_.held_back(r)) {
+    } else if (r.room.counted && !r.route.asking && is_common() && context_.request_listener().held_back(r)) {
         limit_.leave(r.bytes().size());
     } else {
         write(r, r.route.asking);
@@ -227,7 +239,7 @@ void connection::fail(const error& why, ended_by whom) noexcept {
         return;
     }
     const auto self = shared_from_this();
-    complete_bare();
+    track_plain();
     const auto now = io::clock::now();
     if (state_ != state::idle && state_ != state::turned_away) {
         if (whom != ended_by::user) report_connect_result(why, now);
@@ -263,12 +275,13 @@ void connection::fail(const error& why, ended_by whom) noexcept {
     }
     for (request* const r : take_queued()) all.add({r, false});
     shut_down();
-    if (exclusive_) context_.exclusive_lost(*this);
+    if (exclusive_) context_.node_listener().exclusive_lost(*this);
     const bool is_news = whom != ended_by::user && why != errc::client_closed;
-    if (!context_.closed() && !listener_only_ && is_news) context_.disconnected(*this, why);
+    if (!context_.closed() && !listener_only_ && is_news) context_.node_listener().disconnected(*this, why);
     if (listener_ != nullptr) listener_->on_lost(why);
     all.tell(context_, how);
-    if (dialled_in_vain || (exclusive_ && context_.has_stranded_requests(node_))) context_.connect_over(node_);
+    if (dialled_in_vain || (exclusive_ && context_.node_listener().has_stranded_requests(node_)))
+        context_.node_listener().connect_over(node_);
 }
 
 connection::casualties::casualties(std::size_t most) noexcept {
@@ -292,13 +305,13 @@ void connection::casualties::tell(connection_context& context, const connection_
     // on. They must find those before them waiting, too.
     std::stable_partition(listed_.begin(), listed_.end(), [](const casualty& c) { return c.who->room.counted; });
     for (const casualty& c : listed_) c.who->move_to(request::place::nowhere);
-    if (!listed_.empty()) context.lost(listed_, how);
+    if (!listed_.empty()) context.request_listener().lost(listed_, how);
     for (auto* const line : {&sent_, &unsent_}) {
         while (!line->empty()) {
             request& r = line->front();
             line->pop_front();
             r.move_to(request::place::nowhere);
-            context.no_memory(r, line == &sent_ ? executed::unknown : executed::no);
+            context.request_listener().no_memory(r, line == &sent_ ? executed::unknown : executed::no);
         }
     }
 }
@@ -347,7 +360,7 @@ void connection::close() noexcept {
     while (!mux_.empty()) mux_.match();
     const bool dialled_in_vain = connecting();
     shut_down();
-    if (dialled_in_vain) context_.connect_over(node_);
+    if (dialled_in_vain) context_.node_listener().connect_over(node_);
 }
 
 }  // namespace valkeyxx::clients

@@ -1,7 +1,7 @@
 // The connection to one node, shared by all commands for it. It connects when first needed and reconnects after it was
 // lost.
 //
-// Everything here requires the engine's lock. Only read_alone() and read_awaited() release it, while they block.
+// Everything here requires the engine's lock. Only read_alone() releases it, while it blocks.
 #pragma once
 
 #include <algorithm>
@@ -18,10 +18,10 @@
 #include <boost/intrusive/slist.hpp>
 
 #include "base/bytes.hpp"
-#include "client/connection/bare_requests.hpp"
 #include "client/connection/connection_context.hpp"
-#include "client/connection/lone_command.hpp"
+#include "client/connection/plain_io.hpp"
 #include "client/connection/push_listener.hpp"
+#include "client/connection/reply_source.hpp"
 #include "client/connection/request.hpp"
 #include "client/connection/retired.hpp"
 #include "client/connection/shard_limit.hpp"
@@ -55,6 +55,7 @@ using flush_queue =
 class connection final : public std::enable_shared_from_this<connection>,
                          public retirable<std::shared_ptr<connection>>,
                          public flush_hook,
+                         public reply_source,
                          private timed {
   public:
     /// @param dirty      the connection adds itself to this queue when it has something for flush()
@@ -102,8 +103,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     /// Takes over the request. The next flush() sends it. If this throws std::bad_alloc, request::place says where the
     /// request is.
     void submit(request& r, bool asking) {
-        // If the connection already has something to write, it need not be checked.
-        if (!marked_ && has_rested() && !exclusive_) [[unlikely]]
+        if (may_have_ended() && !exclusive_) [[unlikely]]
             look_for_end();
         r.wire.on = this;
         limit_.enter(r.bytes().size());
@@ -118,46 +118,29 @@ class connection final : public std::enable_shared_from_this<connection>,
             throw;
         }
     }
-    /// Whether this many requests that need nothing but their replies may be added to a sink, until other code of
-    /// the connection runs. They have `bytes` bytes together.
-    [[nodiscard]] bool begin_bare(std::size_t commands, std::size_t bytes);
-    /// The same without any effect. False also unless the connection has something to write already.
-    [[nodiscard]] bool takes_more_bare(std::size_t commands, std::size_t bytes) const noexcept {
-        return marked_ && is_open_to(commands, bytes);
+    /// Whether this many plain requests, of `bytes` bytes together, may be added to a sink.
+    [[nodiscard]] bool is_open_to(std::size_t commands, std::size_t bytes) const noexcept {
+        return state_ == state::ready && parked_ == 0 && limit_.open_to(backlog() + commands - 1, bytes);
     }
     /// Nothing else may use the connection until close_sink().
-    [[nodiscard]] bare_sink open_sink(sessions::entry_kind kind) noexcept {
+    [[nodiscard]] plain_sink open_sink(sessions::entry_kind kind) noexcept {
+        mark();
         return {mux_.begin_fill(kind), out_.free().first(std::min(out_.room(), longest_copied))};
     }
     /// Returns what was added.
-    sessions::multiplexer<request>::amount close_sink(const bare_sink& sink) noexcept {
-        const auto added = mux_.end_fill(sink.entries_);
+    sessions::multiplexer<request>::amount close_sink(const plain_sink& sink) noexcept {
+        const auto added = mux_.end_fill(sink.entries());
         out_.commit(added.bytes);
         limit_.enter(added.bytes);
         return added;
     }
-    /// Sets the state of all such requests that have no reply yet. Lone commands become requests, too.
-    void complete_bare() noexcept;
-    /// Adds a command that needs nothing but its reply. False: it needs a request.
-    /// @param kind  `lone` for an async_command, `awaited` for an awaited_command
-    [[nodiscard, gnu::always_inline]] bool add_lone(lone_command& c, std::string_view bytes,
-                                                    sessions::entry_kind kind) noexcept {
-        if (!marked_ && has_rested() && !try_look_for_end()) [[unlikely]]
-            return false;
-        if (!is_open_to(1, bytes.size()) || mux_.is_full() || !copy_out(bytes)) [[unlikely]]
-            return false;
-        mux_.add_in_room(c.as_owner(), bytes.size(), kind);
-        limit_.enter(bytes.size());
-        mark();
-        return true;
-    }
-    /// The same for a command whose thread is the only one that uses the client. It is sent at once, and the thread
-    /// must read the reply. False also if the connection is not idle. Requires connection_awaited.hpp.
-    [[nodiscard]] inline bool send_awaited(awaited_command& c, std::string_view bytes) noexcept;
-    /// Directly after send_awaited(), the same as can_read_alone().
-    [[nodiscard]] bool has_sent_all() const noexcept { return out_.empty(); }
-    /// Turns lone commands into requests if a deadline has passed. Returns the next deadline; max(): there is none.
-    io::time_point complete_due(io::time_point now) noexcept;
+    /// Has all plain requests tracked.
+    void track_plain() noexcept;
+    /// The same if the deadline of a single command has passed. Returns the next such deadline; max(): there is none.
+    io::time_point track_overdue(io::time_point now) noexcept;
+    /// Whether look_for_end() must be called before a command is written. If the connection already has something to
+    /// write, it need not be checked.
+    [[nodiscard]] bool may_have_ended() noexcept { return !marked_ && has_rested(); }
     /// Whether nothing was submitted for a while; from now on, this is false. A thread that is busy with other
     /// connections does not notice the end of this one. look_for_end() finds it before a command is lost.
     [[nodiscard]] bool has_rested() noexcept {
@@ -226,8 +209,6 @@ class connection final : public std::enable_shared_from_this<connection>,
     /// Blocks without the lock until data arrives or a short time has passed, then processes the data. False if none
     /// arrived.
     bool read_alone(std::unique_lock<std::mutex>& lock);
-    /// The same directly after send_awaited(), if has_sent_all(). Requires connection_awaited.hpp.
-    inline bool read_awaited(std::unique_lock<std::mutex>& lock);
 
     /// user: closed by disconnect(), which does not mean that the node has failed.
     enum class ended_by : std::uint8_t { client, server, user };
@@ -247,6 +228,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] std::int64_t client_id() const noexcept { return client_id_; }
     /// The position of the oldest command without a reply.
     [[nodiscard]] std::uint64_t oldest() const noexcept { return mux_.front(); }
+    [[nodiscard]] progress progress_now() const noexcept override;
     /// The position that the next command will get.
     [[nodiscard]] std::uint64_t next() const noexcept { return mux_.front() + mux_.size(); }
     /// Whether the connection receives the announcements of its sentinel.
@@ -474,25 +456,12 @@ class connection final : public std::enable_shared_from_this<connection>,
         limit_.leave(whose->bytes().size());
         context_.replied(*whose, reply);
     }
-    [[nodiscard]] bool is_open_to(std::size_t commands, std::size_t bytes) const noexcept {
-        return state_ == state::ready && parked_ == 0 && limit_.open_to(backlog() + commands - 1, bytes);
-    }
-    // False: there was no memory for look_for_end().
-    bool try_look_for_end() noexcept;
-    bool take_stateless() noexcept;
-    bool take_bare() noexcept;
-    bool take_lone() noexcept;
-    bool take_awaited() noexcept;
-    inline void answer_awaited(reply_view reply) noexcept;
-    void send_rest(std::string_view bytes, std::error_code failure) noexcept;
-    void answer_bare(request& r, std::uint64_t position, reply_view reply);
-    void complete_lone(std::uint64_t position) noexcept;
-    void end_bare(bare_requests& together, const bare_requests::stored& done) noexcept;
+    bool take_plain() noexcept;
     void tell_life();
     bool taken_by_listener(reply_view reply);
     std::span<char> space() noexcept;
     bool received(std::size_t bytes) noexcept;
-    inline io::transfer block_for(std::span<char> free, std::unique_lock<std::mutex>& lock) noexcept;
+    io::transfer block_for(std::span<char> free, std::unique_lock<std::mutex>& lock) noexcept;
     bool end_reading_alone(const io::transfer& got);
     bool begin_text();
     bool text_arrived(std::size_t bytes) noexcept;

@@ -55,7 +55,7 @@ void connection::blocking_reply(request* whose, reply_view reply) {
         return;
     }
     limit_.leave(whose->bytes().size());
-    context_.blocked_in_vain(*whose, reply);
+    context_.request_listener().blocked_in_vain(*whose, reply);
 }
 
 // The time to give up counts from the first check that finds the reply overdue, since the event loop may not have run
@@ -67,7 +67,7 @@ void connection::check_blocking(io::time_point now) {
     const auto self = shared_from_this();
     if (now < reply_due_) {  // there is no limit, but the node may have been replaced
         context_.timers().add(*this, now + settings.blocking_check_interval);
-        context_.may_be_replaced(*this);
+        context_.node_listener().may_be_replaced(*this);
         return;
     }
     const auto generation = generation_;
@@ -84,7 +84,7 @@ void connection::check_blocking(io::time_point now) {
         return;
     }
     context_.timers().add(*this, std::min(now + between_checks, limit));
-    context_.may_be_replaced(*this);
+    context_.node_listener().may_be_replaced(*this);
 }
 
 }  // namespace valkeyxx::clients

@@ -54,7 +54,7 @@ void connection::write_cached(request& r, bool asking) {
     const auto now = io::clock::now();
     if (!tracks()) {
         cache.note_untracked();
-    } else if (!asking && context_.may_keep(node_, r.facts().slot)) {
+    } else if (!asking && context_.node_listener().may_keep(node_, r.facts().slot)) {
         const auto words = routing::words_of(r.bytes());
         std::vector<std::uint32_t> positions;
         if (find_keys(*r.facts().info, words, positions) == key_search::found) {
@@ -131,7 +131,7 @@ void connection::expiry_reply(reply_view reply) {
     if (--read.replies_due != 0) return;
     const kept_read over = read;
     kept_reads_->pop_front();
-    context_.probed(*this, over.slot, over.asked, reply);
+    context_.node_listener().probed(*this, over.slot, over.asked, reply);
 }
 
 void connection::look() {

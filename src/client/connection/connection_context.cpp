@@ -63,8 +63,8 @@ connection_context::connection_context(io::context& loop, config settings, detai
     if (config_.cache.enabled) cache_ = std::make_unique<reply_cache>(config_, servers_);
 }
 
-lone_replies* connection_context::more_room_for_replies(std::size_t bytes) noexcept try {
-    if (!replies_) replies_ = std::make_unique<lone_replies>();
+stored_replies* connection_context::more_room_for_replies(std::size_t bytes) noexcept try {
+    if (!replies_) replies_ = std::make_unique<stored_replies>();
     if (replies_->text.size() + bytes > most_replies) return nullptr;
     static_cast<void>(replies_->text.prepare(bytes));
     return replies_.get();
@@ -72,7 +72,7 @@ lone_replies* connection_context::more_room_for_replies(std::size_t bytes) noexc
     return nullptr;
 }
 
-void connection_context::reuse_replies(std::unique_ptr<lone_replies> done) noexcept {
+void connection_context::reuse_replies(std::unique_ptr<stored_replies> done) noexcept {
     done->spare_in_use = false;
     done->text.clear();
     done->text.trim(kept_replies);

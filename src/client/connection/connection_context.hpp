@@ -16,7 +16,7 @@
 #include "client/connection/authenticator.hpp"
 #include "client/connection/careful.hpp"
 #include "client/connection/completion.hpp"
-#include "client/connection/lone_command.hpp"
+#include "client/connection/connection_events.hpp"
 #include "client/connection/reply_cache.hpp"
 #include "client/connection/reporter.hpp"
 #include "client/connection/request.hpp"
@@ -31,7 +31,6 @@
 #include "session/address_memory.hpp"
 #include "session/connect_command.hpp"
 #include "session/greeting_memory.hpp"
-#include "session/multiplexer.hpp"
 
 #include <valkeyxx/config.hpp>
 #include <valkeyxx/detail/layout.hpp>
@@ -40,24 +39,6 @@
 namespace valkeyxx::clients {
 
 class connection;
-
-/// A request that was on a connection when the connection ended.
-struct casualty {
-    request* who;
-    bool sent;           ///< the server may have received it
-    bool begun = false;  ///< the server may have received a part of it
-};
-
-/// How a connection has ended.
-struct connection_end {
-    const error& why;
-    routing::node_id node;
-    std::int64_t client_id;  ///< the ID that the server gave it; 0: unknown
-    io::time_point since;    ///< when the connection became ready
-    bool by_server;          ///< closed by the server, which will not read anything more
-    bool served = false;     ///< the server has answered a command, or a PING
-    bool by_user = false;    ///< closed by disconnect()
-};
 
 enum class drive : std::uint8_t {
     by_loop,     ///< a thread runs the event loop all the time
@@ -189,33 +170,27 @@ class connection_context : public std::enable_shared_from_this<connection_contex
 
     /// Runs `c` after the lock was released.
     void defer(completion& c) noexcept { completions_.push_back(c); }
-    /// Where to store the replies to lone commands, until their completions have run. nullptr: there is no memory for
+    /// Where to store the replies to plain requests, until their completions have run. nullptr: there is no memory for
     /// so many bytes.
-    [[nodiscard]] lone_replies* room_for_replies(std::size_t bytes) noexcept {
+    [[nodiscard]] stored_replies* room_for_replies(std::size_t bytes) noexcept {
         if (replies_ && replies_->text.room() >= bytes) [[likely]]
             return replies_.get();
         return more_room_for_replies(bytes);
     }
 
-    // --- what connections ask the engine ---
+    // --- the engine ---
 
+    [[nodiscard]] virtual request_events& request_listener() noexcept = 0;
+    [[nodiscard]] virtual node_events& node_listener() noexcept = 0;
     /// Whether the node is a sentinel. Sentinels have their own users and passwords.
     [[nodiscard]] virtual bool is_sentinel(routing::node_id node) const noexcept = 0;
-    /// Whether the topology needs the connection.
-    [[nodiscard]] virtual bool needed(const connection& c) const noexcept = 0;
-    /// Whether there is a connection to the node that is ready and not suspected.
-    [[nodiscard]] virtual bool answers(routing::node_id node) const noexcept = 0;
-    /// Whether another node can get the request if its connection ends before the reply.
-    [[nodiscard]] virtual bool may_go_elsewhere(const request& r) const noexcept = 0;
-    /// Whether replies of the node for the slot, on its shared connection, may be cached.
-    [[nodiscard]] virtual bool may_keep(routing::node_id node, std::uint16_t slot) const noexcept = 0;
 
     // --- events of requests ---
 
     // Not virtual, since every command takes this path.
     void replied(request& r, reply_view reply) {
         if (reply.is_error()) [[unlikely]] {
-            rejected(r, reply.text());
+            request_listener().rejected(r, reply.text());
         } else {
             finished(r, nullptr);
             r.on_reply(reply);
@@ -226,59 +201,13 @@ class connection_context : public std::enable_shared_from_this<connection_contex
         finished(r, nullptr);
         r.on_text(std::move(text));
     }
-    /// Tells the observer that the next `count` replies are there, which belong to lone commands.
-    virtual void tell_lone(const sessions::multiplexer<request>& due, std::size_t count,
-                           routing::node_id by) noexcept = 0;
-    /// Replies to requests that need nothing else have arrived: see bare_requests.hpp.
+    /// Plain requests have got their replies.
     /// @param bytes  size of the requests
     void answered(std::size_t requests, std::size_t bytes) noexcept { admission_.leave(requests, bytes); }
-    virtual void rejected(request& r, std::string_view text) noexcept = 0;
-    /// A command that blocks has got a null reply.
-    virtual void blocked_in_vain(request& r, reply_view reply) noexcept = 0;
-    /// Called before a request is written that has waited for its connection. True: an earlier request for its slot was
-    /// refused meanwhile and will be sent again. This one now waits behind it, and has left the connection.
-    [[nodiscard]] virtual bool held_back(request& r) = 0;
-    /// The request was not sent, since there is no connection.
-    virtual void unsent(request& r, const error& why) noexcept = 0;
-    /// The connection has ended before the replies arrived. The requests are in the order in which they were sent.
-    virtual void lost(std::span<const casualty> all, const connection_end& how) noexcept = 0;
-    /// The reply to the request has arrived, but cannot be read.
-    virtual void unreadable(request& r, const error& why) noexcept = 0;
-    /// There is no memory for the next step of the request, so it fails. request::place says where it is.
-    /// @param ran  whether its earlier attempts may have run
-    virtual void no_memory(request& r, executed ran) noexcept = 0;
     /// The number of bytes has changed that belong to commands that were given up, but still wait to be sent.
     void abandoned_bytes_changed(std::size_t before, std::size_t now) noexcept {
         admission_.abandoned_bytes_changed(before, now);
     }
-
-    // --- events of connections ---
-
-    /// A connection is being made for a command, although the last attempt has failed.
-    virtual void connects_again(const connection& c) = 0;
-    /// The connection was lost, or could not be made.
-    virtual void disconnected(const connection& c, const error& why) noexcept = 0;
-    /// A shared connection that was ready is being closed, for any reason.
-    virtual void shared_ended(const connection& c) noexcept = 0;
-    /// A command has blocked for long, and nothing shows that its node still works.
-    virtual void may_be_replaced(const connection& c) = 0;
-    /// The node leaves commands unanswered: for the first time, still, or not any more.
-    virtual void suspected(const connection& c) = 0;
-    virtual void still_silent(connection& c, io::time_point now) = 0;
-    virtual void recovered(const connection& c) = 0;
-    /// The connection is ready, and the server has reported that it is a replica.
-    virtual void at_replica(const connection& c) noexcept = 0;
-    /// The server has sent a push message.
-    virtual void pushed(const connection& c, reply_view push) = 0;
-    /// The server has answered a probe, or the last question about a cached read.
-    virtual void probed(const connection& c, std::uint16_t slot, io::time_point asked, reply_view reply) = 0;
-    /// An exclusive connection has no more work, or was lost.
-    virtual void exclusive_idle(connection& c) noexcept = 0;
-    virtual void exclusive_lost(connection& c) noexcept = 0;
-    /// An attempt to connect to the node has ended, successfully or not.
-    virtual void connect_over(routing::node_id node) noexcept = 0;
-    /// Whether requests wait for an exclusive connection to the node, and there is none whose end would notify them.
-    [[nodiscard]] virtual bool has_stranded_requests(routing::node_id node) const noexcept = 0;
 
   protected:
     /// @param seed  for all random choices; 0: a different one each time
@@ -286,7 +215,7 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     ~connection_context() = default;
 
     // Their completions have run.
-    void reuse_replies(std::unique_ptr<lone_replies> done) noexcept;
+    void reuse_replies(std::unique_ptr<stored_replies> done) noexcept;
 
     /// The first call after a long_rest is about to start its commands.
     virtual void resumed(io::time_point now) noexcept = 0;
@@ -306,7 +235,7 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     }
 
     completion_queue completions_;
-    std::unique_ptr<lone_replies> replies_;  // to lone commands among them
+    std::unique_ptr<stored_replies> replies_;  // to plain requests among them
     std::mutex mutex_;
     io::context& loop_;
     exception_count thrown_ =
@@ -334,7 +263,7 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     bool inherited_ = false;
 
   private:
-    [[nodiscard]] lone_replies* more_room_for_replies(std::size_t bytes) noexcept;
+    [[nodiscard]] stored_replies* more_room_for_replies(std::size_t bytes) noexcept;
 };
 
 }  // namespace valkeyxx::clients

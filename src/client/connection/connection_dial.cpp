@@ -54,7 +54,7 @@ void connection::dial(bool at_once) noexcept try {
     proxy_.reset();
     connect_.begin(now, {.whole = context_.connect_timeout_of(node_), .suspicious = context_.settings().suspect_after});
     watch_dial();
-    if (again) context_.connects_again(*this);
+    if (again) context_.node_listener().connects_again(*this);
 
     const endpoint& first = through_proxy() ? context_.settings().proxy.address : at_;
     if (const auto address = io::stream::address_of(first)) {
@@ -129,12 +129,12 @@ void connection::connected_to_node() {
 }
 
 void connection::agree_on_tls() {
-    const auto progress = stream_->shake_hands();
+    const auto outcome = stream_->shake_hands();
     const auto again = [self = shared_from_this(), generation = generation_](boost::system::error_code) {
         const connection_context::turn turn{self->context_};
         if (self->goes_on(generation)) self->or_fail([&] { self->agree_on_tls(); });
     };
-    switch (progress.step) {
+    switch (outcome.step) {
         case io::tls_progress::next::done:
             greet();
             break;
@@ -145,7 +145,7 @@ void connection::agree_on_tls() {
             stream_->wait_writable(again);
             break;
         case io::tls_progress::next::failed:
-            fail(error{errc::cannot_connect, "no TLS connection: " + progress.problem});
+            fail(error{errc::cannot_connect, "no TLS connection: " + outcome.problem});
             break;
     }
 }
@@ -168,7 +168,7 @@ void connection::became_ready() {
     protocol_ = handshake_->protocol();
     client_id_ = handshake_->client_id();
     hears_ = handshake_->listening();
-    if (handshake_->at_replica()) context_.at_replica(*this);
+    if (handshake_->at_replica()) context_.node_listener().at_replica(*this);
     node.words.worked(handshake_->words());
     incomplete_ = handshake_->incomplete() || node.words.checks();
     greets_again_after_ =
@@ -178,11 +178,11 @@ void connection::became_ready() {
     begin_tracking();
     handshake_.reset();
     if (std::exchange(outdated_, false)) context_.authentication().ask(*this);
-    context_.recovered(*this);
+    context_.node_listener().recovered(*this);
     if (asks_first_) ask_first();
     if (parked_ == 0) write_queued();
     if (listener_ != nullptr) listener_->on_ready(protocol_);
-    context_.connect_over(node_);
+    context_.node_listener().connect_over(node_);
 }
 
 void connection::tell_ready() {
@@ -206,7 +206,7 @@ void connection::tell_end() noexcept {
     told_requests_ = requests();
     if (state_ != state::ready) return;
     --tally.open;
-    if (is_common()) context_.shared_ended(*this);
+    if (is_common()) context_.node_listener().shared_ended(*this);
     context_.report().tell(&observer::closed, at_);
 }
 
@@ -218,7 +218,8 @@ void connection::report_connect_result(const error& why, io::time_point now) {
     if (sends_readonly() && why.which() == errc::authentication_failed) return;
     // If an exclusive connection ends alone, for example because its command timed out, this says nothing about the
     // others.
-    if (exclusive_ && state_ == state::ready && (why == errc::timed_out || context_.answers(node_))) return;
+    if (exclusive_ && state_ == state::ready && (why == errc::timed_out || context_.node_listener().answers(node_)))
+        return;
     auto& node = context_.connect_state_of(node_);
     auto& dice = context_.router().random();
     if (state_ != state::ready && connect_.trying()) node.addresses.failed(*connect_.trying());
@@ -240,7 +241,7 @@ bool connection::was_of_use(const error& why, io::time_point now) const noexcept
 
 // Reads that wait for the connection go to other nodes. The attempt continues.
 void connection::dial_takes_long() {
-    context_.suspected(*this);
+    context_.node_listener().suspected(*this);
     if (!reading_only_) return;
     const error why{errc::cannot_connect,
                     "not connected within " + std::to_string(context_.settings().suspect_after.count()) + " ms"};
@@ -261,7 +262,7 @@ void connection::give_back(const error& why) {
         }
         r->move_to(request::place::nowhere);
         limit_.leave(r->bytes().size());
-        context_.unsent(*r, why);
+        context_.request_listener().unsent(*r, why);
     }
 }
 

@@ -50,7 +50,7 @@ void connection::look_for_life(io::time_point now) {
     const auto found = life_.look(mux_.front(), !paused_);
     if (found == sessions::liveness::finding::recovered) {
         context_.report().tell(&observer::recovered, at_);
-        context_.recovered(*this);
+        context_.node_listener().recovered(*this);
     }
     if (mux_.empty()) {
         life_.end_watch();  // the next command begins a new one
@@ -76,7 +76,7 @@ void connection::look_for_life(io::time_point now) {
 }
 
 void connection::rest(io::time_point now) {
-    if (unused() && (incomplete_ || !context_.needed(*this))) {
+    if (unused() && (incomplete_ || !context_.node_listener().needed(*this))) {
         close();  // a new connection may get more; or the node has left, and the last reply has arrived
     } else if (!context_.has_waiters() && listener_ == nullptr) {  // a listener sends its own PINGs
         const auto interval = context_.settings().ping_interval;
@@ -94,9 +94,9 @@ void connection::ask_for_life(io::time_point now) {
 bool connection::others_can_answer() const noexcept {
     if (!reading_only_) return false;
     for (std::size_t i = 0; i != mux_.size(); ++i) {
-        const auto& entry = mux_.at_front(i);  // its owner is a request: lone commands go to primaries
+        const auto& entry = mux_.at_front(i);  // its owner is tracked: plain requests go to primaries
         const bool is_of_user = entry.owner != nullptr && entry.kind() != sessions::entry_kind::question;
-        if (is_of_user && !context_.may_go_elsewhere(*entry.owner)) return false;
+        if (is_of_user && !context_.request_listener().may_go_elsewhere(*entry.owner)) return false;
     }
     return true;
 }
@@ -105,9 +105,9 @@ bool connection::others_can_answer() const noexcept {
 // and the client waits for it until its deadline.
 void connection::silent(io::time_point now, bool replaceable) {
     if (life_.suspect(now)) {
-        context_.suspected(*this);
+        context_.node_listener().suspected(*this);
     } else if (!replaceable && !listener_only_ && (listener_ == nullptr || backlog() != 0)) {  // a listener sends PINGs
-        context_.still_silent(*this, now);
+        context_.node_listener().still_silent(*this, now);
     }
 }
 

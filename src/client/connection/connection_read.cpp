@@ -5,7 +5,7 @@
 
 #include "base/brief_error.hpp"
 #include "base/growth.hpp"
-#include "client/connection/connection_awaited.hpp"
+#include "client/connection/connection.hpp"
 #include "io/large_pages.hpp"
 #include "io/stream.hpp"
 #include "resp/server_error.hpp"
@@ -122,6 +122,16 @@ bool connection::read_what_came() {
     return true;
 }
 
+io::transfer connection::block_for(std::span<char> free, std::unique_lock<std::mutex>& lock) noexcept {
+    std::mutex& mutex = *lock.mutex();  // `lock` need not know: nothing throws in between
+    alone_ = true;
+    mutex.unlock();
+    const io::transfer got = stream_->read_blocking(free);
+    mutex.lock();
+    alone_ = false;
+    return got;
+}
+
 bool connection::read_alone(std::unique_lock<std::mutex>& lock) {
     const auto self = shared_from_this();
     const auto free = space();
@@ -150,7 +160,7 @@ inline void connection::take(reply_view reply) {
         if (taken_by_listener(reply)) return;
     }
     if (reply.kind() == value_kind::push) [[unlikely]] {
-        context_.pushed(*this, reply);
+        context_.node_listener().pushed(*this, reply);
         return;
     }
     if (mux_.empty()) [[unlikely]] {
@@ -173,12 +183,10 @@ inline void connection::take(reply_view reply) {
         case sessions::entry_kind::blocking:
             blocking_reply(entry.owner, reply);
             return;
-        case sessions::entry_kind::bare:
-            answer_bare(*entry.owner, position, reply);
-            return;
-        case sessions::entry_kind::lone:
-        case sessions::entry_kind::awaited:
-            answer(&lone_command::of(entry.owner).become_request(*this, position), reply);
+        case sessions::entry_kind::plain_part:
+        case sessions::entry_kind::plain:
+            context_.request_listener().track(*entry.owner, *this, position);
+            answer(entry.owner, reply);
             return;
         case sessions::entry_kind::large:
             if (!mux_.sent(entry)) give_back_bytes();
@@ -286,14 +294,14 @@ void connection::too_large() noexcept {
 // @param whole     the error for the connection
 // @param is_reply  false: it is a push, which belongs to no request
 void connection::unreadable(const error& why, const error& whole, bool is_reply) noexcept {
-    complete_bare();
+    track_plain();
     borrowed_.give_back(out_);  // the first request ends before the connection does
     // The request that this reply belongs to is not retried: it would get the same reply again, which may be too large.
     if (is_reply && !mux_.empty() && !skipper_) {
         // In a transaction, this may be one of the earlier replies. The reply to EXEC will not arrive any more.
         auto entry = mux_.match();
         while (entry.kind() == sessions::entry_kind::part) entry = mux_.match();
-        if (entry.owner != nullptr) context_.unreadable(*entry.owner, why);
+        if (entry.owner != nullptr) context_.request_listener().unreadable(*entry.owner, why);
     }
     fail(whole);
 }
@@ -302,7 +310,7 @@ void connection::unreadable(const error& why, const error& whole, bool is_reply)
 // connection must end, since the data is invalid, for a listener, or a part of a dialogue such as the handshake.
 bool connection::get_past_reply() {
     if (!skipper_) {
-        complete_bare();
+        track_plain();
         const bool is_push = push_has_begun();
         const bool is_of_request =
             !mux_.empty() && (takes_room(mux_.front_kind()) || mux_.front_kind() == sessions::entry_kind::question);
@@ -332,10 +340,10 @@ void connection::refuse_reply() {
     if (entry.kind() == sessions::entry_kind::large && !mux_.sent(entry)) give_back_bytes();
     if (entry.owner != nullptr) {
         limit_.leave(entry.owner->bytes().size());
-        context_.unreadable(*entry.owner, error{errc::protocol_error,
-                                                "the reply is above the client's limits "
-                                                "(config::max_reply_bytes, max_reply_values): " +
-                                                    decoder_.problem()});
+        context_.request_listener().unreadable(*entry.owner, error{errc::protocol_error,
+                                                                   "the reply is above the client's limits "
+                                                                   "(config::max_reply_bytes, max_reply_values): " +
+                                                                       decoder_.problem()});
     }
     if (entry.kind() == sessions::entry_kind::exec) exec_reply({});  // EXEC has run: its errors are short
 }
@@ -345,7 +353,7 @@ bool connection::parse() noexcept try {
     if (listener_ != nullptr) [[unlikely]]
         life_untold_ = true;
     while (!in_.empty()) {
-        if (take_stateless()) continue;
+        if (take_plain()) continue;
         auto outcome = resp::decoder::status::need_more;
         try {
             outcome = decoder_.parse(in_.view());
@@ -381,7 +389,7 @@ bool connection::parse() noexcept try {
     if ((parked_ & to_be_replaced) != 0 && mux_.empty()) [[unlikely]]
         replace();
     else if (exclusive_ && unused()) [[unlikely]]
-        may_get_more() && !held_ ? end_for_renewal() : context_.exclusive_idle(*this);
+        may_get_more() && !held_ ? end_for_renewal() : context_.node_listener().exclusive_idle(*this);
     return generation == generation_;
 } catch (const std::bad_alloc&) {
     no_memory();

@@ -18,7 +18,7 @@ bool connection::begin_text() {
     if (from == 0 || mux_.empty() || listener_ != nullptr) return true;
     const auto kind = mux_.front_kind();
     const bool is_single = kind == sessions::entry_kind::request || kind == sessions::entry_kind::large ||
-                           kind == sessions::entry_kind::lone || kind == sessions::entry_kind::awaited;
+                           kind == sessions::entry_kind::plain;
     if (!is_single) return true;
     const std::string_view begun = in_.view().substr(from);
     try {
@@ -62,9 +62,9 @@ void connection::take_text() {
     life_.heard();
     const auto position = mux_.front();
     const auto entry = mux_.match();
-    request* whose = entry.owner;
-    if (entry.kind() == sessions::entry_kind::lone || entry.kind() == sessions::entry_kind::awaited) {
-        whose = &lone_command::of(entry.owner).become_request(*this, position);
+    request* const whose = entry.owner;
+    if (entry.kind() == sessions::entry_kind::plain) {
+        context_.request_listener().track(*whose, *this, position);
     } else if (entry.kind() == sessions::entry_kind::large && !mux_.sent(entry)) {
         give_back_bytes();
     }

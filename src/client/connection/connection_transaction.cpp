@@ -53,7 +53,7 @@ void connection::multi_reply(request* whose, reply_view reply) {
     request& r = *whose;
     if (reply.is_error()) {
         limit_.leave(r.bytes().size());
-        context_.rejected(r, reply.text());
+        context_.request_listener().rejected(r, reply.text());
         end_first_transaction(transactions::untried);
         return;
     }
@@ -64,7 +64,7 @@ void connection::multi_reply(request* whose, reply_view reply) {
         out_.prepare(rest.size());
     } catch (const std::bad_alloc&) {
         r.move_to(request::place::nowhere);
-        context_.no_memory(r, executed::no);
+        context_.request_listener().no_memory(r, executed::no);
         throw;  // the server has started a transaction, so the connection must be closed
     }
     transactions_ = transactions::running;

@@ -127,7 +127,7 @@ bool connection::withdraw(request& r) noexcept {
 }
 
 void connection::close_gaps() noexcept {
-    complete_bare();  // lone commands do not know their positions
+    track_plain();  // plain requests do not know their positions
     const auto before = mux_.size();
     out_.cut_to(
         mux_.close_gaps([this](std::size_t from, std::size_t to, std::size_t size) { out_.pull(from, to, size); },

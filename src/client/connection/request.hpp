@@ -1,9 +1,15 @@
-// A command in progress, as the engine sees it. Its owner is a public client class, which keeps it alive until it has
-// the result.
+// A command from its call to its result. Its owner is a public client class, which keeps it alive until then.
+// Subclasses say where the result goes.
+//
+// Nearly all commands are written to a ready connection, and get a scalar reply. To keep track of them would cost more
+// than the rest of the work. So a request is *plain* at first, if it can be: it has no routing state, no timer of its
+// own, and is in no queue. engine::track() gives it these when anything else happens: an error or aggregate reply, a
+// long string, a lost connection, a deadline, or when gaps are closed. A *tracked* request never becomes plain again.
 #pragma once
 
 #include <algorithm>
 #include <cassert>
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -27,11 +33,11 @@
 
 namespace valkeyxx::clients {
 
-class bare_requests;
 class connection;
 class engine;
 class replica_wait;
 class session_binding;
+struct unread_replies;
 
 /// The sender of commands that take effect in their order within a slot: those of one pipeline, or of several that
 /// follow each other.
@@ -117,6 +123,7 @@ class request : public timed,
     /// Where the request is.
     enum class place : std::uint8_t {
         nowhere,              ///< with its owner
+        plain,                ///< written without being tracked
         scattered,            ///< its substitute is in progress: the parts of a split command, for example
         queued,               ///< at a connection that is not ready
         in_flight,            ///< written, or about to be
@@ -201,8 +208,21 @@ class request : public timed,
         return nullptr;
     }
 
-    /// For a request whose state may be missing: those that it belongs to.
-    [[nodiscard]] virtual bare_requests* together() noexcept { return nullptr; }
+    /// What take_replies() has taken.
+    struct taken {
+        std::size_t replies = 0;
+        std::size_t bytes = 0;          ///< of these replies
+        std::size_t request_bytes = 0;  ///< of the requests that they belong to
+    };
+    /// For a plain request, in place of on_reply(): takes its reply, and perhaps those of the plain requests after it.
+    /// Stops before a reply that is incomplete, an error or no scalar. The requests may be gone when this returns.
+    virtual taken take_replies(const unread_replies& /*offered*/) noexcept { return {}; }
+    /// A plain request on this connection is about to be tracked. A part of a pipeline sets its command only now.
+    virtual void before_tracking(const connection& /*on*/) noexcept {}
+    /// Whether it needs nothing but to be sent to the primary of its slot, and has take_replies().
+    [[nodiscard]] bool may_be_plain() const noexcept {
+        return takes_replies_ && route.demands.empty() && detail::is_plain(facts_, {});
+    }
 
     /// Sets the command. The bytes belong to the owner, and must outlive the request.
     void set_command(std::string_view bytes, const command_facts& facts) noexcept {
@@ -296,7 +316,7 @@ class request : public timed,
     void move_to(place next) noexcept { place_ = next; }
     /// nullptr if it is not in flight.
     [[nodiscard]] connection* in_flight_on() const noexcept {
-        if (place_ == place::in_flight) [[likely]]
+        if (place_ == place::plain || place_ == place::in_flight) [[likely]]
             return wire.on;
         return place_ == place::scattered ? route.substitute->awaited() : nullptr;
     }
@@ -316,6 +336,8 @@ class request : public timed,
     }
     ~request() override = default;
 
+    /// It has take_replies(), and its bytes are those of an encoded_command.
+    void allow_plain() noexcept { takes_replies_ = true; }
     /// For a request that is used again, or that gets its engine later. Requires place::nowhere.
     void prepare(engine& e) noexcept {
         assert(place_ == place::nowhere);
@@ -348,6 +370,7 @@ class request : public timed,
     io::time_point deadline_{};
     place place_ = place::nowhere;
     bool part_ = false;
+    bool takes_replies_ = false;
 
   public:
     base::flag_set<on_end> at_end;

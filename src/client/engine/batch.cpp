@@ -156,6 +156,7 @@ void batch::start(clients::engine& e, const pipeline& commands, io::time_point d
     // If there is room for the first command, the others wait for room instead of failing, however many they are.
     let_in_ = continues || size_ == 0 || e.has_room(commands.entries_.front().size);
     confirmation_.reset();
+    shares_.clear();
     stage_ = stage::last;
     if ((commands.options_.any() || commands.own_replicas_ != 0) && !begin_confirmation(whose != nullptr)) {
         one_done();
@@ -186,13 +187,11 @@ bool batch::begin_confirmation(bool stream) noexcept {
             clients::replica_wait::owner& self = *this;
             confirmation_ = std::make_unique<clients::replica_wait>(*engine_, self, replicas, false);
             stage_ = stage::before_replicas;
-            shares_.clear();
             return true;
         } catch (const std::bad_alloc&) {
             why = base::no_memory(executed::no);
         }
     }
-    shares_.clear();
     for (std::size_t i = 0; i < size_; ++i) {
         prepare(i);
         engine_->refuse(parts_[i], *why);
@@ -249,7 +248,7 @@ void batch::store(std::size_t index, error why) noexcept {
 }
 
 clients::connection* batch::awaited() noexcept {
-    for (const bare_share& s : shares_) {
+    for (const plain_share& s : shares_) {
         if (s.due != 0) return s.on;
     }
     while (first_open_ < size_ && !parts_[first_open_].under_way()) ++first_open_;
@@ -273,7 +272,7 @@ void batch::expire(io::time_point now) noexcept {
         return;
     }
     open_.hold();  // the owner is notified after the loop, not within it
-    complete_all();
+    track_all();
     auto next = io::time_point::max();
     for (std::size_t i = 0; i < size_; ++i) {
         if (!parts_[i].under_way()) continue;
@@ -290,7 +289,7 @@ void batch::expire(io::time_point now) noexcept {
 // From the last to the first: otherwise a waiting command would take the room of a cancelled one before it.
 void batch::cancel() noexcept {
     open_.hold();
-    complete_all();
+    track_all();
     for (std::size_t i = size_; i-- != 0;) {
         if (parts_[i].under_way()) engine_->give_up(parts_[i], clients::giving_up::cancelled);
     }
@@ -299,8 +298,8 @@ void batch::cancel() noexcept {
 }
 
 bool batch::unnoticed() noexcept {
-    complete_all();
-    for (std::size_t i = 0; i < size_; ++i) {  // the parts of bare commands that have ended were never prepared
+    track_all();
+    for (std::size_t i = 0; i < size_; ++i) {  // the parts of plain requests that have ended were never prepared
         const bool reads = commands_->entries_[i].facts.info->has(command_flags::readonly);
         if (parts_[i].under_way() ? !engine_->unnoticed(parts_[i]) : !reads) return false;
     }

@@ -7,7 +7,6 @@
 #include <string_view>
 #include <vector>
 
-#include "client/connection/bare_requests.hpp"
 #include "client/engine/engine.hpp"
 #include "client/engine/open_parts.hpp"
 #include "client/engine/replica_wait.hpp"
@@ -19,7 +18,9 @@
 namespace valkeyxx::detail {
 
 /// The pipeline_result keeps it between executions, so that its requests are not allocated again.
-class batch final : private clients::timed, private clients::bare_requests, private clients::replica_wait::owner {
+class batch final : private clients::timed,
+                    private clients::plain_writer::listener,
+                    private clients::replica_wait::owner {
   public:
     /// Called once, under the engine's lock, when every command has its result.
     class owner {
@@ -56,17 +57,13 @@ class batch final : private clients::timed, private clients::bare_requests, priv
 
   private:
     class part;
-    class bare_writer;
+    class cursor;
 
-    // The commands that are in flight on one connection without the state of a request.
-    struct bare_share {
-        clients::bare_sink sink;  // without room, unless the bare_writer has opened it
-        bare_share* opened_before = nullptr;
-        clients::connection* on = nullptr;
-        bool open = false;  // to more commands
-        bool has_sink = false;
-        std::size_t due = 0;        // replies
-        std::uint32_t checked = 0;  // the value of checks_ when `on` was set
+    // The plain requests on one connection.
+    struct plain_share {
+        clients::connection* on;  // may be gone, unless replies are due
+        routing::node_id node;
+        std::size_t due;  // replies
     };
 
     // Sets the state of a request.
@@ -83,20 +80,17 @@ class batch final : private clients::timed, private clients::bare_requests, priv
     [[nodiscard]] int replicas_for(std::size_t index) const noexcept;
     void await_replicas() noexcept;
     void replicas_counted() noexcept override;
-    void make_shares() noexcept;
-    [[nodiscard]] bool may_write_bare(std::size_t first) const noexcept;
-    void complete_all() noexcept;
-    // Tells the observer of the next `count` replies.
-    void tell_answered(const sessions::multiplexer<clients::request>& due, std::size_t count,
-                       routing::node_id by) const noexcept;
+    // Returns the index of the first command that must be tracked.
+    [[nodiscard]] std::size_t write_plain(std::size_t first) noexcept;
+    void written(clients::connection& on, std::size_t requests) noexcept override;
+    [[nodiscard]] plain_share* share_of(routing::node_id node) noexcept;
+    void track_all() noexcept;
+    // Tells the observer of the first `count` replies.
+    void report_answered(const clients::unread_replies& offered, std::size_t count) const noexcept;
     [[nodiscard]] std::size_t index_of(const clients::request* r) const noexcept;
-
-    stored take_replies(const clients::connection& from, std::string_view unread, const resp::decoder& decoder,
-                        const sessions::multiplexer<clients::request>& due) noexcept override;
-    stored take_reply(const clients::connection& from, const clients::request& whose,
-                      reply_view reply) noexcept override;
-    void ended(std::size_t requests) noexcept override;
-    void complete(clients::request& r, clients::connection& on, std::uint64_t position) noexcept override;
+    clients::request::taken take_replies(const clients::unread_replies& offered) noexcept;
+    void before_tracking(std::size_t index, routing::node_id at) noexcept;
+    void ended(std::size_t requests) noexcept;
 
     void store(const routing::once_group& group, reply_view replies) noexcept;
     void fail(const routing::once_group& group, const error& why) noexcept;
@@ -126,8 +120,7 @@ class batch final : private clients::timed, private clients::bare_requests, priv
     std::unique_ptr<clients::replica_wait> confirmation_;  // nullptr: no command needs replicas
     enum class stage : std::uint8_t { last, before_replicas, replicas };
     stage stage_ = stage::last;
-    std::vector<bare_share> shares_;  // by node
-    std::uint32_t checks_ = 0;        // counts how often the connections have to be checked again
+    std::vector<plain_share> shares_;  // only for nodes that have got plain requests
 };
 
 }  // namespace valkeyxx::detail

@@ -41,7 +41,8 @@ class batch::part final : public clients::request {
         order.caller = of_->caller_;
         room.waits = of_->let_in_;
     }
-    [[nodiscard]] clients::bare_requests* together() noexcept override { return of_; }
+    taken take_replies(const clients::unread_replies& offered) noexcept override { return of_->take_replies(offered); }
+    void before_tracking(const clients::connection& on) noexcept override { of_->before_tracking(index_, on.node()); }
 
     void on_reply(reply_view reply) noexcept override {
         if (order.caller->waiting != 0 && of_->engine_->runs_again(*this, reply)) [[unlikely]]

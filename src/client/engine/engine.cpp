@@ -83,8 +83,6 @@ engine::engine(io::context& loop, config settings, detail::server_kind servers, 
               .follow_redirect = servers_ == detail::layout::one_server},
       updater_{servers.make_updater(*this)},
       timer_{std::make_unique<io::timer>(loop)} {
-    exact_times_ = reporter_.wants_commands() || config_.command_timeout < std::chrono::seconds{1};
-    lone_timeout_ = config_.command_timeout + (exact_times_ ? std::chrono::milliseconds{} : io::longest_tick);
     look_for_special();
     router_.set_own_zone(config_.availability_zone);
     if (servers_ == detail::layout::one_server || servers_ == detail::layout::sentinels) adopt_seeds();
@@ -117,6 +115,35 @@ void engine::refuse(request& r, const error& why) noexcept {
     } catch (const std::bad_alloc&) {
         turn_away(r, error{{.code = why.which()}});
     }
+}
+
+void engine::submit_tracked(request& r) noexcept try {
+    if (admission_.open_to(r.bytes().size()) || admits(r)) start(r);
+} catch (const std::bad_alloc&) {
+    no_memory(r, executed::no);
+}
+
+void engine::start_all_staged() noexcept {
+    called(times_.now());
+    for (auto left = staged_.take(); !left.empty();) {
+        left = left.subspan(writer_.write(left));
+        if (left.empty()) return;
+        submit(*left.front());
+        left = left.subspan(1);
+    }
+}
+
+void engine::track(request& r, connection& on, std::uint64_t position) noexcept {
+    r.trace = {.began = time_of_call(r)};
+    r.before_tracking(on);
+    if (reporter_.wants_commands()) r.at_end.add(on_end::tell_observer);
+    r.room.counted = true;
+    r.route.attempt.reset({.route = key_route::slot, .slot = r.facts().slot, .repeatable = r.facts().repeatable});
+    r.route.attempt.was_sent_to(on.node());
+    r.wire.on = &on;
+    r.wire.position = position;
+    r.move_to(request::place::in_flight);
+    if (!r.has_own_clock()) timers_.add(r, r.deadline());
 }
 
 void engine::ask(request& r) noexcept {

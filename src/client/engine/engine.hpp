@@ -18,21 +18,21 @@
 #include <vector>
 
 #include "client/connection/connection.hpp"
-#include "client/connection/lone_command.hpp"
 #include "client/connection/request.hpp"
 #include "client/connection/timer_queue.hpp"
+#include "client/engine/call_clock.hpp"
 #include "client/engine/command_resolver.hpp"
 #include "client/engine/exclusive_pool.hpp"
 #include "client/engine/fork.hpp"
 #include "client/engine/late_writes.hpp"
 #include "client/engine/once_call.hpp"
 #include "client/engine/pause.hpp"
+#include "client/engine/plain_writer.hpp"
 #include "client/engine/primary_question.hpp"
 #include "client/engine/reply_barriers.hpp"
 #include "client/engine/retry_queue.hpp"
 #include "client/engine/scatter.hpp"
 #include "client/engine/staged_commands.hpp"
-#include "client/engine/staged_writer.hpp"
 #include "client/engine/stalled_connection_check.hpp"
 #include "client/engine/starting.hpp"
 #include "client/engine/subscription_service.hpp"
@@ -64,10 +64,10 @@ struct completing : boost::intrusive::list_base_hook<> {
     std::uint64_t round = 0;
     bool has_loop = true;  // run() of the event loop can throw their exceptions
     completion_queue left;
-    std::unique_ptr<lone_replies> replies;  // of those that are lone commands
+    std::unique_ptr<stored_replies> replies;  // of those that are plain requests
 };
 
-class engine final : public connection_context, private retry_queue::owner {
+class engine final : public connection_context, public request_events, public node_events, private retry_queue::owner {
   public:
     /// @param seed  for all random choices; 0: a different one each time
     engine(io::context& loop, config settings, detail::server_kind servers, drive how, std::uint64_t seed = 0);
@@ -79,9 +79,8 @@ class engine final : public connection_context, private retry_queue::owner {
     [[nodiscard]] std::shared_ptr<engine> self() { return std::static_pointer_cast<engine>(weak_from_this().lock()); }
     [[nodiscard]] std::weak_ptr<engine> weak_self() { return self(); }
 
-    /// For a lone command of an asynchronous client that is called now.
-    [[nodiscard]] io::time_point lone_deadline() const noexcept { return lone_time() + lone_timeout_; }
-    /// Where a callback may leave such a command.
+    [[nodiscard]] const call_clock& times() const noexcept { return times_; }
+    /// Where a callback may leave a command that may be plain.
     [[nodiscard]] staged_commands& staged() noexcept { return staged_; }
 
     // All functions below require the lock.
@@ -92,54 +91,28 @@ class engine final : public connection_context, private retry_queue::owner {
             start_all_staged();
     }
 
-    /// Starts a request. Its owner may get the result before this returns. Inlined, because every command takes this
-    /// path.
-    [[gnu::always_inline]] void submit(request& r) noexcept {
-        try {
-            if (!admission_.open_to(r.bytes().size())) [[unlikely]] {
-                if (!admits(r)) return;
-            }
-            start(r);
-        } catch (const std::bad_alloc&) {
-            no_memory(r, executed::no);
-        }
+    /// Starts a request. Its owner may get the result before this returns.
+    void submit(request& r) noexcept {
+        if (!r.may_be_plain() || !writer_.write(r)) submit_tracked(r);
     }
     /// The same, for nodes that the caller has chosen.
     /// @param each  the owner wants the reply of each node
     void submit(request& r, const target& to, bool each) noexcept;
-    /// Whether this many commands with a slot, of `bytes` bytes together, may start without the checks of submit(): see
-    /// bare_requests.hpp.
-    [[nodiscard]] bool takes_bare(std::size_t commands, std::size_t bytes) const noexcept {
-        return !nothing_is_bare_ && waiting_.idle() && admission_.open_to(commands, bytes);
+    [[nodiscard]] plain_writer& writer() noexcept { return writer_; }
+    /// Whether this many plain requests, of `bytes` bytes together, may start.
+    [[nodiscard]] bool takes_plain(std::size_t commands, std::size_t bytes) const noexcept {
+        return !nothing_is_plain_ && waiting_.idle() && admission_.open_to(commands, bytes);
     }
-    /// The connection for such commands. nullptr: it is not ready, or has no room for all of them.
-    [[nodiscard]] connection* begin_bare(routing::node_id node, std::size_t commands, std::size_t bytes) noexcept;
     /// The number of the next command that starts.
     [[nodiscard]] std::uint64_t next_number() const noexcept { return stats_.commands + 1; }
-    /// Such commands have started. Returns the number of the last one.
-    std::uint64_t count_bare(std::size_t commands, std::size_t bytes) noexcept {
+    /// Plain requests have started.
+    void count_plain(std::size_t commands, std::size_t bytes) noexcept {
         admission_.enter(commands, bytes);
-        return stats_.commands += commands;
+        stats_.commands += commands;
     }
-    /// Sets the state that submit() would have given to such a request, whose command and deadline are set.
-    /// @param on     where it is in flight; nullptr: not known any more
-    /// @param began  if the observer wants commands
-    void complete_bare(request& r, std::uint64_t number, connection* on, std::uint64_t position,
-                       io::time_point began) const noexcept;
-    /// Starts a command that needs nothing but its reply: see lone_command.hpp. It becomes a request unless the
-    /// connection for its slot is ready, and nothing else concerns the command. Requires engine_lone.hpp.
-    inline void start_lone(async_command& c) noexcept;
-    /// The same for a thread that waits, if no other one does and nothing else is in progress. Returns the connection
-    /// whose replies the thread must read; nullptr: nothing was sent.
-    [[nodiscard]] inline connection* start_awaited(awaited_command& c) noexcept;
-    /// Like start_lone(), for a thread that waits while the background thread does the I/O. False: nothing was written,
-    /// and the command needs a request.
-    [[nodiscard]] inline bool start_served(awaited_command& c) noexcept;
-    /// Sets the state that submit() would have given to a request, whose command and deadline are set. Before, it was
-    /// a lone command.
-    void complete_lone(request& r, std::uint64_t number, connection& on, std::uint64_t position) noexcept {
-        complete_bare(r, number, &on, position, r.deadline() - config_.command_timeout);
-        timers_.add(r, r.deadline());
+    /// When a single plain request was called. Exact if the observer wants commands.
+    [[nodiscard]] io::time_point time_of_call(const request& r) const noexcept {
+        return r.deadline() - config_.command_timeout;
     }
     /// Takes over what the command says about its own execution, before submit(). False: the request has failed.
     [[nodiscard]] bool adopt(request& r, const detail::call_options& own) noexcept;
@@ -231,8 +204,6 @@ class engine final : public connection_context, private retry_queue::owner {
 
     /// Adds the command's name, its node and the number of attempts to an error.
     [[nodiscard]] error with_circumstances(const request& r, const error& why, executed ran) const noexcept;
-    /// The same for the reply to a lone command, which cannot be decoded.
-    [[nodiscard]] error with_circumstances(const lone_command& c, routing::node_id by, const error& why) const noexcept;
     /// For a command that starts now.
     [[nodiscard]] io::time_point default_deadline() {
         called(io::clock::now());
@@ -253,7 +224,7 @@ class engine final : public connection_context, private retry_queue::owner {
         return new_connection(node, reading);
     }
     /// nullptr: the client has never needed it.
-    [[nodiscard]] const connection* shared_connection(routing::node_id node) const noexcept {
+    [[nodiscard]] connection* shared_connection(routing::node_id node) const noexcept {
         const std::size_t place = place_of(node, false);
         return place < connections_.size() ? connections_[place].get() : nullptr;
     }
@@ -314,6 +285,9 @@ class engine final : public connection_context, private retry_queue::owner {
     [[nodiscard]] bool may_keep(routing::node_id node, std::uint16_t slot) const noexcept override {
         return cache_ && router_.primary(slot) == node;
     }
+    [[nodiscard]] request_events& request_listener() noexcept override { return *this; }
+    [[nodiscard]] node_events& node_listener() noexcept override { return *this; }
+    void track(request& r, connection& on, std::uint64_t position) noexcept override;
     void rejected(request& r, std::string_view text) noexcept override;
     void blocked_in_vain(request& r, reply_view reply) noexcept override;
     [[nodiscard]] bool held_back(request& r) override;
@@ -332,7 +306,6 @@ class engine final : public connection_context, private retry_queue::owner {
     void pushed(const connection& c, reply_view push) override {
         if (!invalidated(c, push)) updater_->heard(c.node(), push);
     }
-    void tell_lone(const sessions::multiplexer<request>& due, std::size_t count, routing::node_id by) noexcept override;
     void probed(const connection& c, std::uint16_t slot, io::time_point asked, reply_view reply) override;
     void exclusive_idle(connection& c) noexcept override { exclusive_.idle(c); }
     void exclusive_lost(connection& c) noexcept override { exclusive_.lost(c); }
@@ -433,25 +406,12 @@ class engine final : public connection_context, private retry_queue::owner {
     }
 
   private:
-    // The shared connection for the command. nullptr: there is none, or not takes_bare().
-    [[nodiscard]] inline connection* connection_for(const lone_command& c, std::size_t commands,
-                                                    std::size_t bytes) const noexcept;
-    [[nodiscard]] io::time_point lone_time() const noexcept {
-        return exact_times_ ? io::clock::now() : io::recent_time();
-    }
-    // False: the command needs a request.
-    [[nodiscard]] inline bool try_write(lone_command& c, sessions::entry_kind kind) noexcept;
-    inline void write_lone(async_command& c) noexcept;
-    void watch_deadline(const lone_command& c) noexcept {
-        if (!lone_deadlines_.scheduled()) [[unlikely]]
-            lone_deadlines_.begin(c.deadline());
-    }
+    void submit_tracked(request& r) noexcept;
     void start_all_staged() noexcept;
 
     friend class exclusive_pool;
     friend class scatter;
     friend class once_call;
-    friend class staged_writer;
     friend class topology_gate;
 
     static constexpr std::size_t place_of(routing::node_id node, bool reading) noexcept {
@@ -512,9 +472,11 @@ class engine final : public connection_context, private retry_queue::owner {
     void take_from_shard_queue(connection& c) noexcept;
     void leave_shard_queue(request& r) noexcept;
     [[nodiscard]] std::size_t waiting_for_room() const noexcept;
-    [[nodiscard]] bool room_is_waited_for() const noexcept { return !admission_.waiting().empty() || !full_.empty(); }
+    [[nodiscard]] bool room_is_waited_for() const noexcept {
+        return !admission_.waiting().empty() || !full_.empty() || !barriers_.empty();
+    }
     [[nodiscard]] bool somebody_can_go() const noexcept {
-        return admission_.next_can_go() || (!full_.empty() && (any_shard_queue_moves() || barriers_.any_passed()));
+        return admission_.next_can_go() || any_shard_queue_moves() || barriers_.any_passed();
     }
     [[nodiscard]] std::string load_of(const connection& c) const;
     [[nodiscard]] std::string load() const;
@@ -581,10 +543,10 @@ class engine final : public connection_context, private retry_queue::owner {
     [[nodiscard]] static std::string likely_limit(const request& r);
     [[nodiscard]] static std::string refused_part(const request& r);
     void look_for_special() noexcept {
-        nothing_is_bare_ = config_.reads != read_from::primary || config_.repeat != repeat_policy::at_most_once ||
-                           reporter_.wants_starts() || config_.cache.enabled ||
-                           router_.only_reader() != routing::no_node || writes_.follows_all();
-        nothing_is_ordinary_ = nothing_is_bare_ || reporter_.wants_commands();
+        nothing_is_plain_ = config_.reads != read_from::primary || config_.repeat != repeat_policy::at_most_once ||
+                            reporter_.wants_starts() || config_.cache.enabled ||
+                            router_.only_reader() != routing::no_node || writes_.follows_all();
+        nothing_is_ordinary_ = nothing_is_plain_ || reporter_.wants_commands();
     }
     void wait(request& r, io::time_point until, bool alone);
     void wait_behind(request& r);
@@ -597,9 +559,7 @@ class engine final : public connection_context, private retry_queue::owner {
     void come_back_first(request& r);
     void note_departures();
     void pass_barriers();
-    // Makes room for a barrier and its connection: after a request was sent, adding them must not fail.
-    void reserve_barrier(routing::node_id at);
-    void watch_barriers(connection& at);
+    void watch_barriers();
     // The number in late_writes_ for all requests of one lost connection. Requested when the first of them needs it.
     struct late_number {
         std::uint32_t number = 0;
@@ -671,20 +631,7 @@ class engine final : public connection_context, private retry_queue::owner {
     // The policy of the client, or of the command if it has its own.
     [[nodiscard]] routing::retry_policy policy_for(const request& r) const noexcept;
 
-    // One timer for the deadlines of all lone commands. Those on one connection have their deadlines in their order,
-    // except that one may be late by the time between its thread's look at the clock and its place in that order.
-    class lone_deadlines final : public timed {
-      public:
-        explicit lone_deadlines(engine& of) noexcept : of_{of} {}
-        void begin(io::time_point first) noexcept;
-        void on_due(io::time_point now) noexcept override;
-
-      private:
-        engine& of_;
-    };
-
     routing::retry_policy policy_;
-    lone_deadlines lone_deadlines_{*this};
     std::size_t callers_ = 0;      // in progress
     std::size_t answers_due_ = 0;  // see expect_answer()
     std::unique_ptr<topology_updater> updater_;
@@ -697,17 +644,16 @@ class engine final : public connection_context, private retry_queue::owner {
     std::unique_ptr<once_calls> once_;
     primary_question primary_question_{*this};
     std::unique_ptr<subscription_service> subscriptions_;
-    std::optional<error> why_no_map_;     // set while there is no topology
-    bool exact_times_ = true;             // lone commands need clock::now(), not only recent_time()
-    io::clock::duration lone_timeout_{};  // the command timeout, and the time by which recent_time() may be behind
+    std::optional<error> why_no_map_;  // set while there is no topology
     // Both are set by look_for_special().
     bool nothing_is_ordinary_ = true;  // every request goes through prepare()
-    bool nothing_is_bare_ = true;      // every command needs a request
+    bool nothing_is_plain_ = true;     // every request is tracked
 
     std::vector<std::shared_ptr<connection>> connections_;  // indexed by place_of(); null: never needed
     flush_queue dirty_;
     staged_commands staged_;
-    staged_writer staged_writer_{*this};
+    plain_writer writer_{*this};
+    call_clock times_{config_.command_timeout, reporter_.wants_commands()};
     retry_queue waiting_{*this, timers_};
     reply_barriers barriers_;
     boost::intrusive::list<pause, boost::intrusive::constant_time_size<false>> pauses_;
@@ -722,7 +668,7 @@ class engine final : public connection_context, private retry_queue::owner {
 
     std::unique_ptr<io::timer> timer_;  // nullptr after leave_loop()
     io::time_point armed_ = io::time_point::max();
-    // Connections whose shard has requests that wait for room, or for which there is a barrier.
+    // Connections whose shard has requests that wait for room.
     std::vector<connection*> full_;
     starting* starting_ = nullptr;  // the latest one
     bool flush_posted_ = false;

@@ -36,7 +36,7 @@ void engine::admit_waiting() noexcept {
             moved = true;
             take_from_shard_queue(c);
         }
-        std::erase_if(full_, [this](connection* c) { return c->limit().waiting().empty() && barriers_.empty(); });
+        std::erase_if(full_, [](connection* c) { return c->limit().waiting().empty(); });
     }
     while (admission_.next_can_go()) {
         request& r = admission_.next();

@@ -22,6 +22,7 @@ void engine::became_inherited() noexcept {
     armed_ = io::time_point::min();  // and no timer is set
     dirty_.clear();
     full_.clear();
+    barriers_.inherit();
     reporter_.inherit();
     parents_.self = weak_from_this().lock();
     parents_.cache = std::move(cache_);

@@ -28,6 +28,7 @@ bool engine::detach(request& r) noexcept {
         case request::place::awaiting_topology:
             gate_.remove(r);
             return false;
+        case request::place::plain:
         case request::place::scattered:
         case request::place::nowhere:
             return false;
@@ -40,6 +41,7 @@ void engine::give_up(request& r, giving_up why) noexcept {
         expire_inherited(r);
         return;
     }
+    if (r.where() == request::place::plain) r.wire.on->track_plain();
     bool may_have_run = false;
     try {
         give_up(r, why, may_have_run);
@@ -160,6 +162,7 @@ void engine::forsake(connection& on, const request& r, giving_up why) {
 bool engine::unnoticed(const request& r) const noexcept {
     const bool reads = r.facts().info->has(command_flags::readonly);
     switch (r.where()) {
+        case request::place::plain:
         case request::place::in_flight:
             return reads && r.route.session == nullptr;  // the session would lose its connection
         case request::place::nowhere:

@@ -43,14 +43,6 @@ void engine::tell_end(request& r, const error* why) noexcept {
     if (r.at_end.take(on_end::tell_observer)) reporter_.ended(r, why);
 }
 
-void engine::tell_lone(const sessions::multiplexer<request>& due, std::size_t count, routing::node_id by) noexcept {
-    const auto now = io::clock::now();
-    for (std::size_t i = 0; i != count; ++i) {
-        const lone_command& c = lone_command::of(due.at_front(i).owner);
-        reporter_.answered(c.facts(), 1, by, now - (c.deadline() - config_.command_timeout));
-    }
-}
-
 void engine::turn_away(request& r, error why) noexcept {
     r.route.session = nullptr;  // the request has not started there
     retire_substitute(r);

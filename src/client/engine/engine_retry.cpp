@@ -90,7 +90,7 @@ void engine::resume(retry_queue::group& ready) noexcept {
                     begin(r);
                 } else if (outlives(r, [&] { begin(r); }) && r.where() == request::place::in_flight) {
                     split.emplace_back(r.order.caller, barriers_.add(*r.wire.on, true));
-                    watch_barriers(*r.wire.on);
+                    watch_barriers();
                 }
             }
         } catch (const std::bad_alloc&) {
@@ -102,16 +102,7 @@ void engine::resume(retry_queue::group& ready) noexcept {
 
 // --- the order of one caller's commands ------------------------------------------------------------------------------
 
-void engine::reserve_barrier(routing::node_id at) {
-    barriers_.reserve();
-    full_.reserve(full_.size() + 1);
-    connection_to(at);
-}
-
-void engine::watch_barriers(connection& at) {
-    // An exclusive one may be destroyed before it leaves the list.
-    connection& c = at.exclusive() ? connection_to(at.node()) : at;
-    if (std::find(full_.begin(), full_.end(), &c) == full_.end()) full_.push_back(&c);
+void engine::watch_barriers() {
     waiting_.expect(retry_queue::expected::barriers, true);
 }
 
@@ -119,7 +110,7 @@ void engine::come_back_first(request& r) {
     connection& c = *r.wire.on;
     if (c.in_flight() == 0) return;
     r.order.barrier = barriers_.add(c, r.route.attempt.was_split());
-    watch_barriers(c);
+    watch_barriers();
 }
 
 void engine::note_departures() {
@@ -130,7 +121,7 @@ void engine::note_departures() {
         connection& c = *connections_[place];
         if (c.backlog() == 0 && c.limit().waiting().empty()) continue;
         barriers_.add(c, d.slots, stats_.commands);
-        watch_barriers(c);
+        watch_barriers();
     }
 }
 
@@ -156,7 +147,7 @@ void engine::wait_for_once_call(request& r) {
     if (earlier == nullptr) return;
     if (earlier->where() != request::place::in_flight && earlier->where() != request::place::queued) return;
     r.order.barrier = barriers_.add(*earlier->wire.on, true);
-    watch_barriers(*earlier->wire.on);
+    watch_barriers();
 }
 
 void engine::send_apart(request& r, const routing::step& s) {
@@ -169,10 +160,10 @@ void engine::send_apart(request& r, const routing::step& s) {
         send();
         return;
     }
-    reserve_barrier(s.node);
+    barriers_.reserve();
     if (!outlives(r, send) || (r.where() != request::place::in_flight && r.where() != request::place::queued)) return;
     barriers_.add(*r.wire.on, r.order.caller, r.route.attempt.slot(), r.route.confirmation != nullptr ? r.number() : 0);
-    watch_barriers(*r.wire.on);
+    watch_barriers();
 }
 
 // There are no barriers for such connections when a slot moves. So a command that starts late, after it has waited for
@@ -193,10 +184,10 @@ void engine::send_ahead(request& r, const routing::step& s) {
     const caller* const whose = r.order.caller;
     const std::uint16_t slot = r.route.attempt.slot();
     const std::uint64_t number = r.number();
-    reserve_barrier(s.node);
+    barriers_.reserve();
     c.submit(r, s.asking);
     barriers_.add(c, whose, slot, number);
-    watch_barriers(c);
+    watch_barriers();
 }
 
 bool engine::runs_again(request& r, const reply_view& reply) noexcept {

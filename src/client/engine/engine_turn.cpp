@@ -142,7 +142,7 @@ void engine::run_completions(std::unique_lock<std::mutex>& lock) {
     here.replies.swap(replies_);
     completing_.push_back(here);
     ++completing_rounds;
-    const bool stages = !closed_ && !nothing_is_bare_ && staged_.open();
+    const bool stages = !closed_ && !nothing_is_plain_ && staged_.open();
     lock.unlock();
     while (!here.left.empty()) {
         completion& c = here.left.front();

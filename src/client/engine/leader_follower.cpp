@@ -7,11 +7,11 @@
 
 namespace valkeyxx::clients {
 
-bool leader_follower::wait_and_leave(std::unique_lock<std::mutex>& lock, waiter& w, io::time_point deadline,
-                                     bool patient) {
+bool leader_follower::wait_and_leave(std::unique_lock<std::mutex>& lock, waiter& w, io::time_point deadline) {
     if (w.done_) return true;               // it finished before it had to wait
     if (engine_.inherited()) return false;  // in a forked child: the other waiters are threads of the parent
     bool overdue = false;                   // timers are due: a reply that arrives in pieces must not delay them
+    bool patient = true;  // false: the connection has been silent for a while, so this thread runs the event loop
     bool alone = true;
     while (!w.done_) {
         connection* const own = patient && !overdue ? w.awaited() : nullptr;

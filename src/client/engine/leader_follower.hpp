@@ -69,21 +69,7 @@ class leader_follower final : private completion {
         return done;
     }
     /// Like wait(), for a caller that does not need the lock afterwards: if `w` is finished, the lock may be released.
-    /// @param patient  false: the connection has been silent for a while, so this thread runs the event loop instead
-    bool wait_and_leave(std::unique_lock<std::mutex>& lock, waiter& w, io::time_point deadline, bool patient = true);
-
-    /// Whether no other thread waits, and none does the I/O for others. Then the caller may read the reply to its
-    /// command without wait(), and must call left() afterwards.
-    [[nodiscard]] bool caller_is_alone() const noexcept {
-        return driver_ == nullptr && sleepers_.empty() && !has_thread();
-    }
-    void left() noexcept {
-        if (sleepers_.empty()) [[likely]] {
-            meetings_ = 0;
-        } else {
-            pass_on();
-        }
-    }
+    bool wait_and_leave(std::unique_lock<std::mutex>& lock, waiter& w, io::time_point deadline);
 
     /// Whether the background thread accepts errands. Does not require the lock. This can change at any time.
     [[nodiscard]] bool takes_errands() const noexcept { return errands_.open() && !engine_.inherited(); }

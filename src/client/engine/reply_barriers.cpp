@@ -80,7 +80,7 @@ bool reply_barriers::hold(std::uint32_t number, std::uint16_t slot) {
 }
 
 bool reply_barriers::any_passed() const noexcept {
-    return std::any_of(all_.begin(), all_.end(), [](const barrier& b) { return b.passed(); });
+    return !empty() && std::any_of(all_.begin(), all_.end(), [](const barrier& b) { return b.passed(); });
 }
 
 std::optional<std::vector<std::uint16_t>> reply_barriers::take_passed() noexcept {

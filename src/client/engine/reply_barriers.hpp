@@ -18,7 +18,7 @@ namespace valkeyxx::clients {
 
 class reply_barriers {
   public:
-    [[nodiscard]] bool empty() const noexcept { return all_.empty(); }
+    [[nodiscard]] bool empty() const noexcept { return all_.empty() || inherited_; }
 
     /// A barrier for everything that `c` has received by now. Returns its number, which is not 0.
     /// @param alone  commands that wait for it do not block other callers
@@ -42,6 +42,8 @@ class reply_barriers {
     [[nodiscard]] bool any_passed() const noexcept;
     /// Removes one barrier that has been passed, if there is any. Returns the slots whose commands have waited for it.
     [[nodiscard]] std::optional<std::vector<std::uint16_t>> take_passed() noexcept;
+    /// In a forked child: the barriers belong to the parent.
+    void inherit() noexcept { inherited_ = true; }
     void clear() noexcept { all_.clear(); }
 
   private:
@@ -69,6 +71,7 @@ class reply_barriers {
 
     std::vector<barrier> all_;
     std::uint32_t made_ = 0;
+    bool inherited_ = false;
 };
 
 }  // namespace valkeyxx::clients

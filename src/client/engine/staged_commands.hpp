@@ -15,7 +15,7 @@
 #include <thread>
 #include <utility>
 
-#include "client/connection/lone_command.hpp"
+#include "client/connection/request.hpp"
 
 namespace valkeyxx::clients {
 
@@ -30,7 +30,7 @@ class staged_commands {
                added_.load(std::memory_order_relaxed) != most;
     }
     /// Requires open_here(), but not the lock. Another thread may take the command at once.
-    void add(async_command& c) noexcept {
+    void add(request& c) noexcept {
         const std::size_t next = added_.load(std::memory_order_relaxed);
         commands_[next] = &c;
         added_.store(next + 1, std::memory_order_release);
@@ -49,7 +49,7 @@ class staged_commands {
 
     [[nodiscard]] bool empty() const noexcept { return added_.load(std::memory_order_relaxed) == 0; }
     /// Returns the commands that were not taken yet, in their order. Valid until this thread adds one, or unlocks.
-    [[nodiscard]] std::span<async_command* const> take() noexcept {
+    [[nodiscard]] std::span<request* const> take() noexcept {
         const std::size_t first = std::exchange(taken_, added_.load(std::memory_order_acquire));
         const auto commands = std::span{commands_}.subspan(first, taken_ - first);
         if (adder_.load(std::memory_order_relaxed) == std::this_thread::get_id()) rewind();
@@ -70,7 +70,7 @@ class staged_commands {
     std::atomic<std::thread::id> adder_{};
     std::atomic<std::size_t> added_ = 0;
     std::size_t taken_ = 0;
-    std::array<async_command*, most> commands_{};
+    std::array<request*, most> commands_{};
 };
 
 }  // namespace valkeyxx::clients

@@ -73,13 +73,13 @@ TEST(multiplexer, a_filler_adds_what_add_would_wherever_the_ring_begins) {
     mux added;
     std::size_t wraps = 0;
     for (int round = 0; round < 500; ++round) {
-        auto filler = filled.begin_fill(entry_kind::bare);
+        auto filler = filled.begin_fill(entry_kind::plain);
         EXPECT_EQ(filler.is_full(), filled.is_full());
         mux::amount expected;
         for (auto n = random() % 40; n != 0 && !filler.is_full(); --n) {
             const std::size_t size = random() % 100;
             filler.add(&owners[size], size);
-            added.add(&owners[size], size, entry_kind::bare);
+            added.add(&owners[size], size, entry_kind::plain);
             ++expected.requests;
             expected.bytes += size;
         }
@@ -103,43 +103,29 @@ TEST(multiplexer, a_filler_adds_what_add_would_wherever_the_ring_begins) {
     EXPECT_GT(wraps, 10U);
 }
 
-TEST(multiplexer, entries_without_state_are_matched_together_or_completed) {
+TEST(multiplexer, plain_entries_are_matched_together_or_tracked) {
     mux m;
     int a = 0;
     int b = 0;
     int c = 0;
-    m.add(&a, 10, entry_kind::bare);
-    m.add(&b, 20, entry_kind::bare);
-    const auto position = m.add(&c, 30, entry_kind::bare);
+    m.add(&a, 10, entry_kind::plain);
+    m.add(&b, 20, entry_kind::plain);
+    const auto position = m.add(&c, 30, entry_kind::plain);
     m.add(&a, 5);
     EXPECT_EQ(m.requests(), 4U);
     ASSERT_EQ(m.first_entries().size(), 4U);
-    EXPECT_EQ(m.first_entries()[0].kind(), entry_kind::bare);
-    EXPECT_EQ(m.first_entries()[2].kind(), entry_kind::bare);
+    EXPECT_EQ(m.first_entries()[0].kind(), entry_kind::plain);
+    EXPECT_EQ(m.first_entries()[2].kind(), entry_kind::plain);
     EXPECT_EQ(m.first_entries()[3].kind(), entry_kind::request);
     EXPECT_EQ(m.at_front(1).owner, &b);
     m.match(2);
-    EXPECT_EQ(&m.complete(position), &c);
+    EXPECT_EQ(&m.track(position), &c);
     EXPECT_EQ(m.front_kind(), entry_kind::request);
     const auto completed = m.match();
     EXPECT_EQ(completed.kind(), entry_kind::request);
     EXPECT_EQ(completed.owner, &c);
     EXPECT_EQ(completed.end(), 60U);
     EXPECT_EQ(m.requests(), 1U);
-}
-
-TEST(multiplexer, a_lone_entry_gets_its_request_later) {
-    mux m;
-    int stands_for_it = 0;
-    int request = 0;
-    const auto position = m.add(&stands_for_it, 10, entry_kind::lone);
-    EXPECT_EQ(m.requests(), 1U);
-    EXPECT_EQ(m.owner_at(position), &stands_for_it);
-    m.complete(position, request);
-    const auto completed = m.match();
-    EXPECT_EQ(completed.kind(), entry_kind::request);
-    EXPECT_EQ(completed.owner, &request);
-    EXPECT_EQ(completed.end(), 10U);
 }
 
 TEST(multiplexer, sent_is_what_left_to_its_last_byte) {

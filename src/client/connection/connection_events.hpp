@@ -1,0 +1,100 @@
+// What a connection reports to the engine, and asks it. Everything here requires the engine's lock.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string_view>
+
+#include "client/connection/request.hpp"
+#include "io/clock.hpp"
+#include "routing/node_id.hpp"
+
+namespace valkeyxx::clients {
+
+/// A request that was on a connection when the connection ended.
+struct casualty {
+    request* who;
+    bool sent;           ///< the server may have received it
+    bool begun = false;  ///< the server may have received a part of it
+};
+
+/// How a connection has ended.
+struct connection_end {
+    const error& why;
+    routing::node_id node;
+    std::int64_t client_id;  ///< the ID that the server gave it; 0: unknown
+    io::time_point since;    ///< when the connection became ready
+    bool by_server;          ///< closed by the server, which will not read anything more
+    bool served = false;     ///< the server has answered a command, or a PING
+    bool by_user = false;    ///< closed by disconnect()
+};
+
+/// What happens to a request on a connection, apart from a reply that ends it.
+class request_events {
+  public:
+    /// A plain request needs its state. It has this position on its connection.
+    virtual void track(request& r, connection& on, std::uint64_t position) noexcept = 0;
+    /// The server has replied with an error.
+    virtual void rejected(request& r, std::string_view text) noexcept = 0;
+    /// A command that blocks has got a null reply.
+    virtual void blocked_in_vain(request& r, reply_view reply) noexcept = 0;
+    /// Called before a request is written that has waited for its connection. True: an earlier request for its slot was
+    /// refused meanwhile and will be sent again. This one now waits behind it, and has left the connection.
+    [[nodiscard]] virtual bool held_back(request& r) = 0;
+    /// The request was not sent, since there is no connection.
+    virtual void unsent(request& r, const error& why) noexcept = 0;
+    /// The connection has ended before the replies arrived. The requests are in the order in which they were sent.
+    virtual void lost(std::span<const casualty> all, const connection_end& how) noexcept = 0;
+    /// The reply to the request has arrived, but cannot be read.
+    virtual void unreadable(request& r, const error& why) noexcept = 0;
+    /// There is no memory for the next step of the request, so it fails. request::place says where it is.
+    /// @param ran  whether its earlier attempts may have run
+    virtual void no_memory(request& r, executed ran) noexcept = 0;
+    /// Whether another node can get the request if its connection ends before the reply.
+    [[nodiscard]] virtual bool may_go_elsewhere(const request& r) const noexcept = 0;
+
+  protected:
+    ~request_events() = default;
+};
+
+/// What happens to a connection, and so says something about its node.
+class node_events {
+  public:
+    /// Whether the topology needs the connection.
+    [[nodiscard]] virtual bool needed(const connection& c) const noexcept = 0;
+    /// Whether there is a connection to the node that is ready and not suspected.
+    [[nodiscard]] virtual bool answers(routing::node_id node) const noexcept = 0;
+    /// Whether replies of the node for the slot, on its shared connection, may be cached.
+    [[nodiscard]] virtual bool may_keep(routing::node_id node, std::uint16_t slot) const noexcept = 0;
+
+    /// A connection is being made for a command, although the last attempt has failed.
+    virtual void connects_again(const connection& c) = 0;
+    /// The connection was lost, or could not be made.
+    virtual void disconnected(const connection& c, const error& why) noexcept = 0;
+    /// A shared connection that was ready is being closed, for any reason.
+    virtual void shared_ended(const connection& c) noexcept = 0;
+    /// A command has blocked for long, and nothing shows that its node still works.
+    virtual void may_be_replaced(const connection& c) = 0;
+    /// The node leaves commands unanswered: for the first time, still, or not any more.
+    virtual void suspected(const connection& c) = 0;
+    virtual void still_silent(connection& c, io::time_point now) = 0;
+    virtual void recovered(const connection& c) = 0;
+    /// The connection is ready, and the server has reported that it is a replica.
+    virtual void at_replica(const connection& c) noexcept = 0;
+    /// The server has sent a push message.
+    virtual void pushed(const connection& c, reply_view push) = 0;
+    /// The server has answered a probe, or the last question about a cached read.
+    virtual void probed(const connection& c, std::uint16_t slot, io::time_point asked, reply_view reply) = 0;
+    /// An exclusive connection has no more work, or was lost.
+    virtual void exclusive_idle(connection& c) noexcept = 0;
+    virtual void exclusive_lost(connection& c) noexcept = 0;
+    /// An attempt to connect to the node has ended, successfully or not.
+    virtual void connect_over(routing::node_id node) noexcept = 0;
+    /// Whether requests wait for an exclusive connection to the node, and there is none whose end would notify them.
+    [[nodiscard]] virtual bool has_stranded_requests(routing::node_id node) const noexcept = 0;
+
+  protected:
+    ~node_events() = default;
+};
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,62 @@
+// One command of an asynchronous client. It is constructed in the storage that its receiver provides.
+#pragma once
+
+#include <new>
+#include <string>
+
+#include "client/connection/completion.hpp"
+#include "client/engine/engine.hpp"
+#include "resp/decoder.hpp"
+
+#include <valkeyxx/detail/receiver.hpp>
+
+namespace valkeyxx::clients {
+
+/// Passes the result to the receiver, after the engine's lock was released. It is at the front of the request, since
+/// the end of a plain request needs nothing else.
+class async_result : public completion {
+  protected:
+    explicit async_result(detail::receiver& r) noexcept : receiver_{r} {}
+    ~async_result() = default;
+
+    detail::receiver& receiver_;
+    stored_replies* among_ = nullptr;  // set when a plain request has its reply, which is decoded in run()
+    resp::node reply_;                 // the same; otherwise not initialized
+    routing::node_id by_;              // the same
+};
+
+class async_request : public async_result, public request {
+  public:
+    async_request(engine& e, detail::receiver& r) noexcept : async_result{r}, request{e, false} {}
+
+    /// Whether the command may be a plain request.
+    [[nodiscard]] static bool suits(const encoded_command& c, const detail::receiver& r) noexcept {
+        return detail::is_plain(c.facts(), c.options()) && r.decodes_alone();
+    }
+    /// Makes the request for a command that suits(). Does not require the engine's lock.
+    [[nodiscard, gnu::always_inline]] static async_request& make_plain(engine& e, const encoded_command& c,
+                                                                       detail::receiver& r,
+                                                                       detail::call_storage& storage) noexcept {
+        auto* const made = new (storage.bytes) async_request{e, r};
+        made->allow_plain();
+        made->set_command(c.bytes(), c.facts());
+        return *made;
+    }
+
+    void on_reply(reply_view reply) noexcept override;
+    void on_text(std::string text) noexcept override;
+    void on_error(error why) noexcept override;
+    void on_part(const endpoint& by, reply_view reply) noexcept override { receiver_.deliver_part(by, reply); }
+    void on_part_error(const endpoint& by, error why) noexcept override;
+    taken take_replies(const unread_replies& offered) noexcept final;
+    void run() final;
+
+  private:
+    void delivered() noexcept;
+    void report_answered(const unread_replies& offered, std::size_t count) const noexcept;
+    void decode(detail::spare_text& spare);
+    void decode_with_own_spare();
+    void end();
+};
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,88 @@
+// Writes plain requests: see request.hpp. It takes a run of them, which is a pipeline, the staged commands, or a single
+// command, and checks the limits and the connection once for each node. Requires the engine's lock.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <vector>
+
+#include "client/connection/plain_io.hpp"
+#include "client/connection/request.hpp"
+#include "client/connection/timer_queue.hpp"
+#include "routing/router.hpp"
+
+namespace valkeyxx::clients {
+
+class plain_writer final : private timed {
+  public:
+    /// Learns where the requests of a run were written.
+    class listener {
+      public:
+        virtual void written(connection& on, std::size_t requests) noexcept = 0;
+
+      protected:
+        ~listener() = default;
+    };
+    /// The commands that are to be written. The limits must have room for all of them.
+    struct run {
+        sessions::entry_kind kind;
+        std::size_t commands;
+        std::size_t bytes;
+        listener* tells = nullptr;
+    };
+
+    explicit plain_writer(engine& e) noexcept;
+
+    /// Writes single commands, for which request::may_be_plain() holds. Returns how many: the next must be tracked.
+    [[nodiscard]] std::size_t write(std::span<request* const> requests) noexcept;
+    [[nodiscard]] bool write(request& r) noexcept;
+
+    /// Writes commands, and returns the cursor at the first one that must be tracked. Nearly all commands take this
+    /// loop. It has its own copies of all pointers, since the compiler must assume that each byte written changes the
+    /// originals.
+    /// @param next  has `is_plain()`, which is false at the end; `slot()`, `bytes()` and `owner()` of the next command;
+    ///              and `advance(number, connection)`, which is called when that was written
+    template <class Cursor>
+    [[nodiscard, gnu::always_inline]] Cursor write(Cursor next, run rest) noexcept {
+        const routing::router& router = router_;
+        std::span<node_sink> sinks;
+        std::uint64_t number = 0;
+        for (; next.is_plain(); ++number) {
+            const routing::node_id node = router.primary(next.slot());
+            if (node >= sinks.size() || !sinks[node].sink.add(next.owner(), next.bytes())) [[unlikely]] {
+                number = open_sink(node, rest, number);
+                sinks = sinks_;
+                if (number == 0 || !sinks[node].sink.add(next.owner(), next.bytes())) break;
+            }
+            next.advance(number, *sinks[node].on);
+        }
+        close_sinks(rest);
+        return next;
+    }
+
+  private:
+    // While a sink is open, its connection and the engine do not know of the requests in it. So all sinks are closed
+    // before other code of the engine runs.
+    struct node_sink {
+        plain_sink sink;           // without room, unless it is open
+        connection* on = nullptr;  // while it is open
+        node_sink* opened_before = nullptr;
+    };
+
+    // The connection to the node, if all these commands may be written to it as plain requests; otherwise nullptr.
+    [[nodiscard]] connection* connection_for(routing::node_id node, run& rest) noexcept;
+    // Returns the number of the next command, which was `number` so far; 0: the command must be tracked.
+    [[nodiscard]] std::uint64_t open_sink(routing::node_id node, run& rest, std::uint64_t number) noexcept;
+    void close_sinks(run& rest) noexcept;
+    void close_sink(connection& on, const plain_sink& sink, run& rest) noexcept;
+    void watch_deadline(io::time_point deadline) noexcept;
+    void on_due(io::time_point now) noexcept override;
+
+    engine& engine_;
+    const routing::router& router_;
+    std::vector<node_sink> sinks_;  // by node
+    node_sink* opened_ = nullptr;   // the last one that was opened
+};
+
+}  // namespace valkeyxx::clients
