@@ -229,7 +229,7 @@ void connection::say(std::string_view bytes) {
 }
 
 void connection::fail(const error& why, ended_by whom) noexcept {
-    if (alone_) {
+    if (read_directly_) {
         if (!doomed_) {
             doomed_ = why;
             doomed_by_ = whom;

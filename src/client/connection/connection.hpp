@@ -1,7 +1,7 @@
 // The connection to one node, shared by all commands for it. It connects when first needed and reconnects after it was
 // lost.
 //
-// Everything here requires the engine's lock. Only read_alone() releases it, while it blocks.
+// Everything here requires the engine's lock. Only read_directly() releases it, while it blocks.
 #pragma once
 
 #include <algorithm>
@@ -189,12 +189,12 @@ class connection final : public std::enable_shared_from_this<connection>,
     }
     [[nodiscard]] bool delays_write() const noexcept { return delayed_; }
 
-    /// Whether a thread may wait for this connection alone: it is ready, has nothing left to write, and no other thread
+    /// Whether a thread may read this connection directly: it is ready, has nothing left to write, and no other thread
     /// waits for it.
-    [[nodiscard, gnu::always_inline]] bool can_read_alone() const noexcept {
-        return state_ == state::ready && out_.empty() && !alone_ && blocking_allowed_ && !paused_;
+    [[nodiscard, gnu::always_inline]] bool can_read_directly() const noexcept {
+        return state_ == state::ready && out_.empty() && !read_directly_ && blocking_allowed_ && !paused_;
     }
-    [[nodiscard]] bool read_alone_by_somebody() const noexcept { return alone_; }
+    [[nodiscard]] bool is_read_directly() const noexcept { return read_directly_; }
     using doubt_by = sessions::liveness::doubt_by;
     /// The connection is closed unless a sign of life follows within config::connect_timeout. Otherwise the client
     /// would use a connection forever whose peer hangs or is gone.
@@ -208,7 +208,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     void reassure() noexcept { life_.reassure(); }
     /// Blocks without the lock until data arrives or a short time has passed, then processes the data. False if none
     /// arrived.
-    bool read_alone(std::unique_lock<std::mutex>& lock);
+    bool read_directly(std::unique_lock<std::mutex>& lock);
 
     /// user: closed by disconnect(), which does not mean that the node has failed.
     enum class ended_by : std::uint8_t { client, server, user };
@@ -259,7 +259,7 @@ class connection final : public std::enable_shared_from_this<connection>,
 
     /// Whether the server tracks keys for this connection and sends invalidations.
     [[nodiscard]] bool tracks() const noexcept { return kept_reads_ != nullptr; }
-    /// Processes data that has arrived, without blocking. Does nothing while a thread reads the connection alone.
+    /// Processes data that has arrived, without blocking. Does nothing while a thread reads the connection directly.
     void look();
     /// Asks whether the server is there, and still serves this key's slot. Requires tracks().
     void probe(std::string_view key);
@@ -267,11 +267,11 @@ class connection final : public std::enable_shared_from_this<connection>,
     // --- for push listeners ---
 
     /// nullptr removes the listener. The connection is kept while it has one.
-    /// @param alone  the connection has no other users. Its loss is only reported to the listener, and says nothing
-    ///               about the node
-    void set_listener(push_listener* who, bool alone) noexcept {
+    /// @param dedicated  the connection has no other users. Its loss is only reported to the listener, and says nothing
+    ///                   about the node
+    void set_listener(push_listener* who, bool dedicated) noexcept {
         listener_ = who;
-        listener_only_ = alone;
+        listener_only_ = dedicated;
     }
     [[nodiscard]] bool has_listener() const noexcept { return listener_ != nullptr; }
     [[nodiscard]] bool is_listener_only() const noexcept { return listener_only_; }
@@ -462,7 +462,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     std::span<char> space() noexcept;
     bool received(std::size_t bytes) noexcept;
     io::transfer block_for(std::span<char> free, std::unique_lock<std::mutex>& lock) noexcept;
-    bool end_reading_alone(const io::transfer& got);
+    bool end_direct_read(const io::transfer& got);
     bool begin_text();
     bool text_arrived(std::size_t bytes) noexcept;
     void take_text();
@@ -542,7 +542,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     bool writing_ = false;  // waiting until the socket is writable
     std::uint8_t parked_ = 0;
     transactions transactions_ = transactions::untried;
-    bool alone_ = false;  // a thread is in block_for()
+    bool read_directly_ = false;  // a thread is in block_for()
     bool blocking_allowed_ = false;
     bool paused_ = false;
     bool listener_only_ = false;

@@ -135,7 +135,7 @@ void connection::expiry_reply(reply_view reply) {
 }
 
 void connection::look() {
-    if (state_ != state::ready || alone_ || paused_) return;
+    if (state_ != state::ready || read_directly_ || paused_) return;
     // Data that TLS has already taken from the socket does not complete a wait that is pending.
     if (read_what_came() && !paused_ && (!reading_ || stream_->may_hold_more())) await_readable();
 }

@@ -33,7 +33,7 @@ void connection::ask_first() {
 
 void connection::look_for_end() {
     if (!in_.empty() || text_) return;  // a reply is being handled, which must stay where it is
-    if (state_ != state::ready || !mux_.empty() || alone_ || paused_ || !stream_->has_ended()) return;
+    if (state_ != state::ready || !mux_.empty() || read_directly_ || paused_ || !stream_->has_ended()) return;
     const auto self = shared_from_this();
     const auto generation = generation_;
     look();  // there may be messages before the end

@@ -55,7 +55,7 @@ void connection::await_readable() noexcept {
                 const connection_context::turn turn{self->context_};
                 if (!self->goes_on(generation) || wait != self->waits_) return;
                 self->reading_ = false;
-                if (!self->alone_ && !self->paused_) self->on_readable();
+                if (!self->read_directly_ && !self->paused_) self->on_readable();
             });
     });
 }
@@ -124,22 +124,22 @@ bool connection::read_what_came() {
 
 io::transfer connection::block_for(std::span<char> free, std::unique_lock<std::mutex>& lock) noexcept {
     std::mutex& mutex = *lock.mutex();  // `lock` need not know: nothing throws in between
-    alone_ = true;
+    read_directly_ = true;
     mutex.unlock();
     const io::transfer got = stream_->read_blocking(free);
     mutex.lock();
-    alone_ = false;
+    read_directly_ = false;
     return got;
 }
 
-bool connection::read_alone(std::unique_lock<std::mutex>& lock) {
+bool connection::read_directly(std::unique_lock<std::mutex>& lock) {
     const auto self = shared_from_this();
     const auto free = space();
-    return free.empty() || end_reading_alone(block_for(free, lock));
+    return free.empty() || end_direct_read(block_for(free, lock));
 }
 
 // False: nothing has arrived.
-bool connection::end_reading_alone(const io::transfer& got) {
+bool connection::end_direct_read(const io::transfer& got) {
     if (doomed_) [[unlikely]] {
         const auto self = std::move(doomed_self_);
         fail(*std::exchange(doomed_, std::nullopt), doomed_by_);
@@ -273,7 +273,7 @@ bool connection::taken_by_listener(reply_view reply) {
 
 void connection::resume() {
     // the thread in block_for() will parse the data
-    if (!std::exchange(paused_, false) || state_ != state::ready || alone_) return;
+    if (!std::exchange(paused_, false) || state_ != state::ready || read_directly_) return;
     const auto self = shared_from_this();  // the connection may be released when it ends
     // Not await_readable(): data that TLS has already taken from the socket does not wake the event loop.
     came_ = 0;

@@ -23,7 +23,7 @@ void connection::unwatch() noexcept {
 }
 
 void connection::arrived() {
-    if (alone_ || paused_) {
+    if (read_directly_ || paused_) {
         // Data that nobody takes would be reported forever. Who takes it then waits for more.
         unwatch();
         reading_ = false;

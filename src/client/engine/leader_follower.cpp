@@ -17,11 +17,11 @@ bool leader_follower::wait_and_leave(std::unique_lock<std::mutex>& lock, waiter&
         connection* const own = patient && !overdue ? w.awaited() : nullptr;
         if (has_thread()) {
             if (sleep(lock, w, deadline)) return true;
-        } else if (driver_ != nullptr || (own != nullptr && own->read_alone_by_somebody())) {
+        } else if (driver_ != nullptr || (own != nullptr && own->is_read_directly())) {
             if (std::exchange(alone, false) && ++meetings_ >= many_meetings_) begin_thread();
             if (sleep(lock, w, deadline)) return true;
-        } else if (own != nullptr && sleepers_.empty() && engine_.quiet() && own->can_read_alone()) {
-            patient = own->read_alone(lock);
+        } else if (own != nullptr && sleepers_.empty() && engine_.quiet() && own->can_read_directly()) {
+            patient = own->read_directly(lock);
             if (!engine_.at_rest()) engine_.flush_soon();
         } else {
             drive(lock, w, deadline);
@@ -112,7 +112,7 @@ void leader_follower::pass_on() noexcept {
         if (w.woken_) continue;
         // Another thread is reading that connection and will deliver the reply. If woken, this one could only sleep
         // again.
-        if (const connection* const own = w.awaited(); own != nullptr && own->read_alone_by_somebody()) continue;
+        if (const connection* const own = w.awaited(); own != nullptr && own->is_read_directly()) continue;
         w.woken_ = true;
         w.wake_.set(io::event::news::woken);
         return;

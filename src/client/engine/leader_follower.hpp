@@ -1,7 +1,7 @@
 // Distributes the I/O of a synchronous client among the threads that wait for replies.
 //
 // A waiting thread does one of three things:
-//   - it reads the connection of its command alone, blocked in the kernel: two system calls for a command;
+//   - it reads the connection of its command directly, blocked in the kernel: two system calls for a command;
 //   - it runs the event loop for all threads, if there is other work;
 //   - it sleeps, if another thread does one of these and will deliver its reply.
 // A thread that has its reply wakes a sleeping one, which takes over.

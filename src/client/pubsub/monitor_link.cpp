@@ -32,7 +32,7 @@ void monitor_link::detach() noexcept {
     if (!connection_) return;
     connection_->set_listener(nullptr, true);
     hub_.owner().forget(*connection_);
-    if (connection_->read_alone_by_somebody()) {
+    if (connection_->is_read_directly()) {
         // The thread that reads it notices the end.
         connection_->fail(base::brief_error(errc::client_closed, "the client does not need it any more"));
     } else {

@@ -48,7 +48,7 @@ void subscription_link::detach() noexcept {
     connection_->set_listener(nullptr, !shared_);
     if (!shared_) {
         hub_.owner().forget(*connection_);
-        if (connection_->read_alone_by_somebody()) {
+        if (connection_->is_read_directly()) {
             connection_->fail(
                 error{errc::client_closed, "the last subscriber has left"});  // the reading thread notices this
         } else {

@@ -123,9 +123,9 @@ class connection {
         replies_.push_back(sent_.front());
         sent_.pop_front();
     }
-    [[nodiscard]] bool can_read_alone() const { return queued_.empty() && !alone_; }
-    [[nodiscard]] bool read_alone_by_somebody() const { return alone_; }
-    bool read_alone(std::unique_lock<std::mutex>& lock);
+    [[nodiscard]] bool can_read_directly() const { return queued_.empty() && !read_directly_; }
+    [[nodiscard]] bool is_read_directly() const { return read_directly_; }
+    bool read_directly(std::unique_lock<std::mutex>& lock);
     /// What the loop does about it now, if anything.
     std::function<void()> event();
     /// The background thread's way to the same, once the loop has told it.
@@ -141,7 +141,7 @@ class connection {
     std::vector<request*> queued_;
     std::deque<request*> sent_;
     std::vector<request*> replies_;
-    bool alone_ = false;
+    bool read_directly_ = false;
     bool awaited_ = true;  // by the loop, which tells once
     bool watched_ = false;
     bool blocks_ = false;
@@ -286,14 +286,14 @@ inline void connection::read() {
     for (request* const r : std::exchange(replies_, {})) r->on_reply();
 }
 
-inline bool connection::read_alone(std::unique_lock<std::mutex>& lock) {
-    alone_ = true;
+inline bool connection::read_directly(std::unique_lock<std::mutex>& lock) {
+    read_directly_ = true;
     lock.unlock();
     const auto slice = io::clock::now() + std::chrono::milliseconds{10};
     model::running().pause(
         "its connection", [this] { return !replies_.empty(); }, slice.at);
     lock.lock();
-    alone_ = false;
+    read_directly_ = false;
     const bool came = !replies_.empty();
     read();
     await_data();
@@ -305,7 +305,7 @@ inline std::function<void()> connection::event() {
     awaited_ = false;
     return [this] {
         const engine::turn piece{engine_};
-        if (alone_) return;  // left to who reads it
+        if (read_directly_) return;  // left to who reads it
         read();
         await_data();
     };
@@ -316,7 +316,7 @@ inline void connection::await_data() {
 }
 
 inline void connection::arrived() {
-    if (alone_) {
+    if (read_directly_) {
         watched_ = false;
     } else {
         read();
