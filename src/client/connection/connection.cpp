@@ -1,29 +1,62 @@
 #include "client/connection/connection.hpp"
 
 #include <algorithm>
+#include <cassert>
 #include <new>
+#include <optional>
 #include <string>
+#include <vector>
+
+#include <boost/intrusive/list.hpp>
 
 #include "base/brief_error.hpp"
-#include "io/stream.hpp"
-
-#include <valkeyxx/observer.hpp>
 
 namespace valkeyxx::clients {
 namespace {
 
-using namespace std::chrono_literals;
-
 constexpr const char* repeats_handshake = "the client repeats an incomplete handshake";
 
-resp::limits limits_of(const config& c) noexcept {
-    const auto bytes = static_cast<std::uint32_t>(c.max_reply_bytes);
-    // Scripts return lines of any length, errors repeat keys, and MONITOR reports each command in one line.
-    return {.max_bulk_bytes = bytes,
-            .max_elements = static_cast<std::uint32_t>(c.max_reply_values),
-            .max_reply_bytes = bytes,
-            .max_line_bytes = bytes};
-}
+// The requests of a connection that ends.
+class casualties {
+  public:
+    explicit casualties(std::size_t most) noexcept {
+        try {
+            listed_.reserve(most);
+        } catch (const std::bad_alloc&) {
+            // see add()
+        }
+    }
+
+    void add(casualty one) noexcept {
+        if (listed_.size() != listed_.capacity()) {
+            listed_.push_back(one);
+        } else {
+            (one.sent ? sent_ : unsent_).push_back(*one.who);
+        }
+    }
+
+    void tell(connection_context& context, const connection_end& how) noexcept {
+        // The client's own questions come last: the end of one may bring a new topology, and then all requests that
+        // wait go on. They must find those before them waiting, too.
+        std::stable_partition(listed_.begin(), listed_.end(), [](const casualty& c) { return c.who->room.counted; });
+        for (const casualty& c : listed_) c.who->move_to(request::place::nowhere);
+        if (!listed_.empty()) context.request_listener().lost(listed_, how);
+        for (auto* const line : {&sent_, &unsent_}) {
+            while (!line->empty()) {
+                request& r = line->front();
+                line->pop_front();
+                r.move_to(request::place::nowhere);
+                context.request_listener().no_memory(r, line == &sent_ ? executed::unknown : executed::no);
+            }
+        }
+    }
+
+  private:
+    std::vector<casualty> listed_;
+    // Used if there is no memory for `listed_`. They only record whether a request was sent.
+    boost::intrusive::list<request> sent_;
+    boost::intrusive::list<request> unsent_;
+};
 
 }  // namespace
 
@@ -32,116 +65,46 @@ connection::connection(connection_context& context, flush_queue& dirty, routing:
     : context_{context},
       keep_alive_{context.shared_from_this()},
       dirty_{dirty},
-      node_{node},
       at_{context.router().at(node)},
-      decoder_{limits_of(context.settings())},
-      limit_{context.settings().max_in_flight_per_shard, context.settings().max_bytes_in_flight_per_shard},
+      node_{node},
       reading_only_{reading},
-      exclusive_{exclusive} {}
+      exclusive_{exclusive},
+      limit_{context.settings().max_in_flight_per_shard, context.settings().max_bytes_in_flight_per_shard},
+      in_{context.settings()} {}
 
 connection::~connection() = default;
 
 auto connection::progress_now() const noexcept -> progress {
     const auto& line = limit_.waiting();
     return {.node = node_,
-            .generation = generation_,
+            .generation = generation(),
             .oldest = mux_.front(),
             .next = mux_.next(),
             .in_flight = in_flight(),
-            .has_queued = !queued_.empty(),  // the last one is never null
+            .has_queued = !queue_.empty(),
             .is_down = !ready() && backlog() == 0,
             .first_without_room = line.empty() ? std::nullopt : std::optional{line.front().number()}};
 }
 
+// --- requests ---
+
 void connection::enqueue(request& r, bool asking) {
-    queued_.push_back(&r);
-    r.wire.position = queued_.size() - 1;
-    r.move_to(request::place::queued);
+    queue_.add(r);
     r.route.asking = asking;
-    if (!r.room.counted) ++queued_questions_;
     // Connects without the usual delay for the updater, which limits its own queries and needs current answers, and for
     // the exclusive_pool, which limits its own connections.
     if (state_ == state::idle) dial(exclusive_ || r.route.pinned != routing::no_node);
-}
-
-// A request that returns after a refusal goes before those that were submitted after it, but not before the client's
-// own questions. Sorted only here: after the end of a connection, very many return, and those of different slots do so
-// in any order.
-std::vector<request*> connection::take_queued() noexcept {
-    auto all = std::exchange(queued_, {});
-    queued_questions_ = 0;
-    std::erase(all, nullptr);
-    for (auto from = all.begin(); from != all.end();) {
-        const auto to = std::find_if(from, all.end(), [](const request* r) { return !r->room.counted; });
-        std::stable_sort(from, to, [](const request* a, const request* b) { return a->number() < b->number(); });
-        from = to == all.end() ? to : to + 1;
-    }
-    return all;
 }
 
 void connection::not_taken(const request& r) noexcept {
     const bool is_here = r.where() == request::place::in_flight || r.where() == request::place::queued;
     if (is_here) return;
     limit_.leave(r.bytes().size());
-    out_.cut_to(mux_.unwritten() - lent_.size());  // removes the part of this request that has no entry
-}
-
-void connection::no_memory() noexcept {
-    const errc code = state_ == state::ready ? errc::connection_lost : errc::cannot_connect;
-    fail(base::brief_error(code, "closed, since there was no memory to continue"));
-}
-
-void connection::flush() noexcept {
-    if (!stream_ || writing_) {
-        if (lends_ && !waits_for_lent_) write_lent();
-        return;
-    }
-    delayed_ = false;
-    if (!delay_.measures()) time_write();
-    if (!borrowed_.empty()) [[unlikely]]
-        write_at_once();
-    if (unwritable_) [[unlikely]] {
-        write_failed(std::exchange(unwritable_, {}));
-        return;
-    }
-    while (!out_.empty()) {
-        if (mux_.withdrawn() != 0) [[unlikely]] {
-            out_.consume(mux_.pass_gap());
-            if (abandoned_bytes_ > out_.size()) set_abandoned_bytes(out_.size());
-            if (out_.empty()) break;
-        }
-        const io::transfer done = stream_->write(out_.view().substr(0, mux_.before_gap(out_.size())));
-        if (!done) {
-            write_failed(done.failure);
-            return;
-        }
-        if (done.bytes == 0) {
-            await_writable();
-            return;
-        }
-        mux_.wrote(done.bytes);
-        out_.consume(done.bytes);
-        if (abandoned_bytes_ > out_.size()) [[unlikely]]
-            set_abandoned_bytes(out_.size());
-    }
-    out_.trim(kept_buffer);
-}
-
-void connection::write_failed(std::error_code why) noexcept {
-    if (why == std::errc::broken_pipe || why == std::errc::connection_reset) {
-        // nothing more can be written: reading finds the end, after the replies that arrived before it
-        writing_ = true;
-    } else {
-        fail(lost_by(why));
-    }
-}
-
-bool connection::goes_on(std::uint64_t generation) const noexcept {
-    return generation == generation_ && !context_.inherited();
+    out_.drop_incomplete();
 }
 
 void connection::write_queued() noexcept {
-    for (request* const r : take_queued()) {
+    for (request* const r : queue_.take_all()) {
         r->move_to(request::place::nowhere);
         try {
             write_or_hold(*r);
@@ -154,7 +117,7 @@ void connection::write_queued() noexcept {
 }
 
 void connection::write_or_hold(request& r) {
-    if (parked_ != 0) {  // by an earlier transaction
+    if (queue_.is_parked()) {  // by an earlier transaction
         enqueue(r, r.route.asking);
     } else if (r.room.counted && !r.route.asking && is_common() && context_.request_listener().held_back(r)) {
         limit_.leave(r.bytes().size());
@@ -163,24 +126,193 @@ void connection::write_or_hold(request& r) {
     }
 }
 
-void connection::unpark(std::uint8_t reason) {
-    parked_ &= static_cast<std::uint8_t>(~reason);
-    if (state_ == state::ready && parked_ == 0) write_queued();
+void connection::unpark(parked_by reason) {
+    queue_.unpark(reason);
+    if (state_ == state::ready && !queue_.is_parked()) write_queued();
 }
 
-void connection::end_for_renewal() noexcept {
-    if (!spent_ && (parked_ & by_renewal) == 0) {
-        fail(base::brief_error(errc::client_closed, repeats_handshake));
+void connection::give_back(const error& why) {
+    for (request* const r : queue_.take_all_and_reserve()) {
+        if (r->route.pinned != routing::no_node) {
+            queue_.add(*r);
+            continue;
+        }
+        r->move_to(request::place::nowhere);
+        limit_.leave(r->bytes().size());
+        context_.request_listener().unsent(*r, why);
+    }
+}
+
+bool connection::abandon(request& r) noexcept {
+    const bool is_written = r.where() == request::place::in_flight;
+    if (is_written) out_.give_back();
+    limit_.leave(r.bytes().size());
+    if (is_written) return writer_.abandon(r);
+    queue_.remove(r);
+    return false;
+}
+
+void connection::track_plain() noexcept {
+    for (auto position = mux_.front(); position != next(); ++position) {
+        if (is_plain(mux_.kind_at(position))) context_.request_listener().track(mux_.track(position), *this, position);
+    }
+}
+
+io::time_point connection::track_overdue(io::time_point now) noexcept {
+    for (auto position = mux_.front(); position != next(); ++position) {
+        if (mux_.kind_at(position) != sessions::entry_kind::plain) continue;
+        const auto deadline = mux_.owner_at(position)->deadline();
+        if (deadline > now) return deadline;
+        track_plain();  // all, or each later deadline would have to pass over those that were given up
+        break;
+    }
+    return io::time_point::max();
+}
+
+// Commands only wait behind one that was sent. So its reply, or the end of the connection, always ends the delay.
+bool connection::write_can_wait() const noexcept {
+    // A listener may stop reading. No command can join those of a parked connection. The client's own commands, such
+    // as a query for the topology, hold up others.
+    const bool is_usual =
+        ready() && !has_listener() && !exclusive_ && !queue_.is_parked() && mux_.requests() == mux_.size();
+    return is_usual && out_.can_wait();
+}
+
+// --- commands that are no requests ---
+
+void connection::tell(std::string_view bytes) {
+    out_.reserve(1);
+    out_.add_own(bytes, sessions::entry_kind::question);
+    mark();
+}
+
+void connection::say(std::string_view bytes) {
+    if (writer_.transactions().is_in_first()) [[unlikely]] {
+        writer_.transactions().after_first([this, later = std::string{bytes}] { say(later); });
         return;
     }
-    if (connect_.trying()) context_.connect_state_of(node_).addresses.failed(*connect_.trying());
-    fail(base::brief_error(errc::client_closed,
-                           "the client cannot use this server: its address may lead to another one"));
+    out_.reserve(1);
+    out_.add_own(bytes, sessions::entry_kind::listener);
+    mark();
 }
 
-// The connection was parked for this, and all replies have arrived.
+void connection::probe(std::string_view key) {
+    if (writer_.transactions().is_in_first()) {
+        writer_.transactions().after_first([this, later = std::string{key}] {
+            if (tracks()) probe(later);
+        });
+        return;
+    }
+    tracking_.probe(key);
+}
+
+void connection::authorize(std::uint64_t generation, const result<credentials>& answer) noexcept {
+    if (generation == socket_.generation()) or_fail([&] { handshake_.authorize(answer); });
+}
+
+void connection::catch_up() noexcept {
+    or_fail([this] { handshake_.catch_up(); });
+}
+
+// --- the beginning ---
+
+void connection::dial(bool at_once) noexcept try {
+    assert(state_ == state::idle && mux_.empty());
+    const auto now = io::clock::now();
+    static_cast<void>(context_.tally(node_));  // creates the tally that shut_down() needs
+    auto& node = context_.connect_state_of(node_).dialling;
+    if (!at_once && node.too_early(now)) {
+        fail(error{node.why()});
+        return;
+    }
+    if (context_.refusal_of(node_, now, sends_readonly()) != nullptr) {
+        state_ = state::turned_away;
+        context_.timers().add(*this, now);
+        return;
+    }
+    const bool again = node.failing() && !at_once;
+    node.begin();
+    state_ = state::dialling;
+    connector_.begin(now);
+    if (again) context_.node_listener().connects_again(*this);
+    connector_.connect();
+} catch (const std::bad_alloc&) {
+    no_memory();
+}
+
+void connection::on_due(io::time_point now) noexcept try {
+    if (state_ == state::ready && exclusive_) {
+        writer_.blocking().check(now, liveness_);
+    } else if (state_ == state::ready) {
+        liveness_.on_due(now);
+    } else if (state_ == state::turned_away) {
+        if (const auto& known = context_.tally(node_).refusal_of(sends_readonly())) {
+            fail(error{known->why});
+        } else {  // another connection has succeeded meanwhile
+            state_ = state::idle;
+            dial(true);
+        }
+    } else {
+        dial_due(now);
+    }
+} catch (const std::bad_alloc&) {
+    no_memory();
+}
+
+void connection::dial_due(io::time_point now) {
+    assert(state_ == state::dialling);
+    const auto found = connector_.look(now);
+    if (found.timed_out) {
+        fail(error{errc::cannot_connect, why_not_ready()});
+        return;
+    }
+    const auto self = shared_from_this();
+    const auto before = generation();
+    connector_.go_on(found);
+    if (found.slow && before == generation()) dial_takes_long();
+}
+
+// Reads that wait for the connection go to other nodes. The attempt continues.
+void connection::dial_takes_long() {
+    context_.node_listener().suspected(*this);
+    if (!reading_only_) return;
+    const error why{errc::cannot_connect,
+                    "not connected within " + std::to_string(context_.settings().suspect_after.count()) + " ms"};
+    give_back(why);
+}
+
+std::string connection::why_not_ready() const {
+    const auto limit = " within " + std::to_string(context_.connect_timeout_of(node_).count()) + " ms";
+    if (handshake_.awaits_credentials()) return "no credentials" + limit;
+    if (handshake_.awaits_reply()) return "the handshake got no reply" + limit;
+    return connector_.why_not_connected(limit);
+}
+
+void connection::became_ready() {
+    assert(state_ == state::dialling);
+    state_ = state::ready;
+    timer_queue::remove(*this);
+    record_.begin();
+    connector_.succeeded();
+    context_.tally(node_).refusal_of(sends_readonly()) = {};
+    ++context_.counters().connects;
+    if (context_.has_waiters()) socket_.allow_blocking();
+    const sessions::handshake& done = handshake_.accept(record_.ready_at());
+    record_.tell_ready();
+    if (wants_tracking()) tracking_.begin(done);
+    handshake_.finish();
+    context_.node_listener().recovered(*this);
+    liveness_.on_ready();
+    if (!queue_.is_parked()) write_queued();
+    pushes_.tell_ready(protocol());
+    context_.node_listener().connect_over(node_);
+}
+
+// --- the end ---
+
 void connection::replace() {
-    if ((parked_ & by_renewal) != 0) {
+    assert(queue_.awaits_replacement() && mux_.empty());
+    if (queue_.is_parked(parked_by::renewal)) {
         end_for_renewal();
     } else if (has_had_last_reply()) {
         fail(lost_by(std::make_error_code(std::errc::connection_reset)), ended_by::server);
@@ -189,79 +321,71 @@ void connection::replace() {
     }
 }
 
+void connection::end_for_renewal() noexcept {
+    if (!spent_ && !queue_.is_parked(parked_by::renewal)) {
+        fail(base::brief_error(errc::client_closed, repeats_handshake));
+        return;
+    }
+    connector_.avoid_address();
+    fail(base::brief_error(errc::client_closed,
+                           "the client cannot use this server: its address may lead to another one"));
+}
+
 // The commands that came meanwhile return to the engine, which keeps their order. Reads from a replica have none: they
 // stay here, as does what is only for this node.
 void connection::greet_again() {
-    if (listener_ != nullptr) {  // it has come meanwhile, and would miss messages
-        unpark(by_greeting);
+    if (has_listener()) {  // it has come meanwhile, and would miss messages
+        unpark(parked_by::greeting);
         return;
     }
     if (!reading_only_) give_back(base::brief_error(errc::client_closed, repeats_handshake));
     shut_down();
-    for (const request* const r : queued_) {
-        if (r != nullptr) limit_.enter(r->bytes().size());
-    }
+    limit_.enter(queue_.bytes());
     dial(true);
 }
 
-void connection::await_writable() noexcept {
-    writing_ = true;
-    watch_writable(true);
-    or_fail([this] {
-        stream_->wait_writable([self = shared_from_this(), generation = generation_](boost::system::error_code) {
-            const connection_context::turn turn{self->context_};
-            if (!self->goes_on(generation)) return;
-            self->writing_ = false;
-            self->flush();
-        });
-    });
+error connection::lost_by(std::error_code ec) noexcept {
+    if (ec == std::errc::connection_reset) return base::brief_error(errc::connection_lost, "closed by the server");
+    try {
+        return error{errc::connection_lost, ec.message()};
+    } catch (const std::bad_alloc&) {
+        return error{{.code = errc::connection_lost}};
+    }
 }
 
-void connection::say(std::string_view bytes) {
-    if (in_first_transaction()) [[unlikely]] {
-        after_transaction_.emplace_back([this, later = std::string{bytes}] { say(later); });
-        return;
-    }
-    mux_.reserve(1);
-    out_.append(bytes);
-    add_own(bytes.size(), sessions::entry_kind::listener);
-    mark();
+void connection::ended(std::error_code ec) noexcept {
+    // A write that has failed first has taken the reason from the socket, which then only reports an end.
+    if (const auto first = out_.unwritable(); first && first != std::errc::broken_pipe) ec = first;
+    // else the server may not know that the connection has ended
+    const bool by_server = ec == std::errc::connection_reset;
+    if (by_server && handshake_.awaits_reply()) context_.connect_state_of(node_).words.hung_up();
+    fail(lost_by(ec), by_server ? ended_by::server : ended_by::client);
+}
+
+void connection::no_memory() noexcept {
+    const errc code = state_ == state::ready ? errc::connection_lost : errc::cannot_connect;
+    fail(base::brief_error(code, "closed, since there was no memory to continue"));
 }
 
 void connection::fail(const error& why, ended_by whom) noexcept {
-    if (read_directly_) {
-        if (!doomed_) {
-            doomed_ = why;
-            doomed_by_ = whom;
-            doomed_self_ = shared_from_this();
-        }
-        stream_->interrupt();
+    if (is_read_directly()) {
+        socket_.defer_failure(why, whom);
         return;
     }
     const auto self = shared_from_this();
     track_plain();
     const auto now = io::clock::now();
-    if (state_ != state::idle && state_ != state::turned_away) {
-        if (whom != ended_by::user) report_connect_result(why, now);
-        if (why.which() == errc::authentication_failed) context_.refused(node_, sends_readonly(), why, now);
-        ++context_.counters().disconnects;
-        if (context_.report().active()) {
-            // Commands see a lost connection, but for the observer nothing has failed.
-            const bool on_request = whom == ended_by::user;
-            context_.report().tell(&observer::disconnected, at_,
-                                   on_request ? base::brief_error(errc::client_closed, why.text().c_str()) : why);
-        }
-    }
+    if (state_ == state::dialling || state_ == state::ready) record_.tell_failure(why, whom, connector_, now);
     const bool dialled_in_vain = connecting();
     const connection_end how{.why = why,
                              .node = node_,
-                             .client_id = client_id_,
-                             .since = ready_at_,
+                             .client_id = client_id(),
+                             .since = record_.ready_at(),
                              .by_server = whom == ended_by::server,
-                             .served = answered_first_ || mux_.front() > first_request_,
+                             .served = record_.served(),
                              .by_user = whom == ended_by::user};
-    if (state_ == state::ready) asks_first_ = how.by_server && !mux_.empty();
-    casualties all{mux_.size() + queued_.size()};
+    if (state_ == state::ready) liveness_.ask_first_next_time(how.by_server && !mux_.empty());
+    casualties all{mux_.size() + queue_.places()};
     while (!mux_.empty()) {
         const auto entry = mux_.match();
         const bool is_request = takes_room(entry.kind()) || entry.kind() == sessions::entry_kind::question;
@@ -273,87 +397,15 @@ void connection::fail(const error& why, ended_by whom) noexcept {
             all.add({entry.owner, false});
         }
     }
-    for (request* const r : take_queued()) all.add({r, false});
+    for (request* const r : queue_.take_all()) all.add({r, false});
     shut_down();
     if (exclusive_) context_.node_listener().exclusive_lost(*this);
     const bool is_news = whom != ended_by::user && why != errc::client_closed;
-    if (!context_.closed() && !listener_only_ && is_news) context_.node_listener().disconnected(*this, why);
-    if (listener_ != nullptr) listener_->on_lost(why);
+    if (!context_.closed() && !is_listener_only() && is_news) context_.node_listener().disconnected(*this, why);
+    pushes_.tell_lost(why);
     all.tell(context_, how);
     if (dialled_in_vain || (exclusive_ && context_.node_listener().has_stranded_requests(node_)))
         context_.node_listener().connect_over(node_);
-}
-
-connection::casualties::casualties(std::size_t most) noexcept {
-    try {
-        listed_.reserve(most);
-    } catch (const std::bad_alloc&) {
-        // see add()
-    }
-}
-
-void connection::casualties::add(casualty one) noexcept {
-    if (listed_.size() != listed_.capacity()) {
-        listed_.push_back(one);
-    } else {
-        (one.sent ? sent_ : unsent_).push_back(*one.who);
-    }
-}
-
-void connection::casualties::tell(connection_context& context, const connection_end& how) noexcept {
-    // The client's own questions come last: the end of one may bring a new topology, and then all requests that wait go
-    // on. They must find those before them waiting, too.
-    std::stable_partition(listed_.begin(), listed_.end(), [](const casualty& c) { return c.who->room.counted; });
-    for (const casualty& c : listed_) c.who->move_to(request::place::nowhere);
-    if (!listed_.empty()) context.request_listener().lost(listed_, how);
-    for (auto* const line : {&sent_, &unsent_}) {
-        while (!line->empty()) {
-            request& r = line->front();
-            line->pop_front();
-            r.move_to(request::place::nowhere);
-            context.request_listener().no_memory(r, line == &sent_ ? executed::unknown : executed::no);
-        }
-    }
-}
-
-void connection::shut_down() noexcept {
-    timer_queue::remove(*this);
-    if (connecting() && state_ != state::turned_away) context_.connect_state_of(node_).dialling.end();
-    connect_.end();
-    if (state_ != state::idle) tell_end();
-    state_ = state::idle;
-    ++generation_;
-    unwatch();
-    stream_.reset();
-    handshake_.reset();
-    newer_.reset();
-    decoder_.reset();
-    skipper_.reset();
-    text_.reset();
-    mux_.reset();
-    scripts_.clear();
-    if (kept_reads_) {
-        kept_reads_.reset();
-        context_.cache()->lost(node_);
-    }
-    lent_ = {};
-    borrowed_.forget();
-    unwritable_.clear();
-    lends_ = waits_for_lent_ = false;
-    in_.clear();
-    out_.clear();
-    in_.trim(kept_buffer);
-    out_.trim(kept_buffer);
-    set_abandoned_bytes(0);
-    limit_.leave_all();
-    reading_ = writing_ = blocking_allowed_ = paused_ = answered_first_ = spent_ = incomplete_ = false;
-    life_.reset();
-    delay_ = {};
-    delayed_ = false;
-    client_id_ = 0;
-    transactions_ = transactions::untried;
-    parked_ &= by_owner;
-    after_transaction_.clear();
 }
 
 void connection::close() noexcept {
@@ -361,6 +413,26 @@ void connection::close() noexcept {
     const bool dialled_in_vain = connecting();
     shut_down();
     if (dialled_in_vain) context_.node_listener().connect_over(node_);
+}
+
+void connection::shut_down() noexcept {
+    timer_queue::remove(*this);
+    if (state_ == state::dialling) context_.connect_state_of(node_).dialling.end();
+    connector_.reset();
+    if (state_ != state::idle) record_.tell_end();
+    state_ = state::idle;
+    spent_ = false;
+    socket_.close();
+    handshake_.reset();
+    in_.reset();
+    mux_.reset();
+    writer_.reset();
+    tracking_.reset();
+    out_.reset();
+    limit_.leave_all();  // after out_.reset(), which returns the bytes of requests that were given up
+    liveness_.reset();
+    record_.reset();
+    queue_.reset();
 }
 
 }  // namespace valkeyxx::clients

@@ -140,7 +140,7 @@ void subscription_link::on_due(io::time_point now) {
             ping();
             break;
         case sessions::heartbeat::finding::gone:
-            // The server may be busy with a command. The connection then decides itself: see connection::silent().
+            // The server may be busy with a command. The connection then decides itself: see liveness_check.
             if (shared_ && connection_->backlog() != 0) {
                 life_.excuse(now);
                 break;

@@ -1,0 +1,386 @@
+// How a connection reads replies and assigns them to requests.
+#include <cassert>
+#include <new>
+#include <string>
+#include <system_error>
+
+#include "base/brief_error.hpp"
+#include "client/connection/connection.hpp"
+#include "io/stream.hpp"
+#include "resp/server_error.hpp"
+
+namespace valkeyxx::clients {
+namespace {
+
+constexpr int reads_in_a_row = 16;  // then other connections get their turn
+
+// There may be no memory for the text either.
+error no_room_for_reply(std::size_t arrived) noexcept try {
+    return error{errc::out_of_memory, "there is not enough memory for the reply, of which " + std::to_string(arrived) +
+                                          " bytes have arrived"};
+} catch (const std::bad_alloc&) {
+    return base::no_memory(executed::no);
+}
+
+}  // namespace
+
+void connection::on_readable() {
+    if (!read_what_came()) return;
+    if (out_.review_delay()) mark();
+    if (!paused()) socket_.await_readable();
+}
+
+void connection::look() {
+    if (state_ != state::ready || !socket_.may_read()) return;
+    // Data that TLS has already taken from the socket does not complete a wait that is pending.
+    if (read_what_came() && !paused() && (!socket_.awaits_readable() || socket_.stream().may_hold_more()))
+        socket_.await_readable();
+}
+
+void connection::look_for_end() {
+    if (!in_.is_idle()) return;  // a reply is being handled, which must stay where it is
+    if (state_ != state::ready || !mux_.empty() || !socket_.may_read() || !socket_.stream().has_ended()) return;
+    const auto self = shared_from_this();
+    const auto before = generation();
+    look();  // there may be messages before the end
+    if (before == generation() && !has_listener()) ended(std::make_error_code(std::errc::connection_reset));
+}
+
+void connection::resume() {
+    // the thread in read_directly() will parse the data
+    if (!socket_.resume() || state_ != state::ready || is_read_directly()) return;
+    const auto self = shared_from_this();  // the connection may be released when it ends
+    // Not await_readable(): data that TLS has already taken from the socket does not wake the event loop.
+    in_.forget_last_read();
+    if (parse() && !paused() && !socket_.awaits_readable()) on_readable();
+}
+
+// Where to read into. Empty: there is no memory for the next reply, and the connection has been closed.
+std::span<char> connection::space() noexcept {
+    try {
+        return in_.space();
+    } catch (const std::bad_alloc&) {
+        too_large();
+        return {};
+    }
+}
+
+// Bytes were read into space(). False: the connection has ended.
+inline bool connection::received(std::size_t bytes) noexcept {
+    if (in_.reads_text()) [[unlikely]]
+        return text_arrived(bytes);
+    in_.commit(bytes);
+    return bytes == 0 || parse();
+}
+
+// False: the connection has ended, or is paused.
+bool connection::read_what_came() {
+    for (int i = 0; i < reads_in_a_row; ++i) {
+        const auto free = space();
+        if (free.empty()) [[unlikely]]
+            return false;
+        const io::transfer got = socket_.stream().read(free);
+        if (!got) {
+            ended(got.failure);
+            return false;
+        }
+        if (!received(got.bytes)) return false;
+        if (got.bytes < free.size()) break;
+        if (paused()) [[unlikely]]
+            return false;
+    }
+    return true;
+}
+
+bool connection::read_directly(std::unique_lock<std::mutex>& lock) {
+    const auto self = shared_from_this();
+    const auto free = space();
+    return free.empty() || end_direct_read(socket_.read_directly(free, lock));
+}
+
+// False: nothing has arrived.
+bool connection::end_direct_read(const io::transfer& got) {
+    if (socket_.has_deferred_failure()) [[unlikely]] {
+        const auto failure = socket_.take_deferred_failure();
+        fail(failure.why, failure.whom);
+    } else if (!got) [[unlikely]] {
+        ended(got.failure);
+    } else {
+        if (!received(got.bytes)) return true;
+        // the event loop found it readable meanwhile, and left it to this thread
+        if (!socket_.awaits_readable() && !paused()) socket_.await_readable();
+    }
+    return got.bytes != 0;
+}
+
+inline void connection::take(reply_view reply) {
+    if (reply.is_error() && ready() && resp::is_last_reply(reply.text())) [[unlikely]]
+        queue_.park(parked_by::last_reply);  // first: the reply may start the next command
+    if (has_listener()) [[unlikely]] {
+        if (pushes_.take(reply)) return;
+    }
+    if (reply.kind() == value_kind::push) [[unlikely]] {
+        context_.node_listener().pushed(*this, reply);
+        return;
+    }
+    if (mux_.empty()) [[unlikely]] {
+        fail(error{errc::protocol_error, "the server sent a reply without a command"});
+        return;
+    }
+    const auto position = mux_.front();
+    const auto entry = mux_.match();
+    switch (entry.kind()) {
+        case sessions::entry_kind::cached:
+            tracking_.cached_reply(reply);
+            [[fallthrough]];
+        case sessions::entry_kind::question:
+        case sessions::entry_kind::request:
+            answer(entry.owner, reply);
+            return;
+        case sessions::entry_kind::last_id:
+            writer_.blocking().last_id_reply(reply);
+            return;
+        case sessions::entry_kind::blocking:
+            blocking_reply(entry.owner, reply);
+            return;
+        case sessions::entry_kind::plain_part:
+        case sessions::entry_kind::plain:
+            context_.request_listener().track(*entry.owner, *this, position);
+            answer(entry.owner, reply);
+            return;
+        case sessions::entry_kind::large:
+            if (!mux_.sent(entry)) out_.give_back();
+            answer(entry.owner, reply);
+            return;
+        case sessions::entry_kind::part:
+            writer_.transactions().part_reply(entry.owner, reply);
+            return;
+        case sessions::entry_kind::multi:
+            writer_.transactions().multi_reply(entry.owner, reply);
+            return;
+        case sessions::entry_kind::exec: {
+            const auto before = generation();
+            answer(entry.owner, reply);
+            if (before == generation()) writer_.transactions().exec_reply(reply);
+            return;
+        }
+        case sessions::entry_kind::sign:
+            record_.answered_first();
+            unpark(parked_by::question);
+            return;
+        case sessions::entry_kind::asking:
+            return;  // if ASKING was refused, so is the command after it
+        case sessions::entry_kind::handshake:
+            if (handshake_.handshake_reply(reply)) became_ready();
+            return;
+        case sessions::entry_kind::auth:
+            handshake_.auth_reply(reply);
+            return;
+        case sessions::entry_kind::hello:  // the reply to AUTH has arrived before it
+            return;
+        case sessions::entry_kind::listener:
+            // The listener had no memory to go on, and has left before the end of its command. After an error, only it
+            // knows whether another reply follows.
+            if (reply.is_error()) {
+                fail(base::brief_error(errc::connection_lost, "closed, since replies cannot be told apart any more"));
+            }
+            return;
+        case sessions::entry_kind::caching:
+            tracking_.caching_reply(reply);
+            return;
+        case sessions::entry_kind::expiry:
+            tracking_.expiry_reply(reply);
+            return;
+        case sessions::entry_kind::withdrawn:
+            fail(error{errc::protocol_error, "the server sent a reply to a command before it got the command"});
+            return;
+    }
+}
+
+void connection::blocking_reply(request* whose, reply_view reply) {
+    if (whose == nullptr || !reply.is_null()) {
+        answer(whose, reply);
+        return;
+    }
+    limit_.leave(whose->bytes().size());
+    context_.request_listener().blocked_in_vain(*whose, reply);
+}
+
+// False: the next reply needs the usual way.
+inline bool connection::take_plain() noexcept {
+    if (mux_.empty() || has_listener() || !in_.decoder().is_between_replies()) return false;
+    const auto due = mux_.first_entries();
+    if (!is_plain(due.front().kind())) return false;
+    const request::taken done =
+        due.front().owner->take_replies({.bytes = in_.unread(), .decoder = in_.decoder(), .due = due, .from = node_});
+    if (done.replies == 0) return false;
+    assert(done.replies <= due.size());
+    liveness_.heard();
+    in_.consume(done.bytes);
+    mux_.match(done.replies);
+    limit_.leave(done.request_bytes);
+    context_.answered(done.replies, done.request_bytes);
+    return true;
+}
+
+bool connection::parse() noexcept try {
+    const auto before = generation();
+    pushes_.note_data();
+    while (!in_.empty()) {
+        if (take_plain()) continue;
+        auto outcome = resp::decoder::status::need_more;
+        try {
+            outcome = in_.parse();
+        } catch (const std::bad_alloc&) {
+            too_large();
+            return false;
+        }
+        if (outcome == resp::decoder::status::ready) [[likely]] {
+            liveness_.heard();
+            take(in_.decoder().reply());
+            if (before != generation()) return false;  // handling the reply has closed the connection
+            in_.consume_reply();
+            if (paused()) [[unlikely]]
+                return true;
+        } else {
+            const bool incomplete = outcome == resp::decoder::status::need_more;
+            if (!incomplete && !get_past_reply()) {
+                const error why{errc::protocol_error,
+                                "the server sent data that is not RESP: " + in_.decoder().problem()};
+                unreadable(why, why, !in_.push_has_begun());
+                return false;
+            }
+            if (before != generation()) return false;
+            if (incomplete && in_.long_text_has_begun() && !begin_text()) return false;
+            if (incomplete || in_.skips()) {
+                if (liveness_.heard_part(in_.last_read())) pushes_.tell_life();
+                return true;
+            }
+            liveness_.heard();
+        }
+    }
+    in_.trim();
+    if (queue_.awaits_replacement() && mux_.empty()) [[unlikely]]
+        replace();
+    else if (exclusive_ && unused()) [[unlikely]]
+        handshake_.may_get_more() && !held_ ? end_for_renewal() : context_.node_listener().exclusive_idle(*this);
+    return before == generation();
+} catch (const std::bad_alloc&) {
+    no_memory();
+    return false;
+}
+
+// A long string has begun. Only single commands get it without a copy: replies that the client keeps or joins itself,
+// such as those of a pipeline, need one in any case. False: there is no memory for it, and the connection has ended.
+bool connection::begin_text() {
+    if (mux_.empty() || has_listener()) return true;
+    const auto kind = mux_.front_kind();
+    const bool is_single = kind == sessions::entry_kind::request || kind == sessions::entry_kind::large ||
+                           kind == sessions::entry_kind::plain;
+    if (!is_single) return true;
+    try {
+        in_.begin_text();
+    } catch (const std::bad_alloc&) {
+        too_large();
+        return false;
+    }
+    return true;
+}
+
+// False: the connection has ended.
+bool connection::text_arrived(std::size_t bytes) noexcept try {
+    const auto status = in_.commit_text(bytes);
+    if (status == reply_reader::text_status::incomplete) {
+        if (liveness_.heard_part(bytes)) pushes_.tell_life();
+        return true;
+    }
+    if (status == reply_reader::text_status::invalid) {
+        const error why{errc::protocol_error, "the server sent data that is not RESP: " + in_.text_problem()};
+        in_.end_text();
+        unreadable(why, why, true);
+        return false;
+    }
+    const auto before = generation();
+    take_text();
+    if (before != generation()) return false;  // handling the reply has closed the connection
+    in_.end_text();  // only now, so that look_for_end() does not read while the reply is handled
+    return parse();  // there is nothing to parse, but this also ends what has waited for the reply
+} catch (const std::bad_alloc&) {
+    no_memory();
+    return false;
+}
+
+void connection::take_text() {
+    liveness_.heard();
+    const auto position = mux_.front();
+    const auto entry = mux_.match();
+    request* const whose = entry.owner;
+    if (entry.kind() == sessions::entry_kind::plain) {
+        context_.request_listener().track(*whose, *this, position);
+    } else if (entry.kind() == sessions::entry_kind::large && !mux_.sent(entry)) {
+        out_.give_back();
+    }
+    if (whose == nullptr) return;  // given up meanwhile
+    limit_.leave(whose->bytes().size());
+    context_.replied(*whose, in_.take_text());
+}
+
+// Only the request that this reply belongs to gets the reason. For the others, the connection was lost.
+void connection::too_large() noexcept {
+    const bool is_reply = !in_.push_has_begun();
+    const auto bytes = in_.release();  // the next steps need memory, too
+    unreadable(no_room_for_reply(bytes),
+               base::brief_error(errc::connection_lost, "closed, since there was no memory for a reply"), is_reply);
+}
+
+// @param whole     the error for the connection
+// @param is_reply  false: it is a push, which belongs to no request
+void connection::unreadable(const error& why, const error& whole, bool is_reply) noexcept {
+    track_plain();
+    out_.give_back_borrowed();  // the first request ends before the connection does
+    // The request that this reply belongs to is not retried: it would get the same reply again, which may be too large.
+    if (is_reply && !mux_.empty() && !in_.skips()) {
+        // In a transaction, this may be one of the earlier replies. The reply to EXEC will not arrive any more.
+        auto entry = mux_.match();
+        while (entry.kind() == sessions::entry_kind::part) entry = mux_.match();
+        if (entry.owner != nullptr) context_.request_listener().unreadable(*entry.owner, why);
+    }
+    fail(whole);
+}
+
+// Skips a reply or push above the limits. Only the reply's command fails, since the data after it is valid. False: the
+// connection must end, since the data is invalid, for a listener, or a part of a dialogue such as the handshake.
+bool connection::get_past_reply() {
+    if (!in_.skips()) {
+        track_plain();
+        const bool is_push = in_.push_has_begun();
+        const bool is_of_request =
+            !mux_.empty() && (takes_room(mux_.front_kind()) || mux_.front_kind() == sessions::entry_kind::question);
+        if (!in_.decoder().above_limits() || has_listener() || !(is_push || is_of_request)) return false;
+        in_.begin_skipping();
+        if (!is_push) {
+            const auto before = generation();
+            refuse_reply();
+            if (before != generation()) return true;  // the connection has ended
+        } else if (tracks()) {
+            context_.cache()->flush(node_);  // it may report the change of any key
+        }
+    }
+    return in_.skip();
+}
+
+void connection::refuse_reply() {
+    const auto entry = mux_.match();
+    if (entry.kind() == sessions::entry_kind::large && !mux_.sent(entry)) out_.give_back();
+    if (entry.owner != nullptr) {
+        limit_.leave(entry.owner->bytes().size());
+        context_.request_listener().unreadable(*entry.owner, error{errc::protocol_error,
+                                                                   "the reply is above the client's limits "
+                                                                   "(config::max_reply_bytes, max_reply_values): " +
+                                                                       in_.decoder().problem()});
+    }
+    if (entry.kind() == sessions::entry_kind::exec)
+        writer_.transactions().exec_reply({});  // EXEC has run: its errors are short
+}
+
+}  // namespace valkeyxx::clients

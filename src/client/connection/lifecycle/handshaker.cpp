@@ -1,0 +1,200 @@
+#include "client/connection/lifecycle/handshaker.hpp"
+
+#include <algorithm>
+#include <cassert>
+#include <chrono>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "client/connection/connection.hpp"
+#include "session/second_auth.hpp"
+#include "topology/sentinel_event.hpp"
+
+namespace valkeyxx::clients {
+namespace {
+
+// How long a connection in constant use keeps an incomplete handshake. The server may never accept more.
+constexpr std::chrono::seconds first_incomplete{1};
+constexpr std::chrono::seconds longest_incomplete{60};
+
+sessions::handshake_settings handshake_without_secrets(const connection_context& e, routing::node_id node,
+                                                       bool reading) {
+    const config& c = e.settings();
+    if (e.is_sentinel(node)) {
+        sessions::handshake_settings sentinel{
+            .client_name = c.client_name, .framework = c.framework, .resp3 = c.protocol != 2};
+        if (e.layout() != detail::layout::sentinels && c.sentinel_events)
+            sentinel.channels = topology::sentinel_channels;
+        return sentinel;
+    }
+    return {.client_name = c.client_name,
+            .framework = c.framework,
+            .database = c.database,
+            .resp3 = c.protocol != 2,
+            .wants_redirect = e.layout() == detail::layout::one_server || (e.of_service() && !reading),
+            .must_be_primary = e.of_service() && !reading,
+            .no_evict = c.no_evict,
+            .no_touch = c.no_touch,
+            .commands = e.connect_commands()};
+}
+
+}  // namespace
+
+void handshaker::begin() {
+    assert(stage_ == stage::none && !handshake_ && mux_.empty());
+    if (context_.authentication().asks_for(owner_.node())) {
+        stage_ = stage::authorizing;
+        outdated_ = false;
+        context_.authentication().ask(owner_);
+        return;
+    }
+    const config& c = context_.settings();
+    const bool sentinel = context_.is_sentinel(owner_.node());
+    shake_hands({.username = sentinel ? c.sentinel_username : c.username,
+                 .password = sentinel ? c.sentinel_password : c.password});
+}
+
+void handshaker::shake_hands(const credentials& with) {
+    stage_ = stage::handshaking;
+    auto settings = handshake_without_secrets(context_, owner_.node(), owner_.reading());
+    settings.readonly = owner_.sends_readonly();
+    settings.wants_tracking = owner_.wants_tracking();
+    settings.words = context_.connect_state_of(owner_.node()).words.next();
+    settings.username = with.username;
+    settings.password = with.password;
+    handshake_.emplace(settings);
+    send(handshake_->start());
+    if (stage_ == stage::handshaking) socket_.await_readable();
+}
+
+void handshaker::authorize(const result<credentials>& answer) {
+    if (stage_ != stage::authorizing && !owner_.ready()) return;
+    if (answer) context_.authentication().got(*answer);
+    if (stage_ == stage::authorizing) {
+        if (answer) {
+            shake_hands(*answer);
+        } else {
+            owner_.fail(error{errc::cannot_connect, "there are no credentials: " + answer.error().text()});
+        }
+    } else if (!answer) {
+        context_.authentication().failed(owner_, answer.error());
+    } else if (owner_.held()) {
+        newer_ = *answer;
+    } else {
+        say_auth(*answer);
+    }
+}
+
+void handshaker::send(const sessions::handshake::round& round) {
+    assert(round.replies > 0 || round.bytes.empty());
+    // Which byte belongs to which reply matters only for requests.
+    for (int i = 0; i < round.replies; ++i) {
+        out_.add_own(i == 0 ? round.bytes : std::string_view{}, sessions::entry_kind::handshake);
+    }
+    out_.flush();
+}
+
+bool handshaker::handshake_reply(reply_view reply) {
+    assert(stage_ == stage::handshaking);
+    const auto status = handshake_->on_reply(reply);
+    if (handshake_->skipped_one()) mux_.match();
+    switch (status) {
+        case sessions::handshake::status::more:
+            if (const auto round = handshake_->pending()) send(*round);
+            break;
+        case sessions::handshake::status::done:
+            stage_ = stage::none;
+            return true;
+        case sessions::handshake::status::failed:
+            owner_.fail(refusal(handshake_->failure()));
+            break;
+    }
+    return false;
+}
+
+// If another attempt would fail in the same way, the waiting commands fail at once (authentication_failed). With a
+// credential_source they are retried, since it may have better credentials by then. A user who may not run the commands
+// of the handshake is treated like a refused one. If that may be READONLY, there are other nodes for the reads.
+error handshaker::refusal(const error& why) const {
+    const bool may_not = why.which() == errc::access_denied;
+    const bool shut_out = why.which() == errc::authentication_failed || may_not;
+    const bool final =
+        shut_out && (!context_.authentication().asks_for(owner_.node()) || (may_not && owner_.sends_readonly()));
+    return error{{.code = final ? errc::authentication_failed : errc::cannot_connect,
+                  .text = "the server refused the handshake: " + why.text(),
+                  .server_code = std::string{why.server_code()}}};
+}
+
+const sessions::handshake& handshaker::accept(io::time_point now) {
+    protocol_ = handshake_->protocol();
+    client_id_ = handshake_->client_id();
+    subscribed_ = handshake_->listening();
+    if (handshake_->at_replica()) context_.node_listener().at_replica(owner_);
+    auto& words = context_.connect_state_of(owner_.node()).words;
+    words.worked(handshake_->words());
+    incomplete_ = handshake_->incomplete() || words.checks();
+    repeat_after_ = incomplete_
+                        ? std::clamp<io::clock::duration>(2 * repeat_after_, first_incomplete, longest_incomplete)
+                        : io::clock::duration{};
+    repeat_at_ = now + repeat_after_;
+    return *handshake_;
+}
+
+void handshaker::finish() {
+    handshake_.reset();
+    if (std::exchange(outdated_, false)) context_.authentication().ask(owner_);
+}
+
+void handshaker::authenticate_again() {
+    if (owner_.ready()) {
+        context_.authentication().ask(owner_);
+    } else {
+        outdated_ = true;
+    }
+}
+
+void handshaker::catch_up() {
+    if (const auto with = std::exchange(newer_, std::nullopt); with && owner_.ready()) say_auth(*with);
+}
+
+void handshaker::say_auth(const credentials& with) {
+    if (transactions_.is_in_first()) {
+        transactions_.after_first([this, with] { say_auth(with); });
+        return;
+    }
+    if (with.username.empty() && with.password.empty()) return;
+    // In RESP2, a connection with subscriptions accepts few other commands.
+    if (protocol_ == 2 && owner_.has_listener()) return;
+    const std::string bytes = sessions::second_auth(with);
+    out_.add_own(bytes, sessions::entry_kind::auth);
+    out_.add_own({}, sessions::entry_kind::hello);
+    owner_.mark();
+}
+
+void handshaker::auth_reply(reply_view reply) {
+    if (!sessions::answers_auth(reply)) {
+        mux_.match();  // that was the reply to HELLO
+        context_.authentication().failed(
+            owner_, error{errc::authentication_failed, "the server refuses the credentials: it did not reply to AUTH"});
+        return;
+    }
+    if (!reply.is_error() || sessions::needs_no_password(reply.text())) {
+        context_.authentication().accepted();
+        return;
+    }
+    // Only the error code: a server that does not know AUTH repeats its arguments in the error.
+    const std::string code{reply.text().substr(0, reply.text().find(' '))};
+    context_.authentication().failed(
+        owner_, error{errc::authentication_failed, code + " (the server refuses the credentials)"});
+}
+
+void handshaker::reset() noexcept {
+    stage_ = stage::none;
+    handshake_.reset();
+    newer_.reset();
+    incomplete_ = false;
+    client_id_ = 0;
+}
+
+}  // namespace valkeyxx::clients

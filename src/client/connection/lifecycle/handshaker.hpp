@@ -1,0 +1,87 @@
+// Performs the handshake of a connection, with credentials from the configuration or from a credential_source, and
+// keeps its result. Authenticates again when the credentials change. sessions::handshake decides what to send.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "client/connection/connection_context.hpp"
+#include "client/connection/sending/send_buffer.hpp"
+#include "client/connection/sending/transaction_writer.hpp"
+#include "client/connection/transport/connection_socket.hpp"
+#include "session/handshake.hpp"
+#include "session/multiplexer.hpp"
+
+#include <valkeyxx/credentials.hpp>
+
+namespace valkeyxx::clients {
+
+class handshaker {
+  public:
+    handshaker(connection& owner, connection_context& context, sessions::multiplexer<request>& mux,
+               connection_socket& socket, send_buffer& out, transaction_writer& transactions) noexcept
+        : owner_{owner}, context_{context}, mux_{mux}, socket_{socket}, out_{out}, transactions_{transactions} {}
+
+    // --- the handshake ---
+
+    /// Requires that the socket has reached the node.
+    void begin();
+    [[nodiscard]] bool awaits_credentials() const noexcept { return stage_ == stage::authorizing; }
+    [[nodiscard]] bool awaits_reply() const noexcept { return stage_ == stage::handshaking; }
+    /// The answer of the credential_source, for the handshake or for a connection that is ready.
+    void authorize(const result<credentials>& answer);
+    /// True: the handshake has succeeded. Call accept() and finish() next.
+    [[nodiscard]] bool handshake_reply(reply_view reply);
+    /// Keeps the result. The returned handshake exists until finish().
+    /// @param now  when the connection became ready
+    const sessions::handshake& accept(io::time_point now);
+    void finish();
+
+    // --- its result ---
+
+    [[nodiscard]] int protocol() const noexcept { return protocol_; }
+    [[nodiscard]] std::int64_t client_id() const noexcept { return client_id_; }
+    /// Whether the channels of a sentinel were subscribed.
+    [[nodiscard]] bool subscribed() const noexcept { return subscribed_; }
+    /// A new connection may get what the server has refused to this one for the moment.
+    [[nodiscard]] bool incomplete() const noexcept { return incomplete_; }
+    /// Whether the handshake was incomplete, and it is time for another one, also if the connection is in constant use.
+    [[nodiscard]] bool may_get_more() const noexcept { return incomplete_ && io::clock::now() >= repeat_at_; }
+
+    // --- changed credentials ---
+
+    void authenticate_again();
+    /// Uses the credentials that have arrived while a session had the connection, if there are any.
+    void catch_up();
+    void auth_reply(reply_view reply);
+
+    /// The connection has ended.
+    void reset() noexcept;
+
+  private:
+    enum class stage : std::uint8_t { none, authorizing, handshaking };
+
+    void shake_hands(const credentials& with);
+    void send(const sessions::handshake::round& round);
+    [[nodiscard]] error refusal(const error& why) const;
+    void say_auth(const credentials& with);
+
+    connection& owner_;
+    connection_context& context_;
+    sessions::multiplexer<request>& mux_;
+    connection_socket& socket_;
+    send_buffer& out_;
+    transaction_writer& transactions_;
+    std::optional<sessions::handshake> handshake_;
+    std::optional<credentials> newer_;    // new credentials, for use after the session
+    io::clock::duration repeat_after_{};  // grows while the handshakes stay incomplete
+    io::time_point repeat_at_{};
+    std::int64_t client_id_ = 0;
+    int protocol_ = 0;
+    stage stage_ = stage::none;
+    bool subscribed_ = false;
+    bool incomplete_ = false;
+    bool outdated_ = false;  // the credentials have changed since they were requested
+};
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,120 @@
+// Turns the bytes that a connection receives into replies. It knows nothing of requests or sockets.
+//
+// Usually the bytes are read into a buffer and parsed there. There are two exceptions:
+//
+// - A long string is read directly into the memory of its user's result, which is then the only copy. The string takes
+//   the place of the buffer from the time when its beginning has been parsed until it is complete.
+// - A reply or push above the limits is skipped.
+#pragma once
+
+#include <cassert>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "base/bytes.hpp"
+#include "resp/decoder.hpp"
+#include "resp/long_string.hpp"
+#include "resp/skipper.hpp"
+
+#include <valkeyxx/config.hpp>
+
+namespace valkeyxx::clients {
+
+class reply_reader {
+  public:
+    explicit reply_reader(const config& settings);
+
+    // --- receiving ---
+
+    /// Where to read into; never empty. Call commit() or commit_text() afterwards.
+    [[nodiscard]] std::span<char> space() {
+        if (text_) [[unlikely]]
+            return text_->space();
+        return bytes_.empty() ? bytes_.prepare(read_chunk) : space_for_rest();
+    }
+    void commit(std::size_t bytes) noexcept {
+        assert(!text_);
+        last_read_ = bytes;
+        bytes_.commit(bytes);
+    }
+    /// The number of bytes of the last commit().
+    [[nodiscard]] std::size_t last_read() const noexcept { return last_read_; }
+    /// What is parsed next has not just arrived.
+    void forget_last_read() noexcept { last_read_ = 0; }
+
+    // --- parsing ---
+
+    [[nodiscard]] bool empty() const noexcept { return bytes_.empty(); }
+    /// Whether no reply has begun, and none is being handled.
+    [[nodiscard]] bool is_idle() const noexcept { return bytes_.empty() && !text_; }
+    [[nodiscard]] std::string_view unread() const noexcept { return bytes_.view(); }
+    /// Whether the unread data begins with a push, which is no reply to a command.
+    [[nodiscard]] bool push_has_begun() const noexcept { return unread().starts_with('>'); }
+    [[nodiscard]] const resp::decoder& decoder() const noexcept { return decoder_; }
+    /// Continues with the next reply. If it is ready, decoder() has it until consume_reply().
+    [[nodiscard, gnu::always_inline]] resp::decoder::status parse() { return decoder_.parse(bytes_.view()); }
+    void consume_reply() noexcept { consume(decoder_.consumed()); }
+    /// For replies that the caller has taken from unread() itself.
+    void consume(std::size_t bytes) noexcept {
+        assert(bytes <= bytes_.size());
+        bytes_.consume(bytes);
+    }
+    /// All replies have been handled: releases the memory of large ones.
+    void trim() noexcept {
+        bytes_.trim(kept_capacity);
+        decoder_.trim();
+    }
+
+    // --- long strings ---
+
+    /// Whether the incomplete reply is a string of which much is missing.
+    [[nodiscard]] bool long_text_has_begun() const noexcept {
+        return decoder_.missing() >= resp::long_string::least && decoder_.begun_text() != 0;
+    }
+    /// Requires long_text_has_begun().
+    void begin_text();
+    [[nodiscard]] bool reads_text() const noexcept { return text_.has_value(); }
+    enum class text_status : std::uint8_t { incomplete, invalid, complete };
+    [[nodiscard]] text_status commit_text(std::size_t bytes) noexcept;
+    /// After text_status::invalid.
+    [[nodiscard]] std::string text_problem() const;
+    /// After text_status::complete. The reader is not idle before end_text().
+    [[nodiscard]] std::string take_text() { return std::move(*text_).text(); }
+    void end_text() noexcept { text_.reset(); }
+
+    // --- replies that cannot be read ---
+
+    /// Requires that decoder() has found the reply to be above the limits.
+    void begin_skipping() noexcept {
+        assert(decoder_.above_limits() && !skipper_);
+        skipper_.emplace();
+    }
+    [[nodiscard]] bool skips() const noexcept { return skipper_.has_value(); }
+    /// Drops what has arrived of that reply. False: it is not valid.
+    [[nodiscard]] bool skip();
+    /// There is no memory for the reply: frees all that it has. Returns how many of its bytes have arrived.
+    std::size_t release() noexcept;
+
+    /// The connection has ended.
+    void reset() noexcept;
+
+  private:
+    static constexpr std::size_t read_chunk = 16384;      // bytes; a read has at least so much room
+    static constexpr std::size_t longest_read = 1048576;  // bytes
+    static constexpr std::size_t kept_capacity = 262144;  // bytes; an idle connection releases a larger buffer
+
+    [[nodiscard]] std::span<char> space_for_rest();
+
+    base::bytes bytes_;  // empty while `text_` is set
+    std::size_t last_read_ = 0;
+    resp::decoder decoder_;
+    std::optional<resp::long_string> text_;
+    std::optional<resp::skipper> skipper_;
+};
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,55 @@
+#include "client/connection/sending/request_queue.hpp"
+
+#include <algorithm>
+#include <cassert>
+#include <utility>
+
+namespace valkeyxx::clients {
+
+std::size_t request_queue::bytes() const noexcept {
+    std::size_t sum = 0;
+    for (const request* const r : requests_) {
+        if (r != nullptr) sum += r->bytes().size();
+    }
+    return sum;
+}
+
+void request_queue::add(request& r) {
+    requests_.push_back(&r);
+    r.wire.position = requests_.size() - 1;
+    r.move_to(request::place::queued);
+    if (!r.room.counted) ++questions_;
+}
+
+void request_queue::remove(const request& r) noexcept {
+    assert(r.wire.position < requests_.size() && requests_[r.wire.position] == &r);
+    requests_[r.wire.position] = nullptr;
+    if (!r.room.counted) --questions_;
+    while (!requests_.empty() && requests_.back() == nullptr) requests_.pop_back();
+    assert(questions_ <= requests_.size());
+}
+
+// A request that returns after a refusal goes before those that were submitted after it, but not before the client's
+// own questions. Sorted only here: after the end of a connection, very many return, and those of different slots do so
+// in any order.
+std::vector<request*> request_queue::take_all() noexcept {
+    auto all = std::exchange(requests_, {});
+    questions_ = 0;
+    std::erase(all, nullptr);
+    for (auto from = all.begin(); from != all.end();) {
+        const auto to = std::find_if(from, all.end(), [](const request* r) { return !r->room.counted; });
+        std::stable_sort(from, to, [](const request* a, const request* b) { return a->number() < b->number(); });
+        from = to == all.end() ? to : to + 1;
+    }
+    return all;
+}
+
+std::vector<request*> request_queue::take_all_and_reserve() {
+    std::vector<request*> room;
+    room.reserve(requests_.size());
+    auto all = take_all();
+    requests_ = std::move(room);
+    return all;
+}
+
+}  // namespace valkeyxx::clients

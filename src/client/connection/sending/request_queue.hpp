@@ -1,0 +1,65 @@
+// The requests that wait for a connection: until it is ready, or while it is parked.
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <vector>
+
+#include "client/connection/request.hpp"
+
+namespace valkeyxx::clients {
+
+/// Reasons why requests wait although the connection is ready.
+enum class parked_by : std::uint8_t {
+    owner = 1,        ///< connection::park()
+    transaction = 2,  ///< the first transaction is in progress: see transaction_writer
+    renewal = 4,      ///< connection::renew()
+    question = 8,     ///< connection::ask_first()
+    greeting = 16,    ///< an incomplete handshake is to be repeated
+    last_reply = 32,  ///< the server is about to close the connection
+};
+
+/// Each request knows its index, in request::wire_state::position.
+class request_queue {
+  public:
+    [[nodiscard]] bool empty() const noexcept { return requests_.empty(); }
+    /// Includes the places of requests that were removed from the middle.
+    [[nodiscard]] std::size_t places() const noexcept { return requests_.size(); }
+    /// The same without the client's own commands.
+    [[nodiscard]] std::size_t backlog() const noexcept { return requests_.size() - questions_; }
+    /// The number of requests. Counts them.
+    [[nodiscard]] std::size_t count() const noexcept {
+        return requests_.size() - static_cast<std::size_t>(std::count(requests_.begin(), requests_.end(), nullptr));
+    }
+    /// The size of all requests. Adds it up.
+    [[nodiscard]] std::size_t bytes() const noexcept;
+
+    void add(request& r);
+    void remove(const request& r) noexcept;
+    /// Empties the queue. Returns its requests in the order of their submission.
+    [[nodiscard]] std::vector<request*> take_all() noexcept;
+    /// The same, but adding them again needs no memory.
+    [[nodiscard]] std::vector<request*> take_all_and_reserve();
+
+    void park(parked_by reason) noexcept { parked_ |= bit(reason); }
+    void unpark(parked_by reason) noexcept { parked_ &= static_cast<std::uint8_t>(~bit(reason)); }
+    [[nodiscard]] bool is_parked() const noexcept { return parked_ != 0; }
+    [[nodiscard]] bool is_parked(parked_by reason) const noexcept { return (parked_ & bit(reason)) != 0; }
+    /// Whether the connection is to be closed when all replies have arrived.
+    [[nodiscard]] bool awaits_replacement() const noexcept {
+        return (parked_ & (bit(parked_by::renewal) | bit(parked_by::greeting) | bit(parked_by::last_reply))) != 0;
+    }
+
+    /// The connection has ended. Requests that are still here wait for the next one.
+    void reset() noexcept { parked_ &= bit(parked_by::owner); }
+
+  private:
+    static constexpr std::uint8_t bit(parked_by reason) noexcept { return static_cast<std::uint8_t>(reason); }
+
+    std::vector<request*> requests_;  // null: given up; the last one is not null
+    std::size_t questions_ = 0;       // how many of them are the client's own commands
+    std::uint8_t parked_ = 0;
+};
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,105 @@
+#include "client/connection/sending/request_writer.hpp"
+
+#include <algorithm>
+#include <cassert>
+
+#include "client/connection/connection.hpp"
+#include "command/script_request.hpp"
+#include "routing/exactly_once/once_request.hpp"
+
+namespace valkeyxx::clients {
+
+// ASKING, MULTI and the commands that belong to them are written together, so nothing can come between them. A server
+// remembers ASKING until the end of the transaction that follows it.
+void request_writer::write(request& r, bool asking) {
+    if (asking) out_.add_own(asking_bytes, sessions::entry_kind::asking);
+    if (r.facts().how == handling::blocks && r.room.counted) {
+        blocking_.write(r, asking);
+    } else if (r.facts().how == handling::script) {
+        write_script(r);
+    } else if (r.facts().how == handling::once_script) {
+        write_once(r);
+    } else if (r.facts().how == handling::transaction) {
+        transactions_.write(r);
+    } else if (r.facts().how == handling::cached) {
+        tracking_.write(r, asking);
+    } else {
+        r.wire.position =
+            out_.add(r, r.bytes(), r.room.counted ? sessions::entry_kind::request : sessions::entry_kind::question);
+        if (!r.room.counted) record_.count_without_effect();
+    }
+}
+
+std::string_view request_writer::explain_script_error(const request& r, std::string_view error) {
+    return scripts_.explain(script_request{r.bytes()}.digest(), error);
+}
+
+// Sends the whole script for the first time on this connection, and its digest from then on. So the calls keep their
+// order: a retry after NOSCRIPT, which later calls may overtake, is only needed if the server has lost the script.
+void request_writer::write_script(request& r) {
+    const script_request script{r.bytes()};
+    const auto before = out_.size();
+    if (scripts_.contains(script.digest())) {
+        out_.append(script.head());
+        out_.append(script.digest());
+        out_.append(script.tail());
+    } else {
+        out_.append(script.whole());
+        scripts_.add(script.digest(), mux_.next());
+        r.route.attempt.sends_script();
+    }
+    r.wire.position = mux_.add(&r, out_.size() - before);
+}
+
+// The same for a script that runs commands once. The request contains its digest.
+void request_writer::write_once(request& r) {
+    const routing::once_script& script = *r.on_write(owner_.node(), owner_.protocol());
+    const auto before = out_.size();
+    if (scripts_.contains(script.digest)) {
+        out_.append(r.bytes());
+    } else {
+        const auto whole = routing::with_script(r.bytes(), script);
+        out_.append(whole.head);
+        out_.append(whole.tail);
+        scripts_.add(script.digest, mux_.next());
+        r.route.attempt.sends_script();
+    }
+    r.wire.position = mux_.add(&r, out_.size() - before);
+}
+
+// If no part of the request was passed to the socket, it is not sent any more. Otherwise the rest must be sent, too,
+// and counts until then.
+bool request_writer::abandon(request& r) noexcept {
+    assert(r.wire.position >= mux_.front() && r.wire.position < mux_.next() && mux_.owner_at(r.wire.position) == &r);
+    if (withdraw(r)) return false;
+    const std::uint64_t before = r.wire.transaction ? r.wire.transaction->before : 0;
+    const auto first = std::max(r.wire.position - before, mux_.front());
+    const auto left = std::min(mux_.unsent(first), r.bytes().size());
+    for (auto each = first; each <= r.wire.position; ++each) mux_.abandon(each);
+    if (left != 0) out_.abandon(left);
+    return true;
+}
+
+bool request_writer::withdraw(request& r) noexcept {
+    const std::uint64_t position = r.wire.position;
+    // An exclusive connection has one command at a time. For a cached read, the cache expects certain replies.
+    if (owner_.exclusive() || mux_.kind_at(position) == sessions::entry_kind::cached) return false;
+    // Later requests rely on the script being known to the server.
+    const auto whole_script = r.bytes().size() - script_request::digest_size;
+    if (r.facts().how == handling::script && mux_.unsent(position) >= whole_script) return false;
+    if (r.facts().how == handling::once_script && mux_.unsent(position) > r.bytes().size()) return false;
+    // Other requests wait until the transaction has ended.
+    if (transactions_.is_in_first() && r.facts().how == handling::transaction) return false;
+    auto first = position - (r.wire.transaction ? r.wire.transaction->before : 0);
+    if (first > mux_.front() && mux_.kind_at(first - 1) == sessions::entry_kind::asking) --first;
+    if (!out_.withdraw(first, position)) return false;
+    if (!r.room.counted) record_.uncount_without_effect();
+    if (out_.has_many_gaps()) {
+        owner_.track_plain();  // plain requests do not know their positions
+        out_.close_gaps();
+        scripts_.moved(mux_.next());
+    }
+    return true;
+}
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,75 @@
+// Writes the requests that need more than a copy of their bytes, and knows which scripts the server has. Removes
+// requests that are given up before they are sent, unless others depend on them.
+#pragma once
+
+#include <string_view>
+
+#include "client/connection/connection_context.hpp"
+#include "client/connection/lifecycle/connection_record.hpp"
+#include "client/connection/receiving/cache_tracking.hpp"
+#include "client/connection/request.hpp"
+#include "client/connection/sending/blocking_writer.hpp"
+#include "client/connection/sending/request_queue.hpp"
+#include "client/connection/sending/send_buffer.hpp"
+#include "client/connection/sending/transaction_writer.hpp"
+#include "client/connection/timer_queue.hpp"
+#include "session/known_scripts.hpp"
+#include "session/multiplexer.hpp"
+
+namespace valkeyxx::clients {
+
+class request_writer {
+  public:
+    static constexpr std::string_view asking_bytes = "*1\r\n$6\r\nASKING\r\n";
+
+    /// @param timer  that of the connection
+    request_writer(connection& owner, connection_context& context, timed& timer, sessions::multiplexer<request>& mux,
+                   send_buffer& out, request_queue& queue, connection_record& record, cache_tracking& tracking) noexcept
+        : owner_{owner},
+          mux_{mux},
+          out_{out},
+          record_{record},
+          tracking_{tracking},
+          transactions_{owner, context, out, queue},
+          blocking_{owner, context, timer, mux, out} {}
+
+    /// Whether the request needs write(). Otherwise the send_buffer takes it as it is.
+    [[nodiscard, gnu::always_inline]] static bool is_needed_for(const request& r, bool asking) noexcept {
+        return asking || r.facts().how >= handling::blocks || !r.room.counted;
+    }
+    void write(request& r, bool asking);
+    /// For a request in flight that was given up. Returns whether the node may still run it. Requires that
+    /// send_buffer::give_back() was called.
+    bool abandon(request& r) noexcept;
+
+    /// The server does not know the script of this request: it has lost all that were sent before the request.
+    void forget_scripts_before(const request& r) noexcept { scripts_.lost(r.wire.position); }
+    /// See sessions::known_scripts::explain().
+    [[nodiscard]] std::string_view explain_script_error(const request& r, std::string_view error);
+
+    // These also take the replies to what they have written.
+    [[nodiscard]] transaction_writer& transactions() noexcept { return transactions_; }
+    [[nodiscard]] blocking_writer& blocking() noexcept { return blocking_; }
+
+    /// The connection has ended.
+    void reset() noexcept {
+        scripts_.clear();
+        transactions_.reset();
+    }
+
+  private:
+    void write_script(request& r);
+    void write_once(request& r);
+    bool withdraw(request& r) noexcept;
+
+    connection& owner_;
+    sessions::multiplexer<request>& mux_;
+    send_buffer& out_;
+    connection_record& record_;
+    cache_tracking& tracking_;
+    transaction_writer transactions_;
+    blocking_writer blocking_;
+    sessions::known_scripts scripts_;
+};
+
+}  // namespace valkeyxx::clients

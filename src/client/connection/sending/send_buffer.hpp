@@ -1,0 +1,148 @@
+// The bytes that a connection has not passed to its socket yet. Each of them belongs to an entry of the multiplexer, so
+// multiplexer::unwritten() equals size().
+//
+// Long requests are sent directly from the memory of their owners, without a copy. The connection returns these bytes
+// before a request ends, for whatever reason it ends.
+//
+// What is borrowed is the encoded command, which has a copy of the value that the caller has passed. It needs one: it
+// may be sent again after a redirect or a lost connection, and executed again when the caller's string is gone.
+//
+// - Up to `kept_capacity`, requests are borrowed until the next write, which several of them share. What the socket
+//   does not accept then is copied: see borrowed_parts.hpp.
+// - A longer one may be more than a socket ever accepts at once, and the buffer would need new memory for it. It is
+//   lent until all of it has been sent, before all others. Requests that are written meanwhile are copied.
+#pragma once
+
+#include <algorithm>
+#include <cassert>
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <string_view>
+#include <system_error>
+#include <utility>
+
+#include "base/bytes.hpp"
+#include "client/connection/connection_context.hpp"
+#include "client/connection/request.hpp"
+#include "client/connection/shard_limit.hpp"
+#include "client/connection/transport/connection_socket.hpp"
+#include "session/borrowed_parts.hpp"
+#include "session/multiplexer.hpp"
+#include "session/write_delay.hpp"
+
+namespace valkeyxx::clients {
+
+class send_buffer {
+  public:
+    send_buffer(connection& owner, connection_context& context, sessions::multiplexer<request>& mux,
+                connection_socket& socket, shard_limit& limit) noexcept;
+
+    [[nodiscard]] std::size_t size() const noexcept { return lent_.size() + bytes_.size(); }
+    /// Whether there is nothing to send, apart from a request that is lent.
+    [[nodiscard]] bool empty() const noexcept { return bytes_.empty(); }
+    /// The number of all requests that were ever written.
+    [[nodiscard]] std::uint64_t requests() const noexcept { return mux_.next() - not_requests_; }
+
+    // --- adding; the functions that return a number return the position in the multiplexer ---
+
+    /// Reserves memory for so many more entries and bytes.
+    void reserve(std::size_t entries, std::size_t bytes = 0);
+    /// Adds a copy of the bytes, and the entry that gets the result of the request.
+    std::uint64_t add(request& r, std::string_view bytes, sessions::entry_kind kind = sessions::entry_kind::request);
+    /// The same for a reply that comes before the result.
+    std::uint64_t add_part(request& r, std::string_view bytes, sessions::entry_kind kind);
+    /// Adds a command of the connection itself, which the node's tally does not count.
+    void add_own(std::string_view bytes, sessions::entry_kind kind);
+    /// Adds a request for which try_copy() has failed: it is long, or larger than the free space.
+    std::uint64_t add_large(request& r);
+
+    // The caller of these adds the entries to the multiplexer.
+    void append(std::string_view bytes) { bytes_.append(bytes); }
+    [[nodiscard, gnu::always_inline]] bool try_copy(std::string_view request) noexcept {
+        return request.size() <= longest_copied && bytes_.append_if_room(request);
+    }
+    /// Free memory for requests that are short enough to be copied. Fill it, then call commit().
+    [[nodiscard]] std::span<char> free() noexcept {
+        return bytes_.free().first(std::min(bytes_.room(), longest_copied));
+    }
+    void commit(std::size_t filled) noexcept { bytes_.commit(filled); }
+    /// After std::bad_alloc: removes the bytes at the end that have no entry.
+    void drop_incomplete() noexcept { bytes_.cut_to(mux_.unwritten() - lent_.size()); }
+
+    // --- sending ---
+
+    /// Sends as much as the socket accepts, and the rest when it is writable again. The connection may fail.
+    void flush() noexcept;
+    /// Why nothing more can be written, if flush() has not handled that yet. The socket reports it only once.
+    [[nodiscard]] std::error_code unwritable() const noexcept { return unwritable_; }
+
+    /// Whether the node is so busy that the bytes may wait for more: see sessions::write_delay.
+    [[nodiscard]] bool can_wait() const noexcept {
+        static_assert(sessions::write_delay::full_write <= longest_copied,
+                      "requests that are not copied must not wait");
+        return delay_.waits(mux_.unwritten(), mux_.unanswered());
+    }
+    /// Instead of flush().
+    void delay() noexcept { delayed_ = true; }
+    [[nodiscard]] bool is_delayed() const noexcept { return delayed_; }
+    /// Called after each read of the event loop. Returns whether a write was delayed, and has to be considered again.
+    [[nodiscard]] bool review_delay() noexcept {
+        if (delay_.is_answered(mux_.front())) delay_.answered(io::clock::now());
+        return std::exchange(delayed_, false);
+    }
+
+    // --- requests that end early ---
+
+    /// A request that may not have been sent completely is about to end.
+    void give_back() noexcept;
+    /// The same if nothing more will be sent.
+    void give_back_borrowed() noexcept { borrowed_.give_back(bytes_); }
+    /// Removes the entries of one request, if none of their bytes have been sent. This leaves a gap.
+    [[nodiscard]] bool withdraw(std::uint64_t first, std::uint64_t last) noexcept;
+    [[nodiscard]] bool has_many_gaps() const noexcept;
+    /// Changes the positions of requests. Requires that all of them know theirs.
+    void close_gaps() noexcept;
+    /// So many bytes of a request that was given up must still be sent. They count towards the limits until then.
+    void abandon(std::size_t bytes) noexcept { set_abandoned(abandoned_ + bytes); }
+
+    /// The connection has ended.
+    void reset() noexcept;
+
+  private:
+    static constexpr std::size_t longest_copied = sessions::borrowed_parts::longest_copied;
+    static constexpr std::size_t kept_capacity = 262144;  // bytes; an idle connection releases a larger buffer
+
+    void time_write() noexcept;
+    void write_failed(std::error_code why) noexcept;
+    void await_writable() noexcept;
+    // Whether the socket would get the buffer as it is, if it were written now.
+    [[nodiscard]] bool may_write_at_once() const noexcept;
+    void write_at_once() noexcept;
+    void write_lent();
+    void end_loan() noexcept;
+    void give_back_lent() noexcept;
+    void set_abandoned(std::size_t bytes) noexcept;
+
+    connection& owner_;
+    connection_context& context_;
+    sessions::multiplexer<request>& mux_;
+    connection_socket& socket_;
+    shard_limit& limit_;
+    base::bytes bytes_;
+    // What is left to send of a large request, in its owner's memory. It is sent before `bytes_`. Meanwhile `writing_`
+    // holds back the rest.
+    std::string_view lent_;
+    std::error_code unwritable_;
+    std::size_t abandoned_ = 0;       // in `bytes_`, of commands that were given up; at most its size
+    std::uint64_t not_requests_ = 0;  // entries of the multiplexer that are no requests: handshakes, ASKING and others
+    sessions::write_delay delay_;
+    const bool may_delay_;               // otherwise writes are not timed
+    bool delayed_ = false;               // delay() has left data in `bytes_`
+    bool writing_ = false;               // waiting until the socket is writable
+    bool lends_ = false;                 // a large request is being sent from `lent_`
+    bool waits_for_lent_ = false;        // until the socket accepts more of it
+    sessions::borrowed_parts borrowed_;  // of `bytes_`, until the next write
+};
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,203 @@
+#include "client/connection/transport/connector.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cassert>
+#include <chrono>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/unix_socket.hpp"
+#include "client/connection/connection.hpp"
+#include "io/stream.hpp"
+
+#include <valkeyxx/observer.hpp>
+
+namespace valkeyxx::clients {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr auto longest_user_timeout = 24h;
+
+io::tcp_options tcp_options_of(const config& c) noexcept {
+    // A server that is busy with a script reads nothing. The connection must last as long as a command may take.
+    const auto least = std::min<std::chrono::milliseconds>(c.command_timeout, longest_user_timeout);
+    return {.keepalive = c.tcp_keepalive,
+            .user_timeout = c.tcp_user_timeout > 0ms ? std::max(c.tcp_user_timeout, least) : 0ms};
+}
+
+}  // namespace
+
+void connector::begin(io::time_point now) {
+    assert(!proxy_ && !encrypting_);
+    socket_.open();
+    sequence_.begin(
+        now, {.whole = context_.connect_timeout_of(owner_.node()), .suspicious = context_.settings().suspect_after});
+    set_timer();
+}
+
+void connector::connect() {
+    const endpoint& first = through_proxy() ? context_.settings().proxy.address : owner_.at();
+    if (const auto address = io::stream::address_of(first)) {
+        sequence_.set_addresses({*address});
+        try_next_address({});
+        return;
+    }
+    socket_.stream().resolve(first, socket_.handler([this](std::error_code ec, std::vector<io::address> found) {
+        auto& known = context_.connect_state_of(owner_.node()).addresses;
+        sequence_.set_addresses(known.in_order(std::move(found)));
+        try_next_address(ec);
+    }));
+}
+
+void connector::go_on(const finding& found) {
+    assert(!found.timed_out);
+    set_timer();
+    if (found.next_address) try_next_address(std::make_error_code(std::errc::timed_out));
+}
+
+void connector::try_next_address(std::error_code last) {
+    const auto before = sequence_.trying();
+    const auto* const address = sequence_.next(io::clock::now());
+    if (address == nullptr) {
+        const endpoint& at = owner_.at();
+        owner_.fail(error{errc::cannot_connect, at.is_unix_socket() ? base::why_not_connected(at.host, last)
+                                                : through_proxy()
+                                                    ? named_proxy() + " cannot be reached: " + last.message()
+                                                    : last.message()});
+        return;
+    }
+    if (before) context_.connect_state_of(owner_.node()).addresses.failed(*before);
+    set_timer();
+    socket_.stream().connect(*address, socket_.handler([this, tries = ++tries_](std::error_code ec) {
+        if (tries != tries_) return;
+        if (ec) {
+            try_next_address(ec);
+        } else {
+            connected();
+        }
+    }));
+}
+
+void connector::connected() {
+    sequence_.connected();
+    socket_.stream().connected(tcp_options_of(context_.settings()));
+    if (through_proxy()) {
+        const endpoint& at = owner_.at();
+        proxy_ = sessions::proxy_dialogue::begin(context_.settings().proxy, at, io::stream::numeric_bytes(at.host));
+        talk_to_proxy();
+    } else {
+        connected_to_node();
+    }
+}
+
+std::string connector::named_proxy() const {
+    return "the proxy " + context_.settings().proxy.text();
+}
+
+void connector::talk_to_proxy() {
+    using step = sessions::proxy_dialogue::step;
+    io::stream& stream = socket_.stream();
+    const auto again = socket_.handler([this](boost::system::error_code) { talk_to_proxy(); });
+    const auto ended = [this](std::error_code why) {
+        owner_.fail(
+            error{errc::cannot_connect,
+                  named_proxy() + " has closed the connection without connecting to the server: " + why.message()});
+    };
+    for (;;) {
+        switch (proxy_->next()) {
+            case step::write: {
+                const auto sent = stream.write(proxy_->to_write());
+                if (!sent) return ended(sent.failure);
+                if (sent.bytes == 0) return stream.wait_writable(again);
+                proxy_->written(sent.bytes);
+                break;
+            }
+            case step::read: {
+                std::array<char, 512> space;
+                const auto got = stream.read({space.data(), std::min(space.size(), proxy_->to_read())});
+                if (!got) return ended(got.failure);
+                if (got.bytes == 0) return stream.wait_readable(again);
+                proxy_->received({space.data(), got.bytes});
+                break;
+            }
+            case step::done:
+                proxy_.reset();
+                connected_to_node();
+                return;
+            case step::failed:
+                owner_.fail(error{errc::cannot_connect, named_proxy() + " " + proxy_->problem()});
+                return;
+        }
+    }
+}
+
+void connector::connected_to_node() {
+    io::tls_context* const tls = context_.tls_of(owner_.node());
+    if (tls == nullptr) {
+        owner_.greet();
+        return;
+    }
+    const auto begun = socket_.stream().encrypt(*tls, owner_.at().host);
+    if (context_.report().active()) {
+        if (const auto problem = tls->take_problem())
+            context_.report().tell(&observer::certificates_not_renewed, *problem);
+    }
+    if (!begun) {
+        owner_.fail(begun.error());
+        return;
+    }
+    encrypting_ = true;
+    agree_on_tls();
+}
+
+void connector::agree_on_tls() {
+    const auto progress = socket_.stream().shake_hands();
+    const auto again = socket_.handler([this](boost::system::error_code) { agree_on_tls(); });
+    switch (progress.step) {
+        case io::tls_progress::next::done:
+            encrypting_ = false;
+            owner_.greet();
+            break;
+        case io::tls_progress::next::readable:
+            socket_.stream().wait_readable(again);
+            break;
+        case io::tls_progress::next::writable:
+            socket_.stream().wait_writable(again);
+            break;
+        case io::tls_progress::next::failed:
+            owner_.fail(error{errc::cannot_connect, "no TLS connection: " + progress.problem});
+            break;
+    }
+}
+
+std::string connector::why_not_connected(const std::string& limit) const {
+    if (encrypting_) return "no TLS connection" + limit + ": the server may not speak TLS";
+    if (proxy_) return named_proxy() + " has not connected to the server" + limit;
+    if (!sequence_.trying()) {
+        return "the host name " + (through_proxy() ? "of " + named_proxy() + " " : "") + "was not resolved" + limit;
+    }
+    if (through_proxy()) return named_proxy() + " cannot be reached" + limit;
+    return "not connected" + limit;
+}
+
+void connector::succeeded() {
+    auto& node = context_.connect_state_of(owner_.node());
+    node.dialling.end();
+    node.dialling.answered();
+    if (sequence_.trying()) node.addresses.worked(*sequence_.trying());
+}
+
+void connector::avoid_address() {
+    if (sequence_.trying()) context_.connect_state_of(owner_.node()).addresses.failed(*sequence_.trying());
+}
+
+void connector::reset() noexcept {
+    sequence_.end();
+    proxy_.reset();
+    encrypting_ = false;
+}
+
+}  // namespace valkeyxx::clients

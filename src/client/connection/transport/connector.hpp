@@ -1,0 +1,66 @@
+// Connects a socket to its node: looks up the host, tries its addresses, asks the proxy and agrees on TLS.
+// sessions::connect_sequence and sessions::proxy_dialogue decide; this class performs the decisions.
+//
+// An attempt leads to connection::greet() or connection::fail(). Its time limit also holds for the handshake.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <system_error>
+
+#include "client/connection/connection_context.hpp"
+#include "client/connection/timer_queue.hpp"
+#include "client/connection/transport/connection_socket.hpp"
+#include "io/address.hpp"
+#include "session/connect_sequence.hpp"
+#include "session/proxy_dialogue.hpp"
+
+namespace valkeyxx::clients {
+
+class connector {
+  public:
+    using finding = sessions::connect_sequence<io::address>::finding;
+
+    /// @param timer  that of the connection
+    connector(connection& owner, connection_context& context, timed& timer, connection_socket& socket) noexcept
+        : owner_{owner}, context_{context}, timer_{timer}, socket_{socket} {}
+
+    /// Opens the socket, and starts the time of the attempt. Call connect() next.
+    void begin(io::time_point now);
+    void connect();
+    /// When the timer is due. Unless the attempt has timed out, call go_on() next.
+    [[nodiscard]] finding look(io::time_point now) noexcept { return sequence_.look(now); }
+    void go_on(const finding& found);
+    /// Why the node has not been reached. @param limit  " within ... ms"
+    [[nodiscard]] std::string why_not_connected(const std::string& limit) const;
+    [[nodiscard]] io::time_point began() const noexcept { return sequence_.began(); }
+
+    /// The handshake has succeeded: tells the other connections to the node.
+    void succeeded();
+    /// If the name of the server has several addresses, the current one is tried last next time.
+    void avoid_address();
+    /// The connection has ended.
+    void reset() noexcept;
+
+  private:
+    void set_timer() noexcept { context_.timers().add(timer_, sequence_.due()); }
+    void try_next_address(std::error_code last);
+    void connected();
+    [[nodiscard]] bool through_proxy() const noexcept { return static_cast<bool>(context_.settings().proxy); }
+    [[nodiscard]] std::string named_proxy() const;
+    void talk_to_proxy();
+    void connected_to_node();
+    void agree_on_tls();
+
+    connection& owner_;
+    connection_context& context_;
+    timed& timer_;
+    connection_socket& socket_;
+    sessions::connect_sequence<io::address> sequence_;
+    std::unique_ptr<sessions::proxy_dialogue> proxy_;  // until the proxy has connected to the node
+    std::uint64_t tries_ = 0;                          // counts addresses: handlers of earlier ones are ignored
+    bool encrypting_ = false;                          // the TLS handshake is in progress
+};
+
+}  // namespace valkeyxx::clients
