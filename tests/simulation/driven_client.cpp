@@ -90,15 +90,15 @@ class driven_client::command_call final : public call, private detail::receiver 
             request_ = new (storage_.bytes) clients::async_request{e, *this};
             request_->set_command(command_.bytes(), command_.facts());
             request_->set_deadline(usual);
-            if (e.adopt(*request_, command_.options())) e.submit(*request_);
+            if (e.preparer().adopt(*request_, command_.options())) e.submit(*request_);
             return;
         }
         request_ = &clients::async_request::make_plain(e, command_, *this, storage_);
         request_->set_deadline(usual);
-        if (first() % 2 == 0 && e.staged().open()) {  // as if a callback had started it
-            e.staged().add(*request_);
-            e.start_staged();
-            e.staged().close();
+        if (first() % 2 == 0 && e.turns().staged().open()) {  // as if a callback had started it
+            e.turns().staged().add(*request_);
+            e.turns().start_staged();
+            e.turns().staged().close();
         } else {
             e.called(e.times().time_of_call(usual));
             e.submit(*request_);
@@ -268,7 +268,7 @@ stats driven_client::statistics() const {
 
 std::vector<node_stats> driven_client::node_statistics() const {
     const std::unique_lock lock{engine_->mutex()};
-    return engine_->node_statistics();
+    return engine_->nodes().statistics();
 }
 
 void driven_client::check_limits() const {
@@ -280,14 +280,14 @@ void driven_client::check_bytes() const {
     const bool unsent = std::any_of(nodes.begin(), nodes.end(), [](const auto& n) { return n.queued_bytes != 0; });
     if (!open_.empty() || unsent) return;
     const std::unique_lock lock{engine_->mutex()};
-    if (!engine_->has_room(world_.settings.client.max_bytes_in_flight)) {
+    if (!engine_->limits().has_room(1, world_.settings.client.max_bytes_in_flight)) {
         world_.judgement.fail("the client counts bytes although no command is in progress");
     }
 }
 
 std::shared_ptr<const shard_map> driven_client::current_map() const {
     const std::unique_lock lock{engine_->mutex()};
-    return engine_->current_map();
+    return engine_->topology().current();
 }
 
 void driven_client::close() {

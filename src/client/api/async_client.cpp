@@ -67,7 +67,7 @@ void start(clients::engine& e, const pipeline& batch, pipeline_result& into, det
     running.make_room(batch.size(), into);
     auto* owner = new Owner{e, running, r};
     // From here on, nothing throws.
-    const clients::engine::visit visit{e};
+    const clients::engine::call_scope locked{e};
     owner->begins(ticket...);
     running.start(e, batch, e.default_deadline(), *owner, false);
 }
@@ -80,7 +80,7 @@ template <class... Ticket>
 }
 
 [[gnu::flatten, gnu::noinline]] void submit_at_once(clients::engine& e, clients::request& r) {
-    const clients::engine::visit visit{e};
+    const clients::engine::call_scope locked{e};
     e.called(e.times().time_of_call(r.deadline()));
     e.submit(r);
 }
@@ -93,8 +93,8 @@ template <class... Ticket>
     const auto deadline = e.times().deadline();
     clients::request& request = clients::async_request::make_plain(e, c, r, storage);
     request.set_deadline(deadline);
-    if (!e.staged().open_here()) return submit_at_once(e, request);
-    e.staged().add(request);
+    if (!e.turns().staged().open_here()) return submit_at_once(e, request);
+    e.turns().staged().add(request);
 }
 
 // The lanes of a client for a Sentinel service share their connections to the sentinels.
@@ -249,36 +249,36 @@ cache_stats async_client::cache_statistics() const {
 
 void async_client::clear_cache() {
     const std::lock_guard lock{state_->engine->mutex()};
-    state_->engine->clear_cache();
+    state_->engine->cached().clear();
 }
 
 void async_client::forget_cached(std::string_view key) {
     const std::lock_guard lock{state_->engine->mutex()};
-    state_->engine->forget_cached(key);
+    state_->engine->cached().forget(key);
 }
 
 void async_client::forget_reply(const encoded_command& c) {
     const std::lock_guard lock{state_->engine->mutex()};
-    state_->engine->forget_cached(c);
+    state_->engine->cached().forget(c);
 }
 
 std::shared_ptr<const shard_map> async_client::topology() const {
     const std::lock_guard lock{state_->engine->mutex()};
-    return state_->engine->current_map();
+    return state_->engine->topology().current();
 }
 
 void async_client::refresh_topology() {
     for (const auto& lane : state_->lanes) {
-        const clients::engine::visit visit{*lane};
-        lane->refresh_topology();
+        const clients::engine::call_scope locked{*lane};
+        lane->topology().demand();
         if (state_->rule.splits()) return;  // the first lane of a cluster's client does it for all
     }
 }
 
 void async_client::disconnect() {
     for (const auto& lane : state_->lanes) {
-        const clients::engine::visit visit{*lane};
-        lane->disconnect();
+        const clients::engine::call_scope locked{*lane};
+        lane->nodes().disconnect();
     }
 }
 

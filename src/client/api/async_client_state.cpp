@@ -67,14 +67,14 @@ async_client::state::state(config settings, detail::server_kind servers) {
 bool async_client::state::completing_here() const {
     return std::any_of(lanes.begin(), lanes.end(), [](const auto& lane) {
         const std::lock_guard lock{lane->mutex()};
-        return lane->completing_here();
+        return lane->turns().completing_here();
     });
 }
 
 async_client::state::~state() {
     const bool waits = lanes.size() == 1 || !completing_here();
     if (lanes.size() > 1) close();
-    for (const auto& lane : lanes) lane->leave_loop(waits);
+    for (const auto& lane : lanes) lane->turns().leave_loop(waits);
     for (const auto& loop : own_loops) {
         if (waits) {
             loop->finish_posted();
@@ -94,10 +94,10 @@ void async_client::state::close() {
     std::copy(lanes.begin(), lanes.end(), kept.begin());
     const std::span all{kept.data(), lanes.size()};
     if (all.size() == 1) {
-        all.front()->close_and_tell();
+        all.front()->turns().close_and_tell();
         return;
     }
-    const bool waits = !clients::engine::completing_anywhere();
+    const bool waits = !clients::turn_runner::completing_anywhere();
     for (const auto& lane : all) {
         const std::lock_guard lock{lane->mutex()};
         lane->close();
@@ -106,7 +106,7 @@ void async_client::state::close() {
     std::uint64_t before = 0;
     for (int pass = 0; pass < most_passes; ++pass) {
         std::uint64_t rounds = 0;
-        for (const auto& lane : all) rounds += lane->close_and_tell(waits);
+        for (const auto& lane : all) rounds += lane->turns().close_and_tell(waits);
         if (rounds == before) break;
         before = rounds;
     }

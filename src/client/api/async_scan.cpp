@@ -42,12 +42,12 @@ class scan_operation::running final : public clients::round::owner,
             return;
         }
         // Not immediately: a handler that starts the next call would be nested ever deeper.
-        const clients::engine::visit visit{*engine_};
+        const clients::engine::call_scope locked{*engine_};
         engine_->defer(*this);
     }
     void refuse(std::unique_ptr<listener> who) const {
         auto* const refused = new refused_call{std::move(who)};  // deletes itself
-        const clients::engine::visit visit{*engine_};
+        const clients::engine::call_scope locked{*engine_};
         engine_->defer(*refused);
     }
 
@@ -92,7 +92,7 @@ class scan_operation::running final : public clients::round::owner,
         return course_.outcome();
     }
     void begin() {
-        const clients::engine::visit visit{*engine_};
+        const clients::engine::call_scope locked{*engine_};
         if (ticket_ != nullptr) begins(*engine_, *ticket_);
         try {
             begin_round();
@@ -103,14 +103,14 @@ class scan_operation::running final : public clients::round::owner,
     }
     // False: the scan was cancelled.
     bool goes_on() {
-        const clients::engine::visit visit{*engine_};
+        const clients::engine::call_scope locked{*engine_};
         if (cancelled_) return false;
         begin_round();
         return true;
     }
     void begin_round() {
         clients::engine& engine = *engine_;
-        round_.start(engine, course_.source().next_round(engine.current_map()), engine.default_deadline(), *this,
+        round_.start(engine, course_.source().next_round(engine.topology().current()), engine.default_deadline(), *this,
                      false);
     }
     // Called at the end of a call, which cannot be cancelled afterwards.

@@ -10,7 +10,8 @@ struct async_session::state {
     state(const state&) = delete;
     state& operator=(const state&) = delete;
     ~state() {
-        const clients::engine::visit visit{*engine};  // any thread may be here: callbacks are left to the event loop
+        const clients::engine::call_scope locked{
+            *engine};  // any thread may be here: callbacks are left to the event loop
         engine->exclusive().end(held);
     }
 
@@ -31,7 +32,7 @@ void start(clients::engine& e, const encoded_command& c, clients::session_bindin
            detail::call_storage& storage, Ticket&... ticket) {
     const auto submit = [&](clients::request& request) {
         request.set_command(c.bytes(), c.facts());
-        if (!e.adopt(request, c.options())) return;
+        if (!e.preparer().adopt(request, c.options())) return;
         request.run_on(session);
         e.submit(request);
     };

@@ -23,7 +23,7 @@ std::optional<result<message>> subscriber_access::take(bool only_messages) const
 std::chrono::steady_clock::time_point subscriber_access::ping() const {
     const auto engine = state_->owner();
     if (!engine) return {};
-    const clients::engine::visit visit{*engine};
+    const clients::engine::call_scope locked{*engine};
     return state_->ping();
 }
 
@@ -48,7 +48,7 @@ bool subscriber_access::wait(subscriber_wait& w, const subscriber_interest& what
         if (!unless_ready) w.wake();
         return false;
     }
-    const clients::engine::visit visit{*engine};
+    const clients::engine::call_scope locked{*engine};
     if (what.what == subscriber_interest::kind::readiness) state_->ask_anew();
     if (unless_ready && state_->has_result(what)) return false;
     try {
@@ -70,14 +70,14 @@ bool subscriber_access::stop_waiting(subscriber_wait& w) const {
 void subscriber_access::pass_on() const {
     const auto engine = state_->owner();
     if (!engine) return;
-    const clients::engine::visit visit{*engine};
+    const clients::engine::call_scope locked{*engine};
     state_->nudge();
 }
 
 void subscriber_access::leave_to_loop() const noexcept {
     const auto engine = state_->owner();
     if (!engine) std::terminate();  // in a forked child: see docs/threads.md
-    engine->leave_to_loop(std::current_exception());
+    engine->turns().leave_to_loop(std::current_exception());
 }
 
 }  // namespace detail
@@ -107,7 +107,7 @@ void async_subscriber::listen(message_handler handler) {
         handler(last);
         return;
     }
-    const clients::engine::visit visit{*engine};
+    const clients::engine::call_scope locked{*engine};
     state_->listen(std::move(handler));
 }
 

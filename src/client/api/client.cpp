@@ -82,42 +82,42 @@ stats client::statistics() const {
 
 std::vector<node_stats> client::node_statistics() const {
     const std::lock_guard lock{state_->engine->mutex()};
-    return state_->engine->node_statistics();
+    return state_->engine->nodes().statistics();
 }
 
 cache_stats client::cache_statistics() const {
     const std::lock_guard lock{state_->engine->mutex()};
-    return state_->engine->cache_statistics();
+    return state_->engine->cached().statistics();
 }
 
 void client::clear_cache() {
     const std::lock_guard lock{state_->engine->mutex()};
-    state_->engine->clear_cache();
+    state_->engine->cached().clear();
 }
 
 void client::forget_cached(std::string_view key) {
     const std::lock_guard lock{state_->engine->mutex()};
-    state_->engine->forget_cached(key);
+    state_->engine->cached().forget(key);
 }
 
 void client::forget_reply(const encoded_command& c) {
     const std::lock_guard lock{state_->engine->mutex()};
-    state_->engine->forget_cached(c);
+    state_->engine->cached().forget(c);
 }
 
 std::shared_ptr<const shard_map> client::topology() const {
     const std::lock_guard lock{state_->engine->mutex()};
-    return state_->engine->current_map();
+    return state_->engine->topology().current();
 }
 
 void client::refresh_topology() {
     const clients::engine::turn turn{*state_->engine};
-    state_->engine->refresh_topology();
+    state_->engine->topology().demand();
 }
 
 void client::disconnect() {
     const clients::engine::turn turn{*state_->engine};
-    state_->engine->disconnect();
+    state_->engine->nodes().disconnect();
 }
 
 void client::close() {
@@ -135,11 +135,11 @@ void detail::pause(client& c, std::chrono::microseconds time) {
     const auto until = base::later(io::clock::now(), time);
     {
         const std::lock_guard lock{engine.mutex()};
-        engine.start_pause(sleeper, until);
+        engine.turns().start_pause(sleeper, until);
     }
     sleeper.over.wait_until(until);
     const std::lock_guard lock{engine.mutex()};
-    clients::engine::cancel(sleeper);
+    clients::turn_runner::cancel(sleeper);
 }
 
 }  // namespace valkeyxx

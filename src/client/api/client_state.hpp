@@ -37,7 +37,7 @@ struct client::state {
             waiters.see_off_guests(lock);
         }
         waiters.end_thread();
-        engine->leave_loop();
+        engine->turns().leave_loop();
         loop.poll();  // runs handlers that were cancelled
     }
 
@@ -58,7 +58,7 @@ struct client::state {
             catch_up(lock, now);
         engine->called(now);
         if (engine->timers().bound() <= now) [[unlikely]]
-            engine->run_timers(now);
+            engine->timers().run(now);
         return now;
     }
     [[gnu::noinline]] void catch_up(std::unique_lock<std::mutex>& lock, io::time_point now) {
@@ -73,7 +73,7 @@ struct client::state {
     static auto submission(const encoded_command& c, const target* to, bool each) noexcept {
         return [&c, to, each](clients::engine& e, clients::waiting_request& request) {
             if (c.options().any() && c.facts().how == handling::cached) [[unlikely]]
-                e.take_news(c.facts());
+                e.cached().take_news(c.facts());
             clients::submit_command(e, request, c, to, each);
         };
     }
@@ -155,7 +155,7 @@ struct client::state {
         detail::batch& running = detail::batch::of(into);
         running.make_room(commands.size(), into);
         const auto deadline = arrive(lock) + engine->settings().command_timeout;
-        engine->take_all_news();
+        engine->cached().take_all_news();
         running.start(*engine, commands, deadline, waiting, true, whose);
         engine->flush_soon();
     }

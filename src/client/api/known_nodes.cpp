@@ -26,7 +26,7 @@ std::optional<endpoint> default_node_of(engine& e) {
 std::optional<node_info> random_node_of(engine& e) {
     const auto node = e.inherited() ? routing::no_node : e.router().random_member();
     if (node == routing::no_node) return std::nullopt;
-    return copy_of(e.current_map()->find(e.router().at(node)));
+    return copy_of(e.topology().current()->find(e.router().at(node)));
 }
 
 bool set_default_node_of(engine& e, const endpoint& node) {

@@ -16,7 +16,7 @@ template <class Read>
 void look_at_each(lanes_of_client lanes, Read read) {
     for (const auto& lane : lanes) {
         const std::lock_guard lock{lane->mutex()};
-        lane->start_staged();  // so that they count
+        lane->turns().start_staged();  // so that they count
         read(*lane);
     }
 }
@@ -69,15 +69,15 @@ void add(cache_stats& all, const cache_stats& one) noexcept {
 
 stats statistics_of(lanes_of_client lanes) {
     stats all;
-    look_at_each(lanes, [&](const engine& e) { add(all, e.statistics()); });
+    look_at_each(lanes, [&](engine& e) { add(all, e.statistics()); });
     return all;
 }
 
 std::vector<node_stats> node_statistics_of(lanes_of_client lanes) {
     std::vector<node_stats> all;
     std::unordered_map<endpoint, std::size_t> places;
-    look_at_each(lanes, [&](const engine& e) {
-        for (node_stats& one : e.node_statistics()) {
+    look_at_each(lanes, [&](engine& e) {
+        for (node_stats& one : e.nodes().statistics()) {
             const auto [place, is_new] = places.emplace(one.node, all.size());
             if (is_new) {
                 all.push_back(std::move(one));
@@ -91,7 +91,7 @@ std::vector<node_stats> node_statistics_of(lanes_of_client lanes) {
 
 cache_stats cache_statistics_of(lanes_of_client lanes, const shared_cache* own) {
     cache_stats all;
-    look_at_each(lanes, [&](const engine& e) { add(all, e.cache_statistics()); });
+    look_at_each(lanes, [&](engine& e) { add(all, e.cached().statistics()); });
     if (own == nullptr) return all;
     cache_stats together = own->statistics();
     together.untracked = all.untracked;  // which only the lanes know

@@ -56,7 +56,7 @@ class waiting_scan::running {
         {
             std::unique_lock lock{engine.mutex()};
             const auto deadline = state_.arrive(lock) + engine.settings().command_timeout;
-            round_.start(engine, course_.source().next_round(engine.current_map()), deadline, waiting, true);
+            round_.start(engine, course_.source().next_round(engine.topology().current()), deadline, waiting, true);
             engine.flush_soon();
             if (!state_.waiters.wait(lock, waiting, deadline)) {
                 round_.expire();

@@ -19,7 +19,7 @@ class split_call::part final : public detail::batch::owner, public completion {
     }
 
     void start() noexcept {
-        const engine::visit visit{*engine_};
+        const engine::call_scope locked{*engine_};
         detail::batch::of(result_).start(*engine_, commands_, engine_->default_deadline(), *this, false);
     }
     [[nodiscard]] io::context& loop() const noexcept { return engine_->loop(); }

@@ -22,7 +22,7 @@ class cancellable_request final : public async_request, public cancellable<cance
 
     void begins(detail::cancel_ticket& ticket) noexcept { cancellable::begins(owner(), ticket); }
     void cancel(bool only_unnoticed) noexcept {
-        if (!only_unnoticed || owner().unnoticed(*this)) owner().give_up(*this, giving_up::cancelled);
+        if (!only_unnoticed || is_unnoticed(*this)) owner().give_up(*this, giving_up::cancelled);
     }
     void on_reply(reply_view reply) noexcept override {
         ends();
@@ -46,7 +46,7 @@ static_assert(sizeof(cancellable_request) <= detail::call_storage::size);
 template <class Submit, class... Ticket>
 void start(engine& e, detail::receiver& r, detail::call_storage& storage, Submit submit, Ticket&... ticket) {
     using kind = std::conditional_t<sizeof...(Ticket) == 0, async_request, cancellable_request>;
-    const engine::visit visit{e};
+    const engine::call_scope locked{e};
     auto* request = new (storage.bytes) kind{e, r};
     request->set_deadline(e.default_deadline());
     (request->begins(ticket), ...);

@@ -26,7 +26,7 @@ template <class Act>
 void with_hub(clients::subscriber_queue& queue, Act act) {
     const auto engine = queue.owner();
     if (!engine) return;
-    const clients::engine::visit visit{*engine};
+    const clients::engine::call_scope locked{*engine};
     if (queue.hub() == nullptr) return;
     auto* const hub = static_cast<clients::subscription_hub*>(queue.hub());  // monitors have no such functions
     try {
@@ -56,7 +56,7 @@ template <class Act>
 void before_subscribing(clients::subscriber_queue& queue, const std::string& name, Act act) {
     const auto engine = queue.owner();
     if (!engine) return;
-    const clients::engine::visit visit{*engine};
+    const clients::engine::call_scope locked{*engine};
     if (queue.subscribed()) {
         throw exception{error{errc::invalid_argument, name + "() has to be called before the first subscription"}};
     }
@@ -93,7 +93,7 @@ void look_around(clients::engine& engine, clients::leader_follower& others, std:
     lock.lock();
     others.wake_driver_again();
     const auto now = io::clock::now();
-    if (!engine.timers().empty() && engine.timers().earliest() <= now) engine.run_timers(now);
+    if (!engine.timers().empty() && engine.timers().earliest() <= now) engine.timers().run(now);
     engine.flush_soon();
 }
 
@@ -305,7 +305,7 @@ result<std::chrono::microseconds> subscriber::ping(std::chrono::milliseconds tim
     if (!engine) return queue->end_reason();
     io::time_point sent;
     {
-        const clients::engine::visit visit{*engine};
+        const clients::engine::call_scope locked{*engine};
         sent = queue->ping();
     }
     const auto found = wait_for(*queue, awaited::pong, base::later(sent, timeout), [&] { return queue->pong(sent); });

@@ -37,11 +37,6 @@ void start_tls(std::optional<io::tls_context>& context, const tls_options& optio
     if (const auto loaded = context->load(); !loaded) throw exception{loaded.error()};
 }
 
-// Replies take 22 bytes and more. This is enough for what one read brings.
-constexpr std::size_t kept_replies = 262144;
-// Nodes refer to them with 32 bits.
-constexpr std::size_t most_replies = std::size_t{1} << 30U;
-
 }  // namespace
 
 connection_context::connection_context(io::context& loop, config settings, detail::layout servers, drive how,
@@ -63,20 +58,21 @@ connection_context::connection_context(io::context& loop, config settings, detai
     if (config_.cache.enabled) cache_ = std::make_unique<reply_cache>(config_, servers_);
 }
 
-stored_replies* connection_context::more_room_for_replies(std::size_t bytes) noexcept try {
-    if (!replies_) replies_ = std::make_unique<stored_replies>();
-    if (replies_->text.size() + bytes > most_replies) return nullptr;
-    static_cast<void>(replies_->text.prepare(bytes));
-    return replies_.get();
-} catch (const std::bad_alloc&) {
-    return nullptr;
+stats connection_context::counted() const noexcept {
+    stats now = stats_;
+    now.exceptions = *thrown_;
+    return now;
 }
 
-void connection_context::reuse_replies(std::unique_ptr<stored_replies> done) noexcept {
-    done->spare_in_use = false;
-    done->text.clear();
-    done->text.trim(kept_replies);
-    replies_ = std::move(done);
+bool connection_context::begin_to_close() noexcept {
+    admission_.close();
+    return !std::exchange(closed_, true);
+}
+
+void connection_context::inherit() noexcept {
+    inherited_ = closed_ = true;
+    reporter_.inherit();
+    of_parent_ = {.self = weak_from_this().lock(), .cache = std::move(cache_)};
 }
 
 void connection_context::refused(routing::node_id node, bool readonly, const error& why, io::time_point now) {

@@ -15,7 +15,6 @@
 #include "client/connection/admission.hpp"
 #include "client/connection/authenticator.hpp"
 #include "client/connection/careful.hpp"
-#include "client/connection/completion.hpp"
 #include "client/connection/connection_events.hpp"
 #include "client/connection/reply_cache.hpp"
 #include "client/connection/reporter.hpp"
@@ -107,13 +106,12 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     [[nodiscard]] bool one_shard() const noexcept { return servers_ != detail::layout::cluster; }
     /// Whether sentinels name the primary.
     [[nodiscard]] bool of_service() const noexcept { return servers_ == detail::layout::service; }
-    /// Whether replicas answer reads, because of config::reads or of a single call.
-    [[nodiscard]] bool reads_replicas() const noexcept { return replicas_wanted_; }
     [[nodiscard]] bool closed() const noexcept { return closed_; }
     /// Whether the client belongs to the parent process, and this is a forked child. Does not require the lock.
     [[nodiscard]] bool inherited() const noexcept { return inherited_; }
 
     [[nodiscard]] routing::router& router() noexcept { return router_; }
+    [[nodiscard]] const routing::router& router() const noexcept { return router_; }
     [[nodiscard]] timer_queue& timers() noexcept { return timers_; }
     /// When the client was last called.
     [[nodiscard]] io::time_point called_at() const noexcept { return called_at_; }
@@ -168,16 +166,6 @@ class connection_context : public std::enable_shared_from_this<connection_contex
         return known && now < known->until ? &known->why : nullptr;
     }
 
-    /// Runs `c` after the lock was released.
-    void defer(completion& c) noexcept { completions_.push_back(c); }
-    /// Where to store the replies to plain requests, until their completions have run. nullptr: there is no memory for
-    /// so many bytes.
-    [[nodiscard]] stored_replies* room_for_replies(std::size_t bytes) noexcept {
-        if (replies_ && replies_->text.room() >= bytes) [[likely]]
-            return replies_.get();
-        return more_room_for_replies(bytes);
-    }
-
     // --- the engine ---
 
     [[nodiscard]] virtual request_events& request_listener() noexcept = 0;
@@ -186,6 +174,17 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     [[nodiscard]] virtual bool is_sentinel(routing::node_id node) const noexcept = 0;
 
     // --- events of requests ---
+
+    /// Called before the owner gets the result. @param why  nullptr: there is a reply
+    void finished(request& r, const error* why) noexcept {
+        if (r.room.counted) admission_.leave(r.bytes().size());  // the client's own commands do not count
+        if (!r.at_end.empty()) {
+            if (r.at_end.has_other_than(on_end::leave_timers)) [[unlikely]]
+                tell_end(r, why);
+            if (!r.has_own_clock()) timer_queue::remove(r);
+        }
+        r.move_to(request::place::nowhere);
+    }
 
     // Not virtual, since every command takes this path.
     void replied(request& r, reply_view reply) {
@@ -214,8 +213,13 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     connection_context(io::context& loop, config settings, detail::layout servers, drive how, std::uint64_t seed);
     ~connection_context() = default;
 
-    // Their completions have run.
-    void reuse_replies(std::unique_ptr<stored_replies> done) noexcept;
+    [[nodiscard]] admission& client_limit() noexcept { return admission_; }
+    /// The counters, with the exceptions of user code.
+    [[nodiscard]] stats counted() const noexcept;
+    /// From now on the client is closed, and admits no request. False: it was closed before.
+    [[nodiscard]] bool begin_to_close() noexcept;
+    /// The same in a forked child. The observer and the cache belong to the parent, and nothing is ever destroyed.
+    void inherit() noexcept;
 
     /// The first call after a long_rest is about to start its commands.
     virtual void resumed(io::time_point now) noexcept = 0;
@@ -223,19 +227,7 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     /// Reports the end of the request to the observer, and changed keys to the cache.
     virtual void tell_end(request& r, const error* why) noexcept = 0;
 
-    /// Called before the owner gets the result. @param why  nullptr: there is a reply
-    void finished(request& r, const error* why) noexcept {
-        if (r.room.counted) admission_.leave(r.bytes().size());  // the client's own commands do not count
-        if (!r.at_end.empty()) {
-            if (r.at_end.has_other_than(on_end::leave_timers)) [[unlikely]]
-                tell_end(r, why);
-            if (!r.has_own_clock()) timer_queue::remove(r);
-        }
-        r.move_to(request::place::nowhere);
-    }
-
-    completion_queue completions_;
-    std::unique_ptr<stored_replies> replies_;  // to plain requests among them
+  private:
     std::mutex mutex_;
     io::context& loop_;
     exception_count thrown_ =
@@ -258,12 +250,12 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     std::unique_ptr<reply_cache> cache_;
     std::vector<node_tally> tallies_;                 // by node
     std::vector<node_connect_state> connect_states_;  // by node
-    bool replicas_wanted_ = config_.reads != read_from::primary;
     bool closed_ = false;
     bool inherited_ = false;
-
-  private:
-    [[nodiscard]] stored_replies* more_room_for_replies(std::size_t bytes) noexcept;
+    struct {
+        std::shared_ptr<connection_context> self;
+        std::unique_ptr<reply_cache> cache;
+    } of_parent_;
 };
 
 }  // namespace valkeyxx::clients

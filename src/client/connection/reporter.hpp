@@ -41,6 +41,12 @@ class reporter {
         return Result();
     }
 
+    [[nodiscard]] bool needs_monitor() const noexcept { return active() && !attached_; }
+    void attach(const monitor& client) noexcept {
+        attached_ = true;
+        tell(&observer::attached, client);
+    }
+
     // Each command has one start and one end. These require wants_commands().
 
     /// The request starts, unless it has started before.
@@ -74,6 +80,7 @@ class reporter {
     const routing::router& router_;
     exception_count::element_type& thrown_;
     std::shared_ptr<const shard_map> topology_;  // the last one that the observer got
+    bool attached_ = false;
     bool wants_commands_;
     bool wants_starts_;
     bool takes_groups_;  // it can get the ends of several commands at once

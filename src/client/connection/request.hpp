@@ -3,8 +3,9 @@
 //
 // Nearly all commands are written to a ready connection, and get a scalar reply. To keep track of them would cost more
 // than the rest of the work. So a request is *plain* at first, if it can be: it has no routing state, no timer of its
-// own, and is in no queue. engine::track() gives it these when anything else happens: an error or aggregate reply, a
-// long string, a lost connection, a deadline, or when gaps are closed. A *tracked* request never becomes plain again.
+// own, and is in no queue. request_events::track() gives it these when anything else happens: an error or aggregate
+// reply, a long string, a lost connection, a deadline, or when gaps are closed. A *tracked* request never becomes plain
+// again.
 #pragma once
 
 #include <algorithm>
@@ -45,7 +46,7 @@ struct caller {
     std::uint64_t since = 0;              ///< the number of its first command; 0: none yet
     std::uint32_t waiting = 0;            ///< how many of its commands wait for a retry, or for others of this caller
     std::uint32_t once = 0;               ///< how many of its calls in a once_order have no result yet
-    std::uint32_t awaiting_topology = 0;  ///< how many of its commands are in the topology_gate
+    std::uint32_t awaiting_topology = 0;  ///< how many of its commands are in the topology_queue
     /// The number of its last write whose deadline has passed after it was sent; 0: none. The server may still run it.
     std::uint64_t timed_out = 0;
     std::uint16_t timed_out_slot = 0;  ///< slot_count: there are such writes for several slots
@@ -90,7 +91,7 @@ class substitute : public retirable<std::unique_ptr<substitute>> {
     virtual void give_up(giving_up why) noexcept = 0;
     /// The whole request has another deadline.
     virtual void postpone(io::time_point deadline) noexcept = 0;
-    /// Whether engine::unnoticed() holds for all of them.
+    /// Whether is_unnoticed() holds for all of them.
     [[nodiscard]] virtual bool unnoticed() const noexcept = 0;
     /// The connection on which the only one is in flight; nullptr: there are several, or it is not in flight.
     [[nodiscard]] virtual connection* awaited() const noexcept { return nullptr; }
@@ -131,7 +132,7 @@ class request : public timed,
         awaiting_connection,  ///< for an exclusive connection
         awaiting_admission,   ///< for room in the client's limits, before it starts
         awaiting_shard,       ///< for room in its shard's limits, before it is first sent
-        awaiting_topology,    ///< in the topology_gate, before it is first sent
+        awaiting_topology,    ///< in the topology_queue, before it is first sent
     };
 
     /// The replies to MULTI and to the commands after it, which arrive before that to EXEC.

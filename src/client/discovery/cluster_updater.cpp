@@ -105,7 +105,7 @@ void cluster_updater::start(io::time_point now) {
     std::erase_if(probes_, [](const auto& p) { return p->idle(); });
     ++refresh_;
     demanded_since_ = false;
-    engine_.refresh_started();
+    engine_.topology().refresh_started();
     asked_at_ = engine_.router().tick();
     if (lanes_) lanes_->refresh_begins();
     ballot_ = topology::ballot{epoch_, adopted_.covered_slots() == 0 ? nullptr : &adopted_};
@@ -131,7 +131,7 @@ std::vector<routing::node_id> cluster_updater::by_preference() {
     const auto rank = [this](routing::node_id n) {
         if (n == informed_) return 4;
         if (n == last_asked_) return opinions_wanted_ > 0 ? -1 : 1;
-        return engine_.answers(n) ? 3 : engine_.unreachable(n) ? 0 : 2;
+        return engine_.nodes().answers(n) ? 3 : engine_.nodes().unreachable(n) ? 0 : 2;
     };
     std::stable_sort(all.begin(), all.end(), [&](auto a, auto b) { return rank(a) < rank(b); });
     informed_ = routing::no_node;
@@ -180,7 +180,7 @@ void cluster_updater::answered(probe& p, reply_view slots) {
         return;
     }
     if (map->covered_slots() == 0) {
-        engine::try_other_addresses(p.question());  // the node is outside of the cluster
+        node_connections::try_other_addresses(p.question());  // the node is outside of the cluster
         failed(p, error{errc::no_topology, "it knows no node that serves slots"});
         return;
     }
@@ -207,7 +207,7 @@ void cluster_updater::failed(probe& p, const error& why) {
     engine_.report().tell(&observer::refresh_failed, at, why);
     if (why.text().find("cluster support disabled") != std::string::npos) {
         worst_ = errc::not_a_cluster;
-        engine::try_other_addresses(p.question());
+        node_connections::try_other_addresses(p.question());
     }
     unreadable_ = unreadable_ || why.which() == errc::protocol_error;
     carry_out([&] {
@@ -253,9 +253,9 @@ void cluster_updater::adopt(const topology::view& chosen) {
     adopted_ = chosen.map;
     // Before finish(): from then on, commands that continue may start the next refresh, which replaces `chosen`.
     if (lanes_) lanes_->tell_map(adopted_, engine_.router().at(chosen.told_by), policy_.began());
-    engine_.refreshed(policy_.began());
+    engine_.topology().refreshed(policy_.began());
     finish();
-    engine_.map_changed();
+    engine_.topology().changed();
     if (opinions_wanted_ > 0 && engine_.router().known_nodes() > 1) want(io::clock::now());
 }
 
@@ -271,11 +271,11 @@ void cluster_updater::give_up() {
     finish();
     if (never_had_one) {
         problem_ = may_pass ? text : std::string{};
-        engine_.no_map(why, may_pass);
+        engine_.topology().missing(why, may_pass);
         if (lanes_) lanes_->tell_no_map(why, may_pass, problem_);
         return;
     }
-    engine_.refresh_failed(policy_.began(), why, may_pass);
+    engine_.topology().refresh_failed(policy_.began(), why, may_pass);
     if (lanes_) lanes_->tell_failure(policy_.began(), why, may_pass);
     // Commands use the old topology until their deadlines, and request new ones meanwhile. But there may be no commands
     // at the moment, and the reason for this refresh remains. So another one follows.
@@ -293,7 +293,7 @@ void cluster_updater::finish() noexcept {
         engine_.timers().add(*this, *due);
     } else if (const auto every = engine_.settings().refresh_every; every.count() != 0) {
         engine_.timers().add(*this, io::clock::now() + every);
-    } else if (engine_.reads_replicas()) {
+    } else if (engine_.topology().reads_replicas()) {
         engine_.timers().add(*this, io::clock::now() + replicas_come_back_within);
     }
 }

@@ -22,7 +22,7 @@ void following_updater::follow(std::shared_ptr<topology_exchange> all, std::size
 
 void following_updater::ask(std::uint8_t wishes, routing::node_id informed) noexcept {
     if (stopped_) return;
-    if (engine_.reads_replicas()) wishes |= topology_exchange::watch_replicas;
+    if (engine_.topology().reads_replicas()) wishes |= topology_exchange::watch_replicas;
     try {
         all_->ask(lane_, wishes,
                   informed == routing::no_node ? std::nullopt : std::optional{engine_.router().at(informed)});
@@ -64,8 +64,8 @@ void following_updater::adopt(const shard_map& map, std::uint32_t asked, const e
         auto& router = engine_.router();
         router.adopt(map, asked, router.intern(told_by));
         problem_.clear();
-        engine_.refreshed(began);
-        engine_.map_changed();
+        engine_.topology().refreshed(began);
+        engine_.topology().changed();
     } catch (const std::bad_alloc&) {
         engine_.timers().add(*this, io::clock::now() + timer_queue::a_moment);
     }
@@ -75,7 +75,7 @@ void following_updater::give_up(const error& why, bool may_pass, const std::stri
     if (engine_.router().ready()) return;
     try {
         problem_ = problem;
-        engine_.no_map(why, may_pass);
+        engine_.topology().missing(why, may_pass);
     } catch (const std::bad_alloc&) {
         engine_.timers().add(*this, io::clock::now() + timer_queue::a_moment);
     }

@@ -29,8 +29,10 @@ void promotion_watch::primary_down(routing::node_id primary, io::time_point now)
 void promotion_watch::on_due(io::time_point now) {
     // A primary that refuses the credentials is there, too.
     std::erase_if(lost_primaries_, [this, now](const lost_primary& v) {
-        return !engine_.router().is_primary(v.primary) || engine_.answers(v.primary) ||
-               engine_.receives_from(v.primary) || engine_.refusal_of(v.primary, now) != nullptr;
+        const subscription_service* const messages = engine_.subscriptions();
+        const bool receives = messages != nullptr && messages->receives_from(v.primary);
+        return !engine_.router().is_primary(v.primary) || engine_.nodes().answers(v.primary) || receives ||
+               engine_.refusal_of(v.primary, now) != nullptr;
     });
     if (lost_primaries_.empty()) return;
     bool calm = true;
@@ -54,7 +56,7 @@ void promotion_watch::watch(lost_primary& v, io::time_point now) {
 void promotion_watch::reconnect(lost_primary& v, io::time_point now) {
     if (now < v.connect_at || engine_.driven() != drive::by_loop) return;
     v.connect_at = now + topology::refresh_gap(connect_pace, engine_.router().random());
-    engine_.connection_to(v.primary).open();
+    engine_.nodes().connection_to(v.primary).open();
 }
 
 role_probe& promotion_watch::probe_of(routing::node_id node) {
@@ -67,7 +69,7 @@ role_probe& promotion_watch::probe_of(routing::node_id node) {
 }
 
 void promotion_watch::role_told(role_probe& by, const std::optional<topology::role_facts>& role) {
-    if (!stopped_ && role && role->primary) engine_.promoted(by.node());
+    if (!stopped_ && role && role->primary) engine_.topology().promoted(by.node());
 }
 
 void promotion_watch::role_not_told(role_probe& /*by*/) {}  // the next query follows soon

@@ -15,7 +15,7 @@ constexpr auto watch_period = 1000ms;
 }  // namespace
 
 void replica_watch::map_changed(io::time_point now) {
-    if (stopped_ || !engine_.reads_replicas() || scheduled()) return;
+    if (stopped_ || !engine_.topology().reads_replicas() || scheduled()) return;
     try {
         on_due(now);
     } catch (const std::bad_alloc&) {
@@ -34,7 +34,7 @@ void replica_watch::on_due(io::time_point now) {
 void replica_watch::look(routing::node_id node, io::time_point now) {
     watched& w = entry_of(node, engine_.router().is_replica(node));
     if (w.probe->under_way()) return;
-    w.warm = engine_.connected(node, engine_.router().is_replica(node));
+    w.warm = engine_.nodes().connected(node, engine_.router().is_replica(node));
     if (w.zone && !w.zone->under_way() && !w.zone_known) w.zone->ask(now + engine_.settings().connect_timeout);
     w.probe->ask(now, engine_.settings().connect_timeout);
 }
@@ -49,7 +49,7 @@ replica_watch::watched& replica_watch::entry_of(routing::node_id node, bool read
                 if (!answer) return;  // the next round asks again
                 entry_of(node, reading).zone_known = true;
                 engine_.router().set_zone(node, topology::read_zone(answer->text()));
-                engine_.map_outdated();
+                engine_.topology().edited();
             },
             reading);
     }
@@ -82,12 +82,12 @@ void replica_watch::role_told(role_probe& by, const std::optional<topology::role
     }
     if (!role || !role->primary || !router.is_replica(node)) return;
     const auto head = router.head_of(node);
-    if (!engine_.of_service() && engine_.answers(head) && !entry_of(head, false).follows) {
+    if (!engine_.of_service() && engine_.nodes().answers(head) && !entry_of(head, false).follows) {
         // A failover has just begun, or the node has left the cluster: CLUSTER RESET turns it into a primary without
         // slots.
-        engine_.want_map(node);
+        engine_.topology().want(node);
     } else {
-        engine_.promoted(node);
+        engine_.topology().promoted(node);
     }
 }
 

@@ -57,7 +57,7 @@ class sentinel_queries::sentinel_query final {
             if (!read) complain(read.error().text());
             // It does not monitor the service.
             const bool useless = what == topology::sentinel_question::address && !report_.primary;
-            if (useless && !of_.reader_.shares(node_)) engine::try_other_addresses(*questions_.back());
+            if (useless && !of_.reader_.shares(node_)) node_connections::try_other_addresses(*questions_.back());
         } else {
             // Only the address is required. A sentinel that is too old to have an ID can be told apart by its address.
             using topology::sentinel_question;
@@ -137,7 +137,7 @@ void sentinel_queries::keep_only(const std::vector<endpoint>& sentinels) {
         left.push_back(i->node());
         return true;
     });
-    for (const auto node : left) engine_.close_if_unneeded(node);
+    for (const auto node : left) engine_.nodes().close_if_unneeded(node);
 }
 
 bool sentinel_queries::idle() const noexcept {
@@ -150,7 +150,7 @@ const endpoint* sentinel_queries::sentinel_at(routing::node_id node) const noexc
 }
 
 bool sentinel_queries::listens() const noexcept {
-    return std::any_of(all_.begin(), all_.end(), [&](const auto& i) { return engine_.hears(i->node()); });
+    return std::any_of(all_.begin(), all_.end(), [&](const auto& i) { return engine_.nodes().hears(i->node()); });
 }
 
 bool sentinel_queries::answered_by(routing::node_id node) const noexcept {

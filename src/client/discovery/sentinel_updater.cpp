@@ -105,7 +105,7 @@ void sentinel_updater::start(io::time_point now) {
     if (now - last_start_ > deaf_period / 2) first_recent_round_ = round_;
     pace_.asked();
     refusal_.reset();
-    engine_.refresh_started();
+    engine_.topology().refresh_started();
     last_start_ = now;
     earliest_ = now + topology::refresh_gap(engine_.settings().refresh_interval, engine_.router().random());
     due_ = io::time_point::max();
@@ -203,13 +203,13 @@ void sentinel_updater::advance(io::time_point now) {
         case what::adopt:
             failures_ = 0;
             unadopted_ = true;
-            engine_.refreshed(last_start_, channel_->listens());
+            engine_.topology().refreshed(last_start_, channel_->listens());
             finish(now);
             adopt();
             break;
         case what::keep:
             failures_ = 0;
-            engine_.refreshed(last_start_, channel_->listens());
+            engine_.topology().refreshed(last_start_, channel_->listens());
             finish(now);
             if (unadopted_) adopt();
             break;
@@ -285,7 +285,7 @@ void sentinel_updater::adopt() {
         cut_off_.insert(node);
         // It may have no data yet. replica_watch finds out, and knows more than the sentinels once it has checked a
         // node.
-        const bool checked = engine_.reads_replicas() &&
+        const bool checked = engine_.topology().reads_replicas() &&
                              std::find(replicas_before.begin(), replicas_before.end(), node) != replicas_before.end();
         if (!checked && router.is_replica(node)) router.set_health(node, routing::health::silent);
     }
@@ -296,7 +296,7 @@ void sentinel_updater::adopt() {
         engine_.report().tell(&observer::primary_switched, engine_.settings().service, router.at(before),
                               router.at(now));
     }
-    engine_.map_changed();
+    engine_.topology().changed();
     unadopted_ = false;
 }
 
@@ -316,8 +316,8 @@ void sentinel_updater::give_up(io::time_point now) {
                      .text = "no sentinel reported the primary of \"" + engine_.settings().service + "\" (" +
                              discovery_.problems() + ")",
                      .server_code = refusal_ ? std::string{refusal_->server_code()} : std::string{}}};
-    engine_.refresh_failed(last_start_, why, !shut_out || discovery_.may_pass());
-    if (!engine_.router().ready() && !discovery_.may_pass()) engine_.no_map(why);
+    engine_.topology().refresh_failed(last_start_, why, !shut_out || discovery_.may_pass());
+    if (!engine_.router().ready() && !discovery_.may_pass()) engine_.topology().missing(why);
 }
 
 // Another round follows within listening_period, except between the calls of a synchronous client. What the sentinels
@@ -330,7 +330,7 @@ void sentinel_updater::finish(io::time_point now) {
     if (due_ == io::time_point::max()) {
         const auto& settings = engine_.settings();
         io::clock::duration period = channel_->listens() ? listening_period : deaf_period;
-        if (engine_.reads_replicas()) {
+        if (engine_.topology().reads_replicas()) {
             period = std::min<io::clock::duration>(period, replicas_come_back_within);
         }
         if (settings.refresh_every.count() != 0) period = settings.refresh_every;
@@ -402,7 +402,7 @@ void sentinel_updater::hold(std::uint64_t round, io::time_point until) {
     if (primary == routing::no_node) return;
     if (held_ != primary) {
         end_hold();
-        engine_.hold(primary);
+        engine_.nodes().hold(primary);
         held_ = primary;
         engine_.timers().add(limit_, until);
     } else if (until == io::time_point::max() || limit_.due() <= io::clock::now()) {
@@ -414,7 +414,7 @@ void sentinel_updater::end_hold() {
     timer_queue::remove(limit_);
     announcers_.clear();
     const auto held = std::exchange(held_, routing::no_node);
-    if (held != routing::no_node && !stopped_) engine_.release(held);
+    if (held != routing::no_node && !stopped_) engine_.nodes().release(held);
 }
 
 void sentinel_updater::stop() noexcept {

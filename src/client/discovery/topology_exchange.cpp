@@ -49,7 +49,7 @@ void topology_exchange::fulfil(engine& first, std::size_t from, std::uint8_t wis
     const auto now = io::clock::now();
     try {
         const auto node = informed ? first.router().intern(*informed) : routing::no_node;
-        if ((wishes & watch_replicas) != 0) first.want_replicas();
+        if ((wishes & watch_replicas) != 0) first.topology().want_replicas();
         if ((wishes & hurry) != 0) first.updater().need(now - topology::age::most_for_all_nodes, now);
         if ((wishes & obey) != 0) first.updater().demand(now);
         if ((wishes & refresh) != 0) first.updater().want(now, node);
@@ -68,7 +68,7 @@ void topology_exchange::tell_move(std::size_t from, engine& e, std::uint16_t slo
             if (i == from) continue;
             post(lanes_[i], [self = shared_from_this(), i, slot, to](engine& other) {
                 try {
-                    other.heard_of_move(slot, to);
+                    other.topology().heard_of_move(slot, to);
                     self->note_tick(i, other.router().tick());
                 } catch (const std::bad_alloc&) {
                     // It learns of the change from the next topology, which the lane that met it has requested.
@@ -103,7 +103,7 @@ void topology_exchange::tell_map(const shard_map& map, const endpoint& told_by, 
 
 void topology_exchange::tell_failure(io::time_point began, const error& why, bool may_pass) {
     for (std::size_t i = 1; i < lanes_.size(); ++i) {
-        post(lanes_[i], [began, why, may_pass](engine& e) { e.refresh_failed(began, why, may_pass); });
+        post(lanes_[i], [began, why, may_pass](engine& e) { e.topology().refresh_failed(began, why, may_pass); });
     }
 }
 

@@ -58,7 +58,7 @@ void async_request::delivered() noexcept {
 auto async_request::take_replies(const unread_replies& offered) noexcept -> taken {
     engine& e = owner();
     const std::string_view unread = offered.bytes.substr(0, most_copied);
-    stored_replies* const among = e.room_for_replies(unread.size());
+    stored_replies* const among = e.turns().room_for_replies(unread.size());
     if (among == nullptr) return {};
     const auto due = offered.due;
     const resp::decoder& decoder = offered.decoder;

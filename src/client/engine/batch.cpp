@@ -9,6 +9,7 @@
 #include "base/brief_error.hpp"
 #include "client/engine/batch_part.hpp"
 #include "client/engine/batch_report.hpp"
+#include "client/engine/once_choice.hpp"
 #include "resp/server_error.hpp"
 #include "routing/replication/replication.hpp"
 
@@ -53,11 +54,11 @@ void batch::submit(std::size_t index) noexcept {
     if (entry.options.any() || confirmation_) [[unlikely]] {
         call_options options = entry.options;
         options.set_replicas(replicas_for(index));
-        if (!engine_->adopt(p, options)) return;
+        if (!engine_->preparer().adopt(p, options)) return;
         deadline_ = std::min(deadline_, p.deadline());
     }
     if (entry.target != 0) [[unlikely]] {
-        engine_->submit(p, commands_->targets_[entry.target - 1], false);
+        engine_->preparer().submit_to(p, commands_->targets_[entry.target - 1], false);
     } else {
         engine_->submit(p);
     }
@@ -102,7 +103,7 @@ void batch::submit_group(const routing::once_group& group) noexcept try {
         members.push_back({parts_[index].bytes(), &commands_->entries_[index].facts});
     part& first = parts_[group.commands.front()];
     first.set_command(first.bytes(), commands_->entries_[group.harmful].facts);
-    engine_->submit_together(first, members);
+    clients::submit_together(*engine_, first, members);
 } catch (const std::bad_alloc&) {
     fail(group, error{{.code = errc::out_of_memory, .executed = executed::no}});
 }
@@ -147,14 +148,14 @@ void batch::start(clients::engine& e, const pipeline& commands, io::time_point d
     alone_ = {};
     caller_ = whose != nullptr ? whose : &alone_;
     const bool continues = caller_->since != 0;
-    e.begin_caller(*caller_);
+    e.order().begin_caller(*caller_, e.next_number());
     owner_ = &who;
     usual_deadline_ = deadline_ = deadline;
     if (e.report().wants_commands()) began_ = io::clock::now();
     first_open_ = 0;
     open_.begin(size_);
     // If there is room for the first command, the others wait for room instead of failing, however many they are.
-    let_in_ = continues || size_ == 0 || e.has_room(commands.entries_.front().size);
+    let_in_ = continues || size_ == 0 || e.limits().has_room(1, commands.entries_.front().size);
     confirmation_.reset();
     shares_.clear();
     stage_ = stage::last;
@@ -301,7 +302,7 @@ bool batch::unnoticed() noexcept {
     track_all();
     for (std::size_t i = 0; i < size_; ++i) {  // the parts of plain requests that have ended were never prepared
         const bool reads = commands_->entries_[i].facts.info->has(command_flags::readonly);
-        if (parts_[i].under_way() ? !engine_->unnoticed(parts_[i]) : !reads) return false;
+        if (parts_[i].under_way() ? !clients::is_unnoticed(parts_[i]) : !reads) return false;
     }
     return true;
 }

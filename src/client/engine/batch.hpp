@@ -52,7 +52,7 @@ class batch final : private clients::timed,
     void expire(io::time_point now) noexcept;
     /// Cancels all commands without a result. Requires the engine's lock, and that there is such a command.
     void cancel() noexcept;
-    /// Whether engine::unnoticed() holds for all commands. Requires the engine's lock.
+    /// Whether is_unnoticed() holds for all commands. Requires the engine's lock.
     [[nodiscard]] bool unnoticed() noexcept;
 
   private:

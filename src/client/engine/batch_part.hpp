@@ -16,7 +16,7 @@ inline void batch::ended(std::size_t requests) noexcept {
     if (!open_.some_done(requests)) return;
     if (stage_ == stage::before_replicas) [[unlikely]]
         return await_replicas();
-    engine_->end_caller();
+    engine_->order().end_caller();
     clients::timer_queue::remove(*this);
     owner_->batch_done();
 }
@@ -45,7 +45,7 @@ class batch::part final : public clients::request {
     void before_tracking(const clients::connection& on) noexcept override { of_->before_tracking(index_, on.node()); }
 
     void on_reply(reply_view reply) noexcept override {
-        if (order.caller->waiting != 0 && of_->engine_->runs_again(*this, reply)) [[unlikely]]
+        if (order.caller->waiting != 0 && of_->engine_->order().runs_again(*this, reply)) [[unlikely]]
             return;
         if (confirmation() != nullptr) [[unlikely]]
             confirmation()->ask_idle_nodes();
@@ -56,7 +56,7 @@ class batch::part final : public clients::request {
         }
     }
     void on_error(error why) noexcept override {
-        if (order.caller->waiting != 0 && why.executed() == executed::yes) of_->engine_->fail_overtaken(*this);
+        if (order.caller->waiting != 0 && why.executed() == executed::yes) of_->engine_->order().fail_overtaken(*this);
         if (confirmation() != nullptr) confirmation()->ask_idle_nodes();
         if (group_ != nullptr) {
             of_->fail(*group_, why);

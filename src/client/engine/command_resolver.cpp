@@ -121,7 +121,7 @@ void command_resolver::described(const std::string& name, const result<reply_vie
         e.known = described_command::read((*answer)[0], spaced);
     }
     if (!e.known) e.unknown_until = io::clock::now() + forget_after;
-    for (std::uint16_t slot : std::exchange(e.waiting, {})) engine_.go_on(slot);
+    for (std::uint16_t slot : std::exchange(e.waiting, {})) engine_.order().release(slot);
 }
 
 void command_resolver::keys_found(std::uint64_t number, std::uint16_t slot, command_facts guess,
@@ -131,7 +131,7 @@ void command_resolver::keys_found(std::uint64_t number, std::uint16_t slot, comm
         for (const reply_view key : *answer) note_key(guess, key.text());
     }
     keys_[number] = guess;
-    engine_.go_on(slot);
+    engine_.order().release(slot);
     keys_.erase(number);  // its request has used the entry, or has ended
 }
 

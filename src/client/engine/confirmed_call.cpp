@@ -44,14 +44,14 @@ confirmed_call::~confirmed_call() = default;
 
 void confirmed_call::start() {
     facts_.how = whole_.facts().how;  // the engine may have looked at the arguments since
-    engine_.count_substitute_of(whole_);
+    engine_.limits().count_substitute_of(whole_);
     send();
 }
 
 void confirmed_call::send() noexcept try {
     write_->begin();
     if (to_) {
-        engine_.submit(*write_, *to_, false);
+        engine_.preparer().submit_to(*write_, *to_, false);
     } else {
         engine_.submit(*write_);
     }
@@ -74,7 +74,7 @@ void confirmed_call::postpone(io::time_point deadline) noexcept {
 }
 
 bool confirmed_call::unnoticed() const noexcept {
-    return !has_run_ && engine_.unnoticed(*write_);
+    return !has_run_ && is_unnoticed(*write_);
 }
 
 connection* confirmed_call::awaited() const noexcept {
@@ -111,7 +111,7 @@ void confirmed_call::replicas_counted() noexcept {
     const bool repeats = has_time && wait_.may_succeed_again() && routing::is_replicated_each_time(facts_);
     ++repeats_;
     if (repeats && whole_.session() == nullptr && repeats_ <= most_repeats &&
-        engine_.may_send_again(*write_, repeats_)) {
+        engine_.dispatcher().may_send_again(*write_, repeats_)) {
         wait_.reset();
         send();
         return;

@@ -18,7 +18,7 @@ constexpr std::string_view unwatch_bytes = "*1\r\n$7\r\nUNWATCH\r\n";
 }  // namespace
 
 exclusive_pool::node_pool& exclusive_pool::pool_of(routing::node_id node, bool reading) {
-    return pools_[engine::place_of(node, reading)];
+    return pools_[node_connections::place_of(node, reading)];
 }
 
 std::vector<exclusive_pool::member>::iterator exclusive_pool::node_pool::find(const connection& c) {
@@ -60,7 +60,7 @@ void exclusive_pool::send(request& r, routing::node_id node, bool reading, bool 
         start(r, std::move(on), asking);
     } else if (const auto& d = engine_.connect_state_of(node).dialling;
                d.failing() && !d.under_way() && !may_dial(r, node)) {
-        engine_.unsent(r, error{d.why()});  // too early to reconnect
+        engine_.recovery().unsent(r, error{d.why()});  // too early to reconnect
     } else {
         enqueue(h, r, node, reading);
         if (lease != nullptr) ++lease->queued;
@@ -83,7 +83,7 @@ void exclusive_pool::enqueue(node_pool& h, request& r, routing::node_id node, bo
 }
 
 bool exclusive_pool::is_full_for(const request& r) const noexcept {
-    const auto found = pools_.find(engine::place_of(r.order.waits_for, r.order.waits_in != 0));
+    const auto found = pools_.find(node_connections::place_of(r.order.waits_for, r.order.waits_in != 0));
     return found != pools_.end() && found->second.members.size() >= engine_.settings().max_exclusive_connections;
 }
 
@@ -137,7 +137,7 @@ std::shared_ptr<connection> exclusive_pool::take(node_pool& from, const request&
         return free->on;
     }
     if (!may_grow(from, r, node)) return nullptr;
-    from.members.push_back({.on = engine_.new_exclusive(node, reading), .taken = true});
+    from.members.push_back({.on = engine_.nodes().new_exclusive(node, reading), .taken = true});
     if (node == held_ && !reading) from.members.back().on->park();
     return from.members.back().on;
 }
@@ -197,13 +197,13 @@ void exclusive_pool::give_back(connection_lease& lease) noexcept {
 
 void exclusive_pool::hold(routing::node_id node) noexcept {
     held_ = node;
-    const auto found = pools_.find(engine::place_of(node, false));
+    const auto found = pools_.find(node_connections::place_of(node, false));
     if (found == pools_.end()) return;
     for (const member& s : found->second.members) s.on->park();
 }
 
 void exclusive_pool::release() {
-    const auto found = pools_.find(engine::place_of(std::exchange(held_, routing::no_node), false));
+    const auto found = pools_.find(node_connections::place_of(std::exchange(held_, routing::no_node), false));
     if (found == pools_.end()) return;
     const auto& members = found->second.members;
     // NOLINTNEXTLINE(modernize-loop-convert): a connection that is free may start others
@@ -252,7 +252,7 @@ void exclusive_pool::lost(connection& c) noexcept {
     node_pool& h = pool_of(c);
     const auto found = h.find(c);
     if (found == h.members.end()) return;
-    engine_.retire(std::exchange(found->on, nullptr));
+    engine_.turns().retire(std::exchange(found->on, nullptr));
     h.members.erase(found);
     if (!engine_.closed()) serve_queue(h, c.node(), c.reading());
 }
@@ -293,7 +293,7 @@ void exclusive_pool::serve_lease(node_pool& h, const replica_wait* whose, connec
 
 bool exclusive_pool::has_stranded_requests(routing::node_id node) const noexcept {
     for (const bool reading : {false, true}) {
-        const auto found = pools_.find(engine::place_of(node, reading));
+        const auto found = pools_.find(node_connections::place_of(node, reading));
         if (found == pools_.end() || found->second.queue.empty()) continue;
         if (found->second.members.size() < engine_.settings().max_exclusive_connections) return true;
     }
@@ -303,7 +303,7 @@ bool exclusive_pool::has_stranded_requests(routing::node_id node) const noexcept
 void exclusive_pool::connect_over(routing::node_id node) noexcept {
     if (engine_.closed()) return;
     for (const bool reading : {false, true}) {
-        const auto found = pools_.find(engine::place_of(node, reading));
+        const auto found = pools_.find(node_connections::place_of(node, reading));
         if (found == pools_.end() || found->second.queue.empty()) continue;
         const auto& d = engine_.connect_state_of(node).dialling;
         if (d.failing() && d.too_early(io::clock::now())) {
@@ -320,7 +320,7 @@ void exclusive_pool::send_back(node_pool& h, const error& why) {
         request& r = h.queue.front();
         h.queue.pop_front();
         r.move_to(request::place::nowhere);
-        engine_.unsent(r, why);
+        engine_.recovery().unsent(r, why);
     }
 }
 
@@ -329,7 +329,8 @@ void exclusive_pool::close_unneeded() {
     // First the queues: otherwise the end of a connection would open another one for them.
     std::vector<node_pool*> left;
     for (auto& [place, h] : pools_) {
-        if (!h.queue.empty() && !h.members.empty() && !engine_.needed(*h.members.front().on)) left.push_back(&h);
+        if (!h.queue.empty() && !h.members.empty() && !engine_.nodes().needed(*h.members.front().on))
+            left.push_back(&h);
     }
     for (node_pool* const h : left) send_back(*h, why);
 
@@ -339,7 +340,7 @@ void exclusive_pool::close_unneeded() {
             // The sentinels have replaced this primary: further writes to it are lost. In a cluster, a command may
             // block on a node that hangs and was replaced. Nothing else would show that it waits in vain.
             const bool replaced = !s.on->reading() && (engine_.of_service() || !s.on->held());
-            if ((!s.taken || replaced) && !engine_.needed(*s.on)) unneeded.push_back(s.on);
+            if ((!s.taken || replaced) && !engine_.nodes().needed(*s.on)) unneeded.push_back(s.on);
         }
     }
     for (const auto& c : unneeded) c->fail(why);

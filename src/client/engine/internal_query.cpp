@@ -22,7 +22,7 @@ auto internal_query::about_connection(command_id what, std::int64_t client) -> c
 void internal_query::tell(const result<reply_view>& answer) noexcept {
     under_way_ = false;
     if (std::exchange(awaited_, false)) {
-        owner().answer_is_over();
+        owner().dispatcher().answer_is_over();
         in_vain_ = !answer && answer.error() == errc::timed_out;
     }
     telling_ = true;
@@ -46,8 +46,8 @@ void internal_query::ask(io::time_point deadline) noexcept {
     // Queries on exclusive connections may last as long as a command that blocks. And while a node hangs, there is a
     // query to it nearly all the time: callers look out for the reply to every second one only.
     awaited_ = what_.facts.how != handling::blocks && !std::exchange(in_vain_, false);
-    if (awaited_) owner().expect_answer();
-    owner().ask(*this);
+    if (awaited_) owner().dispatcher().expect_answer();
+    owner().dispatcher().ask(*this);
 }
 
 }  // namespace valkeyxx::clients

@@ -97,7 +97,7 @@ class late_writes::connection_killer final : private timed {
     void end(state how) noexcept {
         state_ = how;
         telling_ = true;
-        engine_.go_on_all();
+        engine_.order().release_all();
         telling_ = false;
     }
 

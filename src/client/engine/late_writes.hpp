@@ -9,7 +9,8 @@
 #include <memory>
 #include <vector>
 
-#include "client/connection/connection_context.hpp"
+#include "client/connection/connection_events.hpp"
+#include "client/engine/slot_order.hpp"
 
 namespace valkeyxx::clients {
 
@@ -24,14 +25,7 @@ class late_writes {
     /// @param until  the writes are not repeated after this
     std::uint32_t add(const connection_end& of, io::time_point until);
 
-    enum class state : std::uint8_t {
-        /// The connection led to another node, which has lost the slot and refuses what it still receives. But the
-        /// client may be wrong about the slot, or it may return.
-        elsewhere,
-        open,       ///< no reply yet
-        prevented,  ///< nothing that was sent on the connection can take effect any more
-        possible,   ///< the server refuses the commands, or the ID of the connection is unknown
-    };
+    using state = late_write;
     /// A write was on both lost connections, one after the other: before() looks at both.
     void join(std::uint32_t number, std::uint32_t earlier);
     /// Called before such a write is sent to `next`. Makes the server close the lost connection if it led there.

@@ -47,7 +47,7 @@ class once_call::call final : public request {
         return of_.prepare(where, protocol);
     }
     void on_reply(reply_view reply) noexcept override {
-        if (order.caller != nullptr && order.caller->waiting != 0) of_.engine_.fail_overtaken(*this);
+        if (order.caller != nullptr && order.caller->waiting != 0) of_.engine_.order().fail_overtaken(*this);
         of_.place_.answered = true;
         of_.replied(reply);
     }
@@ -97,20 +97,17 @@ once_call::~once_call() {
 }
 
 void once_call::start() {
-    engine_.count_substitute_of(whole_);
+    engine_.limits().count_substitute_of(whole_);
     call_->set_deadline(whole_.deadline());
-    engine_.once().order.enter(place_);
+    engine_.order().once_calls().enter(place_);
     call_->set_command(request_.bytes(), call_->facts());
-    engine_.waiting_.expect(retry_queue::expected::once_calls, !engine_.once().order.empty());
     call_->set_number(whole_.number());  // if it has to wait, it takes the place of the whole command
     engine_.submit(*call_);
 }
 
 void once_call::leave_order() noexcept {
     if (!place_.entered()) return;  // the engine may be gone
-    once_order& order = engine_.once().order;
-    order.leave(place_);
-    engine_.waiting_.expect(retry_queue::expected::once_calls, !order.empty());
+    engine_.order().once_calls().leave(place_);
 }
 
 void once_call::give_up(giving_up why) noexcept {
@@ -127,7 +124,7 @@ void once_call::postpone(io::time_point deadline) noexcept {
 }
 
 bool once_call::unnoticed() const noexcept {
-    return !confirmation_ && engine_.unnoticed(*call_);
+    return !confirmation_ && is_unnoticed(*call_);
 }
 
 connection* once_call::awaited() const noexcept {
@@ -221,11 +218,10 @@ void once_call::failed(error why) noexcept {
 void once_call::end(const error* why) noexcept {
     leave_order();
     if (std::exchange(has_record_, false)) engine_.once().records.give_back(reserved_);
-    engine_.retire(std::move(whole_.route.substitute));  // this object is still on the stack
     whole_.route.attempt = call_->route.attempt;
     whole_.facts().route = key_route::slot;  // again: the cache drops what the commands have changed
     whole_.move_to(request::place::nowhere);
-    engine_.finished(whole_, why);
+    engine_.end_substitute(whole_, why);
 }
 
 }  // namespace valkeyxx::clients

@@ -38,7 +38,6 @@ class once_calls {
 
     routing::once_records records;
     eviction_check eviction;
-    once_order order;
 
   private:
     std::vector<std::chrono::milliseconds> ahead_;                                             // by node

@@ -57,8 +57,9 @@ bool plain_writer::write(request& r) noexcept {
 }
 
 [[gnu::always_inline]] inline connection* plain_writer::connection_for(routing::node_id node, run& rest) noexcept {
-    if (!engine_.takes_plain(rest.commands, rest.bytes)) return nullptr;
-    connection* const on = engine_.shared_connection(node);
+    if (engine_.preparer().tracks_all() || !engine_.limits().has_room(rest.commands, rest.bytes)) return nullptr;
+    if (!engine_.order().idle()) return nullptr;
+    connection* const on = engine_.nodes().shared_connection(node);
     if (on == nullptr) return nullptr;
     if (on->may_have_ended()) [[unlikely]] {
         close_sinks(rest);
@@ -95,7 +96,8 @@ void plain_writer::close_sinks(run& rest) noexcept {
                                                             run& rest) noexcept {
     const auto added = on.close_sink(sink);
     assert(added.requests <= rest.commands && added.bytes <= rest.bytes);
-    engine_.count_plain(added.requests, added.bytes);
+    engine_.limits().count(added.requests, added.bytes);
+    engine_.counters().commands += added.requests;
     rest.commands -= added.requests;
     rest.bytes -= added.bytes;
     if (rest.tells != nullptr) rest.tells->written(on, added.requests);
@@ -111,7 +113,7 @@ void plain_writer::watch_deadline(io::time_point deadline) noexcept {
 void plain_writer::on_due(io::time_point now) noexcept {
     auto next = io::time_point::max();
     for (routing::node_id node = 0; node < router_.known_nodes(); ++node) {
-        if (connection* const c = engine_.shared_connection(node)) next = std::min(next, c->track_overdue(now));
+        if (connection* const c = engine_.nodes().shared_connection(node)) next = std::min(next, c->track_overdue(now));
     }
     if (next != io::time_point::max()) engine_.timers().add(*this, next);
 }

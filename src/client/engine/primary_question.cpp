@@ -27,7 +27,7 @@ void primary_question::ask(const request& script) {
     insist_on_primary();  // else the client would go on reading from this node
     set_command(text_, {.info = &info_of(command_id::exists)});
     set_deadline(owner().default_deadline());
-    owner().ask(*this);
+    owner().dispatcher().ask(*this);
 }
 
 }  // namespace valkeyxx::clients

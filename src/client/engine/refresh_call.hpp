@@ -1,4 +1,4 @@
-// The substitute of the command topology_refresh(). It sends nothing: it ends as soon as the topology_gate lets it
+// The substitute of the command topology_refresh(). It sends nothing: it ends as soon as the topology_queue lets it
 // start.
 #pragma once
 

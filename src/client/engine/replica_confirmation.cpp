@@ -67,12 +67,12 @@ void replica_confirmation::start() noexcept {
 // Meanwhile, others may use the connection: this request may be waiting for one of them.
 void replica_confirmation::start_later() noexcept {
     wait_.reset();
-    engine_.start_pause(*delay_, io::clock::now() + engine_.settings().max_retry_delay);
+    engine_.turns().start_pause(*delay_, io::clock::now() + engine_.settings().max_retry_delay);
 }
 
 void replica_confirmation::give_up(giving_up why) noexcept {
     if (delay_->is_linked()) {
-        engine::cancel(*delay_);
+        turn_runner::cancel(*delay_);
         const error refused = base::brief_error(why == giving_up::cancelled ? errc::cancelled : errc::timed_out,
                                                 "the primary has not accepted it again, so no replica can confirm it");
         end(&refused);
@@ -101,7 +101,7 @@ void replica_confirmation::repeated(const result<reply_view>& answer) noexcept {
     }
     try {
         if (routing::has_not_renewed(*answer)) {
-            engine_.look_for_primary(*repeat_);
+            engine_.recovery().look_for_primary(*repeat_);
             start_later();
             return;
         }

@@ -10,7 +10,7 @@
 #include <optional>
 #include <vector>
 
-#include "client/connection/connection.hpp"
+#include "client/connection/reply_source.hpp"
 #include "client/connection/request.hpp"
 #include "routing/slot_set.hpp"
 
@@ -18,19 +18,26 @@ namespace valkeyxx::clients {
 
 class reply_barriers {
   public:
-    [[nodiscard]] bool empty() const noexcept { return all_.empty() || inherited_; }
+    using source = std::shared_ptr<const reply_source>;
+    /// A command that is sent apart from the others of its caller.
+    struct command {
+        const caller* whose;
+        std::uint16_t slot;
+        std::uint64_t number;  ///< 0: it has to wait for the barrier itself if it is sent again
+    };
+
+    [[nodiscard]] bool empty() const noexcept { return all_.empty(); }
 
     /// A barrier for everything that `c` has received by now. Returns its number, which is not 0.
     /// @param alone  commands that wait for it do not block other callers
-    std::uint32_t add(connection& c, bool alone);
+    std::uint32_t add(source c, bool alone);
     /// The same for commands of `slots`, which have left the node of `c`. Commands up to number `last` may still be
     /// there.
-    void add(connection& c, const routing::slot_set& slots, std::uint64_t last);
+    void add(source c, const routing::slot_set& slots, std::uint64_t last);
 
     /// A barrier for the replies to commands of one caller that were sent to `c` apart from its others: after ASK, or
     /// on an exclusive connection. Its others for the slot wait for it. Does not throw after reserve().
-    /// @param last  the number of the latest of these commands
-    void add(connection& c, const caller* whose, std::uint16_t slot, std::uint64_t last) noexcept;
+    void add(source c, const command& apart) noexcept;
     void reserve() { all_.reserve(all_.size() + 1); }
 
     /// The number of the barrier that the request has to wait for before it is sent to `target`; 0: none.
@@ -42,14 +49,12 @@ class reply_barriers {
     [[nodiscard]] bool any_passed() const noexcept;
     /// Removes one barrier that has been passed, if there is any. Returns the slots whose commands have waited for it.
     [[nodiscard]] std::optional<std::vector<std::uint16_t>> take_passed() noexcept;
-    /// In a forked child: the barriers belong to the parent.
-    void inherit() noexcept { inherited_ = true; }
     void clear() noexcept { all_.clear(); }
 
   private:
     struct barrier {
         std::uint32_t number;
-        std::shared_ptr<connection> at;
+        source at;
         std::uint64_t generation;
         std::uint64_t last;  // the number of the last command that may be there
         // The position after the last reply to wait for. Unknown while commands wait for the connection to become
@@ -57,7 +62,8 @@ class reply_barriers {
         mutable std::uint64_t end = 0;
         mutable bool end_known = false;
         bool alone = false;
-        std::unique_ptr<routing::slot_set> slots = nullptr;  // that have moved; nullptr: see request::behind_
+        std::unique_ptr<routing::slot_set> slots =
+            nullptr;  // that have moved; nullptr: see request::order_state::barrier
         std::vector<std::uint16_t> held = {};
         const caller* whose = nullptr;  // if set, only for commands of this caller and `slot`
         std::uint16_t slot = 0;
@@ -67,11 +73,10 @@ class reply_barriers {
         [[nodiscard]] bool passed() const noexcept;
     };
 
-    barrier& make(connection& c, std::uint64_t last);
+    barrier& make(source c, std::uint64_t last);
 
     std::vector<barrier> all_;
     std::uint32_t made_ = 0;
-    bool inherited_ = false;
 };
 
 }  // namespace valkeyxx::clients

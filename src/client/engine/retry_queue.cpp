@@ -1,6 +1,7 @@
 #include "client/engine/retry_queue.hpp"
 
 #include <algorithm>
+#include <cassert>
 #include <utility>
 
 #include <valkeyxx/slot.hpp>
@@ -57,7 +58,7 @@ auto retry_queue::place(request& r, bool alone, routing::node_id shard, bool any
     // Everything that can throw comes first.
     if (shard != routing::no_node && shard >= loads_.size()) loads_.resize(shard + 1);
     const std::uint16_t slot = any ? no_slot : slot_of(r);
-    const auto [entry, added] = queues_.try_emplace(slot, *this, slot);
+    queue& together = queues_.try_emplace(slot, *this, slot).first->second;
     r.order.waits_for = shard;
     if (shard != routing::no_node) {
         ++loads_[shard].count;
@@ -65,8 +66,7 @@ auto retry_queue::place(request& r, bool alone, routing::node_id shard, bool any
     }
     if (r.order.caller != nullptr) ++r.order.caller->waiting;
     r.order.waits_in = slot;
-    queue& together = entry->second;
-    if (added) ++reasons_;
+    r.move_to(request::place::waiting);
     auto next = together.waiting.end();
     if (!together.waiting.empty() && together.waiting.back().number() > r.number()) {
         // Refused requests return before later ones that already wait: one after the other, and there may be many.
@@ -94,13 +94,21 @@ void retry_queue::leave(const request& r) noexcept {
 }
 
 void retry_queue::remove(request& r) noexcept {
+    assert(r.where() == request::place::waiting);
     leave(r);
+    r.move_to(request::place::nowhere);
     const auto found = queues_.find(r.order.waits_in);
     found->second.waiting.erase(group::s_iterator_to(r));
     if (found->second.newest == &r) found->second.newest = nullptr;
     if (!found->second.waiting.empty()) return;
     queues_.erase(found);
-    --reasons_;
+}
+
+request& retry_queue::take_first(group& from) noexcept {
+    request& r = from.front();
+    from.pop_front();
+    r.move_to(request::place::nowhere);
+    return r;
 }
 
 void retry_queue::release(std::uint16_t slot) noexcept {
@@ -109,7 +117,6 @@ void retry_queue::release(std::uint16_t slot) noexcept {
     group ready;
     ready.swap(found->second.waiting);
     queues_.erase(found);  // this may be the queue that has called this function
-    --reasons_;
     for (const request& r : ready) leave(r);
     owner_.resume(ready);
 }

@@ -30,20 +30,7 @@ class retry_queue {
 
     retry_queue(owner& who, timer_queue& timers) noexcept : owner_{who}, timers_{timers} {}
 
-    /// No request waits, and none is expected to: see expect().
-    [[nodiscard]] bool empty() const noexcept { return reasons_ == 0; }
-    /// The same, but new requests may have to wait for calls that take effect once and are in flight.
-    [[nodiscard]] bool idle() const noexcept {
-        return reasons_ == ((expected_ & static_cast<std::uint8_t>(expected::once_calls)) != 0 ? 1U : 0U);
-    }
-    /// Why new requests may have to wait although none waits yet.
-    enum class expected : std::uint8_t { barriers = 1, once_calls = 2, topology = 4 };
-    void expect(expected why, bool somebody) noexcept {
-        const auto flag = static_cast<std::uint8_t>(why);
-        if (((expected_ & flag) != 0) == somebody) return;
-        expected_ ^= flag;
-        reasons_ += somebody ? 1 : std::size_t(-1);
-    }
+    [[nodiscard]] bool empty() const noexcept { return queues_.empty(); }
 
     /// Whether an earlier request for its slot waits that this one must not overtake. If so, the caller adds this one,
     /// too.
@@ -72,12 +59,13 @@ class retry_queue {
         return shard < loads_.size() ? loads_[shard].bytes : 0;
     }
     void remove(request& r) noexcept;
+    /// Removes the first request of a group that has left the queue.
+    static request& take_first(group& from) noexcept;
 
     /// Removes all groups and passes each to `use(group&)`, which must empty it.
     template <class Use>
     void take_all(Use use) {
         auto all = std::exchange(queues_, {});
-        reasons_ -= all.size();
         for (auto& [slot, together] : all) {
             for (const request& r : together.waiting) leave(r);
         }
@@ -106,8 +94,6 @@ class retry_queue {
     timer_queue& timers_;
 
     std::unordered_map<std::uint16_t, queue> queues_;
-    std::size_t reasons_ = 0;  // the number of queues and of flags in expected_
-    std::uint8_t expected_ = 0;
     struct crowd {
         std::size_t count = 0;
         std::size_t bytes = 0;

@@ -42,7 +42,7 @@ void round::start(engine& e, routing::scan_round what, io::time_point deadline, 
     const bool only_pause = what_.requests.empty();
     open_.begin(only_pause ? 1 : what_.requests.size());
     if (only_pause) {
-        e.start_pause(*this, io::clock::now() + what_.pause);
+        e.turns().start_pause(*this, io::clock::now() + what_.pause);
     }
     for (std::size_t i = 0; i < what_.requests.size(); ++i) {
         try {
@@ -61,7 +61,7 @@ void round::start_part(std::size_t index, io::time_point deadline) {
     if (!r.node) {
         p.set_command(r.command.bytes(), facts);
         if (r.by_replica) {
-            engine_->want_replicas();
+            engine_->topology().want_replicas();
             p.prefer_replica();
         } else {
             p.insist_on_primary();
@@ -102,7 +102,7 @@ void round::give_up(giving_up why) noexcept {
         if (p->under_way()) engine_->give_up(*p, why);
     }
     if (scheduled()) {
-        engine::cancel(*this);
+        turn_runner::cancel(*this);
         static_cast<void>(open_.one_done());  // not the end: hold() was called
     }
     one_done();

@@ -18,7 +18,8 @@ class scatter::part final : public request {
     part(scatter& of, std::size_t index) : request{of.engine_, true}, of_{of}, index_{index} {}
 
     void on_reply(reply_view reply) noexcept override {
-        if (order.caller != nullptr && order.caller->waiting != 0 && of_.engine_.runs_again(*this, reply)) return;
+        if (order.caller != nullptr && order.caller->waiting != 0 && of_.engine_.order().runs_again(*this, reply))
+            return;
         of_.replied(index_, reply);
     }
     void on_error(error why) noexcept override {
@@ -204,7 +205,7 @@ std::optional<topology_need> scatter::needs() const noexcept {
 // Writes that have followed ASK, or whose slot has moved since, are at other nodes than the topology says.
 void scatter::begin_wait() {
     const auto others = engine_.writes().begin_wait();
-    engine_.look_for_special();
+    engine_.preparer().review_client();
     wait_ = engine_.writes().now();
     if (each_ || parts_.empty()) return;
     for (const routing::node_id node : others) {
@@ -270,7 +271,7 @@ void scatter::postpone(io::time_point deadline) noexcept {
 }
 
 bool scatter::unnoticed() const noexcept {
-    return std::all_of(parts_.begin(), parts_.end(), [this](const auto& p) { return engine_.unnoticed(*p); });
+    return std::all_of(parts_.begin(), parts_.end(), [](const auto& p) { return is_unnoticed(*p); });
 }
 
 void scatter::replied(std::size_t index, reply_view reply) noexcept {
@@ -303,7 +304,7 @@ void scatter::failed(std::size_t index, error why) noexcept {
         errors_.push_back(why);
         // The node may have left. A part for one node is not retried, so nothing else starts a refresh.
         const bool unreachable = why == errc::cannot_connect || why == errc::connection_lost;
-        if (unreachable && p.route.pinned != routing::no_node) engine_.want_map(routing::no_node);
+        if (unreachable && p.route.pinned != routing::no_node) engine_.topology().want(routing::no_node);
     } catch (const std::bad_alloc&) {
         no_memory_ = true;
     }
@@ -327,7 +328,6 @@ std::optional<error> scatter::outcome() const {
 }
 
 void scatter::finish() noexcept {
-    engine_.retire(std::move(whole_.route.substitute));  // this object is still on the stack
     std::optional<error> why;
     std::optional<result<reply_view>> joined;
     if (no_memory_) {
@@ -341,7 +341,7 @@ void scatter::finish() noexcept {
             why = base::no_memory(executed::unknown);
         }
     }
-    engine_.finished(whole_, why ? &*why : nullptr);
+    engine_.end_substitute(whole_, why ? &*why : nullptr);
     if (why) {
         whole_.on_error(*std::move(why));
     } else {

@@ -137,7 +137,7 @@ bool transaction_access::prepare(const transaction& t, clients::request& r, clie
     if (t.bytes_.empty()) known.how = handling::moved_from;  // so the engine refuses it
     r.set_command(t.bytes_, known);
     r.set_inner_commands(t.sent_);
-    return e.adopt(r, t.options_);
+    return e.preparer().adopt(r, t.options_);
 }
 
 result<pipeline_result> read_transaction(const transaction& t, reply_view reply) noexcept try {

@@ -62,7 +62,7 @@ void write_tracker::assume_writes(const connection& shared) noexcept {
 
 void write_tracker::slots_left(routing::node_id node) {
     ledger_.reserve(engine_.router().known_nodes());
-    if (const connection* const shared = engine_.shared_connection(node)) {
+    if (const connection* const shared = engine_.nodes().shared_connection(node)) {
         assume_writes(*shared);
         if (shared->backlog() != 0) ledger_.may_write(node);
     }
@@ -78,7 +78,7 @@ std::vector<routing::node_id> write_tracker::begin_wait() {
     const std::size_t nodes = engine_.router().known_nodes();
     ledger_.reserve(nodes);
     for (routing::node_id node = 0; !follows_all_ && node < nodes; ++node) {
-        const connection* const shared = engine_.shared_connection(node);
+        const connection* const shared = engine_.nodes().shared_connection(node);
         if (shared != nullptr && (shared->has_carried_commands() || shared->backlog() != 0)) ledger_.may_write(node);
     }
     follows_all_ = true;
@@ -90,7 +90,7 @@ auto write_tracker::now() const noexcept -> ticket {
 }
 
 std::optional<error> write_tracker::objection(routing::node_id node) const noexcept {
-    return engine_.has_waiting_for(node) ? error_for(routing::wait_ledger::doubt::retried) : std::nullopt;
+    return engine_.nodes().has_waiting_for(node) ? error_for(routing::wait_ledger::doubt::retried) : std::nullopt;
 }
 
 std::optional<error> write_tracker::objection(routing::node_id node, ticket begun) const noexcept {

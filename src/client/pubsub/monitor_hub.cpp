@@ -132,7 +132,7 @@ void monitor_hub::on_due(io::time_point now) {
         watch_topology(now);
     } else {
         engine_.timers().add(*this, now + look_again);
-        engine_.want_map(routing::no_node);
+        engine_.topology().want(routing::no_node);
     }
 }
 
@@ -144,7 +144,7 @@ void monitor_hub::watch_topology(io::time_point now) {
         refresh_at_ = now + topology::refresh_gap(routing::subscriptions::refresh_every, engine_.router().random());
     }
     engine_.timers().add(*this, *refresh_at_);
-    if (due) engine_.want_map(routing::no_node);
+    if (due) engine_.topology().want(routing::no_node);
 }
 
 void monitor_hub::follow_map() {
@@ -223,7 +223,7 @@ void monitor_hub::lost(const monitor_link& by, bool was_live, const error& why) 
     if (why.which() == errc::authentication_failed) {
         feed_->refused(by.node(), *last_problem_);
     } else if (was_live) {
-        engine_.node_down(by.node());
+        engine_.health().node_down(by.node());
     }
 } catch (const std::bad_alloc&) {
     // The link reconnects nevertheless.

@@ -31,7 +31,7 @@ void monitor_link::detach() noexcept {
     timer_queue::remove(*this);
     if (!connection_) return;
     connection_->set_listener(nullptr, true);
-    hub_.owner().forget(*connection_);
+    hub_.owner().nodes().forget(*connection_);
     if (connection_->is_read_directly()) {
         // The thread that reads it notices the end.
         connection_->fail(base::brief_error(errc::client_closed, "the client does not need it any more"));
@@ -47,7 +47,7 @@ void monitor_link::open() {
     const bool reading = e.of_service() && e.router().is_replica(node_);
     if (connection_ && connection_->reading() != reading) detach();
     if (!connection_) {
-        connection_ = e.new_link(node_);
+        connection_ = e.nodes().new_link(node_);
         connection_->set_listener(this, true);
     }
     state_ = state::opening;

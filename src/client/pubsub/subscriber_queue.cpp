@@ -327,7 +327,7 @@ void subscriber_queue::call_from_loop(const message_handler& handler, message& m
     try {
         call(handler, m);
     } catch (...) {
-        engine_->leave_to_loop(std::current_exception());
+        engine_->turns().leave_to_loop(std::current_exception());
     }
 }
 
@@ -433,7 +433,8 @@ void subscriber_queue::close(std::unique_lock<std::mutex>& lock) {
         subscription_hubs::of(*engine_).release(left);
     }
     engine_->flush_soon();  // a handler may be waiting for threads that this wakes
-    if (running_ == std::this_thread::get_id() || handler_call::is_here(*engine_) || engine_->completing_here()) return;
+    if (running_ == std::this_thread::get_id() || handler_call::is_here(*engine_) || engine_->turns().completing_here())
+        return;
     idle_.wait(lock, [this] { return !running_ && handler_calls_ == 0; });
 }
 

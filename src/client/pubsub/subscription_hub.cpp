@@ -299,10 +299,10 @@ void subscription_hub::perform(const subscriptions::step& s) {
             break;
         }
         case act::refresh:
-            engine_.want_map(s.node);
+            engine_.topology().want(s.node);
             break;
         case act::suspect:
-            if (engine_.refusal_of(s.node, io::clock::now()) == nullptr) engine_.node_down(s.node);
+            if (engine_.refusal_of(s.node, io::clock::now()) == nullptr) engine_.health().node_down(s.node);
             break;
     }
 }
@@ -488,7 +488,7 @@ bool subscription_hub::replied(subscription_link& by, std::optional<std::string_
         const auto tick = engine_.router().tick();
         v = subscriptions_.replied(by.node(), error_text, engine_.router(), io::clock::now());
         const bool moved = error_text && engine_.router().tick() != tick;
-        if (moved) engine_.followed_move(routing::read_redirect(*error_text).slot);
+        if (moved) engine_.topology().followed_move(routing::read_redirect(*error_text).slot);
     });
     if (!v) {
         // There was no memory. If the subscription was refused, the reply to its PING follows, which must not be taken

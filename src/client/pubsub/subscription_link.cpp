@@ -33,10 +33,10 @@ subscription_link::~subscription_link() {
 void subscription_link::attach() {
     engine& e = hub_.owner();
     if (shared_) {
-        connection_ = e.connection_to(node_).shared_from_this();
+        connection_ = e.nodes().connection_to(node_).shared_from_this();
         connection_->set_listener(this, false);
     } else {
-        connection_ = e.new_link(node_);
+        connection_ = e.nodes().new_link(node_);
         connection_->set_listener(this, true);
     }
 }
@@ -47,7 +47,7 @@ void subscription_link::detach() noexcept {
     if (!connection_) return;
     connection_->set_listener(nullptr, !shared_);
     if (!shared_) {
-        hub_.owner().forget(*connection_);
+        hub_.owner().nodes().forget(*connection_);
         if (connection_->is_read_directly()) {
             connection_->fail(
                 error{errc::client_closed, "the last subscriber has left"});  // the reading thread notices this

@@ -73,4 +73,16 @@ redirect read_program_error(std::string_view error, std::uint16_t slot, bool har
     return by_server || passed_on ? read : redirect{};
 }
 
+redirect read_error_of(const command_facts& facts, std::string_view error, retry_on retries) {
+    // The client's own script returns the errors of the user's script as a part of its reply.
+    if (!runs_program(facts) || facts.how == handling::once_script) {
+        redirect said = read_redirect(error);
+        const bool conditions = (retries & (retry_on::busy | retry_on::resources)) != retry_on::nothing;
+        if (said.kind == rejection::none && conditions) said.kind = read_condition(error);
+        return said;
+    }
+    return read_program_error(error, facts.route == key_route::slot ? facts.slot : slot_count,
+                              facts.repeatable || facts.retry_if_refused);
+}
+
 }  // namespace valkeyxx::routing

@@ -23,4 +23,8 @@ bool runs_program(const command_facts& command) noexcept;
 /// @param harmless  if a command inside was refused, the program may run again: such refusals count as temporary, too
 redirect read_program_error(std::string_view error, std::uint16_t slot, bool harmless);
 
+/// What an error reply to any command means to the router.
+/// @param retries  the failures after which the command is retried
+[[nodiscard]] redirect read_error_of(const command_facts& facts, std::string_view error, retry_on retries);
+
 }  // namespace valkeyxx::routing

@@ -1,11 +1,13 @@
-// Which requests take effect once, and how they are sent: see once_call.hpp.
+#include "client/engine/once_choice.hpp"
+
 #include <array>
+#include <memory>
+#include <new>
 #include <string>
 #include <vector>
 
 #include "client/engine/engine.hpp"
 #include "client/engine/once_call.hpp"
-#include "resp/server_error.hpp"
 #include "routing/exactly_once/once_script.hpp"
 #include "routing/request_text.hpp"
 
@@ -43,14 +45,15 @@ const char* obstacle_in(std::span<const once_member> commands) {
     return nullptr;
 }
 
-}  // namespace
-
-once_calls& engine::once() {
-    if (!once_) once_ = std::make_unique<once_calls>(*this, router_.random().next());
-    return *once_;
+void substitute_once(engine& e, request& r, once_request::form how, std::span<const once_member> commands,
+                     const routing::once_name* name) {
+    r.route.substitute = std::make_unique<once_call>(e, r, how, commands, name);
+    r.facts().route = key_route::any;  // the substitute has a route of its own
 }
 
-bool engine::take_effect_once(request& r) {
+}  // namespace
+
+bool take_effect_once(engine& e, request& r) {
     const bool named = r.facts().how == handling::named_once;
     const bool asked_for = named || r.facts().how == handling::once || r.wants(demand::exactly_once);
     if (named || r.facts().how == handling::once) r.facts().how = handling::ordinary;
@@ -67,7 +70,7 @@ bool engine::take_effect_once(request& r) {
         const auto commands = parts.members();
         why = r.facts().route == key_route::slot ? obstacle_in(commands) : "it has no key";
         if (why == nullptr) {
-            substitute_once(r, once_request::form::transaction, commands, nullptr);
+            substitute_once(e, r, once_request::form::transaction, commands, nullptr);
             return true;
         }
     }
@@ -78,48 +81,25 @@ bool engine::take_effect_once(request& r) {
     if (why == nullptr) why = routing::once_obstacle(command);
     if (why == nullptr) {
         const auto form = routing::has_program(r.facts()) ? once_request::form::script : once_request::form::one;
-        substitute_once(r, form, std::array{command}, named ? &name : nullptr);
+        substitute_once(e, r, form, std::array{command}, named ? &name : nullptr);
         return true;
     }
     if (!asked_for) return true;  // at most once
-    r.route.session = nullptr;    // the request has not started there
-    r.route.attempt.reset({});
-    fail(r, error{errc::invalid_argument, std::string{"it cannot take effect exactly once: "} + why}, executed::no);
-    return false;
+    return e.preparer().refuse_argument(r, std::string{"it cannot take effect exactly once: "} + why);
 }
 
-void engine::substitute_once(request& r, once_request::form how, std::span<const once_member> commands,
-                             const routing::once_name* name) {
-    r.route.substitute = std::make_unique<once_call>(*this, r, how, commands, name);
-    r.facts().route = key_route::any;  // the substitute has a route of its own
-}
-
-void engine::submit_together(request& r, std::span<const once_member> commands) noexcept {
+void submit_together(engine& e, request& r, std::span<const once_member> commands) noexcept {
     try {
         // Then the group can be sent again.
-        const bool patient = (policy_for(r).retries & retry_on::resources) != retry_on::nothing;
+        const bool waits_for_memory = (e.dispatcher().policy_for(r).retries & retry_on::resources) != retry_on::nothing;
         r.route.demands.add(demand::for_group);
-        substitute_once(r, patient ? once_request::form::with_memory : once_request::form::several, commands, nullptr);
+        substitute_once(e, r, waits_for_memory ? once_request::form::with_memory : once_request::form::several,
+                        commands, nullptr);
     } catch (const std::bad_alloc&) {
-        no_memory(r, executed::no);
+        e.no_memory(r, executed::no);
         return;
     }
-    submit(r);
-}
-
-bool engine::must_start_over(request& r, std::string_view text) {
-    if (const auto now = routing::read_clock_error(text)) {
-        once().learn_clock(r.route.attempt.at(), *now - io::unix_time());
-    } else if (!routing::is_order_error(text) || r.order.caller == nullptr) {
-        return false;  // without a caller, it is part of a replica_confirmation, which decides itself
-    }
-    if (r.order.caller != nullptr) come_back_first(r);
-    const routing::node_id from = r.route.attempt.at();
-    const routing::step s = r.route.attempt.start_over(router_, policy_);
-    writes_.sent_again(r, from, s);
-    if (s.act != routing::action::send) r.route.last_error = resp::read_server_error(text);
-    perform(r, s);
-    return true;
+    e.submit(r);
 }
 
 }  // namespace valkeyxx::clients

@@ -1,0 +1,81 @@
+// The shared connections of a client: for each node one, and one for reads from it as a replica. Creates connections of
+// all kinds, and closes those that the topology does not need. Requires the engine's lock.
+#pragma once
+
+#include <cstddef>
+#include <memory>
+#include <vector>
+
+#include "client/connection/connection.hpp"
+
+#include <valkeyxx/stats.hpp>
+
+namespace valkeyxx::clients {
+
+class node_connections {
+  public:
+    explicit node_connections(engine& e) noexcept : engine_{e} {}
+
+    /// A number for each shared connection that there can be.
+    /// @param reading  the connection for reads from replicas
+    static constexpr std::size_t place_of(routing::node_id node, bool reading) noexcept {
+        return std::size_t{node} * 2 + (reading ? 1 : 0);
+    }
+    /// Creates it if the client has never needed it.
+    connection& connection_to(routing::node_id node, bool reading = false) {
+        connection* const known = shared_connection(node, reading);
+        return known != nullptr ? *known : new_connection(node, reading);
+    }
+    /// nullptr: the client has never needed it.
+    [[nodiscard]] connection* shared_connection(routing::node_id node, bool reading = false) const noexcept {
+        const std::size_t place = place_of(node, reading);  // no_node is behind all connections
+        return place < connections_.size() ? connections_[place].get() : nullptr;
+    }
+    [[nodiscard]] std::shared_ptr<connection> new_exclusive(routing::node_id node, bool reading);
+    /// Creates a connection for messages only. Its user calls forget() before destroying it.
+    std::shared_ptr<connection> new_link(routing::node_id node);
+    void forget(connection& c) noexcept;
+
+    /// Whether the connection to the node is ready.
+    [[nodiscard]] bool connected(routing::node_id node, bool reading) const noexcept;
+    /// Whether it is ready, and not suspected.
+    [[nodiscard]] bool answers(routing::node_id node) const noexcept;
+    /// Whether the client has connected to the node, or tried to, and has no working connection now.
+    [[nodiscard]] bool unreachable(routing::node_id node) const noexcept;
+    /// Whether the client receives the announcements of the sentinel.
+    [[nodiscard]] bool hears(routing::node_id sentinel) const noexcept;
+    /// Whether requests for the primary wait for a retry or for room.
+    [[nodiscard]] bool has_waiting_for(routing::node_id node) const noexcept;
+    /// Whether the topology needs the connection.
+    [[nodiscard]] bool needed(const connection& c) const noexcept;
+    /// One entry for each node that is or was in use.
+    [[nodiscard]] std::vector<node_stats> statistics() const;
+
+    /// Commands for this primary wait at its connections until release(), since it may have been replaced.
+    void hold(routing::node_id primary);
+    void release(routing::node_id primary);
+    /// The server that has just answered the request is of no use. If its node is known by a host name, the client
+    /// reconnects, and tries the other addresses of the name first.
+    static void try_other_addresses(const request& answered);
+    /// Processes the invalidations that have arrived on any connection.
+    void look_at_tracked();
+
+    /// The topology has changed.
+    void close_unneeded();
+    /// Closes the ordinary connection to the node, also one that is being made, unless the topology or the updater
+    /// needs it.
+    void close_if_unneeded(routing::node_id node);
+    /// Closes all connections, as if the servers had closed them. The client reconnects when it needs one.
+    void disconnect();
+    /// The client is closed, so a failing connection can end requests, but start none.
+    void fail_all(const error& why) noexcept;
+    void clear() noexcept { connections_.clear(); }
+
+  private:
+    connection& new_connection(routing::node_id node, bool reading);
+
+    engine& engine_;
+    std::vector<std::shared_ptr<connection>> connections_;  // indexed by place_of(); null: never needed
+};
+
+}  // namespace valkeyxx::clients

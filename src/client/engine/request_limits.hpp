@@ -1,0 +1,75 @@
+// Requests that exceed the limits. They wait for the limits of the client in `admission`, and for those of their shard
+// in the shard_limit of its connection. In the latter they do not count as in progress, so a full shard does not block
+// the others. Requires the engine's lock.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include "client/connection/admission.hpp"
+#include "client/connection/request.hpp"
+
+namespace valkeyxx::clients {
+
+class request_limits {
+  public:
+    request_limits(engine& e, admission& of_client) noexcept : engine_{e}, admission_{of_client} {}
+
+    /// Whether so many commands, of `bytes` bytes together, may start at once.
+    [[nodiscard]] bool has_room(std::size_t commands, std::size_t bytes) const noexcept {
+        return admission_.open_to(commands, bytes);
+    }
+    /// For a request for which the client may have no room. False: it has failed, or waits.
+    [[nodiscard]] bool admits(request& r);
+    /// From now on the request counts towards the limits of the client.
+    void count(request& r) noexcept {
+        admission_.enter(r.bytes().size());
+        r.room.counted = true;
+    }
+    /// The same for plain requests.
+    void count(std::size_t commands, std::size_t bytes) noexcept { admission_.enter(commands, bytes); }
+    /// The requests of its substitute count instead of this one.
+    void count_substitute_of(request& whole) noexcept;
+
+    /// For a request for which the shard of `c` may have no room. False: it has failed, or waits.
+    [[nodiscard]] bool shard_admits(request& r, connection& c);
+    /// For a new request. True: it has failed, or waits, since too many requests of its shard wait for a retry.
+    [[nodiscard]] bool is_kept_by_retries(request& r);
+    /// For a request that has not been sent. True: earlier ones wait for room in its shard, and it waits behind them.
+    [[nodiscard]] bool waits_behind_others(request& r);
+
+    [[nodiscard]] bool has_waiting() const noexcept { return !admission_.waiting().empty() || !full_.empty(); }
+    /// Whether admit_waiting() would start a request.
+    [[nodiscard]] bool can_admit() const noexcept {
+        return admission_.next_can_go() || (!full_.empty() && any_shard_queue_moves());
+    }
+    void admit_waiting() noexcept;
+    void leave_client_queue(request& r) noexcept;
+    static void leave_shard_queue(request& r) noexcept;
+
+    [[nodiscard]] std::size_t in_progress() const noexcept { return admission_.commands(); }
+    [[nodiscard]] std::size_t waiting() const noexcept;
+    /// For error texts: what is in progress in the client, and in a shard.
+    [[nodiscard]] std::string load() const;
+    [[nodiscard]] std::string load_of(const connection& c) const;
+
+    /// Fails the requests that wait, and admits no more.
+    void close(const error& why) noexcept;
+    /// In a forked child: the requests that wait belong to the parent.
+    void inherit() noexcept;
+
+  private:
+    void wait_for_room(request& r, connection& c);
+    [[nodiscard]] bool shard_takes(const connection& c, const request& r) const noexcept;
+    // Whether the next request in the queue can be sent. Its slot may have moved to another node meanwhile.
+    [[nodiscard]] bool shard_queue_moves(connection& c) const noexcept;
+    [[nodiscard]] bool any_shard_queue_moves() const noexcept;
+
+    engine& engine_;
+    admission& admission_;
+    std::vector<connection*> full_;  // connections whose shard has requests that wait for room
+    admission::queue of_parent_;     // in a forked child; neither used nor destroyed
+};
+
+}  // namespace valkeyxx::clients

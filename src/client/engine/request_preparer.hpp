@@ -1,0 +1,53 @@
+// Finds out what a tracked request needs before it is routed: its options, its target, a substitute, or a refusal.
+// Requires the engine's lock. Functions that are not noexcept may throw std::bad_alloc: see engine::proceed().
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "client/connection/request.hpp"
+
+#include <valkeyxx/target.hpp>
+
+namespace valkeyxx::clients {
+
+class request_preparer {
+  public:
+    explicit request_preparer(engine& e) noexcept : engine_{e} {}
+
+    /// Takes over what the command says about its own execution: command::within(), read(), repeatable(),
+    /// confirmed_by(). Called before engine::submit(). False: the request has failed.
+    [[nodiscard]] bool adopt(request& r, const detail::call_options& own) noexcept;
+    /// Submits a request for nodes that the caller has chosen.
+    /// @param each  the owner wants the reply of each node
+    void submit_to(request& r, const target& to, bool each) noexcept;
+    /// The request has been admitted. False: it has ended.
+    [[nodiscard]] bool prepare(request& r);
+    /// Fails a request in prepare(). Returns false.
+    bool refuse_argument(request& r, std::string why);
+    /// What its attempt needs to know.
+    [[nodiscard]] routing::subject subject_of(const request& r) const noexcept;
+
+    /// Whether anything about the client keeps all requests from being plain.
+    [[nodiscard]] bool tracks_all() const noexcept { return tracks_all_; }
+    /// Called when that may have changed.
+    void review_client() noexcept;
+
+  private:
+    // For requests that need more than routing by slot.
+    [[nodiscard]] bool prepare_special(request& r);
+    void prepare_blocking(request& r, std::span<const std::string_view> words);
+    // False: the request has failed.
+    [[nodiscard]] bool choose_substitute(request& r);
+    // Whether the request needs a confirmed_call.
+    [[nodiscard]] static bool asks_for_confirmation(const request& r) noexcept;
+    void watch_write(request& r) noexcept;
+    // Answers a command for any number of keys that has none.
+    void answer_without_keys(request& r);
+
+    engine& engine_;
+    bool tracks_all_ = true;
+};
+
+}  // namespace valkeyxx::clients

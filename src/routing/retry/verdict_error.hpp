@@ -1,0 +1,24 @@
+// The error that a command gets when its attempt has ended.
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "routing/retry/attempt.hpp"
+
+#include <valkeyxx/command.hpp>
+#include <valkeyxx/result.hpp>
+
+namespace valkeyxx::routing {
+
+struct failure {
+    error why;
+    executed ran;
+};
+
+/// @param bytes  the encoded command
+/// @param last   the last error of the attempt; there is one unless nothing was sent
+[[nodiscard]] failure failure_of(verdict how, const attempt& tried, const command_facts& facts, std::string_view bytes,
+                                 const std::optional<error>& last);
+
+}  // namespace valkeyxx::routing
