@@ -53,7 +53,7 @@ const view* ballot::winner() const noexcept {
     // A MOVED may have brought newer information since.
     if (says_nothing_new(*best)) return nullptr;
     if (epoch_of(*best) >= epoch_) return best;
-    // All answers are older than the known epoch. Either the cluster was set up anew: then its nodes work or agree. Or
+    // All answers are older than the known epoch. Either the cluster was set up again: then its nodes work or agree. Or
     // these nodes are a minority that was cut off: then the known map is better.
     return best->facts->ok || support(*best) > 1 ? best : nullptr;
 }

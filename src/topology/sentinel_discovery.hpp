@@ -51,7 +51,8 @@ class sentinel_discovery {
         /// How long to wait for a majority to confirm the first usable answer.
         duration patience = std::chrono::milliseconds{250};
         /// How long sentinels must contradict the known primary until they are believed:
-        /// - a majority, with an epoch before the known one: the sentinels were set up anew. During a failover, most of
+        /// - a majority, with an epoch before the known one: the sentinels were set up again. During a failover, most
+        /// of
         ///   them report the old epoch for a moment.
         /// - all that answer, but no majority, with another address for the same epoch: the primary has moved, and some
         ///   sentinels are gone or have moved as well.

@@ -50,10 +50,10 @@ struct world {
         }
     }
     void run(command& c) {
-        if (hands.takes_errands()) {
-            struct submits : errand {
+        if (hands.takes_calls()) {
+            struct submits : queued_call {
                 command& what;
-            } begins{{[](errand& e) { static_cast<submits&>(e).what.submit(); }}, c};
+            } begins{{[](queued_call& e) { static_cast<submits&>(e).what.submit(); }}, c};
             model::running().pause("its turn to leave it to the thread", [] { return true; });
             if (hands.leave_to_thread(begins, c)) return;
         }
@@ -163,28 +163,28 @@ TEST_P(handing_over, leaves_nobody_behind) {
 }
 
 // The thread cannot end before that command, and closes its list if nobody else calls.
-TEST(a_thread_with_a_command_that_blocks, takes_errands_again_when_callers_meet_again) {
+TEST(a_thread_with_a_command_that_blocks, takes_calls_again_when_callers_meet_again) {
     constexpr model::schedule::time rest = 600;  // more than the thread takes to notice it
     model::schedule all{2, 300};
     model::set_running(&all);
     while (all.next()) {
         world w{2, 1};
         w.its_engine.at(1).block(true);
-        const auto takes_errands = [&] { return w.hands.takes_errands(); };
+        const auto takes_calls = [&] { return w.hands.takes_calls(); };
         int left = 3;
         for (int i = 0; i < 2; ++i) {
             all.add("caller " + std::to_string(i), [&] {
                 w.call(0);
                 all.pause(
                     "the end of its rest", [] { return false; }, rest);
-                if (takes_errands()) all.fail("the list is open though nobody calls");
+                if (takes_calls()) all.fail("the list is open though nobody calls");
                 w.call(0);
-                if (!all.pause("an open list", takes_errands, all.now() + 100)) all.fail("the list stays closed");
+                if (!all.pause("an open list", takes_calls, all.now() + 100)) all.fail("the list stays closed");
                 if (--left == 1) w.its_engine.at(1).block(false);
             });
         }
         all.add("who blocks", [&] {
-            all.pause("an open list", takes_errands);
+            all.pause("an open list", takes_calls);
             w.call(1);
             --left;
         });

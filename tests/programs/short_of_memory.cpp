@@ -273,7 +273,7 @@ void be_refused(const std::string& url) {
     expect_own_replies(c);
 }
 
-// The confirmations are slow, so the client begins anew while some are still to come.
+// The confirmations are slow, so the client begins again while some are still to come.
 void subscribe_slowly(const std::string& url) {
     struct : vk::observer {
         void disconnected(const vk::endpoint& /*node*/, const vk::error& why) override {

@@ -41,7 +41,7 @@ void history::arrived(command_number n, int node, bool recorded) {
     r.recorded = recorded;
     r.arrivals.push_back({.when = scheduler::now(), .node = node, .order = ++arrivals_});
     if (r.redirects != 0 && r.sent_on_to == node) ++(r.asked ? r.followed_ask : r.followed_moved);
-    // It could not go where it was sent, and begins anew.
+    // It could not go where it was sent, and begins again.
     if (r.sent_on_to != node) r.redirects = 0;
 }
 
@@ -100,7 +100,7 @@ void history::refused(command_number n, const std::string& why) {
     }
     record& r = of(n);
     r.redirects = 0;
-    r.asked = false;  // the next attempt begins anew, perhaps at the same node
+    r.asked = false;  // the next attempt begins again, perhaps at the same node
     // A client follows it like any other, and finds nobody.
     const bool dead_end = why.starts_with("MOVED ");
     if (dead_end) ++r.all_redirects;

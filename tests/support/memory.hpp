@@ -21,7 +21,7 @@ inline std::size_t resident_bytes() {
 class memory_peak {
   public:
     memory_peak() {
-        std::ofstream{"/proc/self/clear_refs"} << 5;  // VmHWM begins anew
+        std::ofstream{"/proc/self/clear_refs"} << 5;  // VmHWM begins again
         before_ = most();
     }
     [[nodiscard]] std::size_t bytes() const { return most() - before_; }

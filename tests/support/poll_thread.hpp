@@ -18,7 +18,7 @@ class poll_thread {
   public:
     using clock = std::chrono::steady_clock;
 
-    /// What to wait for next. Filled anew before each wait.
+    /// What to wait for next. Filled again before each wait.
     class turn {
       public:
         explicit turn(clock::time_point now) : now_(now), wake_at_(now + std::chrono::hours{1}) {}

@@ -1,4 +1,4 @@
-// Parser of requests. It starts anew with each try, which is fine for a test's few bytes.
+// Parser of requests. It starts again with each try, which is fine for a test's few bytes.
 #include "support/request_reader.hpp"
 
 #include <charconv>

@@ -100,9 +100,9 @@ template <class A, class B>
 inline constexpr bool is_known<std::pair<A, B>> = is_known<A> && is_known<B>;
 
 template <class Sent>
-inline constexpr bool decodes_alone = false;
+inline constexpr bool decodes_unlocked = false;
 template <class R>
-inline constexpr bool decodes_alone<command<R>> = is_known<R>;
+inline constexpr bool decodes_unlocked<command<R>> = is_known<R>;
 
 /// A request with a single reply: a command or a transaction.
 template <class Sent, class Handler>
@@ -110,7 +110,7 @@ class call final : public receiver, public in_call_memory {
   public:
     template <class H>
     call(Sent&& sent, H&& handler)
-        : receiver{detail::decodes_alone<Sent>}, sent_{std::move(sent)}, handler_{std::forward<H>(handler)} {}
+        : receiver{detail::decodes_unlocked<Sent>}, sent_{std::move(sent)}, handler_{std::forward<H>(handler)} {}
 
     [[nodiscard]] const Sent& sent() const noexcept { return sent_; }
     [[nodiscard]] call_storage& storage() noexcept { return storage_; }
@@ -125,7 +125,7 @@ class call final : public receiver, public in_call_memory {
         handler(*std::move(out_));
     }
     bool complete(reply_view reply, spare_text& spare) override {
-        if constexpr (detail::decodes_alone<Sent>) {
+        if constexpr (detail::decodes_unlocked<Sent>) {
             auto&& outcome = read_reply(sent_, reply, spare);
             if (!outcome) [[unlikely]] {
                 note_misread(out_.emplace(std::move(outcome)));

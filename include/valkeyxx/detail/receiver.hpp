@@ -35,17 +35,17 @@ class receiver {
     virtual void fail_part(const endpoint& /*node*/, error /*why*/) noexcept {}
     virtual void finish() {}
     /// Instead of deliver and finish, without the lock. False: misread() says why the reply could not be decoded, and
-    /// fail and finish must follow. Requires decodes_alone().
+    /// fail and finish must follow. Requires decodes_unlocked().
     virtual bool complete(reply_view /*reply*/, spare_text& /*spare*/) { return false; }
     /// Whether decoding runs no code of the user, which needs the lock.
-    [[nodiscard]] bool decodes_alone() const noexcept { return decodes_alone_; }
+    [[nodiscard]] bool decodes_unlocked() const noexcept { return decodes_unlocked_; }
     /// After deliver: the error if the reply could not be decoded, otherwise nullptr. The client then also calls fail,
     /// with the same error and the context that only the client knows.
     [[nodiscard]] const error* misread() const noexcept { return misread_; }
 
   protected:
     receiver() = default;
-    explicit receiver(bool decodes_alone) noexcept : decodes_alone_{decodes_alone} {}
+    explicit receiver(bool decodes_unlocked) noexcept : decodes_unlocked_{decodes_unlocked} {}
     ~receiver() = default;
 
     /// Stores the error of a decoded result, if there is one.
@@ -56,7 +56,7 @@ class receiver {
 
   private:
     const error* misread_ = nullptr;
-    bool decodes_alone_ = false;
+    bool decodes_unlocked_ = false;
 };
 
 /// Decodes the reply into an `R`. If the decoder throws, returns an error.

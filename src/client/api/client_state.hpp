@@ -81,7 +81,7 @@ struct client::state {
     // Runs one request to its end. `submit(engine, request)` sets its command, with the options `own`, and starts it.
     template <class Submit>
     [[gnu::always_inline]] void run(detail::receiver& r, const detail::call_options& own, Submit submit) {
-        if (waiters.takes_errands()) [[unlikely]] {
+        if (waiters.takes_calls()) [[unlikely]] {
             clients::waiting_request request{*engine, waiters, r, true};
             if (run_by_thread(request, own, submit)) return;
         }
@@ -126,13 +126,13 @@ struct client::state {
     template <class Submit>
     [[gnu::noinline]] bool run_by_thread(clients::waiting_request& request, const detail::call_options& own,
                                          Submit& submit) {
-        struct errand : clients::errand {
+        struct queued_call : clients::queued_call {
             state& client;
             clients::waiting_request& request;
             Submit& submit;
             io::time_point until;
-        } begins{{[](clients::errand& e) {
-                     auto& self = static_cast<errand&>(e);
+        } begins{{[](clients::queued_call& e) {
+                     auto& self = static_cast<queued_call&>(e);
                      if (self.client.engine->called_at() < self.until) {
                          self.client.begin(self.request, self.submit);
                      } else {  // it has no command yet

@@ -20,11 +20,11 @@ void following_updater::follow(std::shared_ptr<topology_exchange> all, std::size
     lane_ = lane;
 }
 
-void following_updater::ask(std::uint8_t wishes, routing::node_id informed) noexcept {
+void following_updater::ask(std::uint8_t tasks, routing::node_id informed) noexcept {
     if (stopped_) return;
-    if (engine_.topology().reads_replicas()) wishes |= topology_exchange::watch_replicas;
+    if (engine_.topology().reads_replicas()) tasks |= topology_exchange::watch_replicas;
     try {
-        all_->ask(lane_, wishes,
+        all_->ask(lane_, tasks,
                   informed == routing::no_node ? std::nullopt : std::optional{engine_.router().at(informed)});
         const auto tick = engine_.router().tick();
         if (std::exchange(noted_, tick) != tick) all_->note_tick(lane_, tick);  // after the node that knows the change

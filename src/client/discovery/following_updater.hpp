@@ -43,7 +43,7 @@ class following_updater final : public node_watching_updater, private timed {
     void give_up(const error& why, bool may_pass, const std::string& problem) noexcept;
 
   private:
-    void ask(std::uint8_t wishes, routing::node_id informed) noexcept;
+    void ask(std::uint8_t tasks, routing::node_id informed) noexcept;
     void on_due(io::time_point now) noexcept override;
 
     engine& engine_;

@@ -304,11 +304,11 @@ void sentinel_updater::give_up(io::time_point now) {
     gave_up_at_ = now;
     failures_ = std::min(failures_ + 1, 10);
     // Repeated refusals could lock the user out, so the pause is long. The next command starts a round earlier.
-    const bool patient = refusal_ && refusal_->which() == errc::authentication_failed && !engine_.router().ready() &&
-                         !discovery_.may_pass();
+    const bool waits_longer = refusal_ && refusal_->which() == errc::authentication_failed &&
+                              !engine_.router().ready() && !discovery_.may_pass();
     const auto pause =
-        patient ? listening_period
-                : std::min<io::clock::duration>(first_retry * (1 << std::min(failures_ - 1, 4)), longest_retry);
+        waits_longer ? listening_period
+                     : std::min<io::clock::duration>(first_retry * (1 << std::min(failures_ - 1, 4)), longest_retry);
     due_ = std::min(due_, now + pause);
     finish(now);
     const bool shut_out = refusal_ && refusal_->which() == errc::authentication_failed;

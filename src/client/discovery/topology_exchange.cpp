@@ -29,31 +29,30 @@ topology_exchange::topology_exchange(std::span<const std::shared_ptr<engine>> la
     }
 }
 
-void topology_exchange::ask(std::size_t from, std::uint8_t wishes, const std::optional<endpoint>& informed) {
-    auto& open = lanes_[from].wishes;
-    // The first lane reads all wishes at once, but each node that knows a change counts.
-    if (open.fetch_or(wishes) != 0 && !informed) return;
+void topology_exchange::ask(std::size_t from, std::uint8_t tasks, const std::optional<endpoint>& informed) {
+    auto& open = lanes_[from].tasks;
+    // The first lane reads all tasks at once, but each node that knows a change counts.
+    if (open.fetch_or(tasks) != 0 && !informed) return;
     try {
-        post(lanes_[0], [self = shared_from_this(), from, wishes, informed](engine& e) {
-            self->fulfil(e, from, wishes, informed);
-        });
+        post(lanes_[0],
+             [self = shared_from_this(), from, tasks, informed](engine& e) { self->fulfil(e, from, tasks, informed); });
     } catch (const std::bad_alloc&) {
         open = 0;
         throw;
     }
 }
 
-void topology_exchange::fulfil(engine& first, std::size_t from, std::uint8_t wishes,
+void topology_exchange::fulfil(engine& first, std::size_t from, std::uint8_t tasks,
                                const std::optional<endpoint>& informed) noexcept {
-    wishes |= lanes_[from].wishes.exchange(0);
+    tasks |= lanes_[from].tasks.exchange(0);
     const auto now = io::clock::now();
     try {
         const auto node = informed ? first.router().intern(*informed) : routing::no_node;
-        if ((wishes & watch_replicas) != 0) first.topology().want_replicas();
-        if ((wishes & hurry) != 0) first.updater().need(now - topology::age::most_for_all_nodes, now);
-        if ((wishes & obey) != 0) first.updater().demand(now);
-        if ((wishes & refresh) != 0) first.updater().want(now, node);
-        if ((wishes & confirm) != 0) first.updater().patched(now, node);
+        if ((tasks & watch_replicas) != 0) first.topology().want_replicas();
+        if ((tasks & hurry) != 0) first.updater().need(now - topology::age::most_for_all_nodes, now);
+        if ((tasks & obey) != 0) first.updater().demand(now);
+        if ((tasks & refresh) != 0) first.updater().want(now, node);
+        if ((tasks & confirm) != 0) first.updater().patched(now, node);
     } catch (const std::bad_alloc&) {
         // The commands that need a newer topology ask for it again.
     }

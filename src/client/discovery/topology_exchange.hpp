@@ -28,7 +28,7 @@ namespace valkeyxx::clients {
 class topology_exchange : public std::enable_shared_from_this<topology_exchange> {
   public:
     /// What another lane wants the first one to do. The values can be combined.
-    enum wish : std::uint8_t {
+    enum task : std::uint8_t {
         refresh = 1,         ///< topology_updater::want()
         confirm = 2,         ///< topology_updater::patched()
         obey = 4,            ///< topology_updater::demand()
@@ -49,9 +49,9 @@ class topology_exchange : public std::enable_shared_from_this<topology_exchange>
     /// Its router has applied changes, up to this tick. Topologies are newer if they are requested after the first lane
     /// has read this, and so all that was sent to it before.
     void note_tick(std::size_t lane, std::uint32_t tick) noexcept;
-    /// Passes wishes to the first lane. Throws std::bad_alloc.
+    /// Passes tasks to the first lane. Throws std::bad_alloc.
     /// @param informed  a node that knows the change
-    void ask(std::size_t from, std::uint8_t wishes, const std::optional<endpoint>& informed);
+    void ask(std::size_t from, std::uint8_t tasks, const std::optional<endpoint>& informed);
     /// Tells all other lanes which node is the primary of the slot, according to the router of this one.
     void tell_move(std::size_t from, engine& e, std::uint16_t slot) noexcept;
 
@@ -72,7 +72,7 @@ class topology_exchange : public std::enable_shared_from_this<topology_exchange>
     struct member {
         std::weak_ptr<engine> there;
         std::shared_ptr<loop_inbox> inbox;
-        std::atomic<std::uint8_t> wishes = 0;  // that the first lane has not read yet
+        std::atomic<std::uint8_t> tasks = 0;  // that the first lane has not read yet
         // Used by the first lane only:
         std::uint32_t tick = 0;  // see note_tick()
         std::uint32_t tick_at_refresh = 0;
@@ -88,7 +88,7 @@ class topology_exchange : public std::enable_shared_from_this<topology_exchange>
             if (!e->closed()) piece(*e);
         });
     }
-    void fulfil(engine& first, std::size_t from, std::uint8_t wishes, const std::optional<endpoint>& informed) noexcept;
+    void fulfil(engine& first, std::size_t from, std::uint8_t tasks, const std::optional<endpoint>& informed) noexcept;
 
     std::vector<member> lanes_;
 };

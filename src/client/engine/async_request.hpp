@@ -31,7 +31,7 @@ class async_request : public async_result, public request {
 
     /// Whether the command may be a plain request.
     [[nodiscard]] static bool suits(const encoded_command& c, const detail::receiver& r) noexcept {
-        return detail::is_plain(c.facts(), c.options()) && r.decodes_alone();
+        return detail::is_plain(c.facts(), c.options()) && r.decodes_unlocked();
     }
     /// Makes the request for a command that suits(). Does not require the engine's lock.
     [[nodiscard, gnu::always_inline]] static async_request& make_plain(engine& e, const encoded_command& c,

@@ -145,8 +145,8 @@ void batch::start(clients::engine& e, const pipeline& commands, io::time_point d
                   clients::caller* whose) noexcept {
     engine_ = &e;
     commands_ = &commands;
-    alone_ = {};
-    caller_ = whose != nullptr ? whose : &alone_;
+    own_caller_ = {};
+    caller_ = whose != nullptr ? whose : &own_caller_;
     const bool continues = caller_->since != 0;
     e.order().begin_caller(*caller_, e.next_number());
     owner_ = &who;

@@ -103,8 +103,8 @@ class batch final : private clients::timed,
 
     clients::engine* engine_ = nullptr;
     const pipeline* commands_ = nullptr;
-    clients::caller alone_;
-    clients::caller* caller_ = &alone_;
+    clients::caller own_caller_;
+    clients::caller* caller_ = &own_caller_;
     result_writer out_;
     io::time_point usual_deadline_{};  // of all commands without a limit of their own
     io::time_point deadline_{};

@@ -11,17 +11,18 @@ bool leader_follower::wait_and_leave(std::unique_lock<std::mutex>& lock, waiter&
     if (w.done_) return true;               // it finished before it had to wait
     if (engine_.inherited()) return false;  // in a forked child: the other waiters are threads of the parent
     bool overdue = false;                   // timers are due: a reply that arrives in pieces must not delay them
-    bool patient = true;  // false: the connection has been silent for a while, so this thread runs the event loop
-    bool alone = true;
+    bool reads_directly =
+        true;  // false: the connection has been silent for a while, so this thread runs the event loop
+    bool met_nobody = true;
     while (!w.done_) {
-        connection* const own = patient && !overdue ? w.awaited() : nullptr;
+        connection* const own = reads_directly && !overdue ? w.awaited() : nullptr;
         if (has_thread()) {
             if (sleep(lock, w, deadline)) return true;
         } else if (driver_ != nullptr || (own != nullptr && own->is_read_directly())) {
-            if (std::exchange(alone, false) && ++meetings_ >= many_meetings_) begin_thread();
+            if (std::exchange(met_nobody, false) && ++meetings_ >= many_meetings_) begin_thread();
             if (sleep(lock, w, deadline)) return true;
         } else if (own != nullptr && sleepers_.empty() && engine_.quiet() && own->can_read_directly()) {
-            patient = own->read_directly(lock);
+            reads_directly = own->read_directly(lock);
             if (!engine_.at_rest()) engine_.flush_soon();
         } else {
             drive(lock, w, deadline);
@@ -31,7 +32,7 @@ bool leader_follower::wait_and_leave(std::unique_lock<std::mutex>& lock, waiter&
         if (now >= deadline) break;
         overdue = engine_.has_due(now);
     }
-    if (alone && sleepers_.empty()) meetings_ = 0;
+    if (met_nobody && sleepers_.empty()) meetings_ = 0;
     pass_on();
     return w.done_;
 }

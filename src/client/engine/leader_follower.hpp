@@ -21,8 +21,8 @@
 
 #include <boost/intrusive/list.hpp>
 
+#include "client/engine/call_queue.hpp"
 #include "client/engine/engine.hpp"
-#include "client/engine/errands.hpp"
 #include "io/context.hpp"
 #include "io/event.hpp"
 #include "io/limited_yield.hpp"
@@ -71,11 +71,11 @@ class leader_follower final : private completion {
     /// Like wait(), for a caller that does not need the lock afterwards: if `w` is finished, the lock may be released.
     bool wait_and_leave(std::unique_lock<std::mutex>& lock, waiter& w, io::time_point deadline);
 
-    /// Whether the background thread accepts errands. Does not require the lock. This can change at any time.
-    [[nodiscard]] bool takes_errands() const noexcept { return errands_.open() && !engine_.inherited(); }
+    /// Whether the background thread accepts queued calls. Does not require the lock. This can change at any time.
+    [[nodiscard]] bool takes_calls() const noexcept { return calls_.open() && !engine_.inherited(); }
     /// Lets the background thread submit a request whose deadline the engine checks, and returns when `w` is finished,
     /// which waits for it. Does not require the lock. False: there is no such thread, and nothing was submitted.
-    bool leave_to_thread(errand& submits, waiter& w);
+    bool leave_to_thread(queued_call& submits, waiter& w);
 
     /// Called when the result that `w` waits for is there. If `w` sleeps, it may be destroyed before this returns.
     void finish(waiter& w) noexcept;
@@ -121,12 +121,12 @@ class leader_follower final : private completion {
     void begin_thread();
     void run_thread();
     void serve_while_callers_meet(std::unique_lock<std::mutex>& lock);
-    [[nodiscard]] bool finish_errands(std::unique_lock<std::mutex>& lock);
+    [[nodiscard]] bool finish_calls(std::unique_lock<std::mutex>& lock);
     void serve();
     void read_replies(std::span<const std::uint32_t> arrived);
     void wake_answered() noexcept;
-    void begin(errand& e);
-    void begin_errands();
+    void begin(queued_call& e);
+    void begin_calls();
 
     engine& engine_;
     const int many_meetings_;
@@ -143,12 +143,12 @@ class leader_follower final : private completion {
     io::socket_watch watch_;
     io::time_point loop_due_{};  // when the background thread runs the event loop again
     std::chrono::milliseconds loop_pause_{1};
-    errands errands_;
+    call_queue calls_;
     io::limited_yield processor_;
     waiters answered_;                 // finished, not woken yet; only for the background thread
     std::size_t half_of_callers_ = 0;  // that waited at the last read
     bool reads_replies_ = false;       // the background thread has the lock, and finish() adds to `answered_`
-    std::size_t served_ = 0;           // threads whose errands have started and not ended
+    std::size_t served_ = 0;           // threads whose queued calls have started and not ended
     int meetings_ = 0;                 // in a row, without a background thread
     std::size_t together_ = 0;         // most threads that waited at once since the background thread last checked
     bool thread_ended_ = true;         // the background thread does not need the lock any more

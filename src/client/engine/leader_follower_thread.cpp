@@ -12,7 +12,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr auto patience = 200ms;
+constexpr auto review_interval = 200ms;
 // How long the event loop waits for the background thread, unless somebody gives it work: longer and longer while it
 // has none. It connects, and keeps the time; connections that are ready do not need it.
 constexpr auto shortest_loop_pause = 1ms;
@@ -40,27 +40,27 @@ void leader_follower::begin_thread() {
     watch_.close();
 }
 
-bool leader_follower::leave_to_thread(errand& submits, waiter& w) {
+bool leader_follower::leave_to_thread(queued_call& submits, waiter& w) {
     w.served_ = true;
     w.wake_.join(group_);
-    const auto taken = errands_.add(submits);
-    if (taken == errands::taken::no) {
+    const auto taken = calls_.add(submits);
+    if (taken == call_queue::taken::no) {
         w.served_ = false;
         return false;
     }
-    if (taken == errands::taken::first) watch_.wake();
+    if (taken == call_queue::taken::first) watch_.wake();
     w.wake_.wait();
     return true;
 }
 
-void leader_follower::begin(errand& e) {
+void leader_follower::begin(queued_call& e) {
     ++served_;
     e.begin(e);
 }
 
-void leader_follower::begin_errands() {
+void leader_follower::begin_calls() {
     engine_.called(io::clock::now());
-    errands_.take_all([this](errand& e) { begin(e); });
+    calls_.take_all([this](queued_call& e) { begin(e); });
     together_ = std::max(together_, served_);
 }
 
@@ -77,21 +77,21 @@ void leader_follower::read_replies(std::span<const std::uint32_t> arrived) {
 void leader_follower::wake_answered() noexcept {
     const bool yields = processor_.allowed();
     wake(answered_, yields ? half_of_callers_ : answered_.size());
-    if (yields && !errands_.any()) processor_.yield();
+    if (yields && !calls_.any()) processor_.yield();
 }
 
 // One round of the background thread: what has arrived, what threads have left, and the event loop.
 void leader_follower::serve() {
     watched_connections& connections = engine_.watched();
     const auto arrived = watch_.wait(loop_pause_, [&] {
-        return errands_.any() || !answered_.empty() || connections.has_loop_work() || loop_due_ == io::time_point{} ||
+        return calls_.any() || !answered_.empty() || connections.has_loop_work() || loop_due_ == io::time_point{} ||
                over_;
     });
     if (!arrived.empty()) read_replies(arrived);
     if (!answered_.empty()) wake_answered();
-    if (errands_.any()) {
+    if (calls_.any()) {
         const engine::turn commands{engine_};
-        begin_errands();
+        begin_calls();
     }
     const auto now = io::clock::now();
     const bool asked = connections.take_loop_work();
@@ -103,33 +103,34 @@ void leader_follower::serve() {
     loop_due_ = handlers == most_loop_handlers ? io::time_point{} : now + loop_pause_;
 }
 
-// Accepts errands. Requires that the watch is open, and closes it.
+// Accepts queued calls. Requires that the watch is open, and closes it.
 void leader_follower::serve_while_callers_meet(std::unique_lock<std::mutex>& lock) {
-    if (!engine_.report().wants_starts()) errands_.reopen();  // an errand would start its command on this thread
-    loop_due_ = io::time_point{};                             // at once: callers may have posted work
+    if (!engine_.report().wants_starts()) calls_.reopen();  // a queued call would start its command on this thread
+    loop_due_ = io::time_point{};                           // at once: callers may have posted work
     engine_.watched().begin(watch_);
     do {
         together_ = 0;
         lock.unlock();
-        const auto until = io::clock::now() + patience;
+        const auto until = io::clock::now() + review_interval;
         while (!over_ && io::clock::now() < until) serve();
         wake(answered_, answered_.size());
         lock.lock();
     } while (!over_ && together_ > 1);
     engine_.watched().end();
     watch_.close();
-    engine_.called(io::clock::now());  // user code may have blocked this thread: the deadlines of errands can be over
-    errands_.close([this](errand& e) { begin(e); });
+    engine_.called(
+        io::clock::now());  // user code may have blocked this thread: the deadlines of queued calls can be over
+    calls_.close([this](queued_call& e) { begin(e); });
 }
 
-// Waits until the errands that have started have ended. A command that blocks can take hours. False: callers meet again
-// in the meantime, and the watch is open.
-bool leader_follower::finish_errands(std::unique_lock<std::mutex>& lock) {
+// Waits until the queued calls that have started have ended. A command that blocks can take hours. False: callers meet
+// again in the meantime, and the watch is open.
+bool leader_follower::finish_calls(std::unique_lock<std::mutex>& lock) {
     if (served_ != 0) engine_.flush_soon();
     while (served_ != 0) {
         if (std::exchange(together_, 0) > 1 && !over_ && watch_.open()) return false;
         lock.unlock();
-        engine_.loop().run_one_for(patience);
+        engine_.loop().run_one_for(review_interval);
         lock.lock();
     }
     return true;
@@ -147,7 +148,7 @@ void leader_follower::run_thread() {
     }
     do {
         serve_while_callers_meet(lock);
-    } while (!finish_errands(lock));
+    } while (!finish_calls(lock));
     lock.unlock();
     {
         const engine::turn last{engine_};  // its end wakes the remaining waiters

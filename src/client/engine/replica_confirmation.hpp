@@ -1,7 +1,7 @@
 // Waits until replicas have the effect of a command that takes effect once.
 //
 // The request is sent again on the connection of a replica_wait, where the server finds it done and writes its record
-// anew. If a failover has lost the effect meanwhile, the request runs again, after those before it in its once_order.
+// again. If a failover has lost the effect meanwhile, the request runs again, after those before it in its once_order.
 // While the server refuses writes, WAIT would be about none, so the client tries again later.
 //
 // The owner of the whole request checks its deadline, and then calls give_up(). Requires the engine's lock.

@@ -28,20 +28,20 @@ reply_barriers::barrier& reply_barriers::make(source c, std::uint64_t last) {
     return all_.back();
 }
 
-std::uint32_t reply_barriers::add(source c, bool alone) {
+std::uint32_t reply_barriers::add(source c, bool own_reason) {
     const reply_source::progress now = c->progress_now();
     // If many commands are refused one after the other, all of them wait for the last one and share a barrier.
     if (!all_.empty()) {
         const barrier& b = all_.back();
         if (b.at == c && b.generation == now.generation && b.end_known && b.end == now.next && !b.slots &&
-            b.alone == alone) {
+            b.own_reason == own_reason) {
             return b.number;
         }
     }
     barrier& b = make(std::move(c), 0);
     b.end_known = !now.has_queued;  // else a transaction holds some back, which have no position yet
     if (b.end_known) b.end = now.next;
-    b.alone = alone;
+    b.own_reason = own_reason;
     return b.number;
 }
 
@@ -59,7 +59,7 @@ void reply_barriers::add(source c, const command& apart) noexcept {
     b.only = first || b.only == apart.number ? apart.number : 0;
     b.last = std::max(b.last, apart.number);
     b.end_known = false;
-    b.alone = true;
+    b.own_reason = true;
     b.whose = apart.whose;
     b.slot = apart.slot;
 }
@@ -79,7 +79,7 @@ std::uint32_t reply_barriers::before(const request& r, routing::node_id target) 
 bool reply_barriers::hold(std::uint32_t number, std::uint16_t slot) {
     const auto found = std::find_if(all_.begin(), all_.end(), [=](const barrier& b) { return b.number == number; });
     if (std::find(found->held.begin(), found->held.end(), slot) == found->held.end()) found->held.push_back(slot);
-    return found->alone;
+    return found->own_reason;
 }
 
 bool reply_barriers::any_passed() const noexcept {

@@ -29,8 +29,8 @@ class reply_barriers {
     [[nodiscard]] bool empty() const noexcept { return all_.empty(); }
 
     /// A barrier for everything that `c` has received by now. Returns its number, which is not 0.
-    /// @param alone  commands that wait for it do not block other callers
-    std::uint32_t add(source c, bool alone);
+    /// @param own_reason  commands that wait for it do not block other callers
+    std::uint32_t add(source c, bool own_reason);
     /// The same for commands of `slots`, which have left the node of `c`. Commands up to number `last` may still be
     /// there.
     void add(source c, const routing::slot_set& slots, std::uint64_t last);
@@ -61,7 +61,7 @@ class reply_barriers {
         // ready.
         mutable std::uint64_t end = 0;
         mutable bool end_known = false;
-        bool alone = false;
+        bool own_reason = false;
         std::unique_ptr<routing::slot_set> slots =
             nullptr;  // that have moved; nullptr: see request::order_state::barrier
         std::vector<std::uint16_t> held = {};

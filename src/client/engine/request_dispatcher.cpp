@@ -18,7 +18,7 @@ routing::retry_policy retry_policy_of(const config& c, detail::layout servers) n
             .max_retries = c.max_retries,
             .first_delay = c.retry_delay,
             .max_delay = c.max_retry_delay,
-            .max_patience = c.max_retry_delay * 5 / 2,
+            .max_slow_delay = c.max_retry_delay * 5 / 2,
             .retries = c.retries,
             .pauses = c.pauses,
             .pause_before = c.pause_before ? &c.pause_before : nullptr,
@@ -125,7 +125,7 @@ void request_dispatcher::perform(request& r, const routing::step& s) {
     if (s.act == routing::action::send) {
         if (engine_.order().gate(r, slot_order::origin::routed, s)) send(r, s);
     } else if (s.act == routing::action::wait) {
-        engine_.order().wait_until(r, io::clock::now() + s.delay, s.alone);
+        engine_.order().wait_until(r, io::clock::now() + s.delay, s.own_reason);
     } else {
         const auto end = routing::failure_of(s.how, r.route.attempt, r.facts(), r.bytes(), r.route.last_error);
         engine_.fail(r, end.why, end.ran);

@@ -24,7 +24,7 @@ bool retry_queue::blocks(const request& r) const noexcept {
     if (!r.route.attempt.has_slot() || r.route.attempt.reads()) return false;
     const auto found = queues_.find(r.route.attempt.slot());
     if (found == queues_.end()) return false;
-    if (!found->second.alone) return true;
+    if (!found->second.own_reason) return true;
     const group& waiting = found->second.waiting;
     return r.order.caller != nullptr && r.order.caller->waiting != 0 &&
            std::any_of(waiting.begin(), waiting.end(), [&r](const request& w) { return is_earlier_sibling(w, r); });
@@ -54,7 +54,7 @@ request* retry_queue::earlier_of_caller(const request& r, std::uint64_t after) n
     return first == waiting.end() ? nullptr : &*first;
 }
 
-auto retry_queue::place(request& r, bool alone, routing::node_id shard, bool any) -> queue& {
+auto retry_queue::place(request& r, bool own_reason, routing::node_id shard, bool any) -> queue& {
     // Everything that can throw comes first.
     if (shard != routing::no_node && shard >= loads_.size()) loads_.resize(shard + 1);
     const std::uint16_t slot = any ? no_slot : slot_of(r);
@@ -76,12 +76,12 @@ auto retry_queue::place(request& r, bool alone, routing::node_id shard, bool any
     }
     together.waiting.insert(next, r);
     together.newest = &r;
-    together.alone = together.alone && alone;
+    together.own_reason = together.own_reason && own_reason;
     return together;
 }
 
-void retry_queue::add(request& r, io::time_point until, bool alone, routing::node_id shard, bool any) {
-    queue& together = place(r, alone, shard, any);
+void retry_queue::add(request& r, io::time_point until, bool own_reason, routing::node_id shard, bool any) {
+    queue& together = place(r, own_reason, shard, any);
     if (std::exchange(together.timed, true)) return;
     timers_.add(together, until);
 }

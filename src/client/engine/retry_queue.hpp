@@ -36,12 +36,12 @@ class retry_queue {
     /// too.
     [[nodiscard]] bool blocks(const request& r) const noexcept;
     /// The request waits until `until`, or as long as those that already wait for its slot.
-    /// @param alone  other requests for the slot need not wait behind it
+    /// @param own_reason  other requests for the slot need not wait behind it
     /// @param shard  the primary that it waits for, if known
     /// @param any    it waits for a topology: all such requests share one queue, whatever their slots
-    void add(request& r, io::time_point until, bool alone, routing::node_id shard, bool any);
+    void add(request& r, io::time_point until, bool own_reason, routing::node_id shard, bool any);
     /// The same without a time: the request continues with the others for its slot, or after let_pass().
-    void join(request& r, bool alone, routing::node_id shard, bool any) { place(r, alone, shard, any); }
+    void join(request& r, bool own_reason, routing::node_id shard, bool any) { place(r, own_reason, shard, any); }
     /// The requests that wait for the slot continue, if there are any.
     void release(std::uint16_t slot) noexcept;
     /// The same, unless one of them waits for a time.
@@ -79,7 +79,7 @@ class retry_queue {
 
         retry_queue& room;
         std::uint16_t slot;
-        bool alone = true;
+        bool own_reason = true;
         bool timed = false;         // a request waits for a time
         group waiting;              // by number
         request* newest = nullptr;  // the last one that was added, if it still waits
@@ -87,7 +87,7 @@ class retry_queue {
 
     static std::uint16_t slot_of(const request& r) noexcept;
     static bool is_earlier_sibling(const request& one, const request& of) noexcept;
-    queue& place(request& r, bool alone, routing::node_id shard, bool any);
+    queue& place(request& r, bool own_reason, routing::node_id shard, bool any);
     void leave(const request& r) noexcept;
 
     owner& owner_;

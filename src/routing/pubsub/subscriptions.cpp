@@ -74,7 +74,7 @@ auto subscriptions::want(channel_kind kind, std::string_view name, scope where) 
     }
     item& i = items_[id];
     if (!i.wanted()) {
-        i.was_live = i.told_refusal = i.alone = false;
+        i.was_live = i.told_refusal = i.by_itself = false;
         i.redirects = 0;
         i.delay = {};
         i.retry_at = {};
@@ -201,7 +201,7 @@ bool subscriptions::pushed(node_id node, bool subscribed, channel_kind kind, std
         p->how = standing::confirmed;
         i.redirects = 0;
         i.delay = {};
-        i.told_refusal = i.alone = false;
+        i.told_refusal = i.by_itself = false;
         mark(id);
         return true;
     }
@@ -252,7 +252,7 @@ void subscriptions::refused(node_id node, std::string_view why, router& routes, 
     for (const item_id id : command.items) {
         drop_place(id, node);
         if (r.kind == rejection::none && command.items.size() > 1) {
-            items_[id].alone = true;  // the others may be allowed
+            items_[id].by_itself = true;  // the others may be allowed
         } else {
             refused_one(id, node, r, why, routes, now);
         }
@@ -447,7 +447,7 @@ void subscriptions::say(item_id id, node_id node, bool subscribe) {
              .subscribe = subscribe,
              .kind = i.kind,
              .slot = i.kind == channel_kind::shard ? i.slot : std::uint16_t{0},
-             .alone = subscribe && i.alone ? id : no_item}]
+             .by_itself = subscribe && i.by_itself ? id : no_item}]
         .push_back(id);
 }
 

@@ -190,7 +190,7 @@ class subscriptions {
         bool marked = false;         // settle() will check it
         bool live = false;
         bool was_live = false;
-        bool alone = false;  // subscribed by a command of its own, since a command with several items was refused
+        bool by_itself = false;  // subscribed by a command of its own, since a command with several items was refused
         bool told_refusal = false;
         bool dismissed = false;  // from a shard channel, by its node, since it was live
 
@@ -234,13 +234,13 @@ class subscriptions {
         time_point by_another_{};  // the last one that another node has reported
     };
 
-    // Items with the same group share a command. `alone` is an item that must be the only one in its command.
+    // Items with the same group share a command. `by_itself` is an item that must be the only one in its command.
     struct group {
         node_id node;
         bool subscribe;
         channel_kind kind;
         std::uint16_t slot;
-        item_id alone;
+        item_id by_itself;
 
         auto operator<=>(const group&) const = default;
     };

@@ -26,7 +26,7 @@ inline bool is_replicated_each_time(const command_facts& command) noexcept {
 }
 
 /// For the reply of a once_script: whether the server has found the commands done, and has refused to write their
-/// record anew. WAIT after it counts for nothing.
+/// record again. WAIT after it counts for nothing.
 inline bool has_not_renewed(reply_view reply) noexcept {
     return !reply.empty() && reply[0].text() == "2";
 }

@@ -43,7 +43,7 @@ step attempt::start_over(router& routes, const retry_policy& policy) noexcept {
         return start(routes, policy);
     }
     step s = back_off(false, routes, policy);
-    s.alone = true;
+    s.own_reason = true;
     return s;
 }
 
@@ -213,19 +213,19 @@ step attempt::on_error(const redirect& r, router& routes, const retry_policy& po
         case rejection::try_again: {
             so_far_.redirects = 0;
             step s = back_off(false, routes, policy);
-            s.alone = true;  // commands with one key continue during the migration
+            s.own_reason = true;  // commands with one key continue during the migration
             return s;
         }
         // The node is still loading its data, which is temporary, too.
         case rejection::loading:
             so_far_.redirects = 0;
             if (so_far_.reading) return read_elsewhere(routes, policy);
-            return back_off(false, routes, policy, policy.max_patience);
+            return back_off(false, routes, policy, policy.max_slow_delay);
         case rejection::no_replicas:
         case rejection::busy:
         case rejection::no_resources:
             so_far_.redirects = 0;
-            return back_off(false, routes, policy, policy.max_patience);
+            return back_off(false, routes, policy, policy.max_slow_delay);
         case rejection::redirect:
             return redirected(r.target ? &*r.target : nullptr, routes, policy);
         // The topology is older than a failover, or a failover is in progress.
@@ -308,7 +308,7 @@ step attempt::on_shut_out(router& routes, const retry_policy& policy) {
     }
     if (all_have_been_tried(routes) || next == at_) return finish(verdict::shut_out);
     step s = back_off(false, routes, policy);
-    s.alone = true;
+    s.own_reason = true;
     return s;
 }
 

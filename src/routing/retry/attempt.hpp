@@ -54,7 +54,7 @@ struct step {
     /// also request a new topology, without waiting for it. With `send`: a node has reported a change, which the router
     /// has applied
     bool refresh = false;
-    bool alone = false;        ///< wait: the reason concerns only this command; later ones for the slot need not wait
+    bool own_reason = false;   ///< wait: the reason concerns only this command; later ones for the slot need not wait
     bool reading = false;      ///< send: on the connection for reads from replicas (after READONLY)
     bool apart = false;        ///< send: on an exclusive connection, since it may be the reason why connections end
     bool lost_script = false;  ///< send: to the same node again, which has lost the script of the command
@@ -71,7 +71,7 @@ struct retry_policy {
     duration first_delay = std::chrono::milliseconds{5};  ///< the first wait; grows by decorrelated jitter
     duration max_delay = std::chrono::milliseconds{100};  ///< the longest wait
     /// The longest wait if no other node can help: LOADING, NOREPLICAS.
-    duration max_patience = std::chrono::milliseconds{250};
+    duration max_slow_delay = std::chrono::milliseconds{250};
     retry_on retries = retry_on::usual;  ///< the failures after which the command is retried
     retry_pauses pauses = retry_pauses::spread;
     /// Returns the pause before a retry, instead of the settings above; nullptr: not set.

@@ -105,7 +105,7 @@ TEST(sentinel_sharing, clients_of_all_services_listen_by_one_connection_to_each_
         EXPECT_EQ(primary_of(in_between), server().address()) << "another service";
         EXPECT_EQ(connections_to_sentinels(), (std::vector{1, 1, 1}));
 
-        // What is lost is made anew, for all, and listened to again.
+        // What is lost is made again, for all, and listened to again.
         for (int i = 0; i < three().sentinels(); ++i) {
             three().sentinel(i).admin()({"CLIENT", "KILL", "TYPE", "pubsub"});
         }

@@ -122,7 +122,7 @@ class world {
             case action::wait:
                 // Time passes with each wait, and between two waits there are few sends: no story is endless.
                 ASSERT_GE(s.delay, policy_.first_delay);
-                ASSERT_LE(s.delay, policy_.max_patience);
+                ASSERT_LE(s.delay, policy_.max_slow_delay);
                 in_a_row_ = 0;
                 break;
             case action::finish:

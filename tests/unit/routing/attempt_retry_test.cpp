@@ -114,7 +114,7 @@ TEST_F(attempt_test, script_that_must_start_over_again_does_so_after_a_pause) {
     for (int i = 0; i < 3; ++i) {
         const step again = a.start_over(routes, policy);
         EXPECT_EQ(words(again), "wait");
-        EXPECT_TRUE(again.alone);
+        EXPECT_TRUE(again.own_reason);
         EXPECT_EQ(words(a.on_timer(routes, policy)), "send a:1");
     }
 }

@@ -1,4 +1,4 @@
-// Which view of the cluster a refresh believes, with nodes that are behind, cut off, set up anew, or silent about it.
+// Which view of the cluster a refresh believes, with nodes that are behind, cut off, set up again, or silent about it.
 #include "topology/ballot.hpp"
 
 #include <gtest/gtest.h>

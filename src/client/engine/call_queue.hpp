@@ -10,18 +10,18 @@ namespace valkeyxx::clients {
 
 /// Something to start under the engine's lock. It belongs to the thread that passes it on, and exists until that thread
 /// is notified of the end.
-struct errand {
-    void (*begin)(errand& self);
-    errand* next = nullptr;
+struct queued_call {
+    void (*begin)(queued_call& self);
+    queued_call* next = nullptr;
 };
 
-class errands {
+class call_queue {
   public:
     enum class taken : std::uint8_t { no, yes, first };
 
     /// `first`: the list was empty, so the other thread must be notified. `no`: the list is closed.
-    taken add(errand& e) noexcept {
-        errand* last = last_.load(std::memory_order_relaxed);
+    taken add(queued_call& e) noexcept {
+        queued_call* last = last_.load(std::memory_order_relaxed);
         do {
             if (last == &closed()) return taken::no;
             e.next = last;
@@ -33,13 +33,13 @@ class errands {
 
     /// Whether take_all() would find any. Does not miss those of a thread that then finds the other one asleep.
     [[nodiscard]] bool any() const noexcept {
-        const errand* const last = last_.load();
+        const queued_call* const last = last_.load();
         return last != nullptr && last != &closed();
     }
 
     // For one thread at a time:
     void reopen() noexcept { last_.store(nullptr, std::memory_order_relaxed); }
-    /// Passes all errands to `begin`, in their order.
+    /// Passes all queued calls to `begin`, in their order.
     template <class Begin>
     void take_all(Begin begin) {
         if (open()) each(last_.exchange(nullptr, std::memory_order_acquire), begin);
@@ -51,18 +51,18 @@ class errands {
     }
 
   private:
-    static errand& closed() noexcept {
-        static errand none{.begin = nullptr};
+    static queued_call& closed() noexcept {
+        static queued_call none{.begin = nullptr};
         return none;
     }
     template <class Begin>
-    static void each(errand* last, Begin& begin) {
-        errand* first = nullptr;
+    static void each(queued_call* last, Begin& begin) {
+        queued_call* first = nullptr;
         while (last != nullptr) last = std::exchange(last->next, std::exchange(first, last));
-        while (first != nullptr) begin(*std::exchange(first, first->next));  // `begin` may destroy the errand
+        while (first != nullptr) begin(*std::exchange(first, first->next));  // `begin` may destroy the queued call
     }
 
-    std::atomic<errand*> last_{&closed()};
+    std::atomic<queued_call*> last_{&closed()};
 };
 
 }  // namespace valkeyxx::clients
