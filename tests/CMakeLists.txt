@@ -120,8 +120,8 @@ endif()
 # world stand in for those of src/ with the same names.
 if(NOT unit/hand_over IN_LIST VALKEYXX_TESTS_LEFT_OUT)
   add_executable(unit_hand_over model/hand_over_test.cpp model/schedule.cpp
-    ${PROJECT_SOURCE_DIR}/src/client/engine/leader_follower.cpp
-    ${PROJECT_SOURCE_DIR}/src/client/engine/leader_follower_thread.cpp)
+    ${PROJECT_SOURCE_DIR}/src/client/engine/threads/leader_follower.cpp
+    ${PROJECT_SOURCE_DIR}/src/client/engine/threads/leader_follower_thread.cpp)
   target_include_directories(unit_hand_over PRIVATE model ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/include)
   target_link_libraries(unit_hand_over PRIVATE GTest::gtest_main Boost::headers Threads::Threads)
   valkeyxx_warnings(unit_hand_over)

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "client/engine/engine.hpp"
-#include "client/engine/leader_follower.hpp"
+#include "client/engine/threads/leader_follower.hpp"
 #include "schedule.hpp"
 
 namespace valkeyxx::clients {

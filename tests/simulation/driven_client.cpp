@@ -7,10 +7,10 @@
 
 #include "checks.hpp"
 #include "client/discovery/server_kinds.hpp"
-#include "client/engine/async_request.hpp"
-#include "client/engine/batch.hpp"
 #include "client/engine/engine.hpp"
-#include "client/engine/transaction.hpp"
+#include "client/engine/pipeline/batch.hpp"
+#include "client/engine/requests/async_request.hpp"
+#include "client/engine/requests/transaction.hpp"
 #include "config/checked.hpp"
 #include "watcher.hpp"
 

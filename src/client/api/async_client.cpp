@@ -7,14 +7,14 @@
 
 #include "base/brief_error.hpp"
 #include "client/api/async_client_state.hpp"
-#include "client/api/cancellable.hpp"
-#include "client/api/lane_statistics.hpp"
-#include "client/api/pipeline_split.hpp"
-#include "client/api/split_call.hpp"
-#include "client/api/started_request.hpp"
-#include "client/api/submit_command.hpp"
-#include "client/engine/batch.hpp"
-#include "client/engine/result_writer.hpp"
+#include "client/api/calls/cancellable.hpp"
+#include "client/api/calls/started_request.hpp"
+#include "client/api/calls/submit_command.hpp"
+#include "client/api/lanes/lane_statistics.hpp"
+#include "client/api/lanes/pipeline_split.hpp"
+#include "client/api/lanes/split_call.hpp"
+#include "client/engine/pipeline/batch.hpp"
+#include "client/engine/pipeline/result_writer.hpp"
 
 #include <valkeyxx/sentinel_link.hpp>
 

@@ -1,7 +1,7 @@
 #include <valkeyxx/async_session.hpp>
 
 #include "client/api/async_client_state.hpp"
-#include "client/api/started_request.hpp"
+#include "client/api/calls/started_request.hpp"
 
 namespace valkeyxx {
 

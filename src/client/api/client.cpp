@@ -4,8 +4,8 @@
 
 #include "base/later.hpp"
 #include "client/api/client_state.hpp"
-#include "client/engine/pause.hpp"
-#include "client/engine/result_writer.hpp"
+#include "client/engine/pipeline/result_writer.hpp"
+#include "client/engine/turns/pause.hpp"
 #include "io/event.hpp"
 #include "routing/retry/not_offered.hpp"
 

@@ -8,14 +8,14 @@
 #include <utility>
 
 #include "base/brief_error.hpp"
+#include "client/api/calls/submit_command.hpp"
+#include "client/api/calls/transaction_receiver.hpp"
+#include "client/api/calls/waiting_batch.hpp"
+#include "client/api/calls/waiting_request.hpp"
 #include "client/api/known_nodes.hpp"
-#include "client/api/submit_command.hpp"
-#include "client/api/transaction_receiver.hpp"
-#include "client/api/waiting_batch.hpp"
-#include "client/api/waiting_request.hpp"
 #include "client/discovery/server_kinds.hpp"
 #include "client/engine/engine.hpp"
-#include "client/engine/leader_follower.hpp"
+#include "client/engine/threads/leader_follower.hpp"
 #include "config/checked.hpp"
 #include "io/context.hpp"
 

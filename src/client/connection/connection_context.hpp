@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "client/connection/admission.hpp"
-#include "client/connection/authenticator.hpp"
+#include "client/connection/authentication/authenticator.hpp"
 #include "client/connection/careful.hpp"
 #include "client/connection/connection_events.hpp"
 #include "client/connection/reply_cache.hpp"

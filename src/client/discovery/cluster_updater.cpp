@@ -4,7 +4,7 @@
 
 #include "client/discovery/topology_exchange.hpp"
 #include "client/engine/engine.hpp"
-#include "client/engine/internal_query.hpp"
+#include "client/engine/requests/internal_query.hpp"
 #include "command/table.hpp"
 #include "topology/cluster_reply.hpp"
 

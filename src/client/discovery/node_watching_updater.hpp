@@ -4,7 +4,7 @@
 
 #include "client/discovery/promotion_watch.hpp"
 #include "client/discovery/replica_watch.hpp"
-#include "client/engine/topology_updater.hpp"
+#include "client/engine/topology/topology_updater.hpp"
 
 namespace valkeyxx::clients {
 

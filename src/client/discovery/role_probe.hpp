@@ -1,7 +1,7 @@
 // Sends ROLE to one node repeatedly, one command at a time.
 #pragma once
 
-#include "client/engine/internal_query.hpp"
+#include "client/engine/requests/internal_query.hpp"
 #include "topology/node_facts.hpp"
 
 namespace valkeyxx::clients {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "client/engine/engine.hpp"
-#include "client/engine/internal_query.hpp"
+#include "client/engine/requests/internal_query.hpp"
 
 namespace valkeyxx::clients {
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "client/discovery/pass_on.hpp"
-#include "client/engine/topology_updater.hpp"
+#include "client/engine/topology/topology_updater.hpp"
 
 namespace valkeyxx::clients {
 

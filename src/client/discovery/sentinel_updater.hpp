@@ -16,7 +16,7 @@
 #include "client/connection/timer_queue.hpp"
 #include "client/discovery/node_watching_updater.hpp"
 #include "client/discovery/sentinel_channel.hpp"
-#include "client/engine/internal_query.hpp"
+#include "client/engine/requests/internal_query.hpp"
 #include "topology/news_pace.hpp"
 #include "topology/sentinel_discovery.hpp"
 

@@ -5,7 +5,7 @@
 #include <new>
 #include <utility>
 
-#include "client/connection/loop_inbox.hpp"
+#include "client/connection/authentication/loop_inbox.hpp"
 #include "io/context.hpp"
 
 namespace valkeyxx::clients {

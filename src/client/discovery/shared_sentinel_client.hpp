@@ -12,11 +12,11 @@
 #include <utility>
 #include <vector>
 
-#include "client/connection/loop_inbox.hpp"
+#include "client/connection/authentication/loop_inbox.hpp"
 #include "client/connection/timer_queue.hpp"
 #include "client/discovery/sentinel_channel.hpp"
 #include "client/engine/engine.hpp"
-#include "client/engine/topology_updater.hpp"
+#include "client/engine/topology/topology_updater.hpp"
 #include "io/context.hpp"
 
 namespace valkeyxx::clients {

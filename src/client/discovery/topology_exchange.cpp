@@ -3,7 +3,7 @@
 #include <new>
 #include <string>
 
-#include "client/connection/loop_inbox.hpp"
+#include "client/connection/authentication/loop_inbox.hpp"
 #include "client/discovery/cluster_updater.hpp"
 #include "client/discovery/following_updater.hpp"
 

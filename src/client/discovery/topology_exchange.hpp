@@ -16,7 +16,7 @@
 #include <utility>
 #include <vector>
 
-#include "client/connection/loop_inbox.hpp"
+#include "client/connection/authentication/loop_inbox.hpp"
 #include "client/engine/engine.hpp"
 
 #include <valkeyxx/endpoint.hpp>

@@ -5,8 +5,8 @@
 
 #include "base/brief_error.hpp"
 #include "base/later.hpp"
-#include "client/engine/once_call.hpp"
-#include "client/engine/replica_wait.hpp"
+#include "client/engine/exactly_once/once_call.hpp"
+#include "client/engine/replication/replica_wait.hpp"
 
 #include <valkeyxx/monitor.hpp>
 #include <valkeyxx/observer.hpp>

@@ -1,5 +1,5 @@
 // What each lane gets of a pipeline, and how the results come together again.
-#include "client/api/pipeline_split.hpp"
+#include "client/api/lanes/pipeline_split.hpp"
 
 #include <gtest/gtest.h>
 

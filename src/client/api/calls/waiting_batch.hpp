@@ -1,0 +1,33 @@
+// A pipeline that a thread waits for.
+#pragma once
+
+#include <mutex>
+
+#include "client/engine/pipeline/batch.hpp"
+#include "client/engine/threads/leader_follower.hpp"
+
+namespace valkeyxx::clients {
+
+class waiting_batch final : public detail::batch::owner, public waiter {
+  public:
+    waiting_batch(engine& e, leader_follower& b, detail::batch& running)
+        : engine_{e}, leader_follower_{b}, batch_{running} {}
+
+    void batch_done() noexcept override { leader_follower_.finish(*this); }
+    connection* awaited() noexcept override { return batch_.awaited(); }
+
+    /// Returns when each command has its result. Requires the engine's lock.
+    void wait(std::unique_lock<std::mutex>& lock) {
+        while (!leader_follower_.wait(lock, *this, batch_.deadline())) {
+            batch_.expire(io::clock::now());
+            engine_.flush_soon();  // others may wait for its room
+        }
+    }
+
+  private:
+    engine& engine_;
+    leader_follower& leader_follower_;
+    detail::batch& batch_;
+};
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,72 @@
+#include <valkeyxx/optimistic.hpp>
+
+#include <algorithm>
+#include <cstdint>
+
+#include "base/later.hpp"
+#include "client/api/locking/jitter.hpp"
+#include "routing/retry/backoff.hpp"
+#include "routing/retry/redirect.hpp"
+
+#include <valkeyxx/command_id.hpp>
+
+namespace valkeyxx::detail {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr std::chrono::microseconds shortest{100};
+constexpr std::chrono::microseconds longest{20'000};
+
+}  // namespace
+
+bool optimistic_course::again(result<pipeline_result>& done, bool harmless, const config& settings, time_point now) {
+    if (done) return false;
+    const error why = done.error();
+    const routing::redirect to = routing::read_redirect(why.text());
+    // The session is on the node of the watched keys, and cannot follow a redirect for other slots.
+    if (to.by_cluster() && to.slot != watched_) {
+        done = error{errc::cross_slot, "all keys must be in the slot of the watched keys: " + why.text()}.with(
+            why.command(), why.node(), why.attempts(), why.executed());
+        return false;
+    }
+    // After a conflict it is certain what has run, and build() must expect to be called again.
+    const bool may_repeat = (harmless || why == errc::transaction_conflict);
+    if (!may_repeat) return false;
+    if (retries_ < settings.max_retries && routing::is_waited_out(why, settings.retries)) {
+        return wait_out(done, settings, now);
+    }
+    if (why == errc::transaction_conflict) retries_ = 0;  // the transaction got through, so the disturbance is over
+    return routing::passes_by_itself(why) && use_try();
+}
+
+// The time counts from the first failure, not from the call: build() and conflicts may take any time.
+bool optimistic_course::wait_out(result<pipeline_result>& done, const config& settings, time_point now) {
+    using std::chrono::microseconds;
+    if (retries_++ == 0) {
+        deadline_ = base::later(now, settings.command_timeout);
+        delay_ = {};
+    }
+    if (now >= deadline_) {
+        const error last = done.error();
+        const error late{errc::timed_out, "not completed within the deadline; the last error was: " + last.text()};
+        done = late.with(last.command(), last.node(), retries_, last.executed());
+        return false;
+    }
+    const auto pause = routing::pause_after<microseconds>(
+        retries_, delay_, settings.retry_delay, settings.max_retry_delay, settings.pauses, clients::dice_of_thread());
+    delay_ = std::min(pause, std::chrono::ceil<microseconds>(deadline_ - now));
+    return true;
+}
+
+bool optimistic_course::use_try() {
+    ++tried_;
+    delay_ = clients::jitter(0us, std::min(shortest * (std::int64_t{1} << std::min(tried_, 10)), longest));
+    return --left_ > 0;
+}
+
+command<void> watch(const strings& keys) {
+    return command<void>{encoded_command{command_id::watch, keys.view(), encoded_command::keys::all}};
+}
+
+}  // namespace valkeyxx::detail

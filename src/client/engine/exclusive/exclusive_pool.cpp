@@ -1,0 +1,371 @@
+#include "client/engine/exclusive/exclusive_pool.hpp"
+
+#include <algorithm>
+#include <new>
+#include <utility>
+
+#include "base/brief_error.hpp"
+#include "client/engine/engine.hpp"
+#include "client/engine/replication/replica_wait.hpp"
+
+#include <valkeyxx/observer.hpp>
+
+namespace valkeyxx::clients {
+namespace {
+
+constexpr std::string_view unwatch_bytes = "*1\r\n$7\r\nUNWATCH\r\n";
+
+}  // namespace
+
+exclusive_pool::node_pool& exclusive_pool::pool_of(routing::node_id node, bool reading) {
+    return pools_[node_connections::place_of(node, reading)];
+}
+
+std::vector<exclusive_pool::member>::iterator exclusive_pool::node_pool::find(const connection& c) {
+    return std::find_if(members.begin(), members.end(), [&c](const member& s) { return s.on.get() == &c; });
+}
+
+void exclusive_pool::send(request& r, routing::node_id node, bool reading, bool asking) {
+    session_binding* const session = r.route.session;
+    connection_lease* const lease = r.route.confirmation != nullptr ? &r.route.confirmation->lease_for(node) : nullptr;
+    if (session == nullptr && lease != nullptr && lease->on) {
+        if (lease->on->ready() || lease->on->connecting()) {
+            lease->on->submit(r, asking);
+            return;
+        }
+        give_back(*lease);
+    }
+    if (session != nullptr && session->on_ && session->on_->has_rested()) session->on_->look_for_end();
+    if (session != nullptr && session->state_ == session_binding::state::bound) {
+        if (session->on_->ready()) {
+            session->on_->submit(r, session->asking_);
+        } else {
+            engine_.fail(r, error{errc::connection_lost, "the session's connection was lost: begin a new session"},
+                         executed::no);
+        }
+        return;
+    }
+    if (session != nullptr) {
+        if (session->on_ && (session->on_->node() != node || session->on_->spent())) leave(*session);
+        if (session->on_ && session->on_->ready()) {
+            start(r, session->on_, asking);
+            return;
+        }
+        leave(*session);
+    }
+    node_pool& h = pool_of(node, reading);
+    r.route.asking = asking;
+    if (h.queue.empty()) drop_ended(h);
+    if (auto on = h.queue.empty() ? take(h, r, node, reading) : nullptr) {
+        start(r, std::move(on), asking);
+    } else if (const auto& d = engine_.connect_state_of(node).dialling;
+               d.failing() && !d.under_way() && !may_dial(r, node)) {
+        engine_.recovery().unsent(r, error{d.why()});  // too early to reconnect
+    } else {
+        enqueue(h, r, node, reading);
+        if (lease != nullptr) ++lease->queued;
+    }
+}
+
+void exclusive_pool::enqueue(node_pool& h, request& r, routing::node_id node, bool reading) {
+    r.wire.on = nullptr;
+    r.order.waits_for = node;
+    r.order.waits_in = reading ? 1 : 0;
+    if (engine_.report().active() && h.queue.empty() && is_full_for(r)) {
+        const error why{errc::queue_full, "commands wait for a connection: " + limit_text()};
+        engine_.report().tell(&observer::happened, {.name = "exclusive_connections_full",
+                                                    .level = log_level::warning,
+                                                    .node = &engine_.router().at(node),
+                                                    .why = &why});
+    }
+    r.move_to(request::place::awaiting_connection);
+    h.queue.push_back(r);
+}
+
+bool exclusive_pool::is_full_for(const request& r) const noexcept {
+    const auto found = pools_.find(node_connections::place_of(r.order.waits_for, r.order.waits_in != 0));
+    return found != pools_.end() && found->second.members.size() >= engine_.settings().max_exclusive_connections;
+}
+
+bool exclusive_pool::has_queued(const replica_wait& whose, routing::node_id node) {
+    const auto& queue = pool_of(node, false).queue;
+    return std::any_of(queue.begin(), queue.end(), [&](const request& r) { return r.route.confirmation == &whose; });
+}
+
+std::string exclusive_pool::limit_text() const {
+    return "blocking commands, sessions and confirmed writes use all " +
+           std::to_string(engine_.settings().max_exclusive_connections) +
+           " exclusive connections to the node (see config::max_exclusive_connections)";
+}
+
+// Drops free connections that the server has closed, up to the first one that is still open.
+void exclusive_pool::drop_ended(node_pool& h) {
+    for (const member* next = h.free(); next != nullptr && next->on->has_rested(); next = h.free()) {
+        const auto on = next->on;
+        on->look_for_end();
+        if (on->ready()) return;
+    }
+}
+
+bool exclusive_pool::has_connection_for(const request& r, routing::node_id node, bool reading) {
+    if (r.route.confirmation != nullptr && r.route.confirmation->lease_for(node).on) return true;
+    node_pool& h = pool_of(node, reading);
+    return h.queue.empty() && (h.free() != nullptr || may_grow(h, r, node));
+}
+
+exclusive_pool::member* exclusive_pool::node_pool::free() noexcept {
+    const auto found =
+        std::find_if(members.begin(), members.end(), [](const member& s) { return !s.taken && s.on->ready(); });
+    return found == members.end() ? nullptr : &*found;
+}
+
+bool exclusive_pool::may_grow(const node_pool& h, const request& r, routing::node_id node) const {
+    return h.members.size() < engine_.settings().max_exclusive_connections && may_dial(r, node);
+}
+
+// While a node does not answer, only one connection at a time is opened to it. The other requests wait for the result.
+bool exclusive_pool::may_dial(const request& r, routing::node_id node) const {
+    const auto& d = engine_.connect_state_of(node).dialling;
+    if (!d.failing()) return true;
+    return !d.under_way() && (r.route.pinned != routing::no_node || !d.too_early(io::clock::now()));
+}
+
+std::shared_ptr<connection> exclusive_pool::take(node_pool& from, const request& r, routing::node_id node,
+                                                 bool reading) {
+    if (member* const free = from.free()) {
+        free->taken = true;
+        return free->on;
+    }
+    if (!may_grow(from, r, node)) return nullptr;
+    from.members.push_back({.on = engine_.nodes().new_exclusive(node, reading), .taken = true});
+    if (node == held_ && !reading) from.members.back().on->park();
+    return from.members.back().on;
+}
+
+void exclusive_pool::start(request& r, std::shared_ptr<connection> on, bool asking) {
+    connection& c = *on;
+    if (r.route.session != nullptr) {
+        r.route.session->on_ = std::move(on);
+        r.route.session->asking_ = asking;
+        c.hold(true);
+    }
+    try {
+        if (r.route.session == nullptr && r.route.confirmation != nullptr) {
+            r.route.confirmation->lease_for(c.node()).on = on;
+            c.hold(true);
+        }
+        if (r.route.attempt.is_suspect()) c.ask_first();
+        c.submit(r, asking);
+    } catch (const std::bad_alloc&) {
+        if (c.unused()) c.fail(base::brief_error(errc::client_closed, "there was no memory for its command"));
+        throw;
+    }
+}
+
+void exclusive_pool::forget(request& r) noexcept {
+    node_pool& h = pool_of(r.order.waits_for, r.order.waits_in != 0);
+    h.queue.erase(h.queue.iterator_to(r));
+}
+
+void exclusive_pool::leave(session_binding& session) noexcept {
+    const auto on = std::exchange(session.on_, nullptr);
+    if (!on) return;
+    on->hold(false);
+    if (!on->ready()) return;  // it was lost, or is still connecting and becomes idle later
+    if (on->spent()) {
+        on->end_for_renewal();
+        return;
+    }
+    if (session.marked_ || !on->unused()) {
+        on->fail(base::brief_error(errc::client_closed, "its session is over"));
+        return;
+    }
+    try {
+        if (session.watching_) on->tell(unwatch_bytes);
+    } catch (const std::bad_alloc&) {
+        on->fail(base::brief_error(errc::client_closed, "its session is over"));
+        return;
+    }
+    if (on->unused()) idle(*on);
+}
+
+void exclusive_pool::give_back(connection_lease& lease) noexcept {
+    session_binding user;
+    user.on_ = std::move(lease.on);
+    leave(user);
+}
+
+void exclusive_pool::hold(routing::node_id node) noexcept {
+    held_ = node;
+    const auto found = pools_.find(node_connections::place_of(node, false));
+    if (found == pools_.end()) return;
+    for (const member& s : found->second.members) s.on->park();
+}
+
+void exclusive_pool::release() {
+    const auto found = pools_.find(node_connections::place_of(std::exchange(held_, routing::no_node), false));
+    if (found == pools_.end()) return;
+    const auto& members = found->second.members;
+    // NOLINTNEXTLINE(modernize-loop-convert): a connection that is free may start others
+    for (std::size_t i = 0; i < members.size(); ++i) members[i].on->unpark();
+}
+
+void exclusive_pool::end(session_binding& session) noexcept {
+    if (!engine_.inherited()) leave(session);
+    session.state_ = session_binding::state::ended;
+}
+
+void exclusive_pool::idle(connection& c) noexcept {
+    if (c.held() || c.has_had_last_reply()) return;
+    c.catch_up();
+    node_pool& h = pool_of(c);
+    const auto found = h.find(c);
+    if (found == h.members.end()) return;
+    if (std::exchange(found->taken, false)) {
+        found->idle_since = io::clock::now();
+        if (!scheduled() && !engine_.closed()) {
+            engine_.timers().add(*this, found->idle_since + engine_.settings().exclusive_idle_timeout);
+        }
+    }
+    serve_queue(h, c.node(), c.reading());
+}
+
+void exclusive_pool::on_due(io::time_point now) {
+    std::vector<std::shared_ptr<connection>> old;
+    auto next = io::time_point::max();
+    for (const auto& [place, h] : pools_) {
+        for (const member& s : h.members) {
+            if (s.taken) continue;
+            const auto until = s.idle_since + engine_.settings().exclusive_idle_timeout;
+            if (until <= now) {
+                old.push_back(s.on);
+            } else {
+                next = std::min(next, until);
+            }
+        }
+    }
+    if (next != io::time_point::max()) engine_.timers().add(*this, next);
+    for (const auto& c : old) c->fail(base::brief_error(errc::client_closed, "the connection was idle for long"));
+}
+
+void exclusive_pool::lost(connection& c) noexcept {
+    node_pool& h = pool_of(c);
+    const auto found = h.find(c);
+    if (found == h.members.end()) return;
+    engine_.turns().retire(std::exchange(found->on, nullptr));
+    h.members.erase(found);
+    if (!engine_.closed()) serve_queue(h, c.node(), c.reading());
+}
+
+void exclusive_pool::serve_queue(node_pool& h, routing::node_id node, bool reading) noexcept {
+    for (bool served = true; served && !h.queue.empty();) {
+        request& next = h.queue.front();
+        engine_.proceed(next, [&] {
+            auto on = take(h, next, node, reading);
+            served = on != nullptr;
+            if (!served) return;
+            h.queue.pop_front();
+            next.move_to(request::place::nowhere);
+            replica_wait* const whose = next.route.session == nullptr ? next.route.confirmation : nullptr;
+            start(next, std::move(on), next.route.asking);
+            if (whose != nullptr) serve_lease(h, whose, whose->lease_for(node));
+        });
+    }
+}
+
+// The first request of the lease has just got its connection. The others follow in their order.
+void exclusive_pool::serve_lease(node_pool& h, const replica_wait* whose, connection_lease& lease) noexcept {
+    if (!lease.on) return;
+    boost::intrusive::list<request> own;
+    const std::size_t most = std::exchange(lease.queued, 0);
+    for (auto each = h.queue.begin(); each != h.queue.end() && own.size() + 1 < most;) {
+        const auto here = each++;
+        if (here->route.confirmation == whose) own.splice(own.end(), h.queue, here);
+    }
+    const routing::node_id node = lease.on->node();
+    while (!own.empty()) {
+        request& r = own.front();
+        own.pop_front();
+        r.move_to(request::place::nowhere);
+        engine_.proceed(r, [&] { send(r, node, false, r.route.asking); });
+    }
+}
+
+bool exclusive_pool::has_stranded_requests(routing::node_id node) const noexcept {
+    for (const bool reading : {false, true}) {
+        const auto found = pools_.find(node_connections::place_of(node, reading));
+        if (found == pools_.end() || found->second.queue.empty()) continue;
+        if (found->second.members.size() < engine_.settings().max_exclusive_connections) return true;
+    }
+    return false;
+}
+
+void exclusive_pool::connect_over(routing::node_id node) noexcept {
+    if (engine_.closed()) return;
+    for (const bool reading : {false, true}) {
+        const auto found = pools_.find(node_connections::place_of(node, reading));
+        if (found == pools_.end() || found->second.queue.empty()) continue;
+        const auto& d = engine_.connect_state_of(node).dialling;
+        if (d.failing() && d.too_early(io::clock::now())) {
+            send_back(found->second, error{d.why()});
+        } else {
+            serve_queue(found->second, node, reading);
+        }
+    }
+}
+
+// Requests that return to the queue meanwhile stay there.
+void exclusive_pool::send_back(node_pool& h, const error& why) {
+    for (auto left = h.queue.size(); left != 0 && !h.queue.empty(); --left) {
+        request& r = h.queue.front();
+        h.queue.pop_front();
+        r.move_to(request::place::nowhere);
+        engine_.recovery().unsent(r, why);
+    }
+}
+
+void exclusive_pool::close_unneeded() {
+    const error why{errc::client_closed, "the node has left the cluster or was replaced"};
+    // First the queues: otherwise the end of a connection would open another one for them.
+    std::vector<node_pool*> left;
+    for (auto& [place, h] : pools_) {
+        if (!h.queue.empty() && !h.members.empty() && !engine_.nodes().needed(*h.members.front().on))
+            left.push_back(&h);
+    }
+    for (node_pool* const h : left) send_back(*h, why);
+
+    std::vector<std::shared_ptr<connection>> unneeded;
+    for (auto& [place, h] : pools_) {
+        for (const member& s : h.members) {
+            // The sentinels have replaced this primary: further writes to it are lost. In a cluster, a command may
+            // block on a node that hangs and was replaced. Nothing else would show that it waits in vain.
+            const bool replaced = !s.on->reading() && (engine_.of_service() || !s.on->held());
+            if ((!s.taken || replaced) && !engine_.nodes().needed(*s.on)) unneeded.push_back(s.on);
+        }
+    }
+    for (const auto& c : unneeded) c->fail(why);
+}
+
+void exclusive_pool::collect(std::vector<std::shared_ptr<connection>>& into) const {
+    for (const auto& [place, h] : pools_) {
+        for (const member& s : h.members) into.push_back(s.on);
+    }
+}
+
+void exclusive_pool::close(const error& why) {
+    timer_queue::remove(*this);
+    for (auto& [place, h] : pools_) {
+        while (!h.queue.empty()) {
+            request& r = h.queue.front();
+            h.queue.pop_front();
+            engine_.fail(r, why, executed::no);
+        }
+        for (auto left = h.members.size(); left-- != 0;) {
+            if (left >= h.members.size()) continue;
+            const auto on = h.members[left].on;
+            on->fail(why);  // this removes it from `members`
+        }
+    }
+}
+
+}  // namespace valkeyxx::clients

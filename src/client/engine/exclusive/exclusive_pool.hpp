@@ -1,0 +1,106 @@
+// Exclusive connections: for blocking commands (BLPOP), which would delay all others, for sessions (WATCH), whose
+// state must not be shared, and for writes that wait for replicas.
+//
+// They are created when needed, reused, and closed after config::exclusive_idle_timeout.
+// config::max_exclusive_connections limits them for each node; further requests wait in a queue. Everything here
+// requires the engine's lock.
+#pragma once
+
+#include <cstddef>
+#include <memory>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include <boost/intrusive/list.hpp>
+
+#include "client/connection/connection.hpp"
+#include "client/engine/exclusive/connection_lease.hpp"
+#include "client/engine/exclusive/session_binding.hpp"
+
+namespace valkeyxx::clients {
+
+class exclusive_pool final : private timed {
+  public:
+    explicit exclusive_pool(engine& e) noexcept : engine_{e} {}
+
+    /// Sends the request on the connection of its session or replica_wait, or on a free one. The request waits if there
+    /// is none.
+    void send(request& r, routing::node_id node, bool reading, bool asking);
+    /// Whether send() would find a connection for it immediately.
+    [[nodiscard]] bool has_connection_for(const request& r, routing::node_id node, bool reading);
+    /// Removes the request from the queue.
+    void forget(request& r) noexcept;
+    /// The session has ended. Others may use its connection again.
+    void end(session_binding& session) noexcept;
+    /// The same for a lease, which may have no connection.
+    void give_back(connection_lease& lease) noexcept;
+    /// Whether the request is in the queue because of config::max_exclusive_connections.
+    [[nodiscard]] bool is_full_for(const request& r) const noexcept;
+    [[nodiscard]] std::string limit_text() const;
+    /// Whether requests of the call wait for a connection to the node.
+    [[nodiscard]] bool has_queued(const replica_wait& whose, routing::node_id node);
+    /// Requests for the node wait at their connections until release(). Only one node is held at a time.
+    void hold(routing::node_id node) noexcept;
+    void release();
+
+    /// The connection has no more work.
+    void idle(connection& c) noexcept;
+    /// The connection was lost.
+    void lost(connection& c) noexcept;
+    /// An attempt to connect to the node has ended. If the node does not answer, the queued requests return to the
+    /// engine like those of a lost connection, and are retried, possibly on another node.
+    void connect_over(routing::node_id node) noexcept;
+    /// Whether requests are queued for the node, and could have another connection.
+    [[nodiscard]] bool has_stranded_requests(routing::node_id node) const noexcept;
+    /// Closes connections to nodes that have left the topology.
+    void close_unneeded();
+    /// Calls `use` with each connection, and `queue` with each node and the number of its queued requests.
+    template <class Use, class Line>
+    void look_at(Use use, Line queue) const {
+        for (const auto& [place, h] : pools_) {
+            for (const member& s : h.members) use(*s.on);
+            if (!h.queue.empty()) queue(static_cast<routing::node_id>(place / 2), h.queue.size());
+        }
+    }
+    /// Adds all connections, including those that are being opened.
+    void collect(std::vector<std::shared_ptr<connection>>& into) const;
+    /// Fails all requests and closes all connections.
+    void close(const error& why);
+
+  private:
+    struct member {
+        std::shared_ptr<connection> on;
+        bool taken = false;
+        io::time_point idle_since{};  // unless it is taken
+    };
+    struct node_pool {  // of one node; reads from replicas have their own
+        std::vector<member> members;
+        boost::intrusive::list<request> queue;
+
+        [[nodiscard]] std::vector<member>::iterator find(const connection& c);
+        /// The first free connection, so that those behind it stay idle if fewer suffice; nullptr if there is none.
+        [[nodiscard]] member* free() noexcept;
+    };
+
+    [[nodiscard]] node_pool& pool_of(routing::node_id node, bool reading);
+    [[nodiscard]] node_pool& pool_of(const connection& c) { return pool_of(c.node(), c.reading()); }
+    [[nodiscard]] std::shared_ptr<connection> take(node_pool& from, const request& r, routing::node_id node,
+                                                   bool reading);
+    [[nodiscard]] bool may_dial(const request& r, routing::node_id node) const;
+    [[nodiscard]] bool may_grow(const node_pool& h, const request& r, routing::node_id node) const;
+    void send_back(node_pool& h, const error& why);
+    static void drop_ended(node_pool& h);
+    void start(request& r, std::shared_ptr<connection> on, bool asking);
+    void serve_queue(node_pool& h, routing::node_id node, bool reading) noexcept;
+    void serve_lease(node_pool& h, const replica_wait* whose, connection_lease& lease) noexcept;
+    void enqueue(node_pool& h, request& r, routing::node_id node, bool reading);
+    void leave(session_binding& session) noexcept;
+    void on_due(io::time_point now) override;
+
+    engine& engine_;
+    std::unordered_map<std::size_t, node_pool> pools_;
+    routing::node_id held_ = routing::no_node;
+};
+
+}  // namespace valkeyxx::clients

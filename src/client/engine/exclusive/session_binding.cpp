@@ -1,0 +1,89 @@
+#include "client/engine/exclusive/session_binding.hpp"
+
+#include "command/table.hpp"
+
+namespace valkeyxx::clients {
+
+namespace {
+
+// Commands that change the connection for its next user, without doing harm.
+bool leaves_a_mark(const listed_command& command) noexcept {
+    switch (command.id) {
+        case command_id::client_setname:
+        case command_id::client_setinfo:
+        case command_id::client_no_evict:
+        case command_id::client_no_touch:
+        case command_id::readonly:
+        case command_id::readwrite:
+            return true;
+        default:
+            return false;
+    }
+}
+
+bool only_watches(const listed_command& command) noexcept {
+    return command.id == command_id::watch || command.id == command_id::unwatch;
+}
+
+bool ends_multi(const listed_command& command) noexcept {
+    return command.id == command_id::exec || command.id == command_id::discard;
+}
+
+}  // namespace
+
+std::optional<error> session_binding::begin() {
+    if (busy_) return error{errc::invalid_argument, "the session is running another command: it runs one at a time"};
+    if (state_ == state::bound && !on_->ready()) state_ = state::broken;
+    if (state_ == state::broken) {
+        return error{errc::connection_lost, "the session's connection was lost: begin a new session"};
+    }
+    if (state_ == state::ended) return error{errc::client_closed, "the session is over"};
+    busy_ = true;
+    return std::nullopt;
+}
+
+void session_binding::replied(const request& r, reply_view reply) noexcept {
+    busy_ = false;
+    state_ = state::bound;
+    if (r.facts().how == handling::transaction) {
+        watching_ = false;
+        harmless_ = harmless_ && reply.is_null();  // a watched key was changed: the transaction has not run
+        return;
+    }
+    if (r.facts().how != handling::binds) {
+        harmless_ = harmless_ && r.facts().repeatable;
+        marked_ = marked_ || leaves_a_mark(*r.facts().info);
+        return;
+    }
+    in_multi_ = r.facts().info->id == command_id::multi || (in_multi_ && !ends_multi(*r.facts().info));
+    switch (r.facts().info->id) {
+        case command_id::watch:
+            watching_ = true;
+            break;
+        case command_id::unwatch:
+        case command_id::exec:
+        case command_id::discard:
+            watching_ = false;
+            break;
+        default:
+            marked_ = true;
+    }
+}
+
+void session_binding::failed(const request& r, const error& why) noexcept {
+    busy_ = false;
+    // Reads that are repeated may return what the transaction has written. So the session is not harmless any more,
+    // even if all commands of the transaction are.
+    if (why.executed() != executed::no && !only_watches(*r.facts().info)) {
+        harmless_ = harmless_ && r.facts().repeatable && r.facts().how != handling::transaction;
+    }
+    if (why == errc::server_error && on_ && on_->ready()) {  // an error reply
+        state_ = state::bound;
+        in_multi_ = in_multi_ && !ends_multi(*r.facts().info);
+        if (r.facts().how == handling::transaction) watching_ = false;
+        return;
+    }
+    if (state_ == state::bound && !on_->ready()) state_ = state::broken;
+}
+
+}  // namespace valkeyxx::clients

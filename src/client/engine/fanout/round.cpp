@@ -1,0 +1,111 @@
+#include "client/engine/fanout/round.hpp"
+
+#include <new>
+#include <utility>
+
+#include "base/brief_error.hpp"
+
+namespace valkeyxx::clients {
+
+class round::part final : public request {
+  public:
+    part(round& of, std::size_t index, bool own_clock) : request{*of.engine_, own_clock}, of_{of}, index_{index} {}
+
+    void on_reply(reply_view reply) noexcept override {
+        of_.owner_->on_reply(index_, reply, of_.engine_->router().at(answered_by()));
+        of_.one_done();
+    }
+    void on_error(error why) noexcept override {
+        of_.owner_->on_error(index_, std::move(why));
+        of_.one_done();
+    }
+    [[nodiscard]] bool under_way() const noexcept { return where() != place::nowhere; }
+
+  private:
+    round& of_;
+    std::size_t index_;
+};
+
+round::round() = default;
+round::~round() = default;
+
+void round::start(engine& e, routing::scan_round what, io::time_point deadline, owner& who, bool own_clock) {
+    engine_ = &e;
+    owner_ = &who;
+    parts_.clear();
+    what_ = std::move(what);
+    parts_.reserve(what_.requests.size());
+    for (std::size_t i = 0; i < what_.requests.size(); ++i) {
+        parts_.push_back(std::make_unique<part>(*this, i, own_clock));
+    }
+    // From here on, nothing throws.
+    const bool only_pause = what_.requests.empty();
+    open_.begin(only_pause ? 1 : what_.requests.size());
+    if (only_pause) {
+        e.turns().start_pause(*this, io::clock::now() + what_.pause);
+    }
+    for (std::size_t i = 0; i < what_.requests.size(); ++i) {
+        try {
+            start_part(i, deadline);
+        } catch (const std::bad_alloc&) {  // thrown before the request was submitted
+            parts_[i]->on_error(base::no_memory(executed::no));
+        }
+    }
+    one_done();
+}
+
+void round::start_part(std::size_t index, io::time_point deadline) {
+    const routing::scan_request& r = what_.requests[index];
+    part& p = *parts_[index];
+    command_facts facts = r.command.facts();
+    if (!r.node) {
+        p.set_command(r.command.bytes(), facts);
+        if (r.by_replica) {
+            engine_->topology().want_replicas();
+            p.prefer_replica();
+        } else {
+            p.insist_on_primary();
+        }
+        p.set_deadline(deadline);
+        engine_->submit(p);
+        return;
+    }
+    auto& router = engine_->router();
+    const auto whom =
+        r.node->by_cluster ? router.named(router.meant(r.node->at, r.node->told_by)) : router.intern(r.node->at);
+    if (whom == routing::no_node) {
+        p.on_error(error{errc::unknown_node, r.node->at.text() + " is not a node of the cluster"});
+        return;
+    }
+    facts.route = key_route::any;  // it goes to this node, whatever its keys are
+    facts.repeatable = true;       // it only reads
+    p.set_command(r.command.bytes(), facts);
+    p.pin(whom, router.is_replica(whom) && (r.by_replica || engine_->of_service()));
+    p.set_deadline(deadline);
+    engine_->submit(p);
+}
+
+void round::one_done() noexcept {
+    if (open_.one_done()) owner_->round_over();
+}
+
+connection* round::awaited() noexcept {
+    for (const auto& p : parts_) {
+        if (p->under_way()) return p->in_flight_on();
+    }
+    return nullptr;
+}
+
+void round::give_up(giving_up why) noexcept {
+    open_.hold();  // the owner is notified after the loop, not within it
+    for (const auto& p : parts_) {
+        if (p->under_way()) engine_->give_up(*p, why);
+    }
+    if (scheduled()) {
+        turn_runner::cancel(*this);
+        static_cast<void>(open_.one_done());  // not the end: hold() was called
+    }
+    one_done();
+}
+
+}  // namespace valkeyxx::clients

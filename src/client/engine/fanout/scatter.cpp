@@ -1,0 +1,352 @@
+#include "client/engine/fanout/scatter.hpp"
+
+#include <algorithm>
+#include <new>
+#include <utility>
+
+#include "base/brief_error.hpp"
+#include "client/engine/engine.hpp"
+#include "routing/fanout/joined_error.hpp"
+#include "routing/fanout/owner_split.hpp"
+#include "routing/replication/replication.hpp"
+#include "topology/age.hpp"
+
+namespace valkeyxx::clients {
+
+class scatter::part final : public request {
+  public:
+    part(scatter& of, std::size_t index) : request{of.engine_, true}, of_{of}, index_{index} {}
+
+    void on_reply(reply_view reply) noexcept override {
+        if (order.caller != nullptr && order.caller->waiting != 0 && of_.engine_.order().runs_again(*this, reply))
+            return;
+        of_.replied(index_, reply);
+    }
+    void on_error(error why) noexcept override {
+        failed_ = true;
+        of_.failed(index_, std::move(why));
+    }
+    [[nodiscard]] void* whole_started() noexcept override { return of_.whole_.started(); }
+    [[nodiscard]] bool under_way() const noexcept { return where() != place::nowhere; }
+    [[nodiscard]] bool has_failed() const noexcept { return failed_; }
+
+    /// The node that it was meant for at first; `no_node`: its keys decide, or there is none.
+    [[nodiscard]] routing::node_id first_node() const noexcept {
+        return route.pinned != routing::no_node ? route.pinned : route.shard;
+    }
+    /// The node to name in an error if the part was never sent.
+    void set_meant_for(endpoint whom) { meant_for_ = std::move(whom); }
+    [[nodiscard]] const endpoint& meant_for() const noexcept { return meant_for_; }
+
+  private:
+    scatter& of_;
+    std::size_t index_;
+    endpoint meant_for_;
+    bool failed_ = false;
+};
+
+scatter::scatter(engine& e, request& whole, routing::spread how)
+    : engine_{e}, whole_{whole}, facts_{whole.facts()}, how_{how} {}
+
+scatter::scatter(engine& e, request& whole, target to, bool each)
+    : engine_{e}, whole_{whole}, facts_{whole.facts()}, to_{std::move(to)}, each_{each} {
+    // Sends it to each of the nodes to which the command would go without a target.
+    const bool by_itself = to_->to() == target::where::by_command || to_->to() == target::where::primary ||
+                           to_->to() == target::where::replica;
+    if (by_itself) how_ = routing::spread_of(facts_);
+}
+
+scatter::~scatter() = default;
+
+scatter::part& scatter::add_part() {
+    parts_.push_back(std::make_unique<part>(*this, parts_.size()));
+    part& p = *parts_.back();
+    p.set_command(whole_.bytes(), whole_.facts());
+    p.facts().route = key_route::any;
+    p.set_deadline(whole_.deadline());
+    p.stand_for(whole_);
+    return p;
+}
+
+// Sends a part to this very node. A replica gets reads on a READONLY connection, since it would redirect them to the
+// primary otherwise. With sentinels, replicas have no other connection.
+void scatter::pin_to(routing::node_id node) {
+    const auto& router = engine_.router();
+    part& p = add_part();
+    p.pin(node, router.is_replica(node) && (engine_.of_service() || whole_.facts().info->has(command_flags::readonly)));
+    p.set_meant_for(router.at(node));
+}
+
+// Sends a part to the primary of a shard, even if another node becomes the primary meanwhile.
+void scatter::aim_at_shard_of(routing::node_id primary) {
+    part& p = add_part();
+    p.lead_to_shard_of(primary);
+    p.set_meant_for(engine_.router().at(primary));
+}
+
+void scatter::aim_at_head_of(std::uint16_t slot) {
+    const auto head = engine_.router().primary(slot);
+    if (head != routing::no_node) aim_at_shard_of(head);
+}
+
+// Selects the node that answers a read if replicas may.
+void scatter::aim_at_reader() {
+    auto& router = engine_.router();
+    const bool reads = whole_.facts().info->has(command_flags::readonly);
+    if (facts_.route != key_route::slot) {
+        pin_to(router.default_node());
+    } else if (!reads) {
+        aim_at_head_of(facts_.slot);
+    } else if (const auto reader =
+                   router.reader(facts_.slot, routing::with_replicas(whole_.own().reads_or(engine_.settings().reads)));
+               reader != routing::no_node) {
+        pin_to(reader);
+    }
+}
+
+void scatter::take_apart() {
+    fragments_ = how_ == routing::spread::owners ? routing::split_by_owner(whole_.bytes(), facts_, engine_.router())
+                                                 : routing::split_by_slot(whole_.bytes(), facts_);
+    std::size_t keys = 0;
+    for (const routing::fragment& f : fragments_) {
+        keys += f.places.size();
+        add_part().set_command(f.bytes, f.facts);
+    }
+    gather_.emplace(*facts_.info, fragments_, keys);
+}
+
+void scatter::aim_at_nodes() {
+    auto& router = engine_.router();
+    const auto shards = [this](const std::vector<routing::node_id>& heads) {
+        for (routing::node_id head : heads) aim_at_shard_of(head);
+    };
+    const auto nodes = [this](const std::vector<routing::node_id>& all) {
+        for (routing::node_id node : all) pin_to(node);
+    };
+    if (how_ == routing::spread::primaries) {
+        shards(router.primaries());
+        return;
+    }
+    if (how_ == routing::spread::nodes) {
+        nodes(router.members());
+        return;
+    }
+    switch (to_->to()) {
+        case target::where::all_primaries:
+            shards(router.primaries());
+            return;
+        case target::where::all_nodes:
+            nodes(router.members());
+            return;
+        case target::where::all_replicas:
+            nodes(router.replicas());
+            return;
+        case target::where::random_node:
+            pin_to(router.random_member());
+            return;
+        case target::where::by_command:
+        case target::where::primary:
+            if (facts_.route == key_route::slot) {
+                aim_at_head_of(facts_.slot);
+            } else {
+                pin_to(router.default_node());
+            }
+            return;
+        case target::where::replica:
+            aim_at_reader();
+            return;
+        case target::where::default_node:
+            pin_to(router.default_node());
+            return;
+        case target::where::slot:
+            aim_at_head_of(to_->slot());
+            return;
+        case target::where::node:
+        case target::where::some_nodes:
+            for (const endpoint& each : to_->nodes()) {
+                const auto node = router.member_at(each);
+                if (node != routing::no_node) {
+                    pin_to(node);
+                } else {
+                    add_part().set_meant_for(each);
+                }
+            }
+            return;
+    }
+}
+
+// No server corrects a choice of nodes that an outdated topology has made.
+std::optional<topology_need> scatter::needs() const noexcept {
+    // WAIT concerns only nodes that the client has used.
+    if (how_ == routing::spread::slots || routing::asks_for_replicas(facts_)) return std::nullopt;
+    // The caller of `each` sees which nodes have answered. A service goes on without its sentinels.
+    topology_need need{.since = called_ - topology::age::most_for_all_nodes, .or_known = each_ || engine_.of_service()};
+    if (how_ != routing::spread::one) return need;
+    const bool has_keys = facts_.route == key_route::slot && facts_.how != handling::names_slot;
+    const auto is_member = [this](const endpoint& at) { return engine_.router().member_at(at) != routing::no_node; };
+    switch (to_->to()) {
+        case target::where::all_primaries:
+        case target::where::all_nodes:
+        case target::where::all_replicas:
+            return need;
+        case target::where::slot:
+            if (has_keys || engine_.one_shard()) return std::nullopt;
+            return need;
+        case target::where::node:
+        case target::where::some_nodes:
+            if (std::all_of(to_->nodes().begin(), to_->nodes().end(), is_member)) return std::nullopt;
+            need.or_known = true;
+            return need;
+        default:
+            return std::nullopt;
+    }
+}
+
+// Writes that have followed ASK, or whose slot has moved since, are at other nodes than the topology says.
+void scatter::begin_wait() {
+    const auto others = engine_.writes().begin_wait();
+    engine_.preparer().review_client();
+    wait_ = engine_.writes().now();
+    if (each_ || parts_.empty()) return;
+    for (const routing::node_id node : others) {
+        const auto is_for_it = [node](const auto& p) { return p->first_node() == node; };
+        if (std::any_of(parts_.begin(), parts_.end(), is_for_it)) continue;
+        part& p = add_part();
+        p.pin(node);
+        p.set_meant_for(engine_.router().at(node));
+    }
+}
+
+std::optional<error> scatter::objection_to_wait(const part& p, bool has_reply) const noexcept {
+    const write_tracker& writes = engine_.writes();
+    auto why = has_reply ? writes.objection(p.first_node(), *wait_) : writes.objection(p.first_node());
+    if (!why && has_reply) why = writes.objection(p.answered_by(), *wait_);
+    if (!why) return std::nullopt;
+    return engine_.with_circumstances(p, *why, executed::no);
+}
+
+void scatter::start() {
+    const bool apart = how_ == routing::spread::slots || how_ == routing::spread::owners;
+    if (apart) {
+        take_apart();
+    } else {
+        aim_at_nodes();
+        if (routing::asks_for_replicas(facts_)) begin_wait();
+        gather_.emplace(*facts_.info, parts_.size());
+    }
+    open_.begin(parts_.size());
+    for (const auto& p : parts_) {
+        const bool nowhere = !apart && p->route.pinned == routing::no_node && p->route.shard == routing::no_node;
+        if (nowhere) {
+            p->on_error(not_a_member(p->meant_for()));
+        } else if (auto why = wait_ ? objection_to_wait(*p, false) : std::nullopt) {
+            p->on_error(*std::move(why));
+        } else {
+            p->set_number(whole_.number());  // if it has to wait, it takes the place of the whole command
+            engine_.submit(*p);
+        }
+    }
+    one_done();
+}
+
+error scatter::not_a_member(const endpoint& node) const noexcept {
+    try {
+        return error{errc::unknown_node, "the node is not part of the cluster"}.with(whole_.name(), node.text(), 0,
+                                                                                     executed::no);
+    } catch (const std::bad_alloc&) {
+        return error{{.code = errc::unknown_node}};
+    }
+}
+
+void scatter::give_up(giving_up why) noexcept {
+    open_.hold();
+    for (const auto& p : parts_) {
+        if (p->under_way()) engine_.give_up(*p, why);
+    }
+    one_done();
+}
+
+void scatter::postpone(io::time_point deadline) noexcept {
+    for (const auto& p : parts_) p->postpone(deadline);
+}
+
+bool scatter::unnoticed() const noexcept {
+    return std::all_of(parts_.begin(), parts_.end(), [](const auto& p) { return is_unnoticed(*p); });
+}
+
+void scatter::replied(std::size_t index, reply_view reply) noexcept {
+    const part& p = *parts_[index];
+    if (wait_) {
+        if (auto why = objection_to_wait(p, true)) return failed(index, *std::move(why));
+        engine_.writes().reported(p.answered_by());
+    }
+    if (each_) {
+        whole_.on_part(engine_.router().at(p.route.attempt.at()), reply);
+    } else {
+        try {
+            gather_->add(index, reply);
+        } catch (const std::bad_alloc&) {
+            no_memory_ = true;
+        }
+    }
+    one_done();
+}
+
+void scatter::failed(std::size_t index, error why) noexcept {
+    const part& p = *parts_[index];
+    if (wait_ && p.first_node() != routing::no_node) engine_.writes().reported(p.first_node());
+    const bool knows_only_its_slot = p.meant_for().host.empty() && p.route.attempt.at() != routing::no_node;
+    const endpoint& where = knows_only_its_slot ? engine_.router().at(p.route.attempt.at()) : p.meant_for();
+    try {
+        if (why.node().empty() && !where.host.empty()) {
+            why = why.with(why.command(), where.text(), why.attempts(), why.executed());
+        }
+        errors_.push_back(why);
+        // The node may have left. A part for one node is not retried, so nothing else starts a refresh.
+        const bool unreachable = why == errc::cannot_connect || why == errc::connection_lost;
+        if (unreachable && p.route.pinned != routing::no_node) engine_.topology().want(routing::no_node);
+    } catch (const std::bad_alloc&) {
+        no_memory_ = true;
+    }
+    if (each_) whole_.on_part_error(where, std::move(why));
+    one_done();
+}
+
+void scatter::one_done() noexcept {
+    if (open_.one_done()) finish();
+}
+
+// The error of the whole command; nullopt: the replies suffice.
+std::optional<error> scatter::outcome() const {
+    if (parts_.empty()) {
+        return error{errc::unknown_node, "there is no node to send it to"}.with(whole_.name(), {}, 0, executed::no);
+    }
+    if (each_ || errors_.empty()) return std::nullopt;
+    const bool one_is_enough = whole_.facts().info->response == response_policy::one_succeeded;
+    if (one_is_enough && errors_.size() != parts_.size()) return std::nullopt;
+    return routing::joined_error(errors_, parts_.size());
+}
+
+void scatter::finish() noexcept {
+    std::optional<error> why;
+    std::optional<result<reply_view>> joined;
+    if (no_memory_) {
+        why = base::no_memory(executed::unknown);
+    } else {
+        try {
+            why = outcome();
+            if (!why && !each_) joined.emplace(gather_->joined());
+            if (joined && !*joined) why = joined->error().with(whole_.name(), {}, 0, executed::yes);
+        } catch (const std::bad_alloc&) {
+            why = base::no_memory(executed::unknown);
+        }
+    }
+    engine_.end_substitute(whole_, why ? &*why : nullptr);
+    if (why) {
+        whole_.on_error(*std::move(why));
+    } else {
+        whole_.on_reply(each_ ? reply_view{} : **joined);
+    }
+}
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,192 @@
+#include "client/engine/nodes/node_connections.hpp"
+
+#include "client/engine/engine.hpp"
+#include "io/stream.hpp"
+
+namespace valkeyxx::clients {
+
+connection& node_connections::new_connection(routing::node_id node, bool reading) {
+    if (place_of(node, true) >= connections_.size()) {
+        connections_.resize(engine_.router().known_nodes() * 2);
+    }
+    engine_.introduce();
+    engine_.writes().reserve(engine_.router().known_nodes());
+    auto made = std::make_shared<connection>(engine_, engine_.turns().output().queue(), node, reading);
+    auto& c = connections_[place_of(node, reading)];
+    c = std::move(made);
+    return *c;
+}
+
+std::shared_ptr<connection> node_connections::new_exclusive(routing::node_id node, bool reading) {
+    engine_.introduce();
+    engine_.writes().reserve(engine_.router().known_nodes());
+    return std::make_shared<connection>(engine_, engine_.turns().output().queue(), node, reading, true);
+}
+
+std::shared_ptr<connection> node_connections::new_link(routing::node_id node) {
+    engine_.introduce();
+    const bool reading = engine_.of_service() && engine_.router().is_replica(node);  // others accept only primaries
+    return std::make_shared<connection>(engine_, engine_.turns().output().queue(), node, reading);
+}
+
+void node_connections::forget(connection& c) noexcept {
+    engine_.turns().output().queue().remove_if([&c](const connection& each) { return &each == &c; });
+}
+
+bool node_connections::connected(routing::node_id node, bool reading) const noexcept {
+    const connection* const c = shared_connection(node, reading);
+    return c != nullptr && c->ready();
+}
+
+bool node_connections::answers(routing::node_id node) const noexcept {
+    return connected(node, false) && !shared_connection(node)->suspected();
+}
+
+bool node_connections::hears(routing::node_id sentinel) const noexcept {
+    return connected(sentinel, false) && shared_connection(sentinel)->hears();
+}
+
+bool node_connections::has_waiting_for(routing::node_id node) const noexcept {
+    const connection* const c = shared_connection(node);
+    return engine_.order().retries().count_for(node) != 0 || (c != nullptr && !c->limit().waiting().empty());
+}
+
+bool node_connections::unreachable(routing::node_id node) const noexcept {
+    return shared_connection(node) != nullptr && !answers(node);
+}
+
+bool node_connections::needed(const connection& c) const noexcept {
+    if (c.reading()) return engine_.router().is_replica(c.node());
+    if (engine_.layout() == detail::layout::link) return engine_.updater().asks(c.node());
+    // With sentinels, replicas only have connections for reads: see handshake_settings::must_be_primary.
+    return engine_.of_service() ? engine_.router().is_primary(c.node()) || engine_.updater().asks(c.node())
+                                : engine_.router().serves(c.node());
+}
+
+std::vector<node_stats> node_connections::statistics() const {
+    if (engine_.inherited()) return {};
+    std::vector<node_stats> all(engine_.router().known_nodes());
+    for (routing::node_id node = 0; node < all.size(); ++node) {
+        node_stats& n = all[node];
+        n.node = engine_.router().at(node);
+        n.role = engine_.is_sentinel(node)           ? node_role::sentinel
+                 : !engine_.router().serves(node)    ? node_role::none
+                 : engine_.router().is_primary(node) ? node_role::primary
+                                                     : node_role::replica;
+        n.queued = engine_.order().retries().count_for(node);
+        const node_tally& counted = engine_.tally(node);
+        n.commands = counted.commands;
+        n.errors = counted.errors;
+        n.reconnects = counted.reconnects;
+    }
+    const auto add = [&all](const connection& c) {
+        node_stats& n = all[c.node()];
+        n.connections += c.ready() ? 1 : 0;
+        n.connecting += c.connecting() ? 1 : 0;
+        n.in_flight += c.in_flight();
+        n.queued += c.queued() + c.limit().waiting().size();
+        n.queued_bytes += c.queued_bytes();
+        n.commands += c.untold_requests();
+        n.suspected = n.suspected || c.suspected();
+    };
+    for (const auto& c : connections_) {
+        if (c) add(*c);
+    }
+    engine_.exclusive().look_at(add, [&all](routing::node_id node, std::size_t line) { all[node].queued += line; });
+    std::vector<connection*> links;
+    if (engine_.subscriptions() != nullptr) engine_.subscriptions()->collect_own_connections(links);
+    for (const connection* const c : links) add(*c);
+    // Omits addresses that other nodes have named, but that the client has never used.
+    std::erase_if(all, [](const node_stats& n) {
+        return n.role == node_role::none && n.connections + n.connecting + n.queued == 0 && n.commands + n.errors == 0;
+    });
+    return all;
+}
+
+void node_connections::try_other_addresses(const request& answered) {
+    connection& c = *answered.wire.on;
+    if (!io::stream::address_of(c.at())) c.renew();
+}
+
+void node_connections::hold(routing::node_id primary) {
+    connection_to(primary).park();
+    engine_.exclusive().hold(primary);
+}
+
+void node_connections::release(routing::node_id primary) {
+    connection_to(primary).unpark();
+    engine_.exclusive().release();
+}
+
+void node_connections::look_at_tracked() {
+    // NOLINTNEXTLINE(modernize-loop-convert): handling a lost connection may create others
+    for (std::size_t i = 0; i < connections_.size(); ++i) {
+        const auto c = connections_[i];
+        if (c && c->tracks()) c->look();
+    }
+}
+
+void node_connections::close_unneeded() {
+    for (std::size_t i = 0; i < connections_.size(); ++i) {
+        const auto c = connections_[i];
+        if (!c) continue;
+        if (!c->ready()) {
+            // On this connection, a replica only gets commands that are meant for it, which stay, and those without
+            // keys if the user has made it the default node. The others were for the primary that it was.
+            const bool replaced =
+                !c->reading() && engine_.router().is_replica(c->node()) && c->node() != engine_.router().default_node();
+            if (replaced || !needed(*c)) {
+                c->give_back(error{errc::client_closed, "the node has left the cluster or was replaced"});
+            }
+            continue;
+        }
+        // Seeds whose address differs from the one in the topology, nodes that have left, replicas that were promoted.
+        if (!needed(*c) && c->unused()) {
+            c->close();
+        } else if (engine_.of_service() && !needed(*c) && !c->reading()) {
+            // The old primary still accepts writes. They are lost when a sentinel turns it into a replica.
+            c->fail(error{errc::connection_lost, "another node has taken over as the primary"});
+        } else if (c->suspected() && !c->reading() && !engine_.router().is_primary(c->node())) {
+            // It was replaced because it did not answer. The commands on it need not wait any longer.
+            c->fail(error{errc::connection_lost, "the node did not answer and was replaced"});
+        }
+    }
+}
+
+void node_connections::close_if_unneeded(routing::node_id node) {
+    const std::size_t place = place_of(node, false);
+    const auto c = place < connections_.size() ? connections_[place] : nullptr;
+    if (!c || needed(*c) || (!c->ready() && !c->connecting())) return;
+    if (c->queued() == 0 && c->in_flight() == 0) {
+        c->close();
+    } else {
+        c->fail(error{errc::connection_lost, "the client does not need the node any more"});
+    }
+}
+
+void node_connections::disconnect() {
+    if (engine_.closed()) return;
+    std::vector<std::shared_ptr<connection>> all;
+    for (const auto& c : connections_) {
+        if (c) all.push_back(c);
+    }
+    engine_.exclusive().collect(all);
+    std::vector<connection*> links;
+    if (engine_.subscriptions() != nullptr) engine_.subscriptions()->collect_own_connections(links);
+    for (connection* const c : links) all.push_back(c->shared_from_this());
+    const error why{errc::connection_lost, "dropped by disconnect()"};
+    for (const auto& c : all) {
+        if (!c->ready() && !c->connecting()) continue;
+        c->fail(why, connection::ended_by::user);
+        // Asks the sentinel again, since its announcements were missed meanwhile.
+        if (!engine_.closed() && engine_.updater().asks(c->node())) engine_.updater().gone(c->node());
+    }
+}
+
+void node_connections::fail_all(const error& why) noexcept {
+    for (const auto& c : connections_) {
+        if (c) c->fail(why);
+    }
+}
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,113 @@
+#include "client/engine/nodes/node_health.hpp"
+
+#include <new>
+
+#include "client/engine/engine.hpp"
+
+#include <valkeyxx/observer.hpp>
+
+namespace valkeyxx::clients {
+
+void node_health::disconnected(const connection& c, const error& why) noexcept try {
+    if (c.exclusive() && engine_.nodes().answers(c.node())) return;  // only this connection was closed
+    engine_.router().set_health(c.node(), routing::health::silent);
+    if (c.reading()) return;
+    if (engine_.updater().asks(c.node())) engine_.updater().gone(c.node());
+    engine_.router().replace_default_node(c.node());
+    if (why.which() == errc::authentication_failed) return;  // the node runs and need not be replaced
+    // Commands that time out earlier than the attempt to connect do not report it.
+    if (why.which() == errc::cannot_connect) {
+        primary_unreachable(c);
+        engine_.updater().unreachable(c.node());
+    }
+    if (may_be_succeeded(c.node())) engine_.updater().primary_down(c.node(), io::clock::now());
+} catch (const std::bad_alloc&) {
+    // The updater misses this event. The next failed connection attempt reports the same.
+}
+
+void node_health::primary_unreachable(const connection& c) {
+    if (!c.reading() && engine_.router().is_primary(c.node()) && !engine_.updater().busy())
+        engine_.updater().want(io::clock::now());
+}
+
+bool node_health::may_be_succeeded(routing::node_id node) const noexcept {
+    return engine_.layout() != detail::layout::sentinels && engine_.router().is_primary(node);
+}
+
+void node_health::suspected(const connection& c) {
+    engine_.report().tell(&observer::suspected, c.at());
+    engine_.router().set_health(c.node(), routing::health::silent);
+    if (c.reading()) return;
+    engine_.router().replace_default_node(c.node());
+    node_down(c.node());
+}
+
+void node_health::recovered(const connection& c) {
+    // The health of a replica also depends on the link to its primary: see replica_watch.
+    if (engine_.router().is_primary(c.node())) engine_.router().set_health(c.node(), routing::health::well);
+}
+
+void node_health::at_replica(const connection& c) noexcept {
+    // With several lanes, a write in one of them would not tell the others to read from the primary, too.
+    const bool sees_all_writes = engine_.has_waiters() || engine_.settings().lanes == 1;
+    if (sees_all_writes && engine_.layout() == detail::layout::one_server && engine_.counters().connects == 1 &&
+        engine_.settings().seeds.size() == 1 && engine_.settings().reads == read_from::primary) {
+        engine_.router().begin_at_replica(c.node());
+    }
+}
+
+void node_health::node_down(routing::node_id node) {
+    if (engine_.updater().asks(node)) {  // it is no part of the topology, or the updater knows what to do
+        engine_.updater().suspected(node);
+        return;
+    }
+    const auto now = io::clock::now();
+    engine_.updater().want(now);
+    if (may_be_succeeded(node)) engine_.updater().primary_down(node, now);
+}
+
+void node_health::may_be_replaced(const connection& /*c*/) {
+    engine_.topology().want(routing::no_node);
+}
+
+bool node_health::needed(const connection& c) const noexcept {
+    return engine_.nodes().needed(c);
+}
+
+bool node_health::answers(routing::node_id node) const noexcept {
+    return engine_.nodes().answers(node);
+}
+
+bool node_health::may_keep(routing::node_id node, std::uint16_t slot) const noexcept {
+    return engine_.cache() != nullptr && engine_.router().primary(slot) == node;
+}
+
+void node_health::shared_ended(const connection& c) noexcept {
+    engine_.writes().ended(c);
+}
+
+void node_health::pushed(const connection& c, reply_view push) {
+    if (!engine_.cached().invalidated(c, push)) engine_.updater().heard(c.node(), push);
+}
+
+void node_health::probed(const connection& c, std::uint16_t slot, io::time_point asked, reply_view reply) {
+    engine_.cached().probed(c, slot, asked, reply);
+}
+
+void node_health::exclusive_idle(connection& c) noexcept {
+    engine_.exclusive().idle(c);
+}
+
+void node_health::exclusive_lost(connection& c) noexcept {
+    engine_.exclusive().lost(c);
+}
+
+void node_health::connect_over(routing::node_id node) noexcept {
+    engine_.exclusive().connect_over(node);
+}
+
+bool node_health::has_stranded_requests(routing::node_id node) const noexcept {
+    return engine_.exclusive().has_stranded_requests(node);
+}
+
+}  // namespace valkeyxx::clients

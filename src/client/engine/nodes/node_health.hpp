@@ -1,0 +1,49 @@
+// What the client concludes about a node from the events of its connections: failed, silent, recovered. It tells the
+// router, which then avoids the node for reads, and the topology updater. Requires the engine's lock.
+#pragma once
+
+#include <cstdint>
+
+#include "client/connection/connection_events.hpp"
+#include "client/engine/nodes/stalled_connection_check.hpp"
+
+namespace valkeyxx::clients {
+
+class node_health final : public node_events {
+  public:
+    explicit node_health(engine& e) noexcept : engine_{e}, stalled_{e} {}
+
+    /// A node could not be reached, or is silent.
+    void node_down(routing::node_id node);
+
+    void connects_again(const connection& c) override { primary_unreachable(c); }
+    void disconnected(const connection& c, const error& why) noexcept override;
+    void may_be_replaced(const connection& c) override;
+    void suspected(const connection& c) override;
+    void still_silent(connection& c, io::time_point now) override { stalled_.check(c, now); }
+    void recovered(const connection& c) override;
+    void at_replica(const connection& c) noexcept override;
+
+    // These concern other parts of the engine.
+    [[nodiscard]] bool needed(const connection& c) const noexcept override;
+    [[nodiscard]] bool answers(routing::node_id node) const noexcept override;
+    [[nodiscard]] bool may_keep(routing::node_id node, std::uint16_t slot) const noexcept override;
+    void shared_ended(const connection& c) noexcept override;
+    void pushed(const connection& c, reply_view push) override;
+    void probed(const connection& c, std::uint16_t slot, io::time_point asked, reply_view reply) override;
+    void exclusive_idle(connection& c) noexcept override;
+    void exclusive_lost(connection& c) noexcept override;
+    void connect_over(routing::node_id node) noexcept override;
+    [[nodiscard]] bool has_stranded_requests(routing::node_id node) const noexcept override;
+
+  private:
+    // Its slots may be at another address now.
+    void primary_unreachable(const connection& c);
+    // Whether the node is a primary that one of its replicas may replace.
+    [[nodiscard]] bool may_be_succeeded(routing::node_id node) const noexcept;
+
+    engine& engine_;
+    stalled_connection_check stalled_;
+};
+
+}  // namespace valkeyxx::clients

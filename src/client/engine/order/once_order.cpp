@@ -1,0 +1,54 @@
+#include "client/engine/order/once_order.hpp"
+
+#include <utility>
+
+namespace valkeyxx::clients {
+
+void once_order::enter(place& p) {
+    caller* const whose = p.call->order.caller;
+    if (whose == nullptr) return;
+    const std::uint16_t slot = p.call->facts().slot;
+    place*& latest = latest_[{whose, slot}];
+    if (latest != nullptr) p.sent->run_after(*latest->sent);
+    p.whose = whose;
+    p.slot = slot;
+    p.after_previous = latest != nullptr;
+    p.previous = std::exchange(latest, &p);
+    if (p.previous != nullptr) p.previous->next = &p;
+    ++whose->once;
+}
+
+void once_order::leave(place& p) noexcept {
+    if (!p.entered()) return;
+    if (p.next != nullptr) {
+        p.next->previous = p.previous;
+        p.next->after_previous = false;
+    } else if (p.previous != nullptr) {
+        latest_.find({p.whose, p.slot})->second = p.previous;
+    } else {
+        latest_.erase({p.whose, p.slot});
+    }
+    if (p.previous != nullptr) p.previous->next = p.next;
+    --p.whose->once;
+    p.whose = nullptr;
+    p.previous = p.next = nullptr;
+}
+
+const request* once_order::before(const request& r) const noexcept {
+    // A server without cluster mode takes keys of several slots, but between slots there is no order.
+    if (r.facts().route != key_route::slot) return nullptr;
+    const auto found = latest_.find({r.order.caller, r.facts().slot});
+    if (found == latest_.end()) return nullptr;
+    const place* p = found->second;
+    while (p != nullptr && p->call != &r && p->whole->number() > r.number()) p = p->previous;
+    if (p != nullptr && p->call == &r) {
+        if (p->after_previous) return nullptr;
+        p = p->previous;
+    } else if (r.facts().info->has(command_flags::readonly)) {
+        return nullptr;
+    }
+    while (p != nullptr && p->answered) p = p->previous;
+    return p != nullptr ? p->call : nullptr;
+}
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,303 @@
+#include "client/engine/order/slot_order.hpp"
+
+#include <cassert>
+#include <new>
+#include <utility>
+#include <vector>
+
+#include "command/table.hpp"
+#include "routing/retry/repeat_rule.hpp"
+
+#include <valkeyxx/slot.hpp>
+
+namespace valkeyxx::clients {
+namespace {
+
+error not_retried(const error& why) noexcept {
+    try {
+        return error{{.code = why.which(),
+                      .text = why.text() + " (not retried, since a later command of its caller may have run)",
+                      .server_code = std::string{why.server_code()}}};
+    } catch (const std::bad_alloc&) {
+        return why;
+    }
+}
+
+// Which of the gate's checks apply to a request.
+struct checks {
+    bool first_attempt = false;  // its first attempt may still arrive on a lost connection
+    bool topology = false;       // an earlier request waits for a recent topology
+    bool retries = false;        // an earlier request for its slot is in the retry queue
+    bool siblings = false;       // other commands of its caller for the slot are at another node, or may come back
+};
+
+checks checks_for(slot_order::origin from, const request& r, const routing::step& next) noexcept {
+    using origin = slot_order::origin;
+    switch (from) {
+        case origin::submitted:
+        case origin::got_room:
+            return {.topology = true, .retries = true, .siblings = true};
+        case origin::resumed:
+            return {.first_attempt = true, .topology = true, .retries = true, .siblings = true};
+        case origin::routed:
+            // After ASK, the siblings follow this request to the new node: see sent_apart().
+            return {.first_attempt = true, .retries = true, .siblings = !next.asking || next.lost_script};
+        case origin::connection_ready: {
+            // It has passed the gate before. Since then, an earlier request may have been refused, or the call that it
+            // follows may have been given up.
+            const bool ordered = r.route.attempt.leads_to_primary();
+            return {.retries = ordered, .siblings = ordered && r.facts().how == handling::once_script};
+        }
+        case origin::lost:
+            return {.first_attempt = true};
+    }
+    return {};
+}
+
+}  // namespace
+
+slot_order::slot_order(owner& who, const routing::router& router, timer_queue& timers, settings how) noexcept
+    : owner_{who}, router_{router}, settings_{how}, retries_{*this, timers}, topology_{*this, timers} {}
+
+// --- the gate ---
+
+bool slot_order::passes(request& r, origin from, const routing::step& next) {
+    assert(r.where() == request::place::nowhere);
+    const checks check = checks_for(from, r, next);
+    if (check.first_attempt && r.order.late_write != 0) {
+        const routing::node_id node = from == origin::routed       ? next.node
+                                      : r.route.attempt.has_slot() ? primary_for(r)
+                                                                   : r.route.attempt.at();
+        if (is_kept_by_first_attempt(r, node)) return false;
+    }
+    if (check.topology && topology_.keeps_behind(r)) return false;
+    // The retry queue must not grow beyond the limits of a shard.
+    if (from == origin::submitted && owner_.is_kept_by_limits(r, from)) return false;
+    if (check.retries && is_kept_by_retries(r)) return false;
+    if (check.siblings && is_kept_by_siblings(r)) return false;
+    if (from == origin::resumed && owner_.is_kept_by_limits(r, from)) return false;
+    return from != origin::routed || !is_kept_by_own_connections(r, next);
+}
+
+bool slot_order::is_kept_by_first_attempt(request& r, routing::node_id next) {
+    const late_write state = owner_.first_attempt_of(r, next);
+    if (state == late_write::elsewhere) return false;  // checked again before the next attempt
+    if (state == late_write::open) {
+        wait(r, true);
+        return true;
+    }
+    r.order.late_write = 0;
+    if (state == late_write::prevented) return false;
+    owner_.fail(
+        r,
+        error{errc::connection_lost,
+              "the connection was lost before the reply arrived; it is not repeated, since the first attempt may still "
+              "reach the server; the last error was: " +
+                  r.route.last_error->text()},
+        executed::unknown);
+    return true;
+}
+
+bool slot_order::is_kept_by_retries(request& r) {
+    if (retries_.empty() || !retries_.blocks(r)) return false;
+    wait(r, true);  // the request that waits already determines whether others have to
+    return true;
+}
+
+bool slot_order::is_kept_by_siblings(request& r) {
+    if (!r.has_caller() || !r.route.attempt.leads_to_primary()) return false;
+    if (const request* const earlier = once_.empty() ? nullptr : once_.before(r)) {
+        const bool has_left =
+            earlier->where() == request::place::in_flight || earlier->where() == request::place::queued;
+        if (has_left) r.order.barrier = barriers_.add(owner_.connection_of(*earlier), true);
+    }
+    if (barriers_.empty()) return false;
+    r.order.barrier = barriers_.before(r, primary_for(r));
+    if (r.order.barrier == 0) return false;
+    wait(r, barriers_.hold(r.order.barrier, r.route.attempt.slot()));
+    return true;
+}
+
+// A pipeline with confirmed_by() has connections of its own, for which there are no barriers when a slot moves. So a
+// command that starts late, after it has waited for room, asks whether earlier ones are still at another node.
+bool slot_order::is_kept_by_own_connections(request& r, const routing::step& next) {
+    const bool on_own_connection = r.confirmation() != nullptr && r.session() == nullptr &&
+                                   r.facts().how != handling::blocks && !next.reading && !next.asking;
+    const bool is_first = r.has_caller() && r.route.attempt.leads_to_primary() && !r.route.last_error;
+    if (!on_own_connection || !is_first || !owner_.has_sibling_elsewhere(r, next.node)) return false;
+    wait_until(r, io::clock::now() + settings_.recheck, true);
+    return true;
+}
+
+// --- waiting ---
+
+routing::node_id slot_order::primary_for(const request& r) const noexcept {
+    return r.route.attempt.has_slot() ? router_.primary(r.route.attempt.slot()) : routing::no_node;
+}
+
+void slot_order::wait_until(request& r, io::time_point until, bool own_reason) {
+    retries_.add(r, until, own_reason, primary_for(r), !router_.ready());
+}
+
+void slot_order::wait(request& r, bool own_reason) {
+    retries_.join(r, own_reason, primary_for(r), !router_.ready());
+}
+
+void slot_order::remove(request& r) noexcept {
+    if (r.where() == request::place::awaiting_topology) {
+        topology_.remove(r);
+    } else {
+        retries_.remove(r);
+    }
+}
+
+void slot_order::release_all() noexcept {
+    retries_.take_all([this](retry_queue::group& ready) { resume(ready); });
+}
+
+void slot_order::fail_all(const error& why) noexcept {
+    retries_.take_all([&](retry_queue::group& hopeless) {
+        while (!hopeless.empty()) owner_.fail(retry_queue::take_first(hopeless), why, executed::no);
+    });
+}
+
+void slot_order::stop_waiting_for_topology(const error& why) noexcept {
+    while (request* const r = topology_.take_first()) owner_.fail(*r, why, executed::no);
+}
+
+void slot_order::resume(retry_queue::group& ready) noexcept {
+    // Callers of a command that was split by a migration (TRYAGAIN) and is in flight again. Their other commands wait
+    // for its reply, or they could run before it.
+    std::vector<std::pair<const caller*, std::uint32_t>> split;
+    const caller* given_up = nullptr;  // one of its commands has failed for lack of memory: the others must not run
+    while (!ready.empty()) {
+        request& r = retry_queue::take_first(ready);
+        const caller* const whose = r.order.caller;
+        if (whose != nullptr && whose == given_up) {
+            owner_.no_memory(r);
+            continue;
+        }
+        try {
+            for (const auto& [of, barrier] : split) {
+                if (of == whose) r.order.barrier = barrier;
+            }
+            if (!gate(r, origin::resumed)) continue;
+            r.order.early_reply.reset();
+            if (whose == nullptr || !r.route.attempt.was_split()) {
+                owner_.route(r);
+            } else if (source on = owner_.route_and_follow(r)) {
+                split.emplace_back(whose, barriers_.add(std::move(on), true));
+            }
+        } catch (const std::bad_alloc&) {
+            given_up = whose;
+            owner_.no_memory(r);
+        }
+    }
+}
+
+// --- one caller's commands for a slot are at one node at a time ---
+
+void slot_order::begin_caller(caller& whose, std::uint64_t next_number) noexcept {
+    if (whose.since == 0) whose.since = next_number;
+    ++callers_;
+}
+
+void slot_order::end_caller() noexcept {
+    assert(callers_ != 0);
+    --callers_;
+}
+
+void slot_order::refused(request& r) {
+    assert(r.has_caller());
+    source on = owner_.connection_of(r);
+    if (on->progress_now().in_flight != 0) r.order.barrier = barriers_.add(std::move(on), r.route.attempt.was_split());
+}
+
+void slot_order::slots_left(source from, const routing::slot_set& slots, std::uint64_t last) {
+    if (callers_ != 0) barriers_.add(std::move(from), slots, last);
+}
+
+reply_barriers::command slot_order::sending_apart(const request& r) {
+    assert(r.has_caller());
+    barriers_.reserve();
+    return {.whose = r.order.caller, .slot = r.route.attempt.slot(), .number = r.number()};
+}
+
+void slot_order::pass_barriers() noexcept {
+    while (const auto slots = barriers_.take_passed()) {
+        for (const std::uint16_t slot : *slots) retries_.let_pass(slot);
+    }
+}
+
+// --- commands that were overtaken ---
+
+bool slot_order::runs_again(request& r, const reply_view& reply) noexcept {
+    // The server keeps the order of calls that take effect once. What they replace cannot be sent: the bytes are those
+    // of the first command only, or have a name behind them.
+    if (!r.facts().info->has(command_flags::readonly) || r.facts().how == handling::once_script) {
+        fail_overtaken(r);
+        return false;
+    }
+    if (retries_.earlier_of_caller(r, 0) == nullptr) return false;
+    try {
+        r.order.early_reply = std::make_unique<value>(reply);
+    } catch (const std::bad_alloc&) {
+        fail_overtaken(r);
+        return false;
+    }
+    r.route.attempt.runs_again();
+    owner_.count_again(r);
+    try {
+        wait(r, true);
+    } catch (const std::bad_alloc&) {
+        owner_.no_memory(r);
+    }
+    return true;
+}
+
+void slot_order::fail_overtaken(const request& r) noexcept {
+    try {
+        for (request* const e : retries_.earlier_of_caller(r)) overtaken(*e);
+    } catch (const std::bad_alloc&) {
+        // Without memory for a list, finds them one at a time.
+        std::uint64_t last = 0;
+        while (request* const e = retries_.earlier_of_caller(r, last)) {
+            last = e->number();
+            overtaken(*e);
+        }
+    }
+}
+
+void slot_order::overtaken(request& r) noexcept {
+    if (r.order.early_reply) {  // the commands before it have failed by now
+        retries_.remove(r);
+        owner_.answer(r, *r.order.early_reply);
+    } else if (r.route.last_error && r.facts().how != handling::once_script) {  // the server keeps the order of those
+        retries_.remove(r);
+        owner_.fail(r, not_retried(*r.route.last_error), executed::no);
+    }
+}
+
+void slot_order::timed_out(request& r) noexcept {
+    const bool reads = routing::second_run_of(r.facts()) == routing::second_run::reads;
+    if (settings_.at_least_once || !r.has_caller() || reads) return;
+    r.order.caller->has_timed_out(r.number(), slots_of(r));
+    if (r.order.caller->waiting != 0) fail_overtaken(r);
+}
+
+bool slot_order::may_have_been_overtaken(const request& r) const noexcept {
+    return r.has_caller() && r.order.caller->may_have_written_after(r.number(), slots_of(r));
+}
+
+bool slot_order::is_overtaken(request& r) {
+    if (r.facts().how == handling::once_script) return false;  // the server keeps their order
+    if (!may_have_been_overtaken(r)) return false;
+    owner_.fail(r, not_retried(*r.route.last_error), executed::no);
+    return true;
+}
+
+std::uint16_t slot_order::slots_of(const request& r) const noexcept {
+    return settings_.one_shard && r.facts().route != key_route::slot ? slot_count : r.facts().slot;
+}
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,332 @@
+#include "client/engine/pipeline/batch.hpp"
+
+#include <algorithm>
+#include <new>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "base/brief_error.hpp"
+#include "client/engine/exactly_once/once_choice.hpp"
+#include "client/engine/pipeline/batch_part.hpp"
+#include "client/engine/pipeline/batch_report.hpp"
+#include "resp/server_error.hpp"
+#include "routing/replication/replication.hpp"
+
+namespace valkeyxx {
+namespace detail {
+
+void batch_deleter::operator()(batch* b) const noexcept {
+    delete b;
+}
+
+batch& batch::of(pipeline_result& into) {
+    if (!into.batch_) into.batch_.reset(new batch);
+    return *into.batch_;
+}
+
+void batch::make_room(std::size_t size, pipeline_result& into) {
+    if (capacity_ < size) {
+        capacity_ = 0;
+        parts_ = std::make_unique<part[]>(size);
+        capacity_ = size;
+        for (std::size_t i = 0; i < size; ++i) parts_[i].belong_to(*this, i);
+    }
+    out_ = result_writer{into, size};
+    size_ = size;
+}
+
+void batch::prepare(std::size_t index) noexcept {
+    const auto& entry = commands_->entries_[index];
+    part& p = parts_[index];
+    p.prepare();
+    p.set_command({commands_->bytes_.data() + entry.at, entry.size}, entry.facts);
+    p.set_deadline(usual_deadline_);
+    if (!commands_->follows_) [[unlikely]]
+        p.refuse_redirects();
+    if (confirmation_) [[unlikely]]
+        p.confirm_by(*confirmation_);
+}
+
+void batch::submit(std::size_t index) noexcept {
+    const auto& entry = commands_->entries_[index];
+    part& p = parts_[index];
+    if (entry.options.any() || confirmation_) [[unlikely]] {
+        call_options options = entry.options;
+        options.set_replicas(replicas_for(index));
+        if (!engine_->preparer().adopt(p, options)) return;
+        deadline_ = std::min(deadline_, p.deadline());
+    }
+    if (entry.target != 0) [[unlikely]] {
+        engine_->preparer().submit_to(p, commands_->targets_[entry.target - 1], false);
+    } else {
+        engine_->submit(p);
+    }
+}
+
+void batch::group(bool stream) noexcept try {
+    static const command_facts apart{.info = &info_of(command_id::raw)};
+    std::vector<routing::once_member> all;
+    all.reserve(size_);
+    for (std::size_t i = 0; i < size_; ++i) {
+        const auto& entry = commands_->entries_[i];
+        const bool own_way = entry.target != 0 || entry.options.for_this_call();
+        all.push_back({parts_[i].bytes(), own_way ? &apart : &parts_[i].facts()});
+    }
+    const auto which = !engine_->runs_once() ? routing::once_scope::marked
+                       : stream              ? routing::once_scope::everything
+                                             : routing::once_scope::harmful;
+    groups_ = routing::group_once(all, which);
+    for (const auto& one : groups_) {
+        for (const auto index : one.commands) parts_[index].join(one);
+    }
+} catch (const std::bad_alloc&) {
+    groups_.clear();  // then each command is sent by itself
+}
+
+void batch::start_groups(bool stream) noexcept {
+    group(stream);
+    for (std::size_t i = 0; i < size_; ++i) {
+        const routing::once_group* const in = parts_[i].group();
+        if (in == nullptr) {
+            submit(i);
+        } else if (in->commands.front() == i) {
+            submit_group(*in);
+        }
+    }
+}
+
+void batch::submit_group(const routing::once_group& group) noexcept try {
+    std::vector<routing::once_member> members;
+    members.reserve(group.commands.size());
+    for (const auto index : group.commands)
+        members.push_back({parts_[index].bytes(), &commands_->entries_[index].facts});
+    part& first = parts_[group.commands.front()];
+    first.set_command(first.bytes(), commands_->entries_[group.harmful].facts);
+    clients::submit_together(*engine_, first, members);
+} catch (const std::bad_alloc&) {
+    fail(group, error{{.code = errc::out_of_memory, .executed = executed::no}});
+}
+
+void batch::store(const routing::once_group& group, reply_view replies) noexcept {
+    if (replies.size() != group.commands.size()) {
+        fail(group, error{{.code = errc::unexpected_reply, .executed = executed::yes}});
+        return;
+    }
+    auto reply = replies.begin();
+    for (std::size_t i = 0; i < group.commands.size(); ++i, ++reply) {
+        const auto index = group.commands[i];
+        const listed_command& info = parts_[index].info();
+        resp::node counter{};
+        if (!(*reply).is_error()) {
+            store(index, routing::as_counter(info, *reply, counter));
+            continue;
+        }
+        try {
+            store(index, resp::read_server_error((*reply).text()).with(std::string{info.name}, {}, 1, executed::yes));
+        } catch (const std::bad_alloc&) {
+            store(index, error{{.code = errc::out_of_memory, .executed = executed::yes}});
+        }
+    }
+}
+
+void batch::fail(const routing::once_group& group, const error& why) noexcept {
+    for (const auto index : group.commands) {
+        try {
+            const std::string name{parts_[index].info().name};
+            store(index, why.with(name, std::string{why.node()}, why.attempts(), why.executed()));
+        } catch (const std::bad_alloc&) {
+            store(index, error{{.code = why.which(), .executed = why.executed()}});
+        }
+    }
+}
+
+void batch::start(clients::engine& e, const pipeline& commands, io::time_point deadline, owner& who, bool own_clock,
+                  clients::caller* whose) noexcept {
+    engine_ = &e;
+    commands_ = &commands;
+    own_caller_ = {};
+    caller_ = whose != nullptr ? whose : &own_caller_;
+    const bool continues = caller_->since != 0;
+    e.order().begin_caller(*caller_, e.next_number());
+    owner_ = &who;
+    usual_deadline_ = deadline_ = deadline;
+    if (e.report().wants_commands()) began_ = io::clock::now();
+    first_open_ = 0;
+    open_.begin(size_);
+    // If there is room for the first command, the others wait for room instead of failing, however many they are.
+    let_in_ = continues || size_ == 0 || e.limits().has_room(1, commands.entries_.front().size);
+    confirmation_.reset();
+    shares_.clear();
+    stage_ = stage::last;
+    if ((commands.options_.any() || commands.own_replicas_ != 0) && !begin_confirmation(whose != nullptr)) {
+        one_done();
+        return;
+    }
+    if (e.runs_once() || commands.once_) {
+        for (std::size_t i = 0; i < size_; ++i) prepare(i);
+        start_groups(whose != nullptr);
+    } else {
+        start_each();
+    }
+    if (!own_clock && !open_.all_done()) e.timers().add(*this, deadline_);
+    one_done();
+}
+
+// All commands go on the connections of the replica_wait, so that they keep their order.
+bool batch::begin_confirmation(bool stream) noexcept {
+    const int replicas = std::max(commands_->options_.replicas(), commands_->own_replicas_);
+    std::optional<error> why;
+    if (stream) {
+        why = base::brief_error(errc::invalid_argument,
+                                "a command stream cannot keep its order with confirmed_by(): use a pipeline");
+    } else if (replicas > call_options::most_replicas) {
+        why = base::brief_error(errc::invalid_argument,
+                                "the number of replicas for confirmed_by() is not between 0 and 30");
+    } else {
+        try {
+            clients::replica_wait::owner& self = *this;
+            confirmation_ = std::make_unique<clients::replica_wait>(*engine_, self, replicas, false);
+            stage_ = stage::before_replicas;
+            return true;
+        } catch (const std::bad_alloc&) {
+            why = base::no_memory(executed::no);
+        }
+    }
+    for (std::size_t i = 0; i < size_; ++i) {
+        prepare(i);
+        engine_->refuse(parts_[i], *why);
+    }
+    return false;
+}
+
+int batch::replicas_for(std::size_t index) const noexcept {
+    const auto& entry = commands_->entries_[index];
+    return std::max(entry.options.replicas(), routing::is_replicated(entry.facts) ? commands_->options_.replicas() : 0);
+}
+
+void batch::await_replicas() noexcept {
+    stage_ = stage::replicas;
+    open_.begin(0);
+    deadline_ = std::max(usual_deadline_, confirmation_->deadline());
+    confirmation_->all_written();
+}
+
+void batch::replicas_counted() noexcept {
+    for (std::size_t i = 0; i < size_; ++i) {
+        const part& p = parts_[i];
+        const int replicas = replicas_for(i);
+        const bool is_write = routing::is_replicated(commands_->entries_[i].facts);
+        if (replicas == 0 || !is_write || p.confirmation() == nullptr || out_.failed(i)) continue;
+        const part& sent = p.group() != nullptr ? parts_[p.group()->commands.front()] : p;
+        const auto why = confirmation_->failure(sent.answered_by(), replicas);
+        if (!why) continue;
+        try {
+            const std::string name = request_name(*commands_->entries_[i].facts.info, p.bytes());
+            out_.store(i, why->with(name, std::string{why->node()}, 1, executed::yes));
+        } catch (const std::bad_alloc&) {
+            out_.store(i, *why);
+        }
+    }
+    stage_ = stage::last;
+    one_done();
+}
+
+void* batch::started() noexcept {
+    if (size_ < 2) return nullptr;
+    auto* report = dynamic_cast<batch_report*>(owner_);
+    if (report == nullptr) {
+        report = batch_report::begin(*engine_, *owner_, size_);
+        if (report == nullptr) return nullptr;
+        owner_ = report;
+    }
+    return report->started();
+}
+
+void batch::store(std::size_t index, error why) noexcept {
+    out_.store(index, std::move(why));
+    one_done();
+}
+
+clients::connection* batch::awaited() noexcept {
+    for (const plain_share& s : shares_) {
+        if (s.due != 0) return s.on;
+    }
+    while (first_open_ < size_ && !parts_[first_open_].under_way()) ++first_open_;
+    return first_open_ < size_ ? parts_[first_open_].in_flight_on() : nullptr;
+}
+
+void batch::postpone(io::clock::duration by) noexcept {
+    const auto before = std::exchange(usual_deadline_, usual_deadline_ + by);
+    deadline_ = usual_deadline_;
+    for (std::size_t i = 0; i < size_; ++i) {
+        part& p = parts_[i];
+        if (!p.under_way()) continue;
+        if (p.deadline() == before) p.postpone(usual_deadline_);
+        deadline_ = std::min(deadline_, p.deadline());
+    }
+}
+
+void batch::expire(io::time_point now) noexcept {
+    if (stage_ == stage::replicas) {
+        if (deadline_ <= now || engine_->inherited()) confirmation_->give_up(clients::giving_up::expired);
+        return;
+    }
+    open_.hold();  // the owner is notified after the loop, not within it
+    track_all();
+    auto next = io::time_point::max();
+    for (std::size_t i = 0; i < size_; ++i) {
+        if (!parts_[i].under_way()) continue;
+        if (parts_[i].deadline() <= now || engine_->inherited()) {
+            engine_->expire(parts_[i]);
+        } else {
+            next = std::min(next, parts_[i].deadline());
+        }
+    }
+    deadline_ = next;
+    one_done();
+}
+
+// From the last to the first: otherwise a waiting command would take the room of a cancelled one before it.
+void batch::cancel() noexcept {
+    open_.hold();
+    track_all();
+    for (std::size_t i = size_; i-- != 0;) {
+        if (parts_[i].under_way()) engine_->give_up(parts_[i], clients::giving_up::cancelled);
+    }
+    one_done();
+    if (stage_ == stage::replicas) confirmation_->give_up(clients::giving_up::cancelled);
+}
+
+bool batch::unnoticed() noexcept {
+    track_all();
+    for (std::size_t i = 0; i < size_; ++i) {  // the parts of plain requests that have ended were never prepared
+        const bool reads = commands_->entries_[i].facts.info->has(command_flags::readonly);
+        if (parts_[i].under_way() ? !clients::is_unnoticed(parts_[i]) : !reads) return false;
+    }
+    return true;
+}
+
+void batch::on_due(io::time_point now) noexcept {
+    expire(now);
+    if (!open_.over()) engine_->timers().add(*this, deadline_);
+}
+
+}  // namespace detail
+
+pipeline_result::pipeline_result() = default;
+pipeline_result::pipeline_result(pipeline_result&&) noexcept = default;
+pipeline_result& pipeline_result::operator=(pipeline_result&&) noexcept = default;
+pipeline_result::~pipeline_result() = default;
+
+std::optional<std::size_t> pipeline_result::first_failed() const noexcept {
+    if (ok()) return std::nullopt;
+    const auto found = std::find_if(items_.begin(), items_.end(), [](const item& i) { return i.root.span == 0; });
+    return static_cast<std::size_t>(found - items_.begin());
+}
+
+void pipeline_result::throw_first_error() const {
+    if (const auto index = first_failed()) throw exception{failure(*index).at(*index)};
+}
+
+}  // namespace valkeyxx

@@ -1,0 +1,85 @@
+// One command of a pipeline as a request.
+#pragma once
+
+#include <cstddef>
+#include <utility>
+
+#include "client/engine/pipeline/batch.hpp"
+
+namespace valkeyxx::detail {
+
+inline void batch::one_done() noexcept {
+    ended(1);
+}
+
+inline void batch::ended(std::size_t requests) noexcept {
+    if (!open_.some_done(requests)) return;
+    if (stage_ == stage::before_replicas) [[unlikely]]
+        return await_replicas();
+    engine_->order().end_caller();
+    clients::timer_queue::remove(*this);
+    owner_->batch_done();
+}
+
+inline void batch::store(std::size_t index, reply_view reply) noexcept {
+    out_.store(index, reply);
+    one_done();
+}
+
+class batch::part final : public clients::request {
+  public:
+    part() : request{true} {}
+
+    /// Called once.
+    void belong_to(batch& of, std::size_t index) noexcept {
+        of_ = &of;
+        index_ = index;
+    }
+    void prepare() noexcept {
+        group_ = nullptr;
+        request::prepare(*of_->engine_);
+        order.caller = of_->caller_;
+        room.waits = of_->let_in_;
+    }
+    taken take_replies(const clients::unread_replies& offered) noexcept override { return of_->take_replies(offered); }
+    void before_tracking(const clients::connection& on) noexcept override { of_->before_tracking(index_, on.node()); }
+
+    void on_reply(reply_view reply) noexcept override {
+        if (order.caller->waiting != 0 && of_->engine_->order().runs_again(*this, reply)) [[unlikely]]
+            return;
+        if (confirmation() != nullptr) [[unlikely]]
+            confirmation()->ask_idle_nodes();
+        if (group_ != nullptr) [[unlikely]] {
+            of_->store(*group_, reply);
+        } else {
+            of_->store(index_, reply);
+        }
+    }
+    void on_error(error why) noexcept override {
+        if (order.caller->waiting != 0 && why.executed() == executed::yes) of_->engine_->order().fail_overtaken(*this);
+        if (confirmation() != nullptr) confirmation()->ask_idle_nodes();
+        if (group_ != nullptr) {
+            of_->fail(*group_, why);
+        } else {
+            of_->store(index_, std::move(why));
+        }
+    }
+    [[nodiscard]] void* whole_started() noexcept override { return of_->started(); }
+    /// The first command of a group is sent for all of them.
+    void join(const routing::once_group& group) noexcept {
+        group_ = &group;
+        info_ = facts().info;
+    }
+    [[nodiscard]] const routing::once_group* group() const noexcept { return group_; }
+    /// Of a command in a group: the request of the first one has the facts of another.
+    [[nodiscard]] const listed_command& info() const noexcept { return *info_; }
+    [[nodiscard]] bool under_way() const noexcept { return where() != place::nowhere; }
+
+  private:
+    batch* of_ = nullptr;
+    std::size_t index_ = 0;
+    const routing::once_group* group_ = nullptr;
+    const listed_command* info_ = nullptr;
+};
+
+}  // namespace valkeyxx::detail

@@ -1,0 +1,100 @@
+#include "client/engine/replication/write_tracker.hpp"
+
+#include "base/brief_error.hpp"
+#include "client/engine/engine.hpp"
+#include "routing/replication/replication.hpp"
+
+namespace valkeyxx::clients {
+namespace {
+
+std::optional<error> error_for(routing::wait_ledger::doubt why) noexcept {
+    using doubt = routing::wait_ledger::doubt;
+    switch (why) {
+        case doubt::none:
+            break;
+        case doubt::reconnected:
+            return base::brief_error(errc::connection_lost,
+                                     "it only counts for writes on its own connection, but the connection of earlier "
+                                     "writes has ended: write again, or use confirmed_by() on the write");
+        case doubt::other_connection:
+            return base::brief_error(errc::connection_lost,
+                                     "it only counts for writes on its own connection, but the last write ran on an "
+                                     "exclusive one (a session, a blocking command): use confirmed_by() on the write");
+        case doubt::retried:
+            return base::brief_error(errc::connection_lost,
+                                     "it only counts for writes before it on its own connection, but a write was "
+                                     "redirected or is retried: send it again, or use confirmed_by() on the write");
+    }
+    return std::nullopt;
+}
+
+}  // namespace
+
+void write_tracker::exclusive_write_begins() noexcept {
+    exclusive_writer_ = engine_.driven() == drive::by_waiters ? std::this_thread::get_id() : std::thread::id{};
+}
+
+void write_tracker::written(const request& r, const connection& on) noexcept {
+    // A replica_confirmation only repeats what has run on the shared connection.
+    if (r.facts().how == handling::once_script && on.exclusive() && !r.has_caller()) return;
+    ledger_.wrote(on.node(), !on.exclusive());
+    if (r.may_have_run_before() && !routing::is_replicated_each_time(r.facts())) ledger_.wrote_before(on.node());
+    const auto& router = engine_.router();
+    const bool by_slot = r.facts().route == key_route::slot;
+    if (by_slot ? router.primary(r.facts().slot) != on.node() : !router.is_primary(on.node())) {
+        ledger_.is_not_owner(on.node());
+    }
+}
+
+void write_tracker::sent_again(const request& r, routing::node_id from, const routing::step& next) {
+    if (next.act == routing::action::finish || !r.uses_shared_connection()) return;
+    if (!routing::is_replicated(r.facts())) return;
+    ledger_.reserve(engine_.router().known_nodes());
+    if (from != routing::no_node) ledger_.retries(from);
+    if (!next.asking) return;
+    ledger_.may_write(next.node);
+    ledger_.is_not_owner(next.node);
+}
+
+void write_tracker::assume_writes(const connection& shared) noexcept {
+    if (!follows_all_ && shared.has_carried_commands()) ledger_.may_write(shared.node());
+}
+
+void write_tracker::slots_left(routing::node_id node) {
+    ledger_.reserve(engine_.router().known_nodes());
+    if (const connection* const shared = engine_.nodes().shared_connection(node)) {
+        assume_writes(*shared);
+        if (shared->backlog() != 0) ledger_.may_write(node);
+    }
+    ledger_.is_not_owner(node);
+}
+
+void write_tracker::ended(const connection& shared) noexcept {
+    assume_writes(shared);
+    ledger_.connection_ended(shared.node());
+}
+
+std::vector<routing::node_id> write_tracker::begin_wait() {
+    const std::size_t nodes = engine_.router().known_nodes();
+    ledger_.reserve(nodes);
+    for (routing::node_id node = 0; !follows_all_ && node < nodes; ++node) {
+        const connection* const shared = engine_.nodes().shared_connection(node);
+        if (shared != nullptr && (shared->has_carried_commands() || shared->backlog() != 0)) ledger_.may_write(node);
+    }
+    follows_all_ = true;
+    return ledger_.former_owners();
+}
+
+auto write_tracker::now() const noexcept -> ticket {
+    return {.begun = ledger_.begin_wait(), .own_exclusive = exclusive_writer_ == std::this_thread::get_id()};
+}
+
+std::optional<error> write_tracker::objection(routing::node_id node) const noexcept {
+    return engine_.nodes().has_waiting_for(node) ? error_for(routing::wait_ledger::doubt::retried) : std::nullopt;
+}
+
+std::optional<error> write_tracker::objection(routing::node_id node, ticket begun) const noexcept {
+    return error_for(ledger_.doubt_at(node, begun.begun, begun.own_exclusive));
+}
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,130 @@
+#include "client/engine/requests/async_request.hpp"
+
+#include <cassert>
+#include <mutex>
+#include <utility>
+
+#include "client/connection/plain_io.hpp"
+#include "client/engine/exclusive/session_binding.hpp"
+
+namespace valkeyxx::clients {
+namespace {
+
+// Replies are copied in pieces of this size at most. Longer ones are decoded where they are, by a tracked request.
+constexpr std::size_t most_copied = 16384;
+
+// For prefetch_call(), in commands.
+constexpr std::ptrdiff_t looks_ahead = 4;
+
+// run() will need the receiver, with its command and its handler. They are the members before the call_storage that the
+// request is in.
+void prefetch_receiver(const async_request& of) noexcept {
+    constexpr std::ptrdiff_t usual_size = 240;
+    prefetch_call(&of, -usual_size);
+    prefetch_call(&of, -usual_size + 128);
+}
+
+}  // namespace
+
+void async_request::on_reply(reply_view reply) noexcept {
+    if (session() != nullptr) session()->replied(*this, reply);
+    receiver_.deliver(reply);
+    delivered();
+}
+
+void async_request::on_text(std::string text) noexcept {
+    if (session() != nullptr) session()->replied(*this, detail::text_reply{text});
+    receiver_.deliver_text(std::move(text));
+    delivered();
+}
+
+void async_request::on_error(error why) noexcept {
+    if (session() != nullptr) session()->failed(*this, why);
+    receiver_.fail(std::move(why));
+    owner().defer(*this);
+}
+
+void async_request::on_part_error(const endpoint& by, error why) noexcept {
+    receiver_.fail_part(by, std::move(why));
+}
+
+void async_request::delivered() noexcept {
+    if (const error* const why = receiver_.misread()) [[unlikely]]
+        receiver_.fail(owner().with_circumstances(*this, *why, executed::yes));
+    owner().defer(*this);
+}
+
+// All single plain requests of an asynchronous client are of this class.
+auto async_request::take_replies(const unread_replies& offered) noexcept -> taken {
+    engine& e = owner();
+    const std::string_view unread = offered.bytes.substr(0, most_copied);
+    stored_replies* const among = e.turns().room_for_replies(unread.size());
+    if (among == nullptr) return {};
+    const auto due = offered.due;
+    const resp::decoder& decoder = offered.decoder;
+    const routing::node_id by = offered.from;
+    const std::size_t offset = among->text.size();
+    auto next = due.begin();
+    std::size_t size = 0;
+    for (; next != due.end() && next->kind() == sessions::entry_kind::plain; ++next) {
+        if (due.end() - next > looks_ahead)
+            prefetch_call(next[looks_ahead].owner, -std::ptrdiff_t{sizeof(async_result)});
+        resp::node reply;
+        const std::size_t more = decoder.parse_value({unread.data() + size, unread.size() - size}, reply);
+        if (more == 0) break;
+        auto& r = static_cast<async_request&>(*next->owner);
+        assert(dynamic_cast<async_request*>(next->owner) != nullptr && r.where() == place::plain);
+        reply.at += static_cast<std::uint32_t>(offset + size);
+        r.among_ = among;
+        r.reply_ = reply;
+        r.by_ = by;
+        prefetch_receiver(r);
+        e.defer(r);
+        size += more;
+    }
+    const auto replies = static_cast<std::size_t>(next - due.begin());
+    if (replies == 0) return {};
+    among->text.append(unread.substr(0, size));
+    if (e.report().wants_commands()) report_answered(offered, replies);
+    return {.replies = replies, .bytes = size, .request_bytes = offered.request_bytes(bytes().size(), replies)};
+}
+
+void async_request::report_answered(const unread_replies& offered, std::size_t count) const noexcept {
+    const auto now = io::clock::now();
+    for (const auto& entry : offered.due.first(count)) {
+        owner().report().answered(entry.owner->facts(), 1, offered.from, now - owner().time_of_call(*entry.owner));
+    }
+}
+
+void async_request::run() {
+    if (among_ == nullptr) return end();
+    if (among_->spare_in_use) [[unlikely]]
+        return decode_with_own_spare();
+    decode(among_->spare);
+}
+
+// A plain request owns nothing and is in no list, so its storage may be freed without a call of its destructor.
+[[gnu::always_inline]] inline void async_request::decode(detail::spare_text& spare) {
+    assert(where() == place::plain && !scheduled());
+    if (receiver_.complete({among_->text.view().data(), &reply_}, spare)) [[likely]]
+        return;
+    {
+        const std::lock_guard lock{owner().mutex()};
+        route.attempt.was_sent_to(by_);
+        receiver_.fail(owner().with_circumstances(*this, *receiver_.misread(), executed::yes));
+    }
+    end();
+}
+
+[[gnu::noinline]] void async_request::decode_with_own_spare() {
+    detail::spare_text own;
+    decode(own);
+}
+
+[[gnu::noinline]] void async_request::end() {
+    detail::receiver& receiver = receiver_;
+    this->~async_request();  // the receiver frees its storage
+    receiver.finish();
+}
+
+}  // namespace valkeyxx::clients

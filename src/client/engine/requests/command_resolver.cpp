@@ -1,0 +1,138 @@
+#include "client/engine/requests/command_resolver.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <set>
+#include <utility>
+
+#include "client/engine/engine.hpp"
+#include "command/keys.hpp"
+#include "routing/request_text.hpp"
+
+namespace valkeyxx::clients {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr std::size_t most_entries = 1000;  // limits the memory if a program makes up names
+// an unknown command is looked up again after this time: its module may have been loaded
+constexpr auto forget_after = 10s;
+
+std::string upper(std::string_view word) {
+    std::string text{word};
+    for (char& c : text) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+    return text;
+}
+
+std::string request_of(std::vector<std::string_view> words) {
+    const encoded_command c{words};
+    return std::string{c.bytes()};
+}
+
+}  // namespace
+
+struct command_resolver::entry {
+    std::unique_ptr<const described_command> known;
+    bool asked = false;               // the reply has not arrived yet
+    io::time_point unknown_until{};   // no server knew it, or the look-up failed
+    std::set<std::uint16_t> waiting;  // the slots of requests that wait for the reply
+};
+
+command_resolver::command_resolver(engine& e) noexcept : engine_{e} {}
+command_resolver::~command_resolver() = default;
+
+bool command_resolver::resolve(request& r) {
+    const auto words = routing::words_of(r.bytes());
+    // If the command table contains the command, only its subcommand is unknown.
+    const bool is_sub = words.size() > 1 && find_command(words[0], {}) != nullptr;
+    const std::string name = upper(words[0]) + (is_sub ? '|' + upper(words[1]) : std::string{});
+    command_facts guess = r.facts();
+    guess.route = words.size() > 1 && !is_sub ? key_route::slot : key_route::any;
+    if (!entries_.contains(name) && entries_.size() >= most_entries) {
+        r.facts() = guess;
+        return true;
+    }
+    entry& found = entries_[name];
+    if (found.known) {
+        const auto* sub = words.size() > 1 ? found.known->subcommand(words[1]) : nullptr;
+        return resolve_by(sub != nullptr ? *sub : *found.known, r, words);
+    }
+    if (!found.asked && io::clock::now() >= found.unknown_until) {
+        internal_query& info = question(command_id::command_info, request_of({"COMMAND", "INFO", name}),
+                                        [this, name](const auto& answer) { described(name, answer); });
+        found.asked = true;
+        info.ask(engine_.default_deadline());
+    }
+    if (!found.asked) {
+        r.facts() = guess;
+        return true;
+    }
+    found.waiting.insert(r.facts().slot);
+    return false;
+}
+
+bool command_resolver::resolve_by(const described_command& known, request& r,
+                                  const std::vector<std::string_view>& words) {
+    const listed_command& info = known.info();
+    command_facts facts = r.facts();  // they contain what the caller has said about retries
+    facts.info = &info;
+    facts.slot = 0;
+    facts.route = key_route::any;
+    facts.repeatable = facts.repeatable || info.repeat == repeatable::read_only;
+    facts.how = info.how;
+    if (!known.hides_keys()) {
+        std::vector<std::uint32_t> positions;
+        find_keys(info, words, positions);
+        for (std::uint32_t at : positions) note_key(facts, words[at]);
+        r.facts() = facts;
+        return true;
+    }
+    if (const auto answer = keys_.find(r.number()); answer != keys_.end()) {
+        if (answer->second) r.facts() = *answer->second;
+        return answer->second.has_value();
+    }
+    if (words.size() > info.words) note_key(facts, words[info.words]);
+    std::vector<std::string_view> all{"COMMAND", "GETKEYS"};
+    all.insert(all.end(), words.begin(), words.end());
+    internal_query& getkeys = question(command_id::command_getkeys, request_of(std::move(all)),
+                                       [this, number = r.number(), slot = r.facts().slot, facts](const auto& keys) {
+                                           keys_found(number, slot, facts, keys);
+                                       });
+    keys_.emplace(r.number(), std::nullopt);
+    getkeys.ask(engine_.default_deadline());
+    if (keys_.contains(r.number())) return false;
+    r.facts() = facts;  // the question has failed already
+    return true;
+}
+
+internal_query& command_resolver::question(command_id what, std::string bytes, internal_query::handler tell) {
+    std::erase_if(queries_, [](const auto& q) { return q->idle(); });
+    queries_.push_back(std::make_unique<internal_query>(
+        engine_, routing::no_node, internal_query::plain(std::move(bytes), what), std::move(tell)));
+    return *queries_.back();
+}
+
+void command_resolver::described(const std::string& name, const result<reply_view>& answer) {
+    entry& e = entries_[name];
+    e.asked = false;
+    if (answer && answer->size() == 1) {
+        std::string spaced = name;
+        std::replace(spaced.begin(), spaced.end(), '|', ' ');
+        e.known = described_command::read((*answer)[0], spaced);
+    }
+    if (!e.known) e.unknown_until = io::clock::now() + forget_after;
+    for (std::uint16_t slot : std::exchange(e.waiting, {})) engine_.order().release(slot);
+}
+
+void command_resolver::keys_found(std::uint64_t number, std::uint16_t slot, command_facts guess,
+                                  const result<reply_view>& answer) {
+    if (answer && answer->is_aggregate()) {
+        guess.route = key_route::any;
+        for (const reply_view key : *answer) note_key(guess, key.text());
+    }
+    keys_[number] = guess;
+    engine_.order().release(slot);
+    keys_.erase(number);  // its request has used the entry, or has ended
+}
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,49 @@
+// Finds out how to route commands that the command table does not contain, by asking a server once for each.
+//
+// Meanwhile the request waits in the retry_queue, under the slot of its first argument. That is nearly always the key,
+// so later commands for the same key wait behind it.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "client/engine/requests/internal_query.hpp"
+#include "command/described.hpp"
+
+namespace valkeyxx::clients {
+
+class engine;
+
+class command_resolver {
+  public:
+    explicit command_resolver(engine& e) noexcept;
+    ~command_resolver();
+
+    /// Determines how to route the request and stores it in the request's facts. False: not known yet. Then a server is
+    /// asked, and engine::go_on() is called for the request's slot after the reply. This may also be called again
+    /// before that. If no server gives a usable answer, the first argument counts as the key. If it is not, the server
+    /// replies with MOVED or another error. Requires the engine's lock and a topology.
+    bool resolve(request& r);
+
+  private:
+    struct entry;
+
+    /// Routes a command whose description is known. Asks the server for the keys if only the server can find them.
+    bool resolve_by(const described_command& known, request& r, const std::vector<std::string_view>& words);
+    // For a new question. Its ask() may report a failure before it returns.
+    internal_query& question(command_id what, std::string bytes, internal_query::handler tell);
+    void described(const std::string& name, const result<reply_view>& answer);
+    // @param guess  the facts if the answer is of no use
+    void keys_found(std::uint64_t number, std::uint16_t slot, command_facts guess, const result<reply_view>& answer);
+
+    engine& engine_;
+    std::unordered_map<std::string, entry> entries_;                        // by name in upper case
+    std::unordered_map<std::uint64_t, std::optional<command_facts>> keys_;  // by request number; nullopt: no reply yet
+    std::vector<std::unique_ptr<internal_query>> queries_;
+};
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,121 @@
+#include "client/engine/requests/plain_writer.hpp"
+
+#include <algorithm>
+#include <cassert>
+#include <new>
+#include <utility>
+
+#include "client/engine/engine.hpp"
+
+namespace valkeyxx::clients {
+namespace {
+
+void note_written(request& r, std::uint64_t number, connection& on) noexcept {
+    assert(r.may_be_plain() && r.where() == request::place::nowhere);
+    r.set_number(number);
+    r.wire.on = &on;
+    r.move_to(request::place::plain);
+}
+
+struct request_cursor {
+    std::span<request* const>::iterator at;
+    std::span<request* const>::iterator end;
+
+    [[nodiscard]] bool is_plain() const noexcept { return at != end; }
+    [[nodiscard]] request* owner() const noexcept { return *at; }
+    [[nodiscard]] std::uint16_t slot() const noexcept { return (*at)->facts().slot; }
+    [[nodiscard]] std::string_view bytes() const noexcept { return (*at)->bytes(); }
+    void advance(std::uint64_t number, connection& on) noexcept { note_written(**at++, number, on); }
+};
+
+}  // namespace
+
+plain_writer::plain_writer(engine& e) noexcept : engine_{e}, router_{e.router()} {}
+
+std::size_t plain_writer::write(std::span<request* const> requests) noexcept {
+    run all{.kind = sessions::entry_kind::plain, .commands = requests.size(), .bytes = 0};
+    for (const request* const r : requests) {
+        all.bytes += r->bytes().size();
+        router_.prefetch(r->facts().slot);
+    }
+    const auto end = write(request_cursor{.at = requests.begin(), .end = requests.end()}, all).at;
+    if (end != requests.begin()) watch_deadline(requests.front()->deadline());
+    return static_cast<std::size_t>(end - requests.begin());
+}
+
+// One command needs no table of sinks.
+bool plain_writer::write(request& r) noexcept {
+    run one{.kind = sessions::entry_kind::plain, .commands = 1, .bytes = r.bytes().size()};
+    connection* const on = connection_for(router_.primary(r.facts().slot), one);
+    if (on == nullptr) return false;
+    plain_sink sink = on->open_sink(one.kind);
+    if (!sink.add(&r, r.bytes())) return false;
+    note_written(r, engine_.next_number(), *on);
+    close_sink(*on, sink, one);
+    if (!r.has_own_clock()) watch_deadline(r.deadline());
+    return true;
+}
+
+[[gnu::always_inline]] inline connection* plain_writer::connection_for(routing::node_id node, run& rest) noexcept {
+    if (engine_.preparer().tracks_all() || !engine_.limits().has_room(rest.commands, rest.bytes)) return nullptr;
+    if (!engine_.order().idle()) return nullptr;
+    connection* const on = engine_.nodes().shared_connection(node);
+    if (on == nullptr) return nullptr;
+    if (on->may_have_ended()) [[unlikely]] {
+        close_sinks(rest);
+        try {
+            on->look_for_end();
+        } catch (const std::bad_alloc&) {
+            return nullptr;
+        }
+    }
+    return on->is_open_to(rest.commands, rest.bytes) ? on : nullptr;
+}
+
+std::uint64_t plain_writer::open_sink(routing::node_id node, run& rest, std::uint64_t number) noexcept try {
+    // A sink that is open is full, or at the end of the multiplexer's ring.
+    if (node >= sinks_.size() || sinks_[node].on != nullptr) close_sinks(rest);
+    connection* const on = connection_for(node, rest);
+    if (on == nullptr) return 0;
+    if (node >= sinks_.size()) sinks_.resize(router_.known_nodes());
+    if (opened_ == nullptr) number = engine_.next_number();
+    node_sink& to = sinks_[node];
+    to = {.sink = on->open_sink(rest.kind), .on = on, .opened_before = std::exchange(opened_, &to)};
+    return number;
+} catch (const std::bad_alloc&) {
+    return 0;
+}
+
+void plain_writer::close_sinks(run& rest) noexcept {
+    for (; opened_ != nullptr; opened_ = opened_->opened_before) {
+        close_sink(*std::exchange(opened_->on, nullptr), std::exchange(opened_->sink, {}), rest);
+    }
+}
+
+[[gnu::always_inline]] inline void plain_writer::close_sink(connection& on, const plain_sink& sink,
+                                                            run& rest) noexcept {
+    const auto added = on.close_sink(sink);
+    assert(added.requests <= rest.commands && added.bytes <= rest.bytes);
+    engine_.limits().count(added.requests, added.bytes);
+    engine_.counters().commands += added.requests;
+    rest.commands -= added.requests;
+    rest.bytes -= added.bytes;
+    if (rest.tells != nullptr) rest.tells->written(on, added.requests);
+}
+
+// One timer serves all single commands. Those on one connection have their deadlines in their order, except that one
+// may be late by the time between its thread's look at the clock and its place in that order.
+void plain_writer::watch_deadline(io::time_point deadline) noexcept {
+    if (!scheduled()) [[unlikely]]
+        engine_.timers().add(*this, deadline);
+}
+
+void plain_writer::on_due(io::time_point now) noexcept {
+    auto next = io::time_point::max();
+    for (routing::node_id node = 0; node < router_.known_nodes(); ++node) {
+        if (connection* const c = engine_.nodes().shared_connection(node)) next = std::min(next, c->track_overdue(now));
+    }
+    if (next != io::time_point::max()) engine_.timers().add(*this, next);
+}
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,220 @@
+#include "client/engine/requests/request_dispatcher.hpp"
+
+#include <cassert>
+#include <memory>
+#include <new>
+
+#include "client/engine/engine.hpp"
+#include "client/engine/fanout/scatter.hpp"
+#include "client/engine/replication/replica_wait.hpp"
+#include "routing/fanout/fanout.hpp"
+#include "routing/retry/verdict_error.hpp"
+
+namespace valkeyxx::clients {
+namespace {
+
+routing::retry_policy retry_policy_of(const config& c, detail::layout servers) noexcept {
+    return {.max_redirects = c.max_redirects,
+            .max_retries = c.max_retries,
+            .first_delay = c.retry_delay,
+            .max_delay = c.max_retry_delay,
+            .max_slow_delay = c.max_retry_delay * 5 / 2,
+            .retries = c.retries,
+            .pauses = c.pauses,
+            .pause_before = c.pause_before ? &c.pause_before : nullptr,
+            .reads = c.reads,
+            .one_server = servers != detail::layout::cluster,
+            .follow_redirect = servers == detail::layout::one_server};
+}
+
+}  // namespace
+
+request_dispatcher::request_dispatcher(engine& e) noexcept
+    : engine_{e}, policy_{retry_policy_of(e.settings(), e.layout())}, resolver_{e} {}
+
+template <class Start>
+bool request_dispatcher::outlives(request& r, Start start) {
+    const starting here{starting_, r};
+    r.at_end.add(on_end::tell_starter);
+    start();
+    return !here.is_over();
+}
+
+void request_dispatcher::start(request& r) {
+    const std::uint64_t number = ++engine_.counters().commands;
+    if (!r.is_part()) [[likely]]
+        r.set_number(number);
+    engine_.limits().count(r);
+    if (engine_.preparer().prepare(r)) dispatch(r, slot_order::origin::submitted);
+}
+
+void request_dispatcher::dispatch(request& r, slot_order::origin from) {
+    if (!engine_.order().gate(r, from)) return;
+    const routing::node_id node = r.route.attempt.start_quickly(engine_.router());
+    if (node == routing::no_node) return split_or_route(r);
+    connection& c = engine_.nodes().connection_to(node);
+    const bool has_waited_here = from == slot_order::origin::got_room && &c == r.wire.on;
+    if (has_waited_here || c.has_room(r) || engine_.limits().shard_admits(r, c)) [[likely]]
+        send(r, {.act = routing::action::send, .node = node});
+}
+
+void request_dispatcher::ask(request& r) noexcept {
+    if (engine_.closed()) {
+        r.on_error(engine_.end_reason());
+        return;
+    }
+    r.room.counted = false;
+    r.route.attempt.reset({.by_reader = r.route.by_reader, .pinned = r.route.pinned});
+    engine_.timers().add(r, r.deadline());
+    engine_.proceed(r, [&] { perform(r, r.route.attempt.start(engine_.router(), policy_)); });
+}
+
+void request_dispatcher::split_or_route(request& r) {
+    if (r.facts().route != key_route::slot && r.facts().route != key_route::unlisted && !r.route.substitute &&
+        r.route.pinned == routing::no_node && r.route.shard == routing::no_node && r.route.session == nullptr &&
+        !engine_.one_shard()) {
+        const auto how = routing::spread_of(r.facts());
+        // A command that is not in the command table cannot be split: its parts would lack the encoded name.
+        const bool whole = how == routing::spread::slots && r.facts().info->id == command_id::raw;
+        if (how != routing::spread::one && !whole) r.route.substitute = std::make_unique<scatter>(engine_, r, how);
+    }
+    route(r);
+}
+
+routing::retry_policy request_dispatcher::policy_for(const request& r) const noexcept {
+    routing::retry_policy policy = policy_;
+    if (r.facts().own_retries) policy.retries = static_cast<retry_on>(r.facts().retries);
+    return policy;
+}
+
+bool request_dispatcher::may_send_again(const request& r, int nth) const noexcept {
+    return nth <= policy_.max_retries && (policy_for(r).retries & retry_on::connection) != retry_on::nothing;
+}
+
+// Routes a request, for the first time or after a wait.
+void request_dispatcher::route(request& r) {
+    routing::router& router = engine_.router();
+    // The keys of a command that the table does not have are looked up, unless its node is known.
+    if (r.facts().route == key_route::unlisted && r.route.pinned == routing::no_node && router.ready() &&
+        !engine_.one_shard()) {
+        if (!resolver_.resolve(r)) {
+            // The answer ends the wait. The time is for later requests: this one may be given up before.
+            engine_.order().wait_until(r, io::clock::now() + policy_.max_delay, false);
+            return;
+        }
+        r.route.attempt.reset(engine_.preparer().subject_of(r));
+        split_or_route(r);
+    } else if (!r.route.substitute) {
+        perform(r, r.route.attempt.start(router, policy_));
+    } else if (!router.ready()) {
+        perform(r, {.act = routing::action::wait, .refresh = true, .delay = policy_.max_delay});
+    } else if (!engine_.topology().keeps(r)) {
+        r.move_to(request::place::scattered);
+        r.route.substitute->start();
+    }
+}
+
+void request_dispatcher::perform(request& r, const routing::step& s) {
+    if (s.refresh) [[unlikely]] {
+        if (s.act == routing::action::send) {
+            engine_.updater().patched(io::clock::now(), s.node);
+        } else {
+            engine_.updater().want(io::clock::now());
+        }
+    }
+    if (s.act == routing::action::send) {
+        if (engine_.order().gate(r, slot_order::origin::routed, s)) send(r, s);
+    } else if (s.act == routing::action::wait) {
+        engine_.order().wait_until(r, io::clock::now() + s.delay, s.own_reason);
+    } else {
+        const auto end = routing::failure_of(s.how, r.route.attempt, r.facts(), r.bytes(), r.route.last_error);
+        engine_.fail(r, end.why, end.ran);
+    }
+}
+
+void request_dispatcher::send(request& r, const routing::step& s) {
+    assert(r.where() == request::place::nowhere && !r.route.substitute && s.node != routing::no_node);
+    const bool confirmed = r.confirmation() != nullptr && !s.reading;
+    if (r.session() != nullptr || r.facts().how == handling::blocks || (confirmed && !s.asking)) [[unlikely]] {
+        engine_.exclusive().send(r, s.node, s.reading, s.asking);
+    } else if (s.apart || confirmed) [[unlikely]] {
+        send_apart(r, s);
+    } else if (r.has_caller() && s.asking) [[unlikely]] {
+        send_ahead(r, s);
+    } else {
+        engine_.nodes().connection_to(s.node, s.reading).submit(r, s.asking);
+    }
+}
+
+// Sends the request on an exclusive connection. Others of its caller for the same slot wait for its reply.
+void request_dispatcher::send_apart(request& r, const routing::step& s) {
+    exclusive_pool& pool = engine_.exclusive();
+    const auto submit = [&] { pool.send(r, s.node, s.reading, s.asking); };
+    if (!r.has_caller()) return submit();
+    if (!pool.has_connection_for(r, s.node, s.reading)) {
+        // It waits in the retry queue, where it blocks its siblings.
+        engine_.order().wait_until(r, io::clock::now() + policy_.max_delay, true);
+        return;
+    }
+    auto apart = engine_.order().sending_apart(r);
+    if (r.confirmation() == nullptr) apart.number = 0;
+    if (outlives(r, submit) && (r.where() == request::place::in_flight || r.where() == request::place::queued)) {
+        engine_.order().sent_apart(connection_of(r), apart);
+    }
+}
+
+// After ASK, the node that is giving the slot away may accept a later command of the caller, and may do so for a long
+// time while the other node cannot be reached. So the other commands for the slot wait for the reply.
+void request_dispatcher::send_ahead(request& r, const routing::step& s) {
+    connection& c = engine_.nodes().connection_to(s.node, s.reading);
+    const auto apart = engine_.order().sending_apart(r);
+    c.submit(r, s.asking);
+    engine_.order().sent_apart(c.shared_from_this(), apart);
+}
+
+// --- for slot_order ---
+
+slot_order::source request_dispatcher::route_and_follow(request& r) {
+    const bool in_flight = outlives(r, [&] { route(r); }) && r.where() == request::place::in_flight;
+    return in_flight ? connection_of(r) : nullptr;
+}
+
+void request_dispatcher::submit_again(request& r) noexcept {
+    engine_.proceed(r, [&] { dispatch(r, slot_order::origin::submitted); });
+}
+
+bool request_dispatcher::is_kept_by_limits(request& r, slot_order::origin from) {
+    request_limits& limits = engine_.limits();
+    return from == slot_order::origin::submitted ? limits.is_kept_by_retries(r) : limits.waits_behind_others(r);
+}
+
+bool request_dispatcher::has_sibling_elsewhere(const request& r, routing::node_id next) {
+    return !r.confirmation()->may_send(r.route.attempt.slot(), next);
+}
+
+late_write request_dispatcher::first_attempt_of(const request& r, routing::node_id next) {
+    return engine_.recovery().lost_writes().before(r.order.late_write, next);
+}
+
+slot_order::source request_dispatcher::connection_of(const request& r) const noexcept {
+    return r.wire.on->shared_from_this();
+}
+
+void request_dispatcher::count_again(request& r) noexcept {
+    engine_.limits().count(r);
+}
+
+void request_dispatcher::answer(request& r, reply_view reply) noexcept {
+    engine_.finished(r, nullptr);
+    r.on_reply(reply);
+}
+
+void request_dispatcher::fail(request& r, const error& why, executed ran) noexcept {
+    engine_.fail(r, why, ran);
+}
+
+void request_dispatcher::no_memory(request& r) noexcept {
+    engine_.no_memory(r, executed::no);
+}
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,168 @@
+#include "client/engine/requests/request_limits.hpp"
+
+#include <algorithm>
+#include <cassert>
+#include <numeric>
+#include <utility>
+
+#include "client/engine/engine.hpp"
+
+namespace valkeyxx::clients {
+
+bool request_limits::admits(request& r) {
+    const bool waits = (engine_.settings().when_full == full_policy::wait || r.room.waits) && !engine_.closed();
+    if (waits && r.is_part()) return true;  // the whole command is admitted and waits for its parts
+    if (!engine_.closed() && admission_.waiting().empty() && admission_.takes(r.bytes().size())) return true;
+    r.room.counted = false;
+    if (!waits) {
+        const bool is_full = !engine_.closed();
+        engine_.turn_away(
+            r, is_full ? error{{.code = errc::queue_full, .text = load(), .command = r.name()}} : engine_.end_reason());
+        return false;
+    }
+    if (engine_.report().wants_commands()) engine_.report().started(r);
+    r.move_to(request::place::awaiting_admission);
+    admission_.enqueue(r);
+    if (!r.has_own_clock()) engine_.timers().add(r, r.deadline());
+    return false;
+}
+
+void request_limits::admit_waiting() noexcept {
+    // Takes one request from each queue in turn. Requests that wait for a shard were admitted before, so they go first.
+    for (bool moved = true; moved;) {
+        moved = false;
+        for (std::size_t i = 0; i < full_.size(); ++i) {
+            connection& c = *full_[i];
+            if (!shard_queue_moves(c)) continue;
+            moved = true;
+            request& r = c.limit().next();
+            leave_shard_queue(r);
+            count(r);
+            engine_.proceed(r, [&] { engine_.dispatcher().dispatch(r, slot_order::origin::got_room); });
+        }
+        std::erase_if(full_, [](connection* c) { return c->limit().waiting().empty(); });
+    }
+    while (admission_.next_can_go()) {
+        request& r = admission_.next();
+        leave_client_queue(r);
+        engine_.proceed(r, [&] { engine_.dispatcher().start(r); });
+    }
+}
+
+void request_limits::leave_client_queue(request& r) noexcept {
+    assert(r.where() == request::place::awaiting_admission);
+    admission_.dequeue(r);
+    timer_queue::remove(r);
+    r.move_to(request::place::nowhere);
+}
+
+void request_limits::count_substitute_of(request& whole) noexcept {
+    if (std::exchange(whole.room.counted, false)) admission_.leave(whole.bytes().size());
+}
+
+bool request_limits::shard_admits(request& r, connection& c) {
+    if (c.limit().waiting().empty() && shard_takes(c, r)) return true;
+    // A shard that answers will soon have room again.
+    const bool waits = engine_.settings().when_full == full_policy::wait || (r.room.waits && !c.suspected());
+    if (waits && !engine_.closed()) {
+        wait_for_room(r, c);
+    } else {
+        engine_.fail(r, error{errc::queue_full, load_of(c)}, executed::no);
+    }
+    return false;
+}
+
+bool request_limits::is_kept_by_retries(request& r) {
+    if (!r.route.attempt.leads_to_primary() || r.route.confirmation != nullptr) return false;
+    const auto head = engine_.router().primary(r.route.attempt.slot());
+    if (engine_.order().retries().count_for(head) == 0) return false;
+    connection& c = engine_.nodes().connection_to(head);
+    return !shard_takes(c, r) && !shard_admits(r, c);
+}
+
+void request_limits::wait_for_room(request& r, connection& c) {
+    assert(r.room.counted);
+    admission_.leave(r.bytes().size());
+    r.room.counted = false;
+    r.route.attempt.reset(engine_.preparer().subject_of(r));  // it has not been sent
+    r.wire.on = &c;
+    r.move_to(request::place::awaiting_shard);
+    c.limit().enqueue(r);
+    if (std::find(full_.begin(), full_.end(), &c) == full_.end()) full_.push_back(&c);
+}
+
+bool request_limits::waits_behind_others(request& r) {
+    if (r.route.attempt.sends() != 0 || !r.route.attempt.leads_to_primary() || r.route.confirmation != nullptr)
+        return false;
+    const routing::node_id node = engine_.router().primary(r.route.attempt.slot());
+    if (node == routing::no_node) return false;
+    connection& c = engine_.nodes().connection_to(node);
+    const auto& line = c.limit().waiting();
+    if (line.empty() || line.front().number() > r.number()) return false;
+    wait_for_room(r, c);
+    return true;
+}
+
+bool request_limits::shard_takes(const connection& c, const request& r) const noexcept {
+    return c.limit().takes(c.backlog() + engine_.order().retries().count_for(c.node()), r.bytes().size(),
+                           engine_.order().retries().bytes_for(c.node()));
+}
+
+bool request_limits::shard_queue_moves(connection& c) const noexcept {
+    if (c.limit().waiting().empty()) return false;
+    const request& r = c.limit().next();
+    if (!r.is_part() && !admission_.takes(r.bytes().size())) return false;  // the whole command of a part is admitted
+    const bool elsewhere = r.route.attempt.has_slot() && !r.route.attempt.reads() &&
+                           engine_.router().primary(r.route.attempt.slot()) != c.node();
+    // The requests before it are redirected to the new node, too, and must not be overtaken.
+    return elsewhere ? c.backlog() == 0 : shard_takes(c, r);
+}
+
+bool request_limits::any_shard_queue_moves() const noexcept {
+    return std::any_of(full_.begin(), full_.end(), [this](connection* c) { return shard_queue_moves(*c); });
+}
+
+void request_limits::leave_shard_queue(request& r) noexcept {
+    assert(r.where() == request::place::awaiting_shard);
+    r.wire.on->limit().dequeue(r);
+    r.move_to(request::place::nowhere);
+}
+
+std::size_t request_limits::waiting() const noexcept {
+    return std::accumulate(full_.begin(), full_.end(), admission_.waiting().size(),
+                           [](std::size_t sum, const connection* c) { return sum + c->limit().waiting().size(); });
+}
+
+std::string request_limits::load_of(const connection& c) const {
+    return std::to_string(c.backlog() + engine_.order().retries().count_for(c.node())) + " commands of " +
+           std::to_string(c.limit().bytes() + engine_.order().retries().bytes_for(c.node())) +
+           " bytes are in progress for the shard of " + c.at().text() +
+           " (see config::max_in_flight_per_shard and max_bytes_in_flight_per_shard)";
+}
+
+std::string request_limits::load() const {
+    return std::to_string(admission_.commands()) + " commands of " + std::to_string(admission_.bytes()) +
+           " bytes are in progress (see config::max_in_flight and max_bytes_in_flight)";
+}
+
+void request_limits::close(const error& why) noexcept {
+    while (!admission_.waiting().empty()) {
+        request& r = admission_.next();
+        leave_client_queue(r);
+        engine_.refuse(r, why);
+    }
+    for (connection* const c : std::exchange(full_, {})) {
+        while (!c->limit().waiting().empty()) {
+            request& r = c->limit().next();
+            leave_shard_queue(r);
+            engine_.fail(r, why, executed::no);
+        }
+    }
+}
+
+void request_limits::inherit() noexcept {
+    full_.clear();
+    of_parent_ = admission_.inherit();
+}
+
+}  // namespace valkeyxx::clients

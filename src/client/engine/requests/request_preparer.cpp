@@ -1,0 +1,314 @@
+#include "client/engine/requests/request_preparer.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <memory>
+#include <new>
+#include <utility>
+#include <vector>
+
+#include "base/brief_error.hpp"
+#include "client/engine/engine.hpp"
+#include "client/engine/exactly_once/once_choice.hpp"
+#include "client/engine/fanout/scatter.hpp"
+#include "client/engine/replication/confirmed_call.hpp"
+#include "client/engine/topology/refresh_call.hpp"
+#include "command/blocking.hpp"
+#include "command/without_keys.hpp"
+#include "routing/caching/cache_rules.hpp"
+#include "routing/fanout/fanout.hpp"
+#include "routing/replication/replication.hpp"
+#include "routing/request_text.hpp"
+
+#include <valkeyxx/detail/movable_state.hpp>
+#include <valkeyxx/slot.hpp>
+
+namespace valkeyxx::clients {
+namespace {
+
+constexpr const char* wait_needs_slot =
+    "with several lanes, only the target on_slot() leads it to the connection of a write: use that, or confirmed_by()";
+
+// The deadline of a command that may block forever.
+io::time_point far_future(io::time_point from) {
+    return from + std::chrono::hours{24 * 365 * 10};
+}
+
+}  // namespace
+
+bool request_preparer::adopt(request& r, const detail::call_options& own) noexcept try {
+    if (own.once()) r.route.demands.add(demand::exactly_once);
+    if (!own.for_this_call()) return true;
+    if (own.has_no_time()) {
+        engine_.refuse(r, error{errc::invalid_argument, "the time for within() is not positive"});
+        return false;
+    }
+    const read_from reads = own.reads_or(engine_.settings().reads);
+    if (reads == read_from::same_zone && engine_.settings().availability_zone.empty()) {
+        engine_.refuse(r, error{errc::invalid_argument, "read_from::same_zone needs config::availability_zone"});
+        return false;
+    }
+    if (own.replicas() > detail::call_options::most_replicas) {
+        engine_.refuse(r,
+                       error{errc::invalid_argument, "the number of replicas for confirmed_by() is not between 0 and " +
+                                                         std::to_string(detail::call_options::most_replicas)});
+        return false;
+    }
+    const bool has_effect = r.facts().how != handling::without_keys && !r.facts().info->has(command_flags::readonly);
+    if (own.replicas() != 0 && has_effect && !routing::is_replicated(r.facts())) {
+        engine_.refuse(
+            r, error{errc::invalid_argument, "replicas do not get this command, so it cannot have confirmed_by()"});
+        return false;
+    }
+    r.route.own = own;
+    r.route.demands.add(demand::own_options);
+    if (own.has_limit()) r.set_deadline(engine_.deadline_of(own, r.deadline() - engine_.settings().command_timeout));
+    if (own.has_reads() && reads == read_from::primary) {
+        r.insist_on_primary();
+    } else if (own.has_reads()) {
+        engine_.topology().want_replicas();
+    }
+    return true;
+} catch (const std::bad_alloc&) {
+    engine_.refuse(r, base::no_memory(executed::no));
+    return false;
+}
+
+void request_preparer::submit_to(request& r, const target& to, bool each) noexcept try {
+    if (r.facts().how == handling::refreshes && (each || to.to() != target::where::by_command)) {
+        engine_.refuse(r,
+                       error{errc::invalid_argument, "it cannot have a target: the client chooses the nodes to ask"});
+        return;
+    }
+    // Another lane has other connections.
+    if (routing::asks_for_replicas(r.facts()) && to.to() != target::where::slot && !engine_.has_waiters() &&
+        engine_.settings().lanes > 1) {
+        engine_.refuse(r, error{errc::invalid_argument, wait_needs_slot});
+        return;
+    }
+    if (r.facts().how == handling::without_keys) {
+        if (!each) {
+            engine_.submit(r);
+            return;
+        }
+        r.facts().how = handling::ordinary;  // the caller asks what each node says
+    }
+    const bool to_one = !each || r.facts().route == key_route::named_node;
+    switch (to.to()) {
+        case target::where::by_command:
+            if (to_one) {
+                engine_.submit(r);
+                return;
+            }
+            break;
+        case target::where::primary:
+            if (to_one) {
+                r.insist_on_primary();
+                engine_.submit(r);
+                return;
+            }
+            break;
+        case target::where::replica:
+            engine_.topology().want_replicas();
+            if (to_one) {
+                r.prefer_replica();
+                engine_.submit(r);
+                return;
+            }
+            break;
+        case target::where::slot:
+            if (to.slot() >= slot_count) {
+                engine_.turn_away(r, error{errc::invalid_argument, "slot " + std::to_string(to.slot()) +
+                                                                       " is not below " + std::to_string(slot_count)});
+                return;
+            }
+            // For the slot of its own keys, the target says nothing new, and the command follows redirects. But
+            // exactly_once() refuses each target that names nodes: see take_effect_once().
+            if (to_one && r.facts().route == key_route::slot && r.facts().slot == to.slot() &&
+                !r.wants(demand::exactly_once)) {
+                r.insist_on_primary();
+                engine_.submit(r);
+                return;
+            }
+            break;
+        default:
+            break;
+    }
+    if (!asks_for_confirmation(r)) {
+        r.route.substitute = std::make_unique<scatter>(engine_, r, to, each);
+    } else if (!each) {
+        r.route.substitute = std::make_unique<confirmed_call>(engine_, r, &to);
+    } else {
+        engine_.refuse(r,
+                       error{errc::invalid_argument, "confirmed_by() needs one result for all nodes: use execute()"});
+        return;
+    }
+    r.facts().route = key_route::any;  // the parts have routes of their own
+    engine_.submit(r);
+} catch (const std::bad_alloc&) {
+    engine_.no_memory(r, executed::no);
+}
+
+void request_preparer::review_client() noexcept {
+    const config& c = engine_.settings();
+    tracks_all_ = c.reads != read_from::primary || c.repeat != repeat_policy::at_most_once || c.cache.enabled ||
+                  engine_.report().wants_starts() || engine_.router().only_reader() != routing::no_node ||
+                  engine_.writes().follows_all();
+}
+
+bool request_preparer::prepare(request& r) {
+    const bool is_special = tracks_all_ || engine_.report().wants_commands() || !r.route.demands.empty() ||
+                            !detail::is_plain(r.facts(), {});
+    if (is_special) return prepare_special(r);
+    r.route.attempt.reset({.route = key_route::slot, .slot = r.facts().slot, .repeatable = r.facts().repeatable});
+    if (!r.has_own_clock()) engine_.timers().add(r, r.deadline());
+    return true;
+}
+
+bool request_preparer::prepare_special(request& r) {
+    if (r.facts().how == handling::once_script) {  // sent in place of another request, which was prepared
+        watch_write(r);
+        r.route.attempt.reset(subject_of(r));
+        return true;
+    }
+    if (engine_.report().wants_commands()) engine_.report().started(r);
+    if (r.facts().how == handling::moved_from) {
+        r.route.session = nullptr;  // the request has not started there
+        r.route.attempt.reset({});
+        engine_.fail(r, detail::moved_from(), executed::no);
+        return false;
+    }
+    // From the first write on, reads follow the configuration, so that the client reads its own writes.
+    if (engine_.router().only_reader() != routing::no_node && routing::may_change_keys(r.facts(), r.bytes())) {
+        engine_.router().read_by_policy();
+        review_client();
+    }
+    if (r.facts().how == handling::without_keys) {
+        answer_without_keys(r);
+        return false;
+    }
+    if (r.facts().how >= handling::cached && engine_.cached().answers_request(r)) return false;
+    if (engine_.cache() != nullptr && !r.facts().info->has(command_flags::readonly)) {
+        engine_.cached().overwrite(r);
+        r.at_end.add(on_end::tell_cache);
+    }
+    const bool by_words = r.facts().how == handling::binds || r.facts().how == handling::blocks;
+    const auto words = by_words ? routing::words_of(r.bytes()) : std::vector<std::string_view>{};
+    if (by_words) r.facts().how = handling_of(*r.facts().info, words);
+    if (r.facts().how == handling::breaks || (r.facts().how == handling::binds && r.route.session == nullptr)) {
+        const auto* const why = r.facts().how == handling::breaks
+                                    ? "the client cannot send this command, since it does not have exactly one reply"
+                                    : "it changes the state of the connection, which is shared: run it in a session";
+        return refuse_argument(r, why);
+    }
+    if (r.facts().how == handling::blocks) prepare_blocking(r, words);
+    if (engine_.runs_once() || r.facts().how == handling::once || r.facts().how == handling::named_once ||
+        r.wants(demand::exactly_once)) {
+        if (!take_effect_once(engine_, r)) return false;
+    }
+    if (!r.route.substitute && !r.is_part() && !choose_substitute(r)) return false;
+    if (r.route.session != nullptr) {
+        // A part is sent in place of the session's command.
+        if (const auto why = r.is_part() ? std::nullopt : r.route.session->begin()) {
+            r.route.session = nullptr;  // the request has not started there
+            engine_.fail(r, *why, executed::no);
+            return false;
+        }
+        if (!r.route.session->open()) r.route.pinned = r.route.session->node();
+    }
+    if (!r.has_own_clock()) engine_.timers().add(r, r.deadline());
+    watch_write(r);
+    r.route.attempt.reset(subject_of(r));
+    return true;
+}
+
+bool request_preparer::refuse_argument(request& r, std::string why) {
+    r.route.session = nullptr;  // the request has not started there
+    r.route.attempt.reset({});
+    engine_.fail(r, error{errc::invalid_argument, std::move(why)}, executed::no);
+    return false;
+}
+
+// The time to block counts from the call. A part has the deadline of the whole command, which includes that time.
+void request_preparer::prepare_blocking(request& r, std::span<const std::string_view> words) {
+    // It would hold up its pipeline, so it gets a confirmed_call.
+    if (!r.is_part() && !r.route.substitute) r.route.confirmation = nullptr;
+    const detail::call_options own = r.own();
+    const auto now = io::clock::now();
+    const auto begun =
+        r.is_part()
+            ? now
+            : std::min(now, r.deadline() - (own.has_limit() ? own.within() : engine_.settings().command_timeout));
+    if (r.route.session == nullptr || !r.route.session->in_multi()) {  // where nothing blocks
+        r.wire.blocking = std::make_unique<routing::blocking_call>(*r.facts().info, r.bytes(), begun,
+                                                                   engine_.settings().blocking_check_interval);
+    }
+    if (r.is_part() || engine_.settings().limit_blocking || own.has_limit()) return;
+    const auto time = *blocking_time(*r.facts().info, words);
+    r.set_deadline(time == std::chrono::milliseconds::max() ? far_future(r.deadline()) : r.deadline() + time);
+}
+
+// The commands of a pipeline have its replica_wait already.
+bool request_preparer::asks_for_confirmation(const request& r) noexcept {
+    return r.own().replicas() != 0 && !r.is_part() && r.route.confirmation == nullptr &&
+           routing::is_replicated(r.facts());
+}
+
+bool request_preparer::choose_substitute(request& r) {
+    if (r.facts().how == handling::refreshes) {
+        if (r.route.session != nullptr) return refuse_argument(r, "it cannot run in a session");
+        r.route.substitute = std::make_unique<refresh_call>(engine_, r);
+    } else if (routing::asks_for_replicas(r.facts()) && r.route.session == nullptr) {
+        if (!engine_.has_waiters() && engine_.settings().lanes > 1) return refuse_argument(r, wait_needs_slot);
+        r.route.substitute = std::make_unique<scatter>(engine_, r, routing::spread::primaries);
+    } else if (r.facts().how == handling::names_slot && !r.wants(demand::own_target) && !engine_.one_shard()) {
+        r.route.substitute = std::make_unique<scatter>(engine_, r, on_slot(r.facts().slot), false);
+    } else if (asks_for_confirmation(r)) {
+        r.route.substitute = std::make_unique<confirmed_call>(engine_, r, nullptr);
+    }
+    if (r.route.substitute) r.facts().route = key_route::any;  // the substitute has a route of its own
+    return true;
+}
+
+void request_preparer::watch_write(request& r) noexcept {
+    if (r.route.substitute || (r.uses_shared_connection() && !engine_.writes().follows_all())) return;
+    if (!routing::is_replicated(r.facts())) return;
+    r.at_end.add(on_end::tell_write);
+    if (!r.uses_shared_connection()) engine_.writes().exclusive_write_begins();
+}
+
+void request_preparer::answer_without_keys(request& r) {
+    r.route.session = nullptr;  // it does not need its turn there
+    r.route.attempt.reset({});
+    engine_.finished(r, nullptr);
+    r.on_reply(*reply_without_keys(r.facts().info->id));
+}
+
+routing::subject request_preparer::subject_of(const request& r) const noexcept {
+    const bool where_named = engine_.router().only_reader() != routing::no_node;
+    const read_from policy = r.own().reads_or(engine_.settings().reads);
+    const bool by_policy = policy != read_from::primary && r.facts().how != handling::cached;
+    const bool from_replicas = where_named || by_policy || r.wants(demand::replica);
+    const bool reads = from_replicas && r.facts().info->has(command_flags::readonly) && !r.wants(demand::primary);
+    const bool any_slot = engine_.one_shard() && r.facts().route != key_route::any;
+    return {
+        .route = any_slot ? key_route::slot : r.facts().route,
+        .slot = r.facts().slot,
+        .repeatable =
+            r.facts().repeatable || r.own().repeatable() || engine_.settings().repeat == repeat_policy::at_least_once,
+        .reads = reads,
+        .any_will_do = r.facts().info->has(command_flags::no_mandatory_keys),
+        .apart = r.route.session != nullptr || r.facts().how == handling::blocks ||
+                 (r.route.confirmation != nullptr && r.order.caller == nullptr),
+        .by_replica = r.wants(demand::replica),
+        .no_redirects = r.wants(demand::no_redirects),
+        .has_script = r.facts().how == handling::script || r.facts().how == handling::once_script,
+        .by_reader = r.route.by_reader || (where_named && reads && r.route.pinned == engine_.router().only_reader()),
+        .persistent = r.facts().how == handling::once_script,
+        .by_lease = r.route.confirmation != nullptr,
+        .policy = policy,
+        .pinned = r.route.pinned,
+        .shard = r.route.shard};
+}
+
+}  // namespace valkeyxx::clients

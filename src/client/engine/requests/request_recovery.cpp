@@ -1,0 +1,269 @@
+#include "client/engine/requests/request_recovery.hpp"
+
+#include <algorithm>
+#include <cassert>
+#include <chrono>
+#include <new>
+#include <string>
+
+#include "client/engine/engine.hpp"
+#include "client/engine/exactly_once/once_call.hpp"
+#include "resp/server_error.hpp"
+#include "routing/exactly_once/once_script.hpp"
+#include "routing/request_text.hpp"
+#include "routing/retry/program_error.hpp"
+
+#include <valkeyxx/slot.hpp>
+
+namespace valkeyxx::clients {
+namespace {
+
+using namespace std::chrono_literals;
+
+// For the requests on a connection that has ended. The client itself closes connections, too, while it is open.
+error as_lost(const error& why) {
+    return why == errc::client_closed ? error{errc::connection_lost, why.text()} : why;
+}
+
+// The command of a transaction that the server has refused.
+std::string refused_part_of(const request& r) {
+    return std::string{routing::name_in(routing::words_of(r.bytes(), r.wire.transaction->refused))};
+}
+
+}  // namespace
+
+void request_recovery::track(request& r, connection& on, std::uint64_t position) noexcept {
+    r.trace = {.began = engine_.time_of_call(r)};
+    r.before_tracking(on);
+    assert(r.where() == request::place::plain || r.where() == request::place::nowhere);
+    if (engine_.report().wants_commands()) r.at_end.add(on_end::tell_observer);
+    r.room.counted = true;
+    r.route.attempt.reset({.route = key_route::slot, .slot = r.facts().slot, .repeatable = r.facts().repeatable});
+    r.route.attempt.was_sent_to(on.node());
+    r.wire.on = &on;
+    r.wire.position = position;
+    r.move_to(request::place::in_flight);
+    if (!r.has_own_clock()) engine_.timers().add(r, r.deadline());
+}
+
+void request_recovery::rejected(request& r, std::string_view text) noexcept try {
+    r.move_to(request::place::nowhere);
+    if (r.facts().how == handling::once_script && must_start_over(r, text)) return;
+    if (r.facts().how == handling::script) text = r.wire.on->explain_script_error(r, text);
+    const bool by_its_parts = r.wire.transaction && r.wire.transaction->refusal;
+    if (by_its_parts) {
+        text = *r.wire.transaction->refusal;  // the error of EXEC is only a consequence of this one
+        if (r.wire.transaction->multi_refused) {
+            engine_.fail(r, resp::read_server_error(text), executed::unknown);
+            return;
+        }
+    }
+    const routing::retry_policy policy = engine_.dispatcher().policy_for(r);
+    routing::redirect said = routing::read_error_of(r.facts(), text, policy.retries);
+    // The connection of a session cannot change to reading from a replica.
+    said.of_read =
+        r.facts().info->has(command_flags::readonly) && !r.wants(demand::primary) && r.route.session == nullptr;
+    if (engine_.layout() == detail::layout::one_server) {
+        primary_question_.refused(r, text);
+        // A script may have run before one of its writes was refused, but the server is a replica all the same.
+        const bool in_script =
+            routing::read_program_error(text, slot_count, true).kind == routing::rejection::read_only;
+        if (in_script || said.kind == routing::rejection::read_only) r.wire.on->renew();
+    }
+    const routing::node_id from = r.route.attempt.at();
+    const auto before = engine_.router().tick();
+    if (said.kind != routing::rejection::none && r.room.counted) r.wire.on->count_refusal();
+    const routing::step s = r.route.attempt.on_error(said, engine_.router(), policy);
+    engine_.writes().sent_again(r, from, s);
+    if (engine_.router().tick() != before) {  // a MOVED, whether the command follows it now or after a wait
+        engine_.topology().edited();
+        engine_.topology().note_departures();
+        if (said.kind == routing::rejection::moved) engine_.updater().slot_moved(said.slot);
+        engine_.preparer().review_client();
+    }
+    // After ASK, others have followed it to the new node: see request_dispatcher::send_ahead().
+    const bool follows_ask = s.asking && !s.lost_script;
+    if (r.order.caller != nullptr && s.act != routing::action::finish && !follows_ask &&
+        r.route.attempt.leads_to_primary()) {
+        engine_.order().refused(r);
+    }
+    r.route.last_error = resp::read_server_error(text);
+    if (by_its_parts) r.route.last_error = r.route.last_error->refusing(refused_part_of(r));
+    if (from != routing::no_node) ++engine_.tally(from).errors;
+    if (s.lost_script) r.wire.on->forget_scripts_before(r);
+    if ((s.act == routing::action::wait || s.lost_script) && engine_.order().is_overtaken(r)) return;
+    const bool same_node = s.lost_script || (s.node == from && !s.asking);
+    // If the server does not send it on, a replica could not answer a read, which goes to the next node.
+    if (s.act == routing::action::send && said.sends_on() && !same_node) {
+        ++(s.asking ? engine_.counters().ask : engine_.counters().moved);
+        engine_.report().redirected(r, s, from);
+    } else if (s.act != routing::action::finish) {
+        ++engine_.counters().retries;
+        engine_.report().retried(r, *r.route.last_error);
+    }
+    engine_.dispatcher().perform(r, s);
+} catch (const std::bad_alloc&) {
+    engine_.no_memory(r, executed::unknown);  // the error may mean that the command ran in part
+}
+
+bool request_recovery::must_start_over(request& r, std::string_view text) {
+    if (const auto now = routing::read_clock_error(text)) {
+        engine_.once().learn_clock(r.route.attempt.at(), *now - io::unix_time());
+    } else if (!routing::is_order_error(text) || r.order.caller == nullptr) {
+        return false;  // without a caller, it is part of a replica_confirmation, which decides itself
+    }
+    if (r.order.caller != nullptr) engine_.order().refused(r);
+    const routing::node_id from = r.route.attempt.at();
+    const routing::step s = r.route.attempt.start_over(engine_.router(), engine_.dispatcher().policy());
+    engine_.writes().sent_again(r, from, s);
+    if (s.act != routing::action::send) r.route.last_error = resp::read_server_error(text);
+    engine_.dispatcher().perform(r, s);
+    return true;
+}
+
+void request_recovery::blocked_in_vain(request& r, reply_view reply) noexcept {
+    if (!r.wire.blocking || !r.wire.blocking->goes_on(io::clock::now())) {
+        r.at_end.remove(on_end::tell_write);
+        engine_.replied(r, reply);
+        return;
+    }
+    r.move_to(request::place::nowhere);
+    r.route.last_error.reset();
+    // Requests that wait for a connection get this one first.
+    if (r.wire.on->unused()) engine_.exclusive().idle(*r.wire.on);
+    engine_.proceed(r, [&] {
+        engine_.dispatcher().perform(r,
+                                     r.route.attempt.next_slice(engine_.router(), engine_.dispatcher().policy_for(r)));
+    });
+}
+
+void request_recovery::unreadable(request& r, const error& why) noexcept {
+    // Also if it only reads: the error is about what it has found before the earlier commands.
+    if (r.order.caller != nullptr && r.order.caller->waiting != 0) engine_.order().fail_overtaken(r);
+    engine_.fail(r, why, why == errc::out_of_memory ? executed::yes : executed::unknown);
+}
+
+void request_recovery::unsent(request& r, const error& why) noexcept {
+    late_number none{};
+    const routing::loss loss{
+        .no_way = why == errc::cannot_connect, .by_client = why == errc::client_closed, .bytes = r.bytes().size()};
+    const connection_end end{.why = why, .node = routing::no_node, .client_id = 0, .since = {}, .by_server = true};
+    engine_.proceed(r, [&] { lost(r, loss, end, none); });
+}
+
+std::vector<routing::unanswered> request_recovery::which_may_repeat(std::span<const casualty> all) const {
+    std::vector<routing::unanswered> sent;
+    for (const casualty& c : all) {
+        if (!c.sent) continue;
+        const request& r = *c.who;
+        const bool allowed = r.own().repeatable();
+        const bool written_after = engine_.order().may_have_been_overtaken(r);
+        auto again = routing::second_run_of(r.facts());
+        if (written_after && again != routing::second_run::skipped) again = routing::second_run::shows;
+        sent.push_back({.caller = r.order.caller,
+                        .slot = r.facts().slot,
+                        .other_slots = engine_.one_shard() && r.facts().route != key_route::slot,
+                        .again = allowed && again == routing::second_run::shows ? routing::second_run::same : again,
+                        .allowed = allowed});
+    }
+    routing::decide_repeats(sent);
+    return sent;
+}
+
+void request_recovery::lost(std::span<const casualty> all, const connection_end& how) noexcept {
+    const bool careful = engine_.settings().repeat != repeat_policy::at_least_once;
+    if (careful) {
+        // Before one of them waits for a retry itself.
+        for (const casualty& c : all) {
+            const bool waited_for = c.sent && c.who->order.caller != nullptr && c.who->order.caller->waiting != 0;
+            if (waited_for && !c.who->facts().info->has(command_flags::readonly))
+                engine_.order().fail_overtaken(*c.who);
+        }
+    }
+    std::vector<routing::unanswered> sent;
+    try {
+        if (careful) sent = which_may_repeat(all);
+    } catch (const std::bad_alloc&) {
+        for (const casualty& c : all) engine_.no_memory(*c.who, c.sent ? executed::unknown : executed::no);
+        return;
+    }
+    auto decided = sent.begin();
+    late_number late{};
+    // The server is asked until one second after the last deadline, so a command whose deadline passes ends with
+    // timed_out.
+    for (const casualty& c : all) late.until = std::max(late.until, c.who->deadline());
+    if (late.until < io::time_point::max() - 1s) late.until += 1s;
+    for (const casualty& c : all) {
+        routing::loss l{.sent = c.sent,
+                        .cut_off = c.begun && how.by_server,
+                        .served = how.served,
+                        .no_way = how.why == errc::cannot_connect,
+                        .bytes = c.who->bytes().size()};
+        if (c.sent && careful) {
+            l.repeatable = decided->may_repeat;
+            l.on_its_way = !how.by_server && decided->again != routing::second_run::reads &&
+                           decided->again != routing::second_run::skipped;
+            ++decided;
+        }
+        try {
+            lost(*c.who, l, how, late);
+        } catch (const std::bad_alloc&) {
+            engine_.no_memory(*c.who, c.sent ? executed::unknown : executed::no);
+        }
+    }
+}
+
+void request_recovery::lost(request& r, const routing::loss& how, const connection_end& end, late_number& late) {
+    if (engine_.closed()) {
+        engine_.fail(r, error{errc::client_closed, "the client was closed before the reply arrived"},
+                     how.sent ? executed::unknown : executed::no);
+        return;
+    }
+    const bool shut_out = !how.sent && end.why.which() == errc::authentication_failed;
+    // else the refused credentials are the better reason
+    if (shut_out || !r.route.attempt.was_shut_out()) r.route.last_error = as_lost(end.why);
+    if (r.route.attempt.at() != routing::no_node) ++engine_.tally(r.route.attempt.at()).errors;
+    routing::retry_policy policy = engine_.dispatcher().policy_for(r);
+    // A connection that the client itself has closed does not count as a failure of the command.
+    const bool own_doing = end.by_user || end.why == errc::client_closed;
+    if (own_doing && !how.sent) policy.retries = policy.retries | retry_on::connection;
+    const routing::node_id from = r.route.attempt.at();
+    const routing::step s = shut_out ? r.route.attempt.on_shut_out(engine_.router(), policy)
+                                     : r.route.attempt.on_lost(how, engine_.router(), policy);
+    engine_.writes().sent_again(r, from, s);
+    if (shut_out) engine_.preparer().review_client();  // a named replica may have lost its reads
+    if (s.act == routing::action::wait) {
+        ++engine_.counters().retries;
+        engine_.report().retried(r, end.why);
+    }
+    if (!s.late) {
+        engine_.dispatcher().perform(r, s);
+        return;
+    }
+    if (late.number == 0) late.number = late_writes_.add(end, late.until);
+    if (r.order.late_write != 0)
+        late_writes_.join(late.number, r.order.late_write);  // an earlier attempt may still arrive, too
+    r.order.late_write = late.number;
+    engine_.updater().want(io::clock::now());
+    if (engine_.order().gate(r, slot_order::origin::lost)) engine_.dispatcher().perform(r, s);
+}
+
+bool request_recovery::held_back(request& r) {
+    return !engine_.order().gate(r, slot_order::origin::connection_ready);
+}
+
+void request_recovery::no_memory(request& r, executed ran) noexcept {
+    engine_.no_memory(r, ran);
+}
+
+bool request_recovery::may_go_elsewhere(const request& r) const noexcept {
+    return r.route.attempt.may_go_elsewhere(engine_.router(), engine_.dispatcher().policy_for(r));
+}
+
+void request_recovery::look_for_primary(const request& script) {
+    if (engine_.layout() != detail::layout::one_server) return;
+    primary_question_.ask(script);
+    script.wire.on->renew();
+}
+
+}  // namespace valkeyxx::clients

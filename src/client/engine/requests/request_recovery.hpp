@@ -1,0 +1,54 @@
+// What happens to a request after an error reply, or when its connection ends: routing::attempt and
+// routing::decide_repeats() decide, and the request_dispatcher performs the next step. Requires the engine's lock.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "client/connection/connection_events.hpp"
+#include "client/engine/order/late_writes.hpp"
+#include "client/engine/requests/primary_question.hpp"
+#include "routing/retry/repeat_rule.hpp"
+
+namespace valkeyxx::clients {
+
+class request_recovery final : public request_events {
+  public:
+    explicit request_recovery(engine& e) noexcept : engine_{e}, late_writes_{e}, primary_question_{e} {}
+
+    void track(request& r, connection& on, std::uint64_t position) noexcept override;
+    void rejected(request& r, std::string_view text) noexcept override;
+    void blocked_in_vain(request& r, reply_view reply) noexcept override;
+    [[nodiscard]] bool held_back(request& r) override;
+    void unsent(request& r, const error& why) noexcept override;
+    void lost(std::span<const casualty> all, const connection_end& how) noexcept override;
+    void unreadable(request& r, const error& why) noexcept override;
+    void no_memory(request& r, executed ran) noexcept override;
+    [[nodiscard]] bool may_go_elsewhere(const request& r) const noexcept override;
+
+    /// The server has refused the writes of this script, which it has just answered, and may be a replica now.
+    void look_for_primary(const request& script);
+    [[nodiscard]] late_writes& lost_writes() noexcept { return late_writes_; }
+
+  private:
+    // The number in late_writes_ for all requests of one lost connection. Requested when the first of them needs it.
+    struct late_number {
+        std::uint32_t number = 0;
+        io::time_point until{};
+    };
+
+    // True: the server has not run the request because the clocks differ, or because one before it has not run. It is
+    // sent again.
+    [[nodiscard]] bool must_start_over(request& r, std::string_view text);
+    // One entry for each request that was sent.
+    [[nodiscard]] std::vector<routing::unanswered> which_may_repeat(std::span<const casualty> all) const;
+    void lost(request& r, const routing::loss& how, const connection_end& end, late_number& late);
+
+    engine& engine_;
+    late_writes late_writes_;
+    primary_question primary_question_;
+};
+
+}  // namespace valkeyxx::clients

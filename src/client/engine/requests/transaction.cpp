@@ -1,0 +1,184 @@
+#include "client/engine/requests/transaction.hpp"
+
+#include <algorithm>
+#include <new>
+
+#include "client/engine/pipeline/result_writer.hpp"
+#include "command/script_request.hpp"
+#include "command/table.hpp"
+#include "command/without_keys.hpp"
+#include "resp/server_error.hpp"
+#include "routing/exactly_once/once_request.hpp"
+#include "routing/fanout/fanout.hpp"
+#include "routing/retry/repeat_rule.hpp"
+
+#include <valkeyxx/detail/movable_state.hpp>
+#include <valkeyxx/slot.hpp>
+
+namespace valkeyxx {
+namespace {
+
+constexpr std::string_view multi_bytes = "*1\r\n$5\r\nMULTI\r\n";
+constexpr std::string_view exec_bytes = "*1\r\n$4\r\nEXEC\r\n";
+
+// Makes room for `more` elements, so that adding them does not throw.
+template <class Container>
+void make_room(Container& in, std::size_t more) {
+    if (in.capacity() - in.size() < more) in.reserve(std::max(in.size() + more, 2 * in.capacity()));
+}
+
+}  // namespace
+
+transaction::transaction() {
+    clear();
+}
+
+void transaction::clear() {
+    bytes_.reserve(multi_bytes.size() + exec_bytes.size());  // if there is no memory for EXEC, MULTI must not stay
+    bytes_.assign(multi_bytes);
+    bytes_ += exec_bytes;
+    facts_ = {.info = &info_of(command_id::exec), .repeatable = true, .how = handling::transaction};
+    entries_.clear();
+    sent_ = 0;
+    options_.set_once(false);  // it came from a command
+    stage_ = 0;
+    guessed_ = false;
+    impossible_.reset();
+}
+
+void transaction::append(const encoded_command& c) {
+    const command_facts& facts = c.facts();
+    if (facts.how == handling::moved_from) detail::throw_moved_from();
+    if (bytes_.empty()) clear();                                 // the transaction was moved from
+    if (c.options().for_this_call_except(read_from::primary)) {  // where it runs in any case
+        throw exception{error{errc::invalid_argument,
+                              c.name() + " has options of its own (within, read, repeatable, confirmed_by), but the "
+                                         "commands of a transaction run as one: set them for the transaction"}};
+    }
+    if (facts.how == handling::binds || facts.how == handling::breaks || facts.how == handling::uncacheable ||
+        facts.how == handling::named_once || facts.how == handling::refreshes) {
+        throw exception{error{errc::invalid_argument, c.name() + " cannot be part of a transaction"}};
+    }
+    if (facts.how == handling::without_keys) {
+        entries_.push_back({facts.info, false});
+        return;
+    }
+    const std::string_view command = facts.how == handling::script ? script_request{c.bytes()}.whole() : c.bytes();
+    // Everything that can fail comes first. Without EXEC, the transaction would take in the commands of other callers.
+    make_room(bytes_, command.size());
+    make_room(entries_, 1);
+    note_slot(facts);
+    bytes_.resize(bytes_.size() - exec_bytes.size());
+    bytes_ += command;
+    bytes_ += exec_bytes;
+    if (c.options().once()) options_.set_once(true);
+    entries_.push_back({facts.info, true});
+    ++sent_;
+    routing::repeat_rule rule{true, static_cast<routing::repeat_rule::stage>(stage_)};
+    rule.add(routing::second_run_of(facts));
+    stage_ = static_cast<std::uint8_t>(rule.so_far());
+    facts_.repeatable = rule.may_repeat();
+}
+
+void transaction::note_slot(const command_facts& facts) {
+    const std::string name = facts.info->id == command_id::raw ? "a command" : std::string{facts.info->name};
+    switch (facts.route) {
+        case key_route::slot:
+            if (facts_.route != key_route::slot || guessed_) {
+                facts_.route = key_route::slot;
+                facts_.slot = facts.slot;
+                guessed_ = false;
+            } else if (facts_.slot != facts.slot && !impossible_) {
+                impossible_.emplace(errc::cross_slot,
+                                    name + " is for slot " + std::to_string(facts.slot) +
+                                        ", but the transaction is for slot " + std::to_string(facts_.slot) +
+                                        ": a transaction runs on one node; give its keys a common hash tag such "
+                                        "as {user:1}");
+            }
+            break;
+        case key_route::cross_slot:
+            if (!impossible_) {
+                impossible_.emplace(errc::cross_slot, name +
+                                                          " has keys in different slots, but a transaction "
+                                                          "runs on one node");
+            }
+            break;
+        case key_route::unlisted:  // the first argument is probably the key; if not, the server replies with MOVED
+            if (facts_.route != key_route::slot) {
+                facts_.route = key_route::slot;
+                facts_.slot = facts.slot;
+                guessed_ = true;
+            }
+            break;
+        case key_route::named_node:
+            if (!impossible_) {
+                impossible_.emplace(errc::invalid_argument,
+                                    name + " changes the node that runs it, which a transaction cannot name");
+            }
+            break;
+        case key_route::any:
+        case key_route::owners:
+            if (!impossible_ && routing::spread_of(facts) != routing::spread::one) {
+                impossible_.emplace(errc::invalid_argument,
+                                    name + " is for several nodes, but a transaction runs on one");
+            }
+            break;
+    }
+}
+
+namespace detail {
+
+std::optional<error> transaction_access::problem(const transaction& t, const clients::engine& e) {
+    return e.one_shard() || t.bytes_.empty() ? std::nullopt : t.impossible_;
+}
+
+bool transaction_access::prepare(const transaction& t, clients::request& r, clients::engine& e) {
+    command_facts known = t.facts_;
+    if (t.bytes_.empty()) known.how = handling::moved_from;  // so the engine refuses it
+    r.set_command(t.bytes_, known);
+    r.set_inner_commands(t.sent_);
+    return e.preparer().adopt(r, t.options_);
+}
+
+result<pipeline_result> read_transaction(const transaction& t, reply_view reply) noexcept try {
+    if (reply.is_null()) {
+        return error{{.code = errc::transaction_conflict,
+                      .text = "a watched key was changed: the transaction did not run",
+                      .command = "EXEC"}};
+    }
+    if (!reply.is_aggregate() || reply.size() != t.sent_) {
+        return error{{.code = errc::unexpected_reply,
+                      .text = "the server answered a transaction of " + std::to_string(t.sent_) +
+                              " commands, but not with the same number of replies",
+                      .command = "EXEC",
+                      .executed = executed::yes}};
+    }
+    pipeline_result done;
+    result_writer out{done, t.size()};
+    std::size_t total = 0;
+    for (const resp::node* n = reply.node(); n != reply.node() + reply.node()->span; ++n)
+        total += reply_view{reply.bytes(), n}.text().size();
+    out.reserve(total);
+    auto next = reply.begin();
+    for (std::size_t i = 0; i < t.size(); ++i) {
+        const listed_command& info = *t.entries_[i].info;
+        if (!t.entries_[i].sent) {
+            out.store(i, *reply_without_keys(info.id));
+            continue;
+        }
+        const reply_view each = *next;
+        ++next;
+        if (each.is_error()) {
+            out.store(i, resp::read_server_error(each.text()).with(std::string{info.name}, {}, 0, executed::yes));
+        } else {
+            resp::node counter{};
+            out.store(i, routing::as_counter(info, each, counter));
+        }
+    }
+    return done;
+} catch (const std::bad_alloc&) {
+    return error{{.code = errc::out_of_memory, .command = "EXEC", .executed = executed::yes}};
+}
+
+}  // namespace detail
+}  // namespace valkeyxx

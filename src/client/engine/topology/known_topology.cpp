@@ -1,0 +1,161 @@
+#include "client/engine/topology/known_topology.hpp"
+
+#include <string>
+#include <utility>
+
+#include "client/engine/engine.hpp"
+#include "routing/fanout/fanout.hpp"
+
+#include <valkeyxx/observer.hpp>
+#include <valkeyxx/slot.hpp>
+
+namespace valkeyxx::clients {
+
+known_topology::known_topology(engine& e, const detail::server_kind& servers)
+    : engine_{e}, replicas_wanted_{e.settings().reads != read_from::primary}, updater_{servers.make_updater(e)} {
+    e.router().set_own_zone(e.settings().availability_zone);
+    if (e.layout() == detail::layout::one_server || e.layout() == detail::layout::sentinels) adopt_seeds();
+}
+
+// Without discovery, the seeds are the topology: the first is the primary, and the others can take its place.
+void known_topology::adopt_seeds() {
+    const auto reached = [this](const endpoint& seed) {
+        return engine_.settings().remap_seeds && engine_.settings().address_remap
+                   ? engine_.settings().address_remap(seed)
+                   : seed;
+    };
+    shard_info all{.primary = {.address = reached(engine_.settings().seeds.front())}, .slots = {{0, slot_count - 1}}};
+    for (std::size_t i = 1; i < engine_.settings().seeds.size(); ++i) {
+        all.replicas.push_back({.address = reached(engine_.settings().seeds[i])});
+    }
+    engine_.router().adopt(shard_map{{std::move(all)}}, engine_.router().tick());
+}
+
+std::shared_ptr<const shard_map> known_topology::current() {
+    if (engine_.inherited()) return std::make_shared<const shard_map>();
+    if (!map_) map_ = std::make_shared<const shard_map>(engine_.router().snapshot());
+    return map_;
+}
+
+void known_topology::want_replicas() {
+    if (engine_.closed() || std::exchange(replicas_wanted_, true)) return;
+    const auto now = io::clock::now();
+    // The refresh may find nothing new, but the client has not looked yet which replicas are well.
+    if (engine_.router().ready()) updater_->map_changed(now);
+    updater_->want(now);
+}
+
+void known_topology::refresh_started() {
+    ++engine_.counters().refreshes;
+    engine_.report().tell(&observer::refresh_started);
+}
+
+void known_topology::demand() {
+    if (!engine_.closed()) updater_->demand(io::clock::now());
+}
+
+bool known_topology::keeps(request& r) {
+    const auto need = r.route.substitute->needs();
+    if (!need || !updater_->refreshes(need->demanded)) return false;
+    const topology::age& age = engine_.router().age();
+    if (age.refreshed_since(need->since)) return false;
+    if (failure_ && age.failed_since(need->since)) {
+        if (need->or_known) return false;
+        if (!failure_may_pass_) {
+            engine_.fail(r, *failure_, executed::no);
+            return true;
+        }
+    }
+    // Threads that wait for their replies have no order among each other.
+    engine_.order().wait_for_topology(r, !engine_.has_waiters() && routing::concerns_later_commands(r.facts()));
+    updater_->need(need->since, io::clock::now());
+    return true;
+}
+
+error known_topology::too_old() const {
+    const std::string text = "not sent, since the topology could not be refreshed within the deadline";
+    return error{errc::timed_out, failure_ ? text + ": " + failure_->text() : text};
+}
+
+void known_topology::refreshed(io::time_point asked, bool listening) noexcept {
+    engine_.router().age().refreshed(asked, listening);
+    failure_.reset();
+    engine_.order().topology_news();
+}
+
+void known_topology::refresh_failed(io::time_point asked, const error& why, bool may_pass) noexcept {
+    engine_.router().age().failed(asked);
+    failure_ = why;
+    failure_may_pass_ = may_pass;
+    engine_.order().topology_news();
+}
+
+void known_topology::edited() {
+    map_.reset();
+    if (engine_.cache() != nullptr) engine_.cached().owners_changed();
+}
+
+void known_topology::note_departures() {
+    for (const auto& d : engine_.router().take_departures()) {
+        engine_.writes().slots_left(d.from);
+        connection* const c = engine_.nodes().shared_connection(d.from);
+        if (c == nullptr || (c->backlog() == 0 && c->limit().waiting().empty())) continue;
+        engine_.order().slots_left(c->shared_from_this(), d.slots, engine_.counters().commands);
+    }
+}
+
+void known_topology::changed() {
+    edited();
+    if (engine_.cache() != nullptr && engine_.cache()->is_shared()) engine_.cached().check_shared_cache();
+    note_departures();
+    why_no_map_.reset();
+    if (engine_.report().active() && updater_->reports_topology()) engine_.report().topology_changed(current());
+    engine_.nodes().close_unneeded();
+    engine_.order().release_all();
+    engine_.exclusive().close_unneeded();
+    updater_->map_changed(io::clock::now());
+    if (engine_.subscriptions() != nullptr) engine_.subscriptions()->map_changed();
+}
+
+void known_topology::missing(const error& why, bool may_pass) {
+    why_no_map_ = why;
+    if (engine_.subscriptions() != nullptr) engine_.subscriptions()->no_map(why);
+    if (!may_pass) engine_.order().fail_all(why);
+}
+
+void known_topology::promoted(routing::node_id replica) {
+    if (engine_.one_shard()) {  // the sentinels decide, or the REDIRECT of a single server
+        updater_->hint(io::clock::now());
+        return;
+    }
+    if (!engine_.router().promoted(replica)) return;
+    updater_->patched(io::clock::now(), replica);
+    changed();
+    for (std::uint16_t slot = 0; slot < slot_count; ++slot) {
+        if (engine_.router().primary(slot) != replica) continue;
+        updater_->slot_moved(slot);
+        break;
+    }
+}
+
+void known_topology::heard_of_move(std::uint16_t slot, const endpoint& to) {
+    if (!engine_.router().ready()) return;  // the first topology will include it
+    const routing::node_id node = engine_.router().intern(to);
+    if (engine_.router().primary(slot) == node) return;
+    const bool failover = engine_.router().is_replica(node);
+    engine_.router().moved(slot, node);
+    if (failover) {
+        changed();
+    } else {
+        edited();
+        note_departures();
+    }
+}
+
+void known_topology::followed_move(std::uint16_t slot) {
+    edited();
+    note_departures();
+    updater_->slot_moved(slot);
+}
+
+}  // namespace valkeyxx::clients

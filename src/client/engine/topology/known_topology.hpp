@@ -1,0 +1,78 @@
+// The topology that the router has: tells the rest of the engine when it changes, and decides whether it is recent
+// enough for a request. The topology_updater, which it owns, fetches new ones. Requires the engine's lock.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+
+#include "client/connection/request.hpp"
+#include "client/engine/topology/topology_updater.hpp"
+
+#include <valkeyxx/detail/layout.hpp>
+#include <valkeyxx/shard_map.hpp>
+
+namespace valkeyxx::clients {
+
+class known_topology {
+  public:
+    known_topology(engine& e, const detail::server_kind& servers);
+
+    [[nodiscard]] topology_updater& updater() const noexcept { return *updater_; }
+    /// A copy for users.
+    [[nodiscard]] std::shared_ptr<const shard_map> current();
+    /// Why there is no topology; nullopt: there is one, or nothing has failed yet.
+    [[nodiscard]] const std::optional<error>& why_missing() const noexcept { return why_no_map_; }
+
+    /// The topology may have changed. `informed` is a node that knows the change, or `no_node`.
+    void want(routing::node_id informed) { updater_->want(io::clock::now(), informed); }
+    /// Refreshes it at the user's request.
+    void demand();
+    /// From now on the client monitors the replicas, as if config::reads used them.
+    void want_replicas();
+    /// Whether replicas answer reads, because of config::reads or of a single call.
+    [[nodiscard]] bool reads_replicas() const noexcept { return replicas_wanted_; }
+
+    /// For a request with a substitute. True: it waits for a refresh, or has failed.
+    [[nodiscard]] bool keeps(request& r);
+    /// The error of a request whose deadline passes meanwhile.
+    [[nodiscard]] error too_old() const;
+
+    // --- news ---
+
+    void refresh_started();
+    /// A refresh that began at `asked` has brought the topology in use, or confirmed it.
+    /// @param listening  announcements of later changes are received
+    void refreshed(io::time_point asked, bool listening = false) noexcept;
+    /// Such a refresh has had no result. @param may_pass  a later one may succeed
+    void refresh_failed(io::time_point asked, const error& why, bool may_pass) noexcept;
+    /// The router has a new topology.
+    void changed();
+    /// Something in the router's topology was edited: discards the copy for users, and lets the cache check the owners
+    /// of its slots.
+    void edited();
+    /// Slots may have left their nodes with that edit.
+    void note_departures();
+    /// There is no topology.
+    /// @param may_pass  the problem may be temporary: commands wait for a topology until their deadlines
+    void missing(const error& why, bool may_pass = false);
+    /// A replica reports that it is a primary now. Only a cluster client believes this.
+    void promoted(routing::node_id replica);
+    /// Another lane of the client has learned that the node at `to` is the primary of the slot.
+    void heard_of_move(std::uint16_t slot, const endpoint& to);
+    /// A subscription has learned that the slot has another primary, which the router has applied.
+    void followed_move(std::uint16_t slot);
+
+  private:
+    void adopt_seeds();
+
+    engine& engine_;
+    bool replicas_wanted_;
+    std::unique_ptr<topology_updater> updater_;
+    std::shared_ptr<const shard_map> map_;  // a copy of the router's topology, made when requested
+    std::optional<error> why_no_map_;
+    std::optional<error> failure_;  // of the last refresh
+    bool failure_may_pass_ = false;
+};
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,49 @@
+#include "client/engine/turns/flusher.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "client/engine/engine.hpp"
+#include "io/context.hpp"
+
+namespace valkeyxx::clients {
+
+bool flusher::has_waiting() const noexcept {
+    return engine_.limits().has_waiting() || engine_.order().has_barriers();
+}
+
+bool flusher::can_resume() const noexcept {
+    return engine_.limits().can_admit() || engine_.order().can_pass_barriers();
+}
+
+void flusher::flush() noexcept {
+    const bool may_delay = !std::exchange(called_from_outside_, false);
+    // A failed flush moves requests to other connections, which need a flush then, too. So do connections of requests
+    // that are admitted because others have ended.
+    do {
+        if (has_waiting()) [[unlikely]] {
+            engine_.order().pass_barriers();
+            engine_.limits().admit_waiting();
+        }
+        while (!dirty_.empty()) {
+            connection& next = dirty_.front();
+            dirty_.pop_front();
+            if (may_delay && next.write_can_wait() && !engine_.loop().stopped()) {
+                next.delay_write();
+            } else {
+                next.flush_marked();
+            }
+        }
+    } while (has_waiting() && can_resume());
+}
+
+// The event loop may already know of replies on other connections, and their callbacks will start commands for the same
+// nodes. If each turn wrote for itself, n connections that are readable together would lead to n writes to each node.
+bool flusher::can_wait() const noexcept {
+    if (engine_.has_waiters() || engine_.one_shard() || engine_.closed()) return false;
+    if (can_resume()) return false;  // until they are admitted, a limit would refuse new commands
+    return std::any_of(dirty_.begin(), dirty_.end(), [](const connection& c) { return c.awaits_reply(); }) &&
+           !engine_.loop().stopped();
+}
+
+}  // namespace valkeyxx::clients

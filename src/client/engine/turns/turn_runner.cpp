@@ -1,0 +1,274 @@
+#include "client/engine/turns/turn_runner.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <new>
+
+#include "client/engine/engine.hpp"
+#include "io/context.hpp"
+
+namespace valkeyxx::clients {
+namespace {
+
+// After close(), completions may start commands, which are refused and may lead to further ones. This is more than the
+// length of any such chain that ends.
+constexpr int rounds_of_refusals = 64;
+
+// How many calls of run_completions() are in progress in this thread, for all clients together.
+thread_local constinit int completing_rounds = 0;
+
+// Replies take 22 bytes and more. This is enough for what one read brings.
+constexpr std::size_t kept_replies = 262144;
+// Nodes refer to them with 32 bits.
+constexpr std::size_t most_replies = std::size_t{1} << 30U;
+
+}  // namespace
+
+turn_runner::turn_runner(engine& e) : engine_{e}, output_{e}, timer_{std::make_unique<io::timer>(e.loop())} {}
+
+turn_runner::~turn_runner() = default;
+
+stored_replies* turn_runner::more_room_for_replies(std::size_t bytes) noexcept try {
+    if (!replies_) replies_ = std::make_unique<stored_replies>();
+    if (replies_->text.size() + bytes > most_replies) return nullptr;
+    static_cast<void>(replies_->text.prepare(bytes));
+    return replies_.get();
+} catch (const std::bad_alloc&) {
+    return nullptr;
+}
+
+void turn_runner::reuse_replies(std::unique_ptr<stored_replies> done) noexcept {
+    done->spare_in_use = false;
+    done->text.clear();
+    done->text.trim(kept_replies);
+    replies_ = std::move(done);
+}
+
+void turn_runner::start_all_staged() noexcept {
+    engine_.called(engine_.times().now());
+    for (auto rest = staged_.take(); !rest.empty();) {
+        rest = rest.subspan(engine_.writer().write(rest));
+        if (rest.empty()) return;
+        engine_.submit(*rest.front());
+        rest = rest.subspan(1);
+    }
+}
+
+void turn_runner::start_pause(pause& p, io::time_point until) noexcept {
+    if (engine_.closed()) {
+        p.on_due(until);
+        return;
+    }
+    pauses_.push_back(p);
+    engine_.timers().add(p, until);
+}
+
+void turn_runner::cancel(pause& p) noexcept {
+    timer_queue::remove(p);
+    p.unlink();
+}
+
+void turn_runner::flush_soon() noexcept {
+    if (engine_.driven() == drive::by_waiters) {
+        flush_now();
+        arm_timer();
+    } else if (!completing_here()) {
+        output_.called_from_outside();
+        // Not immediately: commands that are submitted before the loop runs this leave in the same write.
+        post_flush();
+    }
+}
+
+bool turn_runner::at_rest() const noexcept {
+    return engine_.driven() == drive::by_waiters && output_.empty() && retired_.empty() &&
+           retired_connections_.empty() && !output_.has_waiting() && engine_.timers().bound() >= armed_;
+}
+
+void turn_runner::end_call(std::unique_lock<std::mutex>& lock) noexcept {
+    // The turn whose completion this is takes care of the write and of further completions.
+    const bool in_turn = engine_.driven() == drive::by_loop && !completing_.empty() &&
+                         completing_.back().thread == std::this_thread::get_id();
+    if (in_turn) return;
+    flush_soon();
+    // Without an event loop, nothing else runs the completions. If this thread is already running one, the outer call
+    // runs the new ones, too.
+    if (!has_loop() && !completing_here()) [[unlikely]]
+        end_turn(lock);
+}
+
+bool turn_runner::has_loop() const noexcept {
+    return !engine_.inherited() && timer_;
+}
+
+void turn_runner::flush_now() noexcept {
+    if (engine_.inherited()) return;
+    output_.flush();
+    retired_.clear();
+    retired_connections_.clear();
+}
+
+void turn_runner::post_flush() noexcept {
+    if (std::exchange(flush_posted_, true)) return;
+    io::post_made(engine_.loop(), [this] {
+        return [this, self = engine_.self()] {
+            std::unique_lock lock{self->mutex()};
+            flush_posted_ = !has_loop();
+            end_turn(lock, flush::now);
+        };
+    });
+    engine_.watched().loop_has_work();
+}
+
+void turn_runner::end_turn(std::unique_lock<std::mutex>& lock, flush when) noexcept {
+    if (engine_.inherited()) {
+        const refusal here;
+        while (!completions_.empty() && !completing_here()) run_completions(lock);
+        return;
+    }
+    start_staged();  // of another thread, whose callback may take long
+    int rounds = 0;
+    while (!completions_.empty() || !output_.empty() || !retired_.empty() || !retired_connections_.empty() ||
+           output_.can_resume()) {
+        // Completions first: the commands that they submit leave in the same write.
+        if (completions_.empty()) {
+            if (rounds != 0 && when == flush::may_wait && output_.can_wait()) {
+                post_flush();
+                break;
+            }
+            flush_now();
+            continue;
+        }
+        // Commands that completions start may end immediately (a cached reply, a refusal), and their completions may
+        // start more of them. So the event loop reads from the network after each round: otherwise the client would
+        // never process an invalidation. After close(), there are enough rounds for every chain of commands that ends,
+        // and the event loop runs the remaining completions. Only the last turn must run all, since later ones would
+        // find no client.
+        if (engine_.driven() == drive::by_loop && !is_last_ && rounds == (engine_.closed() ? rounds_of_refusals : 1)) {
+            flush_now();
+            post_flush();
+            break;
+        }
+        run_completions(lock);
+        ++rounds;
+    }
+    if (!engine_.closed()) arm_timer();
+}
+
+void turn_runner::run_completions(std::unique_lock<std::mutex>& lock) {
+    completing here;
+    here.round = ++rounds_;
+    here.has_loop =
+        !is_last_ && !engine_.inherited();  // also if one of them destroys the client: the loop is still running
+    here.left.swap(completions_);
+    here.replies.swap(replies_);
+    completing_.push_back(here);
+    ++completing_rounds;
+    const bool stages = !engine_.closed() && !engine_.preparer().tracks_all() && staged_.open();
+    lock.unlock();
+    while (!here.left.empty()) {
+        completion& c = here.left.front();
+        here.left.pop_front();
+        prefetch_call(std::next(here.left.begin()).pointed_node());  // the list is a ring, so there always is one
+        try {
+            c.run();
+        } catch (...) {
+            leave_to_loop(std::current_exception());
+        }
+    }
+    lock.lock();
+    start_staged();
+    if (stages) staged_.close();
+    if (here.replies && !replies_) reuse_replies(std::move(here.replies));
+    --completing_rounds;
+    completing_.erase(completing_.iterator_to(here));
+    if (engine_.closed()) completed_.notify_all();
+}
+
+void turn_runner::leave_to_loop(std::exception_ptr why) noexcept {
+    const std::lock_guard lock{engine_.mutex()};
+    const auto here = std::find_if(completing_.rbegin(), completing_.rend(),
+                                   [](const completing& c) { return c.thread == std::this_thread::get_id(); });
+    if (here == completing_.rend() || !here->has_loop) std::terminate();
+    io::post_made(engine_.loop(), [&why] { return [why] { std::rethrow_exception(why); }; });
+}
+
+// If a completion closes the client, those that this thread has not run yet must run before the client is gone.
+void turn_runner::take_back_completions() noexcept {
+    for (completing& c : completing_) {
+        if (c.thread != std::this_thread::get_id()) continue;
+        completions_.splice_after(completions_.last(), c.left);
+        if (c.replies) c.replies->spare_in_use = true;
+    }
+}
+
+std::uint64_t turn_runner::close_and_tell(bool waits) {
+    std::unique_lock lock{engine_.mutex()};
+    take_back_completions();
+    engine_.close();
+    end_turn(lock);
+    if (!waits || completing_anywhere()) return rounds_;
+    // Not for completions that begin later: they may start commands, which are refused, and do so forever.
+    completed_.wait(lock, [this, last = rounds_] {
+        return std::none_of(completing_.begin(), completing_.end(), [last](const auto& c) { return c.round <= last; });
+    });
+    return rounds_;
+}
+
+void turn_runner::leave_loop(bool waits) {
+    std::unique_lock lock{engine_.mutex()};
+    take_back_completions();
+    engine_.close();
+    is_last_ = true;
+    end_turn(lock);
+    while (waits && !completing_.empty() && !completing_here()) {
+        completed_.wait(lock, [this] { return completing_.empty() || !completions_.empty(); });
+        end_turn(lock);
+    }
+    flush_posted_ = true;  // nothing is ever posted to the loop
+    timer_.reset();
+}
+
+bool turn_runner::completing_here() const noexcept {
+    return std::any_of(completing_.begin(), completing_.end(),
+                       [](const completing& c) { return c.thread == std::this_thread::get_id(); });
+}
+
+bool turn_runner::completing_anywhere() noexcept {
+    return completing_rounds != 0;
+}
+
+void turn_runner::arm_timer() noexcept {
+    if (engine_.timers().bound() >= armed_ || engine_.timers().find_bound() >= armed_ || !has_loop()) return;
+    armed_ = engine_.timers().bound();
+    try {
+        timer_->expires_at(armed_);
+        timer_->async_wait([this, self = engine_.self()](boost::system::error_code ec) {
+            if (ec) return;  // the timer was set again, or the client is closed
+            const engine::turn piece{*self};
+            armed_ = io::time_point::max();
+            self->timers().run(io::clock::now());
+        });
+    } catch (const std::bad_alloc&) {
+        armed_ = io::time_point::max();
+        post_flush();  // the end of that turn sets the timer
+    }
+}
+
+void turn_runner::stop() noexcept {
+    while (!pauses_.empty()) {
+        pause& p = pauses_.front();
+        timer_queue::remove(p);
+        p.on_due(io::clock::now());
+    }
+    if (timer_) timer_->cancel();
+}
+
+void turn_runner::inherit() noexcept {
+    flush_posted_ = true;            // nothing is ever posted to the loop
+    armed_ = io::time_point::min();  // and no timer is set
+    of_parent_.waiting = std::move(completions_);
+    std::construct_at(&completions_);  // if a thread was changing the queue, the move has not left it empty
+    of_parent_.running = std::move(completing_);
+}
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,132 @@
+// The end of a turn, which is one piece of work under the engine's lock: runs completion handlers without the lock,
+// writes the output buffers, and sets the timer. Everything here requires the lock, unless it says otherwise.
+#pragma once
+
+#include <condition_variable>
+#include <cstddef>
+#include <cstdint>
+#include <exception>
+#include <memory>
+#include <mutex>
+#include <thread>
+#include <utility>
+
+#include "client/connection/completion.hpp"
+#include "client/connection/retired.hpp"
+#include "client/engine/turns/flusher.hpp"
+#include "client/engine/turns/pause.hpp"
+#include "client/engine/turns/staged_commands.hpp"
+#include "io/forward.hpp"
+
+namespace valkeyxx::clients {
+
+class turn_runner {
+  public:
+    explicit turn_runner(engine& e);
+    ~turn_runner();
+
+    /// Runs `c` after the lock was released.
+    void defer(completion& c) noexcept { completions_.push_back(c); }
+    /// Where to store the replies to plain requests, until their completions have run. nullptr: there is no memory for
+    /// so many bytes.
+    [[nodiscard]] stored_replies* room_for_replies(std::size_t bytes) noexcept {
+        if (replies_ && replies_->text.room() >= bytes) [[likely]]
+            return replies_.get();
+        return more_room_for_replies(bytes);
+    }
+    /// Where a callback may leave a command that may be plain. Does not require the lock.
+    [[nodiscard]] staged_commands& staged() noexcept { return staged_; }
+    /// Starts the staged commands, if there are any.
+    void start_staged() noexcept {
+        if (!staged_.empty()) [[unlikely]]
+            start_all_staged();
+    }
+    /// Destroys an object that has ended later, since it may still be on the stack.
+    void retire(std::unique_ptr<substitute> done) noexcept { retired_.add(std::move(done)); }
+    void retire(std::shared_ptr<connection> done) noexcept { retired_connections_.add(std::move(done)); }
+
+    [[nodiscard]] flusher& output() noexcept { return output_; }
+    /// Sends what was queued: soon, or after the other completions of the turn whose completion has queued it.
+    void flush_soon() noexcept;
+    /// Whether flush_soon() would do nothing. This is so after most replies that a thread has read directly.
+    [[nodiscard]] bool at_rest() const noexcept;
+    /// At the end of a call that does not wait for a result: see engine::call_scope.
+    void end_call(std::unique_lock<std::mutex>& lock) noexcept;
+    void end_turn(std::unique_lock<std::mutex>& lock) noexcept { end_turn(lock, flush::may_wait); }
+
+    /// Ends the pause at that time or when the client is closed; immediately if it is closed already.
+    void start_pause(pause& p, io::time_point until) noexcept;
+    /// The pause ends without a notification.
+    static void cancel(pause& p) noexcept;
+
+    /// Whether this thread is running a completion of this client.
+    [[nodiscard]] bool completing_here() const noexcept;
+    /// Whether it is running one of any client. Does not require the lock.
+    [[nodiscard]] static bool completing_anywhere() noexcept;
+    /// The completion that this thread is running has thrown. This must not keep others from running, so the event loop
+    /// throws the exception later. Without an event loop, in the destructor of the client and in a forked child, this
+    /// ends the program. The caller does not hold the lock.
+    void leave_to_loop(std::exception_ptr why) noexcept;
+
+    /// The client is being closed: ends all pauses, and stops the timer.
+    void stop() noexcept;
+    /// Closes the engine, and runs all completions. When it returns, the completions that were running have returned,
+    /// too. But if a completion of any client calls it, it does not wait for other threads, since they may be waiting
+    /// for this one. The caller does not hold the lock.
+    /// @param waits  false: a completion of another lane calls it
+    /// @return how often completions have run since the engine exists
+    std::uint64_t close_and_tell(bool waits = true);
+    /// For the client's destructor; the event loop may be destroyed afterwards and is not used any more. Like
+    /// close_and_tell(), but also runs completions that are added meanwhile. A subscriber can still call the engine.
+    void leave_loop(bool waits = true);
+    /// In a forked child: the completions belong to the parent, and so does the event loop.
+    void inherit() noexcept;
+
+  private:
+    // A thread that is running completions.
+    struct completing : boost::intrusive::list_base_hook<> {
+        std::thread::id thread = std::this_thread::get_id();
+        std::uint64_t round = 0;
+        bool has_loop = true;  // run() of the event loop can throw their exceptions
+        completion_queue left;
+        std::unique_ptr<stored_replies> replies;  // of those that are plain requests
+    };
+    // Whether a turn may leave the commands of its completions to a turn that it posts: see flusher::can_wait().
+    enum class flush : std::uint8_t { now, may_wait };
+
+    void end_turn(std::unique_lock<std::mutex>& lock, flush when) noexcept;
+    void run_completions(std::unique_lock<std::mutex>& lock);
+    void take_back_completions() noexcept;
+    void start_all_staged() noexcept;
+    [[nodiscard]] stored_replies* more_room_for_replies(std::size_t bytes) noexcept;
+    // Their completions have run.
+    void reuse_replies(std::unique_ptr<stored_replies> done) noexcept;
+    void flush_now() noexcept;
+    void post_flush() noexcept;
+    void arm_timer() noexcept;
+    // False: the engine belongs to the parent process, or leave_loop() has been called.
+    [[nodiscard]] bool has_loop() const noexcept;
+
+    engine& engine_;
+    flusher output_;
+    completion_queue completions_;
+    std::unique_ptr<stored_replies> replies_;  // to the plain requests among them
+    boost::intrusive::list<completing> completing_;
+    std::uint64_t rounds_ = 0;           // counts calls of run_completions()
+    std::condition_variable completed_;  // after close(): a call of run_completions() has ended
+    staged_commands staged_;
+    boost::intrusive::list<pause, boost::intrusive::constant_time_size<false>> pauses_;
+    retired<std::unique_ptr<substitute>> retired_;
+    retired<std::shared_ptr<connection>> retired_connections_;
+    std::unique_ptr<io::timer> timer_;  // nullptr after leave_loop()
+    io::time_point armed_ = io::time_point::max();
+    bool flush_posted_ = false;
+    bool is_last_ = false;  // each turn runs all completions
+    // In a forked child: objects of the parent, which must be neither used nor destroyed.
+    struct {
+        completion_queue waiting;
+        boost::intrusive::list<completing> running;
+    } of_parent_;
+};
+
+}  // namespace valkeyxx::clients
