@@ -1,10 +1,13 @@
 #include "command/in_place.hpp"
 
+#include <algorithm>
 #include <cstdlib>
 #include <cstring>
 #include <new>
 
 #include "resp/encoder.hpp"
+
+#include <valkeyxx/detail/copy_bytes.hpp>
 
 namespace valkeyxx {
 namespace {
@@ -28,7 +31,8 @@ std::size_t encode_in_place(request_memory& memory, std::span<std::string_view> 
 
     std::size_t left = 0;  // bytes of the words that are not in their places yet
     for (const std::string_view word : words) left += word.size();
-    auto* const grown = static_cast<char*>(std::realloc(memory.get(), size));
+    // Like that of every command, the memory has room for a copy of fixed size: see copy_padded().
+    auto* const grown = static_cast<char*>(std::realloc(memory.get(), std::max(size, detail::padded_size)));
     if (grown == nullptr) throw std::bad_alloc{};
     static_cast<void>(memory.release());  // realloc() has freed or reused it
     memory.reset(grown);

@@ -8,6 +8,8 @@
 #include <string>
 #include <vector>
 
+#include <valkeyxx/detail/copy_bytes.hpp>
+
 namespace valkeyxx::in_place_test {
 namespace {
 
@@ -67,6 +69,15 @@ TEST(in_place, it_does_not_matter_how_the_words_lie) {
         }
         expect_same_request(words, gaps);
     }
+}
+
+// The address sanitizer notices if it does not.
+TEST(in_place, a_short_request_has_room_for_a_padded_copy) {
+    auto [memory, words] = words_with_gaps({"GET", "k"}, {0, 0});
+    const encoded_command made{std::move(memory), words};
+    std::string copy(detail::padded_size, ' ');
+    detail::copy_padded(copy.data(), made.bytes(), true);
+    EXPECT_TRUE(copy.starts_with(made.bytes()));
 }
 
 }  // namespace
