@@ -90,6 +90,13 @@ class multiplexer {
         return tail_++;
     }
 
+    /// The same for a request of a user, if !is_full().
+    void add_in_room(Request* owner, std::size_t size, entry_kind kind) noexcept {
+        assert(!is_full() && takes_room(kind));
+        queued_ += size;
+        ring_[tail_++ & mask_] = {owner, queued_, kind};
+    }
+
     /// Adds many requests of users faster than add(), as far as there is room without wrapping around.
     class filler {
       public:

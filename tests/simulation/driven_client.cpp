@@ -100,7 +100,7 @@ class driven_client::command_call final : public call, private detail::receiver 
             e.turns().start_staged();
             e.turns().staged().close();
         } else {
-            e.called(e.times().time_of_call(usual));
+            e.called(e.times().now_for(usual));
             e.submit(*request_);
         }
     }

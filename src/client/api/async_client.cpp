@@ -81,7 +81,7 @@ template <class... Ticket>
 
 [[gnu::flatten, gnu::noinline]] void submit_at_once(clients::engine& e, clients::request& r) {
     const clients::engine::call_scope locked{e};
-    e.called(e.times().time_of_call(r.deadline()));
+    e.called(e.times().now_for(r.deadline()));
     e.submit(r);
 }
 

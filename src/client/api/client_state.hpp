@@ -98,7 +98,8 @@ struct client::state {
     // @param to    nullptr: the command's keys decide
     // @param each  the receiver wants the reply of each node
     [[gnu::noinline]] void run(const encoded_command& c, const target* to, bool each, detail::receiver& r) {
-        engine->router().prefetch(c.facts().slot);
+        if (waiters.takes_calls()) [[unlikely]]
+            engine->router().prefetch(c.facts().slot);  // for the background thread, if it runs on this processor
         run(r, c.options(), submission(c, to, each));
     }
 

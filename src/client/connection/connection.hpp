@@ -122,11 +122,20 @@ class connection final : public std::enable_shared_from_this<connection>,
             throw;
         }
     }
-    /// Whether this many plain requests, of `bytes` bytes together, may be added to a sink.
+    /// Whether this many plain requests, of `bytes` bytes together, may be added.
     [[nodiscard]] bool is_open_to(std::size_t commands, std::size_t bytes) const noexcept {
         return state_ == state::ready && !queue_.is_parked() && limit_.open_to(backlog() + commands - 1, bytes);
     }
-    /// Nothing else may use the connection until close_sink().
+    /// Adds one of them. False: there is no room for it.
+    [[nodiscard, gnu::always_inline]] bool add_plain(request& r) noexcept {
+        const std::size_t size = r.bytes().size();
+        if (mux_.is_full() || !out_.try_copy(r.bytes())) return false;
+        mux_.add_in_room(&r, size, sessions::entry_kind::plain);
+        limit_.enter(size);
+        mark();
+        return true;
+    }
+    /// For many of them. Nothing else may use the connection until close_sink().
     [[nodiscard]] plain_sink open_sink(sessions::entry_kind kind) noexcept {
         mark();
         return {mux_.begin_fill(kind), out_.free()};

@@ -224,7 +224,7 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     /// The first call after a long_rest is about to start its commands.
     virtual void resumed(io::time_point now) noexcept = 0;
     virtual void end_turn(std::unique_lock<std::mutex>& lock) = 0;
-    /// Reports the end of the request to the observer, and changed keys to the cache.
+    /// Does what request::at_end says, except for the timers.
     virtual void tell_end(request& r, const error* why) noexcept = 0;
 
   private:

@@ -93,7 +93,9 @@ bool connection::read_what_came() {
 }
 
 bool connection::read_directly(std::unique_lock<std::mutex>& lock) {
-    const auto self = shared_from_this();
+    // The engine keeps a common connection until it is closed, and then connection_socket does until the read has
+    // ended.
+    const auto self = is_common() ? nullptr : shared_from_this();
     const auto free = space();
     return free.empty() || end_direct_read(socket_.read_directly(free, lock));
 }

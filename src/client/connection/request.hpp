@@ -155,6 +155,8 @@ class request : public timed,
     };
     /// Where it may go, and what has happened to it so far.
     struct route_state {
+        [[gnu::always_inline]] route_state() = default;
+
         routing::attempt attempt;
         std::optional<error> last_error;                  ///< why the last attempt failed
         std::unique_ptr<clients::substitute> substitute;  ///< set if the request is not sent itself
@@ -190,7 +192,8 @@ class request : public timed,
         bool waits = false;    ///< for room, whatever config::when_full says
     };
 
-    /// The result. Exactly one of these is called, once, under the engine's lock. It must not call the engine.
+    /// The result of a tracked request. One of these is called, under the engine's lock. It runs no code of the user
+    /// but decoders.
     virtual void on_reply(reply_view reply) noexcept = 0;
     virtual void on_error(error why) noexcept = 0;
     /// In place of on_reply(), for a long bulk string whose memory the result may take over.
@@ -331,11 +334,11 @@ class request : public timed,
 
   protected:
     /// @param own_clock  the owner checks the deadline itself and calls engine::expire()
-    request(engine& e, bool own_clock) noexcept : request{own_clock} { engine_ = &e; }
-    explicit request(bool own_clock) noexcept {
+    [[gnu::always_inline]] request(engine& e, bool own_clock) noexcept : request{own_clock} { engine_ = &e; }
+    [[gnu::always_inline]] explicit request(bool own_clock) noexcept {
         if (!own_clock) at_end.add(on_end::leave_timers);
     }
-    ~request() override = default;
+    [[gnu::always_inline]] ~request() override = default;
 
     /// It has take_replies(), and its bytes are those of an encoded_command.
     void allow_plain() noexcept { takes_replies_ = true; }

@@ -32,7 +32,7 @@ class topology_exchange : public std::enable_shared_from_this<topology_exchange>
         refresh = 1,         ///< topology_updater::want()
         confirm = 2,         ///< topology_updater::patched()
         obey = 4,            ///< topology_updater::demand()
-        watch_replicas = 8,  ///< engine::want_replicas()
+        watch_replicas = 8,  ///< known_topology::want_replicas()
         hurry = 16,          ///< topology_updater::need()
     };
 
@@ -64,7 +64,7 @@ class topology_exchange : public std::enable_shared_from_this<topology_exchange>
     void tell_map(const shard_map& map, const endpoint& told_by, io::time_point began);
     /// The refresh has failed, and the old topology stays in use. Throws std::bad_alloc.
     void tell_failure(io::time_point began, const error& why, bool may_pass);
-    /// No node has reported a topology: see engine::no_map().
+    /// No node has reported a topology: see known_topology::missing().
     /// @param problem  see topology_updater::problem(). Throws std::bad_alloc.
     void tell_no_map(const error& why, bool may_pass, const std::string& problem);
 

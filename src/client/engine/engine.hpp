@@ -156,7 +156,7 @@ class engine final : public connection_context {
     void flush_soon() noexcept { turns_.flush_soon(); }
     [[nodiscard]] bool at_rest() const noexcept { return turns_.at_rest(); }
     /// Nothing but commands is in progress: a thread may read only its own connection.
-    [[nodiscard]] bool quiet() noexcept {
+    [[nodiscard, gnu::always_inline]] bool quiet() noexcept {
         return !dispatcher_.expects_answers() && !updater().busy() && order_.idle() && !authentication().has_pending();
     }
     [[nodiscard]] bool has_due(io::time_point now) noexcept { return !timers().empty() && timers().earliest() <= now; }

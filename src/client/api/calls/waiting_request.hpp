@@ -16,7 +16,7 @@ namespace valkeyxx::clients {
 class waiting_request final : public request, public waiter {
   public:
     /// @param served  for leader_follower::leave_to_thread()
-    waiting_request(engine& e, leader_follower& b, detail::receiver& r, bool served = false)
+    [[gnu::always_inline]] waiting_request(engine& e, leader_follower& b, detail::receiver& r, bool served = false)
         : request{e, !served}, leader_follower_{b}, receiver_{r} {
         allow_plain();
     }

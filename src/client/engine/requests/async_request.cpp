@@ -108,6 +108,10 @@ void async_request::run() {
     assert(where() == place::plain && !scheduled());
     if (receiver_.complete({among_->text.view().data(), &reply_}, spare)) [[likely]]
         return;
+    end_misread();
+}
+
+[[gnu::noinline]] void async_request::end_misread() {
     {
         const std::lock_guard lock{owner().mutex()};
         route.attempt.was_sent_to(by_);

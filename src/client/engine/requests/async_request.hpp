@@ -27,7 +27,8 @@ class async_result : public completion {
 
 class async_request : public async_result, public request {
   public:
-    async_request(engine& e, detail::receiver& r) noexcept : async_result{r}, request{e, false} {}
+    [[gnu::always_inline]] async_request(engine& e, detail::receiver& r) noexcept
+        : async_result{r}, request{e, false} {}
 
     /// Whether the command may be a plain request.
     [[nodiscard]] static bool suits(const encoded_command& c, const detail::receiver& r) noexcept {
@@ -56,6 +57,7 @@ class async_request : public async_result, public request {
     void report_answered(const unread_replies& offered, std::size_t count) const noexcept;
     void decode(detail::spare_text& spare);
     void decode_with_own_spare();
+    void end_misread();
     void end();
 };
 

@@ -1,5 +1,6 @@
 // The deadlines of asynchronous commands that may be plain. Unless the timeout is short, or an observer gets the times
-// of commands, they come from a coarse clock, which is faster to read. They are never early. Does not require the lock.
+// of commands, they come from a coarse clock, which is faster to read. They are never early, and at most
+// io::longest_tick late. Does not require the lock.
 #pragma once
 
 #include <chrono>
@@ -17,7 +18,8 @@ class call_clock {
     [[nodiscard]] io::time_point now() const noexcept { return exact_ ? io::clock::now() : io::recent_time(); }
     /// For a command that is called now.
     [[nodiscard]] io::time_point deadline() const noexcept { return now() + timeout_; }
-    [[nodiscard]] io::time_point time_of_call(io::time_point deadline) const noexcept { return deadline - timeout_; }
+    /// What now() was when deadline() returned this.
+    [[nodiscard]] io::time_point now_for(io::time_point deadline) const noexcept { return deadline - timeout_; }
 
   private:
     bool exact_;

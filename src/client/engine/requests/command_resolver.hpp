@@ -24,7 +24,7 @@ class command_resolver {
     ~command_resolver();
 
     /// Determines how to route the request and stores it in the request's facts. False: not known yet. Then a server is
-    /// asked, and engine::go_on() is called for the request's slot after the reply. This may also be called again
+    /// asked, and slot_order::release() is called for the request's slot after the reply. This may also be called again
     /// before that. If no server gives a usable answer, the first argument counts as the key. If it is not, the server
     /// replies with MOVED or another error. Requires the engine's lock and a topology.
     bool resolve(request& r);

@@ -51,6 +51,7 @@ void forsake(engine& e, connection& on, const request& r, giving_up why) {
 void expire_inherited(engine& e, request& r) noexcept {
     using queue = admission::queue;  // all queues of requests use the same hook
     queue::node_algorithms::init(queue::value_traits::to_node_ptr(r));
+    if (r.route.substitute) e.turns().keep_for_parent(std::move(r.route.substitute));
     r.move_to(request::place::nowhere);
     try {
         e.turn_away(r, e.end_reason().with(r.name(), {}, 0, executed::unknown));

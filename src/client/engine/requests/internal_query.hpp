@@ -61,7 +61,7 @@ class internal_query final : public request {
     routing::node_id node_;
     bool under_way_ = false;
     bool telling_ = false;
-    bool awaited_ = false;  // see engine::expect_answer()
+    bool awaited_ = false;  // see request_dispatcher::expect_answer()
     bool in_vain_ = false;  // the last reply that was awaited did not arrive in time
 };
 

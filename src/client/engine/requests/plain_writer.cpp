@@ -17,6 +17,14 @@ void note_written(request& r, std::uint64_t number, connection& on) noexcept {
     r.move_to(request::place::plain);
 }
 
+// For a connection that may_have_ended(). If it has, the engine handles that before this returns.
+[[gnu::noinline]] bool is_still_open(connection& c) noexcept try {
+    c.look_for_end();
+    return c.is_open_to(1, 0);
+} catch (const std::bad_alloc&) {
+    return false;
+}
+
 struct request_cursor {
     std::span<request* const>::iterator at;
     std::span<request* const>::iterator end;
@@ -43,40 +51,34 @@ std::size_t plain_writer::write(std::span<request* const> requests) noexcept {
     return static_cast<std::size_t>(end - requests.begin());
 }
 
-// One command needs no table of sinks.
+// One command needs no sink.
 bool plain_writer::write(request& r) noexcept {
-    run one{.kind = sessions::entry_kind::plain, .commands = 1, .bytes = r.bytes().size()};
-    connection* const on = connection_for(router_.primary(r.facts().slot), one);
-    if (on == nullptr) return false;
-    plain_sink sink = on->open_sink(one.kind);
-    if (!sink.add(&r, r.bytes())) return false;
+    const std::size_t size = r.bytes().size();
+    connection* const on = connection_for(router_.primary(r.facts().slot), 1, size);
+    if (on == nullptr || (on->may_have_ended() && !is_still_open(*on)) || !on->add_plain(r)) return false;
     note_written(r, engine_.next_number(), *on);
-    close_sink(*on, sink, one);
+    count(1, size);
     if (!r.has_own_clock()) watch_deadline(r.deadline());
     return true;
 }
 
-[[gnu::always_inline]] inline connection* plain_writer::connection_for(routing::node_id node, run& rest) noexcept {
-    if (engine_.preparer().tracks_all() || !engine_.limits().has_room(rest.commands, rest.bytes)) return nullptr;
+[[gnu::always_inline]] inline connection* plain_writer::connection_for(routing::node_id node, std::size_t commands,
+                                                                       std::size_t bytes) const noexcept {
+    if (engine_.preparer().tracks_all() || !engine_.limits().has_room(commands, bytes)) return nullptr;
     if (!engine_.order().idle()) return nullptr;
     connection* const on = engine_.nodes().shared_connection(node);
-    if (on == nullptr) return nullptr;
-    if (on->may_have_ended()) [[unlikely]] {
-        close_sinks(rest);
-        try {
-            on->look_for_end();
-        } catch (const std::bad_alloc&) {
-            return nullptr;
-        }
-    }
-    return on->is_open_to(rest.commands, rest.bytes) ? on : nullptr;
+    return on != nullptr && on->is_open_to(commands, bytes) ? on : nullptr;
 }
 
 std::uint64_t plain_writer::open_sink(routing::node_id node, run& rest, std::uint64_t number) noexcept try {
     // A sink that is open is full, or at the end of the multiplexer's ring.
     if (node >= sinks_.size() || sinks_[node].on != nullptr) close_sinks(rest);
-    connection* const on = connection_for(node, rest);
+    connection* const on = connection_for(node, rest.commands, rest.bytes);
     if (on == nullptr) return 0;
+    if (on->may_have_ended()) {
+        close_sinks(rest);
+        if (!is_still_open(*on)) return 0;
+    }
     if (node >= sinks_.size()) sinks_.resize(router_.known_nodes());
     if (opened_ == nullptr) number = engine_.next_number();
     node_sink& to = sinks_[node];
@@ -88,19 +90,19 @@ std::uint64_t plain_writer::open_sink(routing::node_id node, run& rest, std::uin
 
 void plain_writer::close_sinks(run& rest) noexcept {
     for (; opened_ != nullptr; opened_ = opened_->opened_before) {
-        close_sink(*std::exchange(opened_->on, nullptr), std::exchange(opened_->sink, {}), rest);
+        connection& on = *std::exchange(opened_->on, nullptr);
+        const auto added = on.close_sink(std::exchange(opened_->sink, {}));
+        assert(added.requests <= rest.commands && added.bytes <= rest.bytes);
+        count(added.requests, added.bytes);
+        rest.commands -= added.requests;
+        rest.bytes -= added.bytes;
+        if (rest.tells != nullptr) rest.tells->written(on, added.requests);
     }
 }
 
-[[gnu::always_inline]] inline void plain_writer::close_sink(connection& on, const plain_sink& sink,
-                                                            run& rest) noexcept {
-    const auto added = on.close_sink(sink);
-    assert(added.requests <= rest.commands && added.bytes <= rest.bytes);
-    engine_.limits().count(added.requests, added.bytes);
-    engine_.counters().commands += added.requests;
-    rest.commands -= added.requests;
-    rest.bytes -= added.bytes;
-    if (rest.tells != nullptr) rest.tells->written(on, added.requests);
+void plain_writer::count(std::size_t commands, std::size_t bytes) noexcept {
+    engine_.limits().count(commands, bytes);
+    engine_.counters().commands += commands;
 }
 
 // One timer serves all single commands. Those on one connection have their deadlines in their order, except that one

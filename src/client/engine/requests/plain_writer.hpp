@@ -71,11 +71,12 @@ class plain_writer final : private timed {
     };
 
     // The connection to the node, if all these commands may be written to it as plain requests; otherwise nullptr.
-    [[nodiscard]] connection* connection_for(routing::node_id node, run& rest) noexcept;
+    [[nodiscard]] connection* connection_for(routing::node_id node, std::size_t commands,
+                                             std::size_t bytes) const noexcept;
     // Returns the number of the next command, which was `number` so far; 0: the command must be tracked.
     [[nodiscard]] std::uint64_t open_sink(routing::node_id node, run& rest, std::uint64_t number) noexcept;
     void close_sinks(run& rest) noexcept;
-    void close_sink(connection& on, const plain_sink& sink, run& rest) noexcept;
+    void count(std::size_t commands, std::size_t bytes) noexcept;
     void watch_deadline(io::time_point deadline) noexcept;
     void on_due(io::time_point now) noexcept override;
 

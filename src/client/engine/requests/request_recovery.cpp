@@ -33,7 +33,7 @@ std::string refused_part_of(const request& r) {
 }  // namespace
 
 void request_recovery::track(request& r, connection& on, std::uint64_t position) noexcept {
-    r.trace = {.began = engine_.time_of_call(r)};
+    r.trace = {.began = engine_.time_of_call(r)};  // a part of a pipeline knows better
     r.before_tracking(on);
     assert(r.where() == request::place::plain || r.where() == request::place::nowhere);
     if (engine_.report().wants_commands()) r.at_end.add(on_end::tell_observer);

@@ -1,4 +1,4 @@
-// Tells whether a request has ended while it was being started: see engine::outlives().
+// Tells whether a request has ended while it was being started: see request_dispatcher::outlives().
 #pragma once
 
 #include <utility>

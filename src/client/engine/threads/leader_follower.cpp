@@ -11,8 +11,7 @@ bool leader_follower::wait_and_leave(std::unique_lock<std::mutex>& lock, waiter&
     if (w.done_) return true;               // it finished before it had to wait
     if (engine_.inherited()) return false;  // in a forked child: the other waiters are threads of the parent
     bool overdue = false;                   // timers are due: a reply that arrives in pieces must not delay them
-    bool reads_directly =
-        true;  // false: the connection has been silent for a while, so this thread runs the event loop
+    bool reads_directly = true;             // until the connection has been silent for a while
     bool met_nobody = true;
     while (!w.done_) {
         connection* const own = reads_directly && !overdue ? w.awaited() : nullptr;

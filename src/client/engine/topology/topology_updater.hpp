@@ -30,7 +30,8 @@ class topology_updater {
     virtual void demand(io::time_point now) { want(now); }
     /// Whether need() leads to a refresh. @param demanded  by the user, whatever the configuration says
     [[nodiscard]] virtual bool refreshes(bool /*demanded*/) const noexcept { return false; }
-    /// A command waits for a refresh that begins at `since` or later. engine::refreshed() or refresh_failed() follows.
+    /// A command waits for a refresh that begins at `since` or later. known_topology::refreshed() or refresh_failed()
+    /// follows.
     virtual void need(io::time_point /*since*/, io::time_point now) { demand(now); }
     /// The client is called after a pause, in which nobody may have run its event loop.
     virtual void resumed(io::time_point /*now*/) noexcept {}

@@ -12,19 +12,17 @@ bool flusher::has_waiting() const noexcept {
     return engine_.limits().has_waiting() || engine_.order().has_barriers();
 }
 
-bool flusher::can_resume() const noexcept {
+[[gnu::noinline]] bool flusher::can_resume() const noexcept {
     return engine_.limits().can_admit() || engine_.order().can_pass_barriers();
 }
 
 void flusher::flush() noexcept {
-    const bool may_delay = !std::exchange(called_from_outside_, false);
+    const bool may_delay = !std::exchange(called_from_outside_, false) && !engine_.has_waiters();
     // A failed flush moves requests to other connections, which need a flush then, too. So do connections of requests
     // that are admitted because others have ended.
     do {
-        if (has_waiting()) [[unlikely]] {
-            engine_.order().pass_barriers();
-            engine_.limits().admit_waiting();
-        }
+        if (has_waiting()) [[unlikely]]
+            resume();
         while (!dirty_.empty()) {
             connection& next = dirty_.front();
             dirty_.pop_front();
@@ -35,6 +33,11 @@ void flusher::flush() noexcept {
             }
         }
     } while (has_waiting() && can_resume());
+}
+
+[[gnu::noinline]] void flusher::resume() noexcept {
+    engine_.order().pass_barriers();
+    engine_.limits().admit_waiting();
 }
 
 // The event loop may already know of replies on other connections, and their callbacks will start commands for the same

@@ -26,6 +26,8 @@ class flusher {
     [[nodiscard]] bool can_wait() const noexcept;
 
   private:
+    void resume() noexcept;
+
     engine& engine_;
     flush_queue dirty_;
     bool called_from_outside_ = false;

@@ -7,7 +7,7 @@
 
 namespace valkeyxx::clients {
 
-/// Started by engine::start_pause.
+/// Started by turn_runner::start_pause.
 class pause : public timed,
               public boost::intrusive::list_base_hook<boost::intrusive::link_mode<boost::intrusive::auto_unlink>> {
   public:

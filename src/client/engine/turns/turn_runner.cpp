@@ -71,7 +71,7 @@ void turn_runner::cancel(pause& p) noexcept {
 void turn_runner::flush_soon() noexcept {
     if (engine_.driven() == drive::by_waiters) {
         flush_now();
-        arm_timer();
+        if (engine_.timers().bound() < armed_) arm_timer();
     } else if (!completing_here()) {
         output_.called_from_outside();
         // Not immediately: commands that are submitted before the loop runs this leave in the same write.
@@ -100,9 +100,14 @@ bool turn_runner::has_loop() const noexcept {
     return !engine_.inherited() && timer_;
 }
 
-void turn_runner::flush_now() noexcept {
-    if (engine_.inherited()) return;
-    output_.flush();
+[[gnu::always_inline]] inline void turn_runner::flush_now() noexcept {
+    if (!engine_.inherited()) [[likely]]
+        output_.flush();
+    if (!retired_.empty() || !retired_connections_.empty()) [[unlikely]]
+        destroy_retired();
+}
+
+[[gnu::noinline]] void turn_runner::destroy_retired() noexcept {
     retired_.clear();
     retired_connections_.clear();
 }
@@ -269,6 +274,8 @@ void turn_runner::inherit() noexcept {
     of_parent_.waiting = std::move(completions_);
     std::construct_at(&completions_);  // if a thread was changing the queue, the move has not left it empty
     of_parent_.running = std::move(completing_);
+    of_parent_.substitutes = std::move(retired_);
+    of_parent_.connections = std::move(retired_connections_);
 }
 
 }  // namespace valkeyxx::clients

@@ -81,6 +81,10 @@ class turn_runner {
     void leave_loop(bool waits = true);
     /// In a forked child: the completions belong to the parent, and so does the event loop.
     void inherit() noexcept;
+    /// In a forked child: keeps an object of the parent, which must never be destroyed.
+    void keep_for_parent(std::unique_ptr<substitute> inherited) noexcept {
+        of_parent_.substitutes.add(std::move(inherited));
+    }
 
   private:
     // A thread that is running completions.
@@ -102,6 +106,7 @@ class turn_runner {
     // Their completions have run.
     void reuse_replies(std::unique_ptr<stored_replies> done) noexcept;
     void flush_now() noexcept;
+    void destroy_retired() noexcept;
     void post_flush() noexcept;
     void arm_timer() noexcept;
     // False: the engine belongs to the parent process, or leave_loop() has been called.
@@ -126,6 +131,8 @@ class turn_runner {
     struct {
         completion_queue waiting;
         boost::intrusive::list<completing> running;
+        retired<std::unique_ptr<substitute>> substitutes;
+        retired<std::shared_ptr<connection>> connections;
     } of_parent_;
 };
 
