@@ -114,6 +114,7 @@ bool needs_no_cluster(fault kind) {
 
 void make_single(plan& p, dice& random) {
     p.single = true;
+    p.any_slots = random.percent(80);
     p.shards = 1;
     p.replicas = 0;
     // Few keys, so that commands often have one in common.

@@ -13,6 +13,7 @@
 #include <functional>
 #include <string_view>
 
+#include "routing/retry/order_key.hpp"
 #include "routing/retry/redirect.hpp"
 #include "routing/router.hpp"
 
@@ -97,6 +98,7 @@ struct subject {
     bool persistent : 1 = false;
     /// On a connection of its call, but in the same order as on the shared one.
     bool by_lease : 1 = false;
+    bool spans_slots : 1 = false;           ///< it keeps its order with the commands of every slot: see order_key.hpp
     read_from policy = read_from::primary;  ///< `reads`: which nodes answer it; `primary`: as retry_policy::reads
     node_id pinned = no_node;               ///< the only node for the command; its redirects are returned to the caller
     node_id shard = no_node;  ///< with key_route::any: go to the primary of the shard that this node is or was part of
@@ -199,6 +201,14 @@ class attempt {
     }
     /// Whether it goes to the primary of slot(), on the shared connection.
     [[nodiscard]] bool leads_to_primary() const noexcept { return has_slot() && !subject_.reads && !subject_.apart; }
+    /// With which commands it keeps its order.
+    [[nodiscard]] order_key ordered_by() const noexcept {
+        return subject_.spans_slots ? every_slot : has_slot() ? subject_.slot : no_slot;
+    }
+    /// Whether it keeps its order with the others of its caller, since they use the same connection.
+    [[nodiscard]] bool is_ordered() const noexcept {
+        return ordered_by() != no_slot && !subject_.reads && !subject_.apart;
+    }
     /// The last attempt was refused because a migration had split the keys.
     [[nodiscard]] bool was_split() const noexcept { return so_far_.split; }
     /// This attempt sends the whole script. If the script is still missing, that is an error of the script itself.

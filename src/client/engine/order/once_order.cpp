@@ -34,8 +34,22 @@ void once_order::leave(place& p) noexcept {
     p.previous = p.next = nullptr;
 }
 
+// Calls that wait for a retry are left to the retry_queue. All others are on one connection, so any of them will do.
+const request* once_order::before_in_any_slot(const request& r) const noexcept {
+    if (r.order.caller->once == 0) return nullptr;
+    for (const auto& [of, latest] : latest_) {
+        if (of.whose != r.order.caller) continue;
+        for (const place* p = latest; p != nullptr; p = p->previous) {
+            const auto where = p->call->where();
+            const bool has_left = where == request::place::in_flight || where == request::place::queued;
+            if (has_left && !p->answered && p->whole->number() < r.number()) return p->call;
+        }
+    }
+    return nullptr;
+}
+
 const request* once_order::before(const request& r) const noexcept {
-    // A server without cluster mode takes keys of several slots, but between slots there is no order.
+    if (r.route.attempt.ordered_by() == routing::every_slot) return before_in_any_slot(r);
     if (r.facts().route != key_route::slot) return nullptr;
     const auto found = latest_.find({r.order.caller, r.facts().slot});
     if (found == latest_.end()) return nullptr;

@@ -47,10 +47,13 @@ class once_order {
     [[nodiscard]] static bool follows(const place& p) noexcept { return p.after_previous; }
 
     /// The call that must have a reply before the request is sent; nullptr: none. A request that does not take effect
-    /// once cannot name the call before it, and waits. A read does not: if it runs too early, it runs again.
+    /// once cannot name the call before it, and waits. A read does not: if it runs too early, it runs again. A
+    /// command that spans slots waits for the calls of all slots, even if it only reads.
     [[nodiscard]] const request* before(const request& r) const noexcept;
 
   private:
+    [[nodiscard]] const request* before_in_any_slot(const request& r) const noexcept;
+
     struct key {
         const caller* whose;
         std::uint16_t slot;

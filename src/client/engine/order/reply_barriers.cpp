@@ -68,7 +68,8 @@ std::uint32_t reply_barriers::before(const request& r, routing::node_id target) 
     for (const barrier& b : all_) {
         const bool concerned =
             b.number == r.order.barrier ||
-            (b.whose == r.order.caller && b.slot == r.route.attempt.slot() && b.only != r.number()) ||
+            (b.whose == r.order.caller && routing::may_share_keys(b.slot, r.route.attempt.ordered_by()) &&
+             b.only != r.number()) ||
             (b.slots && r.order.caller->since <= b.last && b.slots->has(r.route.attempt.slot()) &&
              b.at->progress_now().node != target);
         if (concerned && !b.passed()) return b.number;

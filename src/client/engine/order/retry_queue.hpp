@@ -1,5 +1,8 @@
 // Requests that wait for a retry, or for others of their caller. Those for the same slot share a queue and continue in
 // their order, so that retries do not swap "SET k 1, SET k 2".
+//
+// On a single server, a command can span slots: see order_key.hpp. As soon as such a command waits, the requests of all
+// slots share one queue, until it continues.
 #pragma once
 
 #include <cstdint>
@@ -85,7 +88,12 @@ class retry_queue {
         request* newest = nullptr;  // the last one that was added, if it still waits
     };
 
-    static std::uint16_t slot_of(const request& r) noexcept;
+    // Requests without keys have no order, but share the queue `no_slot`.
+    [[nodiscard]] routing::order_key queue_for(routing::order_key slot) const noexcept;
+    template <class Queues, class Use>
+    static bool any_for(Queues& queues, routing::order_key slot, Use use);
+    // Moves the requests of all slots to this queue.
+    void join_all(queue& common) noexcept;
     static bool is_earlier_sibling(const request& one, const request& of) noexcept;
     queue& place(request& r, bool own_reason, routing::node_id shard, bool any);
     void leave(const request& r) noexcept;

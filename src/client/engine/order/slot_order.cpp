@@ -45,7 +45,7 @@ checks checks_for(slot_order::origin from, const request& r, const routing::step
         case origin::connection_ready: {
             // It has passed the gate before. Since then, an earlier request may have been refused, or the call that it
             // follows may have been given up.
-            const bool ordered = r.route.attempt.leads_to_primary();
+            const bool ordered = r.route.attempt.is_ordered();
             return {.retries = ordered, .siblings = ordered && r.facts().how == handling::once_script};
         }
         case origin::lost:
@@ -105,7 +105,7 @@ bool slot_order::is_kept_by_retries(request& r) {
 }
 
 bool slot_order::is_kept_by_siblings(request& r) {
-    if (!r.has_caller() || !r.route.attempt.leads_to_primary()) return false;
+    if (!r.has_caller() || !r.route.attempt.is_ordered()) return false;
     if (const request* const earlier = once_.empty() ? nullptr : once_.before(r)) {
         const bool has_left =
             earlier->where() == request::place::in_flight || earlier->where() == request::place::queued;
@@ -114,7 +114,7 @@ bool slot_order::is_kept_by_siblings(request& r) {
     if (barriers_.empty()) return false;
     r.order.barrier = barriers_.before(r, primary_for(r));
     if (r.order.barrier == 0) return false;
-    wait(r, barriers_.hold(r.order.barrier, r.route.attempt.slot()));
+    wait(r, barriers_.hold(r.order.barrier, r.route.attempt.ordered_by()));
     return true;
 }
 
@@ -220,7 +220,7 @@ void slot_order::slots_left(source from, const routing::slot_set& slots, std::ui
 reply_barriers::command slot_order::sending_apart(const request& r) {
     assert(r.has_caller());
     barriers_.reserve();
-    return {.whose = r.order.caller, .slot = r.route.attempt.slot(), .number = r.number()};
+    return {.whose = r.order.caller, .slot = r.route.attempt.ordered_by(), .number = r.number()};
 }
 
 void slot_order::pass_barriers() noexcept {
@@ -248,6 +248,8 @@ bool slot_order::runs_again(request& r, const reply_view& reply) noexcept {
     r.route.attempt.runs_again();
     owner_.count_again(r);
     try {
+        // Later writes for other slots may have left since the earlier command was refused. They must return first.
+        if (settings_.one_shard) refused(r);
         wait(r, true);
     } catch (const std::bad_alloc&) {
         owner_.no_memory(r);
@@ -269,7 +271,9 @@ void slot_order::fail_overtaken(const request& r) noexcept {
 }
 
 void slot_order::overtaken(request& r) noexcept {
-    if (r.order.early_reply) {  // the commands before it have failed by now
+    if (r.order.early_reply) {
+        // Its reply is right if the commands before it never run. Those for the same slot have failed by now.
+        if (r.route.attempt.ordered_by() == routing::every_slot) fail_overtaken(r);
         retries_.remove(r);
         owner_.answer(r, *r.order.early_reply);
     } else if (r.route.last_error && r.facts().how != handling::once_script) {  // the server keeps the order of those

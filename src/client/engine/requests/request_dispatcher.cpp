@@ -51,7 +51,12 @@ void request_dispatcher::start(request& r) {
 void request_dispatcher::dispatch(request& r, slot_order::origin from) {
     if (!engine_.order().gate(r, from)) return;
     const routing::node_id node = r.route.attempt.start_quickly(engine_.router());
-    if (node == routing::no_node) return split_or_route(r);
+    if (node == routing::no_node) {
+        // A command without keys takes no room in a shard, but must not overtake those that wait for it.
+        const bool spans = r.route.attempt.ordered_by() == routing::every_slot;
+        if (!spans || !engine_.limits().waits_behind_others(r)) split_or_route(r);
+        return;
+    }
     connection& c = engine_.nodes().connection_to(node);
     const bool has_waited_here = from == slot_order::origin::got_room && &c == r.wire.on;
     if (has_waited_here || c.has_room(r) || engine_.limits().shard_admits(r, c)) [[likely]]

@@ -92,8 +92,7 @@ void request_limits::wait_for_room(request& r, connection& c) {
 }
 
 bool request_limits::waits_behind_others(request& r) {
-    if (r.route.attempt.sends() != 0 || !r.route.attempt.leads_to_primary() || r.route.confirmation != nullptr)
-        return false;
+    if (r.route.attempt.sends() != 0 || !r.route.attempt.is_ordered() || r.route.confirmation != nullptr) return false;
     const routing::node_id node = engine_.router().primary(r.route.attempt.slot());
     if (node == routing::no_node) return false;
     connection& c = engine_.nodes().connection_to(node);

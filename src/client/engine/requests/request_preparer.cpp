@@ -291,6 +291,9 @@ routing::subject request_preparer::subject_of(const request& r) const noexcept {
     const bool from_replicas = where_named || by_policy || r.wants(demand::replica);
     const bool reads = from_replicas && r.facts().info->has(command_flags::readonly) && !r.wants(demand::primary);
     const bool any_slot = engine_.one_shard() && r.facts().route != key_route::any;
+    const bool apart = r.route.session != nullptr || r.facts().how == handling::blocks ||
+                       (r.route.confirmation != nullptr && r.order.caller == nullptr);
+    const bool in_order = !reads && !apart && r.route.pinned == routing::no_node && !r.route.substitute;
     return {
         .route = any_slot ? key_route::slot : r.facts().route,
         .slot = r.facts().slot,
@@ -298,14 +301,14 @@ routing::subject request_preparer::subject_of(const request& r) const noexcept {
             r.facts().repeatable || r.own().repeatable() || engine_.settings().repeat == repeat_policy::at_least_once,
         .reads = reads,
         .any_will_do = r.facts().info->has(command_flags::no_mandatory_keys),
-        .apart = r.route.session != nullptr || r.facts().how == handling::blocks ||
-                 (r.route.confirmation != nullptr && r.order.caller == nullptr),
+        .apart = apart,
         .by_replica = r.wants(demand::replica),
         .no_redirects = r.wants(demand::no_redirects),
         .has_script = r.facts().how == handling::script || r.facts().how == handling::once_script,
         .by_reader = r.route.by_reader || (where_named && reads && r.route.pinned == engine_.router().only_reader()),
         .persistent = r.facts().how == handling::once_script,
         .by_lease = r.route.confirmation != nullptr,
+        .spans_slots = engine_.one_shard() && in_order && routing::spans_slots(r.facts()),
         .policy = policy,
         .pinned = r.route.pinned,
         .shard = r.route.shard};

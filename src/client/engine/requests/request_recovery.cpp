@@ -83,8 +83,7 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
     }
     // After ASK, others have followed it to the new node: see request_dispatcher::send_ahead().
     const bool follows_ask = s.asking && !s.lost_script;
-    if (r.order.caller != nullptr && s.act != routing::action::finish && !follows_ask &&
-        r.route.attempt.leads_to_primary()) {
+    if (r.order.caller != nullptr && s.act != routing::action::finish && !follows_ask && r.route.attempt.is_ordered()) {
         engine_.order().refused(r);
     }
     r.route.last_error = resp::read_server_error(text);

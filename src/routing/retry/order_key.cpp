@@ -1,0 +1,15 @@
+#include "routing/retry/order_key.hpp"
+
+#include "command/table.hpp"
+#include "routing/retry/program_error.hpp"
+
+namespace valkeyxx::routing {
+
+bool spans_slots(const command_facts& command) noexcept {
+    if (command.route == key_route::cross_slot || command.route == key_route::unlisted) return true;
+    if (command.route != key_route::any) return false;
+    return command.info->has(command_flags::write) || command.info->has(command_flags::readonly) ||
+           command.how == handling::transaction || runs_program(command);
+}
+
+}  // namespace valkeyxx::routing

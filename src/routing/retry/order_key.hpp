@@ -1,0 +1,27 @@
+// Which commands must keep their order among each other.
+//
+// In a cluster, all keys of a command are in one slot. A server without cluster mode also takes keys of several slots,
+// and FLUSHALL or a script without keys can reach any key. Such a command keeps its order with all others.
+#pragma once
+
+#include <cstdint>
+
+#include <valkeyxx/command.hpp>
+#include <valkeyxx/slot.hpp>
+
+namespace valkeyxx::routing {
+
+/// A slot, or one of the following.
+using order_key = std::uint16_t;
+inline constexpr order_key no_slot = slot_count;
+inline constexpr order_key every_slot = slot_count + 1;
+
+/// Whether commands with these may have a key in common.
+[[nodiscard]] constexpr bool may_share_keys(order_key a, order_key b) noexcept {
+    return a != no_slot && b != no_slot && (a == b || a == every_slot || b == every_slot);
+}
+
+/// For a server without cluster mode: whether the command may read or write data in more than one slot.
+[[nodiscard]] bool spans_slots(const command_facts& command) noexcept;
+
+}  // namespace valkeyxx::routing
