@@ -493,5 +493,55 @@ TEST_F(slot_order_at_least_once, retries_although_a_later_write_has_timed_out) {
     EXPECT_EQ(engine.take(), events{"route 1"});
 }
 
+// --- commands with keys of several slots, on a single server ---
+
+class slot_order_of_one_server : public slot_order_gate {
+  public:
+    slot_order_of_one_server() : slot_order_gate{{.one_shard = true, .recheck = 1ms}} {}
+
+    request& spanning(std::string_view name, caller* whose) {
+        request& r = make(name, whose, slot);
+        r.route.attempt.reset({.route = key_route::slot, .slot = slot, .spans_slots = true});
+        return r;
+    }
+};
+
+TEST_F(slot_order_of_one_server, keeps_every_slot_behind_a_command_that_spans_slots) {
+    retry(spanning("mset", &one), true);
+    EXPECT_EQ(kept_from(write(&one, other_slot)), all_but_lost);
+    EXPECT_EQ(kept_from(write(&two, other_slot)), none);
+}
+
+TEST_F(slot_order_of_one_server, keeps_a_command_that_spans_slots_behind_a_retry_in_any_slot) {
+    retry(write(&one, other_slot));
+    EXPECT_EQ(kept_from(write(&one)), none);
+    EXPECT_EQ(kept_from(spanning("mset", &one)), all_but_lost);
+}
+
+TEST_F(slot_order_of_one_server, resumes_all_slots_in_one_order_once_a_command_spans_them) {
+    request& first = write(&one, other_slot);
+    request& second = spanning("mset", &one);
+    retry(write(&one));
+    retry(first);
+    retry(second);
+    order.release(slot);
+    EXPECT_EQ(engine.take(), (events{"route 1", "route 2", "route 3"}));
+    EXPECT_TRUE(order.idle());
+}
+
+TEST_F(slot_order_of_one_server, fails_only_the_refused_commands_that_may_share_a_key_with_a_later_write) {
+    retry(write(&one));
+    retry(spanning("mset", &one));
+    order.fail_overtaken(write(&one, other_slot));
+    EXPECT_EQ(engine.take(), events{"fail 2"});
+}
+
+TEST_F(slot_order_of_one_server, keeps_the_first_reply_of_a_read_between_a_refused_write_and_a_later_one) {
+    retry(write(&one));
+    ASSERT_TRUE(order.runs_again(spanning("mget", &one), early));
+    order.fail_overtaken(write(&one, other_slot));
+    EXPECT_EQ(engine.take(), (events{"count 2", "fail 1", "answer early 2"}));
+}
+
 }  // namespace
 }  // namespace valkeyxx::clients::slot_order_test

@@ -239,6 +239,7 @@ bool slot_order::runs_again(request& r, const reply_view& reply) noexcept {
         return false;
     }
     if (retries_.earlier_of_caller(r, 0) == nullptr) return false;
+    const bool has_just_arrived = !r.order.early_reply;  // otherwise its connection may be gone
     try {
         r.order.early_reply = std::make_unique<value>(reply);
     } catch (const std::bad_alloc&) {
@@ -249,7 +250,7 @@ bool slot_order::runs_again(request& r, const reply_view& reply) noexcept {
     owner_.count_again(r);
     try {
         // Later writes for other slots may have left since the earlier command was refused. They must return first.
-        if (settings_.one_shard) refused(r);
+        if (settings_.one_shard && has_just_arrived) refused(r);
         wait(r, true);
     } catch (const std::bad_alloc&) {
         owner_.no_memory(r);
