@@ -40,7 +40,7 @@ GROUPS = {
     "blocking": "limit_blocking blocking_check_interval max_exclusive_connections exclusive_idle_timeout",
     "detection": "suspect_after ping_interval tcp_keepalive tcp_user_timeout",
     "limits": """max_in_flight max_bytes_in_flight max_in_flight_per_shard max_bytes_in_flight_per_shard when_full
-        max_reply_bytes max_reply_values""",
+        limit_by_latency when_down max_reply_bytes max_reply_values""",
     "topology": "auto_refresh refresh_interval refresh_every require_full_coverage dynamic_seeds availability_zone",
     "sentinel": """service sentinel_username sentinel_password sentinel_credentials sentinel_tls
         sentinel_connect_timeout sentinel_command_timeout min_other_sentinels sentinel_events shared_sentinels""",

@@ -60,6 +60,12 @@ enum class full_policy : std::uint8_t {
     wait,  ///< it waits until there is room, in the order of the calls and until its deadline
 };
 
+/// What happens to a command whose shard is known to be down.
+enum class down_policy : std::uint8_t {
+    wait,  ///< it waits until the shard is back or has another primary, or until its deadline
+    fail,  ///< it fails at once, and has not run
+};
+
 /// Which nodes answer commands that only read. Writes always go to the primary.
 ///
 /// Replicas lag behind their primary, so a read from a replica may miss recent writes. Replicas that are down, loading
@@ -257,6 +263,13 @@ struct config {
     /// `max_bytes_in_flight` in a cluster, otherwise all of it.
     /// URL: max_bytes_in_flight_per_shard
     std::size_t max_bytes_in_flight_per_shard = 0;
+    /// Once a node answers too late, the client sends it only as many commands as it can answer in time. The others
+    /// wait, or fail early with `timed_out` and have not run. See docs/reference/outages.md.
+    /// URL: limit_by_latency=yes|no
+    bool limit_by_latency = true;
+    /// What happens to commands for a shard that is known to be down. See docs/reference/outages.md.
+    /// URL: when_down=wait|fail
+    down_policy when_down = down_policy::wait;
     /// The maximum size of a reply, in bytes as received. If a reply is larger, the client discards it, and the command
     /// fails with `protocol_error`. From 64 KiB to 4 GiB - 1.
     /// URL: max_reply_bytes

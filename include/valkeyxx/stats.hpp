@@ -3,6 +3,7 @@
 //   for (const vk::node_stats& n : cluster.node_statistics()) std::cout << n.node.text() << ' ' << n.in_flight << '\n';
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
@@ -41,6 +42,17 @@ enum class node_role : std::uint8_t {
 /// "none", "primary", "replica", "sentinel".
 std::string_view to_string(node_role role) noexcept;
 
+/// How a node is doing, as a client sees it. docs/reference/outages.md says what the client does in each state.
+enum class node_state : std::uint8_t {
+    healthy,      ///< nothing is known to be wrong, also if the client has not used it
+    slow,         ///< it answers too late, or has been silent for config::suspect_after
+    refusing,     ///< it refuses commands for the moment: LOADING, CLUSTERDOWN, NOREPLICAS and the like
+    unreachable,  ///< the last attempt to connect has failed, and no connection for commands is open
+};
+
+/// "healthy", "slow", "refusing", "unreachable".
+std::string_view to_string(node_state state) noexcept;
+
 /// Statistics of one node that a client uses. Counters count since the client was created; the other values are
 /// current.
 struct node_stats {
@@ -64,6 +76,11 @@ struct node_stats {
     std::uint64_t errors = 0;
     std::uint64_t reconnects = 0;  ///< counter: connections that replaced earlier ones
     bool suspected = false;        ///< the node has not answered its oldest command in time (see config::suspect_after)
+    node_state state = node_state::healthy;
+    /// The recent time from sending a command to its reply, averaged over a few samples. 0: not measured yet.
+    std::chrono::microseconds latency{0};
+    /// Current limit on the commands in flight, while the node is slow or has just come back. 0: there is none.
+    std::size_t in_flight_limit = 0;
 };
 
 }  // namespace valkeyxx

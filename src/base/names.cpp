@@ -59,6 +59,20 @@ std::string_view to_string(errc code) noexcept {
     return "unknown";
 }
 
+std::string_view to_string(node_state state) noexcept {
+    switch (state) {
+        case node_state::healthy:
+            return "healthy";
+        case node_state::slow:
+            return "slow";
+        case node_state::refusing:
+            return "refusing";
+        case node_state::unreachable:
+            return "unreachable";
+    }
+    return "healthy";
+}
+
 std::string_view to_string(node_role role) noexcept {
     switch (role) {
         case node_role::none:

@@ -113,6 +113,11 @@ bool take_pushes(config& c, std::string_view text) {
     return text == "own" || text == "shared";
 }
 
+bool take_when_down(config& c, std::string_view text) {
+    c.when_down = text == "fail" ? down_policy::fail : down_policy::wait;
+    return text == "fail" || text == "wait";
+}
+
 bool take_when_full(config& c, std::string_view text) {
     c.when_full = text == "wait" ? full_policy::wait : full_policy::fail;
     return text == "fail" || text == "wait";
@@ -270,6 +275,7 @@ constexpr std::array ours{
     option{"framework", a_name, take_text<&config::framework>},
     option{"lanes", a_number, take_number<&config::lanes>},
     option{"limit_blocking", yes_or_no, take_flag<&config::limit_blocking>},
+    option{"limit_by_latency", yes_or_no, take_flag<&config::limit_by_latency>},
     option{"blocking_check_interval", a_duration, take_duration<&config::blocking_check_interval>},
     option{"exclusive_idle_timeout", a_duration, take_duration<&config::exclusive_idle_timeout>},
     option{"max_bytes_in_flight", a_number, take_bytes<&config::max_bytes_in_flight>},
@@ -324,6 +330,7 @@ constexpr std::array ours{
     option{"tls_ocsp", "off, if_present or required", take_tls_ocsp},
     option{"tls_server_name", a_name, take_tls_text<&tls_options::server_name>},
     option{"tls_verify", "full, chain or none", take_tls_verify},
+    option{"when_down", "wait or fail", take_when_down},
     option{"when_full", "fail or wait", take_when_full},
 };
 

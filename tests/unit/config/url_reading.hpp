@@ -87,6 +87,7 @@ inline std::map<std::string, std::string> fields_of(const config& c) {
             {"framework", text(c.framework)},
             {"lanes", text(c.lanes)},
             {"limit_blocking", text(c.limit_blocking)},
+            {"limit_by_latency", text(c.limit_by_latency)},
             {"blocking_check_interval", text(c.blocking_check_interval)},
             {"exclusive_idle_timeout", text(c.exclusive_idle_timeout)},
             {"max_bytes_in_flight", text(c.max_bytes_in_flight)},
@@ -140,6 +141,7 @@ inline std::map<std::string, std::string> fields_of(const config& c) {
             {"tls_ocsp", text(c.tls.ocsp)},
             {"tls_server_name", text(c.tls.server_name)},
             {"tls_verify", text(c.tls.verify)},
+            {"when_down", text(c.when_down)},
             {"when_full", text(c.when_full)}};
 }
 

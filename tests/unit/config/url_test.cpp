@@ -115,6 +115,7 @@ const std::vector<other_value> other_values{
     {"framework", "orm_v2", "orm_v2"},
     {"lanes", "4", "4"},
     {"limit_blocking", "yes", "1"},
+    {"limit_by_latency", "no", "0"},
     {"max_bytes_in_flight", "4294967296", "4294967296"},
     {"max_bytes_in_flight_per_shard", "5294967296", "5294967296"},
     {"max_exclusive_connections", "5", "5"},
@@ -166,6 +167,7 @@ const std::vector<other_value> other_values{
     {"tls_ocsp", "required", "2"},
     {"tls_server_name", "valkey.example", "valkey.example"},
     {"tls_verify", "none", "2"},
+    {"when_down", "fail", "1"},
     {"when_full", "wait", "1"},
 };
 
