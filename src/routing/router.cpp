@@ -351,10 +351,10 @@ node_id router::next_reader(std::uint16_t shard, bool with_primary, Good good) {
 
 node_id router::quickest(std::uint16_t shard) const noexcept {
     // A node without a measurement counts as the quickest. replica_watch will measure it soon.
-    node_id best = nodes_[heads_[shard]].how == health::well ? heads_[shard] : no_node;
+    node_id best = nodes_[heads_[shard]].status.for_reads() == health::well ? heads_[shard] : no_node;
     for (node_id replica : shards_[shard].replicas) {
-        if (nodes_[replica].how != health::well) continue;
-        if (best == no_node || nodes_[replica].latency < nodes_[best].latency) best = replica;
+        if (nodes_[replica].status.for_reads() != health::well) continue;
+        if (best == no_node || nodes_[replica].status.latency() < nodes_[best].status.latency()) best = replica;
     }
     return best;
 }
@@ -362,8 +362,8 @@ node_id router::quickest(std::uint16_t shard) const noexcept {
 // According to the policy, among nodes that are `well`; `no_node` if there is none.
 node_id router::chosen_reader(std::uint16_t shard, read_from how) {
     const node_id head = heads_[shard];
-    const auto any = [](const member& n) { return n.how == health::well; };
-    const auto near = [this](const member& n) { return n.how == health::well && n.zone == own_zone_; };
+    const auto any = [](const member& n) { return n.status.for_reads() == health::well; };
+    const auto near = [this](const member& n) { return n.status.for_reads() == health::well && n.zone == own_zone_; };
     switch (how) {
         case read_from::primary:
             return head;
@@ -389,9 +389,11 @@ node_id router::reader(std::uint16_t slot, read_from how) {
     if (shard == nobody) return no_node;
     const node_id head = heads_[shard];
     const node_id chosen = chosen_reader(shard, how);
-    if (chosen != no_node || nodes_[head].how != health::silent) return chosen != no_node ? chosen : head;
+    if (chosen != no_node || nodes_[head].status.for_reads() != health::silent)
+        return chosen != no_node ? chosen : head;
     // The primary is gone, so its replicas are cut off. They still have its data.
-    const node_id left = next_reader(shard, false, [](const member& n) { return n.how == health::cut_off; });
+    const node_id left =
+        next_reader(shard, false, [](const member& n) { return n.status.for_reads() == health::cut_off; });
     return left != no_node ? left : head;
 }
 

@@ -19,6 +19,7 @@
 
 #include "base/random.hpp"
 #include "routing/node_id.hpp"
+#include "routing/nodes/node_status.hpp"
 #include "routing/slot_set.hpp"
 #include "topology/age.hpp"
 
@@ -26,12 +27,6 @@
 #include <valkeyxx/shard_map.hpp>
 
 namespace valkeyxx::routing {
-
-enum class health : std::uint8_t {
-    well,
-    cut_off,  ///< a replica that answers and has data, but no link to its primary
-    silent,   ///< it does not answer, is not ready yet, or may not have the data of its shard
-};
 
 class router {
   public:
@@ -121,6 +116,7 @@ class router {
     [[nodiscard]] std::vector<node_id> members() const;
     [[nodiscard]] std::vector<node_id> primaries() const;
     [[nodiscard]] std::vector<node_id> replicas() const;
+    [[nodiscard]] bool has_several_shards() const noexcept { return heads_.size() > 1; }
     [[nodiscard]] node_id random_primary() noexcept;
     [[nodiscard]] node_id random_member() noexcept;
 
@@ -157,10 +153,10 @@ class router {
     }
 
     /// Sets whether the node may answer reads. Nodes are `well` until this is called.
-    void set_health(node_id node, health how) noexcept { nodes_[node].how = how; }
-    /// In any unit; 0: not measured yet.
-    void set_latency(node_id node, std::uint64_t latency) noexcept { nodes_[node].latency = latency; }
-    [[nodiscard]] std::uint64_t latency(node_id node) const noexcept { return nodes_[node].latency; }
+    void set_health(node_id node, health how) noexcept { nodes_[node].status.set_for_reads(how); }
+    /// The reference is valid until the router gets another node or topology.
+    [[nodiscard]] node_status& status(node_id node) noexcept { return nodes_[node].status; }
+    [[nodiscard]] const node_status& status(node_id node) const noexcept { return nodes_[node].status; }
     void set_zone(node_id node, std::string_view zone) { nodes_[node].zone = zone; }
     /// The zone for read_from::same_zone.
     void set_own_zone(std::string_view zone) { own_zone_ = zone; }
@@ -179,12 +175,11 @@ class router {
         std::string announced_host;
         std::string cluster_id = {};  // the node's ID in the cluster, if known
         std::string zone = {};
-        std::uint64_t latency = 0;
+        node_status status = {};
         std::uint16_t shard = nobody;  // of `role`
         node_id successor = no_node;   // the node that has replaced it as the primary, after it has left
         std::uint32_t departure = 0;   // its index in departures_, if it has an entry there
         enum role role = role::none;
-        health how = health::well;
     };
 
     struct group {

@@ -1,5 +1,5 @@
 // When to refresh the topology: one refresh at a time, not too often. Requests that come too early are postponed, not
-// dropped.
+// dropped. While doubts go on for long, as in an outage, the refreshes for them become rarer.
 //
 //   if (policy.want(now, random)) ask();   // else: a refresh is running, or `next()` says when to start one
 //   policy.done();                         // the answer is in; want() during the run leads to another one, unless it
@@ -12,6 +12,7 @@
 #include <optional>
 
 #include "base/random.hpp"
+#include "topology/outage_pace.hpp"
 
 namespace valkeyxx::topology {
 
@@ -35,12 +36,14 @@ class refresh_policy {
     enum class reason : std::uint8_t {
         doubt,  ///< the current map may be wrong: only a map that is requested from now on helps
         news,   ///< a node reported a change: any map with that change is new enough, whenever it was requested
+        due,    ///< the user has asked for it, or its time has come. As `doubt`, but not slowed down in an outage
     };
 
     /// A newer map is needed. Returns true if the caller must start a refresh now.
     bool want(time_point now, base::random& random, reason why = reason::doubt) noexcept {
-        if (running_ || now < earliest_) {
-            (why == reason::news ? told_ : wanted_) = true;
+        if (why == reason::doubt) doubts_.note(now);
+        if (running_ || now < earliest_ || (why == reason::doubt && now < calm_until_)) {
+            (why == reason::news ? told_ : why == reason::due ? due_ : wanted_) = true;
             return false;
         }
         begin(now, random);
@@ -70,7 +73,8 @@ class refresh_policy {
 
     /// When a postponed refresh is due; nullopt if there is none, or while one is running.
     [[nodiscard]] std::optional<time_point> next() const noexcept {
-        return (wanted_ || told_) && !running_ ? std::optional{earliest_} : std::nullopt;
+        if (running_ || !(wanted_ || told_ || due_)) return std::nullopt;
+        return told_ || due_ ? earliest_ : std::max(earliest_, calm_until_);
     }
 
     [[nodiscard]] bool running() const noexcept { return running_; }
@@ -78,18 +82,22 @@ class refresh_policy {
   private:
     void begin(time_point now, base::random& random) noexcept {
         running_ = true;
-        wanted_ = told_ = urgent_ = false;
+        wanted_ = told_ = due_ = urgent_ = false;
         began_ = now;
         earliest_ = now + refresh_gap(interval_, random);
+        calm_until_ = now + pause_in_outage({}, doubts_.age(now), between_refreshes, random);
     }
 
     duration interval_;
+    outage_clock doubts_;
+    time_point calm_until_{};  // for doubts
     time_point earliest_{};
     time_point began_{};
     bool running_ = false;
     bool urgent_ = false;
     bool wanted_ = false;  // because of doubt
     bool told_ = false;    // because of news
+    bool due_ = false;
 };
 
 }  // namespace valkeyxx::topology

@@ -54,7 +54,7 @@ struct client::state {
         // After a pause, connections may have ended without notice, and sentinels may have announced a change. So the
         // events of the loop are processed first.
         const bool was_away = now - engine->called_at() > clients::engine::rest;
-        if (was_away || (engine->of_service() && now - last_look > std::chrono::milliseconds{50})) [[unlikely]]
+        if (was_away || (looks_regularly && now - last_look > std::chrono::milliseconds{50})) [[unlikely]]
             catch_up(lock, now);
         engine->called(now);
         if (engine->timers().bound() <= now) [[unlikely]]
@@ -181,6 +181,8 @@ struct client::state {
     std::shared_ptr<clients::engine> engine;
     clients::leader_follower waiters;
     io::time_point last_look{};
+    // Sentinels announce changes at any time. And calls that fail at once would never read that a node is back.
+    const bool looks_regularly = engine->of_service() || engine->settings().when_down == down_policy::fail;
 };
 
 }  // namespace valkeyxx

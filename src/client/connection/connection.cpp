@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <limits>
 #include <new>
 #include <optional>
 #include <string>
@@ -91,9 +92,20 @@ auto connection::progress_now() const noexcept -> progress {
 void connection::enqueue(request& r, bool asking) {
     queue_.add(r);
     r.route.asking = asking;
+    if (r.waited.reason == wait_reason::none) r.waited.reason = wait_reason::connection;
     // Connects without the usual delay for the updater, which limits its own queries and needs current answers, and for
     // the exclusive_pool, which limits its own connections.
-    if (state_ == state::idle) dial(exclusive_ || r.route.pinned != routing::no_node);
+    if (state_ != state::idle) return;
+    const bool is_pinned = r.route.pinned != routing::no_node;
+    dial(is_pinned && r.room.counted ? dial_time::at_once
+         : is_pinned || exclusive_   ? dial_time::soon
+                                     : dial_time::after_pause);
+}
+
+void connection::note_end_of_wait(request& r) noexcept {
+    const auto left = std::chrono::ceil<std::chrono::milliseconds>(r.deadline() - io::clock::now()).count();
+    r.waited.left_ms =
+        static_cast<std::uint32_t>(std::clamp<std::int64_t>(left, 0, std::numeric_limits<std::uint32_t>::max()));
 }
 
 void connection::not_taken(const request& r) noexcept {
@@ -141,6 +153,25 @@ void connection::give_back(const error& why) {
         limit_.leave(r->bytes().size());
         context_.request_listener().unsent(*r, why);
     }
+}
+
+bool connection::has_queued_for_other_node() const noexcept {
+    return queue_.any_of([this](const request& r) {
+        const routing::attempt& tried = r.route.attempt;
+        return tried.has_slot() && !tried.reads() && !r.route.asking &&
+               context_.router().primary(tried.slot()) != node_;
+    });
+}
+
+// Replies to the connection's own commands, and to the parts of a transaction, lie between those to requests.
+bool connection::follows_given_up(const request& r) const noexcept {
+    int found = 0;
+    for (auto position = r.wire.position; position != mux_.front() && found != 2;) {
+        if (!takes_room(mux_.kind_at(--position))) continue;
+        if (mux_.owner_at(position) != nullptr) return false;
+        ++found;
+    }
+    return found == 2;
 }
 
 bool connection::abandon(request& r) noexcept {
@@ -216,21 +247,22 @@ void connection::catch_up() noexcept {
 
 // --- the beginning ---
 
-void connection::dial(bool at_once) noexcept try {
+void connection::dial(dial_time when) noexcept try {
     assert(state_ == state::idle && mux_.empty());
     const auto now = io::clock::now();
     static_cast<void>(context_.tally(node_));  // creates the tally that shut_down() needs
-    auto& node = context_.connect_state_of(node_).dialling;
-    if (!at_once && node.too_early(now)) {
+    auto& node = context_.dialling_of(node_);
+    if (when == dial_time::after_pause && node.too_early(now)) {
         fail(error{node.why()});
         return;
     }
-    if (context_.refusal_of(node_, now, sends_readonly()) != nullptr) {
+    if (context_.refusal_of(node_, now, sends_readonly()) != nullptr ||
+        (when == dial_time::soon && node.pauses_all(now))) {
         state_ = state::turned_away;
         context_.timers().add(*this, now);
         return;
     }
-    const bool again = node.failing() && !at_once;
+    const bool again = node.failing() && when == dial_time::after_pause;
     node.begin();
     state_ = state::dialling;
     connector_.begin(now);
@@ -248,9 +280,11 @@ void connection::on_due(io::time_point now) noexcept try {
     } else if (state_ == state::turned_away) {
         if (const auto& known = context_.tally(node_).refusal_of(sends_readonly())) {
             fail(error{known->why});
+        } else if (context_.dialling_of(node_).pauses_all(now)) {
+            fail(error{context_.dialling_of(node_).why()});
         } else {  // another connection has succeeded meanwhile
             state_ = state::idle;
-            dial(true);
+            dial(dial_time::at_once);
         }
     } else {
         dial_due(now);
@@ -341,7 +375,7 @@ void connection::greet_again() {
     if (!reading_only_) give_back(base::brief_error(errc::client_closed, repeats_handshake));
     shut_down();
     limit_.enter(queue_.bytes());
-    dial(true);
+    dial(dial_time::at_once);
 }
 
 error connection::lost_by(std::error_code ec) noexcept {
@@ -417,7 +451,7 @@ void connection::close() noexcept {
 
 void connection::shut_down() noexcept {
     timer_queue::remove(*this);
-    if (state_ == state::dialling) context_.connect_state_of(node_).dialling.end();
+    if (state_ == state::dialling) context_.dialling_of(node_).end();
     connector_.reset();
     if (state_ != state::idle) record_.tell_end();
     state_ = state::idle;
@@ -426,6 +460,7 @@ void connection::shut_down() noexcept {
     handshake_.reset();
     in_.reset();
     mux_.reset();
+    latency_.restart();
     writer_.reset();
     tracking_.reset();
     out_.reset();
@@ -433,6 +468,7 @@ void connection::shut_down() noexcept {
     liveness_.reset();
     record_.reset();
     queue_.reset();
+    if (!context_.closed()) context_.node_listener().ended(*this);
 }
 
 }  // namespace valkeyxx::clients

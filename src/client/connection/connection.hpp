@@ -43,6 +43,7 @@
 #include "client/connection/shard_limit.hpp"
 #include "client/connection/transport/connection_socket.hpp"
 #include "client/connection/transport/connector.hpp"
+#include "session/latency_sample.hpp"
 #include "session/liveness.hpp"
 #include "session/multiplexer.hpp"
 
@@ -162,6 +163,11 @@ class connection final : public std::enable_shared_from_this<connection>,
     }
     /// If nothing is in flight, and the peer has closed the connection, closes it here, too. Costs a system call.
     void look_for_end();
+    /// Whether the two requests before this one were given up, too, and have no reply yet. Requires that it is in
+    /// flight.
+    [[nodiscard]] bool follows_given_up(const request& r) const noexcept;
+    /// Whether the socket has taken all of it. Requires that it is in flight.
+    [[nodiscard]] bool has_sent(const request& r) const noexcept { return mux_.unsent(r.wire.position) == 0; }
     /// The request was given up, and its reply will be discarded. Returns whether the node may still run it.
     bool abandon(request& r) noexcept;
     /// From now on, submitted requests wait here until unpark(), since the node may have been replaced.
@@ -191,8 +197,14 @@ class connection final : public std::enable_shared_from_this<connection>,
     /// flush_queue.
     void flush_marked() noexcept {
         marked_ = false;
+        if (latency_.is_wanted()) [[unlikely]]
+            begin_to_measure();
         out_.flush();
     }
+    /// The latency of the next write is measured, and reported to node_events::measured().
+    void measure_latency() noexcept { latency_.want(); }
+    /// The same, in place of a measurement in progress.
+    void measure_latency_again() noexcept { latency_.restart(); }
     /// Whether the node is so busy that what is queued may wait for more: see sessions::write_delay.
     [[nodiscard]] bool write_can_wait() const noexcept;
     /// Instead of flush_marked(). The connection returns to the flush_queue with its next command or reply.
@@ -231,6 +243,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     /// Returns the requests that wait for the connection, so that they can go to other nodes. Those that are only for
     /// this node stay.
     void give_back(const error& why);
+    /// Whether such a request is for a slot that another node serves by now.
+    [[nodiscard]] bool has_queued_for_other_node() const noexcept;
     /// The server does not know the script of this request: it has lost all that were sent before the request.
     void forget_scripts_before(const request& r) noexcept { writer_.forget_scripts_before(r); }
     /// The error to report for this call of a script: see sessions::known_scripts::explain().
@@ -291,7 +305,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] bool is_listener_only() const noexcept { return pushes_.is_dedicated(); }
     /// Connects now, unless the connection is ready or connecting.
     void open() {
-        if (state_ == state::idle) dial(true);
+        if (state_ == state::idle) dial(dial_time::soon);
     }
     /// Writes a command of the listener, with the next flush(). Requires ready().
     void say(std::string_view bytes);
@@ -342,12 +356,15 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] static error lost_by(std::error_code ec) noexcept;
 
   private:
-    // turned_away: did not connect, since the node has just refused the same credentials. The attempt fails in a
-    // moment. dialling: the connector is at work, and then the handshaker.
+    // turned_away: did not connect, since the node has just refused the same credentials, or has been down for long.
+    // The attempt fails in a moment. dialling: the connector is at work, and then the handshaker.
     enum class state : std::uint8_t { idle, turned_away, dialling, ready };
 
+    // Whether an attempt keeps the pause after the last failure: always, only in a long outage, or never.
+    enum class dial_time : std::uint8_t { after_pause, soon, at_once };
+
     // The beginning and the end.
-    void dial(bool at_once) noexcept;
+    void dial(dial_time when) noexcept;
     void dial_due(io::time_point now);
     void dial_takes_long();
     [[nodiscard]] std::string why_not_ready() const;
@@ -361,6 +378,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     // Requests.
     void enqueue(request& r, bool asking);
     void write(request& r, bool asking) {
+        if (r.waited.reason != wait_reason::none) [[unlikely]]
+            note_end_of_wait(r);
         if (request_writer::is_needed_for(r, asking)) [[unlikely]] {
             writer_.write(r, asking);
         } else if (out_.try_copy(r.bytes())) [[likely]] {
@@ -371,6 +390,7 @@ class connection final : public std::enable_shared_from_this<connection>,
         r.move_to(request::place::in_flight);
         mark();
     }
+    static void note_end_of_wait(request& r) noexcept;
     void write_queued() noexcept;
     void write_or_hold(request& r);
     // There was no memory for the request.
@@ -383,6 +403,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     bool received(std::size_t bytes) noexcept;
     bool parse() noexcept;
     bool take_plain() noexcept;
+    void begin_to_measure() noexcept;
+    void end_measurement() noexcept;
     void take(reply_view reply);
     // `whose` is nullptr if the request was given up.
     void answer(request* whose, reply_view reply) {
@@ -413,6 +435,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     bool spent_ = false;
 
     sessions::multiplexer<request> mux_;
+    sessions::latency_sample latency_;
     shard_limit limit_;
     request_queue queue_;
     reply_reader in_;

@@ -25,7 +25,6 @@
 #include "io/clock.hpp"
 #include "io/forward.hpp"
 #include "io/tls.hpp"
-#include "routing/retry/node_dialling.hpp"
 #include "routing/router.hpp"
 #include "session/address_memory.hpp"
 #include "session/connect_command.hpp"
@@ -67,7 +66,6 @@ struct node_tally {
 
 /// What all connection attempts to a node share.
 struct node_connect_state {
-    routing::node_dialling dialling;
     sessions::address_memory<io::address> addresses;
     sessions::greeting_memory words;
 };
@@ -151,6 +149,15 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     [[nodiscard]] node_connect_state& connect_state_of(routing::node_id node) {
         if (node >= connect_states_.size()) connect_states_.resize(router_.known_nodes());
         return connect_states_[node];
+    }
+    [[nodiscard]] routing::node_dialling& dialling_of(routing::node_id node) noexcept {
+        return router_.status(node).dialling();
+    }
+    /// Since when attempts to connect fail, at any node.
+    [[nodiscard]] topology::outage_clock& connect_failures() noexcept { return connect_failures_; }
+    /// How many connections to the node are ready.
+    [[nodiscard]] std::size_t open_connections(routing::node_id node) const noexcept {
+        return node < tallies_.size() ? tallies_[node].open : 0;
     }
     /// The time limit for connecting to the node.
     [[nodiscard]] std::chrono::milliseconds connect_timeout_of(routing::node_id node) const noexcept {
@@ -252,6 +259,7 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     std::unique_ptr<reply_cache> cache_;
     std::vector<node_tally> tallies_;                 // by node
     std::vector<node_connect_state> connect_states_;  // by node
+    topology::outage_clock connect_failures_;
     bool closed_ = false;
     bool inherited_ = false;
     struct {

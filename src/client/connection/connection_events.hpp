@@ -69,6 +69,10 @@ class node_events {
     virtual void connects_again(const connection& c) = 0;
     /// The connection was lost, or could not be made.
     virtual void disconnected(const connection& c, const error& why) noexcept = 0;
+    /// The connection, or the attempt to make it, has ended for any reason.
+    virtual void ended(const connection& c) noexcept = 0;
+    /// A write has had all its replies. @param in_flight  users' commands when it was made, including its own
+    virtual void measured(connection& c, io::clock::duration latency, std::size_t in_flight) noexcept = 0;
     /// A shared connection that was ready is being closed, for any reason.
     virtual void shared_ended(const connection& c) noexcept = 0;
     /// A command has blocked for long, and nothing shows that its node still works.

@@ -225,6 +225,17 @@ inline bool connection::take_plain() noexcept {
     return true;
 }
 
+// Commands on exclusive connections may block, and the client's own ones may be read long after their replies came.
+[[gnu::noinline]] void connection::begin_to_measure() noexcept {
+    if (!ready() || exclusive_ || mux_.requests() == 0) return;
+    latency_.begin(mux_.next() - 1, mux_.requests(), io::clock::now());
+}
+
+[[gnu::noinline]] void connection::end_measurement() noexcept {
+    const auto sample = latency_.end(io::clock::now());
+    context_.node_listener().measured(*this, sample.latency, sample.in_flight);
+}
+
 bool connection::parse() noexcept try {
     const auto before = generation();
     pushes_.note_data();
@@ -255,6 +266,7 @@ bool connection::parse() noexcept try {
             if (before != generation()) return false;
             if (incomplete && in_.long_text_has_begun() && !begin_text()) return false;
             if (incomplete || in_.skips()) {
+                if (latency_.is_answered(mux_.front())) end_measurement();
                 if (liveness_.heard_part(in_.last_read())) pushes_.tell_life();
                 return true;
             }
@@ -262,6 +274,8 @@ bool connection::parse() noexcept try {
         }
     }
     in_.trim();
+    if (latency_.is_answered(mux_.front())) [[unlikely]]
+        end_measurement();
     if (queue_.awaits_replacement() && mux_.empty()) [[unlikely]]
         replace();
     else if (exclusive_ && unused()) [[unlikely]]

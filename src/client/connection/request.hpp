@@ -115,6 +115,20 @@ enum class on_end : std::uint8_t {
     tell_cache = 4,     ///< it has changed keys
     tell_starter = 8,   ///< see `starting`
     tell_write = 16,    ///< to the write_tracker, and to its replica_wait
+    tell_node = 32,     ///< it is the probe of its node: see node_gate
+};
+
+/// What a request has last waited for in the client.
+enum class wait_reason : std::uint8_t {
+    none,
+    connection,
+    room,
+    topology,
+    retry,
+    earlier,      ///< commands that it must not overtake
+    unreachable,  ///< its node, in this state
+    refusing,
+    limit,  ///< room in the in_flight_limit of its node
 };
 
 class request : public timed,
@@ -181,6 +195,13 @@ class request : public timed,
         std::uint16_t waits_in = 0;  ///< its queue in the retry_queue or exclusive_pool
         bool named = false;          ///< it takes effect once under a user's name, so another call may have run it
     };
+    /// How it has waited in the client.
+    struct wait_state {
+        std::uint32_t left_ms = 0;        ///< until its deadline, when it was written after a wait
+        std::uint16_t failed_probes = 0;  ///< the count of its node when it began to wait: see retry_queue
+        wait_reason reason = wait_reason::none;
+    };
+
     /// For the observer.
     struct trace_state {
         io::time_point began{};
@@ -354,6 +375,8 @@ class request : public timed,
         route.demands.keep_only(demand::own_target);
         order.early_reply.reset();
         order.barrier = order.late_write = 0;
+        waited = {};
+        at_end.remove(on_end::tell_node);
         room.counted = false;
     }
     /// It completes a command that has run, so it must not fail for lack of room. If it has to wait, it takes the place
@@ -380,6 +403,7 @@ class request : public timed,
     base::flag_set<on_end> at_end;
     room_state room;
     wire_state wire;
+    wait_state waited;
     trace_state trace;
     route_state route;
     order_state order;

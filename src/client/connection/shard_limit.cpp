@@ -14,7 +14,7 @@ void shard_limit::enqueue(request& r) noexcept {
 
 void shard_limit::dequeue(request& r) noexcept {
     waiting_.erase(queue::s_iterator_to(r));
-    if (waiting_.empty()) open_to_ = most_commands_;
+    if (waiting_.empty() && !restricted_) open_to_ = most_commands_;
 }
 
 }  // namespace valkeyxx::clients

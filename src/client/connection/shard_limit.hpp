@@ -33,6 +33,12 @@ class shard_limit {
     void leave_all() noexcept { bytes_ = 0; }
     [[nodiscard]] std::size_t bytes() const noexcept { return bytes_; }
 
+    /// While this is set, open_to() is false, so that each request is tracked and comes to the node_gate.
+    void restrict(bool on) noexcept {
+        restricted_ = on;
+        open_to_ = on || !waiting_.empty() ? 0 : most_commands_;
+    }
+
     /// The waiting requests, in the order of their submission.
     [[nodiscard]] const queue& waiting() const noexcept { return waiting_; }
     [[nodiscard]] request& next() noexcept { return waiting_.front(); }
@@ -42,9 +48,10 @@ class shard_limit {
   private:
     std::size_t most_commands_;
     std::size_t most_bytes_;
-    std::size_t open_to_;  // commands; 0 while requests wait
+    std::size_t open_to_;  // commands; 0 while requests wait, or while it is restricted
     std::size_t bytes_ = 0;
     queue waiting_;
+    bool restricted_ = false;
 };
 
 }  // namespace valkeyxx::clients

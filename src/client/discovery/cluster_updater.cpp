@@ -19,6 +19,7 @@ using namespace std::chrono_literals;
 constexpr auto second_node_after = 100ms;  // if a node takes longer, the next one is asked, too
 constexpr auto shortest_pause = 20ms;      // minimum pause between failed refreshes, whatever the configuration says
 constexpr int most_doublings = 5;          // the pause between failed refreshes doubles at most this often
+constexpr std::size_t most_connects = 8;   // nodes without a working connection that one refresh asks
 constexpr std::size_t between_seeds = 16;  // after so many other nodes in a row, the seeds are asked again
 
 }  // namespace
@@ -80,8 +81,8 @@ void cluster_updater::want(io::time_point now, routing::node_id informed, reason
     if (informed != routing::no_node) informed_ = informed;
     if (policy_.want(now, engine_.router().random(), why)) {
         carry_out([&] { start(now); });
-    } else if (const auto due = policy_.next()) {
-        engine_.timers().add(*this, *due);
+    } else if (const auto next = policy_.next(); next && (!scheduled() || *next < due())) {
+        engine_.timers().add(*this, *next);
     }
 }
 
@@ -105,7 +106,7 @@ void cluster_updater::break_off() noexcept {
 void cluster_updater::start(io::time_point now) {
     std::erase_if(probes_, [](const auto& p) { return p->idle(); });
     ++refresh_;
-    demanded_since_ = false;
+    const bool tries_all = std::exchange(demanded_since_, false) || !engine_.router().ready();
     engine_.topology().refresh_started();
     asked_at_ = engine_.router().tick();
     if (lanes_) lanes_->refresh_begins();
@@ -116,6 +117,7 @@ void cluster_updater::start(io::time_point now) {
     unreadable_ = false;
     open_ = 0;
     candidates_ = by_preference();
+    if (!tries_all) limit_connects(candidates_);
     ask_next(now);
 }
 
@@ -160,6 +162,15 @@ void cluster_updater::mix_in_seeds(std::vector<routing::node_id>& all) const {
         if (time_for_seeds && seeds.empty()) seeds = again;
     }
     std::reverse(all.begin(), all.end());
+}
+
+// In an outage of the whole cluster, each refresh would otherwise try to connect to all its nodes.
+void cluster_updater::limit_connects(std::vector<routing::node_id>& all) const {
+    std::size_t connects = 0;
+    const auto is_one_too_many = [&](routing::node_id n) {
+        return !engine_.nodes().answers(n) && ++connects > most_connects;
+    };
+    all.erase(all.begin(), std::remove_if(all.rbegin(), all.rend(), is_one_too_many).base());
 }
 
 void cluster_updater::ask_next(io::time_point now) {
@@ -257,7 +268,8 @@ void cluster_updater::adopt(const topology::view& chosen) {
     engine_.topology().refreshed(policy_.began());
     finish();
     engine_.topology().changed();
-    if (opinions_wanted_ > 0 && engine_.router().known_nodes() > 1) want(io::clock::now());
+    if (opinions_wanted_ > 0 && engine_.router().known_nodes() > 1)
+        want(io::clock::now(), routing::no_node, reason::due);
 }
 
 void cluster_updater::give_up() {
@@ -290,18 +302,18 @@ void cluster_updater::finish() noexcept {
     policy_.done(ballot_.votes());
     candidates_.clear();
     timer_queue::remove(*this);
-    if (const auto due = policy_.next()) {
-        engine_.timers().add(*this, *due);
-    } else if (const auto every = engine_.settings().refresh_every; every.count() != 0) {
-        engine_.timers().add(*this, io::clock::now() + every);
+    auto next = policy_.next().value_or(io::time_point::max());
+    if (const auto every = engine_.settings().refresh_every; every.count() != 0) {
+        next = std::min(next, io::clock::now() + every);
     } else if (engine_.topology().reads_replicas()) {
-        engine_.timers().add(*this, io::clock::now() + replicas_come_back_within);
+        next = std::min(next, io::clock::now() + replicas_come_back_within);
     }
+    if (next != io::time_point::max()) engine_.timers().add(*this, next);
 }
 
 void cluster_updater::on_due(io::time_point now) noexcept {
     if (!policy_.running()) {
-        want(now);
+        want(now, routing::no_node, reason::due);
     } else if (!candidates_.empty()) {
         carry_out([&] { ask_next(now); });
     }

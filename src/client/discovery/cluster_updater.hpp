@@ -29,7 +29,7 @@ class cluster_updater final : public node_watching_updater, private timed {
     void patched(io::time_point now, routing::node_id informed) override { want(now, informed, reason::news); }
     void demand(io::time_point now) override {
         demanded_ = demanded_since_ = true;
-        want(now);
+        want(now, routing::no_node, reason::due);
     }
     [[nodiscard]] bool refreshes(bool demanded) const noexcept override;
     void need(io::time_point since, io::time_point now) override;
@@ -58,6 +58,7 @@ class cluster_updater final : public node_watching_updater, private timed {
     void start(io::time_point now);
     [[nodiscard]] std::vector<routing::node_id> by_preference();
     void mix_in_seeds(std::vector<routing::node_id>& all) const;
+    void limit_connects(std::vector<routing::node_id>& all) const;
     void ask_next(io::time_point now);
     void answered(probe& p, reply_view slots);
     void failed(probe& p, const error& why);

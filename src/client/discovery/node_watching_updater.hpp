@@ -11,6 +11,9 @@ namespace valkeyxx::clients {
 class node_watching_updater : public topology_updater {
   public:
     void map_changed(io::time_point now) final { replicas_.map_changed(now); }
+    [[nodiscard]] io::time_point reads_from(routing::node_id primary, io::time_point now) final {
+        return replicas_.reads_from(primary, now);
+    }
     void primary_down(routing::node_id primary, io::time_point now) final { promotions_.primary_down(primary, now); }
     void stop() noexcept override {
         promotions_.stop();

@@ -11,19 +11,25 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr auto first_pace = 50ms;
-constexpr auto calm_pace = 500ms;  // used if no replica was promoted within `calm_after`
-constexpr auto calm_after = 30s;
+constexpr auto in_use_for = 30s;   // after the last time that users have needed the primary
 constexpr auto connect_pace = 1s;  // each failed attempt also causes a refresh of the topology
 
 }  // namespace
 
+bool promotion_watch::is_in_use(routing::node_id primary, io::time_point now) const noexcept {
+    return engine_.one_shard() || engine_.router().status(primary).is_used_since(now - in_use_for) ||
+           engine_.order().retries().count_for(primary) != 0 || engine_.nodes().backlog_of(primary) != 0;
+}
+
 void promotion_watch::primary_down(routing::node_id primary, io::time_point now) {
-    if (stopped_ || engine_.router().replicas_of(primary).empty()) return;
+    if (stopped_ || engine_.router().replicas_of(primary).empty() || !is_in_use(primary, now)) return;
     const bool known = std::any_of(lost_primaries_.begin(), lost_primaries_.end(),
                                    [=](const lost_primary& v) { return v.primary == primary; });
     if (known) return;
-    lost_primaries_.push_back({.primary = primary, .since = now});
-    if (!scheduled()) engine_.timers().add(*this, now + first_pace);
+    const routing::node_dialling& dialling = engine_.dialling_of(primary);
+    const auto since = dialling.failing() ? dialling.down_since() : now;
+    lost_primaries_.push_back({.primary = primary, .since = since, .ask_at = now + first_pace});
+    if (!scheduled() || due() > now + first_pace) engine_.timers().add(*this, now + first_pace);
 }
 
 void promotion_watch::on_due(io::time_point now) {
@@ -31,21 +37,27 @@ void promotion_watch::on_due(io::time_point now) {
     std::erase_if(lost_primaries_, [this, now](const lost_primary& v) {
         const subscription_service* const messages = engine_.subscriptions();
         const bool receives = messages != nullptr && messages->receives_from(v.primary);
-        return !engine_.router().is_primary(v.primary) || engine_.nodes().answers(v.primary) || receives ||
-               engine_.refusal_of(v.primary, now) != nullptr;
+        return !engine_.router().is_primary(v.primary) || !is_in_use(v.primary, now) ||
+               engine_.nodes().answers(v.primary) || receives || engine_.refusal_of(v.primary, now) != nullptr;
     });
     if (lost_primaries_.empty()) return;
-    bool calm = true;
     for (lost_primary& v : lost_primaries_) {
-        calm = calm && now - v.since > calm_after;
+        if (v.ask_at > now) continue;
         watch(v, now);
         reconnect(v, now);
     }
-    engine_.timers().add(*this, now + (calm ? calm_pace : first_pace));
+    auto next = io::time_point::max();
+    for (const lost_primary& v : lost_primaries_) next = std::min(next, v.ask_at);
+    engine_.timers().add(*this, next);
 }
 
 void promotion_watch::watch(lost_primary& v, io::time_point now) {
     const auto replicas = engine_.router().replicas_of(v.primary);
+    // One replica at a time, and each of them as often as the outage allows.
+    const auto count = static_cast<int>(std::max<std::size_t>(replicas.size(), 1));
+    v.ask_at = now + topology::pause_in_outage(first_pace * count, now - v.since, topology::between_roles,
+                                               engine_.router().random()) /
+                         count;
     if (replicas.empty()) return;
     role_probe& probe = probe_of(replicas[v.turn++ % replicas.size()]);
     if (!probe.under_way()) probe.ask(now, engine_.settings().connect_timeout);

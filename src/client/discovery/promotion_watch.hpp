@@ -1,7 +1,8 @@
 // Detects promotions: while a primary does not answer, its replicas are asked for their ROLE.
 //
 // ROLE is cheap, and only the replicas of that primary receive it. So waiting commands continue some tens of
-// milliseconds after the promotion, although the topology is refreshed rarely.
+// milliseconds after the promotion, although the topology is refreshed rarely. In a long outage the
+// questions become rarer: see topology/outage_pace.hpp. Shards that the client does not use are not watched.
 #pragma once
 
 #include <list>
@@ -25,10 +26,12 @@ class promotion_watch final : private timed, private role_probe::owner {
     struct lost_primary {
         routing::node_id primary;
         io::time_point since;
+        io::time_point ask_at;
         io::time_point connect_at{};  // see reconnect()
         std::size_t turn = 0;
     };
 
+    [[nodiscard]] bool is_in_use(routing::node_id primary, io::time_point now) const noexcept;
     void watch(lost_primary& v, io::time_point now);
     void reconnect(lost_primary& v, io::time_point now);
     role_probe& probe_of(routing::node_id node);

@@ -11,6 +11,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr auto watch_period = 1000ms;
+constexpr auto watched_for = 60s;  // after the last read
 
 }  // namespace
 
@@ -24,11 +25,48 @@ void replica_watch::map_changed(io::time_point now) {
 }
 
 void replica_watch::on_due(io::time_point now) {
-    auto all = engine_.router().members();
+    const routing::router& router = engine_.router();
+    std::erase_if(shards_,
+                  [&](const auto& s) { return !router.is_primary(s.first) || now - s.second.read_at > watched_for; });
+    // A copy: a question that fails at once may let reads go on, which add shards.
+    std::vector<routing::node_id> primaries;
+    primaries.reserve(shards_.size());
+    for (const auto& [primary, use] : shards_) primaries.push_back(primary);
     // The client of a single server knows no replica before a REDIRECT, and then there is nothing to check.
-    if (all.size() == 1 && engine_.one_shard() && !engine_.of_service()) all.clear();
-    for (const routing::node_id node : all) look(node, now);
+    if (engine_.one_shard() && (engine_.of_service() || !router.replicas().empty())) primaries = router.primaries();
+    for (const routing::node_id primary : primaries) look_at_shard(primary, now);
     engine_.timers().add(*this, now + watch_period);
+}
+
+io::time_point replica_watch::reads_from(routing::node_id primary, io::time_point now) {
+    if (stopped_ || engine_.one_shard()) return now;
+    if (const auto known = shards_.find(primary); known != shards_.end()) {
+        known->second.read_at = now;
+        return known->second.checked_by;
+    }
+    if (engine_.router().replicas_of(primary).empty()) return now;
+    shards_[primary] = {.read_at = now, .checked_by = now + engine_.settings().suspect_after};
+    if (!scheduled()) engine_.timers().add(*this, now + watch_period);
+    look_at_shard(primary, now);
+    const auto added = shards_.find(primary);
+    return added != shards_.end() ? added->second.checked_by : now;
+}
+
+void replica_watch::look_at_shard(routing::node_id primary, io::time_point now) {
+    for (const routing::node_id node : engine_.router().shard_with(primary)) look(node, now);
+}
+
+void replica_watch::answered(routing::node_id node) {
+    const auto now = io::clock::now();
+    const auto shard = shards_.find(engine_.router().head_of(node));
+    if (stopped_ || shard == shards_.end() || shard->second.checked_by <= now) return;
+    for (const routing::node_id replica : engine_.router().replicas_of(shard->first)) {
+        const auto w = watched_.find({replica, true});
+        if (w == watched_.end() || w->second.probe->under_way() || (w->second.size && w->second.size->under_way()))
+            return;
+    }
+    shard->second.checked_by = now;
+    engine_.order().release_all();
 }
 
 void replica_watch::look(routing::node_id node, io::time_point now) {
@@ -75,11 +113,8 @@ void replica_watch::role_told(role_probe& by, const std::optional<topology::role
     } else {
         look_for_data(node, by.by_reader());
     }
-    if (entry_of(node, by.by_reader()).warm) {
-        const auto took = static_cast<std::uint64_t>((io::clock::now() - by.asked_at()).count());
-        const auto before = router.latency(node);
-        router.set_latency(node, before == 0 ? took : (before * 3 + took) / 4);
-    }
+    if (entry_of(node, by.by_reader()).warm) router.status(node).answered(io::clock::now() - by.asked_at(), 0);
+    answered(node);
     if (!role || !role->primary || !router.is_replica(node)) return;
     const auto head = router.head_of(node);
     if (!engine_.of_service() && engine_.nodes().answers(head) && !entry_of(head, false).follows) {
@@ -102,6 +137,7 @@ void replica_watch::look_for_data(routing::node_id node, bool reading) {
                 if (stopped_) return;
                 const bool has_data = answer && answer->as_integer().value_or(0) > 0;
                 engine_.router().set_health(node, has_data ? routing::health::cut_off : routing::health::silent);
+                answered(node);
             },
             reading);
     }
@@ -110,6 +146,7 @@ void replica_watch::look_for_data(routing::node_id node, bool reading) {
 
 void replica_watch::role_not_told(role_probe& by) {
     if (!stopped_) engine_.router().set_health(by.node(), routing::health::silent);
+    answered(by.node());
 }
 
 void replica_watch::stop() noexcept {

@@ -1,9 +1,11 @@
 // Checks which replicas may answer reads. Asks each one regularly for its role and the link to its primary, and those
-// without a link whether they have data. Measures the response time.
+// without a link whether they have data. Measures the response time. In a cluster, it does so only for the shards that
+// the client has read from within the last minute.
 #pragma once
 
 #include <map>
 #include <memory>
+#include <unordered_map>
 #include <utility>
 
 #include "client/discovery/role_probe.hpp"
@@ -16,6 +18,8 @@ class replica_watch final : private timed, private role_probe::owner {
 
     /// A new topology is in use. Requires the engine's lock.
     void map_changed(io::time_point now);
+    /// See topology_updater::reads_from().
+    [[nodiscard]] io::time_point reads_from(routing::node_id primary, io::time_point now);
     /// Stops sending queries, because the client is being closed.
     void stop() noexcept;
 
@@ -29,6 +33,14 @@ class replica_watch final : private timed, private role_probe::owner {
         bool follows = false;  // it calls itself a replica
     };
 
+    struct shard_in_use {
+        io::time_point read_at;
+        io::time_point checked_by;  // when reads stop waiting for the first check
+    };
+
+    void look_at_shard(routing::node_id primary, io::time_point now);
+    // Lets the reads of its shard go on if this was the last answer that they wait for.
+    void answered(routing::node_id node);
     void look(routing::node_id node, io::time_point now);
     watched& entry_of(routing::node_id node, bool reading);
     void look_for_data(routing::node_id node, bool reading);
@@ -38,6 +50,7 @@ class replica_watch final : private timed, private role_probe::owner {
 
     engine& engine_;
     std::map<std::pair<routing::node_id, bool>, watched> watched_;  // primaries and replicas use different connections
+    std::unordered_map<routing::node_id, shard_in_use> shards_;     // by primary
     bool stopped_ = false;
 };
 

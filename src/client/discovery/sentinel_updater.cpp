@@ -39,14 +39,15 @@ sentinel_updater::~sentinel_updater() = default;
 // --- when to ask -----------------------------------------------------------------------------------------------------
 
 void sentinel_updater::want(io::time_point now, routing::node_id /*informed*/) {
-    if (!discovery_.running()) ask_again(earliest_, now);
+    doubts_.note(now);
+    if (!discovery_.running()) ask_again(std::max(earliest_, calm_until_), now);
 }
 
 void sentinel_updater::demand(io::time_point now) {
     if (discovery_.running()) {
         due_ = std::min(due_, std::max(earliest_, now));  // its answers may be older than this request
     } else {
-        want(now, routing::no_node);
+        ask_again(earliest_, now);
     }
 }
 
@@ -108,6 +109,8 @@ void sentinel_updater::start(io::time_point now) {
     engine_.topology().refresh_started();
     last_start_ = now;
     earliest_ = now + topology::refresh_gap(engine_.settings().refresh_interval, engine_.router().random());
+    calm_until_ =
+        now + topology::pause_in_outage({}, doubts_.age(now), topology::between_refreshes, engine_.router().random());
     due_ = io::time_point::max();
     // If queries to a sentinel are still in progress, they are sent again after their answers.
     for (const endpoint& sentinel : discovery_.begin(now, announcers_)) ask(sentinel, now);
@@ -309,7 +312,8 @@ void sentinel_updater::give_up(io::time_point now) {
     const auto pause =
         waits_longer ? listening_period
                      : std::min<io::clock::duration>(first_retry * (1 << std::min(failures_ - 1, 4)), longest_retry);
-    due_ = std::min(due_, now + pause);
+    doubts_.note(now);
+    due_ = std::min(due_, std::max(now + pause, calm_until_));
     finish(now);
     const bool shut_out = refusal_ && refusal_->which() == errc::authentication_failed;
     const error why{{.code = shut_out ? errc::authentication_failed : errc::no_topology,
@@ -381,8 +385,8 @@ void sentinel_updater::announced(const topology::sentinel_event& event) {
     if (event.kind == kind::switched && !known) {
         if (event.primary) expect_switch(event.told_by, now);
         ask_about_news(now);
-    } else if (event.kind != kind::none) {
-        want(now, routing::no_node);
+    } else if (event.kind != kind::none && !discovery_.running()) {
+        ask_again(earliest_, now);
     }
 }
 

@@ -18,6 +18,7 @@
 #include "client/discovery/sentinel_channel.hpp"
 #include "client/engine/requests/internal_query.hpp"
 #include "topology/news_pace.hpp"
+#include "topology/outage_pace.hpp"
 #include "topology/sentinel_discovery.hpp"
 
 namespace valkeyxx::clients {
@@ -96,6 +97,8 @@ class sentinel_updater final : public node_watching_updater, private timed, priv
     topology::news_pace pace_;
     io::time_point last_start_{};
     io::time_point earliest_{};  // start of the next round, unless there is a stronger reason than want()
+    topology::outage_clock doubts_;
+    io::time_point calm_until_{};  // want() waits until then in a long outage
     io::time_point due_ = io::time_point::max();
     hold_limit limit_{*this};
     routing::node_id held_ = routing::no_node;  // the primary whose commands wait, since it may have been replaced

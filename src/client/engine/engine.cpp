@@ -111,6 +111,7 @@ void engine::end_substitute(request& whole, const error* why) noexcept {
 
 void engine::tell_end(request& r, const error* why) noexcept {
     if (r.at_end.take(on_end::tell_starter)) dispatcher_.ended(r);
+    if (r.at_end.take(on_end::tell_node)) gate_.probe_ended(r, why);
     if (r.at_end.take(on_end::tell_cache)) cached_.keys_changed(r);
     // A write that has failed does not count: its caller expects nothing of it.
     const bool has_run = why == nullptr && r.where() == request::place::in_flight;
@@ -145,6 +146,7 @@ void engine::close() noexcept {
     turns_.start_staged();
     if (!begin_to_close()) return;
     updater().stop();
+    gate_.stop();
     authentication().close();
     const error why = base::brief_error(errc::client_closed, "the client was closed");
     limits_.close(why);

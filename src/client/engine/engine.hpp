@@ -20,6 +20,7 @@
 #include "client/engine/exclusive/exclusive_pool.hpp"
 #include "client/engine/fork.hpp"
 #include "client/engine/nodes/node_connections.hpp"
+#include "client/engine/nodes/node_gate.hpp"
 #include "client/engine/nodes/node_health.hpp"
 #include "client/engine/order/slot_order.hpp"
 #include "client/engine/replication/write_tracker.hpp"
@@ -87,6 +88,7 @@ class engine final : public connection_context {
     [[nodiscard]] cache_front& cached() noexcept { return cached_; }
     [[nodiscard]] slot_order& order() noexcept { return order_; }
     [[nodiscard]] request_dispatcher& dispatcher() noexcept { return dispatcher_; }
+    [[nodiscard]] node_gate& gate() noexcept { return gate_; }
     [[nodiscard]] node_connections& nodes() noexcept { return nodes_; }
     [[nodiscard]] exclusive_pool& exclusive() noexcept { return exclusive_; }
     [[nodiscard]] request_recovery& recovery() noexcept { return recovery_; }
@@ -116,6 +118,10 @@ class engine final : public connection_context {
     /// When a single plain request was called. Exact if the observer wants commands.
     [[nodiscard]] io::time_point time_of_call(const request& r) const noexcept {
         return r.deadline() - settings().command_timeout;
+    }
+    /// The time from the call of a request to its deadline, without the time for which it may block.
+    [[nodiscard]] io::clock::duration time_allowed(const request& r) const noexcept {
+        return r.own().has_limit() ? r.own().within() : settings().command_timeout;
     }
     /// The number of the next command that starts.
     [[nodiscard]] std::uint64_t next_number() noexcept { return counters().commands + 1; }
@@ -200,6 +206,7 @@ class engine final : public connection_context {
     node_connections nodes_{*this};
     exclusive_pool exclusive_{*this};
     node_health health_{*this};
+    node_gate gate_{*this};
     request_recovery recovery_{*this};
     write_tracker writes_{*this};
     std::unique_ptr<once_calls> once_;

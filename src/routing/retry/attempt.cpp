@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "routing/nodes/refusal.hpp"
 #include "routing/retry/backoff.hpp"
 
 namespace valkeyxx::routing {
@@ -167,6 +168,7 @@ step attempt::read_elsewhere(router& routes, const retry_policy& policy) noexcep
 
 step attempt::on_error(const redirect& r, router& routes, const retry_policy& policy) {
     so_far_.split = r.kind == rejection::try_again;
+    so_far_.refused = scope_of(r.kind, {}) != refusal_scope::none;
     so_far_.refused_credentials = false;
     if (policy.one_server && r.by_cluster()) {
         return finish(verdict::of_a_cluster);
@@ -186,7 +188,7 @@ step attempt::on_error(const redirect& r, router& routes, const retry_policy& po
     if (r.kind == rejection::redirect && r.of_read &&
         routes.reads_where_named(at_, r.target ? routes.named(*r.target, at_) : no_node)) {
         subject_.reads = so_far_.at_named = true;
-        straight_ = false;
+        so_far_.straight = false;
         step s = sent_to(at_);
         s.reading = true;
         return s;
@@ -253,7 +255,7 @@ bool attempt::note_cut(const loss& how) noexcept {
         so_far_.cuts = 1;
         so_far_.apart = false;
     }
-    if (so_far_.apart) straight_ = false;
+    if (so_far_.apart) so_far_.straight = false;
     return ends_connections();
 }
 
@@ -264,7 +266,7 @@ bool attempt::may_go_elsewhere(const router& routes, const retry_policy& policy)
 
 step attempt::on_lost(const loss& how, router& routes, const retry_policy& policy) {
     so_far_.may_have_run = so_far_.may_have_run || how.sent;
-    so_far_.split = false;
+    so_far_.split = so_far_.refused = false;
     const bool to_blame = note_cut(how);
     if (how.sent && !(subject_.repeatable && how.repeatable)) return finish(verdict::lost);
     if (to_blame && !subject_.persistent) return finish(verdict::ends_connections);

@@ -127,9 +127,9 @@ class attempt {
     /// Starts again with another command.
     void reset(const subject& s) noexcept {
         subject_ = s;
-        straight_ = s.route == key_route::slot && s.pinned == no_node && !s.reads && !s.apart && !s.by_lease;
         at_ = no_node;
-        so_far_ = {};
+        so_far_ = {.straight =
+                       s.route == key_route::slot && s.pinned == no_node && !s.reads && !s.apart && !s.by_lease};
     }
 
     /// The first step.
@@ -144,7 +144,7 @@ class attempt {
     /// Returns the primary of the slot if the first step is to send the command there, as in nearly all cases.
     /// Otherwise returns `no_node` and changes nothing; then call start().
     node_id start_quickly(const router& routes) noexcept {
-        if (!straight_) return no_node;
+        if (!so_far_.straight) return no_node;
         const node_id node = routes.primary(subject_.slot);
         if (node != no_node) was_sent_to(node);
         return node;
@@ -173,6 +173,18 @@ class attempt {
         so_far_ = {.sends = so_far_.sends - 1, .may_have_run = so_far_.may_have_run};
         return start(routes, policy);
     }
+    /// The last step was not performed, since its node takes no commands at the moment.
+    void not_sent() noexcept { --so_far_.sends; }
+    /// So many probes have failed while it has waited for its node. Each counts as a retry.
+    void count_retries(int failed) noexcept { so_far_.retries += failed; }
+    /// It is the next probe: its pause grows from that of the last one.
+    void has_paused(duration last) noexcept { so_far_.last_delay = last; }
+    [[nodiscard]] bool is_exhausted(const retry_policy& policy) const noexcept {
+        return so_far_.retries > policy.max_retries;
+    }
+    /// The last attempt was refused because of a condition of its node: see refusal_scope.
+    [[nodiscard]] bool was_refused() const noexcept { return so_far_.refused; }
+
     /// It has turned out that a second run is harmless.
     void allow_repeat() noexcept { subject_.repeatable = true; }
     /// This attempt waits for later events (XREAD ... $), and another one would miss some.
@@ -251,6 +263,7 @@ class attempt {
         std::int32_t redirects = 0;  // since the last reply of another kind, or lost connection
         std::int32_t sends = 0;
         std::int32_t retries = 0;
+        bool straight : 1 = false;  // goes to the primary of its slot, without any special treatment
         bool may_have_run : 1 = false;
         bool reading : 1 = false;              // at_ is a replica that got it as a read
         bool asking : 1 = false;               // at_ was named by an ASK
@@ -260,6 +273,7 @@ class attempt {
         bool apart : 1 = false;                // the command may be the reason why connections end
         bool over : 1 = false;                 // start_over() was called
         bool from_now : 1 = false;             // reads_from_now() was called
+        bool refused : 1 = false;              // see was_refused()
         bool refused_credentials : 1 = false;  // see was_shut_out()
         std::uint8_t shut_out = 0;             // nodes that refuse the credentials
         std::uint8_t cuts = 0;  // consecutive connections that a server has closed with the command on them
@@ -267,7 +281,6 @@ class attempt {
 
     subject subject_;
     node_id at_ = no_node;
-    bool straight_ = false;  // goes to the primary of its slot, without any special treatment
     progress so_far_;
 };
 

@@ -7,7 +7,7 @@
 #include <set>
 #include <vector>
 
-#include "routing/retry/node_dialling.hpp"
+#include "routing/nodes/node_dialling.hpp"
 #include "session/address_memory.hpp"
 
 namespace valkeyxx::routing::backoff_test {
@@ -86,7 +86,7 @@ class dialling : public ::testing::Test {
         while (node.too_early(at + d)) d += 10us;
         return d;
     }
-    void fail(time_point began, time_point at) { node.failed(began, at, why, dice); }
+    void fail(time_point began, time_point at) { node.failed({.began = began, .now = at, .outage = at}, why, dice); }
 
     base::random dice{7};
     node_dialling node;

@@ -25,7 +25,10 @@ struct reader_test : ::testing::Test {
     }
     static endpoint at(int port) { return {"10.0.0.1", static_cast<std::uint16_t>(port)}; }
     void is(int port, health how) { r.set_health(r.intern(at(port)), how); }
-    void answers_in(int port, int ms) { r.set_latency(r.intern(at(port)), static_cast<std::uint64_t>(ms) * 1'000'000); }
+    void answers_in(int port, int ms) {
+        for (int i = 0; i < 40; ++i)
+            r.status(r.intern(at(port))).answered(std::chrono::milliseconds{ms}, 0);  // smoothed
+    }
     ports reads(read_from how, int count) {
         ports answered;
         for (int i = 0; i < count; ++i) ++answered[r.at(r.reader(7, how)).port];

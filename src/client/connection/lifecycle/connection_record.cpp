@@ -71,16 +71,21 @@ void connection_record::report_connect_result(const error& why, connector& attem
     if (owner_.exclusive() && owner_.ready() &&
         (why == errc::timed_out || context_.node_listener().answers(owner_.node())))
         return;
-    auto& node = context_.connect_state_of(owner_.node());
+    auto& node = context_.dialling_of(owner_.node());
     auto& dice = context_.router().random();
     if (!owner_.ready()) attempt.avoid_address();
     if (!was_of_use(why, now)) {
-        node.dialling.failed(attempt.began(), now, why, dice);
-    } else if (!owner_.exclusive() && !owner_.is_listener_only()) {  // one of those may have been closed alone
+        context_.connect_failures().note(now);
+        node.failed({.began = attempt.began(), .now = now, .outage = context_.connect_failures().since(now)}, why,
+                    dice);
+        return;
+    }
+    node.worked(now);
+    if (!owner_.exclusive() && !owner_.is_listener_only()) {  // one of those may have been closed alone
         if (owner_.backlog() == 0) {
-            node.dialling.ended_idle();
+            node.ended_idle();
         } else {
-            node.dialling.broke(now, why, dice);
+            node.broke(now, why, dice);
         }
     }
 }

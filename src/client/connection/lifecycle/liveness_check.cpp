@@ -36,6 +36,7 @@ void liveness_check::begin_watch() noexcept {
 
 void liveness_check::on_due(io::time_point now) {
     assert(owner_.ready() && !owner_.exclusive());
+    owner_.measure_latency();
     if (life_.watched()) {
         look_for_life(now);
     } else {

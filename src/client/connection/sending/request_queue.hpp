@@ -35,6 +35,12 @@ class request_queue {
     /// The size of all requests. Adds it up.
     [[nodiscard]] std::size_t bytes() const noexcept;
 
+    template <class Test>
+    [[nodiscard]] bool any_of(Test test) const {
+        return std::any_of(requests_.begin(), requests_.end(),
+                           [&](const request* r) { return r != nullptr && test(*r); });
+    }
+
     void add(request& r);
     void remove(const request& r) noexcept;
     /// Empties the queue. Returns its requests in the order of their submission.

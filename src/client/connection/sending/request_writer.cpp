@@ -97,6 +97,7 @@ bool request_writer::withdraw(request& r) noexcept {
     if (out_.has_many_gaps()) {
         owner_.track_plain();  // plain requests do not know their positions
         out_.close_gaps();
+        owner_.measure_latency_again();
         scripts_.moved(mux_.next());
     }
     return true;

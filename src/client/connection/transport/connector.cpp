@@ -185,8 +185,8 @@ std::string connector::why_not_connected(const std::string& limit) const {
 
 void connector::succeeded() {
     auto& node = context_.connect_state_of(owner_.node());
-    node.dialling.end();
-    node.dialling.answered();
+    context_.dialling_of(owner_.node()).end();
+    context_.dialling_of(owner_.node()).answered();
     if (sequence_.trying()) node.addresses.worked(*sequence_.trying());
 }
 

@@ -58,8 +58,7 @@ void exclusive_pool::send(request& r, routing::node_id node, bool reading, bool 
     if (h.queue.empty()) drop_ended(h);
     if (auto on = h.queue.empty() ? take(h, r, node, reading) : nullptr) {
         start(r, std::move(on), asking);
-    } else if (const auto& d = engine_.connect_state_of(node).dialling;
-               d.failing() && !d.under_way() && !may_dial(r, node)) {
+    } else if (const auto& d = engine_.dialling_of(node); d.failing() && !d.under_way() && !may_dial(r, node)) {
         engine_.recovery().unsent(r, error{d.why()});  // too early to reconnect
     } else {
         enqueue(h, r, node, reading);
@@ -125,7 +124,7 @@ bool exclusive_pool::may_grow(const node_pool& h, const request& r, routing::nod
 
 // While a node does not answer, only one connection at a time is opened to it. The other requests wait for the result.
 bool exclusive_pool::may_dial(const request& r, routing::node_id node) const {
-    const auto& d = engine_.connect_state_of(node).dialling;
+    const auto& d = engine_.dialling_of(node);
     if (!d.failing()) return true;
     return !d.under_way() && (r.route.pinned != routing::no_node || !d.too_early(io::clock::now()));
 }
@@ -305,7 +304,7 @@ void exclusive_pool::connect_over(routing::node_id node) noexcept {
     for (const bool reading : {false, true}) {
         const auto found = pools_.find(node_connections::place_of(node, reading));
         if (found == pools_.end() || found->second.queue.empty()) continue;
-        const auto& d = engine_.connect_state_of(node).dialling;
+        const auto& d = engine_.dialling_of(node);
         if (d.failing() && d.too_early(io::clock::now())) {
             send_back(found->second, error{d.why()});
         } else {

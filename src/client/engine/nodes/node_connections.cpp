@@ -51,6 +51,12 @@ bool node_connections::has_waiting_for(routing::node_id node) const noexcept {
     return engine_.order().retries().count_for(node) != 0 || (c != nullptr && !c->limit().waiting().empty());
 }
 
+std::size_t node_connections::backlog_of(routing::node_id node) const noexcept {
+    const connection* const common = shared_connection(node, false);
+    const connection* const reading = shared_connection(node, true);
+    return (common != nullptr ? common->backlog() : 0) + (reading != nullptr ? reading->backlog() : 0);
+}
+
 bool node_connections::unreachable(routing::node_id node) const noexcept {
     return shared_connection(node) != nullptr && !answers(node);
 }
@@ -78,6 +84,10 @@ std::vector<node_stats> node_connections::statistics() const {
         n.commands = counted.commands;
         n.errors = counted.errors;
         n.reconnects = counted.reconnects;
+        const routing::node_status& status = engine_.router().status(node);
+        n.state = status.state();
+        n.latency = std::chrono::ceil<std::chrono::microseconds>(status.latency());
+        n.in_flight_limit = status.limit().value();
     }
     const auto add = [&all](const connection& c) {
         node_stats& n = all[c.node()];
@@ -137,6 +147,8 @@ void node_connections::close_unneeded() {
                 !c->reading() && engine_.router().is_replica(c->node()) && c->node() != engine_.router().default_node();
             if (replaced || !needed(*c)) {
                 c->give_back(error{errc::client_closed, "the node has left the cluster or was replaced"});
+            } else if (c->has_queued_for_other_node()) {
+                c->give_back(error{errc::client_closed, "another node serves the slot now"});
             }
             continue;
         }

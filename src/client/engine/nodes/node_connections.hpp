@@ -46,6 +46,8 @@ class node_connections {
     [[nodiscard]] bool hears(routing::node_id sentinel) const noexcept;
     /// Whether requests for the primary wait for a retry or for room.
     [[nodiscard]] bool has_waiting_for(routing::node_id node) const noexcept;
+    /// The requests of users on its shared connections, including those that were given up.
+    [[nodiscard]] std::size_t backlog_of(routing::node_id node) const noexcept;
     /// Whether the topology needs the connection.
     [[nodiscard]] bool needed(const connection& c) const noexcept;
     /// One entry for each node that is or was in use.

@@ -8,6 +8,54 @@
 
 namespace valkeyxx::clients {
 
+namespace {
+
+std::string_view event_for(node_state state) noexcept {
+    switch (state) {
+        case node_state::healthy:
+            break;
+        case node_state::slow:
+            return "node_slow";
+        case node_state::refusing:
+            return "node_refusing";
+        case node_state::unreachable:
+            return "node_unreachable";
+    }
+    return "node_healthy";
+}
+
+}  // namespace
+
+routing::node_status& node_health::review(routing::node_id node) noexcept {
+    routing::node_status& status = engine_.router().status(node);
+    routing::node_status::connections open{.any = engine_.open_connections(node) != 0};
+    for (const bool reading : {false, true}) {
+        const connection* const c = engine_.nodes().shared_connection(node, reading);
+        open.shared = open.shared || (c != nullptr && c->ready());
+        open.silent = open.silent || (c != nullptr && c->suspected());
+    }
+    const bool has_changed = status.review(open, engine_.order().retries().holds_for(node));
+    if (connection* const c = engine_.nodes().shared_connection(node)) {
+        c->limit().restrict(!status.is_open());
+        if (status.limit().applies()) c->measure_latency();
+    }
+    if (!has_changed) return status;
+    engine_.gate().changed(node);
+    const node_state state = status.state();
+    engine_.report().tell(&observer::happened,
+                          {.name = event_for(state),
+                           .level = state == node_state::healthy ? log_level::info : log_level::warning,
+                           .node = &engine_.router().at(node),
+                           .why = status.why()});
+    return status;
+}
+
+void node_health::measured(connection& c, io::clock::duration latency, std::size_t in_flight) noexcept {
+    routing::node_status& status = engine_.router().status(c.node());
+    status.answered(latency, in_flight);
+    if (status.limit().applies()) c.measure_latency();
+}
+
 void node_health::disconnected(const connection& c, const error& why) noexcept try {
     if (c.exclusive() && engine_.nodes().answers(c.node())) return;  // only this connection was closed
     engine_.router().set_health(c.node(), routing::health::silent);
@@ -37,12 +85,16 @@ bool node_health::may_be_succeeded(routing::node_id node) const noexcept {
 void node_health::suspected(const connection& c) {
     engine_.report().tell(&observer::suspected, c.at());
     engine_.router().set_health(c.node(), routing::health::silent);
+    const auto now = io::clock::now();
+    routing::node_status& status = review(c.node());
+    if (c.backlog() != 0 || c.has_listener()) status.used(now);
     if (c.reading()) return;
     engine_.router().replace_default_node(c.node());
-    node_down(c.node());
+    seek_successor(c.node());
 }
 
 void node_health::recovered(const connection& c) {
+    review(c.node());
     // The health of a replica also depends on the link to its primary: see replica_watch.
     if (engine_.router().is_primary(c.node())) engine_.router().set_health(c.node(), routing::health::well);
 }
@@ -57,6 +109,11 @@ void node_health::at_replica(const connection& c) noexcept {
 }
 
 void node_health::node_down(routing::node_id node) {
+    engine_.router().status(node).used(io::clock::now());
+    seek_successor(node);
+}
+
+void node_health::seek_successor(routing::node_id node) {
     if (engine_.updater().asks(node)) {  // it is no part of the topology, or the updater knows what to do
         engine_.updater().suspected(node);
         return;
@@ -79,6 +136,7 @@ bool node_health::answers(routing::node_id node) const noexcept {
 }
 
 void node_health::shared_ended(const connection& c) noexcept {
+    if (c.has_carried_commands() || c.has_listener()) engine_.router().status(c.node()).used(io::clock::now());
     engine_.writes().ended(c);
 }
 

@@ -1,5 +1,5 @@
-// What the client concludes about a node from the events of its connections: failed, silent, recovered. It tells the
-// router, which then avoids the node for reads, and the topology updater. Requires the engine's lock.
+// What the client concludes about a node from the events of its connections: failed, silent, recovered. It keeps the
+// routing::node_status current, and tells the observer and the topology updater. Requires the engine's lock.
 #pragma once
 
 #include "client/connection/connection_events.hpp"
@@ -11,11 +11,16 @@ class node_health final : public node_events {
   public:
     explicit node_health(engine& e) noexcept : engine_{e}, stalled_{e} {}
 
-    /// A node could not be reached, or is silent.
+    /// Updates the status of the node by what its connections show, and reports a change of its state. The reference is
+    /// valid as long as that of router::status().
+    routing::node_status& review(routing::node_id node) noexcept;
+    /// A node that users need could not be reached, or is silent.
     void node_down(routing::node_id node);
 
     void connects_again(const connection& c) override { primary_unreachable(c); }
     void disconnected(const connection& c, const error& why) noexcept override;
+    void ended(const connection& c) noexcept override { review(c.node()); }
+    void measured(connection& c, io::clock::duration latency, std::size_t in_flight) noexcept override;
     void may_be_replaced(const connection& c) override;
     void suspected(const connection& c) override;
     void still_silent(connection& c, io::time_point now) override { stalled_.check(c, now); }
@@ -29,6 +34,7 @@ class node_health final : public node_events {
     void pushed(const connection& c, reply_view push) override;
 
   private:
+    void seek_successor(routing::node_id node);
     // Its slots may be at another address now.
     void primary_unreachable(const connection& c);
     // Whether the node is a primary that one of its replicas may replace.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <optional>
 #include <utility>
 
 #include <valkeyxx/slot.hpp>
@@ -21,7 +22,7 @@ bool retry_queue::any_for(Queues& queues, routing::order_key slot, Use use) {
     if (slot == no_slot) return false;
     auto found = queues.find(every_slot);
     if (found == queues.end() && slot == every_slot) {
-        return std::any_of(queues.begin(), queues.end(), [&](auto& q) { return q.first != no_slot && use(q.second); });
+        return std::any_of(queues.begin(), queues.end(), [&](auto& q) { return has_slots(q.first) && use(q.second); });
     }
     if (found == queues.end()) found = queues.find(slot);
     return found != queues.end() && use(found->second);
@@ -33,11 +34,13 @@ bool retry_queue::blocks(const request& r) const noexcept {
     const bool has_siblings = r.has_caller() && r.order.caller->waiting != 0;
     const auto is_earlier = [&r](const request& w) { return is_earlier_sibling(w, r); };
     return any_for(queues_, r.route.attempt.ordered_by(), [&](const queue& q) {
-        if (!q.own_reason) return true;
+        // The first request of a held queue has left it alone.
+        if (q.is_held() && q.first >= r.number()) return false;
+        if (!q.own_reason && !(q.reads_pass && r.facts().info->has(command_flags::readonly))) return true;
         if (!has_siblings) return false;
         // In the common queue, a caller's commands continue together, whatever their keys: this needs no long search.
         const auto is_sibling = [&r](const request& w) { return w.order.caller == r.order.caller; };
-        if (q.slot != every_slot) return std::any_of(q.waiting.begin(), q.waiting.end(), is_earlier);
+        if (q.key != every_slot) return std::any_of(q.waiting.begin(), q.waiting.end(), is_earlier);
         const auto first = std::find_if(q.waiting.begin(), q.waiting.end(), is_sibling);
         return first != q.waiting.end() && first->number() < r.number();
     });
@@ -53,6 +56,7 @@ std::vector<request*> retry_queue::earlier_of_caller(const request& r) {
     if (!r.has_caller() || !r.route.attempt.is_ordered()) return earlier;
     any_for(queues_, r.route.attempt.ordered_by(), [&](queue& q) {
         for (request& each : q.waiting) {
+            if (each.number() >= r.number()) break;
             if (is_earlier_sibling(each, r)) earlier.push_back(&each);
         }
         return false;
@@ -66,46 +70,51 @@ request* retry_queue::earlier_of_caller(const request& r, std::uint64_t after) n
     if (!r.has_caller() || !r.route.attempt.is_ordered()) return first;
     any_for(queues_, r.route.attempt.ordered_by(), [&](queue& q) {
         const auto found = std::find_if(q.waiting.begin(), q.waiting.end(), [&](const request& each) {
-            return each.number() > after && is_earlier_sibling(each, r);
+            return each.number() >= r.number() || (each.number() > after && is_earlier_sibling(each, r));
         });
-        if (found != q.waiting.end() && (first == nullptr || found->number() < first->number())) first = &*found;
+        if (found != q.waiting.end() && found->number() < (first != nullptr ? first : &r)->number()) first = &*found;
         return false;
     });
     return first;
 }
 
 void retry_queue::join_all(queue& common) noexcept {
+    std::optional<routing::node_id> held_for;
     for (auto each = queues_.begin(); each != queues_.end();) {
         queue& other = each->second;
-        if (other.slot == no_slot || &other == &common) {
+        if (!has_slots(other.key) || &other == &common) {
             ++each;
             continue;
         }
         for (request& r : other.waiting) r.order.waits_in = every_slot;
         common.waiting.splice(common.waiting.end(), other.waiting);
         common.own_reason = common.own_reason && other.own_reason;
+        common.reads_pass = common.reads_pass && other.reads_pass;
+        if (other.in_release.is_linked() && !common.in_release.is_linked()) to_release_.push_back(common);
+        if (other.is_held()) held_for = other.node;
         if (other.timed && (!std::exchange(common.timed, true) || other.due() < common.due())) {
             timers_.add(common, other.due());
         }
         each = queues_.erase(each);
     }
     common.waiting.sort([](const request& a, const request& b) { return a.number() < b.number(); });
+    if (held_for) line_up(common, *held_for);
 }
 
-auto retry_queue::place(request& r, bool own_reason, routing::node_id shard, bool any) -> queue& {
+auto retry_queue::place(request& r, std::uint16_t in, routing::node_id shard) -> queue& {
     // Everything that can throw comes first.
     if (shard != routing::no_node && shard >= loads_.size()) loads_.resize(shard + 1);
-    const std::uint16_t slot = any ? no_slot : queue_for(r.route.attempt.ordered_by());
-    const auto [entry, added] = queues_.try_emplace(slot, *this, slot);
+    const auto [entry, added] = queues_.try_emplace(key_of(in, shard), *this, key_of(in, shard));
     queue& together = entry->second;
-    if (added && slot == every_slot) join_all(together);
+    if (added && in == every_slot) join_all(together);
     r.order.waits_for = shard;
     if (shard != routing::no_node) {
         ++loads_[shard].count;
         loads_[shard].bytes += r.bytes().size();
+        r.waited.failed_probes = loads_[shard].failed_probes;
     }
     if (r.order.caller != nullptr) ++r.order.caller->waiting;
-    r.order.waits_in = slot;
+    r.order.waits_in = in;
     r.move_to(request::place::waiting);
     auto next = together.waiting.end();
     if (!together.waiting.empty() && together.waiting.back().number() > r.number()) {
@@ -116,17 +125,72 @@ auto retry_queue::place(request& r, bool own_reason, routing::node_id shard, boo
     }
     together.waiting.insert(next, r);
     together.newest = &r;
-    together.own_reason = together.own_reason && own_reason;
     return together;
 }
 
+auto retry_queue::place_for_slot(request& r, bool own_reason, routing::node_id shard, bool any) -> queue& {
+    queue& together = place(r, any ? no_slot : queue_for(r.route.attempt.ordered_by()), shard);
+    together.own_reason = together.own_reason && own_reason;
+    together.reads_pass = together.reads_pass && own_reason;
+    // The others wait for what their first request waits for. When that is over, each finds its own reason again.
+    if (&together.waiting.front() == &r) together.in_line.unlink();
+    return together;
+}
+
+void retry_queue::join(request& r, bool own_reason, routing::node_id shard, bool any) {
+    place_for_slot(r, own_reason, shard, any);
+}
+
+void retry_queue::hold(request& r, routing::node_id node, bool reads_pass, bool any) {
+    lines_.try_emplace(node);
+    const routing::attempt& tried = r.route.attempt;
+    const bool has_order = tried.ordered_by() != no_slot && (!tried.reads() || node == routing::no_node);
+    queue& together = place(r, any ? no_slot : has_order ? queue_for(tried.ordered_by()) : by_node, node);
+    together.own_reason = false;
+    together.reads_pass = together.reads_pass && reads_pass;
+    line_up(together, node);
+}
+
+void retry_queue::line_up(queue& q, routing::node_id node) noexcept {
+    if (q.is_held() && q.node == node && q.first == q.waiting.front().number()) return;
+    q.in_line.unlink();
+    q.node = node;
+    q.first = q.waiting.front().number();
+    lines_.find(node)->second.insert(q);
+}
+
+auto retry_queue::first_for(routing::node_id node) const noexcept -> const queue* {
+    const auto found = lines_.find(node);
+    return found == lines_.end() || found->second.empty() ? nullptr : &*found->second.begin();
+}
+
+bool retry_queue::holds_earlier_for(routing::node_id node, const request& r) const noexcept {
+    const queue* const first = first_for(node);
+    return first != nullptr && first->first < r.number();
+}
+
+void retry_queue::release_first_for(routing::node_id node) noexcept {
+    request& r = lines_.find(node)->second.begin()->waiting.front();
+    remove(r);
+    group ready;
+    ready.push_back(r);
+    owner_.resume(ready);
+}
+
 void retry_queue::add(request& r, io::time_point until, bool own_reason, routing::node_id shard, bool any) {
-    queue& together = place(r, own_reason, shard, any);
+    queue& together = place_for_slot(r, own_reason, shard, any);
     if (std::exchange(together.timed, true)) return;
     timers_.add(together, until);
 }
 
-void retry_queue::leave(const request& r) noexcept {
+void retry_queue::count_retries(request& r) noexcept {
+    if (r.order.waits_for >= loads_.size()) return;
+    const std::uint16_t now = loads_[r.order.waits_for].failed_probes;
+    r.route.attempt.count_retries(static_cast<std::uint16_t>(now - std::exchange(r.waited.failed_probes, now)));
+}
+
+void retry_queue::leave(request& r) noexcept {
+    count_retries(r);
     if (r.order.caller != nullptr) --r.order.caller->waiting;
     if (r.order.waits_for >= loads_.size()) return;
     --loads_[r.order.waits_for].count;
@@ -137,11 +201,22 @@ void retry_queue::remove(request& r) noexcept {
     assert(r.where() == request::place::waiting);
     leave(r);
     r.move_to(request::place::nowhere);
-    const auto found = queues_.find(r.order.waits_in);
+    const auto found = queues_.find(key_of(r.order.waits_in, r.order.waits_for));
     found->second.waiting.erase(group::s_iterator_to(r));
     if (found->second.newest == &r) found->second.newest = nullptr;
-    if (!found->second.waiting.empty()) return;
-    queues_.erase(found);
+    if (found->second.waiting.empty()) {
+        queues_.erase(found);
+    } else if (found->second.is_held()) {
+        line_up(found->second, found->second.node);
+    }
+}
+
+auto retry_queue::take_all() noexcept -> group {
+    group all;
+    for (auto& [key, together] : queues_) all.splice(all.end(), together.waiting);
+    queues_.clear();
+    for (request& r : all) leave(r);
+    return all;
 }
 
 request& retry_queue::take_first(group& from) noexcept {
@@ -153,11 +228,14 @@ request& retry_queue::take_first(group& from) noexcept {
 
 void retry_queue::release(std::uint16_t slot) noexcept {
     const auto found = queues_.find(queue_for(slot));
-    if (found == queues_.end()) return;
+    if (found != queues_.end()) release_queue(found->second);
+}
+
+void retry_queue::release_queue(queue& q) noexcept {
     group ready;
-    ready.swap(found->second.waiting);
-    queues_.erase(found);  // this may be the queue that has called this function
-    for (const request& r : ready) leave(r);
+    ready.swap(q.waiting);
+    queues_.erase(queue_key{q.key});  // this may be the queue that has called this function
+    for (request& r : ready) leave(r);
     owner_.resume(ready);
 }
 

@@ -3,6 +3,9 @@
 //
 // On a single server, a command can span slots: see order_key.hpp. As soon as such a command waits, the requests of all
 // slots share one queue, until it continues.
+//
+// A queue may wait for a node instead of a time: see node_gate. Then it is *held*, and its requests continue one by
+// one, in the order of their numbers together with those of the node's other queues.
 #pragma once
 
 #include <cstdint>
@@ -11,6 +14,7 @@
 #include <vector>
 
 #include <boost/intrusive/list.hpp>
+#include <boost/intrusive/set.hpp>
 
 #include "client/connection/request.hpp"
 #include "client/connection/timer_queue.hpp"
@@ -44,7 +48,19 @@ class retry_queue {
     /// @param any    it waits for a topology: all such requests share one queue, whatever their slots
     void add(request& r, io::time_point until, bool own_reason, routing::node_id shard, bool any);
     /// The same without a time: the request continues with the others for its slot, or after let_pass().
-    void join(request& r, bool own_reason, routing::node_id shard, bool any) { place(r, own_reason, shard, any); }
+    void join(request& r, bool own_reason, routing::node_id shard, bool any);
+    /// The request waits for the node, which may be `no_node`.
+    /// @param reads_pass  reads of other callers need not wait behind it
+    void hold(request& r, routing::node_id node, bool reads_pass, bool any);
+    [[nodiscard]] bool holds_for(routing::node_id node) const noexcept { return first_for(node) != nullptr; }
+    /// Whether a request waits for the node that was submitted before `r`.
+    [[nodiscard]] bool holds_earlier_for(routing::node_id node, const request& r) const noexcept;
+    /// The first request that waits for the node continues. Requires holds_for().
+    void release_first_for(routing::node_id node) noexcept;
+    /// Counts a retry for each request that waits for the node. It takes no time: they get the count when they leave.
+    void count_retry_for(routing::node_id node) noexcept {
+        if (node < loads_.size()) ++loads_[node].failed_probes;
+    }
     /// The requests that wait for the slot continue, if there are any.
     void release(std::uint16_t slot) noexcept;
     /// The same, unless one of them waits for a time.
@@ -65,29 +81,88 @@ class retry_queue {
     /// Removes the first request of a group that has left the queue.
     static request& take_first(group& from) noexcept;
 
-    /// Removes all groups and passes each to `use(group&)`, which must empty it.
-    template <class Use>
-    void take_all(Use use) {
-        auto all = std::exchange(queues_, {});
-        for (auto& [slot, together] : all) {
-            for (const request& r : together.waiting) leave(r);
+    /// Removes all requests.
+    [[nodiscard]] group take_all() noexcept;
+
+    struct summary {
+        bool is_held;
+        routing::node_id node;  ///< if it is held
+        bool has_slots;
+        std::uint16_t slot;  ///< one of them
+    };
+    /// The queues continue for which `test(summary)` holds.
+    template <class Test>
+    void release_if(Test test) noexcept {
+        for (auto& [key, q] : queues_) {
+            const auto slot = static_cast<std::uint16_t>(key < routing::no_slot ? key : 0);
+            const summary about{.is_held = q.is_held(), .node = q.node, .has_slots = has_slots(key), .slot = slot};
+            if (!q.in_release.is_linked() && test(about)) to_release_.push_back(q);
         }
-        for (auto& [slot, together] : all) use(together.waiting);
+        while (!to_release_.empty()) release_queue(to_release_.front());
+    }
+    /// Removes the requests that wait for the node, and for which `test(request)` holds. All have their retries
+    /// counted.
+    template <class Test>
+    [[nodiscard]] group take_if(routing::node_id node, Test test) noexcept {
+        group taken;
+        for (auto next = queues_.begin(); next != queues_.end();) {
+            queue& q = (next++)->second;
+            if (!q.is_held() || q.node != node) continue;
+            auto each = q.waiting.begin();
+            for (std::size_t left = q.waiting.size(); left != 0; --left) {  // the queue may be gone after the last one
+                request& r = *each++;
+                count_retries(r);
+                if (!test(r)) continue;
+                remove(r);
+                taken.push_back(r);
+            }
+        }
+        return taken;
     }
 
   private:
+    // An order_key; or, from `by_node` on, the queue of the requests for one node that keep no order.
+    using queue_key = std::uint32_t;
+    static constexpr std::uint16_t by_node = routing::every_slot + 1;
+    using auto_unlink = boost::intrusive::link_mode<boost::intrusive::auto_unlink>;
+
     struct queue final : timed {
-        queue(retry_queue& r, std::uint16_t s) noexcept : room{r}, slot{s} {}
-        void on_due(io::time_point /*now*/) noexcept override { room.release(slot); }
+        queue(retry_queue& r, queue_key k) noexcept : room{r}, key{k} {}
+        void on_due(io::time_point /*now*/) noexcept override { room.release_queue(*this); }
+        [[nodiscard]] bool is_held() const noexcept { return in_line.is_linked(); }
 
         retry_queue& room;
-        std::uint16_t slot;
+        queue_key key;
+        routing::node_id node = routing::no_node;  // if it is held
+        std::uint64_t first = 0;                   // the number of its first request, if it is held
         bool own_reason = true;
+        bool reads_pass = true;     // also if `own_reason` is false
         bool timed = false;         // a request waits for a time
         group waiting;              // by number
         request* newest = nullptr;  // the last one that was added, if it still waits
+        boost::intrusive::set_member_hook<auto_unlink> in_line;
+        boost::intrusive::list_member_hook<auto_unlink> in_release;
     };
+    struct by_first_request {
+        bool operator()(const queue& a, const queue& b) const noexcept { return a.first < b.first; }
+    };
+    // The held queues of one node.
+    using line = boost::intrusive::multiset<
+        queue, boost::intrusive::member_hook<queue, decltype(queue::in_line), &queue::in_line>,
+        boost::intrusive::compare<by_first_request>, boost::intrusive::constant_time_size<false>>;
 
+    [[nodiscard]] static bool has_slots(queue_key key) noexcept {
+        return key < routing::no_slot || key == routing::every_slot;
+    }
+    [[nodiscard]] const queue* first_for(routing::node_id node) const noexcept;
+    // Puts the queue at its place in the line, which must exist.
+    void line_up(queue& q, routing::node_id node) noexcept;
+    void release_queue(queue& q) noexcept;
+    void count_retries(request& r) noexcept;
+    queue& place_for_slot(request& r, bool own_reason, routing::node_id shard, bool any);
+    [[nodiscard]] static queue_key key_of(std::uint16_t in, routing::node_id node) noexcept {
+        return in == by_node ? by_node + node : in;
+    }
     // Requests without keys have no order, but share the queue `no_slot`.
     [[nodiscard]] routing::order_key queue_for(routing::order_key slot) const noexcept;
     template <class Queues, class Use>
@@ -95,16 +170,21 @@ class retry_queue {
     // Moves the requests of all slots to this queue.
     void join_all(queue& common) noexcept;
     static bool is_earlier_sibling(const request& one, const request& of) noexcept;
-    queue& place(request& r, bool own_reason, routing::node_id shard, bool any);
-    void leave(const request& r) noexcept;
+    queue& place(request& r, std::uint16_t in, routing::node_id shard);
+    void leave(request& r) noexcept;
 
     owner& owner_;
     timer_queue& timers_;
 
-    std::unordered_map<std::uint16_t, queue> queues_;
+    std::unordered_map<routing::node_id, line> lines_;
+    boost::intrusive::list<queue, boost::intrusive::member_hook<queue, decltype(queue::in_release), &queue::in_release>,
+                           boost::intrusive::constant_time_size<false>>
+        to_release_;
+    std::unordered_map<queue_key, queue> queues_;
     struct crowd {
         std::size_t count = 0;
         std::size_t bytes = 0;
+        std::uint16_t failed_probes = 0;  // wraps around
     };
     std::vector<crowd> loads_;  // by the node that requests wait for
 };

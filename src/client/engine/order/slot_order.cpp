@@ -137,10 +137,26 @@ routing::node_id slot_order::primary_for(const request& r) const noexcept {
 
 void slot_order::wait_until(request& r, io::time_point until, bool own_reason) {
     retries_.add(r, until, own_reason, primary_for(r), !router_.ready());
+    r.waited.reason = wait_reason::retry;
+}
+
+wait_reason slot_order::reason_at(routing::node_id node, wait_reason otherwise) const noexcept {
+    if (node == routing::no_node) return wait_reason::topology;
+    const node_state state = router_.status(node).state();
+    if (state == node_state::unreachable) return wait_reason::unreachable;
+    if (state == node_state::refusing) return wait_reason::refusing;
+    return router_.status(node).limit().is_overloaded() ? wait_reason::limit : otherwise;
+}
+
+void slot_order::wait_for_node(request& r, routing::node_id node, bool reads_pass) {
+    retries_.hold(r, node, reads_pass, !router_.ready());
+    r.waited.reason = reason_at(node, wait_reason::earlier);
 }
 
 void slot_order::wait(request& r, bool own_reason) {
     retries_.join(r, own_reason, primary_for(r), !router_.ready());
+    r.waited.reason =
+        r.route.attempt.has_slot() ? reason_at(primary_for(r), wait_reason::earlier) : wait_reason::earlier;
 }
 
 void slot_order::remove(request& r) noexcept {
@@ -152,13 +168,24 @@ void slot_order::remove(request& r) noexcept {
 }
 
 void slot_order::release_all() noexcept {
-    retries_.take_all([this](retry_queue::group& ready) { resume(ready); });
+    retries_.release_if([this](const retry_queue::summary& q) { return !q.is_held || !q.has_slots || has_moved(q); });
+}
+
+void slot_order::release_moved() noexcept {
+    retries_.release_if([this](const retry_queue::summary& q) { return q.is_held && q.has_slots && has_moved(q); });
+}
+
+void slot_order::release_all_for(routing::node_id node) noexcept {
+    retries_.release_if([node](const retry_queue::summary& q) { return q.is_held && q.node == node; });
+}
+
+bool slot_order::has_moved(const retry_queue::summary& q) const noexcept {
+    return router_.primary(q.slot) != q.node;
 }
 
 void slot_order::fail_all(const error& why) noexcept {
-    retries_.take_all([&](retry_queue::group& hopeless) {
-        while (!hopeless.empty()) owner_.fail(retry_queue::take_first(hopeless), why, executed::no);
-    });
+    retry_queue::group hopeless = retries_.take_all();
+    while (!hopeless.empty()) owner_.fail(retry_queue::take_first(hopeless), why, executed::no);
 }
 
 void slot_order::stop_waiting_for_topology(const error& why) noexcept {

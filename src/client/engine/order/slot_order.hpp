@@ -97,6 +97,10 @@ class slot_order final : private retry_queue::owner, private topology_queue::own
     /// The request waits for its retry.
     /// @param own_reason  the reason concerns only this request: other callers need not wait behind it
     void wait_until(request& r, io::time_point until, bool own_reason);
+    /// The request waits until node_gate lets it go on, or its slot has another primary.
+    /// @param node        `no_node`: it waits for a topology in which a node serves it
+    /// @param reads_pass  reads of other callers need not wait behind it
+    void wait_for_node(request& r, routing::node_id node, bool reads_pass);
     /// The request waits for topology_news(). So do later ones of its caller.
     /// @param holds_all  and all other later ones
     void wait_for_topology(request& r, bool holds_all) noexcept { topology_.add(r, holds_all); }
@@ -104,8 +108,22 @@ class slot_order final : private retry_queue::owner, private topology_queue::own
     void remove(request& r) noexcept;
     /// The requests that wait for the slot continue.
     void release(std::uint16_t slot) noexcept { retries_.release(slot); }
-    /// All requests in the retry queue continue, or fail.
+    /// All requests in the retry queue continue, except those that wait for a node which still serves their slot.
     void release_all() noexcept;
+    /// The requests that wait for a node continue if another one serves their slot now.
+    void release_moved() noexcept;
+    /// The first request that waits for the node continues, or all of them. They may come back.
+    void release_first_for(routing::node_id node) noexcept { retries_.release_first_for(node); }
+    void release_all_for(routing::node_id node) noexcept;
+    /// A probe has failed. This counts as a retry for the requests that wait for its node.
+    void count_retry_for(routing::node_id node) noexcept { retries_.count_retry_for(node); }
+    /// Fails those of them for which `gives_up(request)` holds.
+    template <class Test>
+    void fail_waiting_for(routing::node_id node, const error& why, Test gives_up) noexcept {
+        retry_queue::group hopeless = retries_.take_if(node, gives_up);
+        while (!hopeless.empty()) owner_.fail(retry_queue::take_first(hopeless), why, executed::no);
+    }
+    /// All requests in the retry queue fail.
     void fail_all(const error& why) noexcept;
     /// A refresh of the topology has ended.
     void topology_news() noexcept { topology_.look_again_soon(); }
@@ -165,6 +183,8 @@ class slot_order final : private retry_queue::owner, private topology_queue::own
     [[nodiscard]] bool is_kept_by_own_connections(request& r, const routing::step& next);
     // The request waits for an event, not for a time.
     void wait(request& r, bool own_reason);
+    [[nodiscard]] wait_reason reason_at(routing::node_id node, wait_reason otherwise) const noexcept;
+    [[nodiscard]] bool has_moved(const retry_queue::summary& q) const noexcept;
     [[nodiscard]] routing::node_id primary_for(const request& r) const noexcept;
     [[nodiscard]] routing::order_key keys_of(const request& r) const noexcept;
     [[nodiscard]] bool all_earlier_may_have_run(const request& r) noexcept;

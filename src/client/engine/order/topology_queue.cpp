@@ -20,6 +20,7 @@ void topology_queue::add(request& r, bool holds_all) noexcept {
     while (next != waiting_.begin() && std::prev(next)->number() > r.number()) --next;
     waiting_.insert(next, r);
     r.move_to(request::place::awaiting_topology);
+    r.waited.reason = wait_reason::topology;
     if (r.has_caller()) ++r.order.caller->awaiting_topology;
 }
 

@@ -7,6 +7,7 @@
 
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
+#include "client/engine/requests/timeout_error.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -98,6 +99,12 @@ void end_early(engine& e, request& r, giving_up why, bool& may_have_run) {
     const bool queued = r.where() == request::place::queued;
     const bool written = r.where() == request::place::in_flight;
     const bool delayed = written && r.wire.on->delays_write();
+    const bool sent = written && r.wire.on->has_sent(r);
+    const routing::node_id awaited = r.where() == request::place::waiting ? r.order.waits_for : routing::no_node;
+    if (sent && !cancelled && r.room.counted && !r.wire.on->exclusive() && r.wire.on->follows_given_up(r)) {
+        may_have_run = true;
+        e.gate().too_late(r, *r.wire.on);
+    }
     may_have_run = detach(e, r);
     r.move_to(request::place::nowhere);
     if (may_have_run && !cancelled) e.order().timed_out(r);
@@ -109,14 +116,15 @@ void end_early(engine& e, request& r, giving_up why, bool& may_have_run) {
         // Else the node may be at another address now.
         if (doubtful <= io::clock::now()) e.updater().want(io::clock::now());
     }
+    // It has waited behind commands that a silent node does not answer. That node may have been replaced.
+    if (!cancelled && awaited != routing::no_node && e.nodes().unreachable(awaited)) e.updater().want(io::clock::now());
     if (cancelled) {
         e.fail(r, error{errc::cancelled, "cancelled"}, may_have_run ? executed::unknown : executed::no);
         return;
     }
     if (!may_have_run && e.router().ready() && r.route.attempt.has_slot() &&
         e.router().primary(r.route.attempt.slot()) == routing::no_node) {
-        const std::string slot = std::to_string(r.route.attempt.slot());
-        e.fail(r, error{errc::slot_not_served, "no node serves slot " + slot}, executed::no);
+        e.fail(r, slot_not_served(r.route.attempt.slot()), executed::no);
         return;
     }
     const executed ran = may_have_run ? executed::unknown : executed::no;
@@ -133,7 +141,15 @@ void end_early(engine& e, request& r, giving_up why, bool& may_have_run) {
                        : written && !may_have_run ? "the connection accepted no more data"
                                                   : "no reply";
     text += " within the deadline";
-    if (r.route.last_error) text += "; the last error was: " + r.route.last_error->text();
+    text += time_spent(e, r,
+                       sent      ? last_stage::at_server
+                       : written ? last_stage::sending
+                                 : last_stage::in_client,
+                       io::clock::now());
+    // A request that has waited for its node has the reason from the probes, which is the more recent one.
+    const error* last = awaited != routing::no_node ? e.router().status(awaited).why() : nullptr;
+    if (r.route.last_error && (last == nullptr || r.route.attempt.was_shut_out())) last = &*r.route.last_error;
+    if (last != nullptr) text += "; the last error was: " + last->text();
     if (!no_map.empty()) text += "; " + no_map;
     e.fail(r, error{errc::timed_out, std::move(text)}, ran);
 }

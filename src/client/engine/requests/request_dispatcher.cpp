@@ -110,6 +110,7 @@ void request_dispatcher::route(request& r) {
         r.route.attempt.reset(engine_.preparer().subject_of(r));
         split_or_route(r);
     } else if (!r.route.substitute) {
+        if (r.route.attempt.reads() && waits_for_replicas(r)) return;
         perform(r, r.route.attempt.start(router, policy_));
     } else if (!router.ready()) {
         perform(r, {.act = routing::action::wait, .refresh = true, .delay = policy_.max_delay});
@@ -117,6 +118,21 @@ void request_dispatcher::route(request& r) {
         r.move_to(request::place::scattered);
         r.route.substitute->start();
     }
+}
+
+// Replicas are checked only for shards that the client reads from. So the first read waits until it is known which of
+// them have data. It keeps most of its time, in case one of them does not answer.
+bool request_dispatcher::waits_for_replicas(request& r) {
+    if (!r.route.attempt.has_slot()) return false;
+    const routing::node_id head = engine_.router().primary(r.route.attempt.slot());
+    if (head == routing::no_node) return false;
+    const auto now = io::clock::now();
+    const auto until =
+        std::min(engine_.updater().reads_from(head, now), r.deadline() - engine_.time_allowed(r) * 3 / 4);
+    if (until <= now) return false;
+    engine_.order().wait_until(r, until, true);
+    r.waited.reason = wait_reason::topology;
+    return true;
 }
 
 void request_dispatcher::perform(request& r, const routing::step& s) {
@@ -130,7 +146,8 @@ void request_dispatcher::perform(request& r, const routing::step& s) {
     if (s.act == routing::action::send) {
         if (engine_.order().gate(r, slot_order::origin::routed, s)) send(r, s);
     } else if (s.act == routing::action::wait) {
-        engine_.order().wait_until(r, io::clock::now() + s.delay, s.own_reason);
+        if (!engine_.gate().keeps_waiting(r, s))
+            engine_.order().wait_until(r, io::clock::now() + s.delay, s.own_reason);
     } else {
         const auto end = routing::failure_of(s.how, r.route.attempt, r.facts(), r.bytes(), r.route.last_error);
         engine_.fail(r, end.why, end.ran);
@@ -139,6 +156,8 @@ void request_dispatcher::perform(request& r, const routing::step& s) {
 
 void request_dispatcher::send(request& r, const routing::step& s) {
     assert(r.where() == request::place::nowhere && !r.route.substitute && s.node != routing::no_node);
+    if (!engine_.router().status(s.node).is_open() && engine_.gate().keeps(r, s)) [[unlikely]]
+        return;
     const bool confirmed = r.confirmation() != nullptr && !s.reading;
     if (r.session() != nullptr || r.facts().how == handling::blocks || (confirmed && !s.asking)) [[unlikely]] {
         engine_.exclusive().send(r, s.node, s.reading, s.asking);

@@ -45,6 +45,8 @@ class request_dispatcher final : public slot_order::owner {
   private:
     // For a request that does not simply go to the primary of its slot.
     void split_or_route(request& r);
+    // For a read that replicas may answer.
+    [[nodiscard]] bool waits_for_replicas(request& r);
     // Every tracked request leaves here for a node.
     void send(request& r, const routing::step& s);
     void send_apart(request& r, const routing::step& s);

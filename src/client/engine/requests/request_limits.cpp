@@ -22,6 +22,7 @@ bool request_limits::admits(request& r) {
     }
     if (engine_.report().wants_commands()) engine_.report().started(r);
     r.move_to(request::place::awaiting_admission);
+    r.waited.reason = wait_reason::room;
     admission_.enqueue(r);
     if (!r.has_own_clock()) engine_.timers().add(r, r.deadline());
     return false;
@@ -87,6 +88,7 @@ void request_limits::wait_for_room(request& r, connection& c) {
     r.route.attempt.reset(engine_.preparer().subject_of(r));  // it has not been sent
     r.wire.on = &c;
     r.move_to(request::place::awaiting_shard);
+    r.waited.reason = wait_reason::room;
     c.limit().enqueue(r);
     if (std::find(full_.begin(), full_.end(), &c) == full_.end()) full_.push_back(&c);
 }

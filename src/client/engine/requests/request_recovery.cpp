@@ -68,7 +68,11 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
         // A script may have run before one of its writes was refused, but the server is a replica all the same.
         const bool in_script =
             routing::read_program_error(text, slot_count, true).kind == routing::rejection::read_only;
-        if (in_script || said.kind == routing::rejection::read_only) r.wire.on->renew();
+        // The probes of a node that keeps refusing make one connection a second.
+        const bool is_new = io::clock::now() - r.wire.on->ready_at() < topology::between_connects.least;
+        const bool is_known =
+            is_new && engine_.router().status(r.wire.on->node()).has_refused_for_long(io::clock::now());
+        if ((in_script || said.kind == routing::rejection::read_only) && !is_known) r.wire.on->renew();
     }
     const routing::node_id from = r.route.attempt.at();
     const auto before = engine_.router().tick();
@@ -89,6 +93,7 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
     r.route.last_error = resp::read_server_error(text);
     if (by_its_parts) r.route.last_error = r.route.last_error->refusing(refused_part_of(r));
     if (from != routing::no_node) ++engine_.tally(from).errors;
+    if (from != routing::no_node && r.room.counted) engine_.gate().rejected(r, from, said.kind, s);
     if (s.lost_script) r.wire.on->forget_scripts_before(r);
     if ((s.act == routing::action::wait || s.lost_script) && engine_.order().is_overtaken(r)) return;
     const bool same_node = s.lost_script || (s.node == from && !s.asking);
@@ -216,6 +221,9 @@ void request_recovery::lost(request& r, const routing::loss& how, const connecti
         engine_.fail(r, error{errc::client_closed, "the client was closed before the reply arrived"},
                      how.sent ? executed::unknown : executed::no);
         return;
+    }
+    if (r.room.counted && r.route.attempt.at() != routing::no_node) {
+        engine_.router().status(r.route.attempt.at()).used(io::clock::now());
     }
     const bool shut_out = !how.sent && end.why.which() == errc::authentication_failed;
     // else the refused credentials are the better reason

@@ -51,6 +51,9 @@ class topology_updater {
     virtual void slot_moved(std::uint16_t /*slot*/) noexcept {}
     /// Whether the observer learns of new topologies from this engine. Of the lanes of a client, one reports them.
     [[nodiscard]] virtual bool reports_topology() const noexcept { return true; }
+    /// A read is about to go to any node of this primary's shard. Returns until when it should wait for the first check
+    /// of the replicas. The end of that check releases the requests in the retry queue.
+    [[nodiscard]] virtual io::time_point reads_from(routing::node_id /*primary*/, io::time_point now) { return now; }
     /// A primary has failed, or is suspected.
     virtual void primary_down(routing::node_id /*primary*/, io::time_point /*now*/) {}
     /// An attempt to connect to the node has failed.

@@ -1,19 +1,21 @@
-// When the client may connect to a node. All connections to the node share this state.
+// When the client may connect to a node: the part of its node_status that all connections to it share.
 //
 //   node_dialling d;
 //   if (!d.too_early(now)) d.begin();      // one more connection attempt
 //   ... then one of
 //   d.end(), d.answered();                 // connected
-//   d.end(), d.failed(began, now, why, dice);
+//   d.end(), d.failed({began, now, outage}, why, dice);
 //   d.broke(now, why, dice);               // a working connection was lost
 //   d.ended_idle();                        // an idle connection has ended
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <optional>
 
 #include "routing/retry/backoff.hpp"
+#include "topology/outage_pace.hpp"
 
 #include <valkeyxx/error.hpp>
 
@@ -30,17 +32,35 @@ class node_dialling {
     /// The last attempt has failed. Until one succeeds, one attempt at a time is enough.
     [[nodiscard]] bool failing() const noexcept { return failing_; }
     [[nodiscard]] bool too_early(time_point now) const noexcept { return now < not_before_; }
+    /// In a long outage, the client's own questions and its subscriptions keep the pause, too.
+    [[nodiscard]] bool pauses_all(time_point now) const noexcept { return failing_ && is_long_ && too_early(now); }
+    /// When the node's outage began. Requires failing().
+    [[nodiscard]] time_point down_since() const noexcept { return down_since_; }
     /// The reason of the last failure. Requires that there was one.
     [[nodiscard]] const error& why() const noexcept { return *why_; }
 
     void answered() noexcept { failing_ = false; }
+    /// A connection of any kind has been of use until now.
+    void worked(time_point now) noexcept { worked_at_ = now; }
+
+    struct failure {
+        time_point began;  ///< of the attempt: if another one has failed since, this failure does not count
+        time_point now;
+        /// Since when the client's attempts fail, at any node. A node that has not worked since is part of that
+        /// outage, also if the client tries it only now.
+        time_point outage;
+    };
     /// A connection could not be made, or was lost before it was useful.
-    /// @param began  when the attempt began: if another one has failed since, this failure does not count
-    void failed(time_point began, time_point now, const error& why, base::random& dice) {
+    void failed(const failure& at, const error& why, base::random& dice) {
         why_ = why;
-        if (failing_ && began < failed_at_) return;
+        if (failing_ && at.began < failed_at_) return;
         failing_ = true;
-        pause(now, dice);
+        pause(at.now, dice);
+        down_since_ = std::max(worked_at_, at.outage);
+        is_long_ = at.now - down_since_ > topology::short_outage;
+        // The time of the attempt counts: an address that does not answer has used up the pause.
+        const auto longer = topology::pause_in_outage({}, at.now - down_since_, topology::between_connects, dice);
+        not_before_ = std::max(not_before_, at.began + longer);
     }
     /// A useful connection was lost. The node may be gone, but is tried again after the shortest delay.
     void broke(time_point now, const error& why, base::random& dice) {
@@ -64,9 +84,12 @@ class node_dialling {
     backoff delays_{std::chrono::milliseconds{10}, std::chrono::milliseconds{200}};
     time_point failed_at_{};
     time_point not_before_{};
+    time_point worked_at_ = time_point::min();
+    time_point down_since_{};
     std::optional<error> why_;
     std::uint32_t under_way_ = 0;
     bool failing_ = false;
+    bool is_long_ = false;  // the outage
 };
 
 }  // namespace valkeyxx::routing

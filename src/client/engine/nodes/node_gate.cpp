@@ -1,0 +1,339 @@
+#include "client/engine/nodes/node_gate.hpp"
+
+#include <algorithm>
+#include <string>
+
+#include "client/engine/engine.hpp"
+#include "client/engine/requests/timeout_error.hpp"
+
+namespace valkeyxx::clients {
+namespace {
+
+using routing::no_node;
+using routing::obstacle;
+
+// How often to look whether a refusal or a limit has ended by the passing of time.
+constexpr std::chrono::milliseconds between_looks{100};
+// In a cluster, a command without keys tries so many nodes before it waits for one of them.
+constexpr int tries_of_any_node = 3;
+// To check the retries of all waiting requests may take this many steps for each failed probe, on average.
+constexpr std::size_t checks_per_probe = 256;
+
+}  // namespace
+
+routing::command_traits node_gate::traits_of(const request& r) const noexcept {
+    const routing::retry_policy policy = engine_.dispatcher().policy_for(r);
+    return {.has_keys = r.facts().route == key_route::slot,
+            .writes = r.facts().info->has(command_flags::write),
+            .only_reads = r.facts().info->has(command_flags::readonly),
+            .was_refused = r.route.attempt.was_refused(),
+            .shared = r.uses_shared_connection() && !r.route.attempt.is_suspect(),
+            .retries = policy.max_retries == 0 ? retry_on::nothing : policy.retries};
+}
+
+// Whether the node is the one that the request would be sent to again.
+bool node_gate::may_wait_for(const request& r, routing::node_id node) const noexcept {
+    const routing::attempt& tried = r.route.attempt;
+    if (!r.room.counted || r.route.pinned != no_node) return false;
+    if (tried.has_slot()) return tried.reads() || engine_.router().primary(tried.slot()) == node;
+    const bool has_choice = r.route.shard == no_node && engine_.router().has_several_shards();
+    return !has_choice || tried.sends() > tries_of_any_node;
+}
+
+bool node_gate::fails_fast(const routing::node_status& status) const noexcept {
+    return engine_.settings().when_down == down_policy::fail && status.is_down();
+}
+
+// --- requests that arrive ---
+
+bool node_gate::keeps(request& r, const routing::step& next) {
+    r.at_end.remove(on_end::tell_node);
+    if (next.asking || !may_wait_for(r, next.node)) return false;
+    const routing::node_status& status = engine_.health().review(next.node);
+    const auto now = io::clock::now();
+    routing::command_traits command = traits_of(r);
+    const bool fails = fails_fast(status) && !next.reading;
+    if (fails) command.retries = retry_on::usual;  // otherwise each command without retries would be sent
+    const obstacle found = status.obstacle_for(command);
+    // A read that has a choice of nodes does not wait for a replica: it is routed again after its failure.
+    if (found == obstacle::unreachable && next.reading) return false;
+    if (found == obstacle::unreachable || found == obstacle::refusal) return is_kept_by_probe(r, next.node, now);
+    if (fails && !status.is_probed()) {  // it is silent
+        r.route.attempt.not_sent();
+        fail_as_down(r, next.node);
+        engine_.updater().want(now);
+        return true;
+    }
+    return found == obstacle::limit && is_kept_by_limit(r, next.node, now);
+}
+
+bool node_gate::is_kept_by_probe(request& r, routing::node_id node, io::time_point now) {
+    node_timer& timer = timer_of(node);
+    routing::node_status& status = engine_.router().status(node);
+    const retry_queue& waiting = engine_.order().retries();
+    const bool fails = fails_fast(status);
+    const bool is_exhausted = r.route.attempt.is_exhausted(engine_.dispatcher().policy());
+    const bool at_once = !fails && !waiting.holds_for(node) && !r.route.last_error;
+    if (!is_exhausted && !waiting.holds_earlier_for(node, r) && status.may_probe(now, at_once)) {
+        if (!at_once) r.route.attempt.has_paused(status.last_pause());
+        status.probe_sent(traits_of(r), now + engine_.settings().suspect_after);
+        r.at_end.add(on_end::tell_node);
+        schedule(timer, now);
+        return false;
+    }
+    r.route.attempt.not_sent();
+    if (fails) {
+        fail_as_down(r, node);
+    } else if (is_exhausted) {
+        engine_.fail(r, *status.why(), executed::no);
+    } else {
+        hold(r, node);
+    }
+    return true;
+}
+
+bool node_gate::is_kept_by_limit(request& r, routing::node_id node, io::time_point now) {
+    routing::in_flight_limit& limit = engine_.router().status(node).limit();
+    const std::size_t in_flight = engine_.nodes().backlog_of(node);
+    if (!limit.has_room(in_flight) || engine_.order().retries().holds_earlier_for(node, r)) {
+        limit.reached(now);
+        r.route.attempt.not_sent();
+        hold(r, node);
+        return true;
+    }
+    const auto allowed = engine_.time_allowed(r);
+    if (limit.is_in_time(allowed, r.deadline() - now, in_flight)) {
+        limit.sends(allowed);
+        return false;
+    }
+    r.route.attempt.not_sent();
+    engine_.fail(r, too_late_to_send(engine_, r, now), executed::no);
+    return true;
+}
+
+bool node_gate::keeps_waiting(request& r, const routing::step& wait) {
+    const bool was_probe = r.at_end.take(on_end::tell_node);
+    const routing::node_id node = r.route.attempt.at();
+    if (node == no_node) return waits_for_topology(r, wait);
+
+    routing::node_status& status = engine_.health().review(node);
+    const auto now = io::clock::now();
+    const bool has_pause = status.next_probe() > now && engine_.order().retries().holds_for(node);
+    if (was_probe && status.has_probe()) {
+        probe_failed(timer_of(node), wait.delay);
+    } else if (status.is_probed() && !status.has_probe() && !has_pause) {
+        status.pause_probes(wait.delay, now);
+    }
+    const obstacle found = status.obstacle_for(traits_of(r));
+    if (wait.own_reason || !may_wait_for(r, node) || found == obstacle::none || found == obstacle::limit) return false;
+    if (fails_fast(status)) {
+        fail_as_down(r, node);
+    } else {
+        hold(r, node);
+    }
+    return true;
+}
+
+bool node_gate::waits_for_topology(request& r, const routing::step& wait) {
+    const routing::router& router = engine_.router();
+    const routing::attempt& tried = r.route.attempt;
+    const bool is_not_served = router.ready() && tried.has_slot() && router.primary(tried.slot()) == no_node;
+    if (wait.own_reason || !r.room.counted || (router.ready() && !is_not_served)) return false;
+    const bool fails = engine_.settings().when_down == down_policy::fail;
+    if (fails && is_not_served) {
+        engine_.fail(r, slot_not_served(tried.slot()), executed::no);
+    } else if (const auto& why = engine_.topology().why_missing(); fails && why) {
+        engine_.fail(r, *why, executed::no);
+    } else {
+        hold(r, no_node);
+    }
+    return true;
+}
+
+void node_gate::hold(request& r, routing::node_id node) {
+    node_timer& timer = timer_of(node);
+    const auto now = io::clock::now();
+    bool reads_pass = false;
+    if (node != no_node) {
+        routing::node_status& status = engine_.router().status(node);
+        status.used(now);
+        reads_pass = status.refuses() == routing::refusal_scope::writes ||
+                     status.refuses() == routing::refusal_scope::some_writes;
+    }
+    engine_.order().wait_for_node(r, node, reads_pass);
+    schedule(timer, now);
+}
+
+void node_gate::fail_as_down(request& r, routing::node_id node) {
+    routing::node_status& status = engine_.router().status(node);
+    status.used(io::clock::now());
+    const error* const why = status.why();
+    const bool refuses = status.state() == node_state::refusing && status.refuses() == routing::refusal_scope::keys;
+    const std::string reason =
+        refuses || status.state() == node_state::unreachable ? why->text() : "it does not answer";
+    engine_.fail(r,
+                 error{{.code = refuses ? why->which() : errc::cannot_connect,
+                        .text = reason + " (the node is down, and config::when_down is fail)",
+                        .server_code = refuses ? std::string{why->server_code()} : std::string{}}},
+                 executed::no);
+}
+
+// --- what requests find out ---
+
+void node_gate::rejected(request& r, routing::node_id by, routing::rejection kind, const routing::step& next) {
+    if (next.act == routing::action::finish) return;
+    routing::node_status& status = engine_.router().status(by);
+    const auto now = io::clock::now();
+    if (next.act == routing::action::wait && r.route.attempt.was_refused()) {
+        node_timer& timer = timer_of(by);
+        const error& why = *r.route.last_error;
+        if (status.refused(routing::scope_of(kind, why.text()), routing::retry_needs(kind), why, now)) {
+            timer.looks_at_all = true;
+        }
+        schedule(timer, now);
+    } else if (r.at_end.take(on_end::tell_node) && status.has_probe()) {  // it has not shown how the node is doing
+        status.pause_probes(status.last_pause(), now);
+        schedule(timer_of(by), now);
+    }
+}
+
+void node_gate::probe_ended(const request& r, const error* why) noexcept {
+    const routing::node_id node = r.route.attempt.at();
+    const auto found = timers_.find(node);
+    if (node == no_node || found == timers_.end() || engine_.closed()) return;
+    routing::node_status& status = engine_.router().status(node);
+    if (!status.has_probe()) return;
+    const auto now = io::clock::now();
+    if (why == nullptr || why->executed() == executed::yes) {
+        status.probe_served(engine_.order().retries().holds_for(node));
+        engine_.health().review(node);
+    } else if (*why == errc::timed_out || *why == errc::cancelled) {
+        status.pause_probes(status.last_pause(), now);
+    } else {  // it had no retries left
+        probe_failed(found->second, std::max(status.last_pause(), engine_.dispatcher().policy().first_delay));
+    }
+    schedule(found->second, now);
+}
+
+void node_gate::probe_failed(node_timer& timer, routing::duration pause) noexcept {
+    const auto now = io::clock::now();
+    engine_.router().status(timer.node).pause_probes(pause, now);
+    engine_.order().count_retry_for(timer.node);
+    ++timer.unchecked_failures;
+    schedule(timer, now);
+}
+
+void node_gate::too_late(const request& r, connection& on) {
+    if (!engine_.settings().limit_by_latency) return;
+    node_timer& timer = timer_of(on.node());
+    const auto now = io::clock::now();
+    if (!engine_.router().status(on.node()).too_late(engine_.time_allowed(r), now)) return;
+    on.measure_latency_again();
+    engine_.health().review(on.node());
+    schedule(timer, now);
+}
+
+// --- requests that wait ---
+
+bool node_gate::has_room(routing::node_id node) const noexcept {
+    const routing::node_status& status = engine_.router().status(node);
+    return engine_.order().retries().holds_for(node) && !status.is_probed() &&
+           status.limit().has_room(engine_.nodes().backlog_of(node));
+}
+
+bool node_gate::can_resume() const noexcept {
+    return std::any_of(limited_.begin(), limited_.end(), [this](routing::node_id node) { return has_room(node); });
+}
+
+void node_gate::resume() noexcept {
+    // NOLINTNEXTLINE(modernize-loop-convert): a request that goes on may add a node
+    for (std::size_t i = 0; i < limited_.size(); ++i) {
+        const routing::node_id node = limited_[i];
+        while (has_room(node)) engine_.order().release_first_for(node);
+    }
+    std::erase_if(limited_, [this](routing::node_id node) {
+        return engine_.router().status(node).is_probed() || !engine_.order().retries().holds_for(node);
+    });
+}
+
+void node_gate::changed(routing::node_id node) noexcept {
+    const auto found = timers_.find(node);
+    if (found == timers_.end()) return;
+    if (fails_fast(engine_.router().status(node))) found->second.looks_at_all = true;
+    schedule(found->second, io::clock::now());
+}
+
+auto node_gate::timer_of(routing::node_id node) -> node_timer& {
+    if (const auto known = timers_.find(node); known != timers_.end()) return known->second;
+    limited_.reserve(timers_.size() + 1);
+    return timers_.try_emplace(node, *this, node).first->second;
+}
+
+// Sets the timer to the next time at which there may be something to do, unless it is due earlier.
+void node_gate::schedule(node_timer& timer, io::time_point now) noexcept {
+    if (engine_.closed()) return;
+    const bool awaited = engine_.order().retries().holds_for(timer.node);
+    io::time_point next = now + between_looks;
+    if (timer.node == no_node) {
+        if (!awaited) return;
+        next = now + engine_.dispatcher().policy().max_delay;
+    } else {
+        const routing::node_status& status = engine_.router().status(timer.node);
+        if (!awaited && status.refuses() == routing::refusal_scope::none && !status.limit().applies()) return;
+        if (awaited && timer.looks_at_all) {
+            next = now;
+        } else if (awaited && status.is_probed() && (status.next_probe() > now || status.may_probe(now))) {
+            next = std::max(now, status.next_probe());
+        }
+        const bool is_listed = std::find(limited_.begin(), limited_.end(), timer.node) != limited_.end();
+        if (awaited && !status.is_probed() && !is_listed) limited_.push_back(timer.node);
+    }
+    if (!timer.scheduled() || next < timer.due()) engine_.timers().add(timer, next);
+}
+
+void node_gate::on_due(node_timer& timer, io::time_point now) {
+    const routing::node_id node = timer.node;
+    const retry_queue& waiting = engine_.order().retries();
+    if (node == no_node) {
+        if (waiting.holds_for(node)) engine_.updater().want(now);
+        if (engine_.router().ready()) engine_.order().release_moved();  // a MOVED may have named the node
+        schedule(timer, now);
+        return;
+    }
+    engine_.router().status(node).advance(now, waiting.holds_for(node), engine_.nodes().backlog_of(node));
+    engine_.health().review(node);
+    if (std::exchange(timer.looks_at_all, false)) engine_.order().release_all_for(node);
+    if (timer.unchecked_failures != 0) fail_impatient(timer);
+    // Requests that go elsewhere or fail leave the place of the probe to the next one.
+    for (std::size_t left = waiting.count_for(node); left != 0 && waiting.holds_for(node); --left) {
+        const routing::node_status& status = engine_.router().status(node);
+        if (!status.is_probed() || !status.may_probe(now)) break;
+        engine_.order().release_first_for(node);
+    }
+    schedule(timer, now + std::chrono::milliseconds{1});  // not `now`: other work must get its turn
+}
+
+// A failed probe is a retry for all that wait. If these are many, they are checked only after several probes.
+void node_gate::fail_impatient(node_timer& timer) {
+    const routing::node_status& status = engine_.router().status(timer.node);
+    const routing::retry_policy& policy = engine_.dispatcher().policy();
+    const std::size_t failures = timer.unchecked_failures;
+    const bool is_due = failures * checks_per_probe >= engine_.order().retries().count_for(timer.node) ||
+                        failures * 10 >= static_cast<std::size_t>(policy.max_retries);
+    if (status.why() == nullptr || !is_due) return;
+    const error why = *status.why();
+    timer.unchecked_failures = 0;
+    engine_.order().fail_waiting_for(timer.node, why, [&](const request& r) {
+        routing::command_traits command = traits_of(r);
+        const bool is_retried = status.obstacle_for(command) != obstacle::none;
+        command.retries = retry_on::everything;
+        return r.route.attempt.is_exhausted(policy) || (!is_retried && status.obstacle_for(command) != obstacle::none);
+    });
+}
+
+void node_gate::stop() noexcept {
+    for (auto& [node, timer] : timers_) timer_queue::remove(timer);
+    limited_.clear();
+}
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,68 @@
+#include "routing/nodes/in_flight_limit.hpp"
+
+#include <algorithm>
+
+namespace valkeyxx::routing {
+namespace {
+
+// The queue at the node may take this part of the time that the network leaves of a deadline.
+constexpr int share_of_queue = 4;
+// In one round trip.
+constexpr double fastest_growth = 4;
+
+}  // namespace
+
+void in_flight_limit::came_back() noexcept {
+    reason_ = reason::return_of_node;
+    limit_ = first_after_return;
+}
+
+// The node first works off what it has. The next command then shows the latency without a queue.
+bool in_flight_limit::too_late(duration allowed, time_point now) noexcept {
+    reached_at_ = now;
+    if (is_overloaded()) return false;
+    reason_ = reason::overload;
+    limit_ = 1;
+    allowed_ = allowed;
+    unqueued_ = expected_ = {};
+    return true;
+}
+
+void in_flight_limit::answered(duration latency, std::size_t in_flight) noexcept {
+    if (reason_ == reason::return_of_node) limit_ = std::max(limit_, 2 * in_flight);
+    if (!is_overloaded() || in_flight == 0) return;
+    latency = std::max(latency, duration{1});
+    // If the network becomes slower, the limit shrinks to one command, which shows that. Then it grows again.
+    unqueued_ = in_flight == 1 ? latency : std::min(unqueued_, latency);
+    if (latency >= allowed_) {
+        limit_ = 1;
+        expected_ = latency;
+        return;
+    }
+
+    // Latency grows at most in proportion to what is in flight. So this factor never leads beyond the target.
+    const duration queue = (allowed_ - unqueued_) / share_of_queue;
+    double factor = std::chrono::duration<double>{unqueued_ + queue} / latency;
+    // Without a queue, more commands may cost no time at all. This is tried unless the deadline is near.
+    const bool has_no_queue = latency - unqueued_ < queue / 4;
+    if (has_no_queue && latency < allowed_ * 4 / 5) factor = std::max(factor, 2.0);
+    factor = std::min(factor, fastest_growth);
+
+    const auto fitting = static_cast<std::size_t>(static_cast<double>(in_flight) * factor);
+    limit_ = std::max<std::size_t>(factor < 1 ? fitting : std::max(limit_, fitting), 1);
+    expected_ = unqueued_ + std::chrono::duration_cast<duration>((latency - unqueued_) * factor);
+}
+
+bool in_flight_limit::is_in_time(duration allowed, duration left, std::size_t in_flight) const noexcept {
+    if (!is_overloaded()) return true;
+    // Only a command that is sent can show that the node has become faster.
+    if (expected_ >= allowed) return in_flight == 0 && left >= allowed / 2;
+    const duration margin = std::min(std::max(expected_ / 2, allowed / 10), (allowed - expected_) / 2);
+    return left >= expected_ + margin;
+}
+
+void in_flight_limit::relax(std::size_t in_flight, time_point now) noexcept {
+    if (!is_overloaded() || (has_room(in_flight) && now - reached_at_ >= calm_after)) end();
+}
+
+}  // namespace valkeyxx::routing
