@@ -214,6 +214,8 @@ plan make_plan(std::uint64_t seed, const wishes& w) {
     draw_rights(p, random);
     draw_once(p, random);
     draw_calls(p, random);
+    if (random.percent(5)) p.client.when_down = down_policy::fail;
+    p.client.limit_by_latency = !random.percent(10);
     return p;
 }
 

@@ -157,6 +157,8 @@ void node_gate::hold(request& r, routing::node_id node) {
     if (node != no_node) {
         routing::node_status& status = engine_.router().status(node);
         status.used(now);
+        // If the whole shard leaves the topology meanwhile, this is the reason why the request fails.
+        if (r.route.shard != no_node && status.why() != nullptr) r.route.last_error = *status.why();
         reads_pass = status.refuses() == routing::refusal_scope::writes ||
                      status.refuses() == routing::refusal_scope::some_writes;
     }
