@@ -1,0 +1,108 @@
+#include "routing/nodes/in_flight_limit.hpp"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <chrono>
+
+#include "base/random.hpp"
+
+namespace valkeyxx::routing {
+namespace {
+
+using namespace std::chrono_literals;
+using duration = in_flight_limit::duration;
+
+constexpr in_flight_limit::time_point start{1h};
+
+// A server behind a network, for a client that always has more to send.
+struct path {
+    duration network;
+    duration each;  // command, at the server
+
+    [[nodiscard]] duration latency(std::size_t in_flight) const {
+        return std::max(network + each, each * static_cast<duration::rep>(in_flight));
+    }
+    // The part of the server's capacity that is used.
+    [[nodiscard]] double use(std::size_t in_flight) const {
+        return std::chrono::duration<double>{each * static_cast<duration::rep>(in_flight)} / latency(in_flight);
+    }
+    void run(in_flight_limit& limit, int round_trips) const {
+        for (int i = 0; i < round_trips; ++i) limit.answered(latency(limit.value()), limit.value());
+    }
+};
+
+in_flight_limit overloaded(duration allowed) {
+    in_flight_limit limit;
+    limit.too_late(allowed, start);
+    return limit;
+}
+
+TEST(in_flight_limit, has_no_effect_before_commands_time_out) {
+    in_flight_limit limit;
+    limit.answered(10s, 5000);
+    EXPECT_EQ(limit.value(), 0U);
+    EXPECT_TRUE(limit.has_room(1'000'000));
+    EXPECT_TRUE(limit.is_in_time(1s, 1ns, 1'000'000));
+}
+
+TEST(in_flight_limit, begins_with_one_command_and_only_once) {
+    auto limit = overloaded(200ms);
+    EXPECT_TRUE(limit.has_room(0));
+    EXPECT_FALSE(limit.has_room(1));
+    limit.answered(1ms, 1);
+    EXPECT_FALSE(limit.too_late(200ms, start));
+    EXPECT_GT(limit.value(), 1U);
+}
+
+TEST(in_flight_limit, uses_the_whole_server_in_time_on_any_path) {
+    base::random dice{1};
+    for (int i = 0; i < 2000; ++i) {
+        const duration allowed = std::chrono::milliseconds{dice.between(20, 5000)};
+        const path way{.network = allowed * static_cast<int>(dice.below(70)) / 100,
+                       .each = allowed / static_cast<int>(dice.between(50, 100'000))};
+        auto limit = overloaded(allowed);
+        way.run(limit, 25);
+        ASSERT_LT(way.latency(limit.value()), allowed * 4 / 5) << "case " << i;
+        ASSERT_GT(way.use(limit.value()), 0.95) << "case " << i;
+    }
+}
+
+TEST(in_flight_limit, recovers_when_the_network_becomes_slower) {
+    auto limit = overloaded(200ms);
+    path{.network = 100us, .each = 1ms}.run(limit, 20);
+    const path far{.network = 120ms, .each = 1ms};
+    far.run(limit, 30);
+    EXPECT_GT(far.use(limit.value()), 0.95);
+    EXPECT_LT(far.latency(limit.value()), 200ms);
+}
+
+TEST(in_flight_limit, sends_only_what_has_time_for_its_reply) {
+    auto limit = overloaded(200ms);
+    path{.network = 0ms, .each = 1ms}.run(limit, 20);  // to a latency of 50 ms
+    EXPECT_TRUE(limit.is_in_time(200ms, 80ms, 10));
+    EXPECT_FALSE(limit.is_in_time(200ms, 60ms, 10));
+    EXPECT_FALSE(limit.is_in_time(20ms, 20ms, 10));
+}
+
+TEST(in_flight_limit, keeps_trying_a_node_that_is_too_slow_for_every_command) {
+    auto limit = overloaded(200ms);
+    limit.answered(900ms, 1);
+    EXPECT_EQ(limit.value(), 1U);
+    EXPECT_TRUE(limit.is_in_time(200ms, 200ms, 0));
+    EXPECT_FALSE(limit.is_in_time(200ms, 50ms, 0));
+}
+
+TEST(in_flight_limit, ends_when_it_has_not_been_reached_for_a_while) {
+    auto limit = overloaded(200ms);
+    limit.reached(start + 5s);
+    limit.relax(0, start + 5s + in_flight_limit::calm_after - 1ms);
+    EXPECT_TRUE(limit.is_overloaded());
+    limit.relax(1, start + 1h);
+    EXPECT_TRUE(limit.is_overloaded()) << "the node has not answered";
+    limit.relax(0, start + 5s + in_flight_limit::calm_after);
+    EXPECT_FALSE(limit.applies());
+}
+
+}  // namespace
+}  // namespace valkeyxx::routing
