@@ -285,7 +285,19 @@ class command {
     [[nodiscard]] command confirmed_by(int replicas) const& { return command{*this}.replicated_to(replicas); }
     [[nodiscard]] command confirmed_by(int replicas) && { return std::move(replicated_to(replicas)); }
 
+    /// The same command, but on an exclusive connection, so that a large request or reply does not delay other calls,
+    /// and theirs do not delay it. It has no defined order relative to them. Example: `get("video:7").apart()`
+    ///
+    /// In a pipeline, it applies to the whole pipeline. In a command stream, it fails with `invalid_argument`. See
+    /// docs/reference/calls.md.
+    [[nodiscard]] command apart() const& { return command{*this}.kept_apart(); }
+    [[nodiscard]] command apart() && { return std::move(kept_apart()); }
+
   private:
+    command& kept_apart() noexcept {
+        encoded_.options().set_apart();
+        return *this;
+    }
     command& replicated_to(int replicas) noexcept {
         encoded_.options().set_replicas(replicas);
         return *this;

@@ -64,6 +64,9 @@ class pipeline {
     /// Each write succeeds only when so many replicas have it; see command::confirmed_by(). The pipeline uses one
     /// exclusive connection to each node, and asks once for all its writes there. clear() does not change this.
     void confirmed_by(int replicas) noexcept { options_.set_replicas(replicas); }
+    /// With true, the pipeline uses one exclusive connection to each node; see command::apart(). Its commands keep
+    /// their order within each slot. clear() does not change this.
+    void apart(bool own_connections = true) noexcept { options_.set_apart(own_connections); }
 
     [[nodiscard]] std::size_t size() const noexcept { return entries_.size(); }
     [[nodiscard]] bool empty() const noexcept { return entries_.empty(); }
@@ -76,7 +79,7 @@ class pipeline {
         targets_.clear();
         all_plain_ = true;
         once_ = false;
-        own_replicas_ = 0;
+        own_options_ = {};
     }
 
   private:
@@ -110,8 +113,8 @@ class pipeline {
     detail::command_bytes bytes_;
     std::vector<entry> entries_;
     std::vector<target> targets_;
-    detail::call_options options_;  // for all writes
-    int own_replicas_ = 0;          // the most that one of the commands asks for
+    detail::call_options options_;      // for all commands
+    detail::call_options own_options_;  // the most replicas that a command asks for, and whether one is apart
     bool follows_ = true;
     bool all_plain_ = true;  // none has a target, and each is detail::is_plain()
     bool once_ = false;      // one of them takes effect exactly once

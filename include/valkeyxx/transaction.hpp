@@ -60,6 +60,8 @@ class transaction {
     /// The transaction succeeds only when so many replicas have its writes; see command::confirmed_by(). clear() does
     /// not change this.
     void confirmed_by(int replicas) noexcept { options_.set_replicas(replicas); }
+    /// With true, the transaction runs on an exclusive connection; see command::apart(). clear() does not change this.
+    void apart(bool own_connection = true) noexcept { options_.set_apart(own_connection); }
 
     [[nodiscard]] std::size_t size() const noexcept { return entries_.size(); }
     [[nodiscard]] bool empty() const noexcept { return entries_.empty(); }

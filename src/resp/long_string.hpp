@@ -33,6 +33,8 @@ class long_string {
     void commit(std::size_t more) noexcept { arrived_ += more; }
     /// The number of bytes that have arrived, including the line end.
     [[nodiscard]] std::size_t arrived() const noexcept { return arrived_; }
+    /// The number of all bytes, including the line end.
+    [[nodiscard]] std::size_t size() const noexcept { return whole_; }
     [[nodiscard]] bool complete() const noexcept { return arrived_ == whole_; }
 
     /// Whether the text is followed by a line end. Requires complete().

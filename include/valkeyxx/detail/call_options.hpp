@@ -32,6 +32,7 @@ class call_options {
         nodes_ = static_cast<std::uint8_t>(reads() | stored << reads_bits);
     }
     constexpr void set_repeatable(bool yes = true) noexcept { set(repeats, yes); }
+    constexpr void set_apart(bool yes = true) noexcept { set(own_connection, yes); }
     /// Only notes that the command needs attention: `command_facts` has the details.
     constexpr void set_cached(bool yes) noexcept { set(cached, yes); }
     constexpr void set_once(bool yes) noexcept { set(effective_once, yes); }
@@ -41,7 +42,7 @@ class call_options {
     [[nodiscard]] constexpr bool any() const noexcept { return std::bit_cast<std::uint32_t>(*this) != 0; }
     /// The same, apart from caching.
     [[nodiscard]] constexpr bool for_this_call() const noexcept {
-        return !within_.is_zero() || nodes_ != 0 || (flags_ & (repeats | no_time)) != 0;
+        return !within_.is_zero() || nodes_ != 0 || (flags_ & (repeats | no_time | own_connection)) != 0;
     }
 
     /// The same, apart from reading from these nodes.
@@ -67,6 +68,7 @@ class call_options {
     [[nodiscard]] constexpr bool once() const noexcept { return (flags_ & effective_once) != 0; }
     [[nodiscard]] constexpr bool named() const noexcept { return (flags_ & named_once) != 0; }
     [[nodiscard]] constexpr bool repeatable() const noexcept { return (flags_ & repeats) != 0; }
+    [[nodiscard]] constexpr bool apart() const noexcept { return (flags_ & own_connection) != 0; }
 
   private:
     static constexpr std::uint8_t cached = 1;
@@ -74,6 +76,7 @@ class call_options {
     static constexpr std::uint8_t no_time = 4;
     static constexpr std::uint8_t effective_once = 8;
     static constexpr std::uint8_t named_once = 16;
+    static constexpr std::uint8_t own_connection = 32;
     static constexpr unsigned reads_bits = 3;
     static constexpr unsigned reads_mask = (1U << reads_bits) - 1;
 

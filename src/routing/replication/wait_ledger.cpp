@@ -6,20 +6,38 @@
 namespace valkeyxx::routing {
 
 void wait_ledger::record::replace(writes before, writes after) noexcept {
-    for (writes* const each : {&shared, &ended, &exclusive}) {
+    for (writes* const each : {&shared, &ended, &exclusive, &apart}) {
         if (*each == before) *each = after;
     }
     not_owner = not_owner && has_writes();
 }
 
-void wait_ledger::wrote(node_id node, bool on_shared_connection) noexcept {
-    if (std::exchange(any_reported_, false)) {
-        for (record& each : nodes_) each.replace(writes::reported, writes::none);
+void wait_ledger::forget_reported() noexcept {
+    if (!std::exchange(any_reported_, false)) return;
+    for (record& each : nodes_) {
+        if (each.apart == writes::reported) --nodes_apart_;
+        each.replace(writes::reported, writes::none);
     }
+}
+
+void wait_ledger::wrote(node_id node, bool on_shared_connection) noexcept {
+    forget_reported();
     // A replica that has a write has all earlier ones of that server, whatever their connections.
     record& at = nodes_[node];
     at.exclusive = on_shared_connection ? writes::none : writes::open;
     if (on_shared_connection) at.shared = writes::open;
+}
+
+void wait_ledger::wrote_apart(node_id node, std::uint64_t last_started) noexcept {
+    forget_reported();
+    record& at = nodes_[node];
+    if (std::exchange(at.apart, writes::open) == writes::none) ++nodes_apart_;
+    at.apart_until = last_started;
+}
+
+void wait_ledger::wrote_as(node_id node, std::uint64_t number) noexcept {
+    record& at = nodes_[node];
+    if (number > at.apart_until && std::exchange(at.apart, writes::none) != writes::none) --nodes_apart_;
 }
 
 // A later write does not remove this doubt: the new connection may lead to another server, or to a restarted one.
@@ -40,6 +58,7 @@ auto wait_ledger::doubt_at(node_id node, ticket begun, bool own_exclusive) const
     const record& at = nodes_[node];
     if (at.ended != writes::none) return doubt::reconnected;
     if (at.exclusive != writes::none && (own_exclusive || at.shared != writes::open)) return doubt::other_connection;
+    if (at.apart != writes::none) return doubt::apart;
     return at.retried_at > begun ? doubt::retried : doubt::none;
 }
 

@@ -22,6 +22,7 @@ class wait_ledger {
         none,
         reconnected,       ///< the connection that carried writes has ended
         other_connection,  ///< the last write ran on an exclusive connection
+        apart,             ///< a write ran apart, and none has followed it on the shared connection
         retried,           ///< a write is sent again, and may run after WAIT
     };
     /// Stands for the time at which a WAIT was started.
@@ -36,6 +37,14 @@ class wait_ledger {
     void may_write(node_id node) noexcept { nodes_[node].shared = writes::open; }
     /// A write has succeeded at the node.
     void wrote(node_id node, bool on_shared_connection) noexcept;
+    /// A write has succeeded that ran apart from the shared connection. It may be that of any caller.
+    /// @param last_started  the number of the last command that has started so far
+    void wrote_apart(node_id node, std::uint64_t last_started) noexcept;
+    /// Follows wrote() for the shared connection. Replies on two connections can arrive in another order than the
+    /// writes ran. So only a write that has started after the reply to another is known to be the later one.
+    void wrote_as(node_id node, std::uint64_t number) noexcept;
+    /// Whether doubt::apart holds at any node.
+    [[nodiscard]] bool has_writes_apart() const noexcept { return nodes_apart_ != 0; }
     /// The node has writes for slots that another node serves. Has no effect while it has none.
     void is_not_owner(node_id node) noexcept { nodes_[node].not_owner = nodes_[node].has_writes(); }
     /// The shared connection to the node has ended.
@@ -62,16 +71,22 @@ class wait_ledger {
         writes shared = writes::none;     // on the current shared connection
         writes ended = writes::none;      // on earlier ones
         writes exclusive = writes::none;  // after the last write on the shared connection
+        writes apart = writes::none;
         bool not_owner = false;
         ticket retried_at = 0;
+        std::uint64_t apart_until = 0;  // commands up to this number may have run before those writes
 
         [[nodiscard]] bool has_writes() const noexcept {
-            return shared != writes::none || ended != writes::none || exclusive != writes::none;
+            return shared != writes::none || ended != writes::none || exclusive != writes::none ||
+                   apart != writes::none;
         }
         void replace(writes before, writes after) noexcept;
     };
 
+    void forget_reported() noexcept;
+
     std::vector<record> nodes_;
+    std::size_t nodes_apart_ = 0;  // whose `apart` is not `none`
     ticket now_ = 0;
     bool any_reported_ = false;
 };

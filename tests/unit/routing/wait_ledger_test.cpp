@@ -24,6 +24,29 @@ struct ledger_of_writes : ::testing::Test {
     wait_ledger ledger;
 };
 
+TEST_F(ledger_of_writes, doubts_a_write_apart_of_any_caller) {
+    ledger.may_write(0);
+    ledger.wrote_apart(0, 7);
+    EXPECT_TRUE(ledger.has_writes_apart());
+    EXPECT_EQ(wait(1, false), doubt::none);
+    EXPECT_EQ(wait(0, false), doubt::apart);
+    EXPECT_EQ(wait(0, false), doubt::apart);
+    ledger.wrote(1, true);
+    EXPECT_FALSE(ledger.has_writes_apart());
+    EXPECT_EQ(wait(0, false), doubt::none);
+}
+
+TEST_F(ledger_of_writes, counts_for_a_write_apart_only_after_one_that_has_started_later) {
+    ledger.wrote_apart(0, 7);
+    ledger.wrote(0, true);
+    ledger.wrote_as(0, 7);  // its reply came later, but it may have run first
+    EXPECT_EQ(ledger.doubt_at(0, ledger.begin_wait(), false), doubt::apart);
+    ledger.wrote(0, true);
+    ledger.wrote_as(0, 8);
+    EXPECT_FALSE(ledger.has_writes_apart());
+    EXPECT_EQ(wait(0), doubt::none);
+}
+
 TEST_F(ledger_of_writes, has_no_doubt_while_writes_and_wait_share_a_connection) {
     ledger.connection_ended(0);  // it has only read
     ledger.wrote(0, true);

@@ -35,6 +35,7 @@ void pipeline_split::add(const pipeline& whole) {
         part.entries_.reserve(whole.entries_.size() / of_lane_.size());
         part.follows_ = whole.follows_;
         part.options_ = whole.options_;
+        if (whole.own_options_.apart()) part.apart();
     }
     for (const auto& e : whole.entries_) {
         add({whole.bytes_.data() + e.at, e.size}, e.facts, e.options,

@@ -56,6 +56,11 @@ class reply_reader {
     /// Whether the unread data begins with a push, which is no reply to a command.
     [[nodiscard]] bool push_has_begun() const noexcept { return unread().starts_with('>'); }
     [[nodiscard]] const resp::decoder& decoder() const noexcept { return decoder_; }
+    /// Whether a reply has begun that is known to have at least so many bytes, or is above the limits.
+    [[nodiscard]] bool has_begun(std::size_t least) const noexcept {
+        if (text_) return text_->size() >= least;
+        return skips() || (!bytes_.empty() && bytes_.size() + decoder_.missing() >= least);
+    }
     /// Continues with the next reply. If it is ready, decoder() has it until consume_reply().
     [[nodiscard, gnu::always_inline]] resp::decoder::status parse() { return decoder_.parse(bytes_.view()); }
     void consume_reply() noexcept { consume(decoder_.consumed()); }

@@ -151,7 +151,8 @@ void once_call::replied(reply_view reply) noexcept {
     }
     const routing::node_id node = call_->answered_by();
     int replicas = std::max(engine_.settings().min_replicas_acknowledging, whole_.own().replicas());
-    if (replica_wait* const of_whole = call_->confirmation()) {  // the pipeline or split command waits for them
+    replica_wait* const of_whole = call_->confirmation();
+    if (of_whole != nullptr && of_whole->asks_replicas()) {  // the pipeline or split command waits for them
         of_whole->require(engine_.settings().min_replicas_acknowledging);
         if (routing::has_not_renewed(reply)) {
             of_whole->cannot_confirm(node, base::brief_error(errc::server_error, "the server refuses writes now"));

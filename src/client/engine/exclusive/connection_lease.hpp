@@ -11,6 +11,7 @@ class connection;
 struct connection_lease {
     std::shared_ptr<connection> on;  ///< nullptr: the next request gets one
     std::size_t queued = 0;          ///< at most so many requests wait for it in the pool
+    bool declined = false;           ///< the call uses the shared connection to this node instead
 };
 
 }  // namespace valkeyxx::clients

@@ -163,6 +163,7 @@ void exclusive_pool::start(request& r, std::shared_ptr<connection> on, bool aski
 }
 
 void exclusive_pool::forget(request& r) noexcept {
+    if (apart_calls::holds(r)) return engine_.apart().forget(r);
     node_pool& h = pool_of(r.order.waits_for, r.order.waits_in != 0);
     h.queue.erase(h.queue.iterator_to(r));
 }
@@ -172,6 +173,7 @@ void exclusive_pool::leave(session_binding& session) noexcept {
     if (!on) return;
     on->hold(false);
     if (!on->ready()) return;  // it was lost, or is still connecting and becomes idle later
+    if (engine_.apart().keeps_open(*on)) return;
     if (on->spent()) {
         on->end_for_renewal();
         return;
@@ -228,6 +230,10 @@ void exclusive_pool::idle(connection& c) noexcept {
         }
     }
     serve_queue(h, c.node(), c.reading());
+}
+
+void exclusive_pool::large_reply(const connection& c) noexcept {
+    engine_.apart().large_reply(c);
 }
 
 void exclusive_pool::on_due(io::time_point now) {
@@ -354,6 +360,7 @@ void exclusive_pool::collect(std::vector<std::shared_ptr<connection>>& into) con
 
 void exclusive_pool::close(const error& why) {
     timer_queue::remove(*this);
+    engine_.apart().close(why);
     for (auto& [place, h] : pools_) {
         while (!h.queue.empty()) {
             request& r = h.queue.front();

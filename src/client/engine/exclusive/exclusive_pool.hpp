@@ -1,5 +1,5 @@
 // Exclusive connections: for blocking commands (BLPOP), which would delay all others, for sessions (WATCH), whose
-// state must not be shared, and for writes that wait for replicas.
+// state must not be shared, for writes that wait for replicas, and for calls that run apart (apart_calls.hpp).
 //
 // They are created when needed, reused, and closed after config::exclusive_idle_timeout.
 // config::max_exclusive_connections limits them for each node; further requests wait in a queue. Everything here
@@ -46,6 +46,7 @@ class exclusive_pool final : public exclusive_events, private timed {
 
     void idle(connection& c) noexcept override;
     void lost(connection& c) noexcept override;
+    void large_reply(const connection& c) noexcept override;
     /// If the node does not answer, the queued requests return to the engine like those of a lost connection, and are
     /// retried, possibly on another node.
     void connect_over(routing::node_id node) noexcept override;

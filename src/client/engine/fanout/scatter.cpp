@@ -113,6 +113,22 @@ void scatter::take_apart() {
         add_part().set_command(f.bytes, f.facts);
     }
     gather_.emplace(*facts_.info, fragments_, keys);
+    if (whole_.confirmation() == nullptr && !whole_.has_caller()) choose_connections();
+}
+
+// There may be thousands of parts. If they run apart, those for one node share a connection.
+void scatter::choose_connections() {
+    const apart_calls& apart = engine_.apart();
+    const auto meets_transfer = [&apart](const routing::fragment& f) { return apart.meets_transfer(f.facts); };
+    routing::call_traits call{.asked = whole_.own().apart()};
+    if (!call.asked && std::none_of(fragments_.begin(), fragments_.end(), meets_transfer)) return;
+    for (const routing::fragment& f : fragments_) apart.describe(f.facts, call);
+    const routing::way way = apart.way_of(call);
+    if (way == routing::way::shared) return;
+    replica_wait::owner& self = *this;
+    leases_ = std::make_unique<replica_wait>(engine_, self, 0, true);
+    if (way == routing::way::past_transfer) leases_->only_pass_transfers();
+    for (const auto& p : parts_) p->confirm_by(*leases_);
 }
 
 void scatter::aim_at_nodes() {
@@ -341,6 +357,7 @@ void scatter::finish() noexcept {
             why = base::no_memory(executed::unknown);
         }
     }
+    if (leases_) leases_->reset();
     engine_.end_substitute(whole_, why ? &*why : nullptr);
     if (why) {
         whole_.on_error(*std::move(why));

@@ -8,6 +8,7 @@
 
 #include "client/connection/request.hpp"
 #include "client/engine/fanout/open_parts.hpp"
+#include "client/engine/replication/replica_wait.hpp"
 #include "client/engine/replication/write_tracker.hpp"
 #include "routing/fanout/fanout.hpp"
 #include "routing/fanout/gather.hpp"
@@ -16,7 +17,7 @@
 
 namespace valkeyxx::clients {
 
-class scatter final : public substitute {
+class scatter final : public substitute, private replica_wait::owner {
   public:
     /// Splits the command as its description requires.
     scatter(engine& e, request& whole, routing::spread how);
@@ -41,6 +42,8 @@ class scatter final : public substitute {
     void aim_at_reader();
     void pin_to(routing::node_id node);
     void take_apart();
+    void choose_connections();
+    void replicas_counted() noexcept override {}
     void begin_wait();
     [[nodiscard]] std::optional<error> objection_to_wait(const part& p, bool has_reply) const noexcept;
     void replied(std::size_t index, reply_view reply) noexcept;
@@ -58,6 +61,7 @@ class scatter final : public substitute {
     bool each_ = false;
     io::time_point called_ = io::clock::now();
     std::optional<write_tracker::ticket> wait_;  // set for WAIT and WAITAOF
+    std::unique_ptr<replica_wait> leases_;       // set if its parts run apart from the shared connections
     std::vector<routing::fragment> fragments_;
     std::vector<std::unique_ptr<part>> parts_;
     std::optional<routing::gather> gather_;

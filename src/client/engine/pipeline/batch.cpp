@@ -54,6 +54,7 @@ void batch::submit(std::size_t index) noexcept {
     if (entry.options.any() || confirmation_) [[unlikely]] {
         call_options options = entry.options;
         options.set_replicas(replicas_for(index));
+        if (commands_->options_.apart() || commands_->own_options_.apart()) options.set_apart();
         if (!engine_->preparer().adopt(p, options)) return;
         deadline_ = std::min(deadline_, p.deadline());
     }
@@ -159,7 +160,8 @@ void batch::start(clients::engine& e, const pipeline& commands, io::time_point d
     confirmation_.reset();
     shares_.clear();
     stage_ = stage::last;
-    if ((commands.options_.any() || commands.own_replicas_ != 0) && !begin_confirmation(whose != nullptr)) {
+    const bool is_usual = !commands.options_.any() && !commands.own_options_.any() && !e.apart().is_active();
+    if (!is_usual && !choose_connections(whose != nullptr)) [[unlikely]] {
         one_done();
         return;
     }
@@ -169,17 +171,26 @@ void batch::start(clients::engine& e, const pipeline& commands, io::time_point d
     } else {
         start_each();
     }
+    if (commands.bytes() >= routing::least_large_transfer) [[unlikely]]
+        e.apart().large_pipeline();
     if (!own_clock && !open_.all_done()) e.timers().add(*this, deadline_);
     one_done();
 }
 
 // All commands go on the connections of the replica_wait, so that they keep their order.
-bool batch::begin_confirmation(bool stream) noexcept {
-    const int replicas = std::max(commands_->options_.replicas(), commands_->own_replicas_);
+bool batch::choose_connections(bool stream) noexcept {
+    const int replicas = std::max(commands_->options_.replicas(), commands_->own_options_.replicas());
+    const bool asked = commands_->options_.apart() || commands_->own_options_.apart();
+    const routing::way way = replicas != 0 || (stream && asked) ? routing::way::apart
+                             : stream                           ? routing::way::shared
+                                                                : choose_way(asked);
+    if (way == routing::way::shared) return true;
     std::optional<error> why;
     if (stream) {
         why = base::brief_error(errc::invalid_argument,
-                                "a command stream cannot keep its order with confirmed_by(): use a pipeline");
+                                replicas != 0
+                                    ? "a command stream cannot keep its order with confirmed_by(): use a pipeline"
+                                    : "a command stream cannot keep its order with apart(): use a pipeline");
     } else if (replicas > call_options::most_replicas) {
         why = base::brief_error(errc::invalid_argument,
                                 "the number of replicas for confirmed_by() is not between 0 and 30");
@@ -187,6 +198,7 @@ bool batch::begin_confirmation(bool stream) noexcept {
         try {
             clients::replica_wait::owner& self = *this;
             confirmation_ = std::make_unique<clients::replica_wait>(*engine_, self, replicas, false);
+            if (way == routing::way::past_transfer) confirmation_->only_pass_transfers();
             stage_ = stage::before_replicas;
             return true;
         } catch (const std::bad_alloc&) {
@@ -198,6 +210,19 @@ bool batch::begin_confirmation(bool stream) noexcept {
         engine_->refuse(parts_[i], *why);
     }
     return false;
+}
+
+routing::way batch::choose_way(bool asked) noexcept {
+    clients::apart_calls& apart = engine_->apart();
+    apart.review();
+    const auto& all = commands_->entries_;
+    const auto meets_transfer = [&apart](const auto& entry) { return apart.meets_transfer(entry.facts); };
+    if (!asked && (!apart.has_transfers() || std::none_of(all.begin(), all.end(), meets_transfer))) {
+        return routing::way::shared;
+    }
+    routing::call_traits call{.asked = asked};
+    for (const auto& entry : all) apart.describe(entry.facts, call);
+    return apart.way_of(call);
 }
 
 int batch::replicas_for(std::size_t index) const noexcept {

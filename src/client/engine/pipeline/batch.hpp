@@ -74,8 +74,10 @@ class batch final : private clients::timed,
     void group(bool stream) noexcept;
     void submit_group(const routing::once_group& group) noexcept;
     void start_each() noexcept;
-    // For confirmed_by(). False: the commands have failed.
-    [[nodiscard]] bool begin_confirmation(bool stream) noexcept;
+    // For confirmed_by(), apart() and large transfers of others. False: the commands have failed.
+    [[nodiscard]] bool choose_connections(bool stream) noexcept;
+    // @param asked  it has apart()
+    [[nodiscard]] routing::way choose_way(bool asked) noexcept;
     // How many replicas must confirm the command.
     [[nodiscard]] int replicas_for(std::size_t index) const noexcept;
     void await_replicas() noexcept;
@@ -117,7 +119,7 @@ class batch final : private clients::timed,
     std::size_t first_open_ = 0;  // all commands before this one have a result
     clients::open_parts open_;
     std::vector<routing::once_group> groups_;
-    std::unique_ptr<clients::replica_wait> confirmation_;  // nullptr: no command needs replicas
+    std::unique_ptr<clients::replica_wait> confirmation_;  // nullptr: it uses the shared connections
     enum class stage : std::uint8_t { last, before_replicas, replicas };
     stage stage_ = stage::last;
     std::vector<plain_share> shares_;  // only for nodes that have got plain requests

@@ -91,6 +91,7 @@ bool replica_wait::may_send(std::uint16_t slot, routing::node_id node) {
 }
 
 void replica_wait::written(const request& r, connection& on) noexcept {
+    if (!asks_replicas()) return;
     link& at = *find(on.node());
     if (r.session() != nullptr) {
         at.lease.on = on.shared_from_this();

@@ -4,6 +4,8 @@
 // connection to each node that it uses. Its requests go there instead of to the shared connections, also after a
 // redirect, and WAIT follows them. See decision 030. Requires the engine's lock.
 //
+// With zero replicas, it only has the connections, for a call that runs apart: see apart_calls.hpp.
+//
 //   r.confirm_by(wait);  engine.submit(r);   // for each request
 //   wait.all_written();                      // after their results; owner::replicas_counted() follows
 //   wait.failure(node, replicas)             // for each write
@@ -38,6 +40,12 @@ class replica_wait final : private timed {
     /// @param own_clock  the owner checks the deadline and calls give_up()
     replica_wait(engine& e, owner& who, int replicas, bool own_clock) noexcept;
     ~replica_wait() override;
+
+    /// False: it sends no WAIT.
+    [[nodiscard]] bool asks_replicas() const noexcept { return replicas_ != 0; }
+    /// The call uses the shared connection to each node where that carries no large transfer.
+    void only_pass_transfers() noexcept { only_passes_transfers_ = true; }
+    [[nodiscard]] bool only_passes_transfers() const noexcept { return only_passes_transfers_; }
 
     /// For the exclusive_pool: the connection of this call to the node. The reference stays valid until reset().
     [[nodiscard]] connection_lease& lease_for(routing::node_id node);
@@ -90,6 +98,7 @@ class replica_wait final : private timed {
     int depth_ = 0;  // loops over links_ that are on the stack: the owner is told after them
     bool own_clock_;
     bool all_written_ = false;
+    bool only_passes_transfers_ = false;
 };
 
 }  // namespace valkeyxx::clients

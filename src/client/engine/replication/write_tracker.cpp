@@ -20,6 +20,10 @@ std::optional<error> error_for(routing::wait_ledger::doubt why) noexcept {
             return base::brief_error(errc::connection_lost,
                                      "it only counts for writes on its own connection, but the last write ran on an "
                                      "exclusive one (a session, a blocking command): use confirmed_by() on the write");
+        case doubt::apart:
+            return base::brief_error(errc::connection_lost,
+                                     "it only counts for writes on its own connection, but a write ran on another one "
+                                     "(apart(), or during a large transfer): write again, or use confirmed_by()");
         case doubt::retried:
             return base::brief_error(errc::connection_lost,
                                      "it only counts for writes before it on its own connection, but a write was "
@@ -30,14 +34,27 @@ std::optional<error> error_for(routing::wait_ledger::doubt why) noexcept {
 
 }  // namespace
 
+bool write_tracker::awaits_write() const noexcept {
+    return engine_.counters().commands < awaits_until_ && ledger_.has_writes_apart();
+}
+
 void write_tracker::exclusive_write_begins() noexcept {
     exclusive_writer_ = engine_.driven() == drive::by_waiters ? std::this_thread::get_id() : std::thread::id{};
 }
 
 void write_tracker::written(const request& r, const connection& on) noexcept {
-    // A replica_confirmation only repeats what has run on the shared connection.
-    if (r.facts().how == handling::once_script && on.exclusive() && !r.has_caller()) return;
-    ledger_.wrote(on.node(), !on.exclusive());
+    if (apart_calls::runs_apart(r, on)) {
+        constexpr std::uint64_t most_awaited = 10'000;  // commands; a client that only reads gets plain requests again
+        ledger_.wrote_apart(on.node(), engine_.counters().commands);
+        awaits_until_ = engine_.counters().commands + most_awaited;
+        engine_.apart().review();
+    } else {
+        // A replica_confirmation only repeats what has run before.
+        if (r.facts().how == handling::once_script && on.exclusive() && !r.has_caller()) return;
+        if (!routing::is_replicated(r.facts())) return;
+        ledger_.wrote(on.node(), !on.exclusive());
+        if (!on.exclusive()) ledger_.wrote_as(on.node(), r.number());
+    }
     if (r.may_have_run_before() && !routing::is_replicated_each_time(r.facts())) ledger_.wrote_before(on.node());
     const auto& router = engine_.router();
     const bool by_slot = r.facts().route == key_route::slot;

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <thread>
 #include <vector>
@@ -28,6 +29,9 @@ class write_tracker {
     void reserve(std::size_t nodes) { ledger_.reserve(nodes); }
     /// Whether written() must be called for writes on shared connections, too.
     [[nodiscard]] bool follows_all() const noexcept { return follows_all_; }
+    /// The same for a while after a write that ran apart: WAIT counts for it only after a write on the shared
+    /// connection.
+    [[nodiscard]] bool awaits_write() const noexcept;
 
     /// Called by the thread that starts it.
     void exclusive_write_begins() noexcept;
@@ -55,6 +59,7 @@ class write_tracker {
     routing::wait_ledger ledger_;
     // The thread of a synchronous client that has started the last write on an exclusive connection, if that is known.
     std::thread::id exclusive_writer_;
+    std::uint64_t awaits_until_ = 0;  // the number of a command
     bool follows_all_ = false;
 };
 

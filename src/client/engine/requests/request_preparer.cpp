@@ -60,6 +60,12 @@ bool request_preparer::adopt(request& r, const detail::call_options& own) noexce
             r, error{errc::invalid_argument, "replicas do not get this command, so it cannot have confirmed_by()"});
         return false;
     }
+    if (own.apart() && routing::asks_for_replicas(r.facts())) {
+        engine_.refuse(
+            r, error{errc::invalid_argument,
+                     "it counts the writes of the shared connection, so it cannot run apart: use confirmed_by()"});
+        return false;
+    }
     r.route.own = own;
     r.route.demands.add(demand::own_options);
     if (own.has_limit()) r.set_deadline(engine_.deadline_of(own, r.deadline() - engine_.settings().command_timeout));
@@ -153,13 +159,17 @@ void request_preparer::review_client() noexcept {
     const config& c = engine_.settings();
     tracks_all_ = c.reads != read_from::primary || c.repeat != repeat_policy::at_most_once || c.cache.enabled ||
                   engine_.report().wants_starts() || engine_.router().only_reader() != routing::no_node ||
-                  engine_.writes().follows_all();
+                  engine_.writes().follows_all() || engine_.apart().is_active();
 }
 
 bool request_preparer::prepare(request& r) {
     const bool is_special = tracks_all_ || engine_.report().wants_commands() || !r.route.demands.empty() ||
                             !detail::is_plain(r.facts(), {});
-    if (is_special) return prepare_special(r);
+    if (is_special) {
+        apart_calls& apart = engine_.apart();
+        if (apart.is_active()) apart.review();
+        return prepare_special(r) && (!apart.is_active() || apart.admits(r));
+    }
     r.route.attempt.reset({.route = key_route::slot, .slot = r.facts().slot, .repeatable = r.facts().repeatable});
     if (!r.has_own_clock()) engine_.timers().add(r, r.deadline());
     return true;
@@ -271,10 +281,12 @@ bool request_preparer::choose_substitute(request& r) {
 }
 
 void request_preparer::watch_write(request& r) noexcept {
-    if (r.route.substitute || (r.uses_shared_connection() && !engine_.writes().follows_all())) return;
+    const bool is_followed = engine_.writes().follows_all() || engine_.apart().is_active();
+    if (r.route.substitute || (r.uses_shared_connection() && !is_followed)) return;
     if (!routing::is_replicated(r.facts())) return;
     r.at_end.add(on_end::tell_write);
-    if (!r.uses_shared_connection()) engine_.writes().exclusive_write_begins();
+    const bool runs_apart = r.confirmation() != nullptr && !r.confirmation()->asks_replicas();
+    if (!r.uses_shared_connection() && !runs_apart) engine_.writes().exclusive_write_begins();
 }
 
 void request_preparer::answer_without_keys(request& r) {

@@ -17,12 +17,12 @@ class request_preparer {
     explicit request_preparer(engine& e) noexcept : engine_{e} {}
 
     /// Takes over what the command says about its own execution: command::within(), read(), repeatable(),
-    /// confirmed_by(). Called before engine::submit(). False: the request has failed.
+    /// confirmed_by(), apart(). Called before engine::submit(). False: the request has failed.
     [[nodiscard]] bool adopt(request& r, const detail::call_options& own) noexcept;
     /// Submits a request for nodes that the caller has chosen.
     /// @param each  the owner wants the reply of each node
     void submit_to(request& r, const target& to, bool each) noexcept;
-    /// The request has been admitted. False: it has ended.
+    /// The request has been admitted. False: it has ended, or waits in apart_calls.
     [[nodiscard]] bool prepare(request& r);
     /// Fails a request in prepare(). Returns false.
     bool refuse_argument(request& r, std::string why);

@@ -52,8 +52,8 @@ void transaction::append(const encoded_command& c) {
     if (bytes_.empty()) clear();                                 // the transaction was moved from
     if (c.options().for_this_call_except(read_from::primary)) {  // where it runs in any case
         throw exception{error{errc::invalid_argument,
-                              c.name() + " has options of its own (within, read, repeatable, confirmed_by), but the "
-                                         "commands of a transaction run as one: set them for the transaction"}};
+                              c.name() + " has options of its own (within, read, repeatable, confirmed_by, apart), but "
+                                         "the commands of a transaction run as one: set them for the transaction"}};
     }
     if (facts.how == handling::binds || facts.how == handling::breaks || facts.how == handling::uncacheable ||
         facts.how == handling::named_once || facts.how == handling::refreshes) {

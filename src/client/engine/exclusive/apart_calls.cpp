@@ -1,0 +1,299 @@
+#include "client/engine/exclusive/apart_calls.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <new>
+#include <utility>
+
+#include "base/brief_error.hpp"
+#include "client/engine/engine.hpp"
+#include "client/engine/replication/replica_wait.hpp"
+#include "routing/replication/replication.hpp"
+
+namespace valkeyxx::clients {
+namespace {
+
+// How often the connections with writes that were given up are looked at, with and without requests that wait.
+constexpr std::chrono::milliseconds urgent_look{5};
+constexpr std::chrono::milliseconds usual_look{100};
+// How long a node is asked to close such a connection, if it does not answer.
+constexpr std::chrono::minutes longest_kill{1};
+
+bool has_large_requests(const connection& c) noexcept {
+    return c.limit().bytes() >= routing::least_large_transfer;
+}
+
+}  // namespace
+
+void apart_calls::review() noexcept {
+    std::erase_if(transfers_, [this](const transfer& t) { return !lasts(t); });
+    if (transfers_.empty() && std::exchange(runs_loop_, false)) engine_.dispatcher().answer_is_over();
+    const bool needed = has_transfers() || !on_exclusive_.empty() || !held_.empty() || engine_.writes().awaits_write();
+    if (std::exchange(active_, needed) != needed) engine_.preparer().review_client();
+}
+
+// --- large transfers ---
+
+void apart_calls::watch(const connection& on, std::uint64_t call) noexcept try {
+    if (!engine_.has_waiters() || engine_.nodes().shared_connection(on.node(), on.reading()) != &on) return;
+    const auto is_it = [&on](const transfer& t) { return t.node == on.node() && t.reading == on.reading(); };
+    if (std::any_of(transfers_.begin(), transfers_.end(), is_it)) return;
+    transfers_.push_back({.node = on.node(), .reading = on.reading(), .call = call});
+    if (!std::exchange(active_, true)) engine_.preparer().review_client();
+} catch (const std::bad_alloc&) {
+    // Other calls stay on the shared connection.
+}
+
+// The parts of a split command count together.
+void apart_calls::watch_if_large(const request& r, const routing::step& s) {
+    const connection& on = engine_.nodes().connection_to(s.node, s.reading);
+    const std::size_t before = r.is_part() ? on.limit().bytes() : 0;
+    if (before + r.bytes().size() >= routing::least_large_transfer) watch(on, r.number());
+}
+
+void apart_calls::large_pipeline() noexcept {
+    for (routing::node_id node = 0; engine_.has_waiters() && node < engine_.router().known_nodes(); ++node) {
+        for (const bool reading : {false, true}) {
+            const connection* const on = engine_.nodes().shared_connection(node, reading);
+            if (on != nullptr && has_large_requests(*on)) watch(*on, 0);
+        }
+    }
+}
+
+// A request counts until its reply arrives: the socket accepts megabytes long before the server has them.
+bool apart_calls::lasts(const transfer& t) const noexcept {
+    const connection* const on = engine_.nodes().shared_connection(t.node, t.reading);
+    return on != nullptr && (has_large_requests(*on) || on->receives_large_reply());
+}
+
+bool apart_calls::meets_transfer(const command_facts& command) const noexcept {
+    const bool has_slot = command.route == key_route::slot;
+    return std::any_of(transfers_.begin(), transfers_.end(), [&](const transfer& t) {
+        if (t.reading) return command.info->has(command_flags::readonly);
+        const connection& on = *engine_.nodes().shared_connection(t.node);
+        // If the shard is full, its limits decide what happens to the call.
+        return (!has_slot || engine_.router().primary(command.slot) == t.node) && on.limit().open_to(on.backlog(), 0);
+    });
+}
+
+// --- the way of a call ---
+
+void apart_calls::describe(const command_facts& command, routing::call_traits& call) const noexcept {
+    call.add(command);
+    if (on_shared_.empty() && !has_gap_) return;
+    const routing::order_key keys = routing::keys_reached_by(command);
+    const auto precedes = [keys](const doubtful_connection& d) {
+        return d.writes.precede(keys) && d.open() && !d.is_answered();
+    };
+    call.behind_given_up =
+        call.behind_given_up || has_gap_ || std::any_of(on_shared_.begin(), on_shared_.end(), precedes);
+}
+
+routing::way apart_calls::way_of(const routing::call_traits& call) const noexcept {
+    return routing::way_of(call, engine_.writes().follows_all());
+}
+
+bool apart_calls::send_unusual(request& r, const routing::step& s) {
+    if (r.session() != nullptr || r.facts().how == handling::blocks || !r.room.counted) return false;
+    if (routing::asks_for_replicas(r.facts())) return false;
+    if (r.confirmation() != nullptr) return !r.confirmation()->asks_replicas() && send_with_lease(r, s);
+    if (s.apart) return false;
+    // The way of a pipeline was chosen at its start.
+    if (!r.has_caller() && (r.own().apart() || has_transfers())) {
+        routing::call_traits call{.asked = r.own().apart()};
+        describe(r.facts(), call);
+        const routing::way way = way_of(call);
+        if (way == routing::way::apart || (way == routing::way::past_transfer && passes_transfer(r, s))) {
+            send_exclusively(r, s);
+            return true;
+        }
+    }
+    watch_if_large(r, s);
+    return false;
+}
+
+// The first request of the call for a node decides for all of them, so that they keep their order.
+bool apart_calls::send_with_lease(request& r, const routing::step& s) {
+    if (routing::may_have_effect(r.facts())) r.at_end.add(on_end::tell_write);
+    if (s.asking) return false;
+    connection_lease& lease = r.confirmation()->lease_for(s.node);
+    if (r.confirmation()->only_passes_transfers() && !lease.on && !lease.declined) {
+        lease.declined = !passes_transfer(r, s);
+    }
+    if (lease.declined) {
+        watch_if_large(r, s);
+        engine_.nodes().connection_to(s.node, s.reading).submit(r, false);
+    } else {
+        send_exclusively(r, s);
+    }
+    return true;
+}
+
+bool apart_calls::passes_transfer(const request& r, const routing::step& s) {
+    const auto is_in_way = [&](const transfer& t) {
+        return t.node == s.node && t.reading == s.reading && t.call != r.number() && lasts(t);
+    };
+    const bool has_transfer = std::any_of(transfers_.begin(), transfers_.end(), is_in_way);
+    const bool passes = routing::passes_transfer(
+        {.has_transfer = has_transfer,
+         .has_connection = has_transfer && engine_.exclusive().has_connection_for(r, s.node, s.reading),
+         .has_failed = r.route.last_error.has_value()});
+    // If the transfer was given up, no thread waits for it. It must go on while they read other connections.
+    if (passes && !std::exchange(runs_loop_, true)) engine_.dispatcher().expect_answer();
+    return passes;
+}
+
+void apart_calls::send_exclusively(request& r, const routing::step& s) {
+    if (routing::may_have_effect(r.facts())) r.at_end.add(on_end::tell_write);
+    engine_.exclusive().send(r, s.node, s.reading, s.asking);
+}
+
+bool apart_calls::runs_apart(const request& r, const connection& on) noexcept {
+    return on.exclusive() && r.session() == nullptr && r.facts().how != handling::blocks &&
+           (r.confirmation() == nullptr || !r.confirmation()->asks_replicas());
+}
+
+// --- requests that were given up ---
+
+std::shared_ptr<connection> apart_calls::doubtful_connection::open() const noexcept {
+    auto c = on.lock();
+    return c && c->generation() == generation ? c : nullptr;
+}
+
+bool apart_calls::doubtful_connection::is_answered() const noexcept {
+    const auto c = open();
+    return c && (writes.are_answered(c->oldest()) || c->in_flight() == 0);
+}
+
+auto apart_calls::find(doubts& in, const connection& on) noexcept -> doubtful_connection* {
+    const auto found =
+        std::find_if(in.begin(), in.end(), [&on](const auto& d) { return d.open().get() == &on && !d.is_answered(); });
+    return found != in.end() ? &*found : nullptr;
+}
+
+bool apart_calls::given_up(const request& r, giving_up why) noexcept try {
+    connection& on = *r.wire.on;
+    const bool is_write = r.room.counted && routing::may_have_effect(r.facts());
+    if (on.exclusive() && !runs_apart(r, on)) return false;
+    if (!is_write) return on.exclusive() && keeps_open(on);
+    doubts& all = on.exclusive() ? on_exclusive_ : on_shared_;
+    doubtful_connection* known = find(all, on);
+    if (known == nullptr) {
+        on_shared_.remove_if([](const doubtful_connection& d) { return !d.open() || d.is_answered(); });
+        all.push_back({.on = on.weak_from_this(),
+                       .generation = on.generation(),
+                       .node = on.node(),
+                       .client_id = on.client_id(),
+                       .ready_at = on.ready_at()});
+        known = &all.back();
+    }
+    known->writes.add(routing::keys_reached_by(r.facts()), r.wire.position);
+    if (!on.exclusive()) return false;
+    const auto now = io::clock::now();
+    known->close_at = now + engine_.settings().connect_timeout;
+    if (!scheduled()) engine_.timers().add(*this, now + usual_look);
+    review();
+    if (why == giving_up::expired) engine_.updater().want(now);  // a silent node may have been replaced
+    return true;
+} catch (const std::bad_alloc&) {
+    has_gap_ = true;
+    return false;
+}
+
+// Nothing else watches the connection, so it counts until it has answered everything.
+bool apart_calls::keeps_open(const connection& on) noexcept {
+    doubtful_connection* const known = find(on_exclusive_, on);
+    if (known != nullptr) known->writes.add(routing::no_slot, on.next() - 1);
+    return known != nullptr;
+}
+
+bool apart_calls::must_wait(const request& r) const noexcept {
+    const command_facts& facts = r.facts();
+    // WAIT has to count for the writes that wait here.
+    if (routing::asks_for_replicas(facts)) return !r.is_part() && !held_.empty();
+    const bool has_parts = r.route.substitute || (facts.route == key_route::cross_slot && !engine_.one_shard());
+    if (has_parts || !routing::is_same_on_any_connection(facts)) return false;
+    const routing::order_key keys = routing::keys_reached_by(facts);
+    const auto precedes = [keys](const doubtful_connection& d) { return d.writes.precede(keys) && !d.is_answered(); };
+    return (held_keys_ && held_keys_->meets(keys)) || std::any_of(on_exclusive_.begin(), on_exclusive_.end(), precedes);
+}
+
+bool apart_calls::admits(request& r) noexcept {
+    if ((on_exclusive_.empty() && held_.empty()) || !must_wait(r)) return true;
+    if (!held_keys_) {
+        held_keys_.emplace();
+        engine_.timers().add(*this, io::clock::now() + urgent_look);
+    }
+    // Later commands keep their order with it. In a cluster, there is none between slots.
+    if (engine_.one_shard()) {
+        held_keys_->add(routing::keys_reached_by(r.facts()));
+    } else if (r.route.attempt.has_slot()) {
+        held_keys_->add(r.facts().slot);
+    }
+    r.wire.on = nullptr;
+    r.order.waits_for = routing::no_node;
+    r.move_to(request::place::awaiting_connection);
+    held_.push_back(r);
+    return false;
+}
+
+bool apart_calls::settle(doubtful_connection& d, io::time_point now) {
+    if (d.is_answered()) return true;
+    const bool is_replaced = !engine_.router().is_primary(d.node);
+    const error why = base::brief_error(errc::timed_out, "a write that was given up had no reply");
+    if (const auto on = d.open()) {
+        if (on->held() || (now < d.close_at && !is_replaced)) return false;
+        on->fail(why);
+    }
+    if (is_replaced) return true;
+    // The network may still deliver what was sent, until the server has closed the connection, too.
+    late_writes& lost = engine_.recovery().lost_writes();
+    if (d.late_write == 0) {
+        d.late_write =
+            lost.add({.why = why, .node = d.node, .client_id = d.client_id, .since = d.ready_at, .by_server = false},
+                     now + longest_kill);
+    }
+    return lost.before(d.late_write, d.node) != late_write::open;
+}
+
+void apart_calls::release_held() noexcept {
+    line all;
+    all.swap(held_);
+    held_keys_.reset();
+    // A request that goes on may end others that wait. So they are all sorted first.
+    while (!all.empty()) {
+        request& r = all.front();
+        all.pop_front();
+        if (admits(r)) released_.push_back(r);
+    }
+    while (!released_.empty()) {
+        request& r = released_.front();
+        released_.pop_front();
+        r.move_to(request::place::nowhere);
+        engine_.proceed(r, [&] { engine_.dispatcher().dispatch(r, slot_order::origin::submitted); });
+    }
+}
+
+void apart_calls::on_due(io::time_point now) {
+    bool has_news = held_.empty();
+    for (auto each = on_exclusive_.begin(); each != on_exclusive_.end();) {
+        const bool is_over = settle(*each, now);
+        each = is_over ? on_exclusive_.erase(each) : std::next(each);
+        has_news = has_news || is_over;
+    }
+    if (has_news || on_exclusive_.empty()) release_held();
+    if (!on_exclusive_.empty()) engine_.timers().add(*this, now + (held_.empty() ? usual_look : urgent_look));
+    review();
+}
+
+void apart_calls::close(const error& why) noexcept {
+    timer_queue::remove(*this);
+    on_exclusive_.clear();
+    while (!held_.empty()) {
+        request& r = held_.front();
+        held_.pop_front();
+        engine_.fail(r, why, executed::no);
+    }
+}
+
+}  // namespace valkeyxx::clients

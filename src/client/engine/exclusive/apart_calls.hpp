@@ -1,0 +1,126 @@
+// Sends calls on exclusive connections instead of the shared ones: those with apart(), and in a synchronous client
+// those that start during a large transfer. routing/apart/apart_rule.hpp decides; see decision 035.
+//
+// No command overtakes a write for its keys that was given up. If that write is on a shared connection, the command
+// follows it there. If it ran apart, the command waits here until the write has its reply, or its connection is gone.
+//
+// While is_active(), no request is plain. Requires the engine's lock.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <list>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include <boost/intrusive/list.hpp>
+
+#include "client/connection/connection.hpp"
+#include "routing/apart/apart_rule.hpp"
+
+namespace valkeyxx::clients {
+
+class apart_calls final : private timed {
+  public:
+    explicit apart_calls(engine& e) noexcept : engine_{e} {}
+
+    /// Whether each request has to pass admits() and send().
+    [[nodiscard]] bool is_active() const noexcept { return active_; }
+    /// Finds out what has ended since the last call.
+    void review() noexcept;
+
+    // --- large transfers ---
+
+    /// A large reply has begun to arrive.
+    void large_reply(const connection& on) noexcept { watch(on, 0); }
+    /// A large pipeline has been written.
+    void large_pipeline() noexcept;
+    [[nodiscard]] bool has_transfers() const noexcept { return !transfers_.empty(); }
+    /// Whether the command would probably be sent behind a large transfer.
+    [[nodiscard]] bool meets_transfer(const command_facts& command) const noexcept;
+
+    // --- the way of a call ---
+
+    /// Adds a command to what is known about its call.
+    void describe(const command_facts& command, routing::call_traits& call) const noexcept;
+    /// A call with several requests gets a replica_wait for its connections, unless this is way::shared.
+    [[nodiscard]] routing::way way_of(const routing::call_traits& call) const noexcept;
+    /// For a request that has been prepared. False: it waits here, and is dispatched later.
+    [[nodiscard]] bool admits(request& r) noexcept;
+    /// For a request that is about to be sent. False: the caller sends it as usual.
+    [[nodiscard]] bool send(request& r, const routing::step& s) {
+        const bool is_usual =
+            !active_ && r.route.demands.empty() && !r.is_part() && r.bytes().size() < routing::least_large_transfer;
+        return !is_usual && send_unusual(r, s);
+    }
+    /// Whether the request is on this connection because it runs apart, and not for a session, WAIT or blocking.
+    [[nodiscard]] static bool runs_apart(const request& r, const connection& on) noexcept;
+
+    // --- requests that were given up ---
+
+    /// The request was given up after it was written. True: its connection is exclusive, and must stay open.
+    [[nodiscard]] bool given_up(const request& r, giving_up why) noexcept;
+    /// For a connection whose call has ended. True: it must stay open, since it has such a write.
+    [[nodiscard]] bool keeps_open(const connection& on) noexcept;
+    /// For a request in place::awaiting_connection: whether it waits here, and not in the exclusive_pool.
+    [[nodiscard]] static bool holds(const request& r) noexcept { return r.order.waits_for == routing::no_node; }
+    void forget(request& r) noexcept { held_.erase(held_.iterator_to(r)); }
+
+    /// Fails the requests that wait.
+    void close(const error& why) noexcept;
+
+  private:
+    // A shared connection that may carry a large transfer.
+    struct transfer {
+        routing::node_id node;
+        bool reading;
+        std::uint64_t call;  // the number of the call whose requests these are; 0: unknown
+    };
+    // A connection with writes that were given up.
+    struct doubtful_connection {
+        std::weak_ptr<connection> on;
+        std::uint64_t generation;
+        routing::node_id node;
+        std::int64_t client_id;
+        io::time_point ready_at;
+        io::time_point close_at{};     // if it is exclusive
+        std::uint32_t late_write = 0;  // its number in late_writes; 0: it has not ended
+        routing::given_up_writes writes{};
+
+        // nullptr: it has ended.
+        [[nodiscard]] std::shared_ptr<connection> open() const noexcept;
+        [[nodiscard]] bool is_answered() const noexcept;
+    };
+    using doubts = std::list<doubtful_connection>;
+    // Without a size, so that a request can be erased from whichever it is in.
+    using line = boost::intrusive::list<request, boost::intrusive::constant_time_size<false>>;
+
+    void watch(const connection& on, std::uint64_t call) noexcept;
+    void watch_if_large(const request& r, const routing::step& s);
+    [[nodiscard]] bool lasts(const transfer& t) const noexcept;
+    [[nodiscard]] bool send_unusual(request& r, const routing::step& s);
+    [[nodiscard]] bool send_with_lease(request& r, const routing::step& s);
+    [[nodiscard]] bool passes_transfer(const request& r, const routing::step& s);
+    void send_exclusively(request& r, const routing::step& s);
+
+    [[nodiscard]] static doubtful_connection* find(doubts& in, const connection& on) noexcept;
+    [[nodiscard]] bool must_wait(const request& r) const noexcept;
+    // Closes the connection if its time is over. True: its writes need not be waited for any more.
+    [[nodiscard]] bool settle(doubtful_connection& d, io::time_point now);
+    void release_held() noexcept;
+    void on_due(io::time_point now) override;
+
+    engine& engine_;
+    std::vector<transfer> transfers_;
+    doubts on_shared_;
+    doubts on_exclusive_;
+    line held_;
+    line released_;                                // within release_held()
+    std::optional<routing::key_marks> held_keys_;  // set while requests wait
+    bool active_ = false;
+    bool runs_loop_ = false;  // see request_dispatcher::expect_answer()
+    bool has_gap_ = false;    // there was no memory to record a write that was given up
+};
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,104 @@
+// Decides whether a call runs on the shared connection, or apart from it on an exclusive one. See decision 035.
+#pragma once
+
+#include <algorithm>
+#include <bitset>
+#include <cstddef>
+#include <cstdint>
+
+#include "routing/retry/order_key.hpp"
+
+#include <valkeyxx/command.hpp>
+
+namespace valkeyxx::routing {
+
+/// A request or reply of at least so many bytes is a large transfer.
+inline constexpr std::size_t least_large_transfer = std::size_t{512} * 1024;
+
+/// Whether the command is known to mean the same on any connection. WAIT and CLIENT ID do not.
+[[nodiscard]] bool is_same_on_any_connection(const command_facts& command) noexcept;
+/// Whether it may have an effect. This includes PUBLISH, and commands that the client does not know.
+[[nodiscard]] bool may_have_effect(const command_facts& command) noexcept;
+/// The commands that it must not overtake. Also in a cluster, one without keys may reach every slot of its node.
+[[nodiscard]] inline order_key keys_reached_by(const command_facts& command) noexcept {
+    return order_key_of(command, true);
+}
+
+/// What is known about a call: a command, a transaction or a pipeline.
+struct call_traits {
+    bool asked = false;            ///< it has apart()
+    bool any_connection = true;    ///< is_same_on_any_connection() holds for all its commands
+    bool has_effect = false;       ///< may_have_effect() holds for one of them
+    bool behind_given_up = false;  ///< a write for its keys was given up on a shared connection, and has no reply yet
+
+    void add(const command_facts& command) noexcept {
+        any_connection = any_connection && is_same_on_any_connection(command);
+        has_effect = has_effect || may_have_effect(command);
+    }
+};
+
+enum class way : std::uint8_t {
+    shared,        ///< on the shared connections
+    apart,         ///< on exclusive connections, for which it waits if necessary
+    past_transfer  ///< on an exclusive connection where passes_transfer() holds, and on the shared one elsewhere
+};
+
+/// @param uses_wait  the client has sent WAIT, which only counts for writes on the shared connection
+[[nodiscard]] constexpr way way_of(const call_traits& call, bool uses_wait) noexcept {
+    if (call.behind_given_up) return way::shared;
+    if (call.asked) return way::apart;
+    return call.any_connection && !(call.has_effect && uses_wait) ? way::past_transfer : way::shared;
+}
+
+/// What a call finds at one node.
+struct node_traffic {
+    bool has_transfer = false;    ///< the shared connection carries a large transfer of another call
+    bool has_connection = false;  ///< an exclusive connection is free, or may be opened now
+    bool has_failed = false;      ///< an earlier attempt of the request has: the node may accept no more connections
+};
+
+[[nodiscard]] constexpr bool passes_transfer(const node_traffic& at) noexcept {
+    return at.has_transfer && at.has_connection && !at.has_failed;
+}
+
+/// The keys of some commands.
+class key_marks {
+  public:
+    void add(order_key keys) noexcept {
+        if (keys == every_slot) {
+            slots_.set();
+        } else if (keys != no_slot) {
+            slots_[keys] = true;
+        }
+        any_ = any_ || keys != no_slot;
+    }
+    /// Whether may_share_keys() holds for one of them.
+    [[nodiscard]] bool meets(order_key keys) const noexcept {
+        return keys == every_slot ? any_ : keys != no_slot && slots_[keys];
+    }
+
+  private:
+    std::bitset<slot_count> slots_;
+    bool any_ = false;
+};
+
+/// The writes on one connection that were given up: they timed out or were cancelled, but the server may still run
+/// them. All of them count until the last has its reply.
+class given_up_writes {
+  public:
+    /// @param position  of the request on its connection
+    void add(order_key keys, std::uint64_t position) noexcept {
+        keys_.add(keys);
+        end_ = std::max(end_, position + 1);
+    }
+    /// Whether a command with these keys must not run before them.
+    [[nodiscard]] bool precede(order_key keys) const noexcept { return keys_.meets(keys); }
+    /// @param oldest  the position of the oldest request without a reply
+    [[nodiscard]] bool are_answered(std::uint64_t oldest) const noexcept { return oldest >= end_; }
+
+  private:
+    key_marks keys_;
+    std::uint64_t end_ = 0;
+};
+
+}  // namespace valkeyxx::routing

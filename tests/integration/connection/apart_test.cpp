@@ -1,0 +1,432 @@
+// Calls on connections apart from the shared one: with apart(), and during a large transfer of another thread.
+#include <gtest/gtest.h>
+
+#include <array>
+#include <atomic>
+#include <future>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <boost/asio/use_future.hpp>
+
+#include "integration/fixtures/clients/client_world.hpp"
+#include "support/fault_proxy.hpp"
+#include "support/server.hpp"
+#include "support/world.hpp"
+
+#include <valkeyxx/asio.hpp>
+#include <valkeyxx/command_stream.hpp>
+#include <valkeyxx/valkeyxx.hpp>
+
+namespace valkeyxx::testing::apart_test {
+namespace {
+
+using namespace std::chrono_literals;
+using namespace commands;
+using boost::asio::use_future;
+
+constexpr std::size_t large = 2'000'000;
+constexpr auto short_time = 100ms;  // for calls that cannot be answered
+
+struct servers {
+    valkey_server one{};
+    valkey_server replica{{.extra = {"--replicaof", "127.0.0.1", std::to_string(one.port())}}};
+    valkey_cluster nodes{{.shards = 2, .replicas = 0, .node_timeout = 5s, .proxies = true}};
+    void wait() {
+        one.wait();
+        replica.wait();
+        nodes.wait();
+        poll_until("the replica", [this] { return one.admin()({"INFO"}).find("state=online") != std::string::npos; });
+    }
+};
+
+const auto registered = use_world<servers>();
+
+template <class R>
+std::optional<errc> failure_of(const result<R>& outcome) {
+    return outcome ? std::nullopt : std::optional{outcome.error().which()};
+}
+
+/// A large SET of another thread, which the proxy keeps from the server until end().
+class upload {
+  public:
+    upload(client& c, fault_proxy& proxy, const std::string& key = "upload") : proxy_{proxy} {
+        c.execute(get(key));
+        proxy.forget_open(true, false);
+        done_ = std::async(std::launch::async, [&c, key] { c.execute(set(key, std::string(large, 'x'))); });
+        poll_until("the upload", [&c] { return c.statistics().under_way == 1; });
+    }
+    upload(const upload&) = delete;
+    upload& operator=(const upload&) = delete;
+    ~upload() { proxy_.clear(); }
+
+    void end() {
+        proxy_.clear();
+        done_.get();
+    }
+
+  private:
+    fault_proxy& proxy_;
+    std::future<void> done_;
+};
+
+struct apart : ::testing::Test {
+    apart() {
+        server.admin()({"FLUSHALL"});
+        settings.command_timeout = settings.connect_timeout = stretched(20s);
+    }
+
+    /// From the moment in which this text passes, nothing reaches the server on the connections that are open.
+    void stop_at(const std::string& text) {
+        proxy.set([&](toxics& t) {
+            t.mangle = [this, text](const std::string& bytes, direction way) {
+                if (way == direction::up && bytes.find(text) != std::string::npos) proxy.forget_open(true, false);
+            };
+        });
+    }
+    /// Reads the key "large" on another thread, and returns when the client lets calls pass its incomplete reply.
+    template <class R>
+    std::future<R> download(client& c, command<R> read) {
+        c.connect();
+        proxy.set([this](toxics& t) {
+            t.mangle = [this](const std::string& bytes, direction way) {
+                if (way != direction::down || passed >= large / 2) return;
+                if ((passed += bytes.size()) >= large / 2) proxy.forget_open(false, true);
+            };
+        });
+        auto done = std::async(std::launch::async, [&c, read] { return c.execute(read); });
+        poll_until("half of the reply", [this] { return passed >= large / 2; });
+        poll_until("a call beside it", [&c] { return bool{c.try_execute(ping().within(short_time))}; });
+        return done;
+    }
+
+    valkey_server& server = world<servers>().one;
+    std::atomic<std::size_t> passed = 0;
+    fault_proxy proxy{server.port()};
+    config settings = config_to(proxy.port());
+};
+
+// --- asked for ---
+
+TEST_F(apart, command_and_transaction_use_an_exclusive_connection) {
+    client c{settings};
+    const auto id = raw<std::int64_t>("CLIENT", "ID");
+    const auto shared = c.execute(id);
+    const auto own = c.execute(id.apart());
+    EXPECT_NE(own, shared);
+    transaction t;
+    const auto inner = t.add(id);
+    t.apart();
+    EXPECT_EQ(*c.execute(t)[inner], own);
+    EXPECT_THROW(t.add(id.apart()), exception);
+    EXPECT_EQ(c.execute(id), shared);
+
+    async_client started{settings};
+    EXPECT_NE(started.execute(id.apart(), use_future).get(), started.execute(id, use_future).get());
+}
+
+TEST_F(apart, pipeline_uses_one_connection_and_keeps_its_order) {
+    client c{settings};
+    const auto id = raw<std::int64_t>("CLIENT", "ID");
+    const auto shared = c.execute(id);
+    for (const bool as_whole : {true, false}) {
+        c.execute(del("n"));
+        pipeline p;
+        p.apart(as_whole);
+        const auto first = p.add(id);
+        for (int i = 0; i < 100; ++i) p.add(incr("n"));
+        const auto last = p.add(as_whole ? id : id.apart());
+        const auto done = c.execute(p);
+        EXPECT_NE(*done[first], shared);
+        EXPECT_EQ(*done[first], *done[last]);
+        for (std::size_t i = 1; i <= 100; ++i) EXPECT_EQ(*done.get<std::size_t>(i), i);
+    }
+    EXPECT_EQ(proxy.accepted(), 2);
+}
+
+TEST_F(apart, is_refused_by_streams_and_wait) {
+    client c{settings};
+    EXPECT_EQ(failure_of(c.try_execute(wait(1, 1ms).apart())), errc::invalid_argument);
+    std::optional one{get("a").apart()};
+    std::optional<errc> why;
+    execute_stream(
+        c, [&] { return std::exchange(one, std::nullopt); },
+        [&](std::size_t /*n*/, const auto& outcome) { why = failure_of(outcome); });
+    EXPECT_EQ(why, errc::invalid_argument);
+}
+
+TEST_F(apart, waits_for_a_full_pool) {
+    settings.max_exclusive_connections = 1;
+    client c{settings};
+    {
+        auto holder = c.new_session();
+        holder.execute(get("a"));
+        EXPECT_EQ(failure_of(c.try_execute(get("a").apart().within(short_time))), errc::timed_out);
+    }
+    EXPECT_TRUE(c.try_execute(get("a").apart()));
+}
+
+// --- during a large transfer ---
+
+TEST_F(apart, calls_pass_a_large_request) {
+    client c{settings};
+    upload slow{c, proxy};
+    c.execute(set("a", "1"));
+    EXPECT_EQ(c.execute(get("a")), "1");
+    EXPECT_EQ(c.execute(incr("a").exactly_once()), 2);
+    transaction t;
+    const auto third = t.add(incr("a"));
+    EXPECT_EQ(*c.execute(t)[third], 3);
+    pipeline p;
+    p.add(incr("a"));
+    const auto fifth = p.add(incr("a"));
+    EXPECT_EQ(*c.execute(p)[fifth], 5);
+    EXPECT_EQ(server.admin()({"EXISTS", "upload"}), "0");
+    EXPECT_EQ(proxy.accepted(), 2);
+    slow.end();
+
+    // The shared connection is used again, so the other one is not replaced.
+    const auto other = c.execute(raw<std::int64_t>("CLIENT", "ID").apart());
+    server.admin()({"CLIENT", "KILL", "ID", std::to_string(other)});
+    EXPECT_EQ(c.execute(get("a")), "5");
+    EXPECT_EQ(proxy.accepted(), 2);
+}
+
+TEST_F(apart, calls_pass_a_large_pipeline) {
+    client c{settings};
+    c.connect();
+    proxy.forget_open(true, false);
+    pipeline p;
+    for (int i = 0; i < 1000; ++i) p.add(set("many", std::string(1000, 'x')));
+    auto done = std::async(std::launch::async, [&] { return c.execute(p).ok(); });
+    poll_until("the pipeline", [&c] { return c.statistics().under_way == 1000; });
+    EXPECT_TRUE(c.try_execute(get("a")));
+    proxy.clear();
+    EXPECT_TRUE(done.get());
+}
+
+TEST_F(apart, calls_pass_a_long_string) {
+    server.admin()({"SETRANGE", "large", std::to_string(large - 1), "x"});
+    client c{settings};
+    auto done = download(c, get("large"));
+    EXPECT_EQ(c.execute(incr("n")), 1);
+    proxy.clear();
+    EXPECT_EQ(done.get().value_or("").size(), large);
+}
+
+TEST_F(apart, calls_pass_a_large_aggregate) {
+    server.admin()(
+        {"EVAL", "for i = 1, 2000 do redis.call('RPUSH', KEYS[1], string.rep('x', 1000)) end", "1", "large"});
+    client c{settings};
+    auto done = download(c, lrange("large", 0, -1));
+    EXPECT_EQ(c.execute(incr("n")), 1);
+    proxy.clear();
+    EXPECT_EQ(done.get().size(), 2000U);
+}
+
+TEST_F(apart, calls_use_the_shared_connection_if_the_pool_is_full) {
+    settings.max_exclusive_connections = 1;
+    client c{settings};
+    auto holder = c.new_session();
+    holder.execute(get("a"));
+    upload slow{c, proxy};
+    pipeline p;
+    p.add(incr("n"));
+    auto single = std::async(std::launch::async, [&] { return bool{c.try_execute(incr("n"))}; });
+    auto several = std::async(std::launch::async, [&] { return c.execute(p).ok(); });
+    poll_until("both calls", [&c] { return c.node_statistics().front().in_flight == 3; });
+    slow.end();
+    EXPECT_TRUE(single.get());
+    EXPECT_TRUE(several.get());
+}
+
+TEST_F(apart, calls_use_the_shared_connection_if_the_server_accepts_no_other) {
+    client c{settings};
+    upload slow{c, proxy};
+    proxy.set([](toxics& t) { t.accept_then_close = true; });
+    pipeline p;
+    p.add(incr("n"));
+    auto several = std::async(std::launch::async, [&] { return c.execute(p).ok(); });
+    poll_until("the pipeline", [&c] { return c.node_statistics().front().in_flight == 2; });
+    auto single = std::async(std::launch::async, [&] { return bool{c.try_execute(incr("n"))}; });
+    poll_until("the command", [&c] { return c.node_statistics().front().in_flight == 3; });
+    slow.end();
+    EXPECT_TRUE(single.get());
+    EXPECT_TRUE(several.get());
+}
+
+TEST_F(apart, client_reads_its_own_write_despite_its_cache) {
+    settings.cache.enabled = true;
+    client c{settings};
+    c.execute(set("a", "old"));
+    EXPECT_EQ(c.execute(get("a").cached(1h)), "old");
+    upload slow{c, proxy};
+    c.execute(set("a", "new"));
+    EXPECT_EQ(c.execute(get("a").cached(1h)), "new");
+    server.admin()({"SET", "a", "newest"});  // no connection tracks what was read apart
+    EXPECT_EQ(c.execute(get("a").cached(1h)), "newest");
+    slow.end();
+}
+
+TEST_F(apart, exactly_once_in_a_pipeline_still_waits_for_replicas) {
+    settings.min_replicas_acknowledging = 2;  // one more than there are
+    settings.command_timeout = stretched(500ms);
+    client c{settings};
+    pipeline p;
+    p.apart();
+    const auto counted = p.add(incr("n").exactly_once());
+    EXPECT_EQ(failure_of(c.execute(p)[counted]), errc::timed_out);
+}
+
+TEST_F(apart, only_the_node_with_the_transfer_gets_another_connection) {
+    valkey_cluster& nodes = world<servers>().nodes;
+    config all = config_for(nodes);
+    all.command_timeout = all.connect_timeout = stretched(20s);
+    cluster c{all};
+    const std::string busy = key_served_by(nodes, nodes.primary(0), "a");
+    const std::string idle = key_served_by(nodes, nodes.primary(1), "a");
+    c.execute(del(busy, idle));
+    fault_proxy& to_busy = nodes.proxy_of(nodes.primary(0));
+    fault_proxy& to_idle = nodes.proxy_of(nodes.primary(1));
+    upload slow{c, to_busy, key_served_by(nodes, nodes.primary(0), "upload")};
+    const std::array before{to_busy.accepted(), to_idle.accepted()};
+
+    pipeline p;
+    for (int i = 0; i < 10; ++i) p.add(incr(i % 2 == 0 ? busy : idle));
+    const auto done = c.execute(p);
+    for (std::size_t i = 0; i < 10; ++i) EXPECT_EQ(*done.get<std::size_t>(i), i / 2 + 1);
+    std::vector<std::string> keys{busy, idle};
+    for (int i = 0; i < 100; ++i) keys.push_back("none" + std::to_string(i));
+    EXPECT_EQ(c.execute(del(keys)), 2);
+    EXPECT_EQ(to_busy.accepted(), before[0] + 1);
+    EXPECT_EQ(to_idle.accepted(), before[1]);
+    slow.end();
+}
+
+// --- writes that were given up ---
+
+TEST_F(apart, write_follows_one_that_was_given_up_on_the_shared_connection) {
+    client c{settings};
+    c.connect();
+    proxy.forget_open(true, false);
+    EXPECT_EQ(failure_of(c.try_execute(set("a", "first").within(short_time))), errc::timed_out);
+    auto slow = std::async(std::launch::async, [&c] { c.execute(set("upload", std::string(large, 'x'))); });
+    poll_until("the upload", [&c] { return c.statistics().under_way == 1; });
+    c.execute(set("other slot", "1"));
+
+    pipeline p;
+    p.add(append("a", "+"));
+    auto single = std::async(std::launch::async, [&] { c.execute(append("a", "+")); });
+    auto asked = std::async(std::launch::async, [&] { c.execute(append("a", "+").apart()); });
+    auto several = std::async(std::launch::async, [&] { c.execute(p); });
+    poll_until("the three calls", [&c] { return c.statistics().under_way == 4; });
+    proxy.clear();
+    single.get();
+    asked.get();
+    several.get();
+    EXPECT_EQ(c.execute(get("a")), "first+++");
+}
+
+TEST_F(apart, write_waits_for_one_that_was_given_up_during_a_transfer) {
+    client c{settings};
+    upload slow{c, proxy};
+    c.execute(get("a"));
+    stop_at("first");
+    EXPECT_EQ(failure_of(c.try_execute(set("a", "first").within(short_time))), errc::timed_out);
+    c.execute(set("other slot", "1"));
+    const auto held = c.try_execute(set("a", "never").within(short_time));
+    ASSERT_EQ(failure_of(held), errc::timed_out);
+    EXPECT_EQ(held.error().executed(), executed::no);
+
+    auto second = std::async(std::launch::async, [&] { c.execute(append("a", "+")); });
+    poll_until("the second write", [&c] { return c.statistics().under_way == 2; });
+    slow.end();
+    second.get();
+    EXPECT_EQ(c.execute(get("a")), "first+");
+}
+
+TEST_F(apart, commands_wait_in_their_order_for_a_pipeline_that_was_given_up) {
+    async_client c{settings};
+    c.execute(get("a").apart(), use_future).get();
+    stop_at("first");
+    pipeline p;
+    p.apart();
+    p.add(set("a", "first").within(short_time));
+    EXPECT_FALSE(c.execute(p, use_future).get().ok());
+
+    auto second = c.execute(append("a", "+"), use_future);
+    auto both = c.execute(raw("COPY", "a", "b"), use_future);
+    auto last = c.execute(append("b", "!"), use_future);
+    poll_until("the three calls", [&c] { return c.statistics().under_way == 3; });
+    proxy.clear();
+    last.get();
+    EXPECT_EQ(c.execute(get("b"), use_future).get(), "first+!");
+}
+
+TEST_F(apart, server_closes_a_silent_connection_before_the_next_write) {
+    settings.connect_timeout = stretched(500ms);
+    client c{settings};
+    const auto id = std::to_string(c.execute(raw<std::int64_t>("CLIENT", "ID").apart()));
+    stop_at("first");
+    EXPECT_EQ(failure_of(c.try_execute(set("a", "first").apart().within(short_time))), errc::timed_out);
+    c.execute(set("a", "second"));
+    EXPECT_EQ(server.admin()({"CLIENT", "LIST", "ID", id}), "");
+    proxy.clear();
+    EXPECT_EQ(c.execute(get("a")), "second");
+}
+
+TEST_F(apart, close_ends_calls_that_wait_for_a_write) {
+    client c{settings};
+    c.execute(get("a").apart());
+    stop_at("first");
+    EXPECT_FALSE(c.try_execute(set("a", "first").apart().within(short_time)));
+    auto second = std::async(std::launch::async, [&] { return failure_of(c.try_execute(set("a", "second"))); });
+    poll_until("the second write", [&c] { return c.statistics().under_way == 1; });
+    c.close();
+    EXPECT_EQ(second.get(), errc::client_closed);
+}
+
+// --- WAIT ---
+
+TEST_F(apart, wait_counts_for_a_large_write) {
+    client c{settings};
+    c.execute(set("upload", std::string(large, 'x')));
+    EXPECT_EQ(c.execute(wait(1, 10s)), 1);
+    EXPECT_EQ(proxy.accepted(), 1);
+}
+
+TEST_F(apart, wait_does_not_count_for_a_write_apart_until_another_has_followed) {
+    client c{settings};
+    c.execute(set("a", "1").apart());
+    c.execute(set("b", "1"));
+    EXPECT_EQ(c.execute(wait(1, 10s)), 1);
+    c.execute(set("a", "2").apart());
+    EXPECT_EQ(failure_of(c.try_execute(wait(1, 10s))), errc::connection_lost);
+}
+
+TEST_F(apart, wait_does_not_take_a_write_with_a_later_reply_for_a_later_write) {
+    client c{settings};
+    upload slow{c, proxy};
+    c.execute(set("a", "1"));
+    slow.end();
+    EXPECT_EQ(failure_of(c.try_execute(wait(1, 10s))), errc::connection_lost);
+}
+
+TEST_F(apart, only_reads_pass_a_transfer_after_the_first_wait) {
+    client c{settings};
+    c.execute(wait(1, 10s));
+    upload slow{c, proxy};
+    c.execute(get("a"));
+    auto confirmed = std::async(std::launch::async, [&] {
+        c.execute(set("a", "1"));
+        return c.execute(wait(1, 10s));
+    });
+    poll_until("the write", [&c] { return c.statistics().under_way == 2; });
+    slow.end();
+    EXPECT_EQ(confirmed.get(), 1);
+}
+
+}  // namespace
+}  // namespace valkeyxx::testing::apart_test

@@ -1,0 +1,79 @@
+// Which calls leave the shared connection.
+#include "routing/apart/apart_rule.hpp"
+
+#include <gtest/gtest.h>
+
+#include <valkeyxx/command.hpp>
+
+namespace valkeyxx::routing::apart_rule_test {
+namespace {
+
+template <class... Words>
+command_facts facts_of(const Words&... words) {
+    return raw(words...).encoded().facts();
+}
+
+template <class... Words>
+call_traits call_of(const Words&... words) {
+    call_traits call;
+    call.add(facts_of(words...));
+    return call;
+}
+
+TEST(apart_rule, lets_commands_for_data_pass_a_transfer) {
+    for (const call_traits& call :
+         {call_of("GET", "a"), call_of("SET", "a", "1"), call_of("MSET", "a", "1", "b", "2"), call_of("PING"),
+          call_of("DBSIZE"), call_of("PUBLISH", "news", "1"), call_of("MODULE.ADD", "a")}) {
+        EXPECT_EQ(way_of(call, false), way::past_transfer);
+    }
+}
+
+TEST(apart_rule, keeps_commands_about_their_connection_on_the_shared_one) {
+    EXPECT_EQ(way_of(call_of("WAIT", "1", "0"), false), way::shared);
+    call_traits several = call_of("CLIENT", "ID");
+    several.add(facts_of("GET", "a"));
+    EXPECT_EQ(way_of(several, false), way::shared);
+}
+
+TEST(apart_rule, keeps_writes_on_the_shared_connection_of_a_client_that_uses_wait) {
+    EXPECT_EQ(way_of(call_of("GET", "a"), true), way::past_transfer);
+    EXPECT_EQ(way_of(call_of("PING"), true), way::past_transfer);
+    EXPECT_EQ(way_of(call_of("SET", "a", "1"), true), way::shared);
+    EXPECT_EQ(way_of(call_of("MODULE.ADD", "a"), true), way::shared);
+}
+
+TEST(apart_rule, does_as_asked_unless_that_overtakes_a_write) {
+    EXPECT_EQ(way_of({.asked = true, .any_connection = false, .has_effect = true}, true), way::apart);
+    EXPECT_EQ(way_of({.asked = true, .behind_given_up = true}, false), way::shared);
+    EXPECT_EQ(way_of({.behind_given_up = true}, false), way::shared);
+}
+
+TEST(apart_rule, passes_a_transfer_only_with_a_connection_and_at_the_first_attempt) {
+    EXPECT_TRUE(passes_transfer({.has_transfer = true, .has_connection = true}));
+    EXPECT_FALSE(passes_transfer({.has_connection = true}));
+    EXPECT_FALSE(passes_transfer({.has_transfer = true}));
+    EXPECT_FALSE(passes_transfer({.has_transfer = true, .has_connection = true, .has_failed = true}));
+}
+
+TEST(given_up_writes, precede_the_commands_that_may_reach_their_keys) {
+    given_up_writes writes;
+    EXPECT_FALSE(writes.precede(every_slot));
+    writes.add(keys_reached_by(facts_of("SET", "{a}1", "1")), 0);
+    EXPECT_TRUE(writes.precede(keys_reached_by(facts_of("GET", "{a}2"))));
+    EXPECT_TRUE(writes.precede(keys_reached_by(facts_of("FLUSHALL"))));
+    EXPECT_FALSE(writes.precede(keys_reached_by(facts_of("SET", "b", "1"))));
+    writes.add(keys_reached_by(facts_of("MSET", "c", "1", "d", "1")), 1);
+    EXPECT_TRUE(writes.precede(keys_reached_by(facts_of("SET", "b", "1"))));
+    EXPECT_FALSE(writes.precede(no_slot));
+}
+
+TEST(given_up_writes, count_until_the_last_has_its_reply) {
+    given_up_writes writes;
+    writes.add(1, 9);
+    writes.add(2, 4);
+    EXPECT_FALSE(writes.are_answered(9));
+    EXPECT_TRUE(writes.are_answered(10));
+}
+
+}  // namespace
+}  // namespace valkeyxx::routing::apart_rule_test
