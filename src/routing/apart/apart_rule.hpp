@@ -17,7 +17,8 @@ inline constexpr std::size_t least_large_transfer = std::size_t{512} * 1024;
 
 /// Whether the command is known to mean the same on any connection. WAIT and CLIENT ID do not.
 [[nodiscard]] bool is_same_on_any_connection(const command_facts& command) noexcept;
-/// Whether it may have an effect. This includes PUBLISH, and commands that the client does not know.
+/// Whether it is such a command, and may have an effect. This includes PUBLISH, and commands that the client does not
+/// know.
 [[nodiscard]] bool may_have_effect(const command_facts& command) noexcept;
 /// The commands that it must not overtake. Also in a cluster, one without keys may reach every slot of its node.
 [[nodiscard]] inline order_key keys_reached_by(const command_facts& command) noexcept {

@@ -9,6 +9,7 @@ void wait_ledger::record::replace(writes before, writes after) noexcept {
     for (writes* const each : {&shared, &ended, &exclusive, &apart}) {
         if (*each == before) *each = after;
     }
+    apart_ended = apart_ended && apart != writes::none;
     not_owner = not_owner && has_writes();
 }
 
@@ -37,7 +38,10 @@ void wait_ledger::wrote_apart(node_id node, std::uint64_t last_started) noexcept
 
 void wait_ledger::wrote_as(node_id node, std::uint64_t number) noexcept {
     record& at = nodes_[node];
-    if (number > at.apart_until && std::exchange(at.apart, writes::none) != writes::none) --nodes_apart_;
+    if (number <= at.apart_until || at.apart == writes::none) return;
+    at.apart = writes::none;
+    at.apart_ended = false;
+    --nodes_apart_;
 }
 
 // A later write does not remove this doubt: the new connection may lead to another server, or to a restarted one.
@@ -58,8 +62,8 @@ auto wait_ledger::doubt_at(node_id node, ticket begun, bool own_exclusive) const
     const record& at = nodes_[node];
     if (at.ended != writes::none) return doubt::reconnected;
     if (at.exclusive != writes::none && (own_exclusive || at.shared != writes::open)) return doubt::other_connection;
-    if (at.apart != writes::none) return doubt::apart;
-    return at.retried_at > begun ? doubt::retried : doubt::none;
+    if (at.retried_at > begun) return doubt::retried;
+    return at.apart != writes::none ? doubt::apart : doubt::none;
 }
 
 void wait_ledger::reported(node_id node) noexcept {

@@ -40,10 +40,16 @@ class wait_ledger {
     /// A write has succeeded that ran apart from the shared connection. It may be that of any caller.
     /// @param last_started  the number of the last command that has started so far
     void wrote_apart(node_id node, std::uint64_t last_started) noexcept;
-    /// Follows wrote() for the shared connection. Replies on two connections can arrive in another order than the
-    /// writes ran. So only a write that has started after the reply to another is known to be the later one.
+    /// The write with this number is at the node, and WAIT will count for it. Replies on two connections can arrive in
+    /// another order than the writes ran. So only a write that has started after the reply to another is known to be
+    /// the later one.
     void wrote_as(node_id node, std::uint64_t number) noexcept;
-    /// Whether doubt::apart holds at any node.
+    /// A connection that carried such writes has ended, so WAIT cannot be sent there.
+    void apart_connection_ended(node_id node) noexcept { nodes_[node].apart_ended = has_writes_apart(node); }
+    /// Whether doubt::apart does not hold for a WAIT that is also sent on the connections of these writes.
+    [[nodiscard]] bool can_ask_apart(node_id node) const noexcept { return !nodes_[node].apart_ended; }
+    [[nodiscard]] bool has_writes_apart(node_id node) const noexcept { return nodes_[node].apart != writes::none; }
+    /// The same for any node.
     [[nodiscard]] bool has_writes_apart() const noexcept { return nodes_apart_ != 0; }
     /// The node has writes for slots that another node serves. Has no effect while it has none.
     void is_not_owner(node_id node) noexcept { nodes_[node].not_owner = nodes_[node].has_writes(); }
@@ -72,6 +78,7 @@ class wait_ledger {
         writes ended = writes::none;      // on earlier ones
         writes exclusive = writes::none;  // after the last write on the shared connection
         writes apart = writes::none;
+        bool apart_ended = false;
         bool not_owner = false;
         ticket retried_at = 0;
         std::uint64_t apart_until = 0;  // commands up to this number may have run before those writes

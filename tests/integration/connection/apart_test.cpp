@@ -397,21 +397,60 @@ TEST_F(apart, wait_counts_for_a_large_write) {
     EXPECT_EQ(proxy.accepted(), 1);
 }
 
-TEST_F(apart, wait_does_not_count_for_a_write_apart_until_another_has_followed) {
-    client c{settings};
-    c.execute(set("a", "1").apart());
-    c.execute(set("b", "1"));
-    EXPECT_EQ(c.execute(wait(1, 10s)), 1);
-    c.execute(set("a", "2").apart());
-    EXPECT_EQ(failure_of(c.try_execute(wait(1, 10s))), errc::connection_lost);
-}
-
-TEST_F(apart, wait_does_not_take_a_write_with_a_later_reply_for_a_later_write) {
+TEST_F(apart, wait_counts_for_a_write_that_has_passed_a_transfer) {
     client c{settings};
     upload slow{c, proxy};
     c.execute(set("a", "1"));
     slow.end();
+    EXPECT_EQ(c.execute(wait(1, 10s)), 1);
+}
+
+TEST_F(apart, wait_does_not_confirm_a_write_apart_that_no_replica_has) {
+    client c{settings};
+    c.execute(set("a", "1"));
+    ASSERT_EQ(c.execute(wait(1, 10s)), 1);
+    valkey_server& replica = world<servers>().replica;
+    replica.pause();
+    c.execute(set("a", "2").apart());
+    c.execute(del("nothing"));  // it does not change what WAIT counts for on the shared connection
+    const auto missing = c.try_execute(wait(1, short_time));
+    replica.resume();
+    EXPECT_EQ(missing.value(), 0);
+
+    c.execute(set("a", "3").apart());
+    EXPECT_EQ(c.execute(wait(1, 10s)), 1);
+}
+
+TEST_F(apart, wait_fails_if_the_connection_of_a_write_apart_is_in_use) {
+    client c{settings};
+    upload slow{c, proxy};
+    c.execute(set("a", "1"));
+    slow.end();  // this write has the later reply, which does not show that it has run later
+    auto holder = c.new_session();
+    holder.execute(get("a"));
     EXPECT_EQ(failure_of(c.try_execute(wait(1, 10s))), errc::connection_lost);
+    c.execute(set("b", "1"));
+    EXPECT_EQ(c.execute(wait(1, 10s)), 1);
+}
+
+TEST_F(apart, wait_fails_if_the_connection_of_a_write_apart_has_ended) {
+    client c{settings};
+    const auto id = std::to_string(c.execute(raw<std::int64_t>("CLIENT", "ID").apart()));
+    c.execute(set("a", "1").apart());
+    server.admin()({"CLIENT", "KILL", "ID", id});
+    EXPECT_FALSE(c.try_execute(wait(1, 10s)));
+    EXPECT_FALSE(c.try_execute(wait(1, 10s)));
+    c.execute(set("b", "1"));
+    EXPECT_EQ(c.execute(wait(1, 10s)), 1);
+}
+
+TEST_F(apart, wait_needs_no_other_connection_after_a_later_write) {
+    client c{settings};
+    c.execute(set("a", "1").apart());
+    c.execute(set("b", "1"));
+    auto holder = c.new_session();
+    holder.execute(get("a"));
+    EXPECT_EQ(c.execute(wait(1, 10s)), 1);
 }
 
 TEST_F(apart, only_reads_pass_a_transfer_after_the_first_wait) {

@@ -47,6 +47,17 @@ TEST_F(ledger_of_writes, counts_for_a_write_apart_only_after_one_that_has_starte
     EXPECT_EQ(wait(0), doubt::none);
 }
 
+TEST_F(ledger_of_writes, cannot_ask_apart_from_the_end_of_a_connection_to_a_later_write) {
+    ledger.wrote_apart(0, 7);
+    EXPECT_TRUE(ledger.can_ask_apart(0));
+    ledger.apart_connection_ended(0);
+    ledger.wrote_apart(0, 8);
+    EXPECT_FALSE(ledger.can_ask_apart(0));
+    ledger.wrote_as(0, 9);
+    ledger.apart_connection_ended(0);
+    EXPECT_TRUE(ledger.can_ask_apart(0));
+}
+
 TEST_F(ledger_of_writes, has_no_doubt_while_writes_and_wait_share_a_connection) {
     ledger.connection_ended(0);  // it has only read
     ledger.wrote(0, true);

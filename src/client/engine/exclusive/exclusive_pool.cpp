@@ -113,6 +113,19 @@ bool exclusive_pool::has_connection_for(const request& r, routing::node_id node,
     return h.queue.empty() && (h.free() != nullptr || may_grow(h, r, node));
 }
 
+bool exclusive_pool::is_free(const connection& c) {
+    node_pool& h = pool_of(c);
+    const auto found = h.find(c);
+    return found != h.members.end() && !found->taken && c.ready();
+}
+
+void exclusive_pool::lend(connection& c, connection_lease& to) noexcept {
+    member& own = *pool_of(c).find(c);
+    own.taken = true;
+    to.on = own.on;
+    c.hold(true);
+}
+
 exclusive_pool::member* exclusive_pool::node_pool::free() noexcept {
     const auto found =
         std::find_if(members.begin(), members.end(), [](const member& s) { return !s.taken && s.on->ready(); });

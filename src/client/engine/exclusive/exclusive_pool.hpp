@@ -29,6 +29,10 @@ class exclusive_pool final : public exclusive_events, private timed {
     void send(request& r, routing::node_id node, bool reading, bool asking);
     /// Whether send() would find a connection for it immediately.
     [[nodiscard]] bool has_connection_for(const request& r, routing::node_id node, bool reading);
+    /// Whether the connection is ready, and has no user.
+    [[nodiscard]] bool is_free(const connection& c);
+    /// Gives this very connection to a lease. Requires is_free().
+    void lend(connection& c, connection_lease& to) noexcept;
     /// Removes the request from the queue.
     void forget(request& r) noexcept;
     /// The session has ended. Others may use its connection again.

@@ -38,10 +38,26 @@ class scatter::part final : public request {
     void set_meant_for(endpoint whom) { meant_for_ = std::move(whom); }
     [[nodiscard]] const endpoint& meant_for() const noexcept { return meant_for_; }
 
+    /// For a WAIT that has to run on this exclusive connection.
+    void count_on(std::shared_ptr<connection> on, connection_lease& lease) noexcept {
+        generation_ = on->generation();
+        counts_on_ = std::move(on);
+        lease_ = &lease;
+    }
+    void take_connection() noexcept {
+        if (counts_on_) of_.engine_.exclusive().lend(*counts_on_, *lease_);
+    }
+    [[nodiscard]] bool has_lost_connection() const noexcept {
+        return counts_on_ && (wire.on != counts_on_.get() || counts_on_->generation() != generation_);
+    }
+
   private:
     scatter& of_;
     std::size_t index_;
     endpoint meant_for_;
+    std::shared_ptr<connection> counts_on_;
+    connection_lease* lease_ = nullptr;
+    std::uint64_t generation_ = 0;
     bool failed_ = false;
 };
 
@@ -125,10 +141,14 @@ void scatter::choose_connections() {
     for (const routing::fragment& f : fragments_) apart.describe(f.facts, call);
     const routing::way way = apart.way_of(call);
     if (way == routing::way::shared) return;
+    replica_wait& leases = add_leases();
+    if (way == routing::way::past_transfer) leases.only_pass_transfers();
+    for (const auto& p : parts_) p->confirm_by(leases);
+}
+
+replica_wait& scatter::add_leases() {
     replica_wait::owner& self = *this;
-    leases_ = std::make_unique<replica_wait>(engine_, self, 0, true);
-    if (way == routing::way::past_transfer) leases_->only_pass_transfers();
-    for (const auto& p : parts_) p->confirm_by(*leases_);
+    return *leases_.emplace_back(std::make_unique<replica_wait>(engine_, self, 0, true));
 }
 
 void scatter::aim_at_nodes() {
@@ -231,12 +251,38 @@ void scatter::begin_wait() {
         p.pin(node);
         p.set_meant_for(engine_.router().at(node));
     }
+    add_waits_apart();
+}
+
+// WAIT counts for the writes of its own connection. So it is also sent on those of writes that ran apart.
+void scatter::add_waits_apart() {
+    std::vector<routing::node_id> nodes;
+    std::vector<std::shared_ptr<connection>> all;
+    for (const auto& p : parts_) {
+        const routing::node_id node = p->first_node();
+        if (node == routing::no_node || std::find(nodes.begin(), nodes.end(), node) != nodes.end()) continue;
+        nodes.push_back(node);
+        if (!engine_.writes().connections_apart(node, all)) return;
+    }
+    for (auto& on : all) {
+        const routing::node_id node = on->node();
+        replica_wait& leases = add_leases();
+        part& p = add_part();
+        p.pin(node);
+        p.set_meant_for(on->at());
+        p.confirm_by(leases);
+        p.count_on(std::move(on), leases.lease_for(node));
+    }
+    wait_->asks_apart = true;
 }
 
 std::optional<error> scatter::objection_to_wait(const part& p, bool has_reply) const noexcept {
     const write_tracker& writes = engine_.writes();
     auto why = has_reply ? writes.objection(p.first_node(), *wait_) : writes.objection(p.first_node());
     if (!why && has_reply) why = writes.objection(p.answered_by(), *wait_);
+    if (!why && has_reply && p.has_lost_connection()) {
+        why = base::brief_error(errc::connection_lost, "the connection of a write that ran apart has ended");
+    }
     if (!why) return std::nullopt;
     return engine_.with_circumstances(p, *why, executed::no);
 }
@@ -249,6 +295,7 @@ void scatter::start() {
         aim_at_nodes();
         if (routing::asks_for_replicas(facts_)) begin_wait();
         gather_.emplace(*facts_.info, parts_.size());
+        for (const auto& p : parts_) p->take_connection();  // after all that may throw
     }
     open_.begin(parts_.size());
     for (const auto& p : parts_) {
@@ -357,7 +404,7 @@ void scatter::finish() noexcept {
             why = base::no_memory(executed::unknown);
         }
     }
-    if (leases_) leases_->reset();
+    for (const auto& leases : leases_) leases->reset();
     engine_.end_substitute(whole_, why ? &*why : nullptr);
     if (why) {
         whole_.on_error(*std::move(why));

@@ -45,6 +45,8 @@ class scatter final : public substitute, private replica_wait::owner {
     void choose_connections();
     void replicas_counted() noexcept override {}
     void begin_wait();
+    void add_waits_apart();
+    [[nodiscard]] replica_wait& add_leases();
     [[nodiscard]] std::optional<error> objection_to_wait(const part& p, bool has_reply) const noexcept;
     void replied(std::size_t index, reply_view reply) noexcept;
     void failed(std::size_t index, error why) noexcept;
@@ -60,8 +62,8 @@ class scatter final : public substitute, private replica_wait::owner {
     std::optional<target> to_;
     bool each_ = false;
     io::time_point called_ = io::clock::now();
-    std::optional<write_tracker::ticket> wait_;  // set for WAIT and WAITAOF
-    std::unique_ptr<replica_wait> leases_;       // set if its parts run apart from the shared connections
+    std::optional<write_tracker::ticket> wait_;          // set for WAIT and WAITAOF
+    std::vector<std::unique_ptr<replica_wait>> leases_;  // for parts that do not use the shared connections
     std::vector<routing::fragment> fragments_;
     std::vector<std::unique_ptr<part>> parts_;
     std::optional<routing::gather> gather_;

@@ -1,5 +1,8 @@
 #include "client/engine/replication/write_tracker.hpp"
 
+#include <new>
+#include <utility>
+
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
 #include "routing/replication/replication.hpp"
@@ -21,9 +24,10 @@ std::optional<error> error_for(routing::wait_ledger::doubt why) noexcept {
                                      "it only counts for writes on its own connection, but the last write ran on an "
                                      "exclusive one (a session, a blocking command): use confirmed_by() on the write");
         case doubt::apart:
-            return base::brief_error(errc::connection_lost,
-                                     "it only counts for writes on its own connection, but a write ran on another one "
-                                     "(apart(), or during a large transfer): write again, or use confirmed_by()");
+            return base::brief_error(
+                errc::connection_lost,
+                "a write ran apart, or during a large transfer, and its connection has ended or is in "
+                "use: write again, or use confirmed_by() on the write");
         case doubt::retried:
             return base::brief_error(errc::connection_lost,
                                      "it only counts for writes before it on its own connection, but a write was "
@@ -42,18 +46,18 @@ void write_tracker::exclusive_write_begins() noexcept {
     exclusive_writer_ = engine_.driven() == drive::by_waiters ? std::this_thread::get_id() : std::thread::id{};
 }
 
-void write_tracker::written(const request& r, const connection& on) noexcept {
+void write_tracker::written(const request& r, connection& on) noexcept {
     if (apart_calls::runs_apart(r, on)) {
-        constexpr std::uint64_t most_awaited = 10'000;  // commands; a client that only reads gets plain requests again
-        ledger_.wrote_apart(on.node(), engine_.counters().commands);
-        awaits_until_ = engine_.counters().commands + most_awaited;
-        engine_.apart().review();
+        written_apart(r, on);
     } else {
         // A replica_confirmation only repeats what has run before.
         if (r.facts().how == handling::once_script && on.exclusive() && !r.has_caller()) return;
         if (!routing::is_replicated(r.facts())) return;
         ledger_.wrote(on.node(), !on.exclusive());
-        if (!on.exclusive()) ledger_.wrote_as(on.node(), r.number());
+        if (!on.exclusive()) {
+            ledger_.wrote_as(on.node(), r.number());
+            forget_carriers_before(r, on.node());
+        }
     }
     if (r.may_have_run_before() && !routing::is_replicated_each_time(r.facts())) ledger_.wrote_before(on.node());
     const auto& router = engine_.router();
@@ -61,6 +65,59 @@ void write_tracker::written(const request& r, const connection& on) noexcept {
     if (by_slot ? router.primary(r.facts().slot) != on.node() : !router.is_primary(on.node())) {
         ledger_.is_not_owner(on.node());
     }
+}
+
+std::shared_ptr<connection> write_tracker::carrier::open() const noexcept {
+    auto c = on.lock();
+    return c && c->generation() == generation ? c : nullptr;
+}
+
+void write_tracker::written_apart(const request& r, connection& on) noexcept {
+    constexpr std::uint64_t most_awaited = 10'000;  // commands; a client that only reads gets plain requests again
+    const std::uint64_t last_started = engine_.counters().commands;
+    forget_carriers_before(r, on.node());
+    forget_ended_carriers();
+    std::erase_if(carriers_, [&on](const carrier& c) { return c.open().get() == &on; });
+    if (routing::is_replicated_each_time(r.facts())) ledger_.wrote_as(on.node(), r.number());
+    ledger_.wrote_apart(on.node(), last_started);
+    try {
+        carriers_.push_back(
+            {.on = on.weak_from_this(), .generation = on.generation(), .node = on.node(), .until = last_started});
+    } catch (const std::bad_alloc&) {
+        ledger_.apart_connection_ended(on.node());
+    }
+    awaits_until_ = last_started + most_awaited;
+    engine_.apart().review();
+}
+
+void write_tracker::forget_carriers_before(const request& r, routing::node_id node) noexcept {
+    if (carriers_.empty() || !routing::is_replicated_each_time(r.facts())) return;
+    std::erase_if(carriers_, [&](const carrier& c) { return c.node == node && c.until < r.number(); });
+}
+
+void write_tracker::forget_ended_carriers() noexcept {
+    for (const carrier& c : carriers_) {
+        if (!c.open()) ledger_.apart_connection_ended(c.node);
+    }
+    std::erase_if(carriers_, [](const carrier& c) { return !c.open(); });
+}
+
+// A later write on the shared connection may have changed nothing. So each connection is asked once in any case.
+bool write_tracker::connections_apart(routing::node_id node, std::vector<std::shared_ptr<connection>>& into) {
+    forget_ended_carriers();
+    const bool is_needed = ledger_.has_writes_apart(node);
+    if (!is_needed) std::erase_if(carriers_, [node](const carrier& c) { return c.node == node && c.asked; });
+    bool has_all = ledger_.can_ask_apart(node);
+    for (carrier& c : carriers_) {
+        if (c.node != node) continue;
+        if (auto on = c.open(); engine_.exclusive().is_free(*on)) {
+            into.push_back(std::move(on));
+            c.asked = true;
+        } else if (is_needed) {
+            has_all = false;
+        }
+    }
+    return has_all;
 }
 
 void write_tracker::sent_again(const request& r, routing::node_id from, const routing::step& next) {
@@ -111,7 +168,8 @@ std::optional<error> write_tracker::objection(routing::node_id node) const noexc
 }
 
 std::optional<error> write_tracker::objection(routing::node_id node, ticket begun) const noexcept {
-    return error_for(ledger_.doubt_at(node, begun.begun, begun.own_exclusive));
+    const auto why = ledger_.doubt_at(node, begun.begun, begun.own_exclusive);
+    return why == routing::wait_ledger::doubt::apart && begun.asks_apart ? std::nullopt : error_for(why);
 }
 
 }  // namespace valkeyxx::clients

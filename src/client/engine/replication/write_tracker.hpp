@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <thread>
 #include <vector>
@@ -21,6 +22,7 @@ class write_tracker {
     struct ticket {
         routing::wait_ledger::ticket begun;
         bool own_exclusive;
+        bool asks_apart = false;  ///< it is also sent on the connections that connections_apart() has named
     };
 
     explicit write_tracker(engine& e) noexcept : engine_{e} {}
@@ -36,7 +38,7 @@ class write_tracker {
     /// Called by the thread that starts it.
     void exclusive_write_begins() noexcept;
     /// The write has its reply, from this connection.
-    void written(const request& r, const connection& on) noexcept;
+    void written(const request& r, connection& on) noexcept;
     /// The node `from` has not run the request, or its reply is lost. `next` is what happens to it now.
     void sent_again(const request& r, routing::node_id from, const routing::step& next);
     /// The node no longer serves some of its slots.
@@ -45,6 +47,9 @@ class write_tracker {
 
     /// A WAIT starts. Returns the nodes that it has to ask in addition to its target.
     [[nodiscard]] std::vector<routing::node_id> begin_wait();
+    /// Adds the exclusive connections on which a WAIT for the node has to be sent, too. They are free. False: there is
+    /// a write that ran apart, and that it cannot count for.
+    [[nodiscard]] bool connections_apart(routing::node_id node, std::vector<std::shared_ptr<connection>>& into);
     [[nodiscard]] ticket now() const noexcept;
     /// Why WAIT must not be sent to the node; nullopt: it may.
     [[nodiscard]] std::optional<error> objection(routing::node_id node) const noexcept;
@@ -53,10 +58,27 @@ class write_tracker {
     void reported(routing::node_id node) noexcept { ledger_.reported(node); }
 
   private:
+    // An exclusive connection with writes that ran apart.
+    struct carrier {
+        std::weak_ptr<connection> on;
+        std::uint64_t generation;
+        routing::node_id node;
+        std::uint64_t until;  // commands up to this number may have run before its last write
+        bool asked = false;   // by a WAIT since that write
+
+        // nullptr: it has ended.
+        [[nodiscard]] std::shared_ptr<connection> open() const noexcept;
+    };
+
+    void written_apart(const request& r, connection& on) noexcept;
+    // A replica that has this write has those that were answered before its start.
+    void forget_carriers_before(const request& r, routing::node_id node) noexcept;
+    void forget_ended_carriers() noexcept;
     void assume_writes(const connection& shared) noexcept;
 
     engine& engine_;
     routing::wait_ledger ledger_;
+    std::vector<carrier> carriers_;
     // The thread of a synchronous client that has started the last write on an exclusive connection, if that is known.
     std::thread::id exclusive_writer_;
     std::uint64_t awaits_until_ = 0;  // the number of a command
