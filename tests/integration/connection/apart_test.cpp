@@ -305,6 +305,33 @@ TEST_F(apart, only_the_node_with_the_transfer_gets_another_connection) {
     slow.end();
 }
 
+TEST_F(apart, each_of_many_threads_keeps_its_order_beside_large_transfers) {
+    settings.seeds = {{"127.0.0.1", server.port()}};
+    client c{settings};
+    std::atomic<bool> over = false;
+    std::vector<std::future<bool>> all;
+    for (const char* const key : {"a", "b", "c", "d", "e", "f"}) {
+        all.push_back(std::async(std::launch::async, [&c, &over, key] {
+            pipeline p;
+            const auto second = p.add(incr(key));
+            const auto read = p.add(get(key));
+            for (std::int64_t n = 0; !over; n += 2) {
+                if (c.execute(incr(key)) != n + 1) return false;
+                const auto done = c.execute(p);
+                if (*done[second] != n + 2 || *done[read] != std::to_string(n + 2)) return false;
+            }
+            return true;
+        }));
+    }
+    for (int i = 0; i < 30; ++i) {
+        EXPECT_TRUE(c.try_execute(set("large", std::string(large, 'x'))));
+        EXPECT_TRUE(c.try_execute(get("large")));
+    }
+    over = true;
+    for (auto& each : all) EXPECT_TRUE(each.get());
+    EXPECT_GT(c.statistics().connects, 1U);
+}
+
 // --- writes that were given up ---
 
 TEST_F(apart, write_follows_one_that_was_given_up_on_the_shared_connection) {

@@ -60,7 +60,9 @@ std::string reply_reader::text_problem() const {
 }
 
 bool reply_reader::skip() {
-    bytes_.consume(skipper_->take(bytes_.view()));
+    const std::size_t taken = skipper_->take(bytes_.view());
+    bytes_.consume(taken);
+    skipped_ += taken;
     if (skipper_->is_bad()) return false;
     if (skipper_->over()) {
         skipper_.reset();

@@ -56,10 +56,11 @@ class reply_reader {
     /// Whether the unread data begins with a push, which is no reply to a command.
     [[nodiscard]] bool push_has_begun() const noexcept { return unread().starts_with('>'); }
     [[nodiscard]] const resp::decoder& decoder() const noexcept { return decoder_; }
-    /// Whether a reply has begun that is known to have at least so many bytes, or is above the limits.
+    /// Whether a reply has begun that is known to have at least so many bytes.
     [[nodiscard]] bool has_begun(std::size_t least) const noexcept {
         if (text_) return text_->size() >= least;
-        return skips() || (!bytes_.empty() && bytes_.size() + decoder_.missing() >= least);
+        if (skips()) return skipped_ >= least;
+        return !bytes_.empty() && bytes_.size() + decoder_.missing() >= least;
     }
     /// Continues with the next reply. If it is ready, decoder() has it until consume_reply().
     [[nodiscard, gnu::always_inline]] resp::decoder::status parse() { return decoder_.parse(bytes_.view()); }
@@ -98,6 +99,7 @@ class reply_reader {
     void begin_skipping() noexcept {
         assert(decoder_.above_limits() && !skipper_);
         skipper_.emplace();
+        skipped_ = 0;
     }
     [[nodiscard]] bool skips() const noexcept { return skipper_.has_value(); }
     /// Drops what has arrived of that reply. False: it is not valid.
@@ -120,6 +122,7 @@ class reply_reader {
     resp::decoder decoder_;
     std::optional<resp::long_string> text_;
     std::optional<resp::skipper> skipper_;
+    std::size_t skipped_ = 0;  // bytes, while `skipper_` is set
 };
 
 }  // namespace valkeyxx::clients

@@ -93,7 +93,7 @@ bool exclusive_pool::has_queued(const replica_wait& whose, routing::node_id node
 }
 
 std::string exclusive_pool::limit_text() const {
-    return "blocking commands, sessions and confirmed writes use all " +
+    return "blocking commands, sessions, confirmed writes and calls apart use all " +
            std::to_string(engine_.settings().max_exclusive_connections) +
            " exclusive connections to the node (see config::max_exclusive_connections)";
 }
