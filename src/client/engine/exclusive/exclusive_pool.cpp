@@ -92,7 +92,7 @@ bool exclusive_pool::has_queued(const replica_wait& whose, routing::node_id node
 }
 
 std::string exclusive_pool::limit_text() const {
-    return "blocking commands, sessions and confirmed writes use all " +
+    return "blocking commands, sessions, confirmed writes and calls apart use all " +
            std::to_string(engine_.settings().max_exclusive_connections) +
            " exclusive connections to the node (see config::max_exclusive_connections)";
 }
@@ -110,6 +110,19 @@ bool exclusive_pool::has_connection_for(const request& r, routing::node_id node,
     if (r.route.confirmation != nullptr && r.route.confirmation->lease_for(node).on) return true;
     node_pool& h = pool_of(node, reading);
     return h.queue.empty() && (h.free() != nullptr || may_grow(h, r, node));
+}
+
+bool exclusive_pool::is_free(const connection& c) {
+    node_pool& h = pool_of(c);
+    const auto found = h.find(c);
+    return found != h.members.end() && !found->taken && c.ready();
+}
+
+void exclusive_pool::lend(connection& c, connection_lease& to) noexcept {
+    member& own = *pool_of(c).find(c);
+    own.taken = true;
+    to.on = own.on;
+    c.hold(true);
 }
 
 exclusive_pool::member* exclusive_pool::node_pool::free() noexcept {
@@ -162,6 +175,7 @@ void exclusive_pool::start(request& r, std::shared_ptr<connection> on, bool aski
 }
 
 void exclusive_pool::forget(request& r) noexcept {
+    if (apart_calls::holds(r)) return engine_.apart().forget(r);
     node_pool& h = pool_of(r.order.waits_for, r.order.waits_in != 0);
     h.queue.erase(h.queue.iterator_to(r));
 }
@@ -171,6 +185,7 @@ void exclusive_pool::leave(session_binding& session) noexcept {
     if (!on) return;
     on->hold(false);
     if (!on->ready()) return;  // it was lost, or is still connecting and becomes idle later
+    if (engine_.apart().keeps_open(*on)) return;
     if (on->spent()) {
         on->end_for_renewal();
         return;
@@ -227,6 +242,10 @@ void exclusive_pool::idle(connection& c) noexcept {
         }
     }
     serve_queue(h, c.node(), c.reading());
+}
+
+void exclusive_pool::large_reply(const connection& c) noexcept {
+    engine_.apart().large_reply(c);
 }
 
 void exclusive_pool::on_due(io::time_point now) {
@@ -353,6 +372,7 @@ void exclusive_pool::collect(std::vector<std::shared_ptr<connection>>& into) con
 
 void exclusive_pool::close(const error& why) {
     timer_queue::remove(*this);
+    engine_.apart().close(why);
     for (auto& [place, h] : pools_) {
         while (!h.queue.empty()) {
             request& r = h.queue.front();

@@ -1,5 +1,5 @@
 // Exclusive connections: for blocking commands (BLPOP), which would delay all others, for sessions (WATCH), whose
-// state must not be shared, and for writes that wait for replicas.
+// state must not be shared, for writes that wait for replicas, and for calls that run apart (apart_calls.hpp).
 //
 // They are created when needed, reused, and closed after config::exclusive_idle_timeout.
 // config::max_exclusive_connections limits them for each node; further requests wait in a queue. Everything here
@@ -29,6 +29,10 @@ class exclusive_pool final : public exclusive_events, private timed {
     void send(request& r, routing::node_id node, bool reading, bool asking);
     /// Whether send() would find a connection for it immediately.
     [[nodiscard]] bool has_connection_for(const request& r, routing::node_id node, bool reading);
+    /// Whether the connection is ready, and has no user.
+    [[nodiscard]] bool is_free(const connection& c);
+    /// Gives this very connection to a lease. Requires is_free().
+    void lend(connection& c, connection_lease& to) noexcept;
     /// Removes the request from the queue.
     void forget(request& r) noexcept;
     /// The session has ended. Others may use its connection again.
@@ -46,6 +50,7 @@ class exclusive_pool final : public exclusive_events, private timed {
 
     void idle(connection& c) noexcept override;
     void lost(connection& c) noexcept override;
+    void large_reply(const connection& c) noexcept override;
     /// If the node does not answer, the queued requests return to the engine like those of a lost connection, and are
     /// retried, possibly on another node.
     void connect_over(routing::node_id node) noexcept override;

@@ -8,6 +8,7 @@
 
 #include "client/connection/request.hpp"
 #include "client/engine/fanout/open_parts.hpp"
+#include "client/engine/replication/replica_wait.hpp"
 #include "client/engine/replication/write_tracker.hpp"
 #include "routing/fanout/fanout.hpp"
 #include "routing/fanout/gather.hpp"
@@ -16,7 +17,7 @@
 
 namespace valkeyxx::clients {
 
-class scatter final : public substitute {
+class scatter final : public substitute, private replica_wait::owner {
   public:
     /// Splits the command as its description requires.
     scatter(engine& e, request& whole, routing::spread how);
@@ -41,7 +42,11 @@ class scatter final : public substitute {
     void aim_at_reader();
     void pin_to(routing::node_id node);
     void take_apart();
+    void choose_connections();
+    void replicas_counted() noexcept override {}
     void begin_wait();
+    void add_waits_apart();
+    [[nodiscard]] replica_wait& add_leases();
     [[nodiscard]] std::optional<error> objection_to_wait(const part& p, bool has_reply) const noexcept;
     void replied(std::size_t index, reply_view reply) noexcept;
     void failed(std::size_t index, error why) noexcept;
@@ -57,7 +62,8 @@ class scatter final : public substitute {
     std::optional<target> to_;
     bool each_ = false;
     io::time_point called_ = io::clock::now();
-    std::optional<write_tracker::ticket> wait_;  // set for WAIT and WAITAOF
+    std::optional<write_tracker::ticket> wait_;          // set for WAIT and WAITAOF
+    std::vector<std::unique_ptr<replica_wait>> leases_;  // for parts that do not use the shared connections
     std::vector<routing::fragment> fragments_;
     std::vector<std::unique_ptr<part>> parts_;
     std::optional<routing::gather> gather_;
