@@ -43,6 +43,7 @@
 #include "client/connection/shard_limit.hpp"
 #include "client/connection/transport/connection_socket.hpp"
 #include "client/connection/transport/connector.hpp"
+#include "routing/apart/apart_rule.hpp"
 #include "session/latency_sample.hpp"
 #include "session/liveness.hpp"
 #include "session/multiplexer.hpp"
@@ -91,6 +92,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] std::size_t queued() const noexcept { return queue_.count(); }
     /// Bytes that have not been passed to the socket yet.
     [[nodiscard]] std::size_t queued_bytes() const noexcept { return out_.size(); }
+    [[nodiscard]] bool receives_large_reply() const noexcept { return in_.has_begun(routing::least_large_transfer); }
     /// Requests that were written and are not in the node's tally yet.
     [[nodiscard]] std::uint64_t untold_requests() const noexcept { return record_.untold_requests(); }
     /// Whether users' commands were written since the connection became ready, apart from those that were refused.

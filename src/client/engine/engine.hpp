@@ -17,6 +17,7 @@
 #include "client/connection/connection_context.hpp"
 #include "client/connection/request.hpp"
 #include "client/engine/cache_front.hpp"
+#include "client/engine/exclusive/apart_calls.hpp"
 #include "client/engine/exclusive/exclusive_pool.hpp"
 #include "client/engine/fork.hpp"
 #include "client/engine/nodes/node_connections.hpp"
@@ -90,6 +91,7 @@ class engine final : public connection_context {
     [[nodiscard]] request_dispatcher& dispatcher() noexcept { return dispatcher_; }
     [[nodiscard]] node_gate& gate() noexcept { return gate_; }
     [[nodiscard]] node_connections& nodes() noexcept { return nodes_; }
+    [[nodiscard]] apart_calls& apart() noexcept { return apart_; }
     [[nodiscard]] exclusive_pool& exclusive() noexcept { return exclusive_; }
     [[nodiscard]] request_recovery& recovery() noexcept { return recovery_; }
     [[nodiscard]] turn_runner& turns() noexcept { return turns_; }
@@ -204,6 +206,7 @@ class engine final : public connection_context {
     slot_order order_;
     known_topology topology_;
     node_connections nodes_{*this};
+    apart_calls apart_{*this};
     exclusive_pool exclusive_{*this};
     node_health health_{*this};
     node_gate gate_{*this};

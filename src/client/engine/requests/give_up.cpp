@@ -96,6 +96,12 @@ void end_early(engine& e, request& r, giving_up why, bool& may_have_run) {
         e.fail(r, why_not, executed::no);
         return;
     }
+    if (!cancelled && r.where() == request::place::awaiting_connection && apart_calls::holds(r)) {
+        const error why_not{errc::timed_out, "not sent: an earlier write for its slot was given up, and may still run"};
+        e.apart().forget(r);
+        e.fail(r, why_not, executed::no);
+        return;
+    }
     const bool queued = r.where() == request::place::queued;
     const bool written = r.where() == request::place::in_flight;
     const bool delayed = written && r.wire.on->delays_write();
@@ -108,7 +114,8 @@ void end_early(engine& e, request& r, giving_up why, bool& may_have_run) {
     may_have_run = detach(e, r);
     r.move_to(request::place::nowhere);
     if (may_have_run && !cancelled) e.order().timed_out(r);
-    if (written) forsake(e, *r.wire.on, r, why);
+    const bool stays_open = may_have_run && e.apart().given_up(r, why);
+    if (written && !stays_open) forsake(e, *r.wire.on, r, why);
     if (queued && !cancelled && r.room.counted) {
         const auto doubtful = doubtful_from(e, r);
         // If there is a connection, the request has waited for another reply, such as that of MULTI.

@@ -158,6 +158,7 @@ void request_dispatcher::send(request& r, const routing::step& s) {
     assert(r.where() == request::place::nowhere && !r.route.substitute && s.node != routing::no_node);
     if (!engine_.router().status(s.node).is_open() && engine_.gate().keeps(r, s)) [[unlikely]]
         return;
+    if (engine_.apart().send(r, s)) return;
     const bool confirmed = r.confirmation() != nullptr && !s.reading;
     if (r.session() != nullptr || r.facts().how == handling::blocks || (confirmed && !s.asking)) [[unlikely]] {
         engine_.exclusive().send(r, s.node, s.reading, s.asking);
