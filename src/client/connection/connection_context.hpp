@@ -159,6 +159,10 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     [[nodiscard]] std::size_t open_connections(routing::node_id node) const noexcept {
         return node < tallies_.size() ? tallies_[node].open : 0;
     }
+    /// The time from the call of a request to its deadline, without the time for which it may block.
+    [[nodiscard]] io::clock::duration time_allowed(const request& r) const noexcept {
+        return r.own().has_limit() ? r.own().within() : settings().command_timeout;
+    }
     /// The time limit for connecting to the node.
     [[nodiscard]] std::chrono::milliseconds connect_timeout_of(routing::node_id node) const noexcept {
         const auto of_sentinels = config_.sentinel_connect_timeout;

@@ -71,6 +71,8 @@ class node_events {
     virtual void disconnected(const connection& c, const error& why) noexcept = 0;
     /// The connection, or the attempt to make it, has ended for any reason.
     virtual void ended(const connection& c) noexcept = 0;
+    /// The node answers, but more slowly than commands come: those that are sent now need more than `allowed`.
+    virtual void falls_behind(connection& c, io::clock::duration allowed) = 0;
     /// A write has had all its replies. @param in_flight  users' commands when it was made, including its own
     virtual void measured(connection& c, io::clock::duration latency, std::size_t in_flight) noexcept = 0;
     /// A shared connection that was ready is being closed, for any reason.

@@ -121,10 +121,6 @@ class engine final : public connection_context {
     [[nodiscard]] io::time_point time_of_call(const request& r) const noexcept {
         return r.deadline() - settings().command_timeout;
     }
-    /// The time from the call of a request to its deadline, without the time for which it may block.
-    [[nodiscard]] io::clock::duration time_allowed(const request& r) const noexcept {
-        return r.own().has_limit() ? r.own().within() : settings().command_timeout;
-    }
     /// The number of the next command that starts.
     [[nodiscard]] std::uint64_t next_number() noexcept { return counters().commands + 1; }
     /// Whether all commands take effect once that would do harm otherwise.

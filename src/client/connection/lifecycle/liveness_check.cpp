@@ -64,6 +64,7 @@ void liveness_check::look_for_life(io::time_point now) {
         return;
     }
     context_.timers().add(timer_, now + context_.settings().suspect_after);
+    look_at_queue(now);
     const bool is_silent = found == sessions::liveness::finding::silent;
     if (!is_silent && !owner_.has_listener() && handshake_.may_get_more()) queue_.park(parked_by::greeting);
     if (!is_silent && (owner_.paused() || !life_.trickles())) return;
@@ -75,6 +76,14 @@ void liveness_check::look_for_life(io::time_point now) {
     owner_.fail(error{errc::connection_lost,
                       life_.blames_connection() ? "no data arrives on this connection any more, although the node works"
                                                 : "the node has stopped answering"});
+}
+
+void liveness_check::look_at_queue(io::time_point now) {
+    const auto& last = mux_.at_front(mux_.size() - 1);
+    const bool has_options = last.owner != nullptr && !is_plain(last.kind());
+    const auto allowed = has_options ? context_.time_allowed(*last.owner) : context_.settings().command_timeout;
+    if (forecast_.is_too_long(mux_.front(), mux_.next(), allowed, now))
+        context_.node_listener().falls_behind(owner_, allowed);
 }
 
 void liveness_check::rest(io::time_point now) {

@@ -11,6 +11,7 @@
 #include "client/connection/timer_queue.hpp"
 #include "session/liveness.hpp"
 #include "session/multiplexer.hpp"
+#include "session/queue_forecast.hpp"
 
 namespace valkeyxx::clients {
 
@@ -52,6 +53,7 @@ class liveness_check {
   private:
     void begin_watch() noexcept;
     void look_for_life(io::time_point now);
+    void look_at_queue(io::time_point now);
     void rest(io::time_point now);
     void ask_for_life(io::time_point now);
     [[nodiscard]] bool others_can_answer() const noexcept;
@@ -65,6 +67,7 @@ class liveness_check {
     request_queue& queue_;
     const handshaker& handshake_;
     sessions::liveness life_;
+    sessions::queue_forecast forecast_;
     bool asks_first_ = false;  // PING before the first command of the next stream
 };
 

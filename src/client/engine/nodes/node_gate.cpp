@@ -225,11 +225,11 @@ void node_gate::probe_failed(node_timer& timer, routing::duration pause) noexcep
     schedule(timer, now);
 }
 
-void node_gate::too_late(const request& r, connection& on) {
+void node_gate::too_late(connection& on, routing::duration allowed) {
     if (!engine_.settings().limit_by_latency) return;
     node_timer& timer = timer_of(on.node());
     const auto now = io::clock::now();
-    if (!engine_.router().status(on.node()).too_late(engine_.time_allowed(r), now)) return;
+    if (!engine_.router().status(on.node()).too_late(allowed, now)) return;
     on.measure_latency_again();
     engine_.health().review(on.node());
     schedule(timer, now);

@@ -30,8 +30,8 @@ class node_gate {
 
     /// A request with on_end::tell_node has ended. @param why  nullptr: it has a reply
     void probe_ended(const request& r, const error* why) noexcept;
-    /// The request has timed out on a shared connection, as those before it have.
-    void too_late(const request& r, connection& on);
+    /// On this shared connection, commands with so much time have timed out in a row, or are going to.
+    void too_late(connection& on, routing::duration allowed);
 
     /// Whether requests may wait for room in the limit of a node.
     [[nodiscard]] bool has_waiting() const noexcept { return !limited_.empty(); }

@@ -50,6 +50,10 @@ routing::node_status& node_health::review(routing::node_id node) noexcept {
     return status;
 }
 
+void node_health::falls_behind(connection& c, io::clock::duration allowed) {
+    engine_.gate().too_late(c, allowed);
+}
+
 void node_health::measured(connection& c, io::clock::duration latency, std::size_t in_flight) noexcept {
     routing::node_status& status = engine_.router().status(c.node());
     status.answered(latency, in_flight);

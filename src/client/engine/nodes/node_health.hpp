@@ -21,6 +21,7 @@ class node_health final : public node_events {
     void disconnected(const connection& c, const error& why) noexcept override;
     void ended(const connection& c) noexcept override { review(c.node()); }
     void measured(connection& c, io::clock::duration latency, std::size_t in_flight) noexcept override;
+    void falls_behind(connection& c, io::clock::duration allowed) override;
     void may_be_replaced(const connection& c) override;
     void suspected(const connection& c) override;
     void still_silent(connection& c, io::time_point now) override { stalled_.check(c, now); }

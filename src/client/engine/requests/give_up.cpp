@@ -109,7 +109,7 @@ void end_early(engine& e, request& r, giving_up why, bool& may_have_run) {
     const routing::node_id awaited = r.where() == request::place::waiting ? r.order.waits_for : routing::no_node;
     if (sent && !cancelled && r.room.counted && !r.wire.on->exclusive() && r.wire.on->follows_given_up(r)) {
         may_have_run = true;
-        e.gate().too_late(r, *r.wire.on);
+        e.gate().too_late(*r.wire.on, e.time_allowed(r));
     }
     may_have_run = detach(e, r);
     r.move_to(request::place::nowhere);
