@@ -279,9 +279,8 @@ struct config {
     /// URL: max_reply_values
     std::size_t max_reply_values = 16'777'216;
     /// The maximum number of exclusive connections to a node. Each blocking command (BLPOP, XREAD BLOCK ...), each
-    /// session and each call with confirmed_by() uses one. If all are in use, a command waits for one until its
-    /// deadline, and the log reports it. At least 1.
-    /// URL: max_exclusive_connections
+    /// session and each call with confirmed_by() or apart() uses one. If all are in use, a command waits for one until
+    /// its deadline, and the log reports it. At least 1. URL: max_exclusive_connections
     std::size_t max_exclusive_connections = 256;
     /// An exclusive connection is closed when it has not been used for this long. A synchronous client closes it in its
     /// next call.

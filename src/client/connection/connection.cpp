@@ -156,11 +156,7 @@ void connection::give_back(const error& why) {
 }
 
 bool connection::has_queued_for_other_node() const noexcept {
-    return queue_.any_of([this](const request& r) {
-        const routing::attempt& tried = r.route.attempt;
-        return tried.has_slot() && !tried.reads() && !r.route.asking &&
-               context_.router().primary(tried.slot()) != node_;
-    });
+    return queue_.any_of([this](const request& r) { return r.is_for_other_node(context_.router(), node_); });
 }
 
 // Replies to the connection's own commands, and to the parts of a transaction, lie between those to requests.

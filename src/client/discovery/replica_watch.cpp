@@ -56,6 +56,14 @@ void replica_watch::look_at_shard(routing::node_id primary, io::time_point now) 
     for (const routing::node_id node : engine_.router().shard_with(primary)) look(node, now);
 }
 
+// Reads may wait for a primary that is down, since no replica could answer them.
+void replica_watch::set_health(routing::node_id node, routing::health how) noexcept {
+    const bool was_silent = engine_.router().status(node).for_reads() == routing::health::silent;
+    engine_.router().set_health(node, how);
+    if (was_silent && how != routing::health::silent && engine_.router().is_replica(node))
+        engine_.order().release_all();
+}
+
 void replica_watch::answered(routing::node_id node) {
     const auto now = io::clock::now();
     const auto shard = shards_.find(engine_.router().head_of(node));
@@ -109,7 +117,7 @@ void replica_watch::role_told(role_probe& by, const std::optional<topology::role
     if (astray) {
         router.set_health(node, routing::health::silent);
     } else if (linked) {
-        router.set_health(node, routing::health::well);
+        set_health(node, routing::health::well);
     } else {
         look_for_data(node, by.by_reader());
     }
@@ -136,7 +144,7 @@ void replica_watch::look_for_data(routing::node_id node, bool reading) {
             [this, node](const auto& answer) {
                 if (stopped_) return;
                 const bool has_data = answer && answer->as_integer().value_or(0) > 0;
-                engine_.router().set_health(node, has_data ? routing::health::cut_off : routing::health::silent);
+                set_health(node, has_data ? routing::health::cut_off : routing::health::silent);
                 answered(node);
             },
             reading);

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "client/discovery/role_probe.hpp"
+#include "routing/nodes/node_status.hpp"
 
 namespace valkeyxx::clients {
 
@@ -39,6 +40,7 @@ class replica_watch final : private timed, private role_probe::owner {
     };
 
     void look_at_shard(routing::node_id primary, io::time_point now);
+    void set_health(routing::node_id node, routing::health how) noexcept;
     // Lets the reads of its shard go on if this was the last answer that they wait for.
     void answered(routing::node_id node);
     void look(routing::node_id node, io::time_point now);

@@ -123,6 +123,7 @@ void engine::tell_end(request& r, const error* why) noexcept {
 }
 
 void engine::resumed(io::time_point now) noexcept {
+    gate_.resumed(now);
     if (!closed()) updater().resumed(now);
 }
 

@@ -28,6 +28,11 @@ bool in_flight_limit::too_late(duration allowed, time_point now) noexcept {
     return true;
 }
 
+// Small steps, so that a few commands with other deadlines do not set the limit for all.
+void in_flight_limit::offered(duration allowed) noexcept {
+    allowed_ = std::clamp(allowed, allowed_ - allowed_ / 5, allowed_ + allowed_ / 4);
+}
+
 void in_flight_limit::answered(duration latency, std::size_t in_flight) noexcept {
     if (reason_ == reason::return_of_node) limit_ = std::max(limit_, 2 * in_flight);
     if (!is_overloaded() || in_flight == 0) return;

@@ -41,8 +41,8 @@ class in_flight_limit {
     void came_back() noexcept;
     /// Commands with so much time have timed out at the node. Returns false if that is not new.
     bool too_late(duration allowed, time_point now) noexcept;
-    /// A command with so much time is sent. Latencies are judged by it.
-    void sends(duration allowed) noexcept { allowed_ = allowed; }
+    /// A command with so much time is to be sent. Latencies are judged by the time that most commands have.
+    void offered(duration allowed) noexcept;
     /// Commands wait because of the limit.
     void reached(time_point now) noexcept { reached_at_ = now; }
     /// A command has had its reply. @param in_flight  when it was sent, including itself
@@ -54,7 +54,7 @@ class in_flight_limit {
   private:
     enum class reason : std::uint8_t { none, return_of_node, overload };
 
-    duration allowed_{};
+    duration allowed_{};   // the median of offered(), roughly
     duration unqueued_{};  // the latency without this client's own queue at the node
     duration expected_{};  // the latency at the present limit
     time_point reached_at_{};

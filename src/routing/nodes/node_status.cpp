@@ -18,7 +18,7 @@ const error* node_status::why() const noexcept {
 // A command that would not be retried does not wait either: it is sent, and gets its own failure.
 obstacle node_status::obstacle_for(const command_traits& command) const noexcept {
     const auto retries = [&](retry_on after) { return (command.retries & after) == after; };
-    if (is_unreachable() && (command.shared || !open_.any)) {
+    if (may_return() && (command.shared || !open_.any)) {
         return retries(retry_on::connection) ? obstacle::unreachable : obstacle::none;
     }
     if (is_in_scope(command, scope_) && retries(retried_by_)) return obstacle::refusal;
@@ -26,7 +26,7 @@ obstacle node_status::obstacle_for(const command_traits& command) const noexcept
 }
 
 bool node_status::is_down() const noexcept {
-    return is_unreachable() || scope_ == refusal_scope::keys || open_.silent;
+    return may_return() || scope_ == refusal_scope::keys || open_.silent;
 }
 
 bool node_status::review(connections open, bool awaited) noexcept {
@@ -34,6 +34,7 @@ bool node_status::review(connections open, bool awaited) noexcept {
     if (is_unreachable()) {  // it may return as another process
         scope_ = refusal_scope::none;
         limit_.end();
+        if (!may_return()) probe_ = probe::none;
     } else if (scope_ == refusal_scope::none) {
         probe_served(awaited);
     }

@@ -83,7 +83,7 @@ class node_status {
         return refusals_.age(now) > topology::short_outage;
     }
     /// Whether only probes are sent of the commands that wait.
-    [[nodiscard]] bool is_probed() const noexcept { return is_unreachable() || scope_ != refusal_scope::none; }
+    [[nodiscard]] bool is_probed() const noexcept { return may_return() || scope_ != refusal_scope::none; }
     /// @param at_once  the command has not waited yet, and no other one waits: there is no pause to keep
     [[nodiscard]] bool may_probe(time_point now, bool at_once = false) const noexcept;
     /// When to ask may_probe() again.
@@ -124,6 +124,10 @@ class node_status {
     enum class probe : std::uint8_t { none, shared, exclusive };
 
     [[nodiscard]] bool is_unreachable() const noexcept { return dialling_.failing() && !open_.shared; }
+    // Commands do not wait for a node that refuses the credentials: they fail at once.
+    [[nodiscard]] bool may_return() const noexcept {
+        return is_unreachable() && dialling_.why().which() != errc::authentication_failed;
+    }
 
     node_dialling dialling_;
     in_flight_limit limit_;

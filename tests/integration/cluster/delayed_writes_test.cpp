@@ -167,7 +167,8 @@ TEST_F(delayed_writes, leave_out_a_command_whose_deadline_has_passed) {
     ASSERT_TRUE(late && !*late);
     EXPECT_EQ(late->error(), errc::timed_out);
     EXPECT_EQ(late->error().executed(), executed::no);
-    EXPECT_EQ(late->error().text(), "the node did not answer earlier commands within the deadline");
+    EXPECT_TRUE(late->error().text().starts_with("the node did not answer earlier commands within the deadline"))
+        << late->error().text();
     hanging_.reset();
     const std::optional<number>& next = start(incr("{b}late"));
     run_until(next);

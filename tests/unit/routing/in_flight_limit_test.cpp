@@ -77,6 +77,20 @@ TEST(in_flight_limit, recovers_when_the_network_becomes_slower) {
     EXPECT_LT(far.latency(limit.value()), 200ms);
 }
 
+TEST(in_flight_limit, follows_the_deadline_that_most_commands_have) {
+    const path way{.network = 5ms, .each = 1ms};
+    const auto limit_with = [&way](duration few, duration most) {
+        auto limit = overloaded(few);
+        for (int i = 0; i < 200; ++i) {
+            limit.offered(i % 10 == 0 ? few : most);
+            way.run(limit, 1);
+        }
+        return limit.value();
+    };
+    EXPECT_GT(limit_with(2ms, 5s), 1000U);
+    EXPECT_LT(limit_with(5s, 200ms), 70U);
+}
+
 TEST(in_flight_limit, sends_only_what_has_time_for_its_reply) {
     auto limit = overloaded(200ms);
     path{.network = 0ms, .each = 1ms}.run(limit, 20);  // to a latency of 50 ms

@@ -74,6 +74,16 @@ TEST_F(status_of_node, unreachable_node_holds_what_would_be_retried) {
     EXPECT_EQ(node.obstacle_for({.retries = retry_on::topology}), obstacle::none);
 }
 
+TEST_F(status_of_node, nobody_waits_for_a_node_that_refuses_the_credentials) {
+    node.dialling().failed({.began = now, .now = now, .outage = now}, error{errc::authentication_failed, "WRONGPASS"},
+                           dice);
+    node.review({}, true);
+    EXPECT_EQ(node.state(), node_state::unreachable);
+    EXPECT_EQ(node.obstacle_for(a_read), obstacle::none);
+    EXPECT_FALSE(node.is_probed());
+    EXPECT_FALSE(node.is_down());
+}
+
 TEST_F(status_of_node, open_connections_are_used_although_new_ones_fail) {
     fail_to_connect();
     node.review({.any = true}, false);

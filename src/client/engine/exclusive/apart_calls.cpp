@@ -72,7 +72,8 @@ bool apart_calls::meets_transfer(const command_facts& command) const noexcept {
         if (t.reading) return command.info->has(command_flags::readonly);
         const connection& on = *engine_.nodes().shared_connection(t.node);
         // If the shard is full, its limits decide what happens to the call.
-        return (!has_slot || engine_.router().primary(command.slot) == t.node) && on.limit().open_to(on.backlog(), 0);
+        return (!has_slot || engine_.router().primary(command.slot) == t.node) && on.limit().waiting().empty() &&
+               on.limit().takes(on.backlog(), 0, 0);
     });
 }
 
@@ -233,6 +234,7 @@ bool apart_calls::admits(request& r) noexcept {
     r.wire.on = nullptr;
     r.order.waits_for = routing::no_node;
     r.move_to(request::place::awaiting_connection);
+    r.waited.reason = wait_reason::earlier;
     held_.push_back(r);
     return false;
 }

@@ -78,6 +78,7 @@ void exclusive_pool::enqueue(node_pool& h, request& r, routing::node_id node, bo
                                                     .why = &why});
     }
     r.move_to(request::place::awaiting_connection);
+    r.waited.reason = wait_reason::connection;
     h.queue.push_back(r);
 }
 
@@ -347,8 +348,12 @@ void exclusive_pool::close_unneeded() {
     // First the queues: otherwise the end of a connection would open another one for them.
     std::vector<node_pool*> left;
     for (auto& [place, h] : pools_) {
-        if (!h.queue.empty() && !h.members.empty() && !engine_.nodes().needed(*h.members.front().on))
-            left.push_back(&h);
+        const auto has_moved = [this](const request& r) {
+            return r.is_for_other_node(engine_.router(), r.order.waits_for);
+        };
+        const bool is_unneeded =
+            !h.queue.empty() && !h.members.empty() && !engine_.nodes().needed(*h.members.front().on);
+        if (is_unneeded || std::any_of(h.queue.begin(), h.queue.end(), has_moved)) left.push_back(&h);
     }
     for (node_pool* const h : left) send_back(*h, why);
 
@@ -358,7 +363,9 @@ void exclusive_pool::close_unneeded() {
             // The sentinels have replaced this primary: further writes to it are lost. In a cluster, a command may
             // block on a node that hangs and was replaced. Nothing else would show that it waits in vain.
             const bool replaced = !s.on->reading() && (engine_.of_service() || !s.on->held());
-            if ((!s.taken || replaced) && !engine_.nodes().needed(*s.on)) unneeded.push_back(s.on);
+            const bool connects_in_vain = s.on->connecting() && s.on->has_queued_for_other_node();
+            if (connects_in_vain || ((!s.taken || replaced) && !engine_.nodes().needed(*s.on)))
+                unneeded.push_back(s.on);
         }
     }
     for (const auto& c : unneeded) c->fail(why);

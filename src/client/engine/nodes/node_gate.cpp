@@ -27,7 +27,7 @@ routing::command_traits node_gate::traits_of(const request& r) const noexcept {
             .writes = r.facts().info->has(command_flags::write),
             .only_reads = r.facts().info->has(command_flags::readonly),
             .was_refused = r.route.attempt.was_refused(),
-            .shared = r.uses_shared_connection() && !r.route.attempt.is_suspect(),
+            .shared = r.uses_shared_connection() && !r.own().apart() && !r.route.attempt.is_suspect(),
             .retries = policy.max_retries == 0 ? retry_on::nothing : policy.retries};
 }
 
@@ -35,9 +35,13 @@ routing::command_traits node_gate::traits_of(const request& r) const noexcept {
 bool node_gate::may_wait_for(const request& r, routing::node_id node) const noexcept {
     const routing::attempt& tried = r.route.attempt;
     if (!r.room.counted || r.route.pinned != no_node) return false;
-    if (tried.has_slot()) return tried.reads() || engine_.router().primary(tried.slot()) == node;
-    const bool has_choice = r.route.shard == no_node && engine_.router().has_several_shards();
-    return !has_choice || tried.sends() > tries_of_any_node;
+    return !tried.has_slot() || tried.reads() || engine_.router().primary(tried.slot()) == node;
+}
+
+// Whether a failure leads the request to another node.
+bool node_gate::has_other_nodes(const request& r) const noexcept {
+    return !r.route.attempt.has_slot() && r.route.shard == no_node && engine_.router().has_several_shards() &&
+           r.route.attempt.sends() <= tries_of_any_node;
 }
 
 bool node_gate::fails_fast(const routing::node_status& status) const noexcept {
@@ -52,16 +56,17 @@ bool node_gate::keeps(request& r, const routing::step& next) {
     const routing::node_status& status = engine_.health().review(next.node);
     const auto now = io::clock::now();
     routing::command_traits command = traits_of(r);
-    const bool fails = fails_fast(status) && !next.reading;
+    const bool fails = fails_fast(status) && !next.reading && !has_other_nodes(r);
     if (fails) command.retries = retry_on::usual;  // otherwise each command without retries would be sent
     const obstacle found = status.obstacle_for(command);
     // A read that has a choice of nodes does not wait for a replica: it is routed again after its failure.
     if (found == obstacle::unreachable && next.reading) return false;
+    if (found != obstacle::limit && has_other_nodes(r)) return false;
     if (found == obstacle::unreachable || found == obstacle::refusal) return is_kept_by_probe(r, next.node, now);
     if (fails && !status.is_probed()) {  // it is silent
         r.route.attempt.not_sent();
-        fail_as_down(r, next.node);
         engine_.updater().want(now);
+        fail_as_down(r, next.node);
         return true;
     }
     return found == obstacle::limit && is_kept_by_limit(r, next.node, now);
@@ -95,17 +100,15 @@ bool node_gate::is_kept_by_probe(request& r, routing::node_id node, io::time_poi
 bool node_gate::is_kept_by_limit(request& r, routing::node_id node, io::time_point now) {
     routing::in_flight_limit& limit = engine_.router().status(node).limit();
     const std::size_t in_flight = engine_.nodes().backlog_of(node);
+    const auto allowed = engine_.time_allowed(r);
+    limit.offered(allowed);
     if (!limit.has_room(in_flight) || engine_.order().retries().holds_earlier_for(node, r)) {
         limit.reached(now);
         r.route.attempt.not_sent();
         hold(r, node);
         return true;
     }
-    const auto allowed = engine_.time_allowed(r);
-    if (limit.is_in_time(allowed, r.deadline() - now, in_flight)) {
-        limit.sends(allowed);
-        return false;
-    }
+    if (limit.is_in_time(allowed, r.deadline() - now, in_flight)) return false;
     r.route.attempt.not_sent();
     engine_.fail(r, too_late_to_send(engine_, r, now), executed::no);
     return true;
@@ -125,7 +128,9 @@ bool node_gate::keeps_waiting(request& r, const routing::step& wait) {
         status.pause_probes(wait.delay, now);
     }
     const obstacle found = status.obstacle_for(traits_of(r));
-    if (wait.own_reason || !may_wait_for(r, node) || found == obstacle::none || found == obstacle::limit) return false;
+    if (wait.own_reason || !may_wait_for(r, node) || has_other_nodes(r) || found == obstacle::none ||
+        found == obstacle::limit)
+        return false;
     if (fails_fast(status)) {
         fail_as_down(r, node);
     } else {
@@ -140,6 +145,7 @@ bool node_gate::waits_for_topology(request& r, const routing::step& wait) {
     const bool is_not_served = router.ready() && tried.has_slot() && router.primary(tried.slot()) == no_node;
     if (wait.own_reason || !r.room.counted || (router.ready() && !is_not_served)) return false;
     const bool fails = engine_.settings().when_down == down_policy::fail;
+    if (fails && waits_for_refresh(r)) return true;
     if (fails && is_not_served) {
         engine_.fail(r, slot_not_served(tried.slot()), executed::no);
     } else if (const auto& why = engine_.topology().why_missing(); fails && why) {
@@ -166,9 +172,19 @@ void node_gate::hold(request& r, routing::node_id node) {
     schedule(timer, now);
 }
 
+// A synchronous client learns nothing between calls. If rare calls all failed at once, no refresh would ever end.
+bool node_gate::waits_for_refresh(request& r) {
+    const auto now = io::clock::now();
+    const bool is_outdated = engine_.has_waiters() && now < resumed_at_ + engine_.settings().suspect_after;
+    if (!is_outdated || !engine_.updater().busy()) return false;
+    engine_.order().wait_until(r, now + std::chrono::milliseconds{1}, false);
+    return true;
+}
+
 void node_gate::fail_as_down(request& r, routing::node_id node) {
     routing::node_status& status = engine_.router().status(node);
     status.used(io::clock::now());
+    if (waits_for_refresh(r)) return;
     const error* const why = status.why();
     const bool refuses = status.state() == node_state::refusing && status.refuses() == routing::refusal_scope::keys;
     const std::string reason =
@@ -204,8 +220,8 @@ void node_gate::probe_ended(const request& r, const error* why) noexcept {
     const auto found = timers_.find(node);
     if (node == no_node || found == timers_.end() || engine_.closed()) return;
     routing::node_status& status = engine_.router().status(node);
-    if (!status.has_probe()) return;
     const auto now = io::clock::now();
+    if (!status.has_probe()) return schedule(found->second, now);
     if (why == nullptr || why->executed() == executed::yes) {
         status.probe_served(engine_.order().retries().holds_for(node));
         engine_.health().review(node);
@@ -307,7 +323,7 @@ void node_gate::on_due(node_timer& timer, io::time_point now) {
     if (std::exchange(timer.looks_at_all, false)) engine_.order().release_all_for(node);
     if (timer.unchecked_failures != 0) fail_impatient(timer);
     // Requests that go elsewhere or fail leave the place of the probe to the next one.
-    for (std::size_t left = waiting.count_for(node); left != 0 && waiting.holds_for(node); --left) {
+    for (std::size_t left = waiting.count_for(node) + 1; left != 0 && waiting.holds_for(node); --left) {
         const routing::node_status& status = engine_.router().status(node);
         if (!status.is_probed() || !status.may_probe(now)) break;
         engine_.order().release_first_for(node);

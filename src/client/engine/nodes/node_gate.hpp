@@ -41,6 +41,8 @@ class node_gate {
     /// The state of the node has changed.
     void changed(routing::node_id node) noexcept;
 
+    /// The client is called after a pause.
+    void resumed(io::time_point now) noexcept { resumed_at_ = now; }
     /// The client is being closed.
     void stop() noexcept;
 
@@ -58,10 +60,12 @@ class node_gate {
 
     [[nodiscard]] routing::command_traits traits_of(const request& r) const noexcept;
     [[nodiscard]] bool may_wait_for(const request& r, routing::node_id node) const noexcept;
+    [[nodiscard]] bool has_other_nodes(const request& r) const noexcept;
     [[nodiscard]] bool fails_fast(const routing::node_status& status) const noexcept;
     [[nodiscard]] bool is_kept_by_limit(request& r, routing::node_id node, io::time_point now);
     [[nodiscard]] bool is_kept_by_probe(request& r, routing::node_id node, io::time_point now);
     [[nodiscard]] bool waits_for_topology(request& r, const routing::step& wait);
+    [[nodiscard]] bool waits_for_refresh(request& r);
     [[nodiscard]] bool has_room(routing::node_id node) const noexcept;
     void hold(request& r, routing::node_id node);
     void fail_as_down(request& r, routing::node_id node);
@@ -75,6 +79,7 @@ class node_gate {
     engine& engine_;
     std::unordered_map<routing::node_id, node_timer> timers_;
     std::vector<routing::node_id> limited_;  // has room for all nodes of `timers_`
+    io::time_point resumed_at_{};
 };
 
 }  // namespace valkeyxx::clients

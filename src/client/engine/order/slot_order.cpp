@@ -132,6 +132,7 @@ bool slot_order::is_kept_by_own_connections(request& r, const routing::step& nex
 // --- waiting ---
 
 routing::node_id slot_order::primary_for(const request& r) const noexcept {
+    if (r.route.attempt.ordered_by() == routing::every_slot) return router_.primary(0);  // there is only one
     return r.route.attempt.has_slot() ? router_.primary(r.route.attempt.slot()) : routing::no_node;
 }
 
@@ -155,8 +156,8 @@ void slot_order::wait_for_node(request& r, routing::node_id node, bool reads_pas
 
 void slot_order::wait(request& r, bool own_reason) {
     retries_.join(r, own_reason, primary_for(r), !router_.ready());
-    r.waited.reason =
-        r.route.attempt.has_slot() ? reason_at(primary_for(r), wait_reason::earlier) : wait_reason::earlier;
+    r.waited.reason = r.route.attempt.ordered_by() != routing::no_slot ? reason_at(primary_for(r), wait_reason::earlier)
+                                                                       : wait_reason::earlier;
 }
 
 void slot_order::remove(request& r) noexcept {
