@@ -76,6 +76,19 @@ ROWS = {
               {"retry: {{kind}}": rate("valkeyxx_retries_total", "kind"),
                "redirect: {{kind}}": rate("valkeyxx_redirects_total", "kind")}),
     ],
+    "State of nodes": [
+        Panel("Nodes that are not healthy", "How many programs see a node as slow, refusing or unreachable. If only a "
+              "few do, check their machines and their network.", "short",
+              {"{{node}}: {{kind}}": 'sum by (node, kind) (valkeyxx_node_state{kind!="healthy"}) > 0'}),
+        Panel("Changes of state", "How often clients found a node slow, refusing, unreachable or healthy again. This "
+              "also shows states that were too short to be sampled.", "short",
+              {"{{kind}}": count('valkeyxx_events_total{kind=~"node_.*",node!="gone"}', "kind")}),
+        Panel("Latency of nodes", "The recent time from sending a command to its reply, without waits in the client. "
+              "The highest value of all programs.", "s", {"{{node}}": "max by (node) (valkeyxx_node_latency_seconds)"}),
+        Panel("Limits on commands in flight", "How many commands the clients together allow in flight to a node that "
+              "is slow or has just come back. The others wait in the clients. A healthy node has no limit.", "short",
+              {"{{node}}": "sum by (node) (valkeyxx_in_flight_limit) > 0"}),
+    ],
     "Connections": [
         Panel("Open connections", "Connections that are ready, including those of sessions and subscriptions.", "short",
               {"{{node}}": "sum by (node) (valkeyxx_connections)"}),

@@ -48,6 +48,10 @@ void exposition::sample(labels of, std::uint64_t value) {
     line({}, of, {}, std::to_string(value));
 }
 
+void exposition::seconds(labels of, std::chrono::duration<double> time) {
+    line({}, of, {}, in_seconds(time));
+}
+
 void exposition::histogram(labels of, const duration_histogram& h) {
     std::uint64_t up_to_here = 0;
     for (std::size_t i = 0; i < duration_histogram::bounds.size(); ++i) {

@@ -6,6 +6,7 @@
 //   out.sample({{"kind", "LOADING"}}, 7);       // valkeyxx_retries_total{client="orders",kind="LOADING"} 7
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <initializer_list>
 #include <string>
@@ -28,6 +29,7 @@ class exposition {
     /// Begins a metric; its samples follow. The help text must not contain line breaks.
     void family(std::string_view name, std::string_view type, std::string_view help);
     void sample(labels of, std::uint64_t value);
+    void seconds(labels of, std::chrono::duration<double> time);
     void histogram(labels of, const duration_histogram& h);
 
     [[nodiscard]] std::string take() && { return std::move(text_); }

@@ -206,7 +206,8 @@ void log_observer::happened(const client_event& what) {
         const auto kind = telemetry::kind_of(*what.why);
         alike.append(" ").append(kind);
         fields.push_back({"kind", kind});
-        fields.push_back({"reason", what.why->text()});
+        // A refusal is the reply to a command of the user, and a script can put any data into it.
+        if (what.name != "node_refusing") fields.push_back({"reason", what.why->text()});
     }
     state_->tell(what.level, what.name, alike, std::move(fields));
 }

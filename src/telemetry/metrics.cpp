@@ -4,6 +4,7 @@
 #include <map>
 #include <mutex>
 
+#include "base/node_condition.hpp"
 #include "telemetry/exposition.hpp"
 #include "telemetry/tallies.hpp"
 
@@ -254,7 +255,7 @@ auto metrics::state::look_at_clients() -> levels {
             n.in_flight += seen.in_flight;
             n.queued += seen.queued;
             n.queued_bytes += seen.queued_bytes;
-            n.suspected = n.suspected || seen.suspected;
+            base::join_condition(n, seen);
         }
     }
     const std::lock_guard lock{mutex};
@@ -404,6 +405,18 @@ void metrics::state::write_levels(exposition& out, const levels& now) {
           [](const node_stats& n) { return n.queued_bytes; });
     gauge("valkeyxx_suspected", "1 while the node leaves commands unanswered.",
           [](const node_stats& n) { return std::uint64_t{n.suspected}; });
+    gauge("valkeyxx_in_flight_limit", "The limit on requests in flight to a node that is slow or just back. 0: none.",
+          [](const node_stats& n) { return n.in_flight_limit; });
+    out.family("valkeyxx_node_state", "gauge", "1 for the state that the node is in, 0 for the others.");
+    for (const auto& [node, n] : now.nodes) {
+        for (const auto kind : {node_state::healthy, node_state::slow, node_state::refusing, node_state::unreachable}) {
+            out.sample({{"node", node}, {"kind", to_string(kind)}}, std::uint64_t{n.state == kind});
+        }
+    }
+    out.family("valkeyxx_node_latency_seconds", "gauge", "The recent time from sending a request to its reply.");
+    for (const auto& [node, n] : now.nodes) {
+        if (n.latency.count() != 0) out.seconds({{"node", node}}, n.latency);
+    }
 }
 
 std::string metrics::prometheus_text() {

@@ -154,6 +154,23 @@ TEST(log_observer, tells_of_what_is_not_as_safe_or_as_quick_as_it_should_be) {
                        }));
 }
 
+TEST(log_observer, tells_the_states_of_nodes_and_of_a_refusal_only_its_code) {
+    written w;
+    const auto log = w.observer_with({});
+    const error loading = failure(errc::server_error, "LOADING hush-hush, says a script", executed::no);
+    const error down = failure(errc::cannot_connect, "refused", executed::no);
+    log->happened({.name = "node_slow", .level = log_level::warning, .node = &a});
+    log->happened({.name = "node_refusing", .level = log_level::warning, .node = &a, .why = &loading});
+    log->happened({.name = "node_unreachable", .level = log_level::warning, .node = &a, .why = &down});
+    log->happened({.name = "node_healthy", .level = log_level::info, .node = &a});
+    EXPECT_EQ(w.lines, (std::vector<std::string>{
+                           "level=warning event=node_slow node=10.0.0.1:6379",
+                           "level=warning event=node_refusing node=10.0.0.1:6379 kind=server_error:LOADING",
+                           "level=warning event=node_unreachable node=10.0.0.1:6379 kind=cannot_connect reason=refused",
+                           "level=info event=node_healthy node=10.0.0.1:6379",
+                       }));
+}
+
 std::vector<std::string> list_in(const std::string& cell) {
     std::vector<std::string> all;
     for (std::size_t at = 0; at < cell.size();) {
@@ -194,10 +211,12 @@ TEST(log_observer, has_the_events_of_the_documentation) {
         log.subscription_changed({.what = message_kind::gap_began, .name = "c", .node = &a});
         log.subscription_changed({.what = message_kind::gap, .name = "c", .node = &a});
         log.subscription_changed({.what = message_kind::refused, .name = "c", .node = &a});
-        for (const char* name :
-             {"messages_dropped", "late_write_possible", "once_records_evictable", "exclusive_connections_full"}) {
+        for (const char* name : {"messages_dropped", "late_write_possible", "once_records_evictable",
+                                 "exclusive_connections_full", "node_refusing", "node_unreachable"}) {
             log.happened({.name = name, .level = log_level::warning, .node = &a, .why = &why});
         }
+        log.happened({.name = "node_slow", .level = log_level::warning, .node = &a});
+        log.happened({.name = "node_healthy", .level = log_level::info, .node = &a});
         log.happened({.name = "found_done", .level = log_level::debug, .node = &a});
         log.happened({.name = "cache_not_shared", .level = log_level::warning, .why = &why});
         ended_command e = ended(a, command_class::read, 2ms);

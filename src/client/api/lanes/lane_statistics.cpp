@@ -6,6 +6,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "base/node_condition.hpp"
 #include "client/engine/engine.hpp"
 
 namespace valkeyxx::clients {
@@ -45,7 +46,7 @@ void add(node_stats& all, const node_stats& one) noexcept {
     all.commands += one.commands;
     all.errors += one.errors;
     all.reconnects += one.reconnects;
-    all.suspected = all.suspected || one.suspected;
+    base::join_condition(all, one);
 }
 
 void add(cache_stats& all, const cache_stats& one) noexcept {

@@ -1,0 +1,19 @@
+// Joins what several lanes or clients know about how one node is doing.
+#pragma once
+
+#include <algorithm>
+
+#include <valkeyxx/stats.hpp>
+
+namespace valkeyxx::base {
+
+/// The worst state and latency count, so that a healthy lane does not hide another one. Each limit is for the commands
+/// of its own lane, so limits add up.
+inline void join_condition(node_stats& all, const node_stats& one) noexcept {
+    all.suspected = all.suspected || one.suspected;
+    all.state = std::max(all.state, one.state);  // the states are declared from the best to the worst
+    all.latency = std::max(all.latency, one.latency);
+    all.in_flight_limit += one.in_flight_limit;
+}
+
+}  // namespace valkeyxx::base
