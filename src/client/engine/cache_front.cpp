@@ -28,8 +28,8 @@ bool cache_front::answers_request(request& r) {
         engine_.preparer().refuse_argument(r, why);
         return true;
     }
-    const bool by_its_keys = !r.route.substitute && r.uses_shared_connection() && r.route.pinned == routing::no_node &&
-                             r.route.shard == routing::no_node;
+    const bool by_its_keys = !r.route.substitute && apart_calls::prefers_shared(r) &&
+                             r.route.pinned == routing::no_node && r.route.shard == routing::no_node;
     if (engine_.cache() == nullptr || !by_its_keys) {
         r.facts().how = handling::ordinary;
         return false;

@@ -28,12 +28,12 @@ inline constexpr std::size_t least_large_transfer = std::size_t{512} * 1024;
 /// What is known about a call: a command, a transaction or a pipeline.
 struct call_traits {
     bool asked = false;            ///< it has apart()
-    bool any_connection = true;    ///< is_same_on_any_connection() holds for all its commands
+    bool any_connection = true;    ///< is_same_on_any_connection() holds for all its commands, and none blocks
     bool has_effect = false;       ///< may_have_effect() holds for one of them
     bool behind_given_up = false;  ///< a write for its keys was given up on a shared connection, and has no reply yet
 
     void add(const command_facts& command) noexcept {
-        any_connection = any_connection && is_same_on_any_connection(command);
+        any_connection = any_connection && is_same_on_any_connection(command) && command.how != handling::blocks;
         has_effect = has_effect || may_have_effect(command);
     }
 };

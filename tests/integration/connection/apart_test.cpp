@@ -441,8 +441,10 @@ TEST_F(apart, wait_does_not_confirm_a_write_apart_that_no_replica_has) {
     c.execute(set("a", "2").apart());
     c.execute(del("nothing"));  // it does not change what WAIT counts for on the shared connection
     const auto missing = c.try_execute(wait(1, short_time));
+    const auto again = c.try_execute(wait(1, short_time));
     replica.resume();
     EXPECT_EQ(missing.value(), 0);
+    EXPECT_EQ(again.value(), 0);
 
     c.execute(set("a", "3").apart());
     EXPECT_EQ(c.execute(wait(1, 10s)), 1);

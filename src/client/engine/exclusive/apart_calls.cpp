@@ -91,7 +91,8 @@ void apart_calls::describe(const command_facts& command, routing::call_traits& c
 }
 
 routing::way apart_calls::way_of(const routing::call_traits& call) const noexcept {
-    return routing::way_of(call, engine_.writes().follows_all());
+    // The confirmation of a write needs an exclusive connection, too, for which the call would wait while it has one.
+    return routing::way_of(call, engine_.writes().follows_all() || engine_.settings().min_replicas_acknowledging != 0);
 }
 
 bool apart_calls::send_unusual(request& r, const routing::step& s) {
@@ -118,7 +119,7 @@ bool apart_calls::send_with_lease(request& r, const routing::step& s) {
     if (routing::may_have_effect(r.facts())) r.at_end.add(on_end::tell_write);
     if (s.asking) return false;
     connection_lease& lease = r.confirmation()->lease_for(s.node);
-    if (r.confirmation()->only_passes_transfers() && !lease.on && !lease.declined) {
+    if (r.confirmation()->only_passes_transfers() && !lease.on && lease.queued == 0 && !lease.declined) {
         lease.declined = !passes_transfer(r, s);
     }
     if (lease.declined) {
@@ -147,6 +148,11 @@ bool apart_calls::passes_transfer(const request& r, const routing::step& s) {
 void apart_calls::send_exclusively(request& r, const routing::step& s) {
     if (routing::may_have_effect(r.facts())) r.at_end.add(on_end::tell_write);
     engine_.exclusive().send(r, s.node, s.reading, s.asking);
+}
+
+bool apart_calls::prefers_shared(const request& r) noexcept {
+    if (r.confirmation() == nullptr) return r.uses_shared_connection();
+    return r.confirmation()->only_passes_transfers();
 }
 
 bool apart_calls::runs_apart(const request& r, const connection& on) noexcept {
@@ -215,8 +221,14 @@ bool apart_calls::must_wait(const request& r) const noexcept {
     const bool has_parts = r.route.substitute || (facts.route == key_route::cross_slot && !engine_.one_shard());
     if (has_parts || !routing::is_same_on_any_connection(facts)) return false;
     const routing::order_key keys = routing::keys_reached_by(facts);
-    const auto precedes = [keys](const doubtful_connection& d) { return d.writes.precede(keys) && !d.is_answered(); };
-    return (held_keys_ && held_keys_->meets(keys)) || std::any_of(on_exclusive_.begin(), on_exclusive_.end(), precedes);
+    // In a cluster, a write that was given up holds up no other shard.
+    const bool has_node = !engine_.one_shard() && r.route.attempt.has_slot();
+    const auto precedes = [&](const doubtful_connection& d) {
+        return d.writes.precede(keys) && !d.is_answered() &&
+               (!has_node || engine_.router().primary(facts.slot) == d.node);
+    };
+    return (held_keys_ && held_keys_->meets(has_node ? facts.slot : keys)) ||
+           std::any_of(on_exclusive_.begin(), on_exclusive_.end(), precedes);
 }
 
 bool apart_calls::admits(request& r) noexcept {
@@ -226,11 +238,8 @@ bool apart_calls::admits(request& r) noexcept {
         engine_.timers().add(*this, io::clock::now() + urgent_look);
     }
     // Later commands keep their order with it. In a cluster, there is none between slots.
-    if (engine_.one_shard()) {
-        held_keys_->add(routing::keys_reached_by(r.facts()));
-    } else if (r.route.attempt.has_slot()) {
-        held_keys_->add(r.facts().slot);
-    }
+    const bool by_slot = !engine_.one_shard() && r.route.attempt.has_slot();
+    held_keys_->add(by_slot ? r.facts().slot : routing::keys_reached_by(r.facts()));
     r.wire.on = nullptr;
     r.order.waits_for = routing::no_node;
     r.move_to(request::place::awaiting_connection);

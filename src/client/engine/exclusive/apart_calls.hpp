@@ -54,6 +54,8 @@ class apart_calls final : private timed {
             !active_ && r.route.demands.empty() && !r.is_part() && r.bytes().size() < routing::least_large_transfer;
         return !is_usual && send_unusual(r, s);
     }
+    /// Whether the request uses a shared connection, or has a lease only in case that one carries a large transfer.
+    [[nodiscard]] static bool prefers_shared(const request& r) noexcept;
     /// Whether the request is on this connection because it runs apart, and not for a session, WAIT or blocking.
     [[nodiscard]] static bool runs_apart(const request& r, const connection& on) noexcept;
 

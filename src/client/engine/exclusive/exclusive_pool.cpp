@@ -157,6 +157,7 @@ std::shared_ptr<connection> exclusive_pool::take(node_pool& from, const request&
 
 void exclusive_pool::start(request& r, std::shared_ptr<connection> on, bool asking) {
     connection& c = *on;
+    pool_of(c).find(c)->runs_apart = apart_calls::runs_apart(r, c);
     if (r.route.session != nullptr) {
         r.route.session->on_ = std::move(on);
         r.route.session->asking_ = asking;
@@ -343,29 +344,51 @@ void exclusive_pool::send_back(node_pool& h, const error& why) {
     }
 }
 
+// Requests that wait for a connection follow their slots to other nodes.
+void exclusive_pool::send_back_moved() {
+    const error why{errc::client_closed, "another node serves the slot now"};
+    std::vector<std::shared_ptr<connection>> all;
+    collect(all);
+    for (const auto& c : all) {
+        if (c->connecting() && c->has_queued_for_other_node()) c->give_back(why);
+    }
+    const auto has_moved = [this](const request& r) {
+        return r.is_for_other_node(engine_.router(), r.order.waits_for);
+    };
+    std::vector<node_pool*> with_queue;
+    for (auto& [place, h] : pools_) {
+        if (!h.queue.empty()) with_queue.push_back(&h);
+    }
+    for (node_pool* const h : with_queue) {
+        // From the front each time: the end of one request may end others.
+        for (auto found = std::find_if(h->queue.begin(), h->queue.end(), has_moved); found != h->queue.end();
+             found = std::find_if(h->queue.begin(), h->queue.end(), has_moved)) {
+            request& r = *found;
+            h->queue.erase(found);
+            r.move_to(request::place::nowhere);
+            engine_.recovery().unsent(r, why);
+        }
+    }
+}
+
 void exclusive_pool::close_unneeded() {
     const error why{errc::client_closed, "the node has left the cluster or was replaced"};
     // First the queues: otherwise the end of a connection would open another one for them.
     std::vector<node_pool*> left;
     for (auto& [place, h] : pools_) {
-        const auto has_moved = [this](const request& r) {
-            return r.is_for_other_node(engine_.router(), r.order.waits_for);
-        };
-        const bool is_unneeded =
-            !h.queue.empty() && !h.members.empty() && !engine_.nodes().needed(*h.members.front().on);
-        if (is_unneeded || std::any_of(h.queue.begin(), h.queue.end(), has_moved)) left.push_back(&h);
+        if (!h.queue.empty() && !h.members.empty() && !engine_.nodes().needed(*h.members.front().on))
+            left.push_back(&h);
     }
     for (node_pool* const h : left) send_back(*h, why);
+    send_back_moved();
 
     std::vector<std::shared_ptr<connection>> unneeded;
     for (auto& [place, h] : pools_) {
         for (const member& s : h.members) {
             // The sentinels have replaced this primary: further writes to it are lost. In a cluster, a command may
             // block on a node that hangs and was replaced. Nothing else would show that it waits in vain.
-            const bool replaced = !s.on->reading() && (engine_.of_service() || !s.on->held());
-            const bool connects_in_vain = s.on->connecting() && s.on->has_queued_for_other_node();
-            if (connects_in_vain || ((!s.taken || replaced) && !engine_.nodes().needed(*s.on)))
-                unneeded.push_back(s.on);
+            const bool replaced = !s.on->reading() && (engine_.of_service() || !s.on->held() || s.runs_apart);
+            if ((!s.taken || replaced) && !engine_.nodes().needed(*s.on)) unneeded.push_back(s.on);
         }
     }
     for (const auto& c : unneeded) c->fail(why);

@@ -75,6 +75,7 @@ class exclusive_pool final : public exclusive_events, private timed {
     struct member {
         std::shared_ptr<connection> on;
         bool taken = false;
+        bool runs_apart = false;      // its last call: see apart_calls
         io::time_point idle_since{};  // unless it is taken
     };
     struct node_pool {  // of one node; reads from replicas have their own
@@ -93,6 +94,7 @@ class exclusive_pool final : public exclusive_events, private timed {
     [[nodiscard]] bool may_dial(const request& r, routing::node_id node) const;
     [[nodiscard]] bool may_grow(const node_pool& h, const request& r, routing::node_id node) const;
     void send_back(node_pool& h, const error& why);
+    void send_back_moved();
     static void drop_ended(node_pool& h);
     void start(request& r, std::shared_ptr<connection> on, bool asking);
     void serve_queue(node_pool& h, routing::node_id node, bool reading) noexcept;

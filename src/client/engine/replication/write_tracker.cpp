@@ -102,17 +102,15 @@ void write_tracker::forget_ended_carriers() noexcept {
     std::erase_if(carriers_, [](const carrier& c) { return !c.open(); });
 }
 
-// A later write on the shared connection may have changed nothing. So each connection is asked once in any case.
+// A later write on the shared connection may have changed nothing. So each connection that is free is asked.
 bool write_tracker::connections_apart(routing::node_id node, std::vector<std::shared_ptr<connection>>& into) {
     forget_ended_carriers();
     const bool is_needed = ledger_.has_writes_apart(node);
-    if (!is_needed) std::erase_if(carriers_, [node](const carrier& c) { return c.node == node && c.asked; });
     bool has_all = ledger_.can_ask_apart(node);
-    for (carrier& c : carriers_) {
+    for (const carrier& c : carriers_) {
         if (c.node != node) continue;
         if (auto on = c.open(); engine_.exclusive().is_free(*on)) {
             into.push_back(std::move(on));
-            c.asked = true;
         } else if (is_needed) {
             has_all = false;
         }

@@ -64,7 +64,6 @@ class write_tracker {
         std::uint64_t generation;
         routing::node_id node;
         std::uint64_t until;  // commands up to this number may have run before its last write
-        bool asked = false;   // by a WAIT since that write
 
         // nullptr: it has ended.
         [[nodiscard]] std::shared_ptr<connection> open() const noexcept;
