@@ -351,9 +351,9 @@ class request : public timed,
     /// Whether an earlier attempt has lost its reply.
     [[nodiscard]] bool may_have_run_before() const noexcept { return route.attempt.may_have_run(); }
     /// For a request that waits for a connection to this node: whether another one serves its slot by now.
-    [[nodiscard]] bool is_for_other_node(const routing::router& router, routing::node_id node) const noexcept {
+    [[nodiscard]] bool is_for_other_node(const routing::router& router, routing::node_id awaited) const noexcept {
         const routing::attempt& tried = route.attempt;
-        return tried.has_slot() && !tried.reads() && !route.asking && router.primary(tried.slot()) != node;
+        return tried.has_slot() && !tried.reads() && !route.asking && router.primary(tried.slot()) != awaited;
     }
     /// In on_reply(): the node that has replied.
     [[nodiscard]] routing::node_id answered_by() const noexcept { return route.attempt.at(); }
