@@ -19,7 +19,7 @@ target_compile_options(valkeyxx_client_simulated PRIVATE -O1)  # -O3 takes twice
 target_compile_options(valkeyxx_client_simulated PUBLIC -UNDEBUG)  # the assertions are checked in every build
 valkeyxx_unoptimized_with_sanitizers(valkeyxx_client_simulated)
 
-file(GLOB simulation CONFIGURE_DEPENDS *.cpp io/*.cpp)
+file(GLOB simulation CONFIGURE_DEPENDS *.cpp fleet/*.cpp io/*.cpp)
 add_executable(valkeyxx_simulation ${simulation})
 target_link_libraries(valkeyxx_simulation PRIVATE valkeyxx_client_simulated ${pure_modules} Boost::headers)
 valkeyxx_compiled_together(valkeyxx_simulation 100)
@@ -32,4 +32,6 @@ add_test(NAME simulation.portion COMMAND valkeyxx_simulation --runs $<IF:$<CONFI
 set_tests_properties(simulation.portion PROPERTIES LABELS simulation TIMEOUT 600 COST 60)
 add_test(NAME simulation.failovers COMMAND valkeyxx_simulation --failovers --runs $<IF:$<CONFIG:Release>,500,20>)
 set_tests_properties(simulation.failovers PROPERTIES LABELS simulation TIMEOUT 600)
+add_test(NAME simulation.fleet COMMAND valkeyxx_simulation --fleet small --clients $<IF:$<CONFIG:Release>,100,5>)
+set_tests_properties(simulation.fleet PROPERTIES LABELS simulation TIMEOUT 600)
 add_custom_target(simulate-nightly COMMAND valkeyxx_simulation --runs 1000000 USES_TERMINAL)

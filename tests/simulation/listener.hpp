@@ -27,6 +27,7 @@ struct session {
     std::vector<std::uint32_t> members;            ///< the numbers of all commands since MULTI, also of those refused
     std::string spoiled;                           ///< the first refusal since MULTI: EXEC will run nothing
     std::string unread;                            ///< what the process has taken from its kernel and not answered yet
+    std::size_t in_line = 0;                       ///< bytes of `unread` whose commands wait for node::command_time
 };
 
 class listener {

@@ -12,6 +12,7 @@
 
 #include "cost.hpp"
 #include "fingerprint.hpp"
+#include "fleet/fleet.hpp"
 #include "run.hpp"
 
 namespace {
@@ -27,6 +28,7 @@ struct options {
     bool cost = false;
     bool failovers = false;
     wishes wanted;
+    fleet::options many;
 
     [[nodiscard]] plan of(std::uint64_t seed) const {
         return failovers ? make_failover_plan(seed) : make_plan(seed, wanted);
@@ -35,7 +37,8 @@ struct options {
 
 constexpr const char* usage =
     "usage: valkeyxx_simulation [--runs N] [--first-seed S] [--seed X [--verbose]] [--nodes N] [--profile FAULT]\n"
-    "                           [--single] [--failovers] [--keep-going] [--fingerprints] [--cost]\n";
+    "                           [--single] [--failovers] [--keep-going] [--fingerprints] [--cost]\n"
+    "       valkeyxx_simulation --fleet SIZE [--scenario NAME] [--clients N] [--seed X] [--csv FILE]\n";
 
 [[noreturn]] void refuse(const std::string& what) {
     std::fprintf(stderr, "%s\n%s", what.c_str(), usage);
@@ -77,10 +80,20 @@ options parse(int argc, char** argv) {
             o.failovers = true;
         } else if (name == "--cost") {
             o.cost = true;
+        } else if (name == "--fleet") {
+            o.many.size = text();
+        } else if (name == "--scenario") {
+            o.many.scenario = text();
+        } else if (name == "--clients") {
+            o.many.clients = number();
+        } else if (name == "--csv") {
+            o.many.csv = text();
         } else {
             refuse("unknown option " + std::string{name});
         }
     }
+    const bool for_fleet = !o.many.scenario.empty() || o.many.clients != 0 || !o.many.csv.empty();
+    if (for_fleet && o.many.size.empty()) refuse("--scenario, --clients and --csv need --fleet");
     return o;
 }
 
@@ -177,6 +190,7 @@ int main(int argc, char** argv) {
         measure_cost();
         return 0;
     }
+    if (!o.many.size.empty()) return fleet::simulate(o.many, o.first_seed);
     for (const int s : {SIGABRT, SIGSEGV, SIGALRM, SIGFPE, SIGILL, SIGBUS}) std::signal(s, died);
     const auto begin = std::chrono::steady_clock::now();
     totals all;

@@ -16,6 +16,7 @@ constexpr auto empty_way = 200us;  // to an address where no machine is
 void network::dial(const address& to, const std::shared_ptr<dialling>& d) {
     observed_.add(fingerprint::event::dial, to.port(), to.address().to_string());
     const auto found = listeners_.find(to);
+    if (on_dial && found != listeners_.end()) on_dial(*found->second);
     const auto way = found == listeners_.end() ? duration{empty_way} : found->second->latency();
     time_.after(way, [this, to, d] { knock(to, d); });
 }
@@ -41,7 +42,10 @@ void network::knock(const address& to, const std::shared_ptr<dialling>& d) {
     }
     auto made = std::make_shared<link>(*this, *who, settings_.window, ++links_made_);
     observed_.add(fingerprint::event::connected, links_made_, to.address().to_string());
-    if (links_.size() > 64) std::erase_if(links_, [](const auto& l) { return l.expired(); });
+    if (links_.size() > prune_above_) {
+        std::erase_if(links_, [](const auto& l) { return l.expired(); });
+        prune_above_ = std::max(prune_above_, 2 * links_.size());
+    }
     links_.push_back(made);
     who->accepted(made);
     time_.after(who->latency(), [d, made] {

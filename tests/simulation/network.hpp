@@ -1,6 +1,7 @@
 // The simulated network: who listens where, what names resolve to, and how long things take.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -58,6 +59,9 @@ class network {
     /// Ends connections that are dead without the client's knowledge.
     void tell_of_dead_links();
 
+    /// If set, it is told of each attempt to connect to a listener, whatever becomes of it.
+    std::function<void(const listener&)> on_dial;
+
   private:
     void knock(const address& to, const std::shared_ptr<dialling>& d);
 
@@ -67,6 +71,7 @@ class network {
     std::map<address, listener*> listeners_;
     std::map<std::string, std::vector<address>> names_;
     std::vector<std::weak_ptr<link>> links_;
+    std::size_t prune_above_ = 64;  // the size of links_ at which those that are gone are removed
     std::uint64_t links_made_ = 0;
     fingerprint observed_;
 };

@@ -83,6 +83,10 @@ link* node::client(std::int64_t id) const {
 
 void node::heard(link& from) {
     if (state_ != process::up) return;
+    if (command_time != duration{}) {
+        line_up(from);
+        return;
+    }
     if (slowness == duration{}) {
         serve(from);
         return;
@@ -102,7 +106,35 @@ void node::serve(link& from) {
     while (const auto* words = requests.next()) answer(world_, *this, from.state(), *words, out_);
     unread.erase(0, requests.consumed());
     from.reply(out_);
-    if (from.ended_by_client()) from.close_by_server();
+    close_if_ended(from);
+}
+
+void node::line_up(link& from) {
+    from.read_by_server();
+    session& s = from.state();
+    request_reader requests{std::string_view{s.unread}.substr(s.in_line)};
+    while (requests.next() != nullptr) {
+        busy_until_ = std::max(busy_until_, scheduler::now()) + command_time;
+        world_.time.at(busy_until_, [this, l = from.shared_from_this()] { serve_next(*l); });
+    }
+    s.in_line += requests.consumed();
+    close_if_ended(from);
+}
+
+void node::serve_next(link& from) {
+    if (!from.open_at_server()) return;
+    out_.clear();
+    session& s = from.state();
+    request_reader requests{s.unread};
+    answer(world_, *this, s, *requests.next(), out_);
+    s.unread.erase(0, requests.consumed());
+    s.in_line -= requests.consumed();
+    from.reply(out_);
+    close_if_ended(from);
+}
+
+void node::close_if_ended(link& from) {
+    if (from.ended_by_client() && from.state().in_line == 0) from.close_by_server();
     if (!from.open_at_server()) std::erase_if(links_, [&](const auto& l) { return l.get() == &from; });
 }
 

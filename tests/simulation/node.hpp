@@ -135,6 +135,9 @@ class node final : public listener {
     std::chrono::milliseconds clock_ahead{};
 
     duration slowness{};  ///< of each command
+    /// If not 0, it takes this long for each command, and runs all that it has received in the order of their arrival,
+    /// also if their client is gone. Must not change while it has connections.
+    duration command_time{};
     duration distance{};  ///< of the way to it, in addition
 
     // Of CLUSTER SLOTS, whose text may be long: what it was made from, and the text.
@@ -143,6 +146,9 @@ class node final : public listener {
 
   private:
     void serve(link& from);
+    void line_up(link& from);
+    void serve_next(link& from);
+    void close_if_ended(link& from);
     void put(std::size_t key, holding now, bool moved = false);
 
     world& world_;

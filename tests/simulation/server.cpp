@@ -131,6 +131,7 @@ void answer(world& w, node& n, session& s, const std::vector<std::string_view>& 
     // Both hold for the next command, or up to the end of the transaction.
     if (was_asking && !s.in_transaction) s.asking = false;
     if (in_vain && !s.in_transaction) s.asked_in_vain = false;
+    if (w.on_answer) w.on_answer(n, words, std::string_view{out}.substr(before));
     w.log([&] {
         std::string line = n.name() + " <";
         for (const auto word : words) line.append(" ").append(word.substr(0, 40));

@@ -1,6 +1,10 @@
 // Everything that one run consists of, apart from the client.
 #pragma once
 
+#include <functional>
+#include <string_view>
+#include <vector>
+
 #include "cluster.hpp"
 #include "dice.hpp"
 #include "history.hpp"
@@ -29,6 +33,8 @@ struct world {
     keyspace keys;
     cluster nodes{*this};
     moves told{*this};
+    /// If set, it is told of each command that a node has answered, with the reply.
+    std::function<void(const node&, const std::vector<std::string_view>&, std::string_view)> on_answer;
 };
 
 }  // namespace valkeyxx::simulation

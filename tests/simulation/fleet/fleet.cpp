@@ -1,0 +1,69 @@
+#include "fleet/fleet.hpp"
+
+#include <array>
+#include <cstdio>
+#include <fstream>
+#include <vector>
+
+#include "fleet/bounds.hpp"
+#include "fleet/report.hpp"
+#include "fleet/trial.hpp"
+
+namespace valkeyxx::simulation::fleet {
+namespace {
+
+constexpr std::array sizes{
+    fleet_size{.name = "many-clients", .clients = 2000, .shards = 20, .capacity_per_client = 10},
+    fleet_size{.name = "large-cluster", .clients = 5, .shards = 500, .capacity_per_client = 200},
+    fleet_size{.name = "small", .clients = 100, .shards = 6, .capacity_per_client = 10},
+};
+
+// Those with this name, or all if it is empty. If there is none, it prints the names.
+template <class All>
+auto named(const All& all, const std::string& name, const char* option) {
+    std::vector<typename All::value_type> found;
+    std::string names;
+    for (const auto& each : all) {
+        if (name.empty() || name == each.name) found.push_back(each);
+        names.append(" ").append(each.name);
+    }
+    if (found.empty()) std::fprintf(stderr, "%s takes one of:%s\n", option, names.c_str());
+    return found;
+}
+
+int cannot_write(const std::string& file) {
+    std::fprintf(stderr, "cannot write %s\n", file.c_str());
+    return 2;
+}
+
+}  // namespace
+
+int simulate(const options& wanted, std::uint64_t seed) {
+    const auto size_found = named(sizes, wanted.size, "--fleet");
+    const auto chosen = named(scenarios(), wanted.scenario, "--scenario");
+    if (size_found.empty() || chosen.empty()) return 2;
+    fleet_size size = size_found.front();
+    if (wanted.clients != 0) size.clients = wanted.clients;
+
+    std::ofstream csv;
+    if (!wanted.csv.empty()) {
+        csv.open(wanted.csv);
+        if (!csv) return cannot_write(wanted.csv);
+        write_csv_head(csv);
+    }
+    print_head(size, seed);
+    std::vector<std::string> broken;
+    for (const scenario& each : chosen) {
+        const measurements measured = run_trial(size, each, seed);
+        const summary found = summarize(measured);
+        print_row(each.name, found);
+        for (const std::string& what : broken_bounds(found)) broken.push_back(std::string{each.name} + ": " + what);
+        if (csv.is_open()) write_csv(csv, each.name, measured);
+    }
+    for (const std::string& what : broken) std::printf("FAILED %s\n", what.c_str());
+    if (broken.empty()) std::puts("all bounds hold");
+    if (csv.is_open() && !csv.flush()) return cannot_write(wanted.csv);
+    return broken.empty() ? 0 : 1;
+}
+
+}  // namespace valkeyxx::simulation::fleet
