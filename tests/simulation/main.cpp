@@ -38,7 +38,7 @@ struct options {
 constexpr const char* usage =
     "usage: valkeyxx_simulation [--runs N] [--first-seed S] [--seed X [--verbose]] [--nodes N] [--profile FAULT]\n"
     "                           [--single] [--failovers] [--keep-going] [--fingerprints] [--cost]\n"
-    "       valkeyxx_simulation --fleet SIZE [--scenario NAME] [--clients N] [--seed X] [--csv FILE]\n";
+    "       valkeyxx_simulation --fleet SIZE [--scenario NAME] [--clients N] [--seed X] [--csv FILE] [--jobs N]\n";
 
 [[noreturn]] void refuse(const std::string& what) {
     std::fprintf(stderr, "%s\n%s", what.c_str(), usage);
@@ -88,12 +88,14 @@ options parse(int argc, char** argv) {
             o.many.clients = number();
         } else if (name == "--csv") {
             o.many.csv = text();
+        } else if (name == "--jobs") {
+            o.many.jobs = number();
         } else {
             refuse("unknown option " + std::string{name});
         }
     }
-    const bool for_fleet = !o.many.scenario.empty() || o.many.clients != 0 || !o.many.csv.empty();
-    if (for_fleet && o.many.size.empty()) refuse("--scenario, --clients and --csv need --fleet");
+    const bool for_fleet = !o.many.scenario.empty() || o.many.clients != 0 || !o.many.csv.empty() || o.many.jobs != 1;
+    if (for_fleet && o.many.size.empty()) refuse("--scenario, --clients, --csv and --jobs need --fleet");
     return o;
 }
 

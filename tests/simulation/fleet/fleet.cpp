@@ -1,8 +1,11 @@
 #include "fleet/fleet.hpp"
 
+#include <algorithm>
 #include <array>
+#include <atomic>
 #include <cstdio>
 #include <fstream>
+#include <future>
 #include <vector>
 
 #include "fleet/bounds.hpp"
@@ -31,6 +34,22 @@ auto named(const All& all, const std::string& name, const char* option) {
     return found;
 }
 
+// Each trial is in one thread, which has its own virtual time. So the results do not depend on the number of threads.
+std::vector<measurements> run_trials(const fleet_size& size, const std::vector<scenario>& chosen, std::uint64_t seed,
+                                     std::size_t threads) {
+    std::vector<measurements> results(chosen.size());
+    std::atomic<std::size_t> next = 0;
+    const auto work = [&] {
+        for (std::size_t i = next++; i < chosen.size(); i = next++) results[i] = run_trial(size, chosen[i], seed);
+    };
+    std::vector<std::future<void>> helpers;
+    while (helpers.size() + 1 < std::min(threads, chosen.size()))
+        helpers.push_back(std::async(std::launch::async, work));
+    work();
+    for (auto& helper : helpers) helper.get();
+    return results;
+}
+
 int cannot_write(const std::string& file) {
     std::fprintf(stderr, "cannot write %s\n", file.c_str());
     return 2;
@@ -52,13 +71,14 @@ int simulate(const options& wanted, std::uint64_t seed) {
         write_csv_head(csv);
     }
     print_head(size, seed);
+    const auto results = run_trials(size, chosen, seed, wanted.jobs);
     std::vector<std::string> broken;
-    for (const scenario& each : chosen) {
-        const measurements measured = run_trial(size, each, seed);
-        const summary found = summarize(measured);
-        print_row(each.name, found);
-        for (const std::string& what : broken_bounds(found)) broken.push_back(std::string{each.name} + ": " + what);
-        if (csv.is_open()) write_csv(csv, each.name, measured);
+    for (std::size_t i = 0; i < chosen.size(); ++i) {
+        const std::string_view name = chosen[i].name;
+        const summary found = summarize(results[i]);
+        print_row(name, found);
+        for (const std::string& what : broken_bounds(found)) broken.push_back(std::string{name} + ": " + what);
+        if (csv.is_open()) write_csv(csv, name, results[i]);
     }
     for (const std::string& what : broken) std::printf("FAILED %s\n", what.c_str());
     if (broken.empty()) std::puts("all bounds hold");

@@ -12,6 +12,7 @@ struct options {
     std::string scenario;     ///< empty: all
     std::size_t clients = 0;  ///< 0: as many as the size has
     std::string csv;          ///< the file for the counts; empty: none
+    std::size_t jobs = 1;     ///< scenarios that run at the same time
 };
 
 /// Runs the scenarios and prints a table. Returns the exit code: 0 if all bounds hold, 1 if not, 2 for wrong options.

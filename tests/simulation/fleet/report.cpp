@@ -26,6 +26,7 @@ void print_head(const fleet_size& size, std::uint64_t seed) {
     std::printf("%zu clients, %zu nodes, seed %s\n", size.clients, 2 * size.shards, std::to_string(seed).c_str());
     std::puts("                 busiest node, per client and second   99 % of clients   commands that");
     std::puts("scenario         own commands    connects     refused       work after      fail later");
+    std::fflush(stdout);  // the rows may take minutes
 }
 
 void print_row(std::string_view scenario_name, const summary& s) {
@@ -39,7 +40,6 @@ void print_row(std::string_view scenario_name, const summary& s) {
     std::printf(" %13.2f %%", 100 * s.later_failed);
     if (s.useful) std::printf("   useful replies: %.0f %% of the capacity", 100 * *s.useful);
     std::puts("");
-    std::fflush(stdout);
 }
 
 void write_csv_head(std::ostream& out) {
