@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <fstream>
 #include <future>
+#include <iostream>
 #include <vector>
 
 #include "fleet/bounds.hpp"
@@ -30,7 +31,7 @@ auto named(const All& all, const std::string& name, const char* option) {
         if (name.empty() || name == each.name) found.push_back(each);
         names.append(" ").append(each.name);
     }
-    if (found.empty()) std::fprintf(stderr, "%s takes one of:%s\n", option, names.c_str());
+    if (found.empty()) std::cerr << option << " takes one of:" << names << '\n';
     return found;
 }
 
@@ -51,7 +52,7 @@ std::vector<measurements> run_trials(const fleet_size& size, const std::vector<s
 }
 
 int cannot_write(const std::string& file) {
-    std::fprintf(stderr, "cannot write %s\n", file.c_str());
+    std::cerr << "cannot write " << file << '\n';
     return 2;
 }
 

@@ -26,7 +26,7 @@ void print_head(const fleet_size& size, std::uint64_t seed) {
     std::printf("%zu clients, %zu nodes, seed %s\n", size.clients, 2 * size.shards, std::to_string(seed).c_str());
     std::puts("                 busiest node, per client and second   99 % of clients   commands that");
     std::puts("scenario         own commands    connects     refused       work after      fail later");
-    std::fflush(stdout);  // the rows may take minutes
+    static_cast<void>(std::fflush(stdout));  // the rows may take minutes
 }
 
 void print_row(std::string_view scenario_name, const summary& s) {
