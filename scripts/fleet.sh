@@ -8,7 +8,7 @@ set_up demo test
 step "configure" cmake --preset release -DVALKEYXX_BUILD_TESTS=ON
 step "build" cmake --build --preset release -j "$jobs" --target valkeyxx_simulation
 
-# A scenario with 2,000 clients takes up to 3 GB, and is a third faster with huge pages.
+# A scenario with 2,000 clients takes up to 4 GB, and is a third faster with huge pages.
 at_once=$((jobs < 2 ? jobs : 2))
 export GLIBC_TUNABLES=glibc.malloc.hugetlb=1
 

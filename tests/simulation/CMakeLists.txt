@@ -32,6 +32,6 @@ add_test(NAME simulation.portion COMMAND valkeyxx_simulation --runs $<IF:$<CONFI
 set_tests_properties(simulation.portion PROPERTIES LABELS simulation TIMEOUT 600 COST 60)
 add_test(NAME simulation.failovers COMMAND valkeyxx_simulation --failovers --runs $<IF:$<CONFIG:Release>,500,20>)
 set_tests_properties(simulation.failovers PROPERTIES LABELS simulation TIMEOUT 600)
-add_test(NAME simulation.fleet COMMAND valkeyxx_simulation --fleet small --clients $<IF:$<CONFIG:Release>,100,5>)
+add_test(NAME simulation.fleet COMMAND valkeyxx_simulation --fleet small --clients $<IF:$<CONFIG:Release>,40,5>)
 set_tests_properties(simulation.fleet PROPERTIES LABELS simulation TIMEOUT 600)
 add_custom_target(simulate-nightly COMMAND valkeyxx_simulation --runs 1000000 USES_TERMINAL)

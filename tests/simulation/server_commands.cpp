@@ -227,12 +227,12 @@ constexpr std::array<known_command, 24> known_commands{{
 // It counts if the node has the slot, whatever the node itself believes: what others take in is lost when they hear of
 // it. A read also counts where ASK has led it.
 void executed(call& c, std::int64_t result) {
+    if (!c.w.commands.known(c.number)) return;
     const chunk_index chunk = c.keys.empty() ? 0 : c.w.keys.chunk_with(c.keys[0]);
-    const bool reads = c.w.commands.known(c.number) && !changes_its_key(c.w.commands.of(c.number).what);
+    const bool reads = !changes_its_key(c.w.commands.of(c.number).what);
     const bool asked = reads && c.s.asking && c.n.importing.contains(chunk);
     const bool counts = !c.keys.empty() && (asked || c.w.nodes.owner(chunk) == c.n.index());
     const auto execution = c.w.commands.executed(c.number, result, counts);
-    if (execution == 0) return;
     const record& r = c.w.commands.of(c.number);
     if (changes_its_key(r.what)) c.n.note_effect(r.key, execution);
 }

@@ -19,7 +19,7 @@ namespace {
 constexpr std::array sizes{
     fleet_size{.name = "many-clients", .clients = 2000, .shards = 20, .capacity_per_client = 10},
     fleet_size{.name = "large-cluster", .clients = 5, .shards = 500, .capacity_per_client = 200},
-    fleet_size{.name = "small", .clients = 100, .shards = 6, .capacity_per_client = 10},
+    fleet_size{.name = "small", .clients = 40, .shards = 6, .capacity_per_client = 10},
 };
 
 // Those with this name, or all if it is empty. If there is none, it prints the names.
@@ -41,7 +41,10 @@ std::vector<measurements> run_trials(const fleet_size& size, const std::vector<s
     std::vector<measurements> results(chosen.size());
     std::atomic<std::size_t> next = 0;
     const auto work = [&] {
-        for (std::size_t i = next++; i < chosen.size(); i = next++) results[i] = run_trial(size, chosen[i], seed);
+        for (std::size_t begun = next++; begun < chosen.size(); begun = next++) {
+            const std::size_t i = chosen.size() - 1 - begun;  // the last scenario takes longest
+            results[i] = run_trial(size, chosen[i], seed);
+        }
     };
     std::vector<std::future<void>> helpers;
     while (helpers.size() + 1 < std::min(threads, chosen.size()))

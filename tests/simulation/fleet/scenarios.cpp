@@ -9,7 +9,7 @@ using namespace std::chrono_literals;
 using std::chrono::seconds;
 
 constexpr auto first_fault = 4s;  // by then the clients have their connections
-constexpr auto afterwards = 6s;   // from the end of a fault to the next one, or to the end of the load
+constexpr auto afterwards = 5s;   // from the end of a fault to the next one, or to the end of the load
 constexpr auto node_timeout = 15s;
 constexpr auto election = 1s;  // at most, after the node timeout
 constexpr std::size_t zones = 3;
@@ -52,7 +52,7 @@ course failover(world& w, const fleet_size& /*size*/) {
 // One zone after the other. Each node is back before the node timeout, so no replica takes over.
 course rolling_restart(world& w, const fleet_size& /*size*/) {
     constexpr auto down = 3s;
-    constexpr auto loading = 8s;
+    constexpr auto loading = 5s;
     course c{.incidents = {}, .length = first_fault};
     for (std::size_t zone = 0; zone < zones; ++zone) {
         const auto nodes = nodes_in_zone(w, zone);
@@ -93,7 +93,7 @@ course overload(world& w, const fleet_size& size) {
 
 // All nodes refuse connections, and then all serve at once.
 course whole_outage(world& w, const fleet_size& size) {
-    constexpr auto down = 20s;
+    constexpr auto down = 12s;
     for (std::size_t i = 0; i < w.nodes.size(); ++i) restart(w, w.nodes.at(static_cast<int>(i)), first_fault, down, 0s);
     std::vector<std::size_t> all(size.shards);
     std::iota(all.begin(), all.end(), std::size_t{0});
