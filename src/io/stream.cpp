@@ -18,6 +18,12 @@
 
 namespace valkeyxx::io {
 
+std::string stream::numeric_host(const address& of) {
+    boost::asio::ip::tcp::endpoint same;
+    std::memcpy(same.data(), of.data(), std::min(of.size(), same.capacity()));
+    return same.address().to_string();
+}
+
 std::optional<stream::address> stream::address_of(const endpoint& at) {
     if (at.is_unix_socket()) {
         if (!base::problem_of_socket_path(at.host).empty()) return std::nullopt;

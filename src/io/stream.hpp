@@ -46,6 +46,8 @@ class stream {
     /// The address of an endpoint that needs no look-up: a numeric address or a Unix socket. nullopt for a host name or
     /// an invalid socket path.
     static std::optional<address> address_of(const endpoint& at);
+    /// The other way: such as "10.0.0.7". Requires a result of resolve().
+    static std::string numeric_host(const address& of);
     /// The 4 or 16 bytes of a numeric address; empty for a host name.
     static std::string numeric_bytes(const std::string& host);
     /// Resolves a host on another thread. `done` is called once, from the event loop, also after close(). close() does

@@ -37,6 +37,11 @@ class router {
 
     /// The ID of the node that the client reaches at this endpoint. New endpoints get a new ID.
     node_id intern(const endpoint& at);
+    /// The same, but `no_node` for a new endpoint.
+    [[nodiscard]] node_id find(const endpoint& at) const noexcept {
+        const auto known = ids_.find(at);
+        return known == ids_.end() ? no_node : known->second;
+    }
     /// The ID of the node to which the cluster gives this address. `no_node` if there are so many addresses already
     /// that they must be made up.
     node_id named(const endpoint& by_cluster);

@@ -170,6 +170,21 @@ bool connection::follows_given_up(const request& r) const noexcept {
     return found == 2;
 }
 
+bool connection::has_unusually_little_time(const request& r) const noexcept {
+    constexpr std::uint64_t most_compared = 8;
+    const auto twice = 2 * context_.time_allowed(r);
+    int with_more = 0;  // less those with about the same
+    const auto first = mux_.next() - std::min(mux_.next() - mux_.front(), most_compared);
+    for (auto position = first; position != mux_.next(); ++position) {
+        const request* const other = mux_.owner_at(position);
+        if (other == nullptr || other == &r || !takes_room(mux_.kind_at(position))) continue;
+        const auto allowed =
+            is_plain(mux_.kind_at(position)) ? context_.settings().command_timeout : context_.time_allowed(*other);
+        with_more += allowed > twice ? 1 : -1;
+    }
+    return with_more > 0;
+}
+
 bool connection::abandon(request& r) noexcept {
     const bool is_written = r.where() == request::place::in_flight;
     if (is_written) out_.give_back();

@@ -168,6 +168,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     /// Whether the two requests before this one were given up, too, and have no reply yet. Requires that it is in
     /// flight.
     [[nodiscard]] bool follows_given_up(const request& r) const noexcept;
+    /// Whether most of the latest requests in flight have much more time than this one. Then its timeout says little.
+    [[nodiscard]] bool has_unusually_little_time(const request& r) const noexcept;
     /// Whether the socket has taken all of it. Requires that it is in flight.
     [[nodiscard]] bool has_sent(const request& r) const noexcept { return mux_.unsent(r.wire.position) == 0; }
     /// The request was given up, and its reply will be discarded. Returns whether the node may still run it.

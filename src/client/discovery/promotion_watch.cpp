@@ -26,8 +26,7 @@ void promotion_watch::primary_down(routing::node_id primary, io::time_point now)
     const bool known = std::any_of(lost_primaries_.begin(), lost_primaries_.end(),
                                    [=](const lost_primary& v) { return v.primary == primary; });
     if (known) return;
-    const routing::node_dialling& dialling = engine_.dialling_of(primary);
-    const auto since = dialling.failing() ? dialling.down_since() : now;
+    const auto since = engine_.dialling_of(primary).down_since(engine_.connect_failures().since(now));
     lost_primaries_.push_back({.primary = primary, .since = since, .ask_at = now + first_pace});
     if (!scheduled() || due() > now + first_pace) engine_.timers().add(*this, now + first_pace);
 }
@@ -35,6 +34,7 @@ void promotion_watch::primary_down(routing::node_id primary, io::time_point now)
 void promotion_watch::on_due(io::time_point now) {
     // A primary that refuses the credentials is there, too.
     std::erase_if(lost_primaries_, [this, now](const lost_primary& v) {
+        if (v.ask_at > now) return false;
         const subscription_service* const messages = engine_.subscriptions();
         const bool receives = messages != nullptr && messages->receives_from(v.primary);
         return !engine_.router().is_primary(v.primary) || !is_in_use(v.primary, now) ||
@@ -66,18 +66,15 @@ void promotion_watch::watch(lost_primary& v, io::time_point now) {
 // The primary may have closed only the connection. Without a command for it, nothing else would show that it works. A
 // client without a running event loop could not complete the attempt between its calls.
 void promotion_watch::reconnect(lost_primary& v, io::time_point now) {
-    if (now < v.connect_at || engine_.driven() != drive::by_loop) return;
+    if (now < v.connect_at || engine_.driven() != drive::by_loop || engine_.dialling_of(v.primary).under_way()) return;
     v.connect_at = now + topology::refresh_gap(connect_pace, engine_.router().random());
     engine_.nodes().connection_to(v.primary).open();
 }
 
 role_probe& promotion_watch::probe_of(routing::node_id node) {
-    const auto found = std::find_if(probes_.begin(), probes_.end(), [=](const auto& p) { return p->node() == node; });
-    if (found != probes_.end()) return **found;
     role_probe::owner& self = *this;
     // With sentinels, the ordinary connections are only for primaries: see handshake_settings::must_be_primary.
-    probes_.push_back(std::make_unique<role_probe>(engine_, self, node, engine_.of_service()));
-    return *probes_.back();
+    return probes_.try_emplace(node, engine_, self, node, engine_.of_service()).first->second;
 }
 
 void promotion_watch::role_told(role_probe& by, const std::optional<topology::role_facts>& role) {

@@ -6,8 +6,7 @@
 #pragma once
 
 #include <list>
-#include <memory>
-#include <vector>
+#include <map>
 
 #include "client/discovery/role_probe.hpp"
 
@@ -41,7 +40,7 @@ class promotion_watch final : private timed, private role_probe::owner {
 
     engine& engine_;
     std::list<lost_primary> lost_primaries_;  // a failed connection attempt may add one while on_due() is running
-    std::vector<std::unique_ptr<role_probe>> probes_;
+    std::map<routing::node_id, role_probe> probes_;
     bool stopped_ = false;
 };
 

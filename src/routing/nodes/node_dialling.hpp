@@ -34,8 +34,16 @@ class node_dialling {
     [[nodiscard]] bool too_early(time_point now) const noexcept { return now < not_before_; }
     /// In a long outage, the client's own questions and its subscriptions keep the pause, too.
     [[nodiscard]] bool pauses_all(time_point now) const noexcept { return failing_ && is_long_ && too_early(now); }
-    /// When the node's outage began. Requires failing().
-    [[nodiscard]] time_point down_since() const noexcept { return down_since_; }
+    /// Whether it has been down for long, and the client keeps trying it after each pause.
+    [[nodiscard]] bool is_tried_regularly(time_point now) const noexcept {
+        return failing_ && is_long_ && (under_way() || now < not_before_ + topology::between_connects.least / 2);
+    }
+    /// When the pause ends.
+    [[nodiscard]] time_point next_attempt() const noexcept { return not_before_; }
+    /// When the outage of a node that is down began.
+    /// @param outage  since when the client's attempts fail, at any node. A node that has not worked since is part of
+    ///                that outage, also if the client notices only now
+    [[nodiscard]] time_point down_since(time_point outage) const noexcept { return std::max(worked_at_, outage); }
     /// The reason of the last failure. Requires that there was one.
     [[nodiscard]] const error& why() const noexcept { return *why_; }
 
@@ -46,9 +54,7 @@ class node_dialling {
     struct failure {
         time_point began;  ///< of the attempt: if another one has failed since, this failure does not count
         time_point now;
-        /// Since when the client's attempts fail, at any node. A node that has not worked since is part of that
-        /// outage, also if the client tries it only now.
-        time_point outage;
+        time_point outage;  ///< see down_since()
     };
     /// A connection could not be made, or was lost before it was useful.
     void failed(const failure& at, const error& why, base::random& dice) {
@@ -56,10 +62,10 @@ class node_dialling {
         if (failing_ && at.began < failed_at_) return;
         failing_ = true;
         pause(at.now, dice);
-        down_since_ = std::max(worked_at_, at.outage);
-        is_long_ = at.now - down_since_ > topology::short_outage;
+        const auto age = at.now - down_since(at.outage);
+        is_long_ = age > topology::short_outage;
         // The time of the attempt counts: an address that does not answer has used up the pause.
-        const auto longer = topology::pause_in_outage({}, at.now - down_since_, topology::between_connects, dice);
+        const auto longer = topology::pause_in_outage({}, age, topology::between_connects, dice);
         not_before_ = std::max(not_before_, at.began + longer);
     }
     /// A useful connection was lost. The node may be gone, but is tried again after the shortest delay.
@@ -85,7 +91,6 @@ class node_dialling {
     time_point failed_at_{};
     time_point not_before_{};
     time_point worked_at_ = time_point::min();
-    time_point down_since_{};
     std::optional<error> why_;
     std::uint32_t under_way_ = 0;
     bool failing_ = false;

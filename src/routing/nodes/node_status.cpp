@@ -64,6 +64,8 @@ void node_status::pause_probes(duration pause, time_point now) noexcept {
     probe_ = probe::none;
     pause_ = pause;
     probe_at_ = now + pause;
+    // A probe that may not connect shows nothing.
+    if (is_unreachable() && dialling_.pauses_all(now)) probe_at_ = std::max(probe_at_, dialling_.next_attempt());
 }
 
 void node_status::probe_served(bool awaited) noexcept {

@@ -175,6 +175,8 @@ class attempt {
     }
     /// The last step was not performed, since its node takes no commands at the moment.
     void not_sent() noexcept { --so_far_.sends; }
+    /// It has waited for this node behind other commands, and has never had a step of its own.
+    void waits_for(node_id node) noexcept { at_ = node; }
     /// So many probes have failed while it has waited for its node. Each counts as a retry.
     void count_retries(int failed) noexcept { so_far_.retries += failed; }
     /// It is the next probe: its pause grows from that of the last one.

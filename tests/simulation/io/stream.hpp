@@ -48,6 +48,7 @@ class stream {
     ~stream() { close(); }
 
     static std::optional<address> address_of(const endpoint& at);
+    static std::string numeric_host(const address& of) { return of.address().to_string(); }
     /// Only for proxies, which are not simulated.
     static std::string numeric_bytes(const std::string& /*host*/) { return {}; }
     void resolve(const endpoint& at, std::function<void(std::error_code, std::vector<address>)> done);

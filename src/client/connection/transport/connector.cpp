@@ -46,10 +46,27 @@ void connector::connect() {
         return;
     }
     socket_.stream().resolve(first, socket_.handler([this](std::error_code ec, std::vector<io::address> found) {
+        if (!through_proxy() && !drop_known_outages(found)) return;
         auto& known = context_.connect_state_of(owner_.node()).addresses;
         sequence_.set_addresses(known.in_order(std::move(found)));
         try_next_address(ec);
     }));
+}
+
+// The name of a seed leads to nodes that the client also knows by their addresses. In a long outage, these would get
+// twice as many attempts as the others.
+bool connector::drop_known_outages(std::vector<io::address>& found) {
+    const auto now = io::clock::now();
+    std::optional<error> why;
+    std::erase_if(found, [&](const io::address& a) {
+        const auto node = context_.router().find({.host = io::stream::numeric_host(a), .port = owner_.at().port});
+        if (node == routing::no_node || !context_.dialling_of(node).is_tried_regularly(now)) return false;
+        why = context_.dialling_of(node).why();
+        return true;
+    });
+    if (!found.empty() || !why) return true;
+    owner_.fail(*why);
+    return false;
 }
 
 void connector::go_on(const finding& found) {

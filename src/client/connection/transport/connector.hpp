@@ -45,6 +45,8 @@ class connector {
 
   private:
     void set_timer() noexcept { context_.timers().add(timer_, sequence_.due()); }
+    // False: no address is left, and the attempt has failed.
+    [[nodiscard]] bool drop_known_outages(std::vector<io::address>& found);
     void try_next_address(std::error_code last);
     void connected();
     [[nodiscard]] bool through_proxy() const noexcept { return static_cast<bool>(context_.settings().proxy); }

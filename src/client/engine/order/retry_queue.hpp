@@ -105,9 +105,11 @@ class retry_queue {
     template <class Test>
     [[nodiscard]] group take_if(routing::node_id node, Test test) noexcept {
         group taken;
-        for (auto next = queues_.begin(); next != queues_.end();) {
-            queue& q = (next++)->second;
-            if (!q.is_held() || q.node != node) continue;
+        if (!holds_for(node)) return taken;
+        line& all = lines_.find(node)->second;
+        // A queue that loses its first request moves back, and may be looked at again.
+        for (auto next = all.begin(); next != all.end();) {
+            queue& q = *next++;
             auto each = q.waiting.begin();
             for (std::size_t left = q.waiting.size(); left != 0; --left) {  // the queue may be gone after the last one
                 request& r = *each++;

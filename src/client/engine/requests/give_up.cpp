@@ -107,7 +107,8 @@ void end_early(engine& e, request& r, giving_up why, bool& may_have_run) {
     const bool delayed = written && r.wire.on->delays_write();
     const bool sent = written && r.wire.on->has_sent(r);
     const routing::node_id awaited = r.where() == request::place::waiting ? r.order.waits_for : routing::no_node;
-    if (sent && !cancelled && r.room.counted && !r.wire.on->exclusive() && r.wire.on->follows_given_up(r)) {
+    if (sent && !cancelled && r.room.counted && !r.wire.on->exclusive() && r.wire.on->follows_given_up(r) &&
+        !r.wire.on->has_unusually_little_time(r)) {
         may_have_run = true;
         e.gate().too_late(*r.wire.on, e.time_allowed(r));
     }
@@ -123,6 +124,7 @@ void end_early(engine& e, request& r, giving_up why, bool& may_have_run) {
         // Else the node may be at another address now.
         if (doubtful <= io::clock::now()) e.updater().want(io::clock::now());
     }
+    if (awaited != routing::no_node && r.route.attempt.at() == routing::no_node) r.route.attempt.waits_for(awaited);
     // It has waited behind commands that a silent node does not answer. That node may have been replaced.
     if (!cancelled && awaited != routing::no_node && e.nodes().unreachable(awaited)) e.updater().want(io::clock::now());
     if (cancelled) {
