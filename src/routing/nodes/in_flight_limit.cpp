@@ -48,12 +48,14 @@ void in_flight_limit::answered(duration latency, std::size_t in_flight) noexcept
     // Latency grows at most in proportion to what is in flight. So this factor never leads beyond the target.
     const duration queue = (allowed_ - unqueued_) / share_of_queue;
     double factor = std::chrono::duration<double>{unqueued_ + queue} / latency;
-    // Without a queue, more commands may cost no time at all. This is tried unless the deadline is near.
-    const bool has_no_queue = latency - unqueued_ < queue / 4;
-    if (has_no_queue && latency < allowed_ * 4 / 5) factor = std::max(factor, 2.0);
+    // Without a queue, more commands may cost no time at all. This is tried as far as the deadline allows it.
+    const bool tries_more = latency - unqueued_ < queue / 4 && latency < allowed_ * 4 / 5;
+    if (tries_more)
+        factor = std::max(factor, std::min(2.0, std::chrono::duration<double>{allowed_ * 9 / 10} / latency));
     factor = std::min(factor, fastest_growth);
 
-    const auto fitting = static_cast<std::size_t>(static_cast<double>(in_flight) * factor);
+    const auto fitting =
+        std::max(static_cast<std::size_t>(static_cast<double>(in_flight) * factor), tries_more ? in_flight + 1 : 0);
     limit_ = std::max<std::size_t>(factor < 1 ? fitting : std::max(limit_, fitting), 1);
     expected_ = unqueued_ + std::chrono::duration_cast<duration>((latency - unqueued_) * factor);
 }

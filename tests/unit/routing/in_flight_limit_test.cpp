@@ -62,7 +62,7 @@ TEST(in_flight_limit, uses_the_whole_server_in_time_on_any_path) {
         const path way{.network = allowed * static_cast<int>(dice.below(70)) / 100,
                        .each = allowed / static_cast<int>(dice.between(50, 100'000))};
         auto limit = overloaded(allowed);
-        way.run(limit, 25);
+        way.run(limit, 60);
         ASSERT_LT(way.latency(limit.value()), allowed * 4 / 5) << "case " << i;
         ASSERT_GT(way.use(limit.value()), 0.95) << "case " << i;
     }

@@ -70,9 +70,9 @@ TEST_F(refresh_policy_test, gaps_are_stretched_at_random_by_up_to_half) {
     std::set<refresh_policy::duration> gaps;
     refresh_policy::time_point now = start;
     for (int i = 0; i < 200; ++i) {
-        ASSERT_TRUE(policy.want(now, random));
+        ASSERT_TRUE(policy.want(now, random, refresh_policy::reason::due));
         policy.done();
-        ASSERT_FALSE(policy.want(now, random));
+        ASSERT_FALSE(policy.want(now, random, refresh_policy::reason::due));
         const auto due = policy.next().value();
         ASSERT_GE(due - now, interval);
         ASSERT_LE(due - now, interval * 3 / 2);

@@ -50,8 +50,8 @@ class apart_calls final : private timed {
     [[nodiscard]] bool admits(request& r) noexcept;
     /// For a request that is about to be sent. False: the caller sends it as usual.
     [[nodiscard]] bool send(request& r, const routing::step& s) {
-        const bool is_usual =
-            !active_ && r.route.demands.empty() && !r.is_part() && r.bytes().size() < routing::least_large_transfer;
+        const bool is_usual = !active_ && r.confirmation() == nullptr && !r.own().apart() && !r.is_part() &&
+                              r.bytes().size() < routing::least_large_transfer;
         return !is_usual && send_unusual(r, s);
     }
     /// Whether the request uses a shared connection, or has a lease only in case that one carries a large transfer.
