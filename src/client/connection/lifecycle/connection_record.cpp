@@ -57,7 +57,7 @@ void connection_record::tell_end() noexcept {
     if (!owner_.ready()) return;
     --tally.open;
     const auto now = io::clock::now();
-    if (mux_.front() > first_request_ || now - ready_at_ >= surely_of_use)
+    if (!owner_.suspected() && (mux_.front() > first_request_ || now - ready_at_ >= surely_of_use))
         context_.dialling_of(owner_.node()).worked(now);
     if (owner_.is_common()) context_.node_listener().shared_ended(owner_);
     context_.report().tell(&observer::closed, owner_.at());
@@ -78,7 +78,7 @@ void connection_record::report_connect_result(const error& why, connector& attem
     auto& dice = context_.router().random();
     if (!owner_.ready()) attempt.avoid_address();
     if (!was_of_use(why, now)) {
-        const bool has_others = context_.open_connections(owner_.node()) > (owner_.ready() ? 1U : 0U);
+        const bool has_others = !owner_.is_common() && context_.node_listener().answers(owner_.node());
         if (has_others && !node.failing()) node.worked(now);
         context_.connect_failures().note(now);
         node.failed({.began = attempt.began(), .now = now, .outage = context_.connect_failures().since(now)}, why,
