@@ -42,6 +42,7 @@ struct servers {
     }
 };
 
+// NOLINTNEXTLINE(bugprone-throwing-static-initialization): worlds are declared before main()
 const auto registered = use_world<servers>();
 
 template <class R>
@@ -93,7 +94,8 @@ struct apart : ::testing::Test {
         proxy.set([this](toxics& t) {
             t.mangle = [this](const std::string& bytes, direction way) {
                 if (way != direction::down || passed >= large / 2) return;
-                if ((passed += bytes.size()) >= large / 2) proxy.forget_open(false, true);
+                passed += bytes.size();
+                if (passed >= large / 2) proxy.forget_open(false, true);
             };
         });
         auto done = std::async(std::launch::async, [&c, read] { return c.execute(read); });
@@ -353,6 +355,7 @@ TEST_F(apart, write_follows_one_that_was_given_up_on_the_shared_connection) {
     single.get();
     asked.get();
     several.get();
+    slow.get();
     EXPECT_EQ(c.execute(get("a")), "first+++");
 }
 
@@ -388,6 +391,8 @@ TEST_F(apart, commands_wait_in_their_order_for_a_pipeline_that_was_given_up) {
     auto last = c.execute(append("b", "!"), use_future);
     poll_until("the three calls", [&c] { return c.statistics().under_way == 3; });
     proxy.clear();
+    second.get();
+    both.get();
     last.get();
     EXPECT_EQ(c.execute(get("b"), use_future).get(), "first+!");
 }

@@ -19,8 +19,7 @@ constexpr command_traits after_refusal(command_traits command) {
     return command;
 }
 
-class status_of_node : public ::testing::Test {
-  protected:
+struct status_of_node : ::testing::Test {
     void connect(bool awaited = false) {
         node.dialling().answered();
         node.review({.shared = true, .any = true}, awaited);

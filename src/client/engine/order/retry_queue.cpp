@@ -234,7 +234,7 @@ void retry_queue::release(std::uint16_t slot) noexcept {
 void retry_queue::release_queue(queue& q) noexcept {
     group ready;
     ready.swap(q.waiting);
-    queues_.erase(queue_key{q.key});  // this may be the queue that has called this function
+    queues_.erase(queues_.find(q.key));  // this may be the queue that has called this function
     for (request& r : ready) leave(r);
     owner_.resume(ready);
 }
