@@ -112,7 +112,7 @@ class one_run {
         // What only reads may be answered by replicas, and says nothing of the way to the primary.
         const auto well = [&] {
             return (world_.settings.client.reads == read_from::primary || touched(workload::touch::try_to_write)) &&
-                   touched(workload::touch::try_all);
+                   touched(workload::touch::try_all) && !has_slot_nowhere();
         };
         while (good() && !well()) {
             if (scheduler::now() - settled_at_ > longest_recovery()) {
@@ -122,6 +122,13 @@ class one_run {
         }
         recovery_ = scheduler::now() - settled_at_;
         if (good()) touched(workload::touch::promise);
+    }
+
+    // A MOVED has named that address for one slot, which the keys of a round may have missed.
+    [[nodiscard]] bool has_slot_nowhere() const {
+        const auto map = client_.current_map();
+        return std::any_of(map->shards().begin(), map->shards().end(),
+                           [](const shard_info& s) { return s.primary.address.host == nowhere.host(); });
     }
 
     // After refreshes that failed, the client lets more and more time pass before the next one.
