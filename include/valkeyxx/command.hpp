@@ -285,8 +285,8 @@ class command {
     [[nodiscard]] command confirmed_by(int replicas) const& { return command{*this}.replicated_to(replicas); }
     [[nodiscard]] command confirmed_by(int replicas) && { return std::move(replicated_to(replicas)); }
 
-    /// The same command, but on an exclusive connection, so that a large request or reply does not delay other calls,
-    /// and theirs do not delay it. It has no defined order relative to them. Example: `get("video:7").apart()`
+    /// The same command, but on an exclusive connection, so that other calls do not wait behind a large request or
+    /// reply. It has no defined order relative to them. Example: `get("video:7").apart()`
     ///
     /// In a pipeline, it applies to the whole pipeline. In a command stream, it fails with `invalid_argument`. See
     /// docs/reference/calls.md.

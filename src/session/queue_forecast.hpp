@@ -1,5 +1,5 @@
 // Foresees that the commands which a connection sends now will time out. With long deadlines, the first timeouts come
-// much later, and by then the server has seconds of work that nobody waits for.
+// much later, and by then the server has queued seconds of commands that will time out.
 //
 // The connection is looked at regularly while commands are in flight. Positions are those of the multiplexer.
 #pragma once
