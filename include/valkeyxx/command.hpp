@@ -67,7 +67,7 @@ struct command_facts {
     bool own_retries : 1 = false;  ///< `retries` counts, not the configuration
     std::uint8_t retries : 5 = 0;  ///< a `retry_on`
     handling how = handling::ordinary;
-    detail::brief_time kept_for = {};  ///< how long its reply may be cached
+    detail::brief_time kept_for = {};  ///< how old its reply may be, from the cache or from a replica
 };
 
 namespace detail {
@@ -149,6 +149,8 @@ class encoded_command {
     }
     /// Allows the client to cache the reply; see command::cached().
     void allow_cache(std::chrono::milliseconds ttl) noexcept;
+    /// See command::at_most_stale().
+    void limit_staleness(std::chrono::milliseconds bound) noexcept;
     /// The failures after which the client tries it again, whatever the configuration says.
     void set_retries(retry_on what) noexcept {
         facts_.own_retries = true;
@@ -252,6 +254,18 @@ class command {
     [[nodiscard]] command read(read_from how) const& { return command{*this}.read_by(how); }
     [[nodiscard]] command read(read_from how) && { return std::move(read_by(how)); }
 
+    /// The same read, but a replica answers it only if it is known to have every write that the primary had
+    /// acknowledged `bound` before the call. Otherwise the primary answers, as it always does if `bound` is not
+    /// positive. Example: `get("user:1").at_most_stale(500ms)`
+    ///
+    /// It replaces `config::max_staleness`. If `config::reads` is `primary` and the command has no read(), it implies
+    /// `read_from::prefer_replica`. With cached(), the shorter of the two times applies to both. Has no effect on
+    /// commands that write. See docs/reference/replicas.md.
+    [[nodiscard]] command at_most_stale(std::chrono::milliseconds bound) const& {
+        return command{*this}.bounded_by(bound);
+    }
+    [[nodiscard]] command at_most_stale(std::chrono::milliseconds bound) && { return std::move(bounded_by(bound)); }
+
     /// The same command, but the client may repeat it if its reply is lost: a second run does no harm. Without this,
     /// the client only repeats commands for which that is always true (docs/reference/guarantees.md). Has no effect in
     /// sessions. Example: `zadd("scores", 7, "ada").repeatable()`
@@ -308,6 +322,10 @@ class command {
     }
     command& read_by(read_from how) noexcept {
         encoded_.options().set_reads(how);
+        return *this;
+    }
+    command& bounded_by(std::chrono::milliseconds bound) noexcept {
+        encoded_.limit_staleness(bound);
         return *this;
     }
     command& made_repeatable() noexcept {

@@ -68,9 +68,11 @@ enum class down_policy : std::uint8_t {
 
 /// Which nodes answer commands that only read. Writes always go to the primary.
 ///
-/// Replicas lag behind their primary, so a read from a replica may miss recent writes. Replicas that are down, loading
-/// or disconnected from their primary are not used until they have recovered. If no node that the policy allows is
-/// available, the primary answers. If the primary is down too, a replica that is disconnected from it answers.
+/// Replicas lag behind their primary, so a read from a replica may miss recent writes: see `config::max_staleness` and
+/// `config::read_own_writes`. Nodes that are slow, down, loading or disconnected from their primary are not used until
+/// they have recovered, nor is a replica that is far behind another one. If no node that the policy allows is
+/// available, the primary answers. If the primary is down too, a replica that is disconnected from it answers. See
+/// docs/reference/replicas.md.
 enum class read_from : std::uint8_t {
     primary,         ///< the primary only: reads see earlier writes
     prefer_replica,  ///< the replicas in turn; the primary if no replica is available
@@ -297,12 +299,26 @@ struct config {
     /// URL: ping_interval
     std::chrono::milliseconds ping_interval{10'000};
 
-    /// Which nodes answer commands that only read. The client of a single server accepts only `primary`.
+    /// Which nodes answer commands that only read. For anything but `primary`, the client of a single server needs
+    /// `replicas`.
     /// URL: read_from=primary|prefer_replica|...
     read_from reads = read_from::primary;
     /// The zone of this client for `read_from::same_zone`, as servers have it in `availability-zone`.
     /// URL: availability_zone
     std::string availability_zone = {};
+    /// For the client of a single server: the addresses of its replicas, or one address that leads to any of them (a
+    /// reader endpoint). They have the same user, password and TLS options. Clusters and sentinels report their
+    /// replicas, so their clients refuse this option.
+    /// URL: replicas=host:port,host:port
+    std::vector<endpoint> replicas = {};
+    /// A replica answers a read only if it is known to have every write that the primary had acknowledged this long
+    /// before the call. Otherwise the primary answers. 0: no bound. command::at_most_stale() sets it for one command.
+    /// URL: max_staleness
+    std::chrono::milliseconds max_staleness{0};
+    /// A replica answers a read only if it is known to have every write of this client that the read could see.
+    /// Otherwise the primary answers.
+    /// URL: read_own_writes=yes|no
+    bool read_own_writes = false;
 
     /// Client-side caching of replies.
     /// URL: cache=yes, and the options that start with `cache_`

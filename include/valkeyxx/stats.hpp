@@ -6,13 +6,31 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string_view>
 
 #include <valkeyxx/endpoint.hpp>
 
 namespace valkeyxx {
 
-/// Statistics of a client. All are counters since the client was created, except the last two.
+/// Counts the reads that replicas were allowed to answer, by who has answered them and why. Reads that fail are not
+/// counted. A command that is split by slot counts once for each part.
+struct read_stats {
+    std::uint64_t replica = 0;  ///< a replica has answered. For all other members, the primary has, because:
+    /// the read preference has chosen it, or the read needs a connection of its own and has a bound or must see own
+    /// writes
+    std::uint64_t preference = 0;
+    std::uint64_t no_replica =
+        0;  ///< the shard has no replica, or they are down, slow or still getting their share back
+    std::uint64_t staleness = 0;  ///< no replica was known to be within the bound
+    std::uint64_t own_write = 0;  ///< no replica was known to have a write of this client
+    /// nothing was known about the replicas: at first, after a pause, a failover or a moved slot, or without the right
+    /// to run INFO
+    std::uint64_t unknown = 0;
+    std::uint64_t retry = 0;  ///< another node had got the read first, and has redirected it or has failed
+};
+
+/// Statistics of a client. All are counters since the client was created, except `under_way` and `waiting_for_room`.
 struct stats {
     std::uint64_t commands = 0;  ///< commands that were started
     std::uint64_t moved = 0;     ///< MOVED redirects that were followed (from a single server: REDIRECT)
@@ -29,6 +47,7 @@ struct stats {
     /// Current number of commands that wait until the limits of the client or the shard admit them (see
     /// `full_policy::wait`). They do not count as `under_way`.
     std::uint64_t waiting_for_room = 0;
+    read_stats reads = {};
 };
 
 /// The role of a node, as a client sees it.
@@ -81,6 +100,13 @@ struct node_stats {
     std::chrono::microseconds latency{0};
     /// Current limit on the commands in flight, while the node is slow or has just come back. 0: there is none.
     std::size_t in_flight_limit = 0;
+    std::uint64_t reads = 0;  ///< counter: the reads of `stats::reads` that this node has answered
+    /// For a replica: when it was last asked, it had lacked a write of its primary for at least this long. nullopt: not
+    /// known, for example since the client does not read from its shard.
+    std::optional<std::chrono::milliseconds> lag = {};
+    /// The part of its turns that the node gets of reads that have a choice of nodes, from 0 to 1. It is 0 while the
+    /// node is left out, and grows after it has recovered.
+    double read_share = 1;
 };
 
 }  // namespace valkeyxx

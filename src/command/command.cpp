@@ -234,8 +234,22 @@ void encoded_command::allow_cache(std::chrono::milliseconds ttl) noexcept {
     } else {
         facts_.how = changes_are_reported(*facts_.info) ? handling::cached : handling::ordinary;
     }
-    facts_.kept_for = detail::brief_time{ttl};
+    const std::chrono::milliseconds bound{facts_.kept_for};
+    facts_.kept_for = detail::brief_time{options_.bounded() ? std::min(ttl, bound) : ttl};
+    if (facts_.how == handling::cached && facts_.kept_for.is_zero()) facts_.how = handling::ordinary;
     options_.set_cached(facts_.how != handling::ordinary);
+}
+
+void encoded_command::limit_staleness(std::chrono::milliseconds bound) noexcept {
+    if (facts_.info->has(command_flags::write)) return;
+    const bool is_cached = facts_.how == handling::cached;
+    const std::chrono::milliseconds ttl{facts_.kept_for};
+    facts_.kept_for = detail::brief_time{is_cached ? std::min(ttl, bound) : bound};
+    options_.set_bounded();
+    if (is_cached && facts_.kept_for.is_zero()) {
+        facts_.how = handling::ordinary;
+        options_.set_cached(false);
+    }
 }
 
 std::string encoded_command::name() const {

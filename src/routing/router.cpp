@@ -24,7 +24,7 @@ router::router(std::uint64_t seed, remap how) : remap_{std::move(how)}, random_{
 node_id router::intern(const endpoint& at) {
     if (const auto known = ids_.find(at); known != ids_.end()) return known->second;
     const auto id = static_cast<node_id>(nodes_.size());
-    nodes_.push_back({.at = at, .announced_host = at.host});
+    nodes_.push_back({.at = at, .announced_host = at.host, .reads = {.address_hash = std::hash<endpoint>{}(at)}});
     try {
         ids_.emplace(at, id);
     } catch (const std::bad_alloc&) {
@@ -135,7 +135,7 @@ bool router::take_over(const shard_map& map, std::uint32_t asked, node_id by) {
             if (id != no_node && nodes_[id].role == role::none && id != primary) added.replicas.push_back(id);
         }
         // Clients start their round robin at different nodes.
-        added.next_reader = static_cast<std::uint32_t>(random_.below(added.replicas.size() + 1));
+        nodes_[primary].reads.next_reader = static_cast<std::uint32_t>(random_.below(added.replicas.size() + 1));
         enlist(index);
         for (const slot_range& range : info.slots) {
             std::fill(shard_of_.begin() + range.first, shard_of_.begin() + range.last + 1, index);
@@ -153,9 +153,10 @@ bool router::take_over(const shard_map& map, std::uint32_t asked, node_id by) {
     std::vector<node_id> heirs(before.size(), no_node);  // the replica that has taken over slots of its former shard
     for (std::uint16_t slot = 0; slot < slot_count; ++slot) {
         const auto shard = shards_before[slot];
-        if (shard == nobody) continue;
         const node_id head = primary(slot);
-        if (head == heads_before[shard]) continue;
+        if (shard != nobody && head == heads_before[shard]) continue;
+        if (head != no_node) begin_term(head);
+        if (shard == nobody) continue;
         note_departure(slot, heads_before[shard]);
         if (head < followed.size() && followed[head] == shard) heirs[shard] = head;
     }
@@ -198,6 +199,7 @@ void router::give(std::uint16_t slot, node_id to) {
         note_departure(slot, heads_[shard]);
     }
     shard_of_[slot] = shard_with_primary(to);
+    begin_term(to);
 }
 
 void router::promote(std::uint16_t shard, node_id replica) {
@@ -207,6 +209,7 @@ void router::promote(std::uint16_t shard, node_id replica) {
     if (default_ == heads_[shard]) default_ = replica;
     const node_id old_head = heads_[shard];
     std::swap(heads_[shard], *place);
+    begin_term(replica);
     enlist(shard);
     // The promotion concerns every slot of the shard: an older topology must not undo it for any of them.
     for (std::uint16_t slot = 0; slot < slot_count; ++slot) {
@@ -337,64 +340,11 @@ void router::replace_default_node(node_id failed) noexcept {
     }
 }
 
-template <class Good>
-node_id router::next_reader(std::uint16_t shard, bool with_primary, Good good) {
-    group& g = shards_[shard];
-    const auto count = static_cast<std::uint32_t>(g.replicas.size()) + (with_primary ? 1 : 0);
-    for (std::uint32_t i = 0; i < count; ++i) {
-        const auto turn = g.next_reader++ % count;
-        const node_id node = turn < g.replicas.size() ? g.replicas[turn] : heads_[shard];
-        if (good(nodes_[node])) return node;
-    }
-    return no_node;
-}
-
-node_id router::quickest(std::uint16_t shard) const noexcept {
-    // A node without a measurement counts as the quickest. replica_watch will measure it soon.
-    node_id best = nodes_[heads_[shard]].status.for_reads() == health::well ? heads_[shard] : no_node;
-    for (node_id replica : shards_[shard].replicas) {
-        if (nodes_[replica].status.for_reads() != health::well) continue;
-        if (best == no_node || nodes_[replica].status.latency() < nodes_[best].status.latency()) best = replica;
-    }
-    return best;
-}
-
-// According to the policy, among nodes that are `well`; `no_node` if there is none.
-node_id router::chosen_reader(std::uint16_t shard, read_from how) {
-    const node_id head = heads_[shard];
-    const auto any = [](const member& n) { return n.status.for_reads() == health::well; };
-    const auto near = [this](const member& n) { return n.status.for_reads() == health::well && n.zone == own_zone_; };
-    switch (how) {
-        case read_from::primary:
-            return head;
-        case read_from::prefer_replica:
-            return next_reader(shard, false, any);
-        case read_from::round_robin:
-            return next_reader(shard, true, any);
-        case read_from::random:
-            shards_[shard].next_reader = static_cast<std::uint32_t>(random_.below(shards_[shard].replicas.size() + 1));
-            return next_reader(shard, true, any);
-        case read_from::lowest_latency:
-            return quickest(shard);
-        case read_from::same_zone:
-            if (const node_id replica = next_reader(shard, false, near); replica != no_node) return replica;
-            if (near(nodes_[head])) return head;
-            return next_reader(shard, false, any);
-    }
-    return no_node;
-}
-
-node_id router::reader(std::uint16_t slot, read_from how) {
-    const auto shard = shard_of_[slot];
-    if (shard == nobody) return no_node;
-    const node_id head = heads_[shard];
-    const node_id chosen = chosen_reader(shard, how);
-    if (chosen != no_node || nodes_[head].status.for_reads() != health::silent)
-        return chosen != no_node ? chosen : head;
-    // The primary is gone, so its replicas are cut off. They still have its data.
-    const node_id left =
-        next_reader(shard, false, [](const member& n) { return n.status.for_reads() == health::cut_off; });
-    return left != no_node ? left : head;
+void router::set_health(node_id node, health how) noexcept {
+    member& n = nodes_[node];
+    n.status.set_for_reads(how);
+    if (how != health::well) n.reads.share.restart();
+    if (how == health::silent) n.reads.progress.forget();
 }
 
 shard_map router::snapshot() const {

@@ -20,6 +20,7 @@
 #include "base/random.hpp"
 #include "routing/node_id.hpp"
 #include "routing/nodes/node_status.hpp"
+#include "routing/reads/node_reads.hpp"
 #include "routing/slot_set.hpp"
 #include "topology/age.hpp"
 
@@ -102,8 +103,6 @@ class router {
     /// Begins to load what primary() needs for the slot: the table is too large to stay in the fastest cache. Reads
     /// nothing, so any thread may call it at any time.
     void prefetch(std::uint16_t slot) const noexcept { __builtin_prefetch(&shard_of_[slot]); }
-    /// Chooses the node for a read of the slot; `no_node` if no node is known to serve it.
-    node_id reader(std::uint16_t slot, read_from how);
     /// Whether the node is a primary or a replica in the current topology.
     [[nodiscard]] bool serves(node_id node) const noexcept {
         return node < nodes_.size() && nodes_[node].role != role::none;
@@ -158,10 +157,14 @@ class router {
     }
 
     /// Sets whether the node may answer reads. Nodes are `well` until this is called.
-    void set_health(node_id node, health how) noexcept { nodes_[node].status.set_for_reads(how); }
+    void set_health(node_id node, health how) noexcept;
     /// The reference is valid until the router gets another node or topology.
     [[nodiscard]] node_status& status(node_id node) noexcept { return nodes_[node].status; }
     [[nodiscard]] const node_status& status(node_id node) const noexcept { return nodes_[node].status; }
+    /// The same holds for this reference. routing/reads/reader_choice.hpp chooses the node for a read.
+    [[nodiscard]] node_reads& reads_of(node_id node) noexcept { return nodes_[node].reads; }
+    [[nodiscard]] const node_reads& reads_of(node_id node) const noexcept { return nodes_[node].reads; }
+    [[nodiscard]] bool is_in_own_zone(node_id node) const noexcept { return nodes_[node].zone == own_zone_; }
     void set_zone(node_id node, std::string_view zone) { nodes_[node].zone = zone; }
     /// The zone for read_from::same_zone.
     void set_own_zone(std::string_view zone) { own_zone_ = zone; }
@@ -181,6 +184,7 @@ class router {
         std::string cluster_id = {};  // the node's ID in the cluster, if known
         std::string zone = {};
         node_status status = {};
+        node_reads reads = {};
         std::uint16_t shard = nobody;  // of `role`
         node_id successor = no_node;   // the node that has replaced it as the primary, after it has left
         std::uint32_t departure = 0;   // its index in departures_, if it has an entry there
@@ -189,7 +193,6 @@ class router {
 
     struct group {
         std::vector<node_id> replicas = {};
-        std::uint32_t next_reader = 0;
     };
 
     bool take_over(const shard_map& map, std::uint32_t asked, node_id by);
@@ -200,10 +203,7 @@ class router {
     void enlist(std::uint16_t shard);
     void note_successor(node_id old_head, const group& old, node_id heir);
     void promote(std::uint16_t shard, node_id replica);
-    node_id chosen_reader(std::uint16_t shard, read_from how);
-    template <class Good>
-    node_id next_reader(std::uint16_t shard, bool with_primary, Good good);
-    node_id quickest(std::uint16_t shard) const noexcept;
+    void begin_term(node_id primary) noexcept { nodes_[primary].reads.term = ++terms_; }
 
     remap remap_;
     std::vector<member> nodes_;
@@ -223,6 +223,7 @@ class router {
     node_id named_replica_ = no_node;
     node_id only_reader_ = no_node;
     std::uint64_t adoptions_ = 0;
+    std::uint64_t terms_ = 0;  // see node_reads::term
     node_id told_by_ = no_node;
     topology::age age_;
     base::random random_;

@@ -33,6 +33,19 @@ std::optional<std::string_view> word(std::string_view line, std::string_view nam
     return value_of(line, name, '=', ' ');
 }
 
+std::optional<std::int64_t> offset_in(std::optional<std::string_view> text) noexcept {
+    if (!text) return std::nullopt;
+    std::int64_t offset = 0;
+    const auto [end, failure] = std::from_chars(text->data(), text->data() + text->size(), offset);
+    const bool is_valid = failure == std::errc{} && end == text->data() + text->size() && offset >= 0;
+    return is_valid ? std::optional{offset} : std::nullopt;
+}
+
+std::optional<std::int64_t> offset_at(reply_view reply, std::size_t index) noexcept {
+    const auto offset = index < reply.size() ? reply[index].as_integer().value_or(-1) : -1;
+    return offset >= 0 ? std::optional{offset} : std::nullopt;
+}
+
 }  // namespace
 
 std::optional<cluster_facts> read_cluster_info(reply_view reply) {
@@ -49,9 +62,30 @@ std::optional<cluster_facts> read_cluster_info(reply_view reply) {
 std::optional<role_facts> read_role(reply_view reply) {
     if (!reply.is_aggregate() || reply.empty()) return std::nullopt;
     const auto name = reply[0].text();
-    if (name == "master" || name == "primary") return role_facts{.primary = true, .linked = true};
+    if (name == "master" || name == "primary")
+        return role_facts{.primary = true, .linked = true, .offset = offset_at(reply, 1)};
     if ((name != "slave" && name != "replica") || reply.size() < 4) return std::nullopt;
-    return role_facts{.primary = false, .linked = reply[3].text() == "connected"};
+    return role_facts{.primary = false, .linked = reply[3].text() == "connected", .offset = offset_at(reply, 4)};
+}
+
+std::optional<role_facts> read_replication_info(reply_view reply) {
+    if (!reply.is_string()) return std::nullopt;
+    const std::string_view info = reply.text();
+    const auto name = field(info, "role");
+    role_facts facts{.history = std::string{field(info, "master_replid").value_or(std::string_view{})}};
+    if (name == "master" || name == "primary") {
+        facts.primary = facts.linked = true;
+        facts.offset = offset_in(field(info, "master_repl_offset"));
+        return facts;
+    }
+    const auto link = field(info, "master_link_status");
+    if ((name != "slave" && name != "replica") || !link) return std::nullopt;
+    facts.linked = *link == "up";
+    // Not master_repl_offset, which a replica keeps when it has discarded its data. This one is 0 or 1 then.
+    const auto applied = offset_in(field(info, "slave_repl_offset"));
+    const bool is_syncing = field(info, "master_sync_in_progress").value_or("0") != "0";
+    if (!is_syncing && (facts.linked || applied > 1)) facts.offset = applied;
+    return facts;
 }
 
 std::optional<client_work> read_client_work(reply_view reply, std::int64_t id, std::chrono::seconds connected_for) {

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include <valkeyxx/value.hpp>
@@ -19,14 +20,20 @@ struct cluster_facts {
 /// nullopt: the reply does not contain them (an error, such as NOPERM). Source: https://valkey.io/commands/cluster-info
 std::optional<cluster_facts> read_cluster_info(reply_view reply);
 
-/// From ROLE.
+/// From ROLE, or from INFO REPLICATION.
 struct role_facts {
     bool primary = false;
     bool linked = false;  ///< a replica: its link to the primary is up, and it receives writes
+    /// How much of the replication stream it has produced or applied. nullopt: a replica whose data may be of no such
+    /// position, for example during a full synchronization.
+    std::optional<std::int64_t> offset = {};
+    std::string history = {};  ///< the replication ID of that stream; empty: not reported, as by ROLE
 };
 
 /// nullopt: the reply has an unexpected type. Source: https://valkey.io/commands/role
 std::optional<role_facts> read_role(reply_view reply);
+/// nullopt: the reply does not say the role. Source: https://valkey.io/commands/info
+std::optional<role_facts> read_replication_info(reply_view reply);
 
 /// What the server still has to do for a client, from CLIENT LIST ID.
 struct client_work {

@@ -35,6 +35,7 @@ class call_options {
     constexpr void set_apart(bool yes = true) noexcept { set(own_connection, yes); }
     /// Only notes that the command needs attention: `command_facts` has the details.
     constexpr void set_cached(bool yes) noexcept { set(cached, yes); }
+    constexpr void set_bounded() noexcept { set(staleness_bound, true); }
     constexpr void set_once(bool yes) noexcept { set(effective_once, yes); }
     /// Notes that a name follows the command in its bytes; see command::exactly_once().
     constexpr void set_named() noexcept { set(named_once, true); }
@@ -42,12 +43,14 @@ class call_options {
     [[nodiscard]] constexpr bool any() const noexcept { return std::bit_cast<std::uint32_t>(*this) != 0; }
     /// The same, apart from caching.
     [[nodiscard]] constexpr bool for_this_call() const noexcept {
-        return !within_.is_zero() || nodes_ != 0 || (flags_ & (repeats | no_time | own_connection)) != 0;
+        return !within_.is_zero() || nodes_ != 0 ||
+               (flags_ & (repeats | no_time | own_connection | staleness_bound)) != 0;
     }
 
-    /// The same, apart from reading from these nodes.
+    /// The same, apart from reading from these nodes and from a bound on staleness.
     [[nodiscard]] constexpr bool for_this_call_except(read_from how) const noexcept {
         call_options others = *this;
+        others.set(staleness_bound, false);
         if (reads() == static_cast<unsigned>(how) + 1) others.nodes_ = static_cast<std::uint8_t>(nodes_ & ~reads_mask);
         return others.for_this_call();
     }
@@ -65,6 +68,8 @@ class call_options {
     }
     /// How many replicas must confirm the write.
     [[nodiscard]] constexpr int replicas() const noexcept { return nodes_ >> reads_bits; }
+    /// Whether it has at_most_stale(). The time is `command_facts::kept_for`.
+    [[nodiscard]] constexpr bool bounded() const noexcept { return (flags_ & staleness_bound) != 0; }
     [[nodiscard]] constexpr bool once() const noexcept { return (flags_ & effective_once) != 0; }
     [[nodiscard]] constexpr bool named() const noexcept { return (flags_ & named_once) != 0; }
     [[nodiscard]] constexpr bool repeatable() const noexcept { return (flags_ & repeats) != 0; }
@@ -77,6 +82,7 @@ class call_options {
     static constexpr std::uint8_t effective_once = 8;
     static constexpr std::uint8_t named_once = 16;
     static constexpr std::uint8_t own_connection = 32;
+    static constexpr std::uint8_t staleness_bound = 64;
     static constexpr unsigned reads_bits = 3;
     static constexpr unsigned reads_mask = (1U << reads_bits) - 1;
 

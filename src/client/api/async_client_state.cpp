@@ -60,6 +60,7 @@ async_client::state::state(config settings, detail::server_kind servers) {
                                                           clients::drive::by_loop));
     }
     engine = lanes.front();
+    for (const auto& lane : lanes) lane->reads().share_writes_with(engine->reads());
     if (lanes.size() > 1 && servers.connect != nullptr) servers.connect(lanes);
     for (const auto& loop : own_loops) loop->start();
 }

@@ -17,6 +17,7 @@ namespace {
 // Sentinels have no replicas of their own.
 config of_sentinels(config settings) {
     settings.reads = read_from::primary;
+    settings.read_own_writes = false;
     settings.service.clear();
     settings.shared_sentinels.reset();
     settings.cache = {};  // a shared one belongs to the clients of the service

@@ -185,6 +185,16 @@ bool connection::has_unusually_little_time(const request& r) const noexcept {
     return with_more > 0;
 }
 
+std::vector<request*> connection::tracked_in_flight() const {
+    std::vector<request*> all;
+    for (auto position = mux_.front(); position != next(); ++position) {
+        const auto kind = mux_.kind_at(position);
+        request* const owner = mux_.owner_at(position);
+        if (owner != nullptr && takes_room(kind) && !is_plain(kind)) all.push_back(owner);
+    }
+    return all;
+}
+
 bool connection::abandon(request& r) noexcept {
     const bool is_written = r.where() == request::place::in_flight;
     if (is_written) out_.give_back();

@@ -22,6 +22,7 @@
 #include <string_view>
 #include <system_error>
 #include <utility>
+#include <vector>
 
 #include <boost/intrusive/slist.hpp>
 
@@ -172,6 +173,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] bool has_unusually_little_time(const request& r) const noexcept;
     /// Whether the socket has taken all of it. Requires that it is in flight.
     [[nodiscard]] bool has_sent(const request& r) const noexcept { return mux_.unsent(r.wire.position) == 0; }
+    /// The tracked requests of users that were written, or are about to be, and have no reply.
+    [[nodiscard]] std::vector<request*> tracked_in_flight() const;
     /// The request was given up, and its reply will be discarded. Returns whether the node may still run it.
     bool abandon(request& r) noexcept;
     /// From now on, submitted requests wait here until unpark(), since the node may have been replaced.
@@ -323,9 +326,11 @@ class connection final : public std::enable_shared_from_this<connection>,
 
     /// Whether it is the one that all commands for the node share.
     [[nodiscard]] bool is_common() const noexcept { return !reading_only_ && !exclusive_ && !is_listener_only(); }
-    /// Only replicas of a cluster, and single ones, need READONLY. Sentinels do not know it.
+    /// Replicas of a cluster need READONLY, and so do single ones that would redirect reads: see
+    /// handshake_settings::wants_redirect. Sentinels do not know it.
     [[nodiscard]] bool sends_readonly() const noexcept {
-        return reading_only_ && !context_.of_service() && !context_.is_sentinel(node_);
+        return reading_only_ && !context_.of_service() && context_.settings().replicas.empty() &&
+               !context_.is_sentinel(node_);
     }
     [[nodiscard]] bool wants_tracking() const noexcept {
         return context_.cache() != nullptr && is_common() && !context_.is_sentinel(node_);

@@ -60,8 +60,9 @@ struct node_tally {
     std::uint64_t commands = 0;  // on connections that have ended
     std::uint64_t errors = 0;
     std::uint64_t reconnects = 0;
-    std::uint32_t open = 0;  // connections that are ready
-    std::uint32_t most = 0;  // the highest value of `open` so far
+    std::uint64_t reads = 0;  // see node_stats::reads
+    std::uint32_t open = 0;   // connections that are ready
+    std::uint32_t most = 0;   // the highest value of `open` so far
 };
 
 /// What all connection attempts to a node share.

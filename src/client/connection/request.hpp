@@ -25,6 +25,8 @@
 #include "command/table.hpp"
 #include "routing/blocking/blocking_call.hpp"
 #include "routing/exactly_once/once_script.hpp"
+#include "routing/reads/key_reach.hpp"
+#include "routing/reads/read_reason.hpp"
 #include "routing/retry/attempt.hpp"
 
 #include <valkeyxx/command.hpp>
@@ -110,12 +112,14 @@ enum class demand : std::uint8_t {
 
 /// What the engine has to do when a request ends; mostly nothing.
 enum class on_end : std::uint8_t {
-    leave_timers = 1,   ///< the engine checks its deadline
-    tell_observer = 2,  ///< the observer gets its end
-    tell_cache = 4,     ///< it has changed keys
-    tell_starter = 8,   ///< see `starting`
-    tell_write = 16,    ///< to the write_tracker, and to its replica_wait
-    tell_node = 32,     ///< it is the probe of its node: see node_gate
+    leave_timers = 1,      ///< the engine checks its deadline
+    tell_observer = 2,     ///< the observer gets its end
+    tell_cache = 4,        ///< it has changed keys
+    tell_starter = 8,      ///< see `starting`
+    tell_write = 16,       ///< to the write_tracker, and to its replica_wait
+    tell_node = 32,        ///< it is the probe of its node: see node_gate
+    tell_read = 64,        ///< replicas were allowed to answer it: see replica_reads
+    tell_own_write = 128,  ///< later reads must see it: see replica_reads
 };
 
 /// What a request has last waited for in the client.
@@ -181,6 +185,7 @@ class request : public timed,
         base::flag_set<demand> demands;
         bool by_reader = false;  ///< if pinned: on the connection for reads from replicas
         bool asking = false;     ///< it waits for a connection, and needs ASKING there
+        routing::read_reason read = routing::read_reason::none;
     };
     /// Which requests it must not overtake, and where it waits.
     struct order_state {
@@ -194,6 +199,7 @@ class request : public timed,
         routing::node_id waits_for = routing::no_node;
         std::uint16_t waits_in = 0;  ///< its queue in the retry_queue or exclusive_pool
         bool named = false;          ///< it takes effect once under a user's name, so another call may have run it
+        routing::key_reach writes = routing::key_reach::nothing;  ///< with on_end::tell_own_write
     };
     /// How it has waited in the client.
     struct wait_state {
@@ -377,6 +383,7 @@ class request : public timed,
         route.last_error.reset();
         route.substitute.reset();
         route.confirmation = nullptr;
+        route.read = routing::read_reason::none;
         route.demands.keep_only(demand::own_target);
         order.early_reply.reset();
         order.barrier = order.late_write = 0;

@@ -4,6 +4,7 @@
 
 #include "client/engine/engine.hpp"
 #include "command/table.hpp"
+#include "routing/reads/reader_ranking.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -12,6 +13,8 @@ using namespace std::chrono_literals;
 
 constexpr auto watch_period = 1000ms;
 constexpr auto watched_for = 60s;  // after the last read
+// A name in config::replicas that leads to a primary is looked up again after so many checks.
+constexpr std::uint32_t checks_until_renewal = 5;
 
 }  // namespace
 
@@ -24,35 +27,75 @@ void replica_watch::map_changed(io::time_point now) {
     }
 }
 
+bool replica_watch::checks_always() const noexcept {
+    return engine_.one_shard() && engine_.settings().replicas.empty();
+}
+
 void replica_watch::on_due(io::time_point now) {
-    const routing::router& router = engine_.router();
-    std::erase_if(shards_,
-                  [&](const auto& s) { return !router.is_primary(s.first) || now - s.second.read_at > watched_for; });
+    routing::router& router = engine_.router();
+    forget_unused_shards(now);
+    // The client of a single server knows no replica before a REDIRECT, and then there is nothing to check.
+    if (checks_always() && (engine_.of_service() || !router.replicas().empty())) {
+        for (const routing::node_id primary : router.primaries()) shards_[primary].read_at = now;
+    }
     // A copy: a question that fails at once may let reads go on, which add shards.
     std::vector<routing::node_id> primaries;
     primaries.reserve(shards_.size());
     for (const auto& [primary, use] : shards_) primaries.push_back(primary);
-    // The client of a single server knows no replica before a REDIRECT, and then there is nothing to check.
-    if (engine_.one_shard() && (engine_.of_service() || !router.replicas().empty())) primaries = router.primaries();
-    for (const routing::node_id primary : primaries) look_at_shard(primary, now);
+    for (const routing::node_id primary : primaries) {
+        routing::begin_round_of_readers(router, primary);
+        look_at_shard(primary, now);
+    }
     engine_.timers().add(*this, now + watch_period);
 }
 
+void replica_watch::forget_unused_shards(io::time_point now) noexcept {
+    routing::router& router = engine_.router();
+    std::erase_if(shards_, [&](const auto& shard) {
+        if (router.is_primary(shard.first) && now - shard.second.read_at <= watched_for) return false;
+        for (const routing::node_id replica : router.replicas_of(shard.first))
+            router.reads_of(replica).progress.forget();
+        routing::compare_readers(router, shard.first);
+        return true;
+    });
+}
+
 io::time_point replica_watch::reads_from(routing::node_id primary, io::time_point now) {
-    if (stopped_ || engine_.one_shard()) return now;
+    if (stopped_) return now;
+    const std::size_t replicas = engine_.router().replicas_of(primary).size();
     if (const auto known = shards_.find(primary); known != shards_.end()) {
-        known->second.read_at = now;
-        return known->second.checked_by;
+        shard_in_use& shard = known->second;
+        const auto checked_by = shard.checked_by;
+        shard.read_at = now;
+        if (engine_.router().reads_of(primary).pace.is_due(now, replicas + 1) && shard.samples.can_prove()) {
+            sample(primary, now);
+        }
+        return checked_by;
     }
-    if (engine_.router().replicas_of(primary).empty()) return now;
-    shards_[primary] = {.read_at = now, .checked_by = now + engine_.settings().suspect_after};
+    if (replicas == 0) return now;
+    const auto checked_by = checks_always() ? now : now + engine_.settings().suspect_after;
+    shards_[primary] = {.read_at = now, .checked_by = checked_by};
     if (!scheduled()) engine_.timers().add(*this, now + watch_period);
     look_at_shard(primary, now);
     const auto added = shards_.find(primary);
     return added != shards_.end() ? added->second.checked_by : now;
 }
 
+// Nodes with problems get only the regular checks.
+void replica_watch::sample(routing::node_id primary, io::time_point now) {
+    routing::router& router = engine_.router();
+    router.reads_of(primary).pace.sampled(now);
+    if (!engine_.nodes().answers(primary) || router.status(primary).state() == node_state::slow) return;
+    std::vector<routing::node_id> nodes = router.shard_with(primary);
+    std::erase_if(nodes, [&](routing::node_id node) {
+        return node != primary && !(routing::is_fit_for_reads(router, node) && engine_.nodes().connected(node, true));
+    });
+    if (nodes.size() == 1) return;
+    for (const routing::node_id node : nodes) look(node, now);
+}
+
 void replica_watch::look_at_shard(routing::node_id primary, io::time_point now) {
+    engine_.router().reads_of(primary).pace.sampled(now);
     for (const routing::node_id node : engine_.router().shard_with(primary)) look(node, now);
 }
 
@@ -70,9 +113,12 @@ void replica_watch::answered(routing::node_id node) {
     if (stopped_ || shard == shards_.end() || shard->second.checked_by <= now) return;
     for (const routing::node_id replica : engine_.router().replicas_of(shard->first)) {
         const auto w = watched_.find({replica, true});
-        if (w == watched_.end() || w->second.probe->under_way() || (w->second.size && w->second.size->under_way()))
-            return;
+        if (w == watched_.end() || !w->second.probe || w->second.probe->under_way()) return;
+        if (w->second.size && w->second.size->under_way()) return;
     }
+    // Only the primary's answer shows whether the replicas in the configuration are its own.
+    const auto head = watched_.find({shard->first, false});
+    if (engine_.one_shard() && head != watched_.end() && head->second.probe && head->second.probe->under_way()) return;
     shard->second.checked_by = now;
     engine_.order().release_all();
 }
@@ -80,6 +126,7 @@ void replica_watch::answered(routing::node_id node) {
 void replica_watch::look(routing::node_id node, io::time_point now) {
     watched& w = entry_of(node, engine_.router().is_replica(node));
     if (w.probe->under_way()) return;
+    w.term = engine_.router().reads_of(node).term;
     w.warm = engine_.nodes().connected(node, engine_.router().is_replica(node));
     if (w.zone && !w.zone->under_way() && !w.zone_known) w.zone->ask(now + engine_.settings().connect_timeout);
     w.probe->ask(now, engine_.settings().connect_timeout);
@@ -100,7 +147,7 @@ replica_watch::watched& replica_watch::entry_of(routing::node_id node, bool read
             reading);
     }
     role_probe::owner& self = *this;
-    w.probe = std::make_unique<role_probe>(engine_, self, node, reading);
+    w.probe = std::make_unique<role_probe>(engine_, self, node, reading, role_probe::asks::with_history);
     return w;
 }
 
@@ -109,19 +156,10 @@ void replica_watch::role_told(role_probe& by, const std::optional<topology::role
     auto& router = engine_.router();
     const auto node = by.node();
     entry_of(node, by.by_reader()).follows = role && !role->primary;
-    // Without a cluster, a replica that calls itself a primary was restarted, and may have any data, unless the
-    // sentinels or a REDIRECT confirm it.
-    const bool astray = engine_.one_shard() && role && role->primary && router.is_replica(node);
-    // If the user may not run ROLE, the source of the topology may know the state of the link.
-    const bool linked = role ? role->linked : engine_.updater().linked(node);
-    if (astray) {
-        router.set_health(node, routing::health::silent);
-    } else if (linked) {
-        set_health(node, routing::health::well);
-    } else {
-        look_for_data(node, by.by_reader());
-    }
-    if (entry_of(node, by.by_reader()).warm) router.status(node).answered(io::clock::now() - by.asked_at(), 0);
+    if (entry_of(node, by.by_reader()).warm) note_latency(by);
+    note_offset(by, role);
+    note_health(by, role);
+    routing::compare_readers(router, node);
     answered(node);
     if (!role || !role->primary || !router.is_replica(node)) return;
     const auto head = router.head_of(node);
@@ -131,6 +169,73 @@ void replica_watch::role_told(role_probe& by, const std::optional<topology::role
         engine_.topology().want(node);
     } else {
         engine_.topology().promoted(node);
+    }
+}
+
+void replica_watch::note_latency(const role_probe& by) noexcept {
+    const auto latency = io::clock::now() - by.asked_at();
+    engine_.router().status(by.node()).answered(latency, 0);
+    // A synchronous client reads nothing between its calls. Without a long pause, that explains only so much.
+    const bool has_watched = engine_.driven() == drive::by_loop || engine_.called_at() <= by.asked_at();
+    const bool is_unexplained = engine_.gate().resumed_at() <= by.asked_at() && latency > engine::long_rest;
+    routing::latency_floor& floor = engine_.router().reads_of(by.node()).latency;
+    if (has_watched || is_unexplained) {
+        floor.checked(latency);
+    } else {
+        floor.checked_within(latency);
+    }
+}
+
+void replica_watch::note_offset(const role_probe& by, const std::optional<topology::role_facts>& role) {
+    routing::router& router = engine_.router();
+    const routing::node_id node = by.node();
+    const auto shard = shards_.find(router.head_of(node));
+    // The node may have got another role since it was asked.
+    if (shard == shards_.end() || !router.serves(node) || router.is_replica(node) != by.by_reader()) return;
+    routing::offset_samples& samples = shard->second.samples;
+    const bool has_offset = role && role->offset && role->primary == router.is_primary(node);
+    if (router.is_primary(node) && has_offset) {
+        samples.add({role->history, *role->offset}, {.asked = by.asked_at(), .term = entry_of(node, false).term},
+                    io::clock::now());
+    } else if (router.is_primary(node)) {
+        samples.clear();
+    } else if (has_offset) {
+        router.reads_of(node).progress.reported({role->history, *role->offset}, by.asked_at());
+    } else {
+        router.reads_of(node).progress.forget();
+    }
+    for (const routing::node_id replica : router.replicas_of(shard->first)) {
+        router.reads_of(replica).progress.compare(samples);
+        if (replica != node && is_misplaced(replica)) router.set_health(replica, routing::health::silent);
+    }
+}
+
+bool replica_watch::is_misplaced(routing::node_id node) const noexcept {
+    const routing::router& router = engine_.router();
+    return !engine_.settings().replicas.empty() && router.is_replica(node) &&
+           router.reads_of(node).progress.is_foreign();
+}
+
+void replica_watch::note_health(role_probe& by, const std::optional<topology::role_facts>& role) {
+    const routing::node_id node = by.node();
+    // Without a cluster, a replica that calls itself a primary was restarted, and may have any data, unless the
+    // sentinels or a REDIRECT confirm it.
+    const bool astray = engine_.one_shard() && role && role->primary && engine_.router().is_replica(node);
+    // If the user may run neither INFO nor ROLE, the source of the topology may know the state of the link.
+    const bool linked = role ? role->linked : engine_.updater().linked(node);
+    std::uint32_t& times_astray = entry_of(node, by.by_reader()).times_astray;
+    if (astray || is_misplaced(node)) {
+        engine_.router().set_health(node, routing::health::silent);
+        // A reader endpoint leads to another server after a failover.
+        if (!engine_.settings().replicas.empty() && ++times_astray % checks_until_renewal == 1)
+            by.try_other_addresses();
+        return;
+    }
+    times_astray = 0;
+    if (linked) {
+        set_health(node, routing::health::well);
+    } else {
+        look_for_data(node, by.by_reader());
     }
 }
 
@@ -153,7 +258,9 @@ void replica_watch::look_for_data(routing::node_id node, bool reading) {
 }
 
 void replica_watch::role_not_told(role_probe& by) {
-    if (!stopped_) engine_.router().set_health(by.node(), routing::health::silent);
+    if (stopped_) return;
+    engine_.router().set_health(by.node(), routing::health::silent);
+    routing::compare_readers(engine_.router(), by.node());
     answered(by.node());
 }
 

@@ -1,8 +1,10 @@
-// Checks which replicas may answer reads. Asks each one regularly for its role and the link to its primary, and those
-// without a link whether they have data. Measures the response time. In a cluster, it does so only for the shards that
-// the client has read from within the last minute.
+// Checks which replicas may answer reads, and which writes they have. Asks each node of a shard for its role, its link
+// and its replication offset: once a second, and more often while reads need it (routing::sample_pace). Asks replicas
+// without a link whether they have data. Measures the response time. Unless sentinels or a REDIRECT have named the
+// replicas, it does so only for the shards that the client has read from within the last minute.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <unordered_map>
@@ -10,6 +12,7 @@
 
 #include "client/discovery/role_probe.hpp"
 #include "routing/nodes/node_status.hpp"
+#include "routing/reads/offset_samples.hpp"
 
 namespace valkeyxx::clients {
 
@@ -29,6 +32,8 @@ class replica_watch final : private timed, private role_probe::owner {
         std::unique_ptr<role_probe> probe;
         std::unique_ptr<internal_query> zone;  // only for read_from::same_zone
         std::unique_ptr<internal_query> size;  // only of nodes that have had no link to their primary
+        std::uint64_t term = 0;                // of the node, when it was asked
+        std::uint32_t times_astray = 0;        // in a row
         bool zone_known = false;
         bool warm = false;     // the connection was ready before the query, so the response time is valid
         bool follows = false;  // it calls itself a replica
@@ -37,18 +42,29 @@ class replica_watch final : private timed, private role_probe::owner {
     struct shard_in_use {
         io::time_point read_at;
         io::time_point checked_by;  // when reads stop waiting for the first check
+        routing::offset_samples samples = {};
     };
 
+    // Whether the only shard is checked all the time, so that reads need not wait for a first check.
+    [[nodiscard]] bool checks_always() const noexcept;
+    void on_due(io::time_point now) override;
+    void forget_unused_shards(io::time_point now) noexcept;
     void look_at_shard(routing::node_id primary, io::time_point now);
-    void set_health(routing::node_id node, routing::health how) noexcept;
-    // Lets the reads of its shard go on if this was the last answer that they wait for.
-    void answered(routing::node_id node);
+    void sample(routing::node_id primary, io::time_point now);
     void look(routing::node_id node, io::time_point now);
     watched& entry_of(routing::node_id node, bool reading);
     void look_for_data(routing::node_id node, bool reading);
-    void on_due(io::time_point now) override;
+
     void role_told(role_probe& by, const std::optional<topology::role_facts>& role) override;
     void role_not_told(role_probe& by) override;
+    void note_latency(const role_probe& by) noexcept;
+    void note_offset(const role_probe& by, const std::optional<topology::role_facts>& role);
+    void note_health(role_probe& by, const std::optional<topology::role_facts>& role);
+    // Whether the node is a replica in config::replicas that follows another primary.
+    [[nodiscard]] bool is_misplaced(routing::node_id node) const noexcept;
+    void set_health(routing::node_id node, routing::health how) noexcept;
+    // Lets the reads of its shard go on if this was the last answer that they wait for.
+    void answered(routing::node_id node);
 
     engine& engine_;
     std::map<std::pair<routing::node_id, bool>, watched> watched_;  // primaries and replicas use different connections

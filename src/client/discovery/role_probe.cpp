@@ -1,26 +1,62 @@
 #include "client/discovery/role_probe.hpp"
 
+#include <chrono>
+
+#include "client/engine/nodes/node_connections.hpp"
 #include "routing/retry/redirect.hpp"
 
 namespace valkeyxx::clients {
+namespace {
 
-role_probe::role_probe(engine& e, owner& who, routing::node_id whom, bool reading)
+// The user may get the right. Each refusal is an entry in the server's ACL LOG.
+constexpr std::chrono::seconds info_refused_for{60};
+
+internal_query::command role_command() {
+    return internal_query::plain("*1\r\n$4\r\nROLE\r\n", command_id::role);
+}
+
+internal_query::command replication_command() {
+    return internal_query::plain("*2\r\n$4\r\nINFO\r\n$11\r\nREPLICATION\r\n", command_id::info);
+}
+
+// Whether the node works, but does not run the command: NOPERM, for example.
+bool is_declined(const error& why) {
+    return why == errc::server_error && why.which() != errc::authentication_failed &&
+           routing::read_redirect(why.text()).kind == routing::rejection::none &&
+           routing::read_condition(why.text()) != routing::rejection::busy;
+}
+
+}  // namespace
+
+role_probe::role_probe(engine& e, owner& who, routing::node_id whom, bool reading, asks what)
     : owner_{who},
-      query_{e, whom, internal_query::plain("*1\r\n$4\r\nROLE\r\n", command_id::role),
-             [this](const auto& answer) { told(answer); }, reading} {}
+      query_{e, whom, role_command(), [this](const auto& answer) { told(answer); }, reading},
+      info_from_{what == asks::with_history ? io::time_point::min() : io::time_point::max()} {}
+
+void role_probe::ask(io::time_point now, io::clock::duration limit) {
+    asked_at_ = now;
+    if (has_asked_info_ || now < info_from_) return query_.ask(now + limit);
+    auto info = replication_command();
+    has_asked_info_ = true;
+    query_.ask(std::move(info), now + limit);
+}
+
+void role_probe::try_other_addresses() const {
+    if (query_.wire.on != nullptr) node_connections::try_other_addresses(query_);
+}
 
 void role_probe::told(const result<reply_view>& answer) {
-    if (answer) {
-        owner_.role_told(*this, topology::read_role(*answer));
-        return;
-    }
-    const error& why = answer.error();
-    const bool answered = why == errc::server_error && why.which() != errc::authentication_failed;
-    if (answered && routing::read_redirect(why.text()).kind == routing::rejection::none) {
-        owner_.role_told(*this, std::nullopt);  // for example NOPERM
-    } else {
-        owner_.role_not_told(*this);
-    }
+    if (!answer && !is_declined(answer.error())) return owner_.role_not_told(*this);
+    std::optional<topology::role_facts> role;
+    if (answer) role = has_asked_info_ ? topology::read_replication_info(*answer) : topology::read_role(*answer);
+    if (role || !has_asked_info_) return owner_.role_told(*this, role);
+
+    auto instead = role_command();
+    const auto limit = query_.deadline() - asked_at_;
+    asked_at_ = io::clock::now();
+    info_from_ = asked_at_ + info_refused_for;
+    has_asked_info_ = false;
+    query_.ask(std::move(instead), asked_at_ + limit);
 }
 
 }  // namespace valkeyxx::clients

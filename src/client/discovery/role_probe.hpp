@@ -1,5 +1,7 @@
-// Sends ROLE to one node repeatedly, one command at a time.
+// Asks one node for its role repeatedly, one command at a time.
 #pragma once
+
+#include <cstdint>
 
 #include "client/engine/requests/internal_query.hpp"
 #include "topology/node_facts.hpp"
@@ -20,14 +22,18 @@ class role_probe final {
         ~owner() = default;
     };
 
+    enum class asks : std::uint8_t {
+        role_only,     ///< with ROLE
+        with_history,  ///< with INFO, which has the replication ID. If the node refuses that, with ROLE for a while
+    };
+
     /// @param reading  on the connection for reads from replicas
-    role_probe(engine& e, owner& who, routing::node_id whom, bool reading);
+    role_probe(engine& e, owner& who, routing::node_id whom, bool reading, asks what = asks::role_only);
 
     /// Requires !under_way().
-    void ask(io::time_point now, io::clock::duration limit) {
-        asked_at_ = now;
-        query_.ask(now + limit);
-    }
+    void ask(io::time_point now, io::clock::duration limit);
+    /// Only in owner::role_told(): see node_connections::try_other_addresses().
+    void try_other_addresses() const;
     [[nodiscard]] bool under_way() const noexcept { return query_.under_way(); }
     [[nodiscard]] routing::node_id node() const noexcept { return query_.node(); }
     [[nodiscard]] bool by_reader() const noexcept { return query_.route.by_reader; }
@@ -39,6 +45,8 @@ class role_probe final {
     owner& owner_;
     internal_query query_;
     io::time_point asked_at_{};
+    io::time_point info_from_;  // when to ask with INFO again
+    bool has_asked_info_ = false;
 };
 
 }  // namespace valkeyxx::clients

@@ -13,17 +13,25 @@
 namespace valkeyxx::clients {
 namespace {
 
-// For a single server: there is no topology to keep current. After a REDIRECT, the client knows a replica, too, and may
-// read from it.
+// For a single server: there is no topology to keep current. The client may read from config::replicas, and after a
+// REDIRECT from the former primary.
 class single_server_updater final : public topology_updater {
   public:
     explicit single_server_updater(engine& e) : engine_{e}, replicas_{e} {}
 
     void want(io::time_point /*now*/, routing::node_id /*informed*/) override {}
     void map_changed(io::time_point now) override { replicas_.map_changed(now); }
+    [[nodiscard]] io::time_point reads_from(routing::node_id primary, io::time_point now) override {
+        return replicas_.reads_from(primary, now);
+    }
     /// A REDIRECT has named this server. The one before may be the primary again, or name another.
     void unreachable(routing::node_id node) override {
-        if (engine_.router().only_reader() == routing::no_node) pass_on(engine_, node);
+        routing::router& router = engine_.router();
+        if (router.only_reader() != routing::no_node) return;
+        if (engine_.settings().replicas.empty()) return pass_on(engine_, node);
+        // A replica that is taken for the primary may answer reads with old data. Only the seed is tried again.
+        const routing::node_id seed = 0;  // the first node of the first topology
+        if (node == router.primary(0) && router.promoted(seed)) engine_.topology().changed();
     }
     [[nodiscard]] bool busy() const noexcept override { return false; }
     void stop() noexcept override { replicas_.stop(); }

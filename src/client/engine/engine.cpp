@@ -119,6 +119,8 @@ void engine::tell_end(request& r, const error* why) noexcept {
         writes_.written(r, *r.wire.on);
         if (r.confirmation() != nullptr) r.confirmation()->written(r, *r.wire.on);
     }
+    if (r.at_end.take(on_end::tell_own_write)) reads_.write_ended(r, why);
+    if (r.at_end.take(on_end::tell_read) && has_run) reads_.answered(r);
     if (r.at_end.take(on_end::tell_observer)) report().ended(r, why);
 }
 

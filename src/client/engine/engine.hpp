@@ -24,6 +24,7 @@
 #include "client/engine/nodes/node_gate.hpp"
 #include "client/engine/nodes/node_health.hpp"
 #include "client/engine/order/slot_order.hpp"
+#include "client/engine/reads/replica_reads.hpp"
 #include "client/engine/replication/write_tracker.hpp"
 #include "client/engine/requests/call_clock.hpp"
 #include "client/engine/requests/give_up.hpp"
@@ -89,6 +90,7 @@ class engine final : public connection_context {
     [[nodiscard]] cache_front& cached() noexcept { return cached_; }
     [[nodiscard]] slot_order& order() noexcept { return order_; }
     [[nodiscard]] request_dispatcher& dispatcher() noexcept { return dispatcher_; }
+    [[nodiscard]] replica_reads& reads() noexcept { return reads_; }
     [[nodiscard]] node_gate& gate() noexcept { return gate_; }
     [[nodiscard]] node_connections& nodes() noexcept { return nodes_; }
     [[nodiscard]] apart_calls& apart() noexcept { return apart_; }
@@ -199,6 +201,7 @@ class engine final : public connection_context {
     request_preparer preparer_{*this};
     cache_front cached_{*this};
     request_dispatcher dispatcher_{*this};
+    replica_reads reads_{*this};
     slot_order order_;
     known_topology topology_;
     node_connections nodes_{*this};

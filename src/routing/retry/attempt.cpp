@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "routing/nodes/refusal.hpp"
+#include "routing/reads/reader_choice.hpp"
 #include "routing/retry/backoff.hpp"
 
 namespace valkeyxx::routing {
@@ -78,7 +79,8 @@ step attempt::start_elsewhere(router& routes, const retry_policy& policy) noexce
             break;
         case key_route::slot:
         case key_route::unlisted:
-            at_ = subject_.reads ? routes.reader(subject_.slot, readers(policy)) : routes.primary(subject_.slot);
+            at_ = subject_.reads && !subject_.promised ? choose_reader(routes, subject_.slot, readers(policy)).node
+                                                       : routes.primary(subject_.slot);
             so_far_.reading = at_ != no_node && routes.is_replica(at_);
             break;
     }
@@ -92,8 +94,7 @@ step attempt::start_elsewhere(router& routes, const retry_policy& policy) noexce
 }
 
 read_from attempt::readers(const retry_policy& policy) const noexcept {
-    const read_from how = subject_.policy != read_from::primary ? subject_.policy : policy.reads;
-    return subject_.by_replica ? with_replicas(how) : how;
+    return subject_.policy != read_from::primary ? subject_.policy : policy.reads;
 }
 
 // The next command for the slot goes to the right node all the same.
@@ -219,13 +220,13 @@ step attempt::on_error(const redirect& r, router& routes, const retry_policy& po
             s.own_reason = true;  // commands with one key continue during the migration
             return s;
         }
-        // The node is still loading its data, which is temporary, too.
+        // The node is still loading its data, or runs a long script, which is temporary, too.
         case rejection::loading:
+        case rejection::busy:
             so_far_.redirects = 0;
             if (so_far_.reading) return read_elsewhere(routes, policy);
             return back_off(false, routes, policy, policy.max_slow_delay);
         case rejection::no_replicas:
-        case rejection::busy:
         case rejection::no_resources:
             so_far_.redirects = 0;
             return back_off(false, routes, policy, policy.max_slow_delay);

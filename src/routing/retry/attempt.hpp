@@ -90,7 +90,7 @@ struct subject {
     bool reads = false;             ///< a read that any node of the shard may answer, according to the policy
     bool any_will_do = false;       ///< without keys: goes to a random primary, not to the default node
     bool apart = false;             ///< not on the shared connection
-    bool by_replica : 1 = false;    ///< `reads`: by replicas, also if the policy says `primary`
+    bool promised : 1 = false;      ///< `reads`: it goes to a replica only by start_at(), else to the primary
     bool no_redirects : 1 = false;  ///< MOVED and ASK are returned as errors
     bool has_script : 1 = false;    ///< the whole script can be sent if the node does not know it
     bool by_reader : 1 = false;     ///< if pinned: on the connection for reads from replicas
@@ -137,6 +137,13 @@ class attempt {
         so_far_.reading = so_far_.asking = so_far_.at_named = false;
         const node_id node = start_quickly(routes);
         return node != no_node ? step{.act = action::send, .node = node} : start_elsewhere(routes, policy);
+    }
+    /// The first step of a read whose node the caller has chosen.
+    step start_at(node_id node, bool is_replica) noexcept {
+        so_far_.asking = so_far_.at_named = false;
+        step s = sent_to(at_ = node);
+        s.reading = so_far_.reading = is_replica;
+        return s;
     }
     /// The first step again: the server knows the script, but has refused to run it for a reason that is probably gone.
     /// If it has refused it before, there is a pause.
@@ -187,6 +194,13 @@ class attempt {
     /// The last attempt was refused because of a condition of its node: see refusal_scope.
     [[nodiscard]] bool was_refused() const noexcept { return so_far_.refused; }
 
+    /// The read was taken from a node that does not answer, which counts as a retry.
+    void leaves_silent_node() noexcept {
+        so_far_.left_silent = true;
+        ++so_far_.retries;
+    }
+    [[nodiscard]] bool has_left_silent_node() const noexcept { return so_far_.left_silent; }
+
     /// It has turned out that a second run is harmless.
     void allow_repeat() noexcept { subject_.repeatable = true; }
     /// This attempt waits for later events (XREAD ... $), and another one would miss some.
@@ -232,6 +246,8 @@ class attempt {
     [[nodiscard]] bool may_go_elsewhere(const router& routes, const retry_policy& policy) const noexcept;
     /// Whether it is a read that replicas may answer.
     [[nodiscard]] bool reads() const noexcept { return subject_.reads; }
+    /// Whether a replica must be known to have certain writes to answer it.
+    [[nodiscard]] bool has_promise() const noexcept { return subject_.promised; }
     /// The slot of the keys, as far as it is known.
     [[nodiscard]] std::uint16_t slot() const noexcept { return subject_.slot; }
     /// The node to which it was last sent; `no_node`: none.
@@ -277,6 +293,7 @@ class attempt {
         bool from_now : 1 = false;             // reads_from_now() was called
         bool refused : 1 = false;              // see was_refused()
         bool refused_credentials : 1 = false;  // see was_shut_out()
+        bool left_silent : 1 = false;          // see leaves_silent_node()
         std::uint8_t shut_out = 0;             // nodes that refuse the credentials
         std::uint8_t cuts = 0;  // consecutive connections that a server has closed with the command on them
     };

@@ -32,7 +32,7 @@ sessions::handshake_settings handshake_without_secrets(const connection_context&
             .framework = c.framework,
             .database = c.database,
             .resp3 = c.protocol != 2,
-            .wants_redirect = e.layout() == detail::layout::one_server || (e.of_service() && !reading),
+            .wants_redirect = e.one_shard() && !(reading && (e.of_service() || !c.replicas.empty())),
             .must_be_primary = e.of_service() && !reading,
             .no_evict = c.no_evict,
             .no_touch = c.no_touch,

@@ -25,6 +25,8 @@ class session_binding {
 
     /// No command has been answered yet, so the next one may go to any node.
     [[nodiscard]] bool open() const noexcept { return state_ == state::open; }
+    /// It has a connection, on which all its commands run.
+    [[nodiscard]] bool is_bound() const noexcept { return state_ == state::bound; }
     [[nodiscard]] routing::node_id node() const noexcept { return on_->node(); }
     /// Whether everything that may have run in the session can safely run again.
     [[nodiscard]] bool harmless() const noexcept { return harmless_; }

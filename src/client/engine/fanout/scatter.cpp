@@ -111,10 +111,11 @@ void scatter::aim_at_reader() {
     const bool reads = whole_.facts().info->has(command_flags::readonly);
     if (facts_.route != key_route::slot) {
         pin_to(router.default_node());
-    } else if (!reads) {
+    } else if (!reads || engine_.reads().has_promise(whole_)) {  // a part for one node cannot keep a promise
         aim_at_head_of(facts_.slot);
-    } else if (const auto reader =
-                   router.reader(facts_.slot, routing::with_replicas(whole_.own().reads_or(engine_.settings().reads)));
+    } else if (const auto reader = routing::choose_reader(router, facts_.slot,
+                                                          routing::with_replicas(engine_.reads().policy_of(whole_)))
+                                       .node;
                reader != routing::no_node) {
         pin_to(reader);
     }

@@ -2,6 +2,7 @@
 
 #include "client/engine/engine.hpp"
 #include "io/stream.hpp"
+#include "routing/reads/reader_ranking.hpp"
 
 namespace valkeyxx::clients {
 
@@ -88,6 +89,10 @@ std::vector<node_stats> node_connections::statistics() const {
         n.state = status.state();
         n.latency = std::chrono::ceil<std::chrono::microseconds>(status.latency());
         n.in_flight_limit = status.limit().value();
+        n.reads = counted.reads;
+        n.read_share = routing::read_share_of(engine_.router(), node);
+        const auto lag = engine_.router().reads_of(node).progress.lag();
+        if (lag && n.role == node_role::replica) n.lag = std::chrono::floor<std::chrono::milliseconds>(*lag);
     }
     const auto add = [&all](const connection& c) {
         node_stats& n = all[c.node()];

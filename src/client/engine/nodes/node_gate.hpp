@@ -43,6 +43,7 @@ class node_gate {
 
     /// The client is called after a pause.
     void resumed(io::time_point now) noexcept { resumed_at_ = now; }
+    [[nodiscard]] io::time_point resumed_at() const noexcept { return resumed_at_; }
     /// The client is being closed.
     void stop() noexcept;
 

@@ -3,6 +3,7 @@
 #include <new>
 
 #include "client/engine/engine.hpp"
+#include "routing/reads/reader_ranking.hpp"
 
 #include <valkeyxx/observer.hpp>
 
@@ -41,6 +42,7 @@ routing::node_status& node_health::review(routing::node_id node) noexcept {
     }
     if (!has_changed) return status;
     engine_.gate().changed(node);
+    routing::compare_readers(engine_.router(), node);
     const node_state state = status.state();
     engine_.report().tell(&observer::happened,
                           {.name = event_for(state),
@@ -58,6 +60,9 @@ void node_health::measured(connection& c, io::clock::duration latency, std::size
     routing::node_status& status = engine_.router().status(c.node());
     status.answered(latency, in_flight);
     if (status.limit().applies()) c.measure_latency();
+    if (!engine_.topology().reads_replicas()) return;
+    engine_.router().reads_of(c.node()).latency.measured(latency);
+    routing::compare_readers(engine_.router(), c.node());
 }
 
 void node_health::disconnected(const connection& c, const error& why) noexcept try {
@@ -92,6 +97,8 @@ void node_health::suspected(const connection& c) {
     const auto now = io::clock::now();
     routing::node_status& status = review(c.node());
     if (c.backlog() != 0 || c.has_listener()) status.used(now);
+    connection* const shared = engine_.nodes().shared_connection(c.node(), c.reading());
+    if (shared == &c) engine_.reads().leave(*shared);
     if (c.reading()) return;
     engine_.router().replace_default_node(c.node());
     seek_successor(c.node());
@@ -106,8 +113,10 @@ void node_health::recovered(const connection& c) {
 void node_health::at_replica(const connection& c) noexcept {
     // With several lanes, a write in one of them would not tell the others to read from the primary, too.
     const bool sees_all_writes = engine_.has_waiters() || engine_.settings().lanes == 1;
+    const config& own = engine_.settings();
+    const bool needs_primary = !own.replicas.empty() || own.max_staleness.count() != 0 || own.read_own_writes;
     if (sees_all_writes && engine_.layout() == detail::layout::one_server && engine_.counters().connects == 1 &&
-        engine_.settings().seeds.size() == 1 && engine_.settings().reads == read_from::primary) {
+        own.seeds.size() == 1 && own.reads == read_from::primary && !needs_primary) {
         engine_.router().begin_at_replica(c.node());
     }
 }
@@ -142,6 +151,7 @@ bool node_health::answers(routing::node_id node) const noexcept {
 void node_health::shared_ended(const connection& c) noexcept {
     if (c.has_carried_commands() || c.has_listener()) engine_.router().status(c.node()).used(io::clock::now());
     engine_.writes().ended(c);
+    if (c.reading()) engine_.router().reads_of(c.node()).progress.forget();
 }
 
 void node_health::pushed(const connection& c, reply_view push) {

@@ -102,15 +102,19 @@ void request_dispatcher::route(request& r) {
     // The keys of a command that the table does not have are looked up, unless its node is known.
     if (r.facts().route == key_route::unlisted && r.route.pinned == routing::no_node && router.ready() &&
         !engine_.one_shard()) {
-        if (!resolver_.resolve(r)) {
+        engine_.reads().forget_write(r);  // it may turn out to have another slot, or to be a read
+        const bool is_resolved = resolver_.resolve(r);
+        engine_.reads().begin_write(r);
+        if (!is_resolved) {
             // The answer ends the wait. The time is for later requests: this one may be given up before.
             engine_.order().wait_until(r, io::clock::now() + policy_.max_delay, false);
             return;
         }
+        engine_.reads().begin_read(r);
         r.route.attempt.reset(engine_.preparer().subject_of(r));
         split_or_route(r);
     } else if (!r.route.substitute) {
-        if (r.route.attempt.reads() && waits_for_replicas(r)) return;
+        if (r.route.attempt.reads()) return engine_.reads().route(r);
         perform(r, r.route.attempt.start(router, policy_));
     } else if (!router.ready()) {
         perform(r, {.act = routing::action::wait, .refresh = true, .delay = policy_.max_delay});
@@ -118,21 +122,6 @@ void request_dispatcher::route(request& r) {
         r.move_to(request::place::scattered);
         r.route.substitute->start();
     }
-}
-
-// Replicas are checked only for shards that the client reads from. So the first read waits until it is known which of
-// them have data. It keeps most of its time, in case one of them does not answer.
-bool request_dispatcher::waits_for_replicas(request& r) {
-    if (!r.route.attempt.has_slot()) return false;
-    const routing::node_id head = engine_.router().primary(r.route.attempt.slot());
-    if (head == routing::no_node) return false;
-    const auto now = io::clock::now();
-    const auto until =
-        std::min(engine_.updater().reads_from(head, now), r.deadline() - engine_.time_allowed(r) * 3 / 4);
-    if (until <= now) return false;
-    engine_.order().wait_until(r, until, true);
-    r.waited.reason = wait_reason::topology;
-    return true;
 }
 
 void request_dispatcher::perform(request& r, const routing::step& s) {
@@ -158,6 +147,8 @@ void request_dispatcher::send(request& r, const routing::step& s) {
     assert(r.where() == request::place::nowhere && !r.route.substitute && s.node != routing::no_node);
     if (!engine_.router().status(s.node).is_open() && engine_.gate().keeps(r, s)) [[unlikely]]
         return;
+    if (s.reading && r.route.attempt.has_promise()) [[unlikely]]
+        return send_promised(r, s);
     if (engine_.apart().send(r, s)) return;
     const bool confirmed = r.confirmation() != nullptr && !s.reading;
     if (r.session() != nullptr || r.facts().how == handling::blocks || (confirmed && !s.asking)) [[unlikely]] {
@@ -169,6 +160,14 @@ void request_dispatcher::send(request& r, const routing::step& s) {
     } else {
         engine_.nodes().connection_to(s.node, s.reading).submit(r, s.asking);
     }
+}
+
+// It must not wait for a connection to the replica: the next one may lead to a server that has other data.
+void request_dispatcher::send_promised(request& r, const routing::step& s) {
+    if (connection* const c = engine_.reads().connection_for_promise(r, s.node)) return c->submit(r, false);
+    r.route.attempt.not_sent();
+    r.route.read = routing::read_reason::unknown;
+    perform(r, r.route.attempt.start(engine_.router(), policy_));
 }
 
 // Sends the request on an exclusive connection. Others of its caller for the same slot wait for its reply.
@@ -226,6 +225,7 @@ slot_order::source request_dispatcher::connection_of(const request& r) const noe
 }
 
 void request_dispatcher::count_again(request& r) noexcept {
+    engine_.reads().begin_write(r);
     engine_.limits().count(r);
 }
 

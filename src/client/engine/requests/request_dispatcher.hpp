@@ -45,10 +45,9 @@ class request_dispatcher final : public slot_order::owner {
   private:
     // For a request that does not simply go to the primary of its slot.
     void split_or_route(request& r);
-    // For a read that replicas may answer.
-    [[nodiscard]] bool waits_for_replicas(request& r);
     // Every tracked request leaves here for a node.
     void send(request& r, const routing::step& s);
+    void send_promised(request& r, const routing::step& s);
     void send_apart(request& r, const routing::step& s);
     void send_ahead(request& r, const routing::step& s);
     // Calls start(), which sends the request or ends it. False: it has ended. Its caller may have returned then,

@@ -71,7 +71,7 @@ bool request_preparer::adopt(request& r, const detail::call_options& own) noexce
     if (own.has_limit()) r.set_deadline(engine_.deadline_of(own, r.deadline() - engine_.settings().command_timeout));
     if (own.has_reads() && reads == read_from::primary) {
         r.insist_on_primary();
-    } else if (own.has_reads()) {
+    } else if (own.has_reads() || own.bounded()) {
         engine_.topology().want_replicas();
     }
     return true;
@@ -158,8 +158,9 @@ void request_preparer::submit_to(request& r, const target& to, bool each) noexce
 void request_preparer::review_client() noexcept {
     const config& c = engine_.settings();
     tracks_all_ = c.reads != read_from::primary || c.repeat != repeat_policy::at_most_once || c.cache.enabled ||
-                  engine_.report().wants_starts() || engine_.router().only_reader() != routing::no_node ||
-                  engine_.writes().follows_all() || engine_.apart().is_active();
+                  c.read_own_writes || engine_.report().wants_starts() ||
+                  engine_.router().only_reader() != routing::no_node || engine_.writes().follows_all() ||
+                  engine_.apart().is_active();
 }
 
 bool request_preparer::prepare(request& r) {
@@ -188,8 +189,10 @@ bool request_preparer::prepare_special(request& r) {
         engine_.fail(r, detail::moved_from(), executed::no);
         return false;
     }
-    // From the first write on, reads follow the configuration, so that the client reads its own writes.
-    if (engine_.router().only_reader() != routing::no_node && routing::may_change_keys(r.facts(), r.bytes())) {
+    // From the first write on, reads follow the configuration, so that the client reads its own writes. A bound on
+    // staleness needs the primary, too.
+    if (engine_.router().only_reader() != routing::no_node &&
+        (r.own().bounded() || routing::may_change_keys(r.facts(), r.bytes()))) {
         engine_.router().read_by_policy();
         review_client();
     }
@@ -212,6 +215,12 @@ bool request_preparer::prepare_special(request& r) {
         return refuse_argument(r, why);
     }
     if (r.facts().how == handling::blocks) prepare_blocking(r, words);
+    if (r.own().bounded() && is_bound_to_replica(r)) {
+        return refuse_argument(r,
+                               "at_most_stale() needs a choice of nodes, but its target or session is a replica: "
+                               "leave the target out, or use on_replica()");
+    }
+    engine_.reads().begin_write(r);
     if (engine_.runs_once() || r.facts().how == handling::once || r.facts().how == handling::named_once ||
         r.wants(demand::exactly_once)) {
         if (!take_effect_once(engine_, r)) return false;
@@ -228,8 +237,15 @@ bool request_preparer::prepare_special(request& r) {
     }
     if (!r.has_own_clock()) engine_.timers().add(r, r.deadline());
     watch_write(r);
+    engine_.reads().begin_read(r);
     r.route.attempt.reset(subject_of(r));
     return true;
+}
+
+bool request_preparer::is_bound_to_replica(const request& r) const noexcept {
+    const session_binding* const session = r.route.session;
+    const routing::node_id node = session != nullptr && session->is_bound() ? session->node() : r.route.pinned;
+    return node != routing::no_node && engine_.router().is_replica(node);
 }
 
 bool request_preparer::refuse_argument(request& r, std::string why) {
@@ -298,10 +314,7 @@ void request_preparer::answer_without_keys(request& r) {
 
 routing::subject request_preparer::subject_of(const request& r) const noexcept {
     const bool where_named = engine_.router().only_reader() != routing::no_node;
-    const read_from policy = r.own().reads_or(engine_.settings().reads);
-    const bool by_policy = policy != read_from::primary && r.facts().how != handling::cached;
-    const bool from_replicas = where_named || by_policy || r.wants(demand::replica);
-    const bool reads = from_replicas && r.facts().info->has(command_flags::readonly) && !r.wants(demand::primary);
+    const bool reads = r.route.read == routing::read_reason::replica;
     const bool any_slot = engine_.one_shard() && r.facts().route != key_route::any;
     const bool apart = r.route.session != nullptr || r.facts().how == handling::blocks ||
                        (r.route.confirmation != nullptr && r.order.caller == nullptr);
@@ -314,14 +327,14 @@ routing::subject request_preparer::subject_of(const request& r) const noexcept {
         .reads = reads,
         .any_will_do = r.facts().info->has(command_flags::no_mandatory_keys),
         .apart = apart,
-        .by_replica = r.wants(demand::replica),
+        .promised = reads && r.route.pinned == routing::no_node && engine_.reads().has_promise(r),
         .no_redirects = r.wants(demand::no_redirects),
         .has_script = r.facts().how == handling::script || r.facts().how == handling::once_script,
         .by_reader = r.route.by_reader || (where_named && reads && r.route.pinned == engine_.router().only_reader()),
         .persistent = r.facts().how == handling::once_script,
         .by_lease = r.route.confirmation != nullptr,
         .spans_slots = engine_.one_shard() && in_order && routing::spans_slots(r.facts()),
-        .policy = policy,
+        .policy = reads ? engine_.reads().policy_of(r) : read_from::primary,
         .pinned = r.route.pinned,
         .shard = r.route.shard};
 }

@@ -42,6 +42,7 @@ class request_preparer {
     [[nodiscard]] bool choose_substitute(request& r);
     // Whether the request needs a confirmed_call.
     [[nodiscard]] static bool asks_for_confirmation(const request& r) noexcept;
+    [[nodiscard]] bool is_bound_to_replica(const request& r) const noexcept;
     void watch_write(request& r) noexcept;
     // Answers a command for any number of keys that has none.
     void answer_without_keys(request& r);

@@ -61,8 +61,8 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
     const routing::retry_policy policy = engine_.dispatcher().policy_for(r);
     routing::redirect said = routing::read_error_of(r.facts(), text, policy.retries);
     // The connection of a session cannot change to reading from a replica.
-    said.of_read =
-        r.facts().info->has(command_flags::readonly) && !r.wants(demand::primary) && r.route.session == nullptr;
+    said.of_read = r.facts().info->has(command_flags::readonly) && !r.wants(demand::primary) &&
+                   r.route.session == nullptr && !r.own().bounded();
     if (engine_.layout() == detail::layout::one_server) {
         primary_question_.refused(r, text);
         // A script may have run before one of its writes was refused, but the server is a replica all the same.

@@ -18,6 +18,7 @@ known_topology::known_topology(engine& e, const detail::server_kind& servers)
 }
 
 // Without discovery, the seeds are the topology: the first is the primary, and the others can take its place.
+// config::replicas only answer reads.
 void known_topology::adopt_seeds() {
     const auto reached = [this](const endpoint& seed) {
         return engine_.settings().remap_seeds && engine_.settings().address_remap
@@ -28,6 +29,7 @@ void known_topology::adopt_seeds() {
     for (std::size_t i = 1; i < engine_.settings().seeds.size(); ++i) {
         all.replicas.push_back({.address = reached(engine_.settings().seeds[i])});
     }
+    for (const endpoint& replica : engine_.settings().replicas) all.replicas.push_back({.address = reached(replica)});
     engine_.router().adopt(shard_map{{std::move(all)}}, engine_.router().tick());
 }
 

@@ -1,0 +1,197 @@
+#include "client/engine/reads/replica_reads.hpp"
+
+#include <algorithm>
+
+#include "client/engine/engine.hpp"
+#include "routing/reads/reader_ranking.hpp"
+
+namespace valkeyxx::clients {
+namespace {
+
+using routing::read_reason;
+
+routing::own_writes::keys keys_written_by(const request& r) noexcept {
+    return {.reach = r.order.writes, .slot = r.facts().slot};
+}
+
+routing::own_writes::keys keys_read_by(const request& r) noexcept {
+    return {.reach = routing::reach_of_read(r.facts()), .slot = r.facts().slot};
+}
+
+// A command that blocks would keep reads at the primary for as long as it has nothing to do.
+bool holds_up_reads(const request& r) noexcept {
+    return r.facts().how != handling::blocks;
+}
+
+std::uint64_t& counter_of(read_stats& all, read_reason why) noexcept {
+    switch (why) {
+        case read_reason::replica:
+            return all.replica;
+        case read_reason::no_replica:
+            return all.no_replica;
+        case read_reason::staleness:
+            return all.staleness;
+        case read_reason::own_write:
+            return all.own_write;
+        case read_reason::unknown:
+            return all.unknown;
+        case read_reason::retry:
+            return all.retry;
+        case read_reason::none:
+        case read_reason::preference:
+            break;
+    }
+    return all.preference;
+}
+
+}  // namespace
+
+replica_reads::replica_reads(engine& e)
+    : engine_{e}, writes_{e.settings().read_own_writes ? std::make_shared<routing::own_writes>() : nullptr} {}
+
+// --- the client's own writes ---
+
+void replica_reads::note_write(request& r) noexcept {
+    if (r.at_end.has(on_end::tell_own_write)) return;
+    r.order.writes = routing::reach_of_write(r.facts(), engine_.one_shard(), r.wants(demand::for_group));
+    if (r.order.writes == routing::key_reach::nothing) return;
+    r.at_end.add(on_end::tell_own_write);
+    if (holds_up_reads(r)) writes_->begin(keys_written_by(r));
+}
+
+void replica_reads::forget_write(request& r) noexcept {
+    if (r.at_end.take(on_end::tell_own_write) && holds_up_reads(r)) writes_->end(keys_written_by(r));
+}
+
+// A write that may have run counts like one that has.
+void replica_reads::write_ended(const request& r, const error* why) noexcept {
+    const auto keys = keys_written_by(r);
+    if (why == nullptr || why->executed() != executed::no) {
+        const routing::router& router = engine_.router();
+        const auto now = io::clock::now();
+        // They differ after ASK. A request with a substitute has no node of its own.
+        const routing::node_id owner = router.primary(keys.slot);
+        const routing::node_id last = r.route.attempt.at();
+        writes_->written(keys, owner != routing::no_node ? router.reads_of(owner).address_hash : 0, now);
+        if (last != routing::no_node && last != owner) writes_->written(keys, router.reads_of(last).address_hash, now);
+    }
+    if (holds_up_reads(r)) writes_->end(keys);
+}
+
+// --- reads ---
+
+std::optional<std::chrono::milliseconds> replica_reads::bound_of(const request& r) const noexcept {
+    if (r.own().bounded()) return std::chrono::milliseconds{r.facts().kept_for};
+    const auto configured = engine_.settings().max_staleness;
+    return configured.count() != 0 ? std::optional{configured} : std::nullopt;
+}
+
+read_from replica_reads::policy_of(const request& r) const noexcept {
+    const read_from configured = engine_.settings().reads;
+    const read_from how = r.own().reads_or(r.own().bounded() ? routing::with_replicas(configured) : configured);
+    return r.wants(demand::replica) ? routing::with_replicas(how) : how;
+}
+
+void replica_reads::begin_read(request& r) const noexcept {
+    r.route.read = read_reason::none;
+    if (!r.facts().info->has(command_flags::readonly) || r.wants(demand::primary)) return;
+    const bool by_policy = policy_of(r) != read_from::primary && r.facts().how != handling::cached;
+    if (!by_policy && !r.wants(demand::replica) && engine_.router().only_reader() == routing::no_node) return;
+    const bool has_choice =
+        r.route.pinned == routing::no_node && r.route.shard == routing::no_node && r.facts().route != key_route::any;
+    r.route.read = has_choice && has_promise(r) ? reason_for_primary(r) : read_reason::replica;
+    if (has_choice) r.at_end.add(on_end::tell_read);
+}
+
+// `replica`: there is none, whatever the replicas have. A read that stays at the primary for one of these reasons is an
+// ordinary command, and keeps its order with the writes of its caller.
+read_reason replica_reads::reason_for_primary(const request& r) const noexcept {
+    // What a replica has reported holds only for the connection of the report.
+    if (!apart_calls::prefers_shared(r) || r.own().apart()) return read_reason::preference;
+    if (bound_of(r) == std::chrono::milliseconds{0}) return read_reason::staleness;
+    return writes_ && writes_->is_writing(keys_read_by(r)) ? read_reason::own_write : read_reason::replica;
+}
+
+void replica_reads::route(request& r) {
+    routing::router& router = engine_.router();
+    routing::attempt& tried = r.route.attempt;
+    request_dispatcher& dispatcher = engine_.dispatcher();
+    const bool has_choice = tried.has_slot() && router.only_reader() == routing::no_node;
+    const routing::node_id head = has_choice ? router.primary(tried.slot()) : routing::no_node;
+    if (head != routing::no_node && waits_for_replicas(r, head, io::clock::now())) return;
+
+    const routing::reader chosen = head != routing::no_node ? choose(r, io::clock::now()) : routing::reader{};
+    if (chosen.node == routing::no_node) return dispatcher.perform(r, tried.start(router, dispatcher.policy()));
+    r.route.read = chosen.reason;
+    routing::sample_pace& pace = router.reads_of(head).pace;
+    const bool lacks_write = chosen.reason == read_reason::own_write || chosen.reason == read_reason::unknown;
+    if (writes_ && lacks_write) {
+        pace.missed_own_write();
+    } else if (const auto bound = bound_of(r)) {
+        pace.has_bound(*bound);
+    }
+    dispatcher.perform(r, tried.start_at(chosen.node, chosen.reason == read_reason::replica));
+}
+
+// Replicas are checked only for shards that the client reads from. So the first read waits until it is known which of
+// them have data. It keeps most of its time, in case one of them does not answer.
+bool replica_reads::waits_for_replicas(request& r, routing::node_id primary, io::time_point now) {
+    const auto checked_by = engine_.updater().reads_from(primary, now);
+    const auto until = std::min(checked_by, r.deadline() - engine_.time_allowed(r) * 3 / 4);
+    if (until <= now) return false;
+    engine_.order().wait_until(r, until, true);
+    r.waited.reason = wait_reason::topology;
+    return true;
+}
+
+routing::reader replica_reads::choose(const request& r, io::time_point now) noexcept {
+    routing::router& router = engine_.router();
+    const std::uint16_t slot = r.route.attempt.slot();
+    const routing::node_id head = router.primary(slot);
+    if (head == routing::no_node || !r.route.attempt.has_promise()) {
+        return routing::choose_reader(router, slot, policy_of(r));
+    }
+    routing::read_promise promise{.now = now};
+    if (const auto bound = bound_of(r)) promise.bound = now - *bound;
+    if (writes_) promise.own_write = writes_->last_write(keys_read_by(r), router.reads_of(head).address_hash);
+    return routing::choose_reader(router, slot, policy_of(r), promise);
+}
+
+connection* replica_reads::connection_for_promise(const request& r, routing::node_id replica) {
+    connection* const c = engine_.nodes().shared_connection(replica, true);
+    if (c == nullptr) return nullptr;
+    if (c->may_have_ended()) c->look_for_end();
+    return c->is_open_to(1, r.bytes().size()) ? c : nullptr;
+}
+
+// A read leaves only one node in this way: it may be the read itself that takes so long.
+void replica_reads::leave(connection& silent) {
+    if (!silent.ready() || silent.exclusive() || !engine_.topology().reads_replicas()) return;
+    const auto now = io::clock::now();
+    const error why{errc::timed_out, "the node does not answer, so the read goes to another one"};
+    for (request* const r : silent.tracked_in_flight()) {
+        routing::attempt& tried = r->route.attempt;
+        if (!tried.reads() || !tried.has_slot() || tried.has_left_silent_node() ||
+            !engine_.recovery().may_go_elsewhere(*r))
+            continue;
+        const routing::node_id other = choose(*r, now).node;
+        if (other == routing::no_node || !routing::can_answer_reads(engine_.router().status(other))) continue;
+        engine_.report().retried(*r, why);
+        ++engine_.counters().retries;
+        silent.abandon(*r);
+        r->move_to(request::place::nowhere);
+        tried.leaves_silent_node();
+        // Not sent from here, which could end the others in this list.
+        engine_.proceed(*r, [&] { engine_.order().wait_until(*r, now, true); });
+    }
+}
+
+void replica_reads::answered(const request& r) noexcept {
+    const connection& by = *r.wire.on;
+    const bool is_first = r.route.attempt.sends() == 1 && r.route.read != read_reason::replica;
+    const read_reason why = by.reading() ? read_reason::replica : is_first ? r.route.read : read_reason::retry;
+    ++counter_of(engine_.counters().reads, why);
+    ++engine_.tally(by.node()).reads;  // which exists, since the node has a connection
+}
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,62 @@
+// Reads that replicas may answer: chooses their node, keeps their promises (a bound on staleness, the client's own
+// writes), and counts who has answered. routing/reads/ makes the decisions. Requires the engine's lock.
+#pragma once
+
+#include <chrono>
+#include <memory>
+#include <optional>
+
+#include "client/connection/request.hpp"
+#include "routing/reads/own_writes.hpp"
+#include "routing/reads/reader_choice.hpp"
+
+namespace valkeyxx::clients {
+
+class replica_reads {
+  public:
+    explicit replica_reads(engine& e);
+
+    /// For a lane, before it is used.
+    void share_writes_with(const replica_reads& first_lane) noexcept { writes_ = first_lane.writes_; }
+
+    // --- the client's own writes ---
+
+    /// Called for every request that is prepared. The slot in its facts must not change until its end, or until
+    /// forget_write().
+    void begin_write(request& r) noexcept {
+        if (writes_) note_write(r);
+    }
+    void forget_write(request& r) noexcept;
+    /// For on_end::tell_own_write.
+    void write_ended(const request& r, const error* why) noexcept;
+
+    // --- reads ---
+
+    /// Decides whether replicas may answer the request, and notes that in request::route_state::read.
+    void begin_read(request& r) const noexcept;
+    /// Which nodes answer it, if replicas may.
+    [[nodiscard]] read_from policy_of(const request& r) const noexcept;
+    /// Whether a replica must be known to have certain writes to answer it.
+    [[nodiscard]] bool has_promise(const request& r) const noexcept { return writes_ || bound_of(r); }
+    /// Routes a read for which routing::attempt::reads() holds, for the first time or after a wait.
+    void route(request& r);
+    /// For a read with a promise: the connection to this replica, if the read would be written at once to the one on
+    /// which the replica has reported its offset. Otherwise nullptr.
+    [[nodiscard]] connection* connection_for_promise(const request& r, routing::node_id replica);
+    /// The connection is suspected. Its reads go to other nodes of their shard, if there are any.
+    void leave(connection& silent);
+    /// For on_end::tell_read, if a node has answered.
+    void answered(const request& r) noexcept;
+
+  private:
+    void note_write(request& r) noexcept;
+    [[nodiscard]] std::optional<std::chrono::milliseconds> bound_of(const request& r) const noexcept;
+    [[nodiscard]] routing::read_reason reason_for_primary(const request& r) const noexcept;
+    [[nodiscard]] bool waits_for_replicas(request& r, routing::node_id primary, io::time_point now);
+    [[nodiscard]] routing::reader choose(const request& r, io::time_point now) noexcept;
+
+    engine& engine_;
+    std::shared_ptr<routing::own_writes> writes_;  // null: without config::read_own_writes
+};
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,94 @@
+#include "routing/reads/reader_ranking.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+
+namespace valkeyxx::routing {
+namespace {
+
+using duration = std::chrono::steady_clock::duration;
+
+// A node is slower than another one if it takes so many times as long, plus a margin. That of a replica against the
+// primary is wide: the primary is the one node whose overload no other can make up for.
+constexpr int slower_factor = 3;
+constexpr std::chrono::milliseconds margin_to_replica{10};
+constexpr std::chrono::milliseconds margin_to_primary{100};
+
+// A replica is left out when it lags so much more than another one, until it has caught up to half of that.
+constexpr std::chrono::milliseconds far_behind{2000};
+
+void lower(std::optional<duration>& least, std::optional<duration> one) noexcept {
+    if (one && (!least || *one < *least)) least = one;
+}
+
+bool is_slower(const latency_floor& own, std::optional<duration> other, duration margin) noexcept {
+    const auto latency = own.value();
+    return other && latency && own.is_settled() && *latency > *other * slower_factor + margin;
+}
+
+std::optional<duration> latency_to_compare(const router& routes, node_id node) noexcept {
+    const node_status& status = routes.status(node);
+    const bool is_alternative = can_answer_reads(status) && !status.limit().is_overloaded();
+    return is_alternative ? routes.reads_of(node).latency.value() : std::nullopt;
+}
+
+void compare_latencies(router& routes, node_id head) noexcept {
+    std::optional<duration> of_replicas;
+    for (const node_id replica : routes.replicas_of(head)) {
+        // One that is behind is no alternative, and its short latency would keep all the others out.
+        if (!routes.reads_of(replica).is_behind) lower(of_replicas, latency_to_compare(routes, replica));
+    }
+    const auto of_primary = latency_to_compare(routes, head);
+    for (const node_id replica : routes.replicas_of(head)) {
+        node_reads& n = routes.reads_of(replica);
+        n.is_slower =
+            is_slower(n.latency, of_replicas, margin_to_replica) || is_slower(n.latency, of_primary, margin_to_primary);
+    }
+    node_reads& primary = routes.reads_of(head);
+    primary.is_slower = is_slower(primary.latency, of_replicas, margin_to_replica);
+    primary.is_behind = false;
+}
+
+void compare_lags(router& routes, node_id head) noexcept {
+    std::optional<duration> least;
+    for (const node_id replica : routes.replicas_of(head)) {
+        if (can_answer_reads(routes.status(replica))) lower(least, routes.reads_of(replica).progress.lag());
+    }
+    for (const node_id replica : routes.replicas_of(head)) {
+        node_reads& n = routes.reads_of(replica);
+        const auto lag = n.progress.lag();
+        n.is_behind = lag && least && *lag - *least > (n.is_behind ? far_behind / 2 : far_behind);
+    }
+}
+
+}  // namespace
+
+void compare_readers(router& routes, node_id member) noexcept {
+    if (!routes.serves(member)) return;
+    const node_id head = routes.head_of(member);
+    compare_lags(routes, head);
+    compare_latencies(routes, head);
+    const auto review = [&routes](node_id node) {
+        if (!is_fit_for_reads(routes, node)) routes.reads_of(node).share.restart();
+    };
+    review(head);
+    std::ranges::for_each(routes.replicas_of(head), review);
+}
+
+void begin_round_of_readers(router& routes, node_id primary) noexcept {
+    const auto advance = [&routes](node_id node) {
+        routes.reads_of(node).share.next_round();
+        routes.reads_of(node).latency.next_round();
+    };
+    advance(primary);
+    std::ranges::for_each(routes.replicas_of(primary), advance);
+    compare_readers(routes, primary);
+}
+
+double read_share_of(const router& routes, node_id node) noexcept {
+    const node_reads& n = routes.reads_of(node);
+    return is_fit_for_reads(routes, node) && !n.is_behind ? n.share.value() : 0;
+}
+
+}  // namespace valkeyxx::routing
