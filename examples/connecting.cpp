@@ -36,6 +36,8 @@ vk::client make_client(const std::string& url, bool is_cluster) {
 void read_from_a_replica(vk::client& client) {
     const auto motto = client.execute(get("motto").read(vk::read_from::prefer_replica));
     std::cout << "the motto is " << motto.value_or("not there yet") << '\n';
+    const auto recent = client.execute(get("motto").at_most_stale(500ms));
+    std::cout << "half a second ago or later, it was " << recent.value_or("not there yet") << '\n';
 }
 
 void reach_containers(const std::string& url) {

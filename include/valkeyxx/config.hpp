@@ -313,10 +313,11 @@ struct config {
     std::vector<endpoint> replicas = {};
     /// A replica answers a read only if it is known to have every write that the primary had acknowledged this long
     /// before the call. Otherwise the primary answers. 0: no bound. command::at_most_stale() sets it for one command.
+    /// Does not apply to targets that name nodes, and to scans with `from_replicas`.
     /// URL: max_staleness
     std::chrono::milliseconds max_staleness{0};
     /// A replica answers a read only if it is known to have every write of this client that the read could see.
-    /// Otherwise the primary answers.
+    /// Otherwise the primary answers. Does not apply to targets that name nodes, and to scans with `from_replicas`.
     /// URL: read_own_writes=yes|no
     bool read_own_writes = false;
 

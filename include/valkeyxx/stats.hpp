@@ -27,7 +27,7 @@ struct read_stats {
     /// nothing was known about the replicas: at first, after a pause, a failover or a moved slot, or without the right
     /// to run INFO
     std::uint64_t unknown = 0;
-    std::uint64_t retry = 0;  ///< another node had got the read first, and has redirected it or has failed
+    std::uint64_t retry = 0;  ///< an earlier attempt was redirected or refused, or has failed
 };
 
 /// Statistics of a client. All are counters since the client was created, except `under_way` and `waiting_for_room`.

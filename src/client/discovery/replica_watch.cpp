@@ -36,7 +36,7 @@ void replica_watch::on_due(io::time_point now) {
     forget_unused_shards(now);
     // The client of a single server knows no replica before a REDIRECT, and then there is nothing to check.
     if (checks_always() && (engine_.of_service() || !router.replicas().empty())) {
-        for (const routing::node_id primary : router.primaries()) shards_[primary].read_at = now;
+        for (const routing::node_id primary : router.primaries()) use_shard(primary, now);
     }
     // A copy: a question that fails at once may let reads go on, which add shards.
     std::vector<routing::node_id> primaries;
@@ -49,13 +49,18 @@ void replica_watch::on_due(io::time_point now) {
     engine_.timers().add(*this, now + watch_period);
 }
 
+auto replica_watch::use_shard(routing::node_id primary, io::time_point now) -> shard_in_use& {
+    const auto [shard, is_new] = shards_.try_emplace(primary);
+    if (is_new) routing::set_readers_watched(engine_.router(), primary, true);
+    shard->second.read_at = now;
+    return shard->second;
+}
+
 void replica_watch::forget_unused_shards(io::time_point now) noexcept {
     routing::router& router = engine_.router();
     std::erase_if(shards_, [&](const auto& shard) {
         if (router.is_primary(shard.first) && now - shard.second.read_at <= watched_for) return false;
-        for (const routing::node_id replica : router.replicas_of(shard.first))
-            router.reads_of(replica).progress.forget();
-        routing::compare_readers(router, shard.first);
+        routing::set_readers_watched(router, shard.first, false);
         return true;
     });
 }
@@ -74,7 +79,7 @@ io::time_point replica_watch::reads_from(routing::node_id primary, io::time_poin
     }
     if (replicas == 0) return now;
     const auto checked_by = checks_always() ? now : now + engine_.settings().suspect_after;
-    shards_[primary] = {.read_at = now, .checked_by = checked_by};
+    use_shard(primary, now).checked_by = checked_by;
     if (!scheduled()) engine_.timers().add(*this, now + watch_period);
     look_at_shard(primary, now);
     const auto added = shards_.find(primary);

@@ -48,6 +48,7 @@ class replica_watch final : private timed, private role_probe::owner {
     // Whether the only shard is checked all the time, so that reads need not wait for a first check.
     [[nodiscard]] bool checks_always() const noexcept;
     void on_due(io::time_point now) override;
+    shard_in_use& use_shard(routing::node_id primary, io::time_point now);
     void forget_unused_shards(io::time_point now) noexcept;
     void look_at_shard(routing::node_id primary, io::time_point now);
     void sample(routing::node_id primary, io::time_point now);

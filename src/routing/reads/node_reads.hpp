@@ -22,6 +22,7 @@ struct node_reads {
     /// Changes whenever the node gets a slot, also by a failover; no two nodes have the same. Earlier samples say
     /// nothing about the keys that have come with the slot.
     std::uint64_t term = 0;
+    bool is_watched = false;  ///< its shard has rounds of checks, so that shares grow
     sample_pace pace = {};
     std::uint32_t next_reader = 0;  ///< whose turn it is in its shard
 

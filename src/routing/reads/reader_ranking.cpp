@@ -76,6 +76,20 @@ void compare_readers(router& routes, node_id member) noexcept {
     std::ranges::for_each(routes.replicas_of(head), review);
 }
 
+void set_readers_watched(router& routes, node_id primary, bool watched) noexcept {
+    routes.reads_of(primary).is_watched = watched;
+    if (!routes.is_primary(primary)) return;
+    const auto forget = [&routes](node_id node) {
+        node_reads& n = routes.reads_of(node);
+        n.share = {};
+        n.latency = {};
+        n.progress.forget();
+    };
+    forget(primary);
+    std::ranges::for_each(routes.replicas_of(primary), forget);
+    compare_readers(routes, primary);
+}
+
 void begin_round_of_readers(router& routes, node_id primary) noexcept {
     const auto advance = [&routes](node_id node) {
         routes.reads_of(node).share.next_round();
@@ -88,7 +102,8 @@ void begin_round_of_readers(router& routes, node_id primary) noexcept {
 
 double read_share_of(const router& routes, node_id node) noexcept {
     const node_reads& n = routes.reads_of(node);
-    return is_fit_for_reads(routes, node) && !n.is_behind ? n.share.value() : 0;
+    if (!routes.serves(node) || !is_fit_for_reads(routes, node) || n.is_behind) return 0;
+    return routes.reads_of(routes.head_of(node)).is_watched ? n.share.value() : 1;
 }
 
 }  // namespace valkeyxx::routing

@@ -20,6 +20,9 @@ namespace valkeyxx::routing {
 /// Called after each measurement, report or change of state.
 void compare_readers(router& routes, node_id member) noexcept;
 
+/// The checks of the primary's shard begin, or end. What was measured before says nothing any more.
+void set_readers_watched(router& routes, node_id primary, bool watched) noexcept;
+
 /// A round of checks begins in the primary's shard: shares grow, and old measurements are forgotten.
 void begin_round_of_readers(router& routes, node_id primary) noexcept;
 

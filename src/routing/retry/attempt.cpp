@@ -60,7 +60,7 @@ step attempt::start_elsewhere(router& routes, const retry_policy& policy) noexce
         at_ = routes.head_of(subject_.shard);
         return at_ != no_node ? sent_to(at_) : finish(verdict::nowhere);
     }
-    if (subject_.reads && routes.only_reader() != no_node) {
+    if (subject_.reads && !subject_.promised && routes.only_reader() != no_node) {
         so_far_.at_named = true;
         step s = sent_to(at_ = routes.only_reader());
         s.reading = true;

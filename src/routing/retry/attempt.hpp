@@ -195,7 +195,9 @@ class attempt {
     [[nodiscard]] bool was_refused() const noexcept { return so_far_.refused; }
 
     /// The read was taken from a node that does not answer, which counts as a retry.
-    void leaves_silent_node() noexcept {
+    /// @param sent  that node may still run it
+    void leaves_silent_node(bool sent) noexcept {
+        so_far_.may_have_run = so_far_.may_have_run || sent;
         so_far_.left_silent = true;
         ++so_far_.retries;
     }

@@ -330,5 +330,25 @@ TEST(typed_command, takes_its_options_in_any_order) {
     }
 }
 
+TEST(command_staleness, and_the_time_of_the_cache_limit_each_other_in_any_order) {
+    using namespace std::chrono_literals;
+    const auto read = raw("GET", "k");
+    const auto oldest = [](const auto& c) { return std::chrono::milliseconds{c.encoded().facts().kept_for}; };
+    EXPECT_FALSE(read.encoded().options().bounded());
+    EXPECT_TRUE(read.at_most_stale(500ms).encoded().options().bounded());
+    EXPECT_EQ(oldest(read.at_most_stale(1s).at_most_stale(2s)), 2s);
+    EXPECT_EQ(oldest(read.at_most_stale(-1s)), 0s);
+    EXPECT_LE(oldest(read.at_most_stale(123'457ms)), 123'457ms) << "never rounded up";
+    for (const auto& both : {read.cached(3s).at_most_stale(1s), read.at_most_stale(1s).cached(3s),
+                             read.cached(1s).at_most_stale(3s), read.at_most_stale(3s).cached(1s)}) {
+        EXPECT_EQ(oldest(both), 1s);
+        EXPECT_EQ(both.encoded().facts().how, handling::cached);
+    }
+    for (const auto& never_stale : {read.cached(3s).at_most_stale(0s), read.at_most_stale(0s).cached(3s)}) {
+        EXPECT_EQ(never_stale.encoded().facts().how, handling::ordinary);
+    }
+    EXPECT_FALSE(raw("INCR", "k").at_most_stale(1s).encoded().options().any());
+}
+
 }  // namespace
 }  // namespace valkeyxx::command_test

@@ -101,11 +101,25 @@ TEST_F(attempt_test, reads_go_to_the_next_node_of_the_shard_at_once_when_a_repli
     const subject spread{.route = key_route::slot, .slot = slot, .repeatable = true, .reads = true};
     for (const auto event : {"lost unsent", "lost sent", "LOADING x", "MASTERDOWN x", "CLUSTERDOWN x"}) {
         routes.set_health(node({"a", 11}), health::well);
+        routes.reads_of(node({"a", 11})).share = {};  // it has had the time to get all of it back
         EXPECT_EQ(play(spread, {}), "send a:11 reading") << event;
         EXPECT_EQ(play(spread, {event}), "send a:1") << event;
         EXPECT_EQ(play(spread, {}), "send a:1") << "it is not asked again before it is well: " << event;
         EXPECT_EQ(play(spread, {"lost sent"}), "wait refresh") << event;
     }
+}
+
+TEST_F(attempt_test, a_read_with_a_promise_goes_to_the_primary_unless_the_caller_chooses_a_replica) {
+    policy.reads = read_from::prefer_replica;
+    attempt a{{.route = key_route::slot, .slot = slot, .repeatable = true, .reads = true, .promised = true}};
+    EXPECT_EQ(words(a.start(routes, policy)), "send a:1");
+    EXPECT_EQ(words(a.start_at(node({"a", 11}), true)), "send a:11 reading");
+    EXPECT_EQ(words(tell(a, "lost sent")), "send a:1");
+
+    routes.adopt(shard_map{{{.primary = {"11", {"a", 11}}, .replicas = {}, .slots = {{0, 16383}}}}}, routes.tick());
+    routes.begin_at_replica(node({"a", 11}));
+    ASSERT_TRUE(routes.reads_where_named(node({"a", 11}), node({"a", 1})));
+    EXPECT_EQ(words(a.start(routes, policy)), "send a:1") << "not the replica that the user has named";
 }
 
 TEST_F(attempt_test, replica_that_sends_a_read_on_is_followed_like_anybody) {

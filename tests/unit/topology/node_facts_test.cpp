@@ -229,6 +229,55 @@ TEST(node_facts, a_replica_is_linked_only_when_it_is_connected) {
     }
 }
 
+TEST(node_facts, a_role_has_an_offset_but_no_history) {
+    const auto primary = role(array({bulk("master"), integer(42), array({})}));
+    const auto replica = role(array({bulk("slave"), bulk("10.0.0.1"), integer(6379), bulk("connected"), integer(40)}));
+    const auto syncing = role(array({bulk("slave"), bulk("10.0.0.1"), integer(6379), bulk("sync"), integer(-1)}));
+    ASSERT_TRUE(primary && replica && syncing);
+    EXPECT_EQ(primary->offset, 42);
+    EXPECT_EQ(primary->history, "");
+    EXPECT_EQ(replica->offset, 40);
+    EXPECT_EQ(syncing->offset, std::nullopt);
+}
+
+std::optional<role_facts> replication(const std::string& text) {
+    const value reply = reply_from(bulk(text));
+    return read_replication_info(reply);
+}
+
+std::optional<std::int64_t> applied(const std::string& link, const std::string& syncing, const std::string& offset) {
+    const auto facts = replication("# Replication\r\nrole:slave\r\nmaster_link_status:" + link +
+                                   "\r\nmaster_sync_in_progress:" + syncing +
+                                   "\r\nslave_read_repl_offset:900\r\nslave_repl_offset:" + offset +
+                                   "\r\nmaster_replid:abc\r\nmaster_replid2:def\r\nmaster_repl_offset:800\r\n");
+    EXPECT_TRUE(facts && !facts->primary && facts->linked == (link == "up") && facts->history == "abc");
+    return facts ? facts->offset : std::nullopt;
+}
+
+TEST(node_facts, a_primary_reports_its_history_and_offset) {
+    const auto facts =
+        replication("role:master\r\nmaster_replid2:def\r\nmaster_replid:abc\r\nmaster_repl_offset:7\r\n");
+    ASSERT_TRUE(facts);
+    EXPECT_TRUE(facts->primary && facts->linked);
+    EXPECT_EQ(facts->history, "abc");
+    EXPECT_EQ(facts->offset, 7);
+}
+
+TEST(node_facts, a_replica_has_an_offset_only_while_its_data_is_of_that_position) {
+    EXPECT_EQ(applied("up", "0", "700"), 700);
+    EXPECT_EQ(applied("up", "0", "0"), 0);
+    EXPECT_EQ(applied("down", "0", "700"), 700);
+    EXPECT_EQ(applied("down", "1", "700"), std::nullopt);
+    for (const char* none : {"0", "1"}) EXPECT_EQ(applied("down", "0", none), std::nullopt);
+    for (const char* bad : {"", "-1", "7x", "99999999999999999999"}) EXPECT_EQ(applied("up", "0", bad), std::nullopt);
+}
+
+TEST(node_facts, replication_info_without_a_known_role_says_nothing) {
+    for (const char* text : {"", "role:sentinel\r\n", "role:slave\r\n", "master_repl_offset:7\r\n"}) {
+        EXPECT_FALSE(replication(text)) << text;
+    }
+}
+
 TEST(node_facts, a_role_of_another_shape_says_nothing) {
     EXPECT_FALSE(role(array({})));
     EXPECT_FALSE(role(null()));

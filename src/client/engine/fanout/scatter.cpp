@@ -179,7 +179,7 @@ void scatter::aim_at_nodes() {
             nodes(router.replicas());
             return;
         case target::where::random_node:
-            pin_to(router.random_member());
+            pin_to(whole_.own().bounded() ? router.random_primary() : router.random_member());
             return;
         case target::where::by_command:
         case target::where::primary:

@@ -52,6 +52,12 @@ routing::node_status& node_health::review(routing::node_id node) noexcept {
     return status;
 }
 
+void node_health::ended(const connection& c) noexcept {
+    // The next connection may lead to a server with other data.
+    if (&c == engine_.nodes().shared_connection(c.node(), true)) engine_.router().reads_of(c.node()).progress.forget();
+    review(c.node());
+}
+
 void node_health::falls_behind(connection& c, io::clock::duration allowed) {
     engine_.gate().too_late(c, allowed);
 }
@@ -151,7 +157,6 @@ bool node_health::answers(routing::node_id node) const noexcept {
 void node_health::shared_ended(const connection& c) noexcept {
     if (c.has_carried_commands() || c.has_listener()) engine_.router().status(c.node()).used(io::clock::now());
     engine_.writes().ended(c);
-    if (c.reading()) engine_.router().reads_of(c.node()).progress.forget();
 }
 
 void node_health::pushed(const connection& c, reply_view push) {

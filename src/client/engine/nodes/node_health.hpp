@@ -19,7 +19,7 @@ class node_health final : public node_events {
 
     void connects_again(const connection& c) override { primary_unreachable(c); }
     void disconnected(const connection& c, const error& why) noexcept override;
-    void ended(const connection& c) noexcept override { review(c.node()); }
+    void ended(const connection& c) noexcept override;
     void measured(connection& c, io::clock::duration latency, std::size_t in_flight) noexcept override;
     void falls_behind(connection& c, io::clock::duration allowed) override;
     void may_be_replaced(const connection& c) override;

@@ -178,9 +178,8 @@ void replica_reads::leave(connection& silent) {
         if (other == routing::no_node || !routing::can_answer_reads(engine_.router().status(other))) continue;
         engine_.report().retried(*r, why);
         ++engine_.counters().retries;
-        silent.abandon(*r);
+        tried.leaves_silent_node(silent.abandon(*r));
         r->move_to(request::place::nowhere);
-        tried.leaves_silent_node();
         // Not sent from here, which could end the others in this list.
         engine_.proceed(*r, [&] { engine_.order().wait_until(*r, now, true); });
     }

@@ -166,7 +166,7 @@ void request_dispatcher::send(request& r, const routing::step& s) {
 void request_dispatcher::send_promised(request& r, const routing::step& s) {
     if (connection* const c = engine_.reads().connection_for_promise(r, s.node)) return c->submit(r, false);
     r.route.attempt.not_sent();
-    r.route.read = routing::read_reason::unknown;
+    r.route.read = routing::read_reason::no_replica;
     perform(r, r.route.attempt.start(engine_.router(), policy_));
 }
 
