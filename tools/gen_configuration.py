@@ -41,7 +41,8 @@ GROUPS = {
     "detection": "suspect_after ping_interval tcp_keepalive tcp_user_timeout",
     "limits": """max_in_flight max_bytes_in_flight max_in_flight_per_shard max_bytes_in_flight_per_shard when_full
         limit_by_latency when_down max_reply_bytes max_reply_values""",
-    "topology": "auto_refresh refresh_interval refresh_every require_full_coverage dynamic_seeds availability_zone",
+    "topology": "auto_refresh refresh_interval refresh_every require_full_coverage dynamic_seeds",
+    "replicas": "replicas max_staleness read_own_writes availability_zone",
     "sentinel": """service sentinel_username sentinel_password sentinel_credentials sentinel_tls
         sentinel_connect_timeout sentinel_command_timeout min_other_sentinels sentinel_events shared_sentinels""",
     "pubsub": "subscription_timeout pushes",
@@ -130,9 +131,10 @@ def values_text(kind, enums):
 def default_text(name, kind, default):
     if kind.startswith("std::chrono::milliseconds"):
         return duration_text(int(default.strip("{}").replace("'", "")))
+    if name == "seeds":
+        return "to be given"
     if default == "{}":
-        words = {"std::string": "empty", "std::vector<endpoint>": "to be given", "tls_options": "see below",
-                 "cache_options": "see below"}
+        words = {"std::string": "empty", "tls_options": "see below", "cache_options": "see below"}
         return words.get(kind, "none")
     if kind == "bool":
         return {"true": "yes", "false": "no"}[default]

@@ -29,8 +29,10 @@ void check_layout(const config& settings, layout servers) {
         refuse("config::seeds has " + std::to_string(settings.seeds.size()) +
                " addresses, but a single server has one: use valkeyxx::cluster for a cluster");
     }
-    if (settings.reads != read_from::primary) {
-        refuse("config::reads must be read_from::primary for a client of a single server");
+    if (settings.reads != read_from::primary && settings.replicas.empty()) {
+        refuse(
+            "config::reads must be read_from::primary for a client of a single server, unless config::replicas has "
+            "the addresses of its replicas (in a URL: replicas=host:port,host:port)");
     }
 }
 
@@ -43,6 +45,36 @@ void check_socket(const config& settings, const std::string& path, layout server
     if (settings.tls.enabled) refuse("a Unix socket cannot use TLS; leave it out: " + path);
     if (settings.proxy) refuse("no proxy can connect to a Unix socket; leave config::proxy out: " + path);
     if (const auto problem = base::problem_of_socket_path(path); !problem.empty()) refuse(problem);
+}
+
+// @param what  "seed" or "replica"
+void check_address(const config& settings, endpoint& address, const std::string& what, layout servers) {
+    if (address.host.starts_with('/')) {
+        check_socket(settings, address.host, servers);
+        address.port = 0;
+        return;
+    }
+    if (address.host.empty()) refuse("a " + what + " has no host");
+    if (address.port == 0) refuse(what + " " + address.host + " has no port");
+}
+
+// The seeds have been checked.
+void check_replicas(config& settings, layout servers) {
+    auto& replicas = settings.replicas;
+    if (!replicas.empty() && servers != layout::one_server) {
+        refuse(std::string{"config::replicas is only for a single server: "} +
+               (servers == layout::cluster ? "a cluster reports its replicas" : "sentinels report the replicas") +
+               ", so leave it out; config::reads is enough to read from them");
+    }
+    for (auto replica = replicas.begin(); replica != replicas.end(); ++replica) {
+        check_address(settings, *replica, "replica", servers);
+        if (*replica == settings.seeds.front()) {
+            refuse("config::replicas has " + replica->text() + ", which is the address of the primary: leave it out");
+        }
+        if (std::find(replicas.begin(), replica, *replica) != replica) {
+            refuse("config::replicas has " + replica->text() + " more than once");
+        }
+    }
 }
 
 // A longer duration could overflow when it is added to a time.
@@ -61,15 +93,8 @@ config checked(config settings, layout servers) {
     if (settings.seeds.empty() && servers != layout::link) refuse("config::seeds is empty: name at least one node");
     if (settings.database < 0) refuse("config::database is negative");
     check_layout(settings, servers);
-    for (endpoint& seed : settings.seeds) {
-        if (seed.host.starts_with('/')) {
-            check_socket(settings, seed.host, servers);
-            seed.port = 0;
-            continue;
-        }
-        if (seed.host.empty()) refuse("a seed has no host");
-        if (seed.port == 0) refuse("seed " + seed.host + " has no port");
-    }
+    for (endpoint& seed : settings.seeds) check_address(settings, seed, "seed", servers);
+    check_replicas(settings, servers);
     if (const auto problem = urls::problem_of(settings.proxy); !problem.empty()) refuse("config::proxy: " + problem);
     if (settings.protocol != 2 && settings.protocol != 3) refuse("config::protocol is neither 2 nor 3");
     if (settings.credentials && !(settings.username.empty() && settings.password.empty())) {
@@ -100,6 +125,7 @@ config checked(config settings, layout servers) {
     check_duration("refresh_every", settings.refresh_every, 0ms);
     check_duration("suspect_after", settings.suspect_after, 1ms);
     check_duration("ping_interval", settings.ping_interval, 0ms);
+    check_duration("max_staleness", settings.max_staleness, 0ms);
     check_duration("blocking_check_interval", settings.blocking_check_interval, 0ms);
     check_duration("exclusive_idle_timeout", settings.exclusive_idle_timeout, 0ms);
     check_duration("subscription_timeout", settings.subscription_timeout, 2ms);

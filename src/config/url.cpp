@@ -20,7 +20,7 @@
 namespace valkeyxx {
 namespace {
 
-constexpr std::uint16_t default_port = 6379;
+using urls::default_port;
 constexpr std::uint16_t default_sentinel_port = 26379;
 
 constexpr const char* in_password = "the user or password";

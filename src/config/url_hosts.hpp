@@ -10,6 +10,8 @@
 
 namespace valkeyxx::urls {
 
+inline constexpr std::uint16_t default_port = 6379;
+
 /// Reads "host:port,[v6]:port,host". The error gives the position of the wrong host, but not its text, which may be a
 /// password whose host was forgotten.
 result<std::vector<endpoint>> read_hosts(std::string_view text, std::uint16_t usual_port);

@@ -8,6 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "config/url_hosts.hpp"
+
 namespace valkeyxx::urls {
 
 std::optional<std::uint64_t> number(std::string_view text) {
@@ -69,6 +71,13 @@ bool take_readers(config& c, std::string_view text) {
     const auto found = std::find_if(readers.begin(), readers.end(), [&](const auto& r) { return r.first == text; });
     if (found != readers.end()) c.reads = found->second;
     return found != readers.end();
+}
+
+bool take_replicas(config& c, std::string_view text) {
+    auto hosts = read_hosts(text, default_port);
+    if (!hosts) return false;
+    c.replicas = *std::move(hosts);
+    return true;
 }
 
 constexpr std::array<std::pair<std::string_view, retry_on>, 8> failures{{
@@ -288,6 +297,7 @@ constexpr std::array ours{
     option{"max_reply_values", a_number, take_bytes<&config::max_reply_values>},
     option{"max_retries", a_number, take_number<&config::max_retries>},
     option{"max_retry_delay", a_duration, take_duration<&config::max_retry_delay>},
+    option{"max_staleness", a_duration, take_duration<&config::max_staleness>},
     option{"min_other_sentinels", a_number, take_number<&config::min_other_sentinels>},
     option{"min_replicas_acknowledging", a_number, take_number<&config::min_replicas_acknowledging>},
     option{"no_evict", yes_or_no, take_flag<&config::no_evict>},
@@ -299,10 +309,12 @@ constexpr std::array ours{
            take_proxy},
     option{"pushes", "own or shared", take_pushes},
     option{"read_from", "primary, prefer_replica, round_robin, random, lowest_latency or same_zone", take_readers},
+    option{"read_own_writes", yes_or_no, take_flag<&config::read_own_writes>},
     option{"refresh_every", a_duration, take_duration<&config::refresh_every>},
     option{"refresh_interval", a_duration, take_duration<&config::refresh_interval>},
     option{"remap_seeds", yes_or_no, take_flag<&config::remap_seeds>},
     option{"repeat", "at_most_once, at_least_once or exactly_once", take_repeat},
+    option{"replicas", "hosts with their ports, separated by commas: host:6379,[::1]:6380", take_replicas},
     option{"require_full_coverage", yes_or_no, take_flag<&config::require_full_coverage>},
     option{"retry_delay", a_duration, take_duration<&config::retry_delay>},
     option{"retry_on", "a list of connection, topology, not_ready, busy and resources, or usual, everything or nothing",

@@ -88,6 +88,29 @@ TEST(cli_url, may_name_anything_for_topology) {
     EXPECT_EQ(service[1]["up"], true);
 }
 
+// The servers of the service stand for a primary and its replica without sentinels.
+TEST(cli_url, may_name_the_replicas_of_a_single_server) {
+    auto& watched = world<servers>().watched;
+    const auto url = url_of(watched.primary().port()) + "?replicas=" + at(watched.replica());
+    const auto safe = url + "&read_from=prefer_replica&read_own_writes=yes&max_staleness=500ms";
+    EXPECT_EQ(cli({"exec", "--url", safe, "SET", "copied", "1"}), success("OK\n"));
+    EXPECT_EQ(cli({"exec", "--url", safe, "GET", "copied"}), success("1\n"));
+    EXPECT_EQ(cli({"scan", "--url", safe, "--count-only", "--match", "copied"}), success("1\n"));
+    EXPECT_EQ(cli({"pipe", "--url", safe, "/dev/null"}).exit_code, 0);
+    for (const std::string mode : {"sync", "pipeline", "async"}) {
+        watched.replica().admin()({"CONFIG", "RESETSTAT"});
+        const auto run = cli({"bench", "--url", url, "--read-from", "prefer-replica", "--command", "get", "--requests",
+                              "2000", "--keys", "10", "--mode", mode, "--json"});
+        EXPECT_EQ(run.exit_code, 0) << mode << run;
+        EXPECT_NE(watched.replica().admin()({"INFO", "commandstats"}).find("cmdstat_get:"), std::string::npos) << mode;
+    }
+    const auto nodes = parsed(cli({"topology", "--json", "--url", url}).out)["nodes"];
+    ASSERT_EQ(nodes.size(), 2U) << nodes;
+    EXPECT_EQ(nodes[1]["address"], at(watched.replica()));
+    EXPECT_EQ(nodes[1]["role"], "replica");
+    EXPECT_EQ(nodes[1]["up"], true);
+}
+
 TEST(cli_url, may_name_anything_for_sub) {
     for (const auto& url : urls()) {
         const temp_dir folder;

@@ -65,6 +65,16 @@ TEST(server_choice, of_a_password_goes_before_what_any_form_of_url_says) {
     EXPECT_EQ(refused({.url = "valkey://:pw@h", .password = ""}), "-a: the password is empty");
 }
 
+TEST(server_choice, of_another_server_drops_the_replicas_of_the_url) {
+    const std::string url = "valkey://h?replicas=r&read_from=prefer_replica";
+    EXPECT_EQ(chosen({.url = url, .host = "i"}), meant_by("valkey://i"));
+    EXPECT_EQ(chosen({.url = url, .port = "7000"}), meant_by("valkey://127.0.0.1:7000"));
+    EXPECT_EQ(chosen({.url = url, .socket = "/run/s"}), meant_by("unix:///run/s"));
+    EXPECT_EQ(chosen({.url = url, .database = "2"}), meant_by("valkey://h/2?replicas=r&read_from=prefer_replica"));
+    EXPECT_EQ(chosen({.url = "valkey://h?read_from=random", .host = "i"}), meant_by("valkey://i?read_from=random"))
+        << "it may be a cluster";
+}
+
 TEST(server_choice, of_a_host_leaves_the_rest_of_the_url) {
     EXPECT_EQ(chosen({.url = "valkeys://u:p@h:1/2?no_touch=yes", .host = "i"}),
               meant_by("valkeys://u:p@i:6379/2?no_touch=yes"));

@@ -57,15 +57,18 @@ inline std::map<std::string, std::string> fields_of(const config& c) {
         for (const auto& word : words) all += word + ",";
         return all;
     };
-    std::string seeds;
-    for (const auto& seed : c.seeds) seeds += seed.text() + " ";
+    const auto addresses = [](const std::vector<endpoint>& nodes) {
+        std::string all;
+        for (const auto& node : nodes) all += node.text() + " ";
+        return all;
+    };
     std::string commands;
     for (const auto& words : c.on_connect) {
         commands += list(words) + ";";
     }
     return {{"a user", c.username + ":" + c.password},
             {"database", text(c.database)},
-            {"seeds", seeds},
+            {"seeds", addresses(c.seeds)},
             {"service", c.service},
             {"tls", text(c.tls.enabled)},
             {"availability_zone", text(c.availability_zone)},
@@ -101,6 +104,7 @@ inline std::map<std::string, std::string> fields_of(const config& c) {
             {"max_retries", text(c.max_retries)},
             {"min_replicas_acknowledging", text(c.min_replicas_acknowledging)},
             {"max_retry_delay", text(c.max_retry_delay)},
+            {"max_staleness", text(c.max_staleness)},
             {"min_other_sentinels", text(c.min_other_sentinels)},
             {"no_evict", text(c.no_evict)},
             {"no_touch", text(c.no_touch)},
@@ -112,10 +116,12 @@ inline std::map<std::string, std::string> fields_of(const config& c) {
             {"proxy", c.proxy.text() + " " + c.proxy.username + ":" + c.proxy.password},
             {"pushes", text(c.pushes)},
             {"read_from", text(c.reads)},
+            {"read_own_writes", text(c.read_own_writes)},
             {"refresh_every", text(c.refresh_every)},
             {"refresh_interval", text(c.refresh_interval)},
             {"remap_seeds", text(c.remap_seeds)},
             {"repeat", text(c.repeat)},
+            {"replicas", addresses(c.replicas)},
             {"require_full_coverage", text(c.require_full_coverage)},
             {"retry_delay", text(c.retry_delay)},
             {"retry_on", text(c.retries)},

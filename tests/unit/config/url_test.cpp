@@ -126,6 +126,7 @@ const std::vector<other_value> other_values{
     {"max_reply_values", "1073741824", "1073741824"},
     {"max_retries", "4", "4"},
     {"max_retry_delay", "3s", "3000 ms"},
+    {"max_staleness", "500ms", "500 ms"},
     {"min_other_sentinels", "2", "2"},
     {"min_replicas_acknowledging", "1", "1"},
     {"no_evict", "yes", "1"},
@@ -138,10 +139,12 @@ const std::vector<other_value> other_values{
     {"protocol", "2", "2"},
     {"pushes", "shared", "1"},
     {"read_from", "same_zone", "5"},
+    {"read_own_writes", "yes", "1"},
     {"refresh_every", "1m", "60000 ms"},
     {"refresh_interval", "1s", "1000 ms"},
     {"remap_seeds", "yes", "1"},
     {"repeat", "at_least_once", "1"},
+    {"replicas", "r1:7001,r2:7002", "r1:7001 r2:7002 "},
     {"require_full_coverage", "yes", "1"},
     {"retry_delay", "70ms", "70 ms"},
     {"retry_on", "connection,busy", "9"},
@@ -206,6 +209,19 @@ TEST(url, there_are_no_options_that_are_not_tested) {
         if (by_name) documented.insert(text.substr(from, to - from));
     }
     EXPECT_EQ(tested, documented);
+}
+
+TEST(url, replicas_are_written_like_seeds) {
+    EXPECT_EQ(good("valkey://h:7000?replicas=reader.example").replicas, (seeds{{"reader.example", 6379}}));
+    const seeds three{{"10.0.0.1", 7001}, {"::1", 7002}, {"::2", 6379}};
+    EXPECT_EQ(good("valkey://h?replicas=10.0.0.1:7001,[::1]:7002,[::2]").replicas, three);
+    EXPECT_EQ(good("valkey://h?replicas=10.0.0.1%3A7001%2C%5B::1%5D:7002,%20[::2]").replicas, three);
+    for (const std::string wrong : {"", "a,", ",a", "a:0", "a:65536", "a:x", "::1", "$HOST", "/run/r.sock",
+                                    "ada:S3cret@a", "a,password=S3cret"}) {
+        const auto why = refusal("valkey://h?replicas=" + wrong);
+        EXPECT_TRUE(why.starts_with("option replicas must be hosts with their ports")) << wrong << ": " << why;
+        EXPECT_EQ(why.find("S3cret"), std::string::npos) << why;
+    }
 }
 
 TEST(url, an_option_is_given_once) {

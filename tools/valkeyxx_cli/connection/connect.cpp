@@ -6,7 +6,7 @@ any_client::any_client(config settings, std::optional<time_limit> limit)
     : settings_{std::move(settings)}, limit_{limit} {
     const auto& seeds = settings_.seeds;
     const bool socket = !seeds.empty() && seeds.front().is_unix_socket();  // never a cluster
-    if (settings_.service.empty() && !socket) {
+    if (settings_.service.empty() && !socket && settings_.replicas.empty()) {
         config watched = settings_;
         if (watched.watcher) watched.watcher = events_ = std::make_shared<held_events>(watched.watcher);
         nodes_.emplace(std::move(watched));

@@ -13,8 +13,8 @@
 
 namespace valkeyxx::cli {
 
-/// A URL with hosts does not say whether they are a cluster or a single server. The first command finds out. The
-/// observer learns nothing of the attempt to use a single server as a cluster.
+/// A URL with hosts does not say whether they are a cluster or a single server, unless it has `replicas`. The first
+/// command finds out. The observer learns nothing of the attempt to use a single server as a cluster.
 class any_client {
   public:
     /// Does not connect.

@@ -57,6 +57,10 @@ bool has_password(const config& c) {
 }
 
 void take_server(config& c, const server_words& said) {
+    if ((said.socket || said.host || said.port) && !c.replicas.empty()) {  // they belong to the server of the URL
+        c.replicas.clear();
+        c.reads = read_from::primary;
+    }
     if (said.socket) {
         c.seeds = {at_socket(*said.socket)};
         c.service.clear();

@@ -49,8 +49,8 @@ topology::topology(CLI::App& program)
 int topology::run() const {
     auto settings = connection_.settings();
     if (!connection_.has_deadline()) settings.command_timeout = 2s;
-    // The client of a service follows the replicas only if it reads from them.
-    if (!settings.service.empty()) settings.reads = read_from::prefer_replica;
+    // The client of a service or of a single server follows the replicas only if it reads from them.
+    if (!settings.service.empty() || !settings.replicas.empty()) settings.reads = read_from::prefer_replica;
     if (watch_) return watch(std::move(settings));
     any_client nodes{settings};
     const auto report = look_at(nodes, settings);
