@@ -89,6 +89,17 @@ ROWS = {
               "is slow or has just come back. The others wait in the clients. A healthy node has no limit.", "short",
               {"{{node}}": "sum by (node) (valkeyxx_in_flight_limit) > 0"}),
     ],
+    "Reads from replicas": [
+        Panel("Who answers, and why", "Reads per second that replicas were allowed to answer, by the role of the node "
+              "that answered and the reason.", "ops",
+              {"{{role}}: {{kind}}": rate("valkeyxx_reads_total", "role, kind")}),
+        Panel("Lag of replicas", "For how long, at least, a replica had lacked a write of its primary when it was last "
+              "asked. The highest value of all programs.", "s",
+              {"{{node}}": "max by (node) (valkeyxx_replica_lag_seconds)"}),
+        Panel("Share of reads", "The part of its turns that a node gets. It is 0 while the node is left out, and grows "
+              "after it has recovered. The lowest value of all programs.", "percentunit",
+              {"{{node}}": "min by (node) (valkeyxx_node_read_share)"}),
+    ],
     "Connections": [
         Panel("Open connections", "Connections that are ready, including those of sessions and subscriptions.", "short",
               {"{{node}}": "sum by (node) (valkeyxx_connections)"}),

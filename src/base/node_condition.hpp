@@ -7,13 +7,15 @@
 
 namespace valkeyxx::base {
 
-/// The worst state and latency count, so that a healthy lane does not hide another one. Each limit is for the commands
-/// of its own lane, so limits add up.
+/// The worst state, latency, lag and share of reads count, so that a healthy lane does not hide another one. Each limit
+/// is for the commands of its own lane, so limits add up.
 inline void join_condition(node_stats& all, const node_stats& one) noexcept {
     all.suspected = all.suspected || one.suspected;
     all.state = std::max(all.state, one.state);  // the states are declared from the best to the worst
     all.latency = std::max(all.latency, one.latency);
     all.in_flight_limit += one.in_flight_limit;
+    all.lag = std::max(all.lag, one.lag);  // nullopt is less than any lag that is known
+    all.read_share = std::min(all.read_share, one.read_share);
 }
 
 }  // namespace valkeyxx::base

@@ -23,6 +23,13 @@ void append_label(std::string& out, std::string_view name, std::string_view valu
     out += '"';
 }
 
+// As short as possible, without an exponent.
+std::string decimal(double value) {
+    char text[64];
+    const auto [end, failure] = std::to_chars(std::begin(text), std::end(text), value, std::chars_format::fixed);
+    return {text, failure == std::errc{} ? end : text};
+}
+
 }  // namespace
 
 exposition::exposition(const std::vector<std::pair<std::string, std::string>>& constant) {
@@ -52,6 +59,10 @@ void exposition::seconds(labels of, std::chrono::duration<double> time) {
     line({}, of, {}, in_seconds(time));
 }
 
+void exposition::ratio(labels of, double value) {
+    line({}, of, {}, decimal(value));
+}
+
 void exposition::histogram(labels of, const duration_histogram& h) {
     std::uint64_t up_to_here = 0;
     for (std::size_t i = 0; i < duration_histogram::bounds.size(); ++i) {
@@ -71,9 +82,7 @@ bool is_label_name(std::string_view text) noexcept {
 }
 
 std::string in_seconds(std::chrono::duration<double> time) {
-    char text[64];
-    const auto [end, failure] = std::to_chars(std::begin(text), std::end(text), time.count(), std::chars_format::fixed);
-    return {text, failure == std::errc{} ? end : text};
+    return decimal(time.count());
 }
 
 }  // namespace valkeyxx::telemetry

@@ -30,6 +30,7 @@ class exposition {
     void family(std::string_view name, std::string_view type, std::string_view help);
     void sample(labels of, std::uint64_t value);
     void seconds(labels of, std::chrono::duration<double> time);
+    void ratio(labels of, double value);
     void histogram(labels of, const duration_histogram& h);
 
     [[nodiscard]] std::string take() && { return std::move(text_); }

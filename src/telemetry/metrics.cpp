@@ -5,6 +5,7 @@
 #include <mutex>
 
 #include "base/node_condition.hpp"
+#include "base/read_counts.hpp"
 #include "telemetry/exposition.hpp"
 #include "telemetry/tallies.hpp"
 
@@ -24,14 +25,17 @@ struct metrics::state {
     std::mutex mutex;  // locked after a client's mutex, never before it: no monitor is called while it is locked
     telemetry::node_tallies nodes;
     telemetry::named_counts retries;
-    // A client, with the cache statistics from the last look at it. They still count when the client is gone.
+    // A client, with its counts of the cache and of reads from the last look at it. They still count when the client is
+    // gone.
     struct known_client {
         monitor at;
         cache_stats cache = {};
+        read_stats reads = {};
     };
     std::vector<known_client> clients;
     std::uint64_t hits_of_gone = 0;
     std::uint64_t misses_of_gone = 0;
+    read_stats reads_of_gone;
     std::uint64_t renewal_failures = 0;
     std::uint64_t moved = 0;
     std::uint64_t ask = 0;
@@ -56,6 +60,7 @@ struct metrics::state {
         std::uint64_t cache_misses = 0;
         std::uint64_t cache_bytes = 0;
         std::uint64_t cache_entries = 0;
+        read_stats reads;
     };
     void forget_gone();
     levels look_at_clients();  // must not hold the lock
@@ -63,6 +68,7 @@ struct metrics::state {
     void write_connections(exposition& out) const;
     void write_topology(exposition& out) const;
     static void write_levels(exposition& out, const levels& now);
+    static void write_reads(exposition& out, const levels& now);
     template <class Value>
     void write_by_node(exposition& out, std::string_view name, std::string_view help, Value value) const;
 };
@@ -100,6 +106,7 @@ void metrics::state::forget_gone() {
         if (c.at.alive()) return false;
         hits_of_gone += c.cache.hits;
         misses_of_gone += c.cache.misses;
+        base::add_reads(reads_of_gone, c.reads);
         return true;
     });
 }
@@ -244,6 +251,7 @@ auto metrics::state::look_at_clients() -> levels {
         now.cache_entries += cache.entries;
         ++now.clients;
         const stats counted = client.statistics();
+        known.reads = counted.reads;
         now.under_way += counted.under_way;
         now.waiting_for_room += counted.waiting_for_room;
         for (const node_stats& seen : client.nodes()) {
@@ -262,18 +270,23 @@ auto metrics::state::look_at_clients() -> levels {
     for (const known_client& looked_at : all) {
         const auto known =
             std::find_if(clients.begin(), clients.end(), [&](const known_client& c) { return c.at == looked_at.at; });
+        if (known == clients.end()) continue;
         // Of two concurrent calls, the later one may have older numbers.
-        if (known != clients.end() &&
-            looked_at.cache.hits + looked_at.cache.misses >= known->cache.hits + known->cache.misses) {
+        if (looked_at.cache.hits + looked_at.cache.misses >= known->cache.hits + known->cache.misses) {
             known->cache = looked_at.cache;
+        }
+        for (const base::read_count& count : base::read_counts) {
+            known->reads.*count.member = std::max(known->reads.*count.member, looked_at.reads.*count.member);
         }
     }
     forget_gone();
     now.cache_hits = hits_of_gone;
     now.cache_misses = misses_of_gone;
+    now.reads = reads_of_gone;
     for (const known_client& c : clients) {
         now.cache_hits += c.cache.hits;
         now.cache_misses += c.cache.misses;
+        base::add_reads(now.reads, c.reads);
     }
     return now;
 }
@@ -419,6 +432,22 @@ void metrics::state::write_levels(exposition& out, const levels& now) {
     }
 }
 
+void metrics::state::write_reads(exposition& out, const levels& now) {
+    out.family("valkeyxx_reads_total", "counter",
+               "Reads that replicas were allowed to answer, by the role of the node that has answered and the reason.");
+    for (const base::read_count& count : base::read_counts) {
+        out.sample({{"role", to_string(count.answered_by)}, {"kind", count.why}}, now.reads.*count.member);
+    }
+    out.family("valkeyxx_replica_lag_seconds", "gauge",
+               "For how long the replica had at least lacked a write of its primary when it was last asked.");
+    for (const auto& [node, n] : now.nodes) {
+        if (n.lag) out.seconds({{"node", node}}, *n.lag);
+    }
+    out.family("valkeyxx_node_read_share", "gauge",
+               "The part of its turns that the node gets of reads that have a choice of nodes, from 0 to 1.");
+    for (const auto& [node, n] : now.nodes) out.ratio({{"node", node}}, n.read_share);
+}
+
 std::string metrics::prometheus_text() {
     const state::levels levels = state_->look_at_clients();  // locks the clients, so the mutex must not be locked here
     exposition out{state_->options.labels};
@@ -430,6 +459,7 @@ std::string metrics::prometheus_text() {
         state_->write_topology(out);
     }
     state::write_levels(out, levels);
+    state::write_reads(out, levels);
     return std::move(out).take();
 }
 

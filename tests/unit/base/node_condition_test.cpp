@@ -34,5 +34,19 @@ TEST(node_condition, has_the_highest_latency_and_the_sum_of_the_limits) {
     EXPECT_EQ(all.in_flight_limit, 13U);
 }
 
+TEST(node_condition, has_the_largest_known_lag_and_the_smallest_share_of_reads) {
+    node_stats all;
+    base::join_condition(all, {});
+    EXPECT_FALSE(all.lag.has_value());
+    EXPECT_EQ(all.read_share, 1);
+    base::join_condition(all, {.node = {}, .lag = 0ms});
+    EXPECT_EQ(all.lag, 0ms);
+    base::join_condition(all, {.node = {}, .lag = 700ms, .read_share = 0.25});
+    base::join_condition(all, {.node = {}, .lag = 20ms, .read_share = 0.5});
+    base::join_condition(all, {});  // a lane that has not used the node
+    EXPECT_EQ(all.lag, 700ms);
+    EXPECT_EQ(all.read_share, 0.25);
+}
+
 }  // namespace
 }  // namespace valkeyxx::testing::node_condition_test

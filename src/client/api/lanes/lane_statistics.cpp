@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/node_condition.hpp"
+#include "base/read_counts.hpp"
 #include "client/engine/engine.hpp"
 
 namespace valkeyxx::clients {
@@ -34,6 +35,7 @@ void add(stats& all, const stats& one) noexcept {
     all.exceptions += one.exceptions;
     all.under_way += one.under_way;
     all.waiting_for_room += one.waiting_for_room;
+    base::add_reads(all.reads, one.reads);
 }
 
 void add(node_stats& all, const node_stats& one) noexcept {
@@ -46,6 +48,7 @@ void add(node_stats& all, const node_stats& one) noexcept {
     all.commands += one.commands;
     all.errors += one.errors;
     all.reconnects += one.reconnects;
+    all.reads += one.reads;
     base::join_condition(all, one);
 }
 
