@@ -24,6 +24,9 @@ void heal_stale_map(narrator& out, testing::valkey_cluster& servers, cluster& cl
 /// Transfers by several threads, while the server closes their connections.
 void move_money_once(narrator& out, testing::valkey_cluster& servers, const std::string& seed);
 
+/// A replica stops applying writes: reads from it are stale, unless they must see own writes or have a bound.
+void read_fresh_values(narrator& out, testing::valkey_cluster& servers, const std::string& seed);
+
 /// The primary that is also the seed is killed while another client writes; `client` looks afterwards what is there.
 /// @param node_timeout  after how long the nodes take a silent one for failed
 void survive_failover(narrator& out, testing::valkey_cluster& servers, const std::string& seed, cluster& client,

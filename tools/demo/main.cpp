@@ -34,6 +34,8 @@ void tell_story(narrator& out, testing::valkey_cluster& servers) {
     demo::check_interrupt();
     demo::move_money_once(out, servers, seed);
     demo::check_interrupt();
+    demo::read_fresh_values(out, servers, seed);
+    demo::check_interrupt();
     demo::survive_failover(out, servers, seed, client, node_timeout);
 }
 
