@@ -1,7 +1,7 @@
 # The short names for what people and CI do here; each recipe is one script.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo playground test check docs quick chaos fleet package compilers opentelemetry bench bench-compile bench-isolation format tidy install-deps clean
+.PHONY: help demo playground test check docs quick chaos fleet package compilers opentelemetry bench bench-compile bench-isolation bench-replicas format tidy install-deps clean
 
 help: ## Show this list
 	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/  make \1\t\2/p' $(MAKEFILE_LIST) | expand -t 24
@@ -47,6 +47,9 @@ bench-compile: ## Measure what a small program with valkeyxx costs to compile
 
 bench-isolation: ## Measure what healthy shards feel while another one hangs
 	@scripts/bench.sh isolation $(ARGS)
+
+bench-replicas: ## Measure how many reads replicas answer with read_own_writes, and the extra commands
+	@scripts/bench.sh replicas $(ARGS)
 
 format: ## Rewrite the C++ sources with clang-format
 	@scripts/format.sh

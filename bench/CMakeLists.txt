@@ -89,6 +89,15 @@ valkeyxx_warnings(valkeyxx_bench_isolation)
 set_target_properties(valkeyxx_bench_isolation PROPERTIES
   RUNTIME_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/isolation)
 
+# How many reads replicas answer. It starts its servers with the fixtures of the tests, and has a folder of its own.
+if(TARGET valkeyxx_fixtures)
+  add_executable(valkeyxx_bench_replicas replicas.cpp)
+  target_link_libraries(valkeyxx_bench_replicas PRIVATE valkeyxx::valkeyxx valkeyxx_fixtures)
+  valkeyxx_warnings(valkeyxx_bench_replicas)
+  set_target_properties(valkeyxx_bench_replicas PROPERTIES
+    RUNTIME_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/replicas)
+endif()
+
 # A subscriber at full blast, beside hiredis' one. Run by hand, from a folder of its own.
 if(peer_hiredis_FOUND)
   add_executable(valkeyxx_bench_pubsub pubsub.cpp harness.cpp)
@@ -100,7 +109,7 @@ endif()
 
 # No test runs these, so they are only built on request; `make check` does.
 add_custom_target(valkeyxx_bench_others)
-foreach(program valkeyxx_bench_io valkeyxx_bench_isolation valkeyxx_bench_pubsub)
+foreach(program valkeyxx_bench_io valkeyxx_bench_isolation valkeyxx_bench_pubsub valkeyxx_bench_replicas)
   if(TARGET ${program})
     set_target_properties(${program} PROPERTIES EXCLUDE_FROM_ALL ON)
     add_dependencies(valkeyxx_bench_others ${program})
