@@ -32,6 +32,12 @@ add_test(NAME simulation.portion COMMAND valkeyxx_simulation --runs $<IF:$<CONFI
 set_tests_properties(simulation.portion PROPERTIES LABELS simulation TIMEOUT 600 COST 60)
 add_test(NAME simulation.failovers COMMAND valkeyxx_simulation --failovers --runs $<IF:$<CONFIG:Release>,500,20>)
 set_tests_properties(simulation.failovers PROPERTIES LABELS simulation TIMEOUT 600)
+add_test(NAME simulation.replicas COMMAND valkeyxx_simulation --replicas --runs $<IF:$<CONFIG:Release>,1500,50>)
+set_tests_properties(simulation.replicas PROPERTIES LABELS simulation TIMEOUT 600)
+# The check finds a broken promise if the client is not told of it.
+add_test(NAME simulation.replicas_withheld COMMAND valkeyxx_simulation --replicas --withhold-promises --runs 50)
+set_tests_properties(simulation.replicas_withheld PROPERTIES LABELS simulation TIMEOUT 600
+                     PASS_REGULAR_EXPRESSION "a read (breaks its bound|misses an own write)")
 add_test(NAME simulation.fleet COMMAND valkeyxx_simulation --fleet small --clients $<IF:$<CONFIG:Release>,40,5>)
 set_tests_properties(simulation.fleet PROPERTIES LABELS simulation TIMEOUT 600)
 add_custom_target(simulate-nightly COMMAND valkeyxx_simulation --runs 1000000 USES_TERMINAL)

@@ -242,7 +242,7 @@ void check_history(world& w, const stats& s) {
         const double repeats = r.pipeline != 0 && r.executions > for_its_reply ? r.executions - for_its_reply : 0;
         const double tries = sends - r.all_redirects - repeats;
         // A read that one replica cannot answer goes to the next one at once.
-        const bool by_replicas = !changes_its_key(r.what) && w.settings.client.reads != read_from::primary;
+        const bool by_replicas = !changes_its_key(r.what) && w.settings.replicas_may_answer();
         const double elsewhere = by_replicas ? static_cast<double>(w.nodes.size()) : 0;
         const double tries_at_most = parts * (1 + std::min<double>(waits + elsewhere, w.settings.client.max_retries));
         if (tries > tries_at_most)

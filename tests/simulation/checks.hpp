@@ -28,6 +28,8 @@ void note_effects(world& w);
 void check_effects(world& w);
 /// The client has found each new primary as soon as the plan demands.
 void check_takeovers(world& w);
+/// No read has broken its bound on staleness or missed an own write, apart from the cases that the result counts.
+read_counts check_freshness(world& w);
 /// What callers were told of transactions that were none.
 void check_transactions(world& w);
 /// What the client may count for the calls that have no result yet. It is exact for single commands of one slot. When a

@@ -66,7 +66,7 @@ void check_explanation(world& w) {
     for (command_number n = 1; n <= w.commands.all().size(); ++n) {
         const record& r = w.commands.of(n);
         if (r.caller == nobody_waits || r.last_counted == 0 || r.several_slots) continue;
-        if (!changes_its_key(r.what) && w.settings.client.reads != read_from::primary) continue;  // it has no order
+        if (!changes_its_key(r.what) && w.settings.replicas_may_answer()) continue;  // it has no order
         // On a single server, commands whose first keys are of different slots may have another key in common.
         all[{r.caller, w.settings.single ? std::uint16_t{0} : w.keys.keys()[r.key].slot}].push_back(n);
     }

@@ -60,6 +60,7 @@ void cluster::build() {
         }
         if (n->is_primary()) continue;
         n->source = n->primary;
+        n->stream.now = at(n->primary).stream.now;
     }
     publish_names();
 }
@@ -72,7 +73,7 @@ void cluster::start() {
 }
 
 void cluster::tick() {
-    replicate();
+    for (const auto& n : nodes_) replicate(*n);
     detect();
     elect();
     pass_on();
@@ -82,13 +83,10 @@ bool cluster::reach(const node& a, const node& b) const noexcept {
     return a.runs() && b.runs() && a.group == b.group;
 }
 
-void cluster::replicate() {
-    for (const auto& n : nodes_) {
-        if (n->is_primary()) continue;
-        const node& from = at(n->primary);
-        n->linked = reach(*n, from) && from.is_primary();
-        if (n->linked && !n->loading()) n->catch_up(from);
-    }
+void cluster::replicate(node& n) {
+    if (n.is_primary()) return;
+    const node& from = at(n.primary);
+    n.replicate(from, reach(n, from) && from.is_primary());
 }
 
 void cluster::count_majorities() {
@@ -195,6 +193,10 @@ void cluster::tell(node& to, const claim& news, bool again) {
     const bool had_chunks = to.is_primary() && to.sees.chunks_of(to.index()) != 0;
     const bool leader_had_chunks = !to.is_primary() && to.sees.chunks_of(to.primary) != 0;
     if (!to.sees.learn(news, again)) return;
+    for (const auto& [chunk, target] : to.migrating) {
+        if (to.sees.owner(chunk) == to.index()) continue;
+        to.announce(chunk, {.to = news.node, .done = true, .epoch = news.epoch});
+    }
     std::erase_if(to.migrating, [&](const auto& m) { return to.sees.owner(m.first) != to.index(); });
     // Its own chunks, or its primary's, have all gone to somebody else: it follows that one.
     if (had_chunks && to.sees.chunks_of(to.index()) == 0) {
@@ -216,6 +218,7 @@ void cluster::follow(node& n, int primary) {
     n.migrating.clear();
     n.importing.clear();
     n.source = nobody;
+    if (world_.settings.replica_reads) n.linked = false;
     ++n.version;
     n.sees.learn(n.word());
     has_news_[static_cast<std::size_t>(n.index())] = true;

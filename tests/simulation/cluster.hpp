@@ -29,6 +29,9 @@ class cluster {
     /// Why not; empty: it has.
     [[nodiscard]] std::string unsettled() const;
 
+    /// A replica takes in what has reached it by now.
+    void replicate(node& n);
+
     // What can happen to it.
     void restart(node& n, bool elsewhere);
     /// Ends every partition.
@@ -62,7 +65,6 @@ class cluster {
 
     void build();
     void tick();
-    void replicate();
     void count_majorities();
     void detect();
     void elect();

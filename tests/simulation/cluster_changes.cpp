@@ -14,10 +14,16 @@ using namespace std::chrono_literals;
 
 void cluster::publish_names(bool seeds_too) {
     std::vector<address> seeds;
+    std::vector<address> readers;  // of a single server
     for (const auto& n : nodes_) {
         world_.net.name(n->name(), {n->at.on_network()});
-        if (seeds.size() < 3) seeds.push_back(n->at.on_network());
+        if (world_.settings.single && !n->is_primary()) {
+            readers.push_back(n->at.on_network());
+        } else if (seeds.size() < 3) {
+            seeds.push_back(n->at.on_network());
+        }
     }
+    if (!readers.empty()) world_.net.name("readers.sim", std::move(readers));
     if (seeds_too) world_.net.name("seed.sim", std::move(seeds));
 }
 
@@ -27,6 +33,7 @@ void cluster::restart(node& n, bool elsewhere) {
     n.ready_again = now + world_.random.between(duration{0}, world_.settings.node_timeout);
     n.migrating.clear();
     n.importing.clear();
+    n.restart_stream();
     n.start_at(elsewhere ? fresh_place() : n.at);
     if (!elsewhere) return;
     ++n.version;
@@ -71,8 +78,7 @@ bool cluster::promote(node& replica, bool with_all_data) {
     replica.linked = false;
     replica.epoch = ++last_epoch_;
     ++replica.version;
-    ++replica.log_number;
-    replica.log.clear();
+    replica.take_over_stream();
     claim word = replica.word();
     for (std::size_t c = 0; c < replica.sees.owners().size(); ++c) {
         if (replica.sees.owners()[c] != before) continue;
@@ -95,6 +101,7 @@ bool cluster::migrate(chunk_index c, int to, duration each_key) {
     if (!reach(source, target) || source.migrating.contains(c) || target.importing.contains(c)) return false;
     if (source.sees.chunks_of(from) <= source.migrating.size() + 1) return false;  // a primary keeps one
     source.migrating[c] = to;
+    source.announce(c, {.to = to});
     target.importing[c] = from;
     world_.log([&] {
         return "chunk " + std::to_string(c) + " begins to move from " + source.name() + " to " + target.name();
@@ -139,6 +146,8 @@ void cluster::step_migration(const std::shared_ptr<migration>& m) {
 void cluster::finish_migration(chunk_index c, node& from, node& to) {
     // Keys that were made at the source after their turn cannot be: there, a missing key is asked for at the target.
     to.importing.erase(c);
+    to.announce(c, {});
+    world_.reads.gained(c, to);
     to.epoch = ++last_epoch_;
     ++to.version;
     claim word = to.word();
@@ -153,6 +162,7 @@ void cluster::finish_migration(chunk_index c, node& from, node& to) {
         if (!source->runs()) data_was_lost_ = torn_[c] = true;  // it returns without this news, and accepts writes
         if (!source->runs() || !source->is_primary() || source->sees.owner(c) != source->index()) return;
         source->migrating.erase(c);
+        source->announce(c, {.to = target->index(), .done = true, .epoch = target->epoch});
         source->sees.set_owner(c, target->index());
         ++source->version;
         has_news_[static_cast<std::size_t>(source->index())] = true;
@@ -162,7 +172,7 @@ void cluster::finish_migration(chunk_index c, node& from, node& to) {
 
 void cluster::give_up_migration(chunk_index c, node& from, node& to) {
     world_.log([&] { return "chunk " + std::to_string(c) + " stays: a failover came between"; });
-    from.migrating.erase(c);
+    if (from.migrating.erase(c) != 0) from.announce(c, {});
     to.importing.erase(c);
     data_was_lost_ = torn_[c] = true;  // what had moved already
 }

@@ -136,8 +136,38 @@ void nodes(const world& w, const node& n, std::string& out) {
     reply::bulk(out, text);
 }
 
-std::size_t offset(const node& n) {
-    return n.is_primary() ? n.log.size() : n.position;
+bool synchronizes(const node& n) {
+    return n.stream.synchronized_at != time_point{} || (n.linked && n.loading());
+}
+
+std::string replication_id(std::uint64_t id) {
+    std::string digits(40, '0');
+    for (std::size_t i = 0; i < digits.size(); ++i) digits[i] = "0123456789abcdef"[(id >> (i % 16 * 4)) & 15U];
+    return digits;
+}
+
+std::string replication_section(const world& w, const node& n) {
+    std::string text = "# Replication\r\n";
+    const auto add = [&text](const char* name, const std::string& value) {
+        text.append(name).append(":").append(value).append("\r\n");
+    };
+    const std::string offset = std::to_string(n.stream.now.offset);
+    add("role", n.is_primary() ? "master" : "slave");
+    if (!n.is_primary()) {
+        const endpoint primary = preferred(w, n, n.primary);
+        add("master_host", primary.host);
+        add("master_port", std::to_string(primary.port));
+        add("master_link_status", n.linked && !n.loading() ? "up" : "down");
+        add("master_sync_in_progress", synchronizes(n) ? "1" : "0");
+        // What it has received and not applied proves nothing.
+        const bool receives = n.linked && n.stream.now.id == w.nodes.at(n.primary).stream.now.id;
+        add("slave_read_repl_offset", receives ? std::to_string(w.nodes.at(n.primary).stream.now.offset) : offset);
+        add("slave_repl_offset", offset);
+    }
+    add("master_replid", replication_id(n.stream.now.id));
+    add("master_replid2", replication_id(n.is_primary() ? n.stream.promoted_at.id : 0));
+    add("master_repl_offset", offset);
+    return text;
 }
 
 }  // namespace
@@ -150,7 +180,7 @@ void role(const world& w, const node& n, std::string& out) {
     if (n.is_primary()) {
         reply::array(out, 3);
         reply::bulk(out, "master");
-        reply::integer(out, static_cast<std::int64_t>(offset(n)));
+        reply::integer(out, n.stream.now.offset);
         const auto its = followers(n.sees)[static_cast<std::size_t>(n.index())];
         reply::array(out, its.size());
         for (const int replica : its) {
@@ -158,7 +188,7 @@ void role(const world& w, const node& n, std::string& out) {
             const endpoint at = preferred(w, n, replica);
             reply::bulk(out, at.host);
             reply::bulk(out, std::to_string(at.port));
-            reply::bulk(out, std::to_string(w.nodes.at(replica).position));
+            reply::bulk(out, std::to_string(w.nodes.at(replica).stream.now.offset));
         }
         return;
     }
@@ -167,23 +197,21 @@ void role(const world& w, const node& n, std::string& out) {
     const endpoint primary = preferred(w, n, n.primary);
     reply::bulk(out, primary.host);
     reply::integer(out, primary.port);
-    reply::bulk(out, n.loading() ? "sync" : n.linked ? "connected" : "connect");
-    reply::integer(out, static_cast<std::int64_t>(offset(n)));
+    reply::bulk(out, n.loading() || synchronizes(n) ? "sync" : n.linked ? "connected" : "connect");
+    reply::integer(out, n.stream.now.offset);
 }
 
 void information(const world& w, const node& n, std::string& out) {
     std::string text = std::string{"# Server\r\nvalkey_version:8.0.1\r\nserver_mode:"} +
                        (w.settings.single ? "standalone" : "cluster") + "\r\navailability_zone:" + n.zone() +
-                       "\r\n\r\n# Replication\r\n";
-    if (n.is_primary()) {
-        text += "role:master\r\n";
-    } else {
-        text += "role:slave\r\nmaster_host:" + preferred(w, n, n.primary).host +
-                "\r\nmaster_link_status:" + (n.linked ? "up" : "down") + "\r\n";
-    }
+                       "\r\n\r\n" + replication_section(w, n);
     text += std::string{"loading:"} + (n.loading() ? "1" : "0") +
             "\r\n\r\n# Cluster\r\ncluster_enabled:" + (w.settings.single ? "0" : "1") + "\r\n";
     reply::bulk(out, text);
+}
+
+void replication_information(const world& w, const node& n, std::string& out) {
+    reply::bulk(out, replication_section(w, n));
 }
 
 bool cluster(world& w, node& n, const session& /*s*/, std::string_view word, std::string& out) {

@@ -17,6 +17,7 @@ std::string address_of(const world& w, const node& n, int target);
 
 void role(const world& w, const node& n, std::string& out);
 void information(const world& w, const node& n, std::string& out);
+void replication_information(const world& w, const node& n, std::string& out);
 /// CLUSTER <word>; false if it is not known.
 bool cluster(world& w, node& n, const session& s, std::string_view word, std::string& out);
 

@@ -261,6 +261,10 @@ void driven_client::show_map_to(moves& told) const {
     told.watch(&engine_->router(), &engine_->counters());
 }
 
+void driven_client::show_map_to(freshness& reads) const {
+    reads.watch(&engine_->router());
+}
+
 stats driven_client::statistics() const {
     const std::unique_lock lock{engine_->mutex()};
     return engine_->statistics();

@@ -50,6 +50,7 @@ class driven_client {
 
     /// Lets `moves` compare the client's map with what MOVED has said.
     void show_map_to(moves& told) const;
+    void show_map_to(freshness& reads) const;
     [[nodiscard]] stats statistics() const;
     [[nodiscard]] std::vector<node_stats> node_statistics() const;
     [[nodiscard]] std::shared_ptr<const shard_map> current_map() const;

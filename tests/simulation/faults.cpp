@@ -37,7 +37,12 @@ constexpr std::array<std::string_view, fault_kinds> fault_names{"crash",
                                                                 "read_only",
                                                                 "few_rights",
                                                                 "locked_out",
-                                                                "crowded"};
+                                                                "crowded",
+                                                                "stall",
+                                                                "lag",
+                                                                "unlink",
+                                                                "restart_primary",
+                                                                "move_and_return"};
 
 constexpr std::array holding_up{fault::hold_up, fault::stop,       fault::freeze, fault::half_open, fault::cut_client,
                                 fault::split,   fault::power_loss, fault::slow,   fault::outage};
@@ -218,7 +223,7 @@ void faults::heal() {
     }
     for (const auto& l : world_.net.usable_links()) l->disarm();
     // With many replicas to read from, a dead connection may be met late: then a read is lost to it long after.
-    if (world_.settings.client.reads != read_from::primary) world_.net.tell_of_dead_links();
+    if (world_.settings.replicas_may_answer()) world_.net.tell_of_dead_links();
     world_.nodes.publish_names();
     world_.log([] { return std::string{"the faults are over"}; });
 }
@@ -318,6 +323,14 @@ bool faults::begin(const planned_fault& f) {
             return refuse(f.kind, f.length);
         case fault::few_rights:
             return take_rights(f.length);
+        case fault::stall:
+        case fault::lag:
+        case fault::unlink:
+            return hold_back_replica(f.kind, f.length);
+        case fault::restart_primary:
+            return restart_primary(f.length);
+        case fault::move_and_return:
+            return move_and_return(f.length);
     }
     return false;
 }

@@ -38,6 +38,9 @@ class faults {
     bool restart_everything(bool elsewhere, duration length);
     bool refuse(fault why, duration length);
     bool take_rights(duration length);
+    bool hold_back_replica(fault kind, duration length);
+    bool restart_primary(duration length);
+    bool move_and_return(duration length);
     void later(duration length, task<> undo);
 
     node& any_node();

@@ -76,6 +76,10 @@ struct record {
     bool exactly_once = false;  ///< and is sent again if its reply is lost
     bool probe = false;         ///< must succeed
     bool cancelled = false;     ///< by its caller, before its call had a result
+    // Of a read.
+    std::optional<std::chrono::milliseconds> bound;  ///< it must see all writes that are older than this
+    bool own_writes = false;                         ///< it must see those of the client
+    [[nodiscard]] bool promised() const noexcept { return bound || own_writes; }
 
     time_point submitted{};
     time_point deadline{};

@@ -27,10 +27,12 @@ struct options {
     bool fingerprints = false;
     bool cost = false;
     bool failovers = false;
+    bool replicas = false;
     wishes wanted;
     fleet::options many;
 
     [[nodiscard]] plan of(std::uint64_t seed) const {
+        if (replicas) return make_replica_plan(seed, wanted);
         return failovers ? make_failover_plan(seed) : make_plan(seed, wanted);
     }
 };
@@ -38,6 +40,7 @@ struct options {
 constexpr const char* usage =
     "usage: valkeyxx_simulation [--runs N] [--first-seed S] [--seed X [--verbose]] [--nodes N] [--profile FAULT]\n"
     "                           [--single] [--failovers] [--keep-going] [--fingerprints] [--cost]\n"
+    "                           [--replicas [--withhold-promises]]\n"
     "       valkeyxx_simulation --fleet SIZE [--scenario NAME] [--clients N] [--seed X] [--csv FILE] [--jobs N]\n";
 
 [[noreturn]] void refuse(const std::string& what) {
@@ -78,6 +81,10 @@ options parse(int argc, char** argv) {
             o.fingerprints = true;
         } else if (name == "--failovers") {
             o.failovers = true;
+        } else if (name == "--replicas") {
+            o.replicas = true;
+        } else if (name == "--withhold-promises") {
+            o.wanted.withhold_promises = true;
         } else if (name == "--cost") {
             o.cost = true;
         } else if (name == "--fleet") {
@@ -96,6 +103,7 @@ options parse(int argc, char** argv) {
     }
     const bool for_fleet = !o.many.scenario.empty() || o.many.clients != 0 || !o.many.csv.empty() || o.many.jobs != 1;
     if (for_fleet && o.many.size.empty()) refuse("--scenario, --clients, --csv and --jobs need --fleet");
+    if (o.wanted.withhold_promises && !o.replicas) refuse("--withhold-promises needs --replicas");
     return o;
 }
 
@@ -117,6 +125,8 @@ void note_seed(const options& o, std::uint64_t seed) {
     if (!o.wanted.profile.empty()) line += " --profile " + o.wanted.profile;
     if (o.wanted.single) line += " --single";
     if (o.failovers) line += " --failovers";
+    if (o.replicas) line += " --replicas";
+    if (o.wanted.withhold_promises) line += " --withhold-promises";
     line += " --verbose\n";
     std::snprintf(replay, sizeof replay, "%s", line.c_str());
     ::alarm(longest_run_seconds);
@@ -125,6 +135,7 @@ void note_seed(const options& o, std::uint64_t seed) {
 struct totals {
     std::uint64_t runs = 0, violated = 0, commands = 0, failed = 0, events = 0;
     valkeyxx::stats client;
+    read_counts reads;
     std::array<std::uint64_t, fault_kinds> faults{};
     duration virtual_time{};
     std::vector<double> recovery_ms;
@@ -137,6 +148,7 @@ struct totals {
         commands += r.commands;
         failed += r.failed;
         events += r.events;
+        reads.add(r.reads);
         client.moved += r.client.moved;
         client.ask += r.client.ask;
         client.retries += r.client.retries;
@@ -149,6 +161,20 @@ struct totals {
         recovery_ms.push_back(std::chrono::duration<double, std::milli>(r.recovery).count());
     }
 };
+
+// False if the runs cannot have shown a broken promise. A few runs, as that of one seed, need not be able to.
+bool print_reads(const totals& t) {
+    const auto n = [](std::uint64_t v) { return static_cast<unsigned long long>(v); };
+    const read_counts& r = t.reads;
+    std::printf("%llu promised reads, %llu answered by replicas; %llu other reads of replicas, %llu stale\n",
+                n(r.promised), n(r.promised_by_replicas), n(r.plain_by_replicas), n(r.plain_stale));
+    std::printf("exempt reads of replicas: %llu writes lost, %llu replaced primaries, %llu slots that returned\n",
+                n(r.lost), n(r.deposed), n(r.returned));
+    constexpr std::uint64_t enough_runs = 50;
+    if (t.runs < enough_runs || (r.promised_by_replicas != 0 && r.plain_stale != 0)) return true;
+    std::puts("the runs prove nothing: replicas must answer promised reads, and some other reads must be stale");
+    return false;
+}
 
 void print(totals& t, double seconds) {
     const auto n = [](std::uint64_t v) { return static_cast<unsigned long long>(v); };
@@ -216,6 +242,7 @@ int main(int argc, char** argv) {
         }
         break;
     }
+    const bool meaningful = !o.replicas || print_reads(all);
     print(all, std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count());
-    return all.violated == 0 ? 0 : 1;
+    return all.violated == 0 && meaningful ? 0 : 1;
 }

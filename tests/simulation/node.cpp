@@ -7,15 +7,11 @@
 #include "world.hpp"
 
 namespace valkeyxx::simulation {
-namespace {
-
-using namespace std::chrono_literals;
-
-}  // namespace
 
 node::node(world& w, int index, place where)
     : at{where}, data(w.keys.keys().size()), world_{w}, index_{index}, id_{std::to_string(index)} {
     id_.insert(0, 40 - id_.size(), '0');
+    begin_history(0);
     world_.net.listen(at.on_network(), *this);
 }
 
@@ -182,9 +178,8 @@ void node::start_at(place where) {
 }
 
 void node::put(std::size_t key, holding now, bool moved) {
-    if (key >= data.size()) data.resize(key + 1);
-    data[key] = now;
-    log.push_back({scheduler::now(), key, std::move(now), moved});
+    log.push_back({.when = scheduler::now(), .key = key, .now = std::move(now), .moved = moved});
+    apply(log.back());
 }
 
 const std::string& node::read(std::size_t key) const {
@@ -195,7 +190,7 @@ const std::string& node::read(std::size_t key) const {
 }
 
 void node::write(std::size_t key, std::string value) {
-    put(key, {.value = std::move(value), .until = {}, .effects = data[key].effects});
+    put(key, {.value = std::move(value), .until = {}, .effects = data[key].effects, .writes = data[key].writes});
 }
 
 void node::write_for(std::chrono::milliseconds time, std::size_t key, std::string value) {
@@ -208,36 +203,26 @@ void node::note_effect(std::size_t key, std::uint64_t execution) {
     put(key, std::move(h));
 }
 
+void node::note_writes(std::size_t key, past writes) {
+    holding h = data[key];
+    h.writes = writes;
+    put(key, std::move(h));
+}
+
 void node::hand_over(std::size_t key, node& to) {
     holding h = key < data.size() ? data[key] : holding{};
     const holding there = key < to.data.size() ? to.data[key] : holding{};
     h.effects = world_.commands.pasts().joined(h.effects, there.effects);
+    h.writes = world_.reads.pasts().joined(h.writes, there.writes);
     if (read(key).empty()) {  // if it was made meanwhile, then there
         h.value = there.value;
         h.until = there.until;
     } else if (h.until != std::chrono::milliseconds{}) {
         h.until += to.date() - date();  // what is sent is the time that is left
     }
-    if (h.value.empty() && h.effects == past{}) return;
+    if (h.value.empty() && h.effects == past{} && h.writes == past{}) return;
     to.put(key, std::move(h), true);
     put(key, {}, true);
-}
-
-void node::catch_up(const node& from, bool all) {
-    if (source != from.index() || source_log != from.log_number) {
-        data = from.data;
-        source = from.index();
-        source_log = from.log_number;
-        position = from.log.size();
-        loading_until = scheduler::now() + world_.random.between(duration{5ms}, duration{200ms});
-        return;
-    }
-    for (; position < from.log.size(); ++position) {
-        const change& c = from.log[position];
-        if (!all && c.when + lag > scheduler::now()) break;
-        if (c.key >= data.size()) data.resize(c.key + 1);
-        data[c.key] = c.now;
-    }
 }
 
 }  // namespace valkeyxx::simulation

@@ -7,12 +7,14 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "history.hpp"
 #include "listener.hpp"
 #include "place.hpp"
 #include "plan.hpp"
+#include "replication.hpp"
 #include "view.hpp"
 
 namespace valkeyxx::simulation {
@@ -32,6 +34,7 @@ struct holding {
     std::string value;                  ///< empty: there is no such key
     std::chrono::milliseconds until{};  ///< when it expires, by the node's clock; 0: never
     past effects{};                     ///< of the commands that have changed it
+    past writes{};                      ///< the same in the numbers of freshness.hpp
 };
 
 /// A write, for the replicas.
@@ -39,7 +42,8 @@ struct change {
     time_point when;
     std::size_t key;
     holding now;
-    bool moved = false;  ///< with its slot, from or to another node
+    bool moved = false;                                           ///< with its slot, from or to another node
+    std::optional<std::pair<chunk_index, departure>> slots = {};  ///< if set, it is CLUSTER SETSLOT and has no key
 };
 
 class node final : public listener {
@@ -81,11 +85,24 @@ class node final : public listener {
     void write_for(std::chrono::milliseconds time, std::size_t key, std::string value);
     /// A command has changed the key, or found nothing to change.
     void note_effect(std::size_t key, std::uint64_t execution);
+    void note_writes(std::size_t key, past writes);
     [[nodiscard]] const std::string& read(std::size_t key) const;
     /// The key goes to another node, with its slot.
     void hand_over(std::size_t key, node& to);
+
+    // Replication: node_replication.cpp.
+    /// As a replica: whatever its link, a stall and a synchronization allow at this moment.
+    void replicate(const node& from, bool reached);
     /// As a replica: takes in what its primary has sent by now, or, `all`, has ever written.
     void catch_up(const node& from, bool all = false);
+    /// It is promoted.
+    void take_over_stream();
+    /// Its process begins again: a primary with another replication ID, a replica without data.
+    void restart_stream();
+    /// As a primary: puts CLUSTER SETSLOT into the stream.
+    void announce(chunk_index c, departure news);
+    /// What the stream has said of a chunk; null: nothing, or the cluster has told of its return since.
+    [[nodiscard]] const departure* departure_of(chunk_index c) const;
 
     // What the cluster keeps here; plain, for it is the one that changes them.
     place at;
@@ -114,6 +131,7 @@ class node final : public listener {
     std::size_t position = 0;  ///< in its log
     duration lag{};
     bool linked = false;
+    replication stream;
 
     /// Whether it refuses for this reason at the moment.
     [[nodiscard]] bool suffers(fault from) const;
@@ -150,13 +168,20 @@ class node final : public listener {
     void serve_next(link& from);
     void close_if_ended(link& from);
     void put(std::size_t key, holding now, bool moved = false);
+    void apply(const change& c);
+    void begin_history(std::int64_t offset);
+    /// False while its full synchronization lasts.
+    bool join_history(const node& from);
+    void copy_from(const node& from, const std::vector<holding>& all, std::size_t place_in_log);
 
     world& world_;
     int index_;
     std::string id_;
     process state_ = process::up;
     std::vector<std::shared_ptr<link>> links_;
-    std::int64_t clients_ = 0;  // that have come since the process began
+    std::int64_t clients_ = 0;        // that have come since the process began
+    std::uint32_t histories_ = 0;     // that it has begun
+    std::vector<holding> inherited_;  // its data when it was promoted
     time_point busy_until_{};
     std::string out_;
     mutable std::optional<std::array<std::optional<bool>, fault_kinds>> in_script_;  // see script_runs

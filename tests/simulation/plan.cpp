@@ -130,7 +130,7 @@ void make_single(plan& p, dice& random) {
 
 void draw_faults(plan& p, dice& random, const std::string& profile) {
     std::vector<fault> choice;
-    for (std::size_t i = 0; i < fault_kinds; ++i) {
+    for (std::size_t i = 0; i < common_fault_kinds; ++i) {
         const auto kind = static_cast<fault>(i);
         if (p.single && !needs_no_cluster(kind)) continue;
         if (profile.empty() || profile == to_string(kind)) choice.push_back(kind);

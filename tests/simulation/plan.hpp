@@ -2,9 +2,11 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "dice.hpp"
 #include "network.hpp"
 
 #include <valkeyxx/config.hpp>
@@ -44,14 +46,32 @@ enum class fault : std::uint8_t {
     few_rights,    ///< the user may not run some commands: NOPERM
     locked_out,    ///< user and password are refused: WRONGPASS, NOAUTH
     crowded,       ///< no more connections are taken
+    // Only in plans for reads from replicas.
+    stall,            ///< nothing of the stream reaches a replica, whose link stays up
+    lag,              ///< it applies the stream later
+    unlink,           ///< its link is down
+    restart_primary,  ///< it is back before a failover, with another replication ID
+    move_and_return,  ///< slots leave and return soon, and replicas stall in between
 };
-inline constexpr std::size_t fault_kinds = 31;
+inline constexpr std::size_t fault_kinds = 36;
+inline constexpr auto common_fault_kinds = static_cast<std::size_t>(fault::stall);
 std::string_view to_string(fault f) noexcept;
 
 struct planned_fault {
     fault kind;
     time_point begin;
     duration length;
+};
+
+/// What reads are promised, and the load that tests it.
+struct read_promises {
+    bool own_writes = false;
+    std::chrono::milliseconds max_staleness{};  ///< 0: no bound for the client
+    int bound_percent = 0;                      ///< of the reads have at_most_stale()
+    int preference_percent = 0;                 ///< of the reads have read()
+    int read_percent = 0;                       ///< of the commands that would be others are reads
+    duration foreign_gap{};                     ///< between two writes of other clients at most; 0: there are none
+    bool withheld = false;                      ///< the client is not told of the promises, so the check must fail
 };
 
 struct plan {
@@ -79,6 +99,8 @@ struct plan {
     network::settings wire;
 
     config client;
+    /// If set, replication has synchronizations, empty replicas and SETSLOT, and each read is checked for what it saw.
+    std::optional<read_promises> replica_reads;
 
     std::size_t callers = 3;
     std::size_t commands = 200;
@@ -102,16 +124,24 @@ struct plan {
 
     /// How many commands can start together without one waiting for room.
     [[nodiscard]] std::size_t room() const noexcept;
+    [[nodiscard]] bool replicas_may_answer() const noexcept {
+        return client.reads != read_from::primary || replica_reads;
+    }
 };
 
 struct wishes {
-    std::size_t nodes = 0;  ///< 0: as the seed says
-    bool single = false;    ///< only single servers
-    std::string profile;    ///< the name of a fault: only that one; empty: all
+    std::size_t nodes = 0;           ///< 0: as the seed says
+    bool single = false;             ///< only single servers
+    std::string profile;             ///< the name of a fault: only that one; empty: all
+    bool withhold_promises = false;  ///< see read_promises::withheld
 };
 
 plan make_plan(std::uint64_t seed, const wishes& w);
 /// A primary crashes under a load of single commands, and nothing else happens.
 plan make_failover_plan(std::uint64_t seed);
+/// Reads with promises, from replicas that lag, restart and are promoted, while slots move.
+plan make_replica_plan(std::uint64_t seed, const wishes& w);
+/// A bound on staleness.
+std::chrono::milliseconds draw_bound(dice& random);
 
 }  // namespace valkeyxx::simulation

@@ -22,6 +22,7 @@ class one_run {
   public:
     one_run(plan p, trace::mode m) : world_{std::move(p), m} {
         if (world_.settings.wire.window >= 65536 && !faults_.will_hold_up_bytes()) client_.show_map_to(world_.told);
+        client_.show_map_to(world_.reads);
     }
 
     outcome go() {
@@ -40,6 +41,7 @@ class one_run {
         if (good()) check_order(world_, world_.settings.wire.window >= 65536 && !faults_.held_up_bytes());
         if (good()) check_explanation(world_);
         if (good()) check_transactions(world_);
+        if (good()) reads_ = check_freshness(world_);
         if (good()) check_takeovers(world_);
         if (good() && !world_.settings.close_early) check_data(world_);
         if (good() && !world_.settings.close_early) check_effects(world_);
@@ -111,7 +113,7 @@ class one_run {
         };
         // What only reads may be answered by replicas, and says nothing of the way to the primary.
         const auto well = [&] {
-            return (world_.settings.client.reads == read_from::primary || touched(workload::touch::try_to_write)) &&
+            return (!world_.settings.replicas_may_answer() || touched(workload::touch::try_to_write)) &&
                    touched(workload::touch::try_all) && !has_slot_nowhere();
         };
         while (good() && !well()) {
@@ -152,6 +154,7 @@ class one_run {
         check_nothing_left(world_, client_.node_statistics());
         if (good() && load_.under_way() != 0) world_.judgement.fail("commands survive the client's end");
         world_.told.watch(nullptr, nullptr);
+        world_.reads.watch(nullptr);
         client_.let_go();
         if (!pass(after_close, [&] { return client_.is_gone(); }) && good()) {
             world_.judgement.fail("something holds the closed client");
@@ -168,6 +171,7 @@ class one_run {
         o.events = world_.time.events();
         o.fingerprint = world_.net.observed().value();
         o.client = stats_;
+        o.reads = reads_;
         o.faults = faults_.happened();
         o.virtual_time = scheduler::elapsed();
         o.recovery = recovery_;
@@ -179,6 +183,7 @@ class one_run {
     driven_client client_{world_};
     workload load_{world_, client_};
     stats stats_;
+    read_counts reads_;
     time_point settled_at_{};
     duration recovery_{};
 };

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "freshness.hpp"
 #include "plan.hpp"
 #include "trace.hpp"
 
@@ -22,6 +23,7 @@ struct outcome {
     std::size_t failed = 0;
     std::uint64_t events = 0;
     stats client;
+    read_counts reads;
     std::array<std::uint32_t, fault_kinds> faults{};
     duration virtual_time{};
     duration recovery{};            ///< from the cluster's being well to the client's

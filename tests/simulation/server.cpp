@@ -25,6 +25,13 @@ rejection to(const call& c, const char* word, std::uint16_t slot, int target) {
     return {std::string{word} + " " + std::to_string(slot) + " " + words::address_of(c.w, c.n, target), target};
 }
 
+// The command's slot is on its way to `target`, and so many of its keys are not here.
+std::optional<rejection> while_leaving(const call& c, std::size_t missing, int target) {
+    if (missing == 0) return std::nullopt;
+    if (missing < c.keys.size()) return rejection{"TRYAGAIN Multiple keys request during rehashing of slot"};
+    return to(c, "ASK", *c.slot, target);
+}
+
 // As the servers' getNodeByQuery; nullopt: it runs the command.
 std::optional<rejection> redirect(call& c, unsigned traits) {
     if (c.w.settings.single) return std::nullopt;
@@ -42,9 +49,7 @@ std::optional<rejection> redirect(call& c, unsigned traits) {
         std::count_if(c.keys.begin(), c.keys.end(), [&](std::size_t k) { return c.n.read(k).empty(); }));
     if (owner == c.n.index()) {
         const auto leaving = c.n.migrating.find(chunk);
-        if (leaving == c.n.migrating.end() || missing == 0) return std::nullopt;
-        if (missing < c.keys.size()) return rejection{"TRYAGAIN Multiple keys request during rehashing of slot"};
-        return to(c, "ASK", slot, leaving->second);
+        return leaving == c.n.migrating.end() ? std::nullopt : while_leaving(c, missing, leaving->second);
     }
     if (c.s.asking && c.n.importing.contains(chunk)) {
         if (c.keys.size() < 2 || missing == 0) return std::nullopt;
@@ -52,8 +57,11 @@ std::optional<rejection> redirect(call& c, unsigned traits) {
     }
     if (c.n.importing.contains(chunk) && !c.s.asked_in_vain && !c.s.given_up)
         c.w.commands.unasked(c.number, c.n.index());
-    if (c.s.read_only && (traits & reads) != 0 && (traits & writes) == 0 && c.n.primary == owner) return std::nullopt;
-    return to(c, "MOVED", slot, owner);
+    const bool may_read = c.s.read_only && (traits & reads) != 0 && (traits & writes) == 0 && c.n.primary == owner;
+    if (!may_read) return to(c, "MOVED", slot, owner);
+    const departure* const leaving = c.n.departure_of(chunk);
+    if (leaving == nullptr) return std::nullopt;
+    return leaving->done ? to(c, "MOVED", slot, leaving->to) : while_leaving(c, missing, leaving->to);
 }
 
 std::optional<rejection> rejected(call& c, const known_command& k) {
@@ -118,6 +126,10 @@ command_number number_in(std::string_view word) noexcept {
 void answer(world& w, node& n, session& s, const std::vector<std::string_view>& words, std::string& out) {
     const std::size_t before = out.size();
     call c{w, n, s, words, out, number_in(words.back())};
+    if (w.settings.replica_reads) {
+        w.nodes.replicate(n);  // otherwise only as often as news is passed on
+        w.reads.compare_map();
+    }
     once::read_commands(c);
     c.for_each_number([&](command_number each) { w.commands.arrived(each, n.index(), c.recorded); });
     w.told.arrived(c.number, n.index());

@@ -116,12 +116,14 @@ void numbered(call& c, std::int64_t result) {
 void get(call& c) {
     const std::string& value = c.n.read(c.keys[0]);
     executed(c, 0);
+    c.w.reads.read(c);
     reply::bulk(c.out, "#" + std::to_string(c.number) + "|" + value);
 }
 
 void set(call& c) {
     executed(c, 0);
     c.n.write(c.keys[0], std::string{c.word(2)});
+    c.w.reads.wrote(c);
     reply::simple(c.out, "OK #" + std::to_string(c.number));
 }
 
@@ -129,6 +131,7 @@ void mset(call& c) {
     executed(c, 0);
     for (std::size_t i = 1; i + 1 < c.words.size(); i += 2)
         c.n.write(c.w.keys.find(c.words[i]), std::string{c.words[i + 1]});
+    c.w.reads.wrote(c);
     reply::simple(c.out, "OK #" + std::to_string(c.number));
 }
 
@@ -141,6 +144,7 @@ void incr(call& c) {
     const std::string& value = c.n.read(c.keys[0]);
     std::from_chars(value.data(), value.data() + value.size(), n);
     c.n.write(c.keys[0], std::to_string(++n));
+    c.w.reads.wrote(c);
     numbered(c, n);
 }
 
@@ -151,11 +155,13 @@ void del(call& c) {
         c.n.write(k, {});
         ++gone;
     }
+    c.w.reads.wrote(c);
     numbered(c, gone);
 }
 
 void mget(call& c) {
     executed(c, 0);
+    c.w.reads.read(c);
     reply::array(c.out, c.words.size() - 1);
     for (std::size_t i = 1; i < c.words.size(); ++i) {
         const std::size_t k = c.w.keys.find(c.words[i]);
@@ -182,7 +188,13 @@ void role(call& c) {
     words::role(c.w, c.n, c.out);
 }
 void information(call& c) {
-    words::information(c.w, c.n, c.out);
+    if (c.words.size() == 2 && c.word(1) == "REPLICATION") {
+        if (c.n.is_primary() && c.n.log_number != 0) c.w.told.forget();  // it was promoted: as for ROLE
+        c.w.reads.sampled(c.n);
+        words::replication_information(c.w, c.n, c.out);
+    } else {
+        words::information(c.w, c.n, c.out);
+    }
 }
 void cluster_command(call& c) {
     if (c.w.settings.single) {
@@ -242,6 +254,7 @@ std::int64_t append_to(call& c, std::string_view token) {
     value += token;
     const auto size = static_cast<std::int64_t>(value.size());
     c.n.write(c.keys[0], std::move(value));
+    c.w.reads.wrote(c);
     return size;
 }
 

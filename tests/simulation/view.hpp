@@ -39,6 +39,8 @@ class view {
     [[nodiscard]] const peer& of(int node) const noexcept { return peers_[static_cast<std::size_t>(node)]; }
     [[nodiscard]] const std::vector<peer>& peers() const noexcept { return peers_; }
     [[nodiscard]] int owner(chunk_index c) const noexcept { return owners_[c]; }
+    /// Its owner has spoken of it in its last claim.
+    [[nodiscard]] bool claimed(chunk_index c) const noexcept { return !unclaimed_[c]; }
     [[nodiscard]] const std::vector<int>& owners() const noexcept { return owners_; }
     [[nodiscard]] std::uint32_t epoch() const noexcept { return epoch_; }
     /// Changes with each change of the view.

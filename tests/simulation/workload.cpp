@@ -26,6 +26,7 @@ command_number workload::last_waiting(const burst& b) const {
 void workload::start() {
     left_ = world_.settings.commands;
     for (std::uint32_t c = 0; c < world_.settings.callers; ++c) done(c);
+    if (world_.settings.replica_reads) write_as_another_client();
 }
 
 void workload::done(std::uint32_t caller) {

@@ -45,6 +45,10 @@ class workload {
     encoded_command make(std::uint32_t caller, std::size_t key, std::uint32_t batch, touch how);
     /// The same, never marked with exactly_once().
     encoded_command make_plain(std::uint32_t caller, std::size_t key, std::uint32_t batch, touch how);
+    /// Perhaps gives a read a bound or a choice of nodes, and notes in its record what it is promised.
+    void add_promises(encoded_command& read, record& r, bool in_transaction);
+    /// Now, and again as long as callers start commands.
+    void write_as_another_client();
     void ended(std::uint32_t caller, const burst_owner& of);
     void done(std::uint32_t caller);
     /// Counts a call that is about to start, and perhaps plans to cancel it.

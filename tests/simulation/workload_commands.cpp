@@ -18,6 +18,9 @@ encoded_command workload::make(std::uint32_t caller, std::size_t key_number, std
         made.options().set_within(*limit);
         r.deadline = r.submitted + *limit;
     }
+    if (world_.settings.replica_reads && (r.what == operation::get || r.what == operation::mget)) {
+        add_promises(made, r, how == touch::together);
+    }
     if (r.what != operation::append && r.what != operation::incr && r.what != operation::del) return made;
     const bool possible = routing::once_obstacle({made.bytes(), &made.facts()}) == nullptr;
     const int marked = world_.settings.once_percent;
@@ -41,7 +44,9 @@ encoded_command workload::make_plain(std::uint32_t caller, std::size_t key_numbe
     r.submitted = scheduler::now();
     r.deadline = r.submitted + world_.settings.client.command_timeout;
     const bool alone = caller != nobody_waits && how != touch::together;
-    const auto luck = how == touch::try_to_write ? random.between<std::size_t>(40, 99) : random.below(100);
+    auto luck = how == touch::try_to_write ? random.between<std::size_t>(40, 99) : random.below(100);
+    const auto& promises = world_.settings.replica_reads;
+    if (promises && how != touch::try_to_write && random.percent(promises->read_percent)) luck = random.below(37);
     if (luck < 30) {
         r.what = operation::get;
     } else if (luck < 37) {

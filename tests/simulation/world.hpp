@@ -7,6 +7,7 @@
 
 #include "cluster.hpp"
 #include "dice.hpp"
+#include "freshness.hpp"
 #include "history.hpp"
 #include "keyspace.hpp"
 #include "moves.hpp"
@@ -33,6 +34,7 @@ struct world {
     keyspace keys;
     cluster nodes{*this};
     moves told{*this};
+    freshness reads{*this};
     /// If set, it is told of each command that a node has answered, with the reply.
     std::function<void(const node&, const std::vector<std::string_view>&, std::string_view)> on_answer;
 };
