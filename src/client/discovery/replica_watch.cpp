@@ -72,9 +72,7 @@ io::time_point replica_watch::reads_from(routing::node_id primary, io::time_poin
         shard_in_use& shard = known->second;
         const auto checked_by = shard.checked_by;
         shard.read_at = now;
-        if (engine_.router().reads_of(primary).pace.is_due(now, replicas + 1) && shard.samples.can_prove()) {
-            sample(primary, now);
-        }
+        if (engine_.router().reads_of(primary).pace.is_due(now, replicas + 1)) sample(primary, now);
         return checked_by;
     }
     if (replicas == 0) return now;
@@ -91,6 +89,7 @@ void replica_watch::sample(routing::node_id primary, io::time_point now) {
     routing::router& router = engine_.router();
     router.reads_of(primary).pace.sampled(now);
     if (!engine_.nodes().answers(primary) || router.status(primary).state() == node_state::slow) return;
+    if (!entry_of(primary, false).probe->may_ask_for_history(now)) return;
     std::vector<routing::node_id> nodes = router.shard_with(primary);
     std::erase_if(nodes, [&](routing::node_id node) {
         return node != primary && !(routing::is_fit_for_reads(router, node) && engine_.nodes().connected(node, true));
@@ -134,7 +133,10 @@ void replica_watch::look(routing::node_id node, io::time_point now) {
     w.term = engine_.router().reads_of(node).term;
     w.warm = engine_.nodes().connected(node, engine_.router().is_replica(node));
     if (w.zone && !w.zone->under_way() && !w.zone_known) w.zone->ask(now + engine_.settings().connect_timeout);
-    w.probe->ask(now, engine_.settings().connect_timeout);
+    // INFO costs the server more, and needs another right.
+    const bool needs_history = engine_.reads().has_had_promises() || !engine_.settings().replicas.empty();
+    w.probe->ask(now, engine_.settings().connect_timeout,
+                 needs_history ? role_probe::asks::with_history : role_probe::asks::role_only);
 }
 
 replica_watch::watched& replica_watch::entry_of(routing::node_id node, bool reading) {
@@ -152,7 +154,7 @@ replica_watch::watched& replica_watch::entry_of(routing::node_id node, bool read
             reading);
     }
     role_probe::owner& self = *this;
-    w.probe = std::make_unique<role_probe>(engine_, self, node, reading, role_probe::asks::with_history);
+    w.probe = std::make_unique<role_probe>(engine_, self, node, reading);
     return w;
 }
 

@@ -28,17 +28,16 @@ bool is_declined(const error& why) {
 
 }  // namespace
 
-role_probe::role_probe(engine& e, owner& who, routing::node_id whom, bool reading, asks what)
-    : owner_{who},
-      query_{e, whom, role_command(), [this](const auto& answer) { told(answer); }, reading},
-      info_from_{what == asks::with_history ? io::time_point::min() : io::time_point::max()} {}
+role_probe::role_probe(engine& e, owner& who, routing::node_id whom, bool reading)
+    : owner_{who}, query_{e, whom, role_command(), [this](const auto& answer) { told(answer); }, reading} {}
 
-void role_probe::ask(io::time_point now, io::clock::duration limit) {
+void role_probe::ask(io::time_point now, io::clock::duration limit, asks what) {
     asked_at_ = now;
-    if (has_asked_info_ || now < info_from_) return query_.ask(now + limit);
-    auto info = replication_command();
-    has_asked_info_ = true;
-    query_.ask(std::move(info), now + limit);
+    const bool with_info = what == asks::with_history && may_ask_for_history(now);
+    if (with_info == has_asked_info_) return query_.ask(now + limit);
+    auto other = with_info ? replication_command() : role_command();
+    has_asked_info_ = with_info;
+    query_.ask(std::move(other), now + limit);
 }
 
 void role_probe::try_other_addresses() const {
@@ -51,12 +50,9 @@ void role_probe::told(const result<reply_view>& answer) {
     if (answer) role = has_asked_info_ ? topology::read_replication_info(*answer) : topology::read_role(*answer);
     if (role || !has_asked_info_) return owner_.role_told(*this, role);
 
-    auto instead = role_command();
-    const auto limit = query_.deadline() - asked_at_;
-    asked_at_ = io::clock::now();
-    info_from_ = asked_at_ + info_refused_for;
-    has_asked_info_ = false;
-    query_.ask(std::move(instead), asked_at_ + limit);
+    const auto now = io::clock::now();
+    info_from_ = now + info_refused_for;
+    ask(now, query_.deadline() - asked_at_);
 }
 
 }  // namespace valkeyxx::clients

@@ -28,10 +28,11 @@ class role_probe final {
     };
 
     /// @param reading  on the connection for reads from replicas
-    role_probe(engine& e, owner& who, routing::node_id whom, bool reading, asks what = asks::role_only);
+    role_probe(engine& e, owner& who, routing::node_id whom, bool reading);
 
     /// Requires !under_way().
-    void ask(io::time_point now, io::clock::duration limit);
+    void ask(io::time_point now, io::clock::duration limit, asks what = asks::role_only);
+    [[nodiscard]] bool may_ask_for_history(io::time_point now) const noexcept { return now >= info_from_; }
     /// Only in owner::role_told(): see node_connections::try_other_addresses().
     void try_other_addresses() const;
     [[nodiscard]] bool under_way() const noexcept { return query_.under_way(); }
@@ -45,7 +46,7 @@ class role_probe final {
     owner& owner_;
     internal_query query_;
     io::time_point asked_at_{};
-    io::time_point info_from_;  // when to ask with INFO again
+    io::time_point info_from_ = io::time_point::min();  // when to ask with INFO again
     bool has_asked_info_ = false;
 };
 

@@ -47,7 +47,9 @@ std::uint64_t& counter_of(read_stats& all, read_reason why) noexcept {
 }  // namespace
 
 replica_reads::replica_reads(engine& e)
-    : engine_{e}, writes_{e.settings().read_own_writes ? std::make_shared<routing::own_writes>() : nullptr} {}
+    : engine_{e},
+      writes_{e.settings().read_own_writes ? std::make_shared<routing::own_writes>() : nullptr},
+      has_had_promises_{writes_ || e.settings().max_staleness.count() != 0} {}
 
 // --- the client's own writes ---
 
@@ -92,7 +94,7 @@ read_from replica_reads::policy_of(const request& r) const noexcept {
     return r.wants(demand::replica) ? routing::with_replicas(how) : how;
 }
 
-void replica_reads::begin_read(request& r) const noexcept {
+void replica_reads::begin_read(request& r) noexcept {
     r.route.read = read_reason::none;
     if (!r.facts().info->has(command_flags::readonly) || r.wants(demand::primary)) return;
     const bool by_policy = policy_of(r) != read_from::primary && r.facts().how != handling::cached;
@@ -100,6 +102,7 @@ void replica_reads::begin_read(request& r) const noexcept {
     const bool has_choice =
         r.route.pinned == routing::no_node && r.route.shard == routing::no_node && r.facts().route != key_route::any;
     r.route.read = has_choice && has_promise(r) ? reason_for_primary(r) : read_reason::replica;
+    has_had_promises_ = has_had_promises_ || r.own().bounded();
     if (has_choice) r.at_end.add(on_end::tell_read);
 }
 

@@ -33,11 +33,13 @@ class replica_reads {
     // --- reads ---
 
     /// Decides whether replicas may answer the request, and notes that in request::route_state::read.
-    void begin_read(request& r) const noexcept;
+    void begin_read(request& r) noexcept;
     /// Which nodes answer it, if replicas may.
     [[nodiscard]] read_from policy_of(const request& r) const noexcept;
     /// Whether a replica must be known to have certain writes to answer it.
     [[nodiscard]] bool has_promise(const request& r) const noexcept { return writes_ || bound_of(r); }
+    /// Whether that is so for all reads, or has been for one.
+    [[nodiscard]] bool has_had_promises() const noexcept { return has_had_promises_; }
     /// Routes a read for which routing::attempt::reads() holds, for the first time or after a wait.
     void route(request& r);
     /// For a read with a promise: the connection to this replica, if the read would be written at once to the one on
@@ -57,6 +59,7 @@ class replica_reads {
 
     engine& engine_;
     std::shared_ptr<routing::own_writes> writes_;  // null: without config::read_own_writes
+    bool has_had_promises_;
 };
 
 }  // namespace valkeyxx::clients
