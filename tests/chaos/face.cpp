@@ -63,6 +63,8 @@ class face_of final : public face {
         }
     }
 
+    [[nodiscard]] read_stats reads() const override { return client_.statistics().reads; }
+
     void close() override { client_.close(); }
 
   private:

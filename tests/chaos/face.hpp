@@ -7,6 +7,7 @@
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/config.hpp>
 #include <valkeyxx/result.hpp>
+#include <valkeyxx/stats.hpp>
 #include <valkeyxx/target.hpp>
 #include <valkeyxx/value.hpp>
 
@@ -29,6 +30,7 @@ class face {
     /// As run() or run_together(), and one replica has to confirm it.
     virtual replies_of_a_call run_confirmed(const commands_of_a_call& all, bool as_transaction) = 0;
     virtual result<value> run_on(const command<value>& one, const target& to) = 0;
+    [[nodiscard]] virtual read_stats reads() const = 0;
     /// Ends all calls, also those of other threads.
     virtual void close() = 0;
 };

@@ -56,6 +56,7 @@ class cluster_under_test {
     testing::valkey_server& any_primary();
     void for_each_node(const std::function<void(testing::valkey_server&)>& act);
     void risk(int shard);
+    void await_links();
 
     std::vector<fault> of_network();
     std::vector<fault> of_servers();

@@ -2,6 +2,8 @@
 #include <thread>
 
 #include "chaos/faults.hpp"
+#include "support/poll.hpp"
+#include "support/server_report.hpp"
 
 #include <valkeyxx/slot.hpp>
 
@@ -195,7 +197,25 @@ void cluster_under_test::replace_primary(const std::function<void(valkey_server&
     losses_.end_all();
 }
 
+// A replica that has no link when a migration begins never learns of it, and reports the keys that have left as
+// missing. The port is compared because a replica that has not heard of a new one yet is about to lose its link.
+void cluster_under_test::await_links() {
+    for (int shard = 0; shard < nodes_.shards(); ++shard) {
+        testing::poll_until(
+            "a replica to be linked to its primary",
+            [&] {
+                const auto& primary = nodes_.primary(shard);
+                const auto& replica = nodes_.replica(shard);
+                return testing::info_of(replica, "master_port") == std::to_string(nodes_.client_port(primary)) &&
+                       testing::info_of(replica, "master_link_status") == "up" &&
+                       testing::info_of(primary, "slave0").find("state=online") != std::string::npos;
+            },
+            30s);
+    }
+}
+
 void cluster_under_test::while_slots_move(const std::function<void()>& move) {
+    await_links();
     slots_.begin_change();
     move();
     nodes_.wait_replicated();

@@ -22,13 +22,14 @@ load::~load() {
     for (const auto& each : users_) each->stop();
 }
 
-face& load::private_face(face_kind kind) {
-    return *private_faces_.emplace_back(new_face(kind));
+face& load::private_face(face_kind kind, const std::function<void(config&)>& adjust) {
+    return *private_faces_.emplace_back(new_face(kind, adjust));
 }
 
-std::unique_ptr<face> load::new_face(face_kind kind) {
+std::unique_ptr<face> load::new_face(face_kind kind, const std::function<void(config&)>& adjust) {
     config own = settings_;
     own.protocol = random_.below(4) == 0 ? 2 : 3;
+    if (adjust) adjust(own);
     return make_face(kind, own);
 }
 

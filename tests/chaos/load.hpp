@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <utility>
@@ -25,7 +26,7 @@ class load {
     [[nodiscard]] const config& settings() const { return settings_; }
     [[nodiscard]] const std::vector<std::unique_ptr<face>>& faces() const { return faces_; }
     /// Another client, for a user that must not profit from what the commands of others teach a client.
-    face& private_face(face_kind kind);
+    face& private_face(face_kind kind, const std::function<void(config&)>& adjust = {});
     [[nodiscard]] tally& counts() { return counts_; }
 
     /// Starts a `User`, made of a name that no other has, the tally, a seed, and these arguments.
@@ -45,7 +46,7 @@ class load {
     void finish();
 
   private:
-    std::unique_ptr<face> new_face(face_kind kind);
+    std::unique_ptr<face> new_face(face_kind kind, const std::function<void(config&)>& adjust = {});
 
     base::random random_;
     config settings_;

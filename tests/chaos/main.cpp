@@ -21,8 +21,10 @@
 #include "chaos/exactly_once.hpp"
 #include "chaos/faults.hpp"
 #include "chaos/hanging_replica.hpp"
+#include "chaos/lagging_replica.hpp"
 #include "chaos/load.hpp"
 #include "chaos/membership.hpp"
+#include "chaos/replica_reader.hpp"
 #include "chaos/schedule.hpp"
 #include "chaos/surveyor.hpp"
 #include "support/network.hpp"
@@ -147,6 +149,11 @@ void run_chaos(const settings& s) {
     for (const auto& way : on_service.faces()) on_service.add<confirmer>(*way, of_service, unreplicated_in_service);
     append(cluster_stage.faults, hanging_replica_faults(nodes, unreplicated_in_cluster));
     append(service_stage.faults, hanging_replica_faults(service, unreplicated_in_service));
+
+    add_replica_readers(on_cluster, cluster_kinds, of_cluster, derived(s.seed, 7));
+    add_replica_readers(on_service, service_kinds, of_service, derived(s.seed, 8));
+    append(cluster_stage.faults, lagging_replica_faults(nodes));
+    append(service_stage.faults, lagging_replica_faults(service));
 
     play(cluster_stage, service_stage, s);
     std::cout << "cluster:\n";
