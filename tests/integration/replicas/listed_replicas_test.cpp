@@ -166,6 +166,23 @@ TEST_P(listed_replicas, behind_a_reader_endpoint_are_judged_anew_with_each_conne
     EXPECT_GT(gets(second), 0);
 }
 
+TEST_P(listed_replicas, are_judged_anew_after_the_user_has_closed_the_connections) {
+    fault_proxy reader{first.port()};
+    list({reader.port()});
+    settings.read_own_writes = true;
+    const auto c = new_client();
+    const stalled_replica stalled{second};
+    c.execute(set("k", "new"));
+    c.read_until_replica_answers(get("k"), "new");
+
+    reader.lead_to(second.port());
+    c.waiting ? c.waiting->disconnect() : c.async->disconnect();
+    // A command for this node connects to it, without a check.
+    c.execute_on(raw("STRLEN", "k"), on(settings.replicas.front()));
+    EXPECT_EQ(c.execute(get("k")), "new");
+    EXPECT_EQ(gets(second), 0);
+}
+
 TEST(listed_replicas_option, is_refused_by_clients_of_clusters_and_sentinels) {
     const valkey_server unused;
     config settings = config_to(unused.port());
