@@ -37,14 +37,14 @@ void moves::moved(command_number n, std::uint16_t slot, int from, int to) {
     // To a client that knows it already this is no news, and a map that it waits for may be newer.
     const auto head = map_->primary(slot);
     if (head == routing::no_node || map_->at(head).host != (names ? a.name() : a.at.host())) return;
-    const word news{.to = to, .host = host, .by = n, .refreshes = counters_->refreshes};
+    const word news{.from = from, .to = to, .host = host, .by = n, .refreshes = counters_->refreshes};
     words_.try_emplace(slot, news);
     if (now - slots_told_ <= world_.settings.far) return;  // by then the client may know other replicas
     const auto replicas = map_->replicas_of(head);
     if (std::none_of(replicas.begin(), replicas.end(), [&](auto id) { return map_->at(id).host == host; })) return;
-    // A failover, which concerns the whole shard.
+    // A failover, which concerns the whole shard, apart from slots that the former primary has gained meanwhile.
     for (const key& k : world_.keys.keys()) {
-        if (map_->primary(k.slot) == head) words_.try_emplace(k.slot, news);
+        if (map_->primary(k.slot) == head && a.sees.owner(k.chunk) != from) words_.try_emplace(k.slot, news);
     }
 }
 
@@ -58,6 +58,13 @@ void moves::told_slots() {
     compare();
     slots_told_ = scheduler::now();
     std::erase_if(words_, [this](const auto& w) { return w.second.refreshes != counters_->refreshes; });
+}
+
+// It matters only if the client may take the node for a replica: it has been one, or its MOVED looked like a failover.
+void moves::says_primary(int node) {
+    const bool has_redirected =
+        std::any_of(words_.begin(), words_.end(), [node](const auto& w) { return w.second.from == node; });
+    if (has_redirected || world_.nodes.at(node).log_number != 0) forget();
 }
 
 void moves::forget() {

@@ -33,11 +33,14 @@ class moves {
     void arrived(command_number n, int node);
     /// It has told its topology.
     void told_slots();
+    /// A node has answered INFO as a primary.
+    void says_primary(int node);
     /// Something was said that may change the client's map and of which nothing is known here.
     void forget();
 
   private:
     struct word {
+        int from;
         int to;
         std::string host;         // of `to`, as it was named
         command_number by;        // the command that was sent on

@@ -189,7 +189,7 @@ void role(call& c) {
 }
 void information(call& c) {
     if (c.words.size() == 2 && c.word(1) == "REPLICATION") {
-        if (c.n.is_primary() && c.n.log_number != 0) c.w.told.forget();  // it was promoted: as for ROLE
+        if (c.n.is_primary()) c.w.told.says_primary(c.n.index());
         c.w.reads.sampled(c.n);
         words::replication_information(c.w, c.n, c.out);
     } else {
