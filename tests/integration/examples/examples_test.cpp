@@ -64,6 +64,7 @@ TEST(examples, connecting) {
     expect_output("connecting",
                   "3 primaries\n"
                   "the motto is festina lente\n"
+                  "half a second ago or later, it was festina lente\n"
                   "it has 13 bytes\n");
 }
 
