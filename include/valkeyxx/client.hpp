@@ -45,8 +45,8 @@ void pause(client& c, std::chrono::microseconds time);
 }  // namespace detail
 
 /// A synchronous client for one server. With `config::service` it follows the primary of a service that sentinels
-/// monitor, over any number of failovers, and sends reads to its replicas if `config::reads` says so. `cluster` derives
-/// from `client`, so a function that takes a `client&` works with both.
+/// monitor, over any number of failovers. It sends reads to that service's replicas, or to `config::replicas`, if
+/// `config::reads` says so. `cluster` derives from `client`, so a function that takes a `client&` works with both.
 ///
 /// Thread-safe: any number of threads can share a client. Ordinary commands share one connection to each node. The
 /// client connects on first use. The calling threads do its I/O, so nothing happens between calls; the next call

@@ -307,17 +307,17 @@ struct config {
     /// URL: availability_zone
     std::string availability_zone = {};
     /// For the client of a single server: the addresses of its replicas, or one address that leads to any of them (a
-    /// reader endpoint). They have the same user, password and TLS options. Clusters and sentinels report their
-    /// replicas, so their clients refuse this option.
+    /// reader endpoint). They have the same user, password and TLS options. An address without a port has 6379.
+    /// Clusters and sentinels report their replicas, so their clients refuse this option.
     /// URL: replicas=host:port,host:port
     std::vector<endpoint> replicas = {};
     /// A replica answers a read only if it is known to have every write that the primary had acknowledged this long
     /// before the call. Otherwise the primary answers. 0: no bound. command::at_most_stale() sets it for one command.
-    /// Does not apply to targets that name nodes, and to scans with `from_replicas`.
+    /// Applies neither to targets that choose nodes, such as on(), nor to scans with `from_replicas`.
     /// URL: max_staleness
     std::chrono::milliseconds max_staleness{0};
     /// A replica answers a read only if it is known to have every write of this client that the read could see.
-    /// Otherwise the primary answers. Does not apply to targets that name nodes, and to scans with `from_replicas`.
+    /// Otherwise the primary answers. Has the same exceptions as `max_staleness`.
     /// URL: read_own_writes=yes|no
     bool read_own_writes = false;
 

@@ -102,7 +102,7 @@ struct node_stats {
     std::size_t in_flight_limit = 0;
     std::uint64_t reads = 0;  ///< counter: the reads of `stats::reads` that this node has answered
     /// For a replica: when it was last asked, it had lacked a write of its primary for at least this long. nullopt: not
-    /// known, for example since the client does not read from its shard.
+    /// known, for example since the client has not asked it for a few seconds.
     std::optional<std::chrono::milliseconds> lag = {};
     /// The part of its turns that the node gets of reads that have a choice of nodes, from 0 to 1. It is 0 while the
     /// node is left out, and grows after it has recovered.

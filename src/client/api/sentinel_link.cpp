@@ -9,6 +9,7 @@ namespace {
 
 config of_link(config settings) {
     settings.reads = read_from::primary;
+    settings.read_own_writes = false;
     settings.service.clear();
     settings.shared_sentinels.reset();  // the link would own itself
     settings.cache = {};                // a shared one belongs to the clients of the service

@@ -101,7 +101,9 @@ class shard_readers {
 
     // Only another replica gets the turn of one that is behind, so that lag moves no reads to the primary.
     node_id in_place_of(node_id behind, read_from how) noexcept {
-        const auto is_current = [this](node_id n) { return is_fit(n) && !routes_.reads_of(n).is_behind; };
+        const auto is_current = [this](node_id n) {
+            return is_fit(n) && !routes_.reads_of(n).is_behind && routes_.reads_of(n).share.takes_turn();
+        };
         const std::uint32_t turn = routes_.reads_of(head_).next_reader;
         routes_.reads_of(head_).next_reader = static_cast<std::uint32_t>(routes_.random().below(replicas_.size()));
         const node_id other = how == read_from::same_zone        ? nearest(false, is_current)

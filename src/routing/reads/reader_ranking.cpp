@@ -101,9 +101,16 @@ void begin_round_of_readers(router& routes, node_id primary) noexcept {
 }
 
 double read_share_of(const router& routes, node_id node) noexcept {
-    const node_reads& n = routes.reads_of(node);
-    if (!routes.serves(node) || !is_fit_for_reads(routes, node) || n.is_behind) return 0;
-    return routes.reads_of(routes.head_of(node)).is_watched ? n.share.value() : 1;
+    if (!routes.serves(node)) return 0;
+    const node_id head = routes.head_of(node);
+    // The first read from the shard begins with a new check.
+    if (!routes.reads_of(head).is_watched) return routes.status(node).state() == node_state::healthy ? 1 : 0;
+    const auto is_current = [&routes](node_id n) {
+        return is_fit_for_reads(routes, n) && !routes.reads_of(n).is_behind;
+    };
+    const bool is_replaced =
+        routes.reads_of(node).is_behind && std::ranges::any_of(routes.replicas_of(head), is_current);
+    return is_fit_for_reads(routes, node) && !is_replaced ? routes.reads_of(node).share.value() : 0;
 }
 
 }  // namespace valkeyxx::routing

@@ -44,6 +44,10 @@ class replica_progress {
         return reached_ && is_known(term, now) ? reached_->asked : time_point::min();
     }
     [[nodiscard]] std::optional<duration> lag() const noexcept { return lag_; }
+    /// The same for statistics, which must not show an old value for as long as a client is idle.
+    [[nodiscard]] std::optional<duration> recent_lag(time_point now) const noexcept {
+        return now - asked_ <= report_lasts ? lag_ : std::nullopt;
+    }
     /// Whether it follows another stream than that of its primary.
     [[nodiscard]] bool is_foreign() const noexcept { return is_foreign_; }
 

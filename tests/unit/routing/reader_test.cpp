@@ -222,9 +222,8 @@ TEST_F(reader_test, gets_its_share_back_in_steps) {
 TEST_F(reader_test, has_its_whole_share_if_it_has_recovered_while_nobody_watched) {
     set_readers_watched(r, id(1), false);
     r.set_health(id(11), health::silent);
-    EXPECT_EQ(read_share_of(r, id(11)), 0);
+    EXPECT_EQ(read_share_of(r, id(11)), 1) << "no check would ever correct a 0";
     r.set_health(id(11), health::well);
-    EXPECT_EQ(read_share_of(r, id(11)), 1);
     set_readers_watched(r, id(1), true);
     EXPECT_EQ(reads(read_from::prefer_replica, 4), (ports{{11, 2}, {12, 2}}));
 }
@@ -260,6 +259,32 @@ TEST_F(reader_test, is_a_replica_that_is_far_behind_if_no_other_is_better) {
     reports(12, 60, start + 60s);
     is(12, health::silent);
     EXPECT_EQ(reads(read_from::prefer_replica, 4), (ports{{11, 4}}));
+}
+
+TEST_F(reader_test, does_not_get_all_reads_of_a_replica_that_is_behind_as_soon_as_it_is_back) {
+    sample_until(60);
+    reports(11, 1, start + 60s);
+    r.set_health(id(12), health::silent);
+    r.set_health(id(12), health::well);
+    reports(12, 60, start + 60s);
+    ports answered = reads(read_from::prefer_replica, 80);
+    EXPECT_EQ(answered[1], 0);
+    EXPECT_GE(answered[12], 10);
+    EXPECT_LE(answered[12], 20);
+    rounds(4);
+    EXPECT_EQ(reads(read_from::prefer_replica, 8), (ports{{12, 8}}));
+    EXPECT_EQ(read_share_of(r, id(11)), 0);
+    takes(11, 1ms);
+    ASSERT_TRUE(r.status(id(12)).too_late(100ms, start));
+    EXPECT_EQ(read_share_of(r, id(11)), 1) << "no other replica can take its reads";
+}
+
+TEST_F(reader_test, shows_its_lag_only_while_the_report_is_recent) {
+    sample_until(10);
+    reports(11, 4, start + 10s);
+    const replica_progress& progress = r.reads_of(id(11)).progress;
+    EXPECT_EQ(progress.recent_lag(start + 12s), 5s);
+    EXPECT_EQ(progress.recent_lag(start + 14s), std::nullopt);
 }
 
 TEST_F(reader_test, is_a_replica_only_if_it_is_known_to_keep_the_promise) {

@@ -72,6 +72,7 @@ bool node_connections::needed(const connection& c) const noexcept {
 
 std::vector<node_stats> node_connections::statistics() const {
     if (engine_.inherited()) return {};
+    const auto now = io::clock::now();
     std::vector<node_stats> all(engine_.router().known_nodes());
     for (routing::node_id node = 0; node < all.size(); ++node) {
         node_stats& n = all[node];
@@ -91,7 +92,7 @@ std::vector<node_stats> node_connections::statistics() const {
         n.in_flight_limit = status.limit().value();
         n.reads = counted.reads;
         n.read_share = routing::read_share_of(engine_.router(), node);
-        const auto lag = engine_.router().reads_of(node).progress.lag();
+        const auto lag = engine_.router().reads_of(node).progress.recent_lag(now);
         if (lag && n.role == node_role::replica) n.lag = std::chrono::floor<std::chrono::milliseconds>(*lag);
     }
     const auto add = [&all](const connection& c) {
