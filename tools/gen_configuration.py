@@ -36,7 +36,7 @@ GROUPS = {
         tls.private_key_file tls.private_key tls.private_key_password tls.server_name tls.verify tls.ocsp
         tls.min_version tls.ciphers tls.cipher_suites""",
     "retries": """retries max_retries max_redirects retry_delay max_retry_delay pauses pause_before
-        min_replicas_acknowledging""",
+        min_replicas_acknowledging once_prefix""",
     "blocking": "limit_blocking blocking_check_interval max_exclusive_connections exclusive_idle_timeout",
     "detection": "suspect_after ping_interval tcp_keepalive tcp_user_timeout",
     "limits": """max_in_flight max_bytes_in_flight max_in_flight_per_shard max_bytes_in_flight_per_shard when_full
@@ -141,6 +141,8 @@ def default_text(name, kind, default):
     if re.fullmatch(r"-?[\d']+", default):
         return default.replace("'", "")
     if match := re.fullmatch(r"\w+::(\w+)", default):
+        return f"`{match[1]}`"
+    if match := re.fullmatch(r'"(.+)"', default):
         return f"`{match[1]}`"
     raise Problem(f"no words for the default of {name}, {default}")
 

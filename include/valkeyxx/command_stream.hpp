@@ -49,6 +49,8 @@ class pipeline_sequence {
 /// A pipeline that is running; its destructor waits for it.
 class running_pipeline {
   public:
+    struct state;
+
     running_pipeline(client& c, const pipeline& batch, pipeline_result& into, pipeline_sequence& part_of);
     running_pipeline(const running_pipeline&) = delete;
     running_pipeline& operator=(const running_pipeline&) = delete;
@@ -56,7 +58,6 @@ class running_pipeline {
     ~running_pipeline();
 
   private:
-    struct state;
     std::unique_ptr<state> state_;
 };
 

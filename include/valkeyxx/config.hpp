@@ -224,6 +224,11 @@ struct config {
     /// does not wait.
     /// URL: min_replicas_acknowledging
     int min_replicas_acknowledging = 0;
+    /// The beginning of the keys under which servers keep the records of commands that take effect exactly once.
+    /// Records contain replies, so give each ACL user a prefix of its own. Only clients with the same prefix share
+    /// names. Must not be empty, or contain `{`.
+    /// URL: once_prefix
+    std::string once_prefix = "valkeyxx:once:";
     /// The number of retries of a command that was rejected or lost. After that it fails with the last error; usually
     /// its deadline comes first.
     /// URL: max_retries

@@ -135,6 +135,10 @@ config checked(config settings, layout servers) {
     if (settings.tcp_user_timeout < 0ms) refuse("config::tcp_user_timeout is negative");
     if (settings.tcp_user_timeout > 24h) refuse("config::tcp_user_timeout is more than 24 h");
     if (settings.min_replicas_acknowledging < 0) refuse("config::min_replicas_acknowledging is negative");
+    if (settings.once_prefix.empty()) refuse("config::once_prefix is empty");
+    if (settings.once_prefix.find('{') != std::string::npos) {
+        refuse("config::once_prefix contains '{', but records need the hash tag that follows it");
+    }
     if (settings.max_retries < 0) refuse("config::max_retries is negative");
     if (settings.reads == read_from::same_zone && settings.availability_zone.empty()) {
         refuse("read_from::same_zone needs config::availability_zone");

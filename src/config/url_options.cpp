@@ -304,6 +304,7 @@ constexpr std::array ours{
     option{"no_touch", yes_or_no, take_flag<&config::no_touch>},
     option{"io_thread", yes_or_no, take_flag<&config::io_thread>},
     option{"on_connect", "commands, separated by semicolons", take_on_connect},
+    option{"once_prefix", a_name, take_text<&config::once_prefix>},
     option{"protocol", "2 or 3", take_protocol},
     option{"proxy", "socks5://host:port or http://host:port, if required with user:password@ before the host",
            take_proxy},

@@ -1,6 +1,6 @@
 #include "routing/lane_rule.hpp"
 
-#include "routing/exactly_once/once_request.hpp"
+#include "routing/exactly_once/once_member.hpp"
 #include "routing/fanout/fanout.hpp"
 
 namespace valkeyxx::routing {
@@ -11,7 +11,7 @@ std::optional<std::size_t> lane_rule::of(const command_facts& facts) const noexc
         case key_route::unlisted:  // the first argument is nearly always the key
             return of(facts.slot);
         case key_route::cross_slot:
-            // Whole, since the engine refuses it: the parts would lack the name, or run although it must not.
+            // Whole, since a cluster client refuses it: the parts would lack the name, or run although it must not.
             if (facts.how == handling::named_once) return of(facts.slot);
             if (facts.how == handling::once && harmful_twice(facts)) return of(facts.slot);
             if (splits_ && spread_of(facts) == spread::slots) return std::nullopt;

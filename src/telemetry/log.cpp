@@ -204,7 +204,7 @@ void log_observer::happened(const client_event& what) {
     }
     if (what.why != nullptr) {
         const auto kind = telemetry::kind_of(*what.why);
-        alike.append(" ").append(kind);
+        alike.append(" ").append(what.name == "once_unsupported" ? what.why->text() : kind);  // it names the command
         fields.push_back({"kind", kind});
         // A refusal is the reply to a command of the user, and a script can put any data into it.
         if (what.name != "node_refusing") fields.push_back({"reason", what.why->text()});

@@ -43,15 +43,14 @@ class script_run {
 
     void go() {
         if (!in_time()) return;
-        const std::string before = c_.n.read(record_);
+        before_ = c_.n.read(record_);
         if (const auto why = refused_record("GET")) {
             refuse(*why + std::string{suffix});
-        } else if (!answered_from(before) && in_order()) {
-            const bool program = argument(5) == "s";
-            const bool prepared = (!before.empty() && !program && may_record()) || made_record(before);
-            if (prepared && program) {
+        } else if (!answered_from_record() && may_run() && in_order()) {
+            if (!may_record()) probe();
+            if (routing::is_script(form())) {
                 run_program();
-            } else if (prepared) {
+            } else {
                 run_commands();
             }
         }
@@ -59,6 +58,7 @@ class script_run {
 
   private:
     [[nodiscard]] std::string_view argument(std::size_t n) const { return c_.word(at_ + n - 1); }
+    [[nodiscard]] routing::once_form form() const { return static_cast<routing::once_form>(argument(5).front()); }
     [[nodiscard]] std::string_view number() const { return argument(1).substr(0, number_size); }
     // The number that the record of an earlier request must have; empty: there is none.
     [[nodiscard]] std::string_view earlier() const { return argument(1).substr(number_size); }
@@ -74,23 +74,31 @@ class script_run {
         return false;
     }
 
-    bool answered_from(const std::string& record) {
-        const auto last = std::string_view{record}.substr(0, number_size);
+    bool answered_from_record() {
+        const auto last = std::string_view{before_}.substr(0, number_size);
         if (last < number()) return false;
         if (last == number()) {
             // It lives longer (PEXPIRE), which is a write.
-            if (const auto why = refused_write(c_, writes)) {
-                refuse(*why + std::string{suffix});
+            const auto why = refused_write(c_, writes);
+            if (why && why->starts_with("READONLY ")) {
+                refuse(*why);
                 return true;
             }
-            write_record(record);
-            c_.out += "*2\r\n:1\r\n" + record.substr(number_size);
+            if (!why) write_record(before_);
+            c_.out += (why ? "*2\r\n:2\r\n" : "*2\r\n:1\r\n") + before_.substr(number_size);
         } else {
             // Whoever sent it waits for no reply any more. The history knows nothing of this error, so that a caller
             // who is told of it shows.
             reply::error(c_.out, "ERR a later request has used the record of this one");
         }
         return true;
+    }
+
+    bool may_run() {
+        if (argument(3) != "0") return true;
+        const auto why = refused_write(c_, writes);
+        refuse(why && why->starts_with("READONLY ") ? *why : "ONCEGONE it is not run again");
+        return false;
     }
 
     bool in_order() {
@@ -106,15 +114,22 @@ class script_run {
         const std::vector<std::string_view> words{"SET"};
         return !forbidden(call{c_.w, c_.n, c_.s, words, c_.out, 0}, *find_command("SET"));
     }
-    // Writes it before anything else, so that nothing has changed if that is refused.
-    bool made_record(const std::string& before) {
+    // Writes the record without a reply, to learn whether the server takes writes.
+    void probe() {
+        probed_ = true;
         const auto why = refused_record("SET");
-        if (why && !why->starts_with("OOM ")) {
-            refuse(*why);
-            return false;
+        if (why) {
+            (why->starts_with("OOM ") ? full_ : refused_) = why;
+        } else {
+            write_record(before_.empty() ? std::string{no_request} : before_.substr(0, number_size));
         }
-        if (!why) write_record(before.empty() ? std::string{no_request} : before);
-        return true;
+    }
+    // A full server accepts the record after a write that needs no memory.
+    std::optional<std::string> keep(const std::string& replies) {
+        auto why = refused_record("SET");
+        if (why && why->starts_with("OOM ")) why = refused_write(c_, writes);
+        if (!why) write_record(std::string{number()} + replies);
+        return why;
     }
 
     void write_record(std::string value) {
@@ -122,60 +137,83 @@ class script_run {
         has_written_ = true;
     }
 
+    [[nodiscard]] std::optional<std::string> known_refusal(unsigned traits) const {
+        if ((traits & writes) != 0 && refused_) return refused_;
+        return (traits & needs_memory) != 0 ? full_ : std::nullopt;
+    }
+
+    bool transaction_may_run() {
+        if (!probed_) probe();
+        for (std::size_t i = 0; i < c_.inner.size(); ++i) {
+            call part = part_with(c_.inner[i], c_.out);
+            const known_command& k = *find_command(c_.inner[i][0]);
+            const auto why = forbidden(part, k) ? refused(part, k) : known_refusal(k.traits);
+            if (!why) continue;
+            refuse_beside(*why, ":" + std::to_string(i + 1) + "\r\n");
+            return false;
+        }
+        return true;
+    }
+
     void run_commands() {
-        const bool alone = argument(5) == "1";
-        const bool all_or_nothing = argument(5) == "t";
-        std::shared_ptr<void> together;
-        if (all_or_nothing) {
-            for (const auto& words : c_.inner) {
-                call part = part_with(words, c_.out);
-                if (forbidden(part, *find_command(words[0]))) {
-                    refuse("NOPERM the user may not run " + std::string{words[0]} + " with these keys");
-                    return;
-                }
-            }
-            together = c_.w.commands.run_together(c_.inner_numbers);
-        }
-        if (!alone && uses_a_key_twice() && is_moving()) {
-            refuse("TRYAGAIN the slot is moving");
-            return;
-        }
+        const bool alone = form() == routing::once_form::one;
+        const bool all_or_nothing = form() == routing::once_form::transaction;
+        if (!alone && uses_a_key_twice() && is_moving()) return refuse("TRYAGAIN the slot is moving");
+        if (all_or_nothing && !transaction_may_run()) return;
+        const auto together = all_or_nothing ? c_.w.commands.run_together(c_.inner_numbers) : nullptr;
         std::string replies;
         if (!alone) reply::array(replies, c_.inner.size());
-        for (const auto& words : c_.inner) {
-            call part = part_with(words, replies);
-            const known_command& k = *find_command(words[0]);
-            const auto why = refused(part, k);
-            if (!why) {
-                k.run(part);
-                has_written_ = has_written_ || (k.traits & writes) != 0;
-                continue;
-            }
-            const std::string_view code = std::string_view{*why}.substr(0, why->find(' '));
-            if (alone || code == "READONLY" || code == "NOREPLICAS" || code == "MISCONF" ||
-                (argument(5) != "n" && code == "OOM")) {
-                refuse(*why);
-                return;
-            }
-            // Nobody who sends a command by itself is told these, so the history does not know of them.
-            if (*why != no_such_keys && *why != not_in_scripts) c_.w.commands.told(part.number, *why);
-            reply::error(replies, *why);
+        for (const auto& words : c_.inner) run_command(words, &words == &c_.inner.back(), replies);
+        if (!refused_) refused_ = keep(replies);
+        if (!refused_) {
+            c_.out += "*2\r\n:0\r\n" + replies;
+        } else if (alone || all_or_nothing || refused_->starts_with("READONLY ")) {
+            refuse(*refused_);
+        } else {
+            refuse_beside(*refused_, replies);
         }
-        finish(replies);
+    }
+
+    void run_command(const std::vector<std::string_view>& words, bool is_last, std::string& replies) {
+        call part = part_with(words, replies);
+        const known_command& k = *find_command(words[0]);
+        if (!probed_ && !is_last && (k.traits & (writes | needs_memory)) == writes) probe();
+        auto why = known_refusal(k.traits);
+        if (!why) why = refused(part, k);
+        if (!why) {
+            k.run(part);
+            has_changed_ = has_changed_ || (k.traits & writes) != 0;
+            has_written_ = has_written_ || has_changed_;
+            return;
+        }
+        const std::string_view code = std::string_view{*why}.substr(0, why->find(' '));
+        if (code == "OOM") {
+            full_ = why;
+            probed_ = true;
+        }
+        const bool waits_for_memory = code == "OOM" && form() != routing::once_form::several && !has_changed_;
+        if (code == "READONLY" || code == "NOREPLICAS" || code == "MISCONF" || waits_for_memory) {
+            refused_ = why;
+        } else if (*why != no_such_keys && *why != not_in_scripts) {
+            // Nobody who sends a command by itself is told those two, so the history does not know of them.
+            c_.w.commands.told(part.number, *why);
+        }
+        reply::error(replies, *why);
     }
 
     // That of the callers, which may fail after it has written.
     void run_program() {
+        if (refused_) return refuse(*refused_);
         std::string result;
         call part{c_.w, c_.n, c_.s, c_.words, result, c_.number};
         part.keys.assign(c_.keys.begin() + static_cast<std::ptrdiff_t>(first_key() - 3), c_.keys.end());
-        scripts::run_own(part, has_written_);
-        finish(result);
-    }
-
-    void finish(const std::string& replies) {
-        if (!refused_record("SET")) write_record(std::string{number()} + replies);
-        c_.out += "*2\r\n:0\r\n" + replies;
+        if (scripts::run_own(part, has_written_)) has_written_ = true;
+        if (result.starts_with("-OOM ")) probe();
+        if (const auto why = result.starts_with("-OOM ") && full_ ? full_ : keep(result)) {
+            refuse_beside(*why, result, result.substr(1, result.size() - 3));
+        } else {
+            c_.out += "*2\r\n:0\r\n" + result;
+        }
     }
 
     [[nodiscard]] bool uses_a_key_twice() const {
@@ -224,11 +262,23 @@ class script_run {
         c_.for_each_number([&](command_number n) { c_.w.commands.refused(n, why); });
         reply::error(c_.out, why);
     }
+    // The same, as once_status::refused. @param told  what the caller gets, if that is not `why`
+    void refuse_beside(const std::string& why, const std::string& beside, const std::string& told = {}) {
+        c_.for_each_number([&](command_number n) { c_.w.commands.refused(n, told.empty() ? why : told); });
+        c_.out += "*3\r\n:3\r\n";
+        reply::bulk(c_.out, why);
+        c_.out += beside;
+    }
 
     call& c_;
     const std::size_t at_;
     const std::size_t record_;
+    std::string before_;                  // the record
+    std::optional<std::string> refused_;  // why the server takes no writes
+    std::optional<std::string> full_;     // why it takes none that need memory
+    bool probed_ = false;
     bool has_written_ = false;
+    bool has_changed_ = false;  // a command of the request has written
 };
 
 }  // namespace
@@ -238,15 +288,16 @@ bool is_record(std::string_view key) {
 }
 
 bool is_script(std::string_view text) {
-    return text.ends_with(routing::the_once_script().text);
+    return text.find("ONCECLOCK") != std::string_view::npos;
 }
 
 void read_commands(call& c) {
     c.recorded = c.words.size() > 3 && c.word(0).starts_with("EVAL") && is_record(c.word(3));
     const routing::once_script& script = routing::the_once_script();
     if (c.word(1) != script.digest && c.word(1) != script.text) return;
-    for (std::size_t at = first_argument(c) + 5; at < c.words.size();) {
-        const auto count = static_cast<std::size_t>(std::abs(integer(c.words[at])));
+    const bool alone = c.word(first_argument(c) + 4) == "1";
+    for (std::size_t at = first_argument(c) + (alone ? 5 : 6); at < c.words.size();) {
+        const auto count = static_cast<std::size_t>(std::abs(integer(c.words[at])) % 10'000);
         const auto first = c.words.begin() + static_cast<std::ptrdiff_t>(at) + 1;
         c.inner.emplace_back(first, first + static_cast<std::ptrdiff_t>(count));
         c.inner_numbers.push_back(number_in(c.inner.back().back()));

@@ -14,7 +14,7 @@ void read_commands(call& c);
 /// Whether the client has chosen this key for a record.
 bool is_record(std::string_view key);
 
-/// Whether this is the text of that script, perhaps behind a script of the callers that it runs.
+/// Whether this is the text of that script, or of one that runs a script of the callers once.
 bool is_script(std::string_view text);
 /// Runs it, step by step as it is written.
 void run(call& c);

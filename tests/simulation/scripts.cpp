@@ -28,12 +28,12 @@ const std::string& digest_of(std::string_view text) {
 
 }  // namespace
 
-void run_own(call& c, bool has_written) {
+bool run_own(call& c, bool has_written) {
     // The command inside is refused like any other, and its words are passed on.
     const auto why = has_written ? std::nullopt : refusal(c, writes | needs_memory | while_loading | while_busy);
     if (why) {
         fail(c, *why + " script: 0123, on @user_script:1.");
-        return;
+        return false;
     }
     const std::int64_t size = append_to(c, c.words.back());
     executed(c, size);
@@ -41,9 +41,10 @@ void run_own(call& c, bool has_written) {
         static const std::vector<std::string> own{"TRYAGAIN quota used up", "MOVED to another shelf",
                                                   "READONLY is this", "LOADING takes too long", "ERR no more"};
         fail(c, own[c.w.random.below(own.size())]);
-        return;
+    } else {
+        reply::integer(c.out, c.number * reply_unit + size);
     }
-    reply::integer(c.out, c.number * reply_unit + size);
+    return true;
 }
 
 void run(call& c) {

@@ -11,6 +11,7 @@ inline constexpr const char* text = "return append_and_sometimes_fail()";
 void run(call& c);
 /// The callers' script.
 /// @param has_written  the script that runs it has changed data: then the server refuses nothing any more
-void run_own(call& c, bool has_written);
+/// @return whether it has changed data
+bool run_own(call& c, bool has_written);
 
 }  // namespace valkeyxx::simulation::scripts

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "routing/exactly_once/once_request.hpp"
+#include "routing/exactly_once/once_member.hpp"
 #include "workload.hpp"
 
 #include <valkeyxx/transaction.hpp>

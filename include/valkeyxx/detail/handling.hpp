@@ -16,6 +16,7 @@ enum class handling : std::uint8_t {
     blocks,        ///< may block at the server: on an exclusive connection
     script,        ///< EVAL with the script, followed by the SHA1 digest of the script
     once_script,   ///< the call of the script that runs such a command
+    once_record,   ///< reads the record of such a command; the client puts its own prefix into the key
     transaction,   ///< MULTI, the commands and EXEC; only the last reply counts
     without_keys,  ///< a command for any number of keys that has none: the client answers it
     cached,        ///< the reply may come from the client-side cache, and is stored there

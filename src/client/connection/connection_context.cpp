@@ -1,4 +1,5 @@
 #include "client/connection/connection_context.hpp"
+#include "routing/exactly_once/once_dialogue.hpp"
 
 #include <algorithm>
 #include <exception>
@@ -81,6 +82,18 @@ void connection_context::refused(routing::node_id node, bool readonly, const err
     const auto delay =
         known ? std::min<io::clock::duration>(known->delay * 2, longest_refusal) : io::clock::duration{first_refusal};
     known = {why, delay, now + delay};
+}
+
+void connection_context::replied_once(request& r, reply_view result) noexcept {
+    std::optional<std::string_view> refusal;
+    try {
+        refusal = r.dialogue()->refusal_in(result);
+    } catch (const std::bad_alloc&) {
+        refusal = result[1].text();  // without what came with it
+    }
+    if (refusal) return request_listener().rejected(r, *refusal);
+    finished(r, nullptr);
+    r.on_reply(result);
 }
 
 }  // namespace valkeyxx::clients

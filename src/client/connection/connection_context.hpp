@@ -204,11 +204,15 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     void replied(request& r, reply_view reply) {
         if (reply.is_error()) [[unlikely]] {
             request_listener().rejected(r, reply.text());
+        } else if (r.facts().how == handling::once_script) [[unlikely]] {
+            replied_once(r, reply);
         } else {
             finished(r, nullptr);
             r.on_reply(reply);
         }
     }
+    /// The same for handling::once_script, whose reply may contain a refusal.
+    void replied_once(request& r, reply_view result) noexcept;
     /// The same for a long bulk string whose memory the result may take over.
     void replied(request& r, std::string text) {
         finished(r, nullptr);

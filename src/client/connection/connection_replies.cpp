@@ -374,6 +374,8 @@ bool connection::get_past_reply() {
         const bool is_of_request =
             !mux_.empty() && (takes_room(mux_.front_kind()) || mux_.front_kind() == sessions::entry_kind::question);
         if (!in_.decoder().above_limits() || has_listener() || !(is_push || is_of_request)) return false;
+        const request* const whose = is_push ? nullptr : mux_.owner_at(mux_.front());
+        if (whose != nullptr && whose->wants(demand::for_group) && in_.lift_limits()) return true;
         in_.begin_skipping();
         if (!is_push) {
             const auto before = generation();

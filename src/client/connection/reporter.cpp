@@ -66,6 +66,7 @@ reporter::reporter(const config& settings, const routing::router& router, except
 
 void reporter::started(request& r) const noexcept {
     if (r.at_end.has(on_end::tell_observer)) return;  // since it began to wait for admission
+    if (r.wants(demand::for_group)) return;
     r.trace = {.began = io::clock::now()};
     if (wants_starts_) {
         void* const whole = r.whole_started();
@@ -98,6 +99,7 @@ void reporter::ended(request& r, const error* why) const noexcept {
 }
 
 void reporter::refused(request& r, const error& why) const noexcept {
+    if (r.wants(demand::for_group)) return;
     started(r);
     r.at_end.remove(on_end::tell_observer);
     const std::string unlisted = unlisted_name(r);
@@ -122,24 +124,31 @@ void reporter::answered(const command_facts& each, std::size_t count, routing::n
 void reporter::retried(const request& r, const error& why) const {
     if (!active()) return;
     tell(&observer::retried, r.name(), why.text());
-    if (!follows(r)) return;
     const routing::node_id from = r.route.attempt.at();
-    tell(&observer::command_repeated, {.started = r.trace.started,
-                                       .how = repeated_command::cause::retry,
-                                       .from = from == routing::no_node ? nullptr : &router_.at(from),
-                                       .why = &why});
+    repeated(r, {.how = repeated_command::cause::retry,
+                 .from = from == routing::no_node ? nullptr : &router_.at(from),
+                 .why = &why});
 }
 
 void reporter::redirected(const request& r, const routing::step& next, routing::node_id from) const noexcept {
     if (!active()) return;
     tell(&observer::redirected, next.asking ? observer::redirect_kind::ask : observer::redirect_kind::moved,
          r.route.attempt.slot(), router_.at(from), router_.at(next.node));
-    if (!follows(r)) return;
-    tell(&observer::command_repeated,
-         {.started = r.trace.started,
-          .how = next.asking ? repeated_command::cause::ask : repeated_command::cause::moved,
-          .from = &router_.at(from),
-          .to = &router_.at(next.node)});
+    repeated(r, {.how = next.asking ? repeated_command::cause::ask : repeated_command::cause::moved,
+                 .from = &router_.at(from),
+                 .to = &router_.at(next.node)});
+}
+
+void reporter::repeated(const request& r, repeated_command what) const noexcept {
+    if (!wants_starts_) return;
+    if (follows(r)) {
+        what.started = r.trace.started;
+        tell(&observer::command_repeated, what);
+    }
+    for (const request* const command : r.stands_for()) {
+        what.started = command->trace.started;
+        tell(&observer::command_repeated, what);
+    }
 }
 
 void reporter::topology_changed(std::shared_ptr<const shard_map> now) {

@@ -59,6 +59,10 @@ class reporter {
     void answered(const command_facts& each, std::size_t count, routing::node_id by,
                   std::chrono::nanoseconds took) const noexcept;
 
+    /// Whether the observer is told when the request is repeated.
+    [[nodiscard]] bool follows(const request& r) const noexcept {
+        return wants_starts_ && r.at_end.has(on_end::tell_observer);
+    }
     void retried(const request& r, const error& why) const;
     void redirected(const request& r, const routing::step& next, routing::node_id from) const noexcept;
     /// Requires active().
@@ -71,9 +75,7 @@ class reporter {
     }
 
   private:
-    [[nodiscard]] bool follows(const request& r) const noexcept {
-        return wants_starts_ && r.at_end.has(on_end::tell_observer);
-    }
+    void repeated(const request& r, repeated_command what) const noexcept;
 
     observer* to_;
     const config& settings_;

@@ -14,6 +14,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -24,7 +25,6 @@
 #include "client/connection/timer_queue.hpp"
 #include "command/table.hpp"
 #include "routing/blocking/blocking_call.hpp"
-#include "routing/exactly_once/once_script.hpp"
 #include "routing/reads/key_reach.hpp"
 #include "routing/reads/read_reason.hpp"
 #include "routing/retry/attempt.hpp"
@@ -33,6 +33,10 @@
 #include <valkeyxx/detail/text_reply.hpp>
 #include <valkeyxx/slot.hpp>
 #include <valkeyxx/value.hpp>
+
+namespace valkeyxx::routing {
+class once_dialogue;
+}  // namespace valkeyxx::routing
 
 namespace valkeyxx::clients {
 
@@ -106,7 +110,7 @@ enum class demand : std::uint8_t {
     no_redirects = 8,   ///< MOVED and ASK are returned as errors
     own_options = 16,   ///< request::own() is set
     exactly_once = 32,  ///< it takes effect exactly once
-    for_group = 64,     ///< it is sent for several commands of its slot
+    for_group = 64,     ///< it is sent for commands of a pipeline, which tells the observer of them itself
     confirmed = 128,    ///< it is sent on the connections of a replica_wait
 };
 
@@ -232,12 +236,14 @@ class request : public timed,
 
     /// The observer's value for what this request is part of: see started_command::whole.
     [[nodiscard]] virtual void* whole_started() noexcept { return nullptr; }
-    /// For handling::once_script, before the bytes are written: sets what depends on the node and its connection.
-    /// Returns the script that the request calls.
+    /// For handling::once_script; otherwise nullptr.
+    [[nodiscard]] virtual routing::once_dialogue* dialogue() noexcept { return nullptr; }
+    /// For handling::once_script, before the bytes of its dialogue() are written: sets what depends on the node and its
+    /// connection.
     /// @param protocol  2 or 3
-    virtual const routing::once_script* on_write(routing::node_id /*node*/, int /*protocol*/) noexcept {
-        return nullptr;
-    }
+    virtual void on_write(routing::node_id /*node*/, int /*protocol*/) noexcept {}
+    /// The requests whose repetitions the observer is told of in place of this one's.
+    [[nodiscard]] virtual std::span<request* const> stands_for() const noexcept { return {}; }
 
     /// What take_replies() has taken.
     struct taken {

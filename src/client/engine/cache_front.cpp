@@ -55,7 +55,11 @@ bool cache_front::answers_request(request& r) {
 // connection.
 void cache_front::overwrite(const request& r) {
     if (r.wants(demand::for_group)) {  // it has the bytes of the first command only
-        engine_.cache()->overwrite_slot(r.facts().slot);
+        if (r.facts().route == key_route::cross_slot) {
+            engine_.cache()->overwrite_all();
+        } else {
+            engine_.cache()->overwrite_slot(r.facts().slot);
+        }
         return;
     }
     const bool by_slot = r.facts().route == key_route::slot && !engine_.one_shard();

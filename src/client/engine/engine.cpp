@@ -5,7 +5,7 @@
 
 #include "base/brief_error.hpp"
 #include "base/later.hpp"
-#include "client/engine/exactly_once/once_call.hpp"
+#include "client/engine/exactly_once/once_calls.hpp"
 #include "client/engine/replication/replica_wait.hpp"
 
 #include <valkeyxx/monitor.hpp>
@@ -136,6 +136,7 @@ bool engine::is_sentinel(routing::node_id node) const noexcept {
 
 stats engine::statistics() const noexcept {
     stats now = counted();
+    if (once_) now.commands += static_cast<std::uint64_t>(once_->uncounted);
     now.under_way = limits_.in_progress();
     now.waiting_for_room = limits_.waiting();
     return now;

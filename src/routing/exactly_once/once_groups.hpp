@@ -7,7 +7,7 @@
 #include <span>
 #include <vector>
 
-#include "routing/exactly_once/once_request.hpp"
+#include "routing/exactly_once/once_member.hpp"
 
 namespace valkeyxx::routing {
 
@@ -16,16 +16,21 @@ struct once_group {
     /// The one that says most about the group: the first that must not run twice, else the first that writes, else the
     /// first.
     std::uint32_t harmful = 0;
+    bool spans_slots = false;  ///< only without cluster mode
 };
+
+/// A command of a pipeline, with its own options.
+once_member member_of_pipeline(std::string_view bytes, const command_facts& facts, detail::call_options options,
+                               bool has_target) noexcept;
 
 /// The slots whose commands are grouped.
 enum class once_scope : std::uint8_t {
-    marked,      ///< those with a command that the caller has marked (handling::once)
-    harmful,     ///< those with a command that must not run twice
-    everything,  ///< all: other commands of the caller may be in progress, so that reads alone need a group, too
+    marked,   ///< those with a command that the caller has marked
+    harmful,  ///< those with a write, if the client could not send their commands again otherwise: see repeat_rule.hpp
 };
 
 /// Groups the commands for each slot. Commands that cannot be in a group, and those for other slots, are left out.
-std::vector<once_group> group_once(std::span<const once_member> all, once_scope which);
+/// @param one_server  the server has no cluster mode. If a command has keys of several slots, all count as one slot
+std::vector<once_group> group_once(std::span<const once_member> all, once_scope which, bool one_server);
 
 }  // namespace valkeyxx::routing

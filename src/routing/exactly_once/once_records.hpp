@@ -4,15 +4,23 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <unordered_map>
 #include <vector>
 
 namespace valkeyxx::routing {
 
+/// The default of config::once_prefix.
+inline constexpr std::string_view usual_once_prefix = "valkeyxx:once:";
+
+/// The key of a record whose name the user has chosen.
+std::string named_record(std::string_view prefix, std::uint16_t slot, std::string_view chosen);
+
 class once_records {
   public:
     /// @param client  distinguishes the records of this client from those of all others
-    explicit once_records(std::uint64_t client);
+    /// @param prefix  config::once_prefix
+    once_records(std::uint64_t client, std::string prefix);
 
     /// A record, while a request uses it.
     struct reservation {
@@ -27,8 +35,6 @@ class once_records {
 
     /// The key of the record.
     [[nodiscard]] std::string name_of(const reservation& r) const;
-    /// The key of a record whose name the user has chosen.
-    static std::string name_of(std::uint16_t slot, std::string_view chosen);
 
   private:
     struct slot_records {
@@ -38,6 +44,7 @@ class once_records {
     };
 
     std::string client_;
+    std::string prefix_;
     std::unordered_map<std::uint16_t, slot_records> slots_;
 };
 

@@ -9,58 +9,25 @@
 #include "command/keys.hpp"
 #include "command/table.hpp"
 #include "resp/encoder.hpp"
+#include "routing/exactly_once/once_replies.hpp"
 #include "routing/request_text.hpp"
 
 namespace valkeyxx::routing {
 namespace {
 
 constexpr std::size_t time_digits = 16;
-constexpr std::size_t most_words = 7900;  // Lua passes at most 8000 arguments to a command
 
-// The number of words of a command, and the rest of it after that header.
-struct counted {
-    std::size_t words = 0;
-    std::string_view rest;
-};
-counted count_words(std::string_view bytes) noexcept {
-    counted c;
-    const auto [end, problem] = std::from_chars(bytes.data() + 1, bytes.data() + bytes.size(), c.words);
-    c.rest = bytes.substr(static_cast<std::size_t>(end - bytes.data()) + 2);
-    return c;
+once_effect effect_of(const listed_command& command) noexcept {
+    if (command.has(command_flags::readonly)) return once_effect::reads;
+    if (!command.has(command_flags::write)) return once_effect::publishes;
+    return command.has(command_flags::denyoom) ? once_effect::needs_memory : once_effect::writes;
 }
 
-// Replies that can be arrays with nulls in them, which Lua cannot hold with RESP3.
-bool may_contain_nulls(command_id id) noexcept {
-    switch (id) {
-        case command_id::geohash:
-        case command_id::geopos:
-        case command_id::hgetdel:
-        case command_id::hgetex:
-        case command_id::hmget:
-        case command_id::mget:
-        case command_id::sort:
-        case command_id::sort_ro:
-        case command_id::xautoclaim:
-        case command_id::xclaim:
-        case command_id::xpending:
-        case command_id::zmscore:
-            return true;
-        default:
-            return false;
-    }
-}
-
-bool is_counter(command_id id) noexcept {
-    switch (id) {
-        case command_id::incr:
-        case command_id::incrby:
-        case command_id::decr:
-        case command_id::decrby:
-        case command_id::hincrby:
-            return true;
-        default:
-            return false;
-    }
+// The script may also get the name of the command as an argument.
+bool may_publish(const once_script& script, std::span<const std::string_view> words) noexcept {
+    return script.may_publish || std::any_of(words.begin(), words.end(), [](std::string_view word) {
+               return same_word(word, "PUBLISH") || same_word(word, "SPUBLISH");
+           });
 }
 
 std::array<char, time_digits> padded(std::uint64_t n) noexcept {
@@ -91,59 +58,25 @@ void append_bulk(std::string& out, std::string_view text) {
 
 }  // namespace
 
-bool harmful_twice(const command_facts& command) noexcept {
-    return !command.repeatable && !command.info->has(command_flags::readonly);
-}
-
-const char* once_obstacle(const once_member& command) {
-    const listed_command& info = *command.facts->info;
-    if (info.id == command_id::raw || info.has(command_flags::module)) return "the client does not know the command";
-    const counted c = count_words(command.bytes);
-    if (c.words > most_words) return "scripts cannot run commands with so many arguments";
-    if (!info.takes(c.words)) return "it has the wrong number of arguments";
-    if (command.facts->route != key_route::slot || info.keys.empty()) return "it has no key, or keys of several slots";
-    if (has_program(*command.facts)) {
-        const auto words = words_of(command.bytes);
-        return words.size() > 1 && words[1].starts_with("#!") ? "its script has flags (#!)" : nullptr;
-    }
-    if (info.has(command_flags::noscript) || info.has(command_flags::blocking)) return "scripts cannot run it";
-    if (info.id == command_id::bitfield || info.id == command_id::bitfield_ro)
-        return "scripts cannot return its integers exactly";
-    return nullptr;
-}
-
-once_name read_once_name(std::string_view command) {
-    for (std::size_t size = 0; (size = request_size(command)) != command.size();) command.remove_prefix(size);
-    const auto words = words_of(command);
-    std::int64_t kept_for = 0;
-    std::from_chars(words[1].data(), words[1].data() + words[1].size(), kept_for);
-    return {.text = words[0], .kept_for = std::chrono::milliseconds{kept_for}};
-}
-
-std::string_view without_once_name(std::string_view command) {
-    return command.substr(0, request_size(command));
-}
-
-bool has_program(const command_facts& command) noexcept {
-    return command.info->id == command_id::eval;
-}
-
-once_request::once_request(form how, const once_record& record, std::span<const once_member> commands,
-                           const once_script& script) {
-    std::size_t most =
-        256 + record.name.size();  // bytes of the request: the 256 are for what precedes keys and commands
-    std::size_t words = 9;  // EVALSHA, digest, number of keys, record, and the five arguments before the commands
+once_request::once_request(once_form how, const once_record& record, std::span<const once_member> commands,
+                           std::uint64_t setting, const once_script& script)
+    : form_{how} {
+    const bool has_setting = how != once_form::one && how != once_form::named;
+    std::size_t most = 288 + record.name.size();  // bytes of the request: the 288 are for what precedes the commands
+    std::size_t words = has_setting ? 10 : 9;     // from EVALSHA to the setting, without the keys of the commands
     std::vector<std::string_view> keys;
+    std::vector<std::string_view> all;  // the words of the last command
     std::vector<std::uint32_t> positions;
     for (const once_member& c : commands) {
-        const auto all = words_of(c.bytes);
+        all = words_of(c.bytes);
         if (find_keys(*c.facts->info, all, positions) == key_search::found) {
             for (const auto at : positions) keys.push_back(all[at]);
         }
-        words += how == form::script ? all.size() - 3 - keys.size() : 1 + all.size();
+        words += is_script(how) ? all.size() - 3 - keys.size() : 1 + all.size();
         most += c.bytes.size() + 16;
     }
     for (const std::string_view key : keys) most += resp::bulk_size(key.size());
+    if (is_script(how) && may_publish(script, all)) form_ = once_form::publishing;
 
     bytes_.resize(most);
     char* out = resp::put_count(bytes_.data(), '*', words + keys.size());
@@ -157,15 +90,16 @@ once_request::once_request(form how, const once_record& record, std::span<const 
     out = resp::put_bulk(out, text_of(padded(0)));
     out = resp::put_bulk(out, "2");
     out = put_number(out, static_cast<std::uint64_t>(record.kept_for.count()));
-    const char form_name = static_cast<char>(how);
+    const char form_name = static_cast<char>(form_);
     out = resp::put_bulk(out, {&form_name, 1});
-    if (how == form::script) {  // EVAL script numkeys key ... argument ...
-        const auto all = words_of(commands.front().bytes);
+    if (has_setting) out = put_number(out, setting);
+    if (is_script(how)) {  // EVAL script numkeys key ... argument ...
         for (std::size_t i = 3 + keys.size(); i < all.size(); ++i) out = resp::put_bulk(out, all[i]);
     } else {
         for (const once_member& c : commands) {
-            const counted parts = count_words(c.bytes);
-            out = put_number(out, parts.words, may_contain_nulls(c.facts->info->id) ? "-" : "");
+            const counted_words parts = count_words(c.bytes);
+            const auto code = parts.count + static_cast<std::size_t>(effect_of(*c.facts->info));
+            out = put_number(out, code, runs_with_resp2(c.facts->info->id) ? "-" : "");
             out = std::copy(parts.rest.begin(), parts.rest.end(), out);
         }
     }
@@ -177,13 +111,17 @@ std::string_view once_request::number() const noexcept {
     return std::string_view{bytes_}.substr((after_at_ != 0 ? after_at_ : end) - time_digits, time_digits);
 }
 
+std::size_t once_request::arguments_at() const noexcept {
+    return static_cast<std::size_t>(number().data() - bytes_.data()) - resp::count_size(time_digits);
+}
+
 void once_request::run_after(const once_request& before) {
     const auto words = words_of(bytes_);
     const std::string_view record = words[3];
     const std::string_view earlier = words_of(before.bytes_)[3];
     const auto at = [this](std::string_view word) { return static_cast<std::size_t>(word.data() - bytes_.data()); };
     const std::size_t keys_at = at(record) + record.size() + 2;
-    const std::size_t numbers_at = at(number()) - resp::count_size(time_digits);
+    const std::size_t numbers_at = arguments_at();
     const std::size_t terms = terms_at_ - resp::count_size(time_digits);
     std::size_t keys = 0;
     std::from_chars(words[2].data(), words[2].data() + words[2].size(), keys);
@@ -214,14 +152,36 @@ void once_request::set_terms(std::chrono::milliseconds latest, int protocol, boo
     const auto digits = padded(static_cast<std::uint64_t>(std::max<std::int64_t>(latest.count(), 0)));
     std::copy(digits.begin(), digits.end(), bytes_.begin() + static_cast<std::ptrdiff_t>(terms_at_));
     // "\r\n$1\r\n" stands between them.
-    bytes_[terms_at_ + time_digits + 6] = protocol == 3 ? '3' : '2';
+    bytes_[terms_at_ + time_digits + 6] = static_cast<char>('0' + protocol);
 }
 
-reply_view as_counter(const listed_command& command, reply_view reply, resp::node& room) noexcept {
-    if (reply.kind() != value_kind::bulk_string || !is_counter(command.id)) return reply;
-    room = *reply.node();
-    room.kind = value_kind::integer;
-    return {reply.bytes(), &room};
+once_request once_request::without_keys() const {
+    const auto words = words_of(bytes_);
+    const std::size_t records = after_at_ != 0 ? 2 : 1;
+    std::size_t keys = 0;
+    std::from_chars(words[2].data(), words[2].data() + words[2].size(), keys);
+    once_request made;
+    made.form_ = form_;
+    made.bytes_ = '*' + std::to_string(words.size() - keys + records) + "\r\n";
+    for (const std::string_view word : {words[0], words[1], std::string_view{records == 2 ? "2" : "1"}, words[3]}) {
+        append_bulk(made.bytes_, word);
+    }
+    if (records == 2) append_bulk(made.bytes_, words[4]);
+    const std::size_t removed = arguments_at() - made.bytes_.size();
+    made.bytes_.append(bytes_, arguments_at());
+    made.terms_at_ = terms_at_ - removed;
+    made.after_at_ = after_at_ != 0 ? after_at_ - removed : 0;
+    return made;
+}
+
+std::string once_request::trimming() const {
+    const auto words = words_of(bytes_);
+    const auto has_number = [this](std::string_view word) { return word.data() == number().data(); };
+    const std::string_view kept_for = std::find_if(words.begin(), words.end(), has_number)[3];
+    std::string made;
+    resp::append_command(
+        made, std::array<std::string_view, 6>{"EVAL", the_trimming_script(), "1", words[3], number(), kept_for});
+    return made;
 }
 
 whole_once_request with_script(std::string_view once_request, const once_script& script) {

@@ -1,6 +1,6 @@
 // Turns commands into one request that takes effect once, however often it is sent: a call of once_script.
 //
-//   once_request r{once_request::form::one, {.name = "...", .number = 7, .kept_for = 10min}, members};
+//   once_request r{once_form::one, {.name = "...", .number = 7, .kept_for = 10min}, members};
 //   r.set_terms(until, 3);   // before each attempt
 //   r.bytes()                // EVALSHA digest numkeys key ... argument ...
 #pragma once
@@ -12,37 +12,10 @@
 #include <string>
 #include <string_view>
 
+#include "routing/exactly_once/once_member.hpp"
 #include "routing/exactly_once/once_script.hpp"
 
-#include <valkeyxx/command.hpp>
-#include <valkeyxx/value.hpp>
-
 namespace valkeyxx::routing {
-
-/// A command for a request that takes effect once.
-struct once_member {
-    std::string_view bytes;  ///< the encoded command
-    const command_facts* facts;
-};
-
-/// Whether a second run of the command would do harm.
-bool harmful_twice(const command_facts& command) noexcept;
-
-/// Why the command cannot be part of such a request; nullptr: it can.
-const char* once_obstacle(const once_member& command);
-
-/// A name for a command that the user has chosen. It follows the command in its bytes, in the form of another request.
-/// If the user has changed the name, several follow, and the last one counts.
-struct once_name {
-    std::string_view text;
-    std::chrono::milliseconds kept_for{};
-};
-once_name read_once_name(std::string_view command);
-/// The command without its names.
-std::string_view without_once_name(std::string_view command);
-
-/// Whether it is EVAL, which runs a script of the user.
-bool has_program(const command_facts& command) noexcept;
 
 /// The server's record of a request.
 struct once_record {
@@ -53,36 +26,40 @@ struct once_record {
 
 class once_request {
   public:
-    enum class form : char {
-        one = '1',          ///< the reply is that of the command
-        several = 'n',      ///< the reply is an array
-        with_memory = 'm',  ///< the same, but if there is no memory for one of the commands, none runs
-        script = 's',       ///< a script of the user (EVAL); its result may be an error
-        transaction = 't',  ///< the same, but if the server rejects one of the commands, none runs
-    };
-
-    /// The commands must have keys in the slot of the record. They are copied.
-    /// @param script  that of once_script_with() for a script, otherwise the_once_script()
-    once_request(form how, const once_record& record, std::span<const once_member> commands,
-                 const once_script& script = the_once_script());
+    /// The commands must have keys in the slot of the record, or the server has no cluster mode. They are copied.
+    /// @param how      for a script of the user: once_form::script
+    /// @param setting  for several commands: most_packed(); for a script: the database of the connection
+    /// @param script   that of once_script_with() for a script, otherwise the_once_script()
+    once_request(once_form how, const once_record& record, std::span<const once_member> commands,
+                 std::uint64_t setting = 0, const once_script& script = the_once_script());
 
     /// The server runs this request only after `before`, and refuses it otherwise: see is_order_error(). Both must be
     /// for one slot.
     void run_after(const once_request& before);
 
     /// @param latest    after this time of the server's clock, the request does nothing; since 1970
-    /// @param protocol  of the connection: 2 or 3
+    /// @param protocol  of the connection: 2 or 3; 0: the request must not run, only look for its record
     /// @param in_order  false: the request of run_after() has ended
     void set_terms(std::chrono::milliseconds latest, int protocol, bool in_order = true) noexcept;
 
+    /// The same request, with only the records as keys of the script.
+    [[nodiscard]] once_request without_keys() const;
+    /// The request that removes the reply from the record of this one.
+    [[nodiscard]] std::string trimming() const;
+
     [[nodiscard]] std::string_view bytes() const noexcept { return bytes_; }
+    [[nodiscard]] once_form form() const noexcept { return form_; }
 
   private:
+    once_request() = default;
     [[nodiscard]] std::string_view number() const noexcept;
+    // Where the header of ARGV[1] begins.
+    [[nodiscard]] std::size_t arguments_at() const noexcept;
 
     std::string bytes_;
     std::size_t terms_at_ = 0;
     std::size_t after_at_ = 0;  // the number of the request before; 0: there is none
+    once_form form_ = once_form::one;
 };
 
 /// The same request with the text of its script instead of the digest, in parts: for a server that does not know it.
@@ -91,10 +68,5 @@ struct whole_once_request {
     std::string_view tail;  ///< refers to the request
 };
 whole_once_request with_script(std::string_view once_request, const once_script& script);
-
-/// The reply to a command, as the script has returned it: a counter with more than 53 bits arrives as a string, and
-/// becomes an integer again.
-/// @param room  for the result
-reply_view as_counter(const listed_command& command, reply_view reply, resp::node& room) noexcept;
 
 }  // namespace valkeyxx::routing

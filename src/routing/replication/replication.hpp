@@ -2,6 +2,7 @@
 #pragma once
 
 #include "command/table.hpp"
+#include "routing/exactly_once/once_script.hpp"
 #include "routing/retry/program_error.hpp"
 #include "routing/retry/repeat_rule.hpp"
 
@@ -28,7 +29,7 @@ inline bool is_replicated_each_time(const command_facts& command) noexcept {
 /// For the reply of a once_script: whether the server has found the commands done, and has refused to write their
 /// record again. WAIT after it counts for nothing.
 inline bool has_not_renewed(reply_view reply) noexcept {
-    return !reply.empty() && reply[0].text() == "2";
+    return status_of(reply) == once_status::not_renewed;
 }
 
 /// WAIT and WAITAOF.

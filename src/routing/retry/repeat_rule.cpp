@@ -45,7 +45,9 @@ void repeat_rule::add(second_run next) noexcept {
         case second_run::same:
             so_far_ = may_write ? stage::written : stage::broken;
             break;
-        case second_run::skipped:  // but reads before it would see its effect
+        case second_run::skipped:  // but reads before it would see its effect, and writes would replace that
+            if (so_far_ != stage::begun) so_far_ = stage::broken;
+            break;
         case second_run::shows:
             so_far_ = stage::broken;
             break;

@@ -42,6 +42,13 @@ std::string likely_limit(const attempt& tried, std::size_t bytes) {
     return ": its reply may exceed the server's limit (client-output-buffer-limit normal)";
 }
 
+// Whether the error comes from the server's state (BUSY, NOPERM, OOM), and not from the command. The script that runs
+// commands once returns their own errors inside its result.
+bool refuses_write(const command_facts& facts, const error& why) noexcept {
+    if (facts.how == handling::once_script) return !why.text().starts_with("ERR Error compiling script");
+    return !facts.info->has(command_flags::readonly) && why.server_code() != "ERR" && why.server_code() != "WRONGTYPE";
+}
+
 failure not_run(errc code, std::string text) {
     return {.why = error{code, std::move(text)}, .ran = executed::no};
 }
@@ -53,6 +60,8 @@ failure failure_of(verdict how, const attempt& tried, const command_facts& facts
     const auto because = [&last] { return last ? ": " + last->text() : std::string{}; };
     switch (how) {
         case verdict::reply:
+            // A refusal says nothing about an attempt whose reply was lost.
+            if (tried.may_have_run() && refuses_write(facts, *last)) return {.why = *last, .ran = executed::unknown};
             // An error instead of a transaction's replies: the transaction was discarded.
             return {.why = *last, .ran = facts.how == handling::transaction ? executed::no : executed::yes};
         case verdict::of_a_cluster:

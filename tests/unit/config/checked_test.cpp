@@ -54,6 +54,8 @@ TEST(checked_config, refuses_values_just_outside_their_limits) {
         [](config& c) { c.sentinel_command_timeout = -1ms; },
         [](config& c) { c.max_retries = -1; },
         [](config& c) { c.min_replicas_acknowledging = -1; },
+        [](config& c) { c.once_prefix = ""; },
+        [](config& c) { c.once_prefix = "{app}:"; },
         [](config& c) { c.retry_delay = 0ms; },
         [](config& c) { c.max_retry_delay = 4ms; },
         [](config& c) { c.refresh_interval = -1ms; },

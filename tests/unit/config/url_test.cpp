@@ -129,6 +129,7 @@ const std::vector<other_value> other_values{
     {"max_staleness", "500ms", "500 ms"},
     {"min_other_sentinels", "2", "2"},
     {"min_replicas_acknowledging", "1", "1"},
+    {"once_prefix", "app:once:", "app:once:"},
     {"no_evict", "yes", "1"},
     {"no_touch", "yes", "1"},
     {"io_thread", "no", "0"},

@@ -1,4 +1,5 @@
 // Commands that take effect once: their request, their records, and which of a pipeline go together.
+#include "routing/exactly_once/once_dialogue.hpp"
 #include "routing/exactly_once/once_groups.hpp"
 #include "routing/exactly_once/once_records.hpp"
 #include "routing/exactly_once/once_request.hpp"
@@ -24,14 +25,14 @@ using namespace commands;
 using words = std::vector<std::string_view>;
 
 once_member member(const encoded_command& c) {
-    return {c.bytes(), &c.facts()};
+    return member_of_pipeline(c.bytes(), c.facts(), c.options(), false);
 }
 
 TEST(once_request, contains_the_keys_and_the_commands) {
     const auto first = incr("{a}1").encoded();
     const auto second = raw("MSET", "{a}2", "x\r\n", "{a}3", "").encoded();
     const std::vector<once_member> both{member(first), member(second)};
-    once_request r{once_request::form::several, {.name = "record", .number = 12, .kept_for = 1min}, both};
+    once_request r{once_form::several, {.name = "record", .number = 12, .kept_for = 1min}, both, 500};
     r.set_terms(1700000000123ms, 3);
     const words expected{"EVALSHA",
                          the_once_script().digest,
@@ -45,10 +46,11 @@ TEST(once_request, contains_the_keys_and_the_commands) {
                          "3",
                          "60000",
                          "n",
-                         "2",
+                         "500",
+                         "20002",
                          "INCR",
                          "{a}1",
-                         "5",
+                         "20005",
                          "MSET",
                          "{a}2",
                          "x\r\n",
@@ -73,9 +75,9 @@ TEST(once_request, contains_the_keys_and_the_commands) {
 TEST(once_request, names_the_request_before_it) {
     const auto command = incr("{a}1").encoded();
     const std::vector<once_member> one{member(command)};
-    once_request first{once_request::form::one, {.name = "record 1", .number = 12, .kept_for = 1min}, one};
-    once_request second{once_request::form::one, {.name = "r2", .number = 3, .kept_for = 1min}, one};
-    once_request third{once_request::form::one, {.name = "third", .number = 45, .kept_for = 1min}, one};
+    once_request first{once_form::one, {.name = "record 1", .number = 12, .kept_for = 1min}, one};
+    once_request second{once_form::one, {.name = "r2", .number = 3, .kept_for = 1min}, one};
+    once_request third{once_form::one, {.name = "third", .number = 45, .kept_for = 1min}, one};
     second.run_after(first);
     third.run_after(second);
     second.set_terms(1700000000123ms, 3);
@@ -91,7 +93,7 @@ TEST(once_request, names_the_request_before_it) {
                          "3",
                          "60000",
                          "1",
-                         "2",
+                         "20002",
                          "INCR",
                          "{a}1"};
     EXPECT_EQ(found, expected);
@@ -128,14 +130,18 @@ TEST(once_request, last_name_of_the_user_counts) {
 
 TEST(once_request, obstacles) {
     const auto obstacle = [](const encoded_command& c) {
-        const char* const why = once_obstacle(member(c));
+        const char* const why = once_obstacle(member(c), false);
         return std::string{why != nullptr ? why : "none"};
     };
     EXPECT_EQ(obstacle(incr("k").encoded()), "none");
     EXPECT_EQ(obstacle(del("{k}1", "{k}2").encoded()), "none");
     EXPECT_EQ(obstacle(raw("XADD", "k", "*", "f", "v").encoded()), "none");
-    EXPECT_EQ(obstacle(del("a", "b").encoded()), "it has no key, or keys of several slots");
-    EXPECT_EQ(obstacle(publish("c", "m").encoded()), "it has no key, or keys of several slots");
+    EXPECT_EQ(obstacle(del("a", "b").encoded()), "it has keys of several slots");
+    EXPECT_EQ(once_obstacle(member(del("a", "b").encoded()), true), nullptr);
+    EXPECT_EQ(obstacle(raw("XREADGROUP", "GROUP", "BLOCK", "c", "STREAMS", "k", ">").encoded()), "none");
+    EXPECT_EQ(obstacle(raw("XREADGROUP", "GROUP", "g", "c", "BLOCK", "0", "STREAMS", "k", ">").encoded()),
+              "scripts cannot run it");
+    EXPECT_EQ(obstacle(publish("c", "m").encoded()), "it has no key");
     EXPECT_EQ(obstacle(blpop("k", 1s).encoded()), "scripts cannot run it");
     EXPECT_EQ(obstacle(eval("return 1", {"k"}).encoded()), "none");
     EXPECT_EQ(obstacle(eval("#!lua flags=no-writes\nreturn 1", {"k"}).encoded()), "its script has flags (#!)");
@@ -151,13 +157,69 @@ TEST(once_request, obstacles) {
     EXPECT_EQ(obstacle(encoded_command{many}), "scripts cannot run commands with so many arguments");
 }
 
-TEST(once_request, large_counter_becomes_an_integer_again) {
-    const resp::node digits{.at = 0, .size = 4, .span = 1, .kind = value_kind::bulk_string};
-    const reply_view reply{"1234", &digits};
-    resp::node room{};
-    EXPECT_EQ(as_counter(info_of(command_id::incr), reply, room).kind(), value_kind::integer);
-    EXPECT_EQ(as_counter(info_of(command_id::incr), reply, room).text(), "1234");
-    EXPECT_EQ(as_counter(info_of(command_id::getdel), reply, room).kind(), value_kind::bulk_string);
+TEST(once_request, without_keys_has_only_the_records) {
+    const auto command = raw("RPOPLPUSH", "{a}1", "{a}2").encoded();
+    const std::vector<once_member> one{member(command)};
+    const once_request first{once_form::one, {.name = "r1", .number = 12, .kept_for = 1min}, one};
+    once_request second{once_form::one, {.name = "r2", .number = 3, .kept_for = 1min}, one};
+    second.run_after(first);
+    once_request keyless = second.without_keys();
+    keyless.set_terms(5ms, 3, false);
+    second.set_terms(5ms, 3, false);
+    words expected = words_of(second.bytes());
+    expected[2] = "2";
+    expected.erase(expected.begin() + 5, expected.begin() + 7);
+    EXPECT_EQ(words_of(keyless.bytes()), expected);
+    EXPECT_EQ(request_size(keyless.bytes()), keyless.bytes().size());
+
+    const std::string trimming = second.trimming();
+    EXPECT_EQ(words_of(trimming), (words{"EVAL", the_trimming_script(), "1", "r2", "0000000000000003", "60000"}));
+}
+
+class once_attempts : public ::testing::Test {
+  protected:
+    // Whether the server may run this attempt if it has no record.
+    bool may_run(node_id node, std::chrono::milliseconds latest, bool in_doubt) {
+        dialogue.begin_attempt({.node = node, .latest = latest, .protocol = 3, .in_doubt = in_doubt});
+        const words all = words_of(dialogue.bytes());
+        return all[all.size() - 6] == "3";
+    }
+
+    const encoded_command command = incr("k").encoded();
+    once_dialogue dialogue{
+        {once_form::one, {.name = "r", .number = 1, .kept_for = 10min}, std::vector{member(command)}},
+        nullptr,
+        10min,
+        false};
+};
+
+TEST_F(once_attempts, node_that_has_answered_does_not_run_it_again) {
+    EXPECT_TRUE(may_run(1, 1h, false));
+    dialogue.answered(1);
+    EXPECT_FALSE(may_run(1, 1h, false));
+    EXPECT_TRUE(may_run(2, 1h, false));
+}
+
+TEST_F(once_attempts, after_a_lost_reply_it_does_not_run_if_the_clock_has_jumped) {
+    EXPECT_TRUE(may_run(1, 1h, false));
+    EXPECT_TRUE(may_run(1, 1h, true));
+    EXPECT_FALSE(dialogue.refused("ONCECLOCK 7200000"));
+    EXPECT_FALSE(may_run(1, 2h, true));
+    EXPECT_FALSE(may_run(1, 1h, true));  // the clock has been set back, but the record is gone
+}
+
+TEST_F(once_attempts, clock_may_differ_by_any_time_while_it_has_not_run) {
+    EXPECT_TRUE(may_run(1, 1h, false));
+    EXPECT_FALSE(dialogue.refused("ONCECLOCK 7200000"));
+    EXPECT_TRUE(may_run(1, 2h, false));
+    EXPECT_TRUE(may_run(1, 2h, true));
+}
+
+TEST_F(once_attempts, denied_key_is_left_out_once) {
+    EXPECT_FALSE(dialogue.refused("NOPERM User app has no permissions to run the 'evalsha' command"));
+    EXPECT_TRUE(dialogue.refused("NOPERM No permissions to access a key"));
+    EXPECT_EQ(words_of(dialogue.bytes())[2], "1");
+    EXPECT_FALSE(dialogue.refused("NOPERM No permissions to access a key"));
 }
 
 TEST(once_script, its_clock_error_tells_the_time) {
@@ -167,7 +229,7 @@ TEST(once_script, its_clock_error_tells_the_time) {
 }
 
 TEST(once_records, record_serves_one_request_at_a_time_and_its_numbers_grow) {
-    once_records records{0x0123'4567'89ab'cdefU};
+    once_records records{0x0123'4567'89ab'cdefU, "app:"};
     const auto a = records.take(7);
     const auto b = records.take(7);
     const auto elsewhere = records.take(8);
@@ -176,7 +238,8 @@ TEST(once_records, record_serves_one_request_at_a_time_and_its_numbers_grow) {
     EXPECT_EQ((std::set{records.name_of(a), records.name_of(b), records.name_of(elsewhere)}).size(), 3U);
     EXPECT_EQ(key_slot(records.name_of(a)), 7);
     EXPECT_EQ(key_slot(records.name_of(elsewhere)), 8);
-    EXPECT_EQ(key_slot(once_records::name_of(9, "any {name} }{")), 9);
+    EXPECT_EQ(key_slot(named_record("app}:", 9, "any {name} }{")), 9);
+    EXPECT_TRUE(records.name_of(a).starts_with("app:{"));
     const std::string name = records.name_of(b);
     records.give_back(b);
     const auto next = records.take(7);
@@ -184,11 +247,12 @@ TEST(once_records, record_serves_one_request_at_a_time_and_its_numbers_grow) {
     EXPECT_EQ(next.number, 2U);
 }
 
-std::vector<std::vector<std::uint32_t>> grouped(const std::vector<encoded_command>& commands, once_scope which) {
+std::vector<std::vector<std::uint32_t>> grouped(const std::vector<encoded_command>& commands, once_scope which,
+                                                bool one_server = false) {
     std::vector<once_member> all;
     for (const auto& c : commands) all.push_back(member(c));
     std::vector<std::vector<std::uint32_t>> found;
-    for (const auto& group : group_once(all, which)) found.push_back(group.commands);
+    for (const auto& group : group_once(all, which, one_server)) found.push_back(group.commands);
     return found;
 }
 
@@ -196,9 +260,25 @@ TEST(once_groups, slot_with_a_harmful_command_goes_together) {
     const std::vector<encoded_command> commands{get("a").encoded(), get("b").encoded(), incr("a").encoded(),
                                                 set("b", "1").encoded(), get("a").encoded()};
     using groups = std::vector<std::vector<std::uint32_t>>;
-    EXPECT_EQ(grouped(commands, once_scope::harmful), (groups{{0, 2, 4}}));
-    EXPECT_EQ(grouped(commands, once_scope::everything), (groups{{0, 2, 4}, {1, 3}}));
+    EXPECT_EQ(grouped(commands, once_scope::harmful), (groups{{0, 2, 4}, {1, 3}}));
     EXPECT_EQ(grouped(commands, once_scope::marked), groups{});
+}
+
+TEST(once_groups, commands_that_can_be_repeated_as_they_are_need_no_record) {
+    using groups = std::vector<std::vector<std::uint32_t>>;
+    const auto read = get("a").encoded();
+    const auto write = set("a", "1").encoded();
+    EXPECT_EQ(grouped({read, read, read}, once_scope::harmful), groups{});
+    EXPECT_EQ(grouped({write, read, read}, once_scope::harmful), groups{});
+    EXPECT_EQ(grouped({write, expire("a", 1min).encoded()}, once_scope::harmful), (groups{{0, 1}}));
+}
+
+TEST(once_groups, command_with_keys_of_several_slots_joins_all_on_one_server) {
+    using groups = std::vector<std::vector<std::uint32_t>>;
+    const std::vector<encoded_command> commands{incr("a").encoded(), raw("RPOPLPUSH", "a", "b").encoded(),
+                                                get("b").encoded()};
+    EXPECT_EQ(grouped(commands, once_scope::harmful, true), (groups{{0, 1, 2}}));
+    EXPECT_EQ(grouped(commands, once_scope::harmful, false), (groups{{0}}));
 }
 
 TEST(once_groups, command_that_cannot_join_keeps_its_place) {
@@ -228,11 +308,11 @@ TEST(once_groups, command_that_takes_effect_once_by_itself_needs_others_to_do_so
     for (const auto which : {once_scope::marked, once_scope::harmful}) {
         EXPECT_EQ(beside(incr("a").exactly_once("name", 1h).encoded(), which), around);
         EXPECT_EQ(beside(set("a", "2").exactly_once("name", 1h).encoded(), which), around);
-        // These run at most once, or may be repeated.
-        EXPECT_EQ(beside(eval("#!lua\nreturn 1", {"a"}).encoded(), which), groups{});
-        EXPECT_EQ(beside(fcall("f", {"a"}).encoded(), which), groups{});
-        EXPECT_EQ(beside(script{"return 1"}.call_ro({"a"}).encoded(), which), groups{});
     }
+    // These run at most once, or may be repeated.
+    EXPECT_EQ(beside(eval("#!lua\nreturn 1", {"a"}).exactly_once().encoded(), once_scope::marked), groups{});
+    EXPECT_EQ(beside(fcall("f", {"a"}).exactly_once().encoded(), once_scope::marked), groups{});
+    EXPECT_EQ(beside(script{"return 1"}.call_ro({"a"}).exactly_once().encoded(), once_scope::marked), groups{});
     EXPECT_EQ(beside(eval("return 1", {"a"}).encoded(), once_scope::marked), groups{});
 }
 
@@ -240,12 +320,11 @@ TEST(once_groups, write_speaks_for_its_group) {
     const auto speaker = [](const std::vector<encoded_command>& commands) {
         std::vector<once_member> all;
         for (const auto& c : commands) all.push_back(member(c));
-        return group_once(all, once_scope::everything).at(0).harmful;
+        return group_once(all, once_scope::harmful, false).at(0).harmful;
     };
     const auto read = get("a").encoded();
     const auto write = set("a", "1").encoded();
     const auto harmful = incr("a").encoded();
-    EXPECT_EQ(speaker({read, read}), 0U);
     EXPECT_EQ(speaker({read, write, write}), 1U);
     EXPECT_EQ(speaker({read, write, harmful, harmful}), 2U);
 }

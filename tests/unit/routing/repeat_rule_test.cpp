@@ -73,6 +73,15 @@ TEST(decide_repeats, each_caller_and_slot_is_looked_at_by_itself) {
     EXPECT_EQ(decided({{&a, 1, overwrites}, {&a, every_slot, shows}, {&b, 1, overwrites}}), "nny");
 }
 
+TEST(decide_repeats, commands_after_one_with_a_record_are_decided_as_without_it) {
+    const int a = 0;
+    using enum second_run;
+    EXPECT_EQ(decided({{&a, 1, skipped}, {&a, 1, skipped}, {&a, 1, reads}}), "yyy");
+    EXPECT_EQ(decided({{&a, 1, skipped}, {&a, 1, shows}}), "yn");
+    EXPECT_EQ(decided({{&a, 1, reads}, {&a, 1, skipped}}), "ny");
+    EXPECT_EQ(decided({{&a, 1, overwrites}, {&a, 1, skipped}}), "ny");
+}
+
 TEST(decide_repeats, caller_may_allow_a_second_run) {
     const int a = 0;
     using enum second_run;
@@ -84,6 +93,8 @@ TEST(decide_repeats, caller_may_allow_a_second_run) {
 // --- against a model -------------------------------------------------------------------------------------------------
 
 using data = std::map<char, int>;
+
+constexpr std::array kinds{second_run::reads, second_run::overwrites, second_run::same, second_run::shows};
 
 struct toy_command {
     second_run what;
@@ -118,7 +129,7 @@ TEST(repeat_rule, second_run_of_a_transaction_cannot_be_told) {
         std::vector<toy_command> all(1 + random() % 4);
         repeat_rule rule{transaction};
         for (toy_command& c : all) {
-            c = {static_cast<second_run>(random() % 4), "abc"[random() % 3], 1 << random() % 4};
+            c = {kinds[random() % 4], "abc"[random() % 3], 1 << random() % 4};
             rule.add(c.what);
         }
         if (!rule.may_repeat()) continue;
@@ -140,7 +151,7 @@ TEST(repeat_rule, nobody_sees_an_earlier_value_again_in_a_pipeline) {
         std::vector<toy_command> all(1 + random() % 4);
         repeat_rule rule{pipeline};
         for (toy_command& c : all) {
-            c = {static_cast<second_run>(random() % 4), "abc"[random() % 3], 1 << random() % 4};
+            c = {kinds[random() % 4], "abc"[random() % 3], 1 << random() % 4};
             rule.add(c.what);
         }
         if (!rule.may_repeat()) continue;

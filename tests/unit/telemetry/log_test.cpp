@@ -219,6 +219,7 @@ TEST(log_observer, has_the_events_of_the_documentation) {
         log.happened({.name = "node_healthy", .level = log_level::info, .node = &a});
         log.happened({.name = "found_done", .level = log_level::debug, .node = &a});
         log.happened({.name = "cache_not_shared", .level = log_level::warning, .why = &why});
+        log.happened({.name = "once_unsupported", .level = log_level::warning, .why = &why});
         ended_command e = ended(a, command_class::read, 2ms);
         log.command_ended(e);
         e.why = &why;

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <cassert>
+#include <cstdint>
 #include <string>
+#include <utility>
 
 #include "base/growth.hpp"
 #include "io/large_pages.hpp"
@@ -10,18 +12,30 @@
 namespace valkeyxx::clients {
 namespace {
 
-resp::limits limits_of(const config& c) noexcept {
-    const auto bytes = static_cast<std::uint32_t>(c.max_reply_bytes);
+resp::limits limits_of(std::size_t most_bytes, std::size_t most_values) noexcept {
+    const auto bytes = static_cast<std::uint32_t>(most_bytes);
     // Scripts return lines of any length, errors repeat keys, and MONITOR reports each command in one line.
     return {.max_bulk_bytes = bytes,
-            .max_elements = static_cast<std::uint32_t>(c.max_reply_values),
+            .max_elements = static_cast<std::uint32_t>(most_values),
             .max_reply_bytes = bytes,
             .max_line_bytes = bytes};
 }
 
 }  // namespace
 
-reply_reader::reply_reader(const config& settings) : decoder_{limits_of(settings)} {}
+reply_reader::reply_reader(const config& settings)
+    : limits_{limits_of(settings.max_reply_bytes, settings.max_reply_values)}, decoder_{limits_} {}
+
+bool reply_reader::lift_limits() noexcept {
+    if (std::exchange(lifted_, true)) return false;
+    decoder_ = resp::decoder{limits_of(UINT32_MAX, 1U << 30U)};  // the highest that a config can have
+    return true;
+}
+
+void reply_reader::restore_limits() noexcept {
+    lifted_ = false;
+    decoder_ = resp::decoder{limits_};
+}
 
 // The beginning of a reply is there. Its rest is read in large pieces, but little memory is reserved for what the
 // server has only announced: see base::reservation().
@@ -66,7 +80,7 @@ bool reply_reader::skip() {
     if (skipper_->is_bad()) return false;
     if (skipper_->over()) {
         skipper_.reset();
-        decoder_.reset();
+        restore_limits();
     } else {
         static_cast<void>(bytes_.prepare(longest_read));  // the next read uses all of it
     }
@@ -82,7 +96,7 @@ std::size_t reply_reader::release() noexcept {
 }
 
 void reply_reader::reset() noexcept {
-    decoder_.reset();
+    restore_limits();
     skipper_.reset();
     text_.reset();
     bytes_.clear();

@@ -64,7 +64,14 @@ class reply_reader {
     }
     /// Continues with the next reply. If it is ready, decoder() has it until consume_reply().
     [[nodiscard, gnu::always_inline]] resp::decoder::status parse() { return decoder_.parse(bytes_.view()); }
-    void consume_reply() noexcept { consume(decoder_.consumed()); }
+    void consume_reply() noexcept {
+        consume(decoder_.consumed());
+        if (lifted_) [[unlikely]]
+            restore_limits();
+    }
+    /// Parses the reply again without the limits on its size: it holds the replies of several commands, which its
+    /// receiver checks one by one. False: it has been parsed so already.
+    [[nodiscard]] bool lift_limits() noexcept;
     /// For replies that the caller has taken from unread() itself.
     void consume(std::size_t bytes) noexcept {
         assert(bytes <= bytes_.size());
@@ -116,10 +123,13 @@ class reply_reader {
     static constexpr std::size_t kept_capacity = 262144;  // bytes; an idle connection releases a larger buffer
 
     [[nodiscard]] std::span<char> space_for_rest();
+    void restore_limits() noexcept;
 
     base::bytes bytes_;  // empty while `text_` is set
     std::size_t last_read_ = 0;
+    resp::limits limits_;
     resp::decoder decoder_;
+    bool lifted_ = false;  // see lift_limits()
     std::optional<resp::long_string> text_;
     std::optional<resp::skipper> skipper_;
     std::size_t skipped_ = 0;  // bytes, while `skipper_` is set

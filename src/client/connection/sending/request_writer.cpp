@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <cassert>
+#include <string>
 
 #include "client/connection/connection.hpp"
 #include "command/script_request.hpp"
-#include "routing/exactly_once/once_request.hpp"
+#include "routing/exactly_once/once_dialogue.hpp"
+#include "routing/exactly_once/outcome_request.hpp"
 
 namespace valkeyxx::clients {
 
@@ -19,6 +21,10 @@ void request_writer::write(request& r, bool asking) {
         write_script(r);
     } else if (r.facts().how == handling::once_script) {
         write_once(r);
+    } else if (r.facts().how == handling::once_record) {
+        const std::string request = routing::outcome_request_with(once_prefix_, r.bytes());
+        out_.append(request);
+        r.wire.position = mux_.add(&r, request.size());
     } else if (r.facts().how == handling::transaction) {
         transactions_.write(r);
     } else if (r.facts().how == handling::cached) {
@@ -53,12 +59,14 @@ void request_writer::write_script(request& r) {
 
 // The same for a script that runs commands once. The request contains its digest.
 void request_writer::write_once(request& r) {
-    const routing::once_script& script = *r.on_write(owner_.node(), owner_.protocol());
+    r.on_write(owner_.node(), owner_.protocol());
+    const routing::once_dialogue& dialogue = *r.dialogue();
+    const routing::once_script& script = dialogue.script();
     const auto before = out_.size();
     if (scripts_.contains(script.digest)) {
-        out_.append(r.bytes());
+        out_.append(dialogue.bytes());
     } else {
-        const auto whole = routing::with_script(r.bytes(), script);
+        const auto whole = routing::with_script(dialogue.bytes(), script);
         out_.append(whole.head);
         out_.append(whole.tail);
         scripts_.add(script.digest, mux_.next());

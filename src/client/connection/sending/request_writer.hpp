@@ -30,6 +30,7 @@ class request_writer {
           out_{out},
           record_{record},
           tracking_{tracking},
+          once_prefix_{context.settings().once_prefix},
           transactions_{owner, context, out, queue},
           blocking_{owner, context, timer, mux, out} {}
 
@@ -67,6 +68,7 @@ class request_writer {
     send_buffer& out_;
     connection_record& record_;
     cache_tracking& tracking_;
+    std::string_view once_prefix_;
     transaction_writer transactions_;
     blocking_writer blocking_;
     sessions::known_scripts scripts_;

@@ -1,12 +1,16 @@
 #include "client/engine/exactly_once/once_call.hpp"
 
 #include <algorithm>
+#include <iterator>
+#include <new>
 #include <string>
 #include <utility>
 
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
+#include "client/engine/exactly_once/once_calls.hpp"
 #include "resp/server_error.hpp"
+#include "routing/exactly_once/once_replies.hpp"
 #include "routing/replication/replication.hpp"
 #include "routing/request_text.hpp"
 
@@ -30,22 +34,13 @@ std::chrono::milliseconds left(io::time_point deadline) noexcept {
 
 }  // namespace
 
-std::shared_ptr<const routing::once_script> once_calls::script_with(std::string_view program) {
-    constexpr std::size_t most = 500;
-    const auto known = scripts_.find(program);
-    if (known != scripts_.end()) return known->second;
-    if (scripts_.size() == most) scripts_.clear();
-    return scripts_.emplace(program, std::make_shared<const routing::once_script>(routing::once_script_with(program)))
-        .first->second;
-}
-
 class once_call::call final : public request {
   public:
     explicit call(once_call& of) : request{of.engine_, true}, of_{of} {}
 
-    const routing::once_script* on_write(routing::node_id where, int protocol) noexcept override {
-        return of_.prepare(where, protocol);
-    }
+    routing::once_dialogue* dialogue() noexcept override { return &of_.dialogue_; }
+    void on_write(routing::node_id where, int protocol) noexcept override { of_.prepare(*this, where, protocol); }
+    [[nodiscard]] std::span<request* const> stands_for() const noexcept override { return of_.observed_; }
     void on_reply(reply_view reply) noexcept override {
         if (order.caller != nullptr && order.caller->waiting != 0) of_.engine_.order().fail_overtaken(*this);
         of_.place_.answered = true;
@@ -57,39 +52,51 @@ class once_call::call final : public request {
     once_call& of_;
 };
 
-once_call::once_call(engine& e, request& whole, routing::once_request::form how,
-                     std::span<const routing::once_member> commands, const routing::once_name* name)
+once_call::once_call(engine& e, request& whole, routing::once_form how, std::span<const routing::once_member> commands,
+                     std::vector<request*> observed, const routing::once_name* name)
     : engine_{e},
       whole_{whole},
-      form_{how},
+      route_{whole.facts().route},
       has_record_{name == nullptr},
       reserved_{has_record_ ? e.once().records.take(whole.facts().slot)
                             : routing::once_records::reservation{.number = 1}},
-      program_{how == routing::once_request::form::script
-                   ? e.once().script_with(routing::words_of(commands.front().bytes)[1])
-                   : nullptr},
-      request_{how, record_for(name), commands, script()},
+      dialogue_{dialogue_for(how, commands, name)},
+      observed_{std::move(observed)},
       call_{std::make_unique<call>(*this)} {
+    commands_.reserve(commands.size());
+    for (const routing::once_member& member : commands) commands_.push_back(member.facts->info->id);
     call& c = *call_;
-    c.set_command(request_.bytes(), whole.facts());
+    c.set_command(dialogue_.request().bytes(), whole.facts());
     c.facts().how = handling::once_script;
-    c.facts().route = key_route::slot;
+    c.facts().route = route_ == key_route::slot ? key_route::slot : key_route::cross_slot;
     c.facts().repeatable = true;
     c.stand_for(whole);
     c.order.named = name != nullptr;
     c.insist_on_primary();  // a group may begin with a read, and the record is written in any case
     place_.call = &c;
     place_.whole = &whole;
-    place_.sent = &request_;
+    place_.sent = &dialogue_.request();
 }
 
-routing::once_record once_call::record_for(const routing::once_name* name) const {
-    const std::uint16_t slot = whole_.facts().slot;
-    return {.name = name != nullptr ? routing::once_records::name_of(slot, name->text)
-                                    : engine_.once().records.name_of(reserved_),
-            .number = reserved_.number,
-            .kept_for = std::max({least_kept, 4 * left(whole_.deadline()),
-                                  name != nullptr ? name->kept_for : std::chrono::milliseconds{0}})};
+routing::once_dialogue once_call::dialogue_for(routing::once_form how, std::span<const routing::once_member> commands,
+                                               const routing::once_name* name) const {
+    const config& settings = engine_.settings();
+    const routing::once_record record{
+        .name = name != nullptr ? routing::named_record(settings.once_prefix, whole_.facts().slot, name->text)
+                                : engine_.once().records.name_of(reserved_),
+        .number = reserved_.number,
+        .kept_for = std::max({least_kept, 4 * left(whole_.deadline()), name != nullptr ? name->kept_for : 0ms})};
+    if (!routing::is_script(how)) {
+        const std::size_t most = routing::most_packed({settings.max_reply_bytes, settings.max_reply_values});
+        return {{how, record, commands, most}, nullptr, record.kept_for, name != nullptr};
+    }
+    const auto script = engine_.once().script_with(routing::words_of(commands.front().bytes)[1]);
+    const auto database = static_cast<std::uint64_t>(settings.database);
+    return {{how, record, commands, database, *script}, script, record.kept_for, name != nullptr};
+}
+
+bool once_call::is_single() const noexcept {
+    return dialogue_.form() == routing::once_form::one || dialogue_.form() == routing::once_form::named;
 }
 
 once_call::~once_call() {
@@ -101,7 +108,8 @@ void once_call::start() {
     engine_.limits().count_substitute_of(whole_);
     call_->set_deadline(whole_.deadline());
     engine_.order().once_calls().enter(place_);
-    call_->set_command(request_.bytes(), call_->facts());
+    call_->set_command(dialogue_.request().bytes(), call_->facts());
+    if (routing::is_group(dialogue_.form())) engine_.once().uncounted += std::ssize(commands_) - 1;
     call_->set_number(whole_.number());  // if it has to wait, it takes the place of the whole command
     engine_.submit(*call_);
 }
@@ -132,37 +140,33 @@ connection* once_call::awaited() const noexcept {
     return call_->in_flight_on();
 }
 
-const routing::once_script* once_call::prepare(routing::node_id node, int protocol) noexcept {
-    const auto latest = io::unix_time() + left(whole_.deadline()) + engine_.once().ahead(node) + tolerance;
-    request_.set_terms(latest, protocol, once_order::follows(place_));
-    return &script();
+void once_call::prepare(const request& attempt, routing::node_id node, int protocol) noexcept {
+    dialogue_.begin_attempt(
+        {.node = node,
+         .latest = io::unix_time() + left(whole_.deadline()) + engine_.once().ahead(node) + tolerance,
+         .protocol = protocol,
+         .in_order = once_order::follows(place_),
+         .in_doubt = attempt.may_have_run_before()});
 }
 
-void once_call::replied(reply_view reply) noexcept {
-    if (reply.kind() != value_kind::array || reply.empty()) {
+void once_call::replied(reply_view result) noexcept {
+    const auto status = routing::status_of(result);
+    if (!status) {
         failed(base::brief_error(errc::unexpected_reply, "the script that runs it once has returned something else"));
         return;
     }
-    if (reply[0].text() != "0") {
+    answered_by_ = call_->answered_by();
+    if (status == routing::once_status::found || status == routing::once_status::not_renewed) {
         ++engine_.counters().found_done;
         engine_.report().tell(
             &observer::happened,
-            {.name = "found_done", .level = log_level::debug, .node = &engine_.router().at(call_->answered_by())});
+            {.name = "found_done", .level = log_level::debug, .node = &engine_.router().at(answered_by_)});
     }
-    const routing::node_id node = call_->answered_by();
-    int replicas = std::max(engine_.settings().min_replicas_acknowledging, whole_.own().replicas());
-    replica_wait* const of_whole = call_->confirmation();
-    if (of_whole != nullptr && of_whole->asks_replicas()) {  // the pipeline or split command waits for them
-        of_whole->require(engine_.settings().min_replicas_acknowledging);
-        if (routing::has_not_renewed(reply)) {
-            of_whole->cannot_confirm(node, base::brief_error(errc::server_error, "the server refuses writes now"));
-        }
-        replicas = 0;
-    }
+    const int replicas = replicas_for(result);
     try {
-        engine_.once().eviction.check(node);
+        engine_.once().eviction.check(answered_by_);
         if (replicas != 0) {
-            repeated(reply);
+            repeated(result, answered_by_);
             confirmation_ = std::make_unique<replica_confirmation>(engine_, *call_, replicas, *this);
             confirmation_->start();
             return;
@@ -173,43 +177,81 @@ void once_call::replied(reply_view reply) noexcept {
             return;
         }
     }
-    deliver(reply.size() > 1 ? reply[1] : reply_view{});  // Lua cuts off a null at the end
+    deliver(routing::reply_in(result));
 }
 
-void once_call::repeated(reply_view reply) {
-    reply_ = reply.size() > 1 ? value{reply[1]} : value{};
-}
-
-void once_call::confirmed(const error* why) noexcept {
-    if (why != nullptr) {
-        failed(engine_.with_circumstances(*call_, *why, executed::yes));
-    } else {
-        deliver(reply_);
+int once_call::replicas_for(reply_view result) noexcept {
+    replica_wait* const of_whole = call_->confirmation();
+    if (of_whole != nullptr && of_whole->asks_replicas()) {  // the pipeline or split command waits for them
+        of_whole->require(engine_.settings().min_replicas_acknowledging);
+        if (routing::has_not_renewed(result)) {
+            of_whole->cannot_confirm(answered_by_,
+                                     base::brief_error(errc::server_error, "the server refuses writes now"));
+        }
+        return 0;
     }
+    const bool changed_nothing = routing::status_of(result) == routing::once_status::refused ||
+                                 (is_single() && routing::reply_in(result).is_error());
+    return changed_nothing ? 0 : std::max(engine_.settings().min_replicas_acknowledging, whole_.own().replicas());
 }
 
-void once_call::deliver(reply_view inner) noexcept {
-    if (inner.is_error() && form_ == routing::once_request::form::script) {
-        failed(engine_.with_circumstances(*call_, resp::read_server_error(inner.text()), executed::yes));
-        return;
+void once_call::repeated(reply_view result, routing::node_id by) {
+    reply_ = value{routing::reply_in(result)};
+    answered_by_ = by;
+    dialogue_.answered(by);
+}
+
+// Without its record, the client cannot tell whether the server still has its effect.
+void once_call::confirmed(const error* why) noexcept {
+    if (why == nullptr) return deliver(reply_);
+    const executed ran = routing::is_gone_error(why->text()) ? executed::unknown : executed::yes;
+    failed(engine_.with_circumstances(*call_, *why, ran));
+}
+
+void once_call::deliver(reply_view reply) noexcept {
+    const bool is_script = routing::is_script(dialogue_.form());
+    if (has_record_ && routing::wire_size(reply) >= record_trimmer::least_bytes) trim_record();
+    std::vector<resp::node> room;
+    try {
+        if (reply.is_error()) {
+            ++engine_.tally(answered_by_).errors;
+            return failed(engine_.with_circumstances(*call_, resp::read_server_error(reply.text()), executed::yes));
+        }
+        if (!is_script) reply = routing::as_from_commands(commands_, !is_single(), reply, dialogue_.protocol(), room);
+    } catch (const std::bad_alloc&) {
+        return failed(base::no_memory(executed::yes));
     }
     end(nullptr);
     whole_.facts().how = handling::once_script;  // tells runs_again() who has answered
-    if (form_ == routing::once_request::form::one) {
-        resp::node counter{};
-        whole_.on_reply(routing::as_counter(*whole_.facts().info, inner, counter));
-    } else {
-        whole_.on_reply(inner);
-    }
+    whole_.on_reply(reply);
 }
 
 void once_call::refused(error why) noexcept {
-    // If an error comes instead of the replies to a transaction, none of its commands has run.
-    const bool none_ran = form_ == routing::once_request::form::transaction && why.executed() == executed::yes &&
-                          !why.server_code().empty();
-    failed(none_ran ? engine_.with_circumstances(*call_, why,
-                                                 call_->route.attempt.may_have_run() ? executed::unknown : executed::no)
-                    : std::move(why));
+    const value& beside = dialogue_.beside_refusal();
+    const bool by_server = !why.server_code().empty();
+    try {
+        if (dialogue_.form() == routing::once_form::transaction && by_server) {
+            // If an error comes instead of the replies to a transaction, none of its commands has run.
+            if (why.executed() == executed::yes) why = engine_.with_circumstances(*call_, why, executed::no);
+            const auto nth = static_cast<std::size_t>(beside.view().as_integer().value_or(0));
+            if (nth != 0 && nth <= commands_.size()) why = why.refusing(std::string{info_of(commands_[nth - 1]).name});
+        } else if (beside.size() == commands_.size() && !why.may_have_run()) {
+            std::vector<resp::node> room;
+            whole_.order.early_reply =
+                std::make_unique<value>(routing::as_from_commands(commands_, true, beside, dialogue_.protocol(), room));
+        }
+    } catch (const std::bad_alloc&) {
+        // The error lacks the name, or the reads fail with the writes.
+    }
+    if (has_record_ && why == errc::protocol_error) {  // the reply is above the limits
+        answered_by_ = call_->answered_by();
+        trim_record();
+    }
+    failed(std::move(why));
+}
+
+void once_call::trim_record() noexcept {
+    if (answered_by_ != routing::no_node) engine_.once().trimmer.trim(dialogue_.request(), answered_by_);
 }
 
 void once_call::failed(error why) noexcept {
@@ -221,7 +263,7 @@ void once_call::end(const error* why) noexcept {
     leave_order();
     if (std::exchange(has_record_, false)) engine_.once().records.give_back(reserved_);
     whole_.route.attempt = call_->route.attempt;
-    whole_.facts().route = key_route::slot;  // again: the cache drops what the commands have changed
+    whole_.facts().route = route_;  // again: the cache drops what the commands have changed
     whole_.move_to(request::place::nowhere);
     engine_.end_substitute(whole_, why);
 }

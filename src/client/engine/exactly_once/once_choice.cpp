@@ -4,18 +4,19 @@
 #include <memory>
 #include <new>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "client/engine/engine.hpp"
 #include "client/engine/exactly_once/once_call.hpp"
-#include "routing/exactly_once/once_script.hpp"
+#include "client/engine/exactly_once/once_calls.hpp"
 #include "routing/request_text.hpp"
 
 namespace valkeyxx::clients {
 namespace {
 
+using routing::once_form;
 using routing::once_member;
-using routing::once_request;
 
 // The commands between MULTI and EXEC.
 struct transaction_parts {
@@ -37,18 +38,51 @@ struct transaction_parts {
     }
 };
 
-const char* obstacle_in(std::span<const once_member> commands) {
+// A transaction has no slot if each of its commands has keys of several, or none.
+const char* obstacle_in(const engine& e, const request& transaction, std::span<const once_member> commands) {
+    if (commands.empty() || (transaction.facts().route != key_route::slot && !e.one_shard())) return "it has no key";
     for (const once_member& c : commands) {
         if (routing::has_program(*c.facts)) return "it contains a script, which no other script can run";
-        if (const char* const why = routing::once_obstacle(c)) return why;
+        if (const char* const why = routing::once_obstacle(c, e.one_shard())) return why;
     }
     return nullptr;
 }
 
-void substitute_once(engine& e, request& r, once_request::form how, std::span<const once_member> commands,
-                     const routing::once_name* name) {
-    r.route.substitute = std::make_unique<once_call>(e, r, how, commands, name);
+void substitute_once(engine& e, request& r, once_form how, std::span<const once_member> commands,
+                     std::vector<request*> observed, const routing::once_name* name = nullptr) {
+    r.route.substitute = std::make_unique<once_call>(e, r, how, commands, std::move(observed), name);
     r.facts().route = key_route::any;  // the substitute has a route of its own
+}
+
+std::vector<request*> observed_in(const engine& e, request& r) {
+    return e.report().follows(r) ? std::vector{&r} : std::vector<request*>{};
+}
+
+// Each returns why the request cannot take effect once; nullptr: it has its substitute.
+const char* substitute_transaction(engine& e, request& r) {
+    const transaction_parts parts{r};
+    const auto commands = parts.members();
+    if (const char* const why = obstacle_in(e, r, commands)) return why;
+    substitute_once(e, r, once_form::transaction, commands, observed_in(e, r));
+    return nullptr;
+}
+
+const char* substitute_command(engine& e, request& r, bool named) {
+    const once_member command{named ? routing::without_once_name(r.bytes()) : r.bytes(), &r.facts()};
+    const auto name = named ? routing::read_once_name(r.bytes()) : routing::once_name{};
+    // All commands without a name would share one record, and only the first would run.
+    if (named && name.text.empty()) return "its name is empty";
+    if (const char* const why = routing::once_obstacle(command, e.one_shard())) return why;
+    const auto form = routing::has_program(r.facts()) ? once_form::script : named ? once_form::named : once_form::one;
+    substitute_once(e, r, form, std::array{command}, observed_in(e, r), named ? &name : nullptr);
+    return nullptr;
+}
+
+// Not for a command that the server will refuse, or whose parts take effect once.
+bool deserves_warning(const engine& e, const request& r) noexcept {
+    if (r.facts().route == key_route::cross_slot && !e.one_shard()) return false;
+    if (r.facts().how != handling::transaction && routing::is_malformed({r.bytes(), &r.facts()})) return false;
+    return routing::has_effect_twice(r.facts());
 }
 
 }  // namespace
@@ -61,40 +95,27 @@ bool take_effect_once(engine& e, request& r) {
     // them.
     if (!named && (r.route.substitute || !routing::harmful_twice(r.facts()) || r.own().repeatable())) return true;
 
-    const char* why = r.route.session != nullptr
-                          ? "it runs in a session, which cannot be continued on another connection"
-                      : r.route.substitute || r.wants(demand::own_target) ? "its target names the nodes"
-                                                                          : nullptr;
-    if (r.facts().how == handling::transaction && why == nullptr) {
-        const transaction_parts parts{r};
-        const auto commands = parts.members();
-        why = r.facts().route == key_route::slot ? obstacle_in(commands) : "it has no key";
-        if (why == nullptr) {
-            substitute_once(e, r, once_request::form::transaction, commands, nullptr);
-            return true;
-        }
+    const char* why = nullptr;
+    if (r.route.session != nullptr) {
+        why = "it runs in a session, which cannot be continued on another connection";
+    } else if (r.route.substitute || r.wants(demand::own_target)) {
+        why = "its target names the nodes";
+    } else {
+        why = r.facts().how == handling::transaction ? substitute_transaction(e, r) : substitute_command(e, r, named);
     }
-    const once_member command{named ? routing::without_once_name(r.bytes()) : r.bytes(), &r.facts()};
-    const auto name = named ? routing::read_once_name(r.bytes()) : routing::once_name{};
-    // All commands without a name would share one record, and only the first would run.
-    if (why == nullptr && named && name.text.empty()) why = "its name is empty";
-    if (why == nullptr) why = routing::once_obstacle(command);
-    if (why == nullptr) {
-        const auto form = routing::has_program(r.facts()) ? once_request::form::script : once_request::form::one;
-        substitute_once(e, r, form, std::array{command}, named ? &name : nullptr);
-        return true;
-    }
-    if (!asked_for) return true;  // at most once
-    return e.preparer().refuse_argument(r, std::string{"it cannot take effect exactly once: "} + why);
+    if (why == nullptr) return true;
+    if (asked_for) return e.preparer().refuse_argument(r, std::string{"it cannot take effect exactly once: "} + why);
+    if (deserves_warning(e, r)) e.once().tell_unsupported(r, why);
+    return true;
 }
 
-void submit_together(engine& e, request& r, std::span<const once_member> commands) noexcept {
+void submit_together(engine& e, request& r, std::span<const once_member> commands,
+                     std::vector<request*> observed) noexcept {
     try {
         // Then the group can be sent again.
         const bool waits_for_memory = (e.dispatcher().policy_for(r).retries & retry_on::resources) != retry_on::nothing;
-        r.route.demands.add(demand::for_group);
-        substitute_once(e, r, waits_for_memory ? once_request::form::with_memory : once_request::form::several,
-                        commands, nullptr);
+        substitute_once(e, r, waits_for_memory ? once_form::with_memory : once_form::several, commands,
+                        std::move(observed));
     } catch (const std::bad_alloc&) {
         e.no_memory(r, executed::no);
         return;

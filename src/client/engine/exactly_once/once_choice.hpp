@@ -2,16 +2,20 @@
 #pragma once
 
 #include <span>
+#include <vector>
 
 #include "client/connection/request.hpp"
-#include "routing/exactly_once/once_request.hpp"
+#include "routing/exactly_once/once_member.hpp"
 
 namespace valkeyxx::clients {
 
 /// For request_preparer. False: the request must take effect once, but cannot, and has failed.
 [[nodiscard]] bool take_effect_once(engine& e, request& r);
 
-/// Starts commands of one slot that take effect once, together. `r` gets the array of their replies.
-void submit_together(engine& e, request& r, std::span<const routing::once_member> commands) noexcept;
+/// Starts commands of one slot that take effect once, together. `r` has demand::for_group, and gets the array of
+/// their replies.
+/// @param observed  the requests of the commands, if the observer is told of their repetitions
+void submit_together(engine& e, request& r, std::span<const routing::once_member> commands,
+                     std::vector<request*> observed) noexcept;
 
 }  // namespace valkeyxx::clients

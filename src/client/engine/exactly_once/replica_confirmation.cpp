@@ -12,7 +12,8 @@ namespace valkeyxx::clients {
 
 class replica_confirmation::step final : public request {
   public:
-    step(replica_confirmation& of, const request& like) : request{of.engine_, true}, of_{of} {
+    step(replica_confirmation& of, const request& like)
+        : request{of.engine_, true}, of_{of}, for_group_{like.wants(demand::for_group)} {
         set_command(like.bytes(), like.facts());
         set_deadline(like.deadline());
         follow_up(like.number());
@@ -20,17 +21,20 @@ class replica_confirmation::step final : public request {
 
     void send() noexcept {
         prepare(of_.engine_);
+        if (for_group_) route.demands.add(demand::for_group);
         confirm_by(of_.wait_);
         of_.engine_.submit(*this);
     }
-    const routing::once_script* on_write(routing::node_id where, int protocol) noexcept override {
-        return of_.owner_.prepare(where, protocol);
+    routing::once_dialogue* dialogue() noexcept override { return &of_.owner_.dialogue(); }
+    void on_write(routing::node_id where, int protocol) noexcept override {
+        of_.owner_.prepare(*this, where, protocol);
     }
     void on_reply(reply_view reply) noexcept override { of_.repeated(reply); }
     void on_error(error why) noexcept override { of_.repeated(std::move(why)); }
 
   private:
     replica_confirmation& of_;
+    bool for_group_;
 };
 
 class replica_confirmation::delay final : public pause {
@@ -100,12 +104,11 @@ void replica_confirmation::repeated(const result<reply_view>& answer) noexcept {
         return;
     }
     try {
-        if (routing::has_not_renewed(*answer)) {
-            engine_.recovery().look_for_primary(*repeat_);
+        if (routing::has_not_renewed(*answer) || routing::status_of(*answer) == routing::once_status::refused) {
             start_later();
             return;
         }
-        owner_.repeated(*answer);
+        owner_.repeated(*answer, repeat_->answered_by());
     } catch (const std::bad_alloc&) {
         const error why = base::no_memory(executed::yes);
         end(&why);

@@ -1,8 +1,8 @@
 // Waits until replicas have the effect of a command that takes effect once.
 //
 // The request is sent again on the connection of a replica_wait, where the server finds it done and writes its record
-// again. If a failover has lost the effect meanwhile, the request runs again, after those before it in its once_order.
-// While the server refuses writes, WAIT would be about none, so the client tries again later.
+// again. If a failover has lost the effect meanwhile, the request runs at the new primary, after those before it in its
+// once_order. While the server refuses writes, WAIT would be about none, so the client tries again later.
 //
 // The owner of the whole request checks its deadline, and then calls give_up(). Requires the engine's lock.
 #pragma once
@@ -11,6 +11,7 @@
 
 #include "client/connection/request.hpp"
 #include "client/engine/replication/replica_wait.hpp"
+#include "routing/exactly_once/once_dialogue.hpp"
 
 #include <valkeyxx/result.hpp>
 
@@ -20,10 +21,11 @@ class replica_confirmation final : private replica_wait::owner {
   public:
     class owner {
       public:
+        [[nodiscard]] virtual routing::once_dialogue& dialogue() noexcept = 0;
         /// The request, before it is written: see request::on_write().
-        virtual const routing::once_script* prepare(routing::node_id node, int protocol) noexcept = 0;
-        /// Its reply, perhaps of another run than before.
-        virtual void repeated(reply_view reply) = 0;
+        virtual void prepare(const request& attempt, routing::node_id node, int protocol) noexcept = 0;
+        /// Its result, perhaps of another run than before.
+        virtual void repeated(reply_view result, routing::node_id by) = 0;
         /// Called once, at the end. @param why  nullptr: enough replicas have it
         virtual void confirmed(const error* why) noexcept = 0;
 

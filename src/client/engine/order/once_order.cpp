@@ -7,7 +7,8 @@ namespace valkeyxx::clients {
 void once_order::enter(place& p) {
     caller* const whose = p.call->order.caller;
     if (whose == nullptr) return;
-    const std::uint16_t slot = p.call->facts().slot;
+    const routing::order_key slot =
+        p.call->facts().route == key_route::slot ? p.call->facts().slot : routing::every_slot;
     place*& latest = latest_[{whose, slot}];
     if (latest != nullptr) p.sent->run_after(*latest->sent);
     p.whose = whose;
@@ -48,9 +49,20 @@ const request* once_order::before_in_any_slot(const request& r) const noexcept {
     return nullptr;
 }
 
+// A call cannot name one that has a record in another slot: a proxy may have the slots on different servers.
+const request* once_order::before_across_slots(const request& r) const noexcept {
+    const bool only_reads = r.facts().how != handling::once_script && r.facts().info->has(command_flags::readonly);
+    const auto found = only_reads ? latest_.end() : latest_.find({r.order.caller, routing::every_slot});
+    for (const place* p = found != latest_.end() ? found->second : nullptr; p != nullptr; p = p->previous) {
+        if (!p->answered && p->whole->number() < r.number()) return p->call;
+    }
+    return nullptr;
+}
+
 const request* once_order::before(const request& r) const noexcept {
     if (r.route.attempt.ordered_by() == routing::every_slot) return before_in_any_slot(r);
     if (r.facts().route != key_route::slot) return nullptr;
+    if (const request* const spanning = before_across_slots(r)) return spanning;
     const auto found = latest_.find({r.order.caller, r.facts().slot});
     if (found == latest_.end()) return nullptr;
     const place* p = found->second;

@@ -48,11 +48,12 @@ class once_order {
 
     /// The call that must have a reply before the request is sent; nullptr: none. A request that does not take effect
     /// once cannot name the call before it, and waits. A read does not: if it runs too early, it runs again. A
-    /// command that spans slots waits for the calls of all slots, even if it only reads.
+    /// command that spans slots waits for the calls of all slots, even if it only reads, and they wait for such a call.
     [[nodiscard]] const request* before(const request& r) const noexcept;
 
   private:
     [[nodiscard]] const request* before_in_any_slot(const request& r) const noexcept;
+    [[nodiscard]] const request* before_across_slots(const request& r) const noexcept;
 
     struct key {
         const caller* whose;

@@ -7,10 +7,8 @@
 #include <utility>
 
 #include "base/brief_error.hpp"
-#include "client/engine/exactly_once/once_choice.hpp"
 #include "client/engine/pipeline/batch_part.hpp"
 #include "client/engine/pipeline/batch_report.hpp"
-#include "resp/server_error.hpp"
 #include "routing/replication/replication.hpp"
 
 namespace valkeyxx {
@@ -48,15 +46,20 @@ void batch::prepare(std::size_t index) noexcept {
         p.confirm_by(*confirmation_);
 }
 
+bool batch::adopt_options(std::size_t index) noexcept {
+    call_options options = commands_->entries_[index].options;
+    options.set_replicas(replicas_for(index));
+    if (commands_->options_.apart() || commands_->own_options_.apart()) options.set_apart();
+    if (!engine_->preparer().adopt(parts_[index], options)) return false;
+    deadline_ = std::min(deadline_, parts_[index].deadline());
+    return true;
+}
+
 void batch::submit(std::size_t index) noexcept {
     const auto& entry = commands_->entries_[index];
     part& p = parts_[index];
     if (entry.options.any() || confirmation_) [[unlikely]] {
-        call_options options = entry.options;
-        options.set_replicas(replicas_for(index));
-        if (commands_->options_.apart() || commands_->own_options_.apart()) options.set_apart();
-        if (!engine_->preparer().adopt(p, options)) return;
-        deadline_ = std::min(deadline_, p.deadline());
+        if (!adopt_options(index)) return;
     }
     if (entry.target != 0) [[unlikely]] {
         engine_->preparer().submit_to(p, commands_->targets_[entry.target - 1], false);
@@ -65,81 +68,37 @@ void batch::submit(std::size_t index) noexcept {
     }
 }
 
-void batch::group(bool stream) noexcept try {
-    static const command_facts apart{.info = &info_of(command_id::raw)};
-    std::vector<routing::once_member> all;
-    all.reserve(size_);
-    for (std::size_t i = 0; i < size_; ++i) {
-        const auto& entry = commands_->entries_[i];
-        const bool own_way = entry.target != 0 || entry.options.for_this_call();
-        all.push_back({parts_[i].bytes(), own_way ? &apart : &parts_[i].facts()});
+void batch::start_groups() noexcept {
+    try {
+        std::vector<routing::once_member> all;
+        all.reserve(size_);
+        for (std::size_t i = 0; i < size_; ++i) {
+            const auto& entry = commands_->entries_[i];
+            all.push_back(
+                routing::member_of_pipeline(parts_[i].bytes(), entry.facts, entry.options, entry.target != 0));
+        }
+        const auto which = engine_->runs_once() ? routing::once_scope::harmful : routing::once_scope::marked;
+        groups_ = routing::group_once(all, which, engine_->one_shard());
+    } catch (const std::bad_alloc&) {
+        groups_.clear();  // then each command is sent by itself
     }
-    const auto which = !engine_->runs_once() ? routing::once_scope::marked
-                       : stream              ? routing::once_scope::everything
-                                             : routing::once_scope::harmful;
-    groups_ = routing::group_once(all, which);
-    for (const auto& one : groups_) {
+    for (const routing::once_group& one : groups_) {
         for (const auto index : one.commands) parts_[index].join(one);
     }
-} catch (const std::bad_alloc&) {
-    groups_.clear();  // then each command is sent by itself
-}
-
-void batch::start_groups(bool stream) noexcept {
-    group(stream);
     for (std::size_t i = 0; i < size_; ++i) {
         const routing::once_group* const in = parts_[i].group();
         if (in == nullptr) {
+            repeats_plainly_ = repeats_plainly_ || (engine_->runs_once() && commands_->entries_[i].facts.repeatable);
             submit(i);
         } else if (in->commands.front() == i) {
-            submit_group(*in);
+            group_request{*this, *in}.submit();
         }
     }
 }
 
-void batch::submit_group(const routing::once_group& group) noexcept try {
-    std::vector<routing::once_member> members;
-    members.reserve(group.commands.size());
-    for (const auto index : group.commands)
-        members.push_back({parts_[index].bytes(), &commands_->entries_[index].facts});
-    part& first = parts_[group.commands.front()];
-    first.set_command(first.bytes(), commands_->entries_[group.harmful].facts);
-    clients::submit_together(*engine_, first, members);
-} catch (const std::bad_alloc&) {
-    fail(group, error{{.code = errc::out_of_memory, .executed = executed::no}});
-}
-
-void batch::store(const routing::once_group& group, reply_view replies) noexcept {
-    if (replies.size() != group.commands.size()) {
-        fail(group, error{{.code = errc::unexpected_reply, .executed = executed::yes}});
-        return;
-    }
-    auto reply = replies.begin();
-    for (std::size_t i = 0; i < group.commands.size(); ++i, ++reply) {
-        const auto index = group.commands[i];
-        const listed_command& info = parts_[index].info();
-        resp::node counter{};
-        if (!(*reply).is_error()) {
-            store(index, routing::as_counter(info, *reply, counter));
-            continue;
-        }
-        try {
-            store(index, resp::read_server_error((*reply).text()).with(std::string{info.name}, {}, 1, executed::yes));
-        } catch (const std::bad_alloc&) {
-            store(index, error{{.code = errc::out_of_memory, .executed = executed::yes}});
-        }
-    }
-}
-
-void batch::fail(const routing::once_group& group, const error& why) noexcept {
-    for (const auto index : group.commands) {
-        try {
-            const std::string name{parts_[index].info().name};
-            store(index, why.with(name, std::string{why.node()}, why.attempts(), why.executed()));
-        } catch (const std::bad_alloc&) {
-            store(index, error{{.code = why.which(), .executed = why.executed()}});
-        }
-    }
+bool batch::must_end_before(const pipeline& next) const noexcept {
+    const auto writes = [](const auto& entry) { return !entry.facts.info->has(command_flags::readonly); };
+    return repeats_plainly_ && std::any_of(next.entries_.begin(), next.entries_.end(), writes);
 }
 
 void batch::start(clients::engine& e, const pipeline& commands, io::time_point deadline, owner& who, bool own_clock,
@@ -160,6 +119,7 @@ void batch::start(clients::engine& e, const pipeline& commands, io::time_point d
     confirmation_.reset();
     shares_.clear();
     stage_ = stage::last;
+    repeats_plainly_ = false;
     const bool is_usual = !commands.options_.any() && !commands.own_options_.any() && !e.apart().is_active();
     if (!is_usual && !choose_connections(whose != nullptr)) [[unlikely]] {
         one_done();
@@ -167,7 +127,7 @@ void batch::start(clients::engine& e, const pipeline& commands, io::time_point d
     }
     if (e.runs_once() || commands.once_) {
         for (std::size_t i = 0; i < size_; ++i) prepare(i);
-        start_groups(whose != nullptr);
+        start_groups();
     } else {
         start_each();
     }

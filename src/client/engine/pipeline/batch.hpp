@@ -54,10 +54,14 @@ class batch final : private clients::timed,
     void cancel() noexcept;
     /// Whether is_unnoticed() holds for all commands. Requires the engine's lock.
     [[nodiscard]] bool unnoticed() noexcept;
+    /// For a command stream: whether its next pipeline has to wait for the results of this one. With
+    /// `repeat_policy::exactly_once`, a command without a record could not be repeated after a later write has run.
+    [[nodiscard]] bool must_end_before(const pipeline& next) const noexcept;
 
   private:
     class part;
     class cursor;
+    class group_request;
 
     // The plain requests on one connection.
     struct plain_share {
@@ -69,10 +73,10 @@ class batch final : private clients::timed,
     // Sets the state of a request.
     void prepare(std::size_t index) noexcept;
     void submit(std::size_t index) noexcept;
+    // False: the command has failed.
+    [[nodiscard]] bool adopt_options(std::size_t index) noexcept;
     // For commands that take effect once together: see once_groups.hpp.
-    void start_groups(bool stream) noexcept;
-    void group(bool stream) noexcept;
-    void submit_group(const routing::once_group& group) noexcept;
+    void start_groups() noexcept;
     void start_each() noexcept;
     // For confirmed_by(), apart() and large transfers of others. False: the commands have failed.
     [[nodiscard]] bool choose_connections(bool stream) noexcept;
@@ -94,8 +98,6 @@ class batch final : private clients::timed,
     void before_tracking(std::size_t index, routing::node_id at) noexcept;
     void ended(std::size_t requests) noexcept;
 
-    void store(const routing::once_group& group, reply_view replies) noexcept;
-    void fail(const routing::once_group& group, const error& why) noexcept;
     void store(std::size_t index, reply_view reply) noexcept;
     void store(std::size_t index, error why) noexcept;
     void one_done() noexcept;
@@ -110,8 +112,9 @@ class batch final : private clients::timed,
     result_writer out_;
     io::time_point usual_deadline_{};  // of all commands without a limit of their own
     io::time_point deadline_{};
-    io::time_point began_{};  // if the observer wants commands
-    bool let_in_ = false;     // there was room for the first command, so the others wait for room
+    io::time_point began_{};        // if the observer wants commands
+    bool let_in_ = false;           // there was room for the first command, so the others wait for room
+    bool repeats_plainly_ = false;  // see must_end_before()
     owner* owner_ = nullptr;
     std::unique_ptr<part[]> parts_;
     std::size_t capacity_ = 0;

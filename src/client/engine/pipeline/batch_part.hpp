@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "client/engine/pipeline/batch.hpp"
+#include "client/engine/pipeline/group_request.hpp"
 
 namespace valkeyxx::detail {
 
@@ -50,7 +51,7 @@ class batch::part final : public clients::request {
         if (confirmation() != nullptr) [[unlikely]]
             confirmation()->ask_idle_nodes();
         if (group_ != nullptr) [[unlikely]] {
-            of_->store(*group_, reply);
+            group_request{*of_, *group_}.replied(reply);
         } else {
             of_->store(index_, reply);
         }
@@ -59,27 +60,21 @@ class batch::part final : public clients::request {
         if (order.caller->waiting != 0 && why.executed() == executed::yes) of_->engine_->order().fail_overtaken(*this);
         if (confirmation() != nullptr) confirmation()->ask_idle_nodes();
         if (group_ != nullptr) {
-            of_->fail(*group_, why);
+            group_request{*of_, *group_}.failed(why);
         } else {
             of_->store(index_, std::move(why));
         }
     }
     [[nodiscard]] void* whole_started() noexcept override { return of_->started(); }
     /// The first command of a group is sent for all of them.
-    void join(const routing::once_group& group) noexcept {
-        group_ = &group;
-        info_ = facts().info;
-    }
+    void join(const routing::once_group& group) noexcept { group_ = &group; }
     [[nodiscard]] const routing::once_group* group() const noexcept { return group_; }
-    /// Of a command in a group: the request of the first one has the facts of another.
-    [[nodiscard]] const listed_command& info() const noexcept { return *info_; }
     [[nodiscard]] bool under_way() const noexcept { return where() != place::nowhere; }
 
   private:
     batch* of_ = nullptr;
     std::size_t index_ = 0;
     const routing::once_group* group_ = nullptr;
-    const listed_command* info_ = nullptr;
 };
 
 }  // namespace valkeyxx::detail

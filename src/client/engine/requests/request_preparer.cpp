@@ -9,6 +9,7 @@
 
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
+#include "client/engine/exactly_once/once_calls.hpp"
 #include "client/engine/exactly_once/once_choice.hpp"
 #include "client/engine/fanout/scatter.hpp"
 #include "client/engine/replication/confirmed_call.hpp"
@@ -16,6 +17,7 @@
 #include "command/blocking.hpp"
 #include "command/without_keys.hpp"
 #include "routing/caching/cache_rules.hpp"
+#include "routing/exactly_once/outcome_request.hpp"
 #include "routing/fanout/fanout.hpp"
 #include "routing/replication/replication.hpp"
 #include "routing/request_text.hpp"
@@ -178,6 +180,7 @@ bool request_preparer::prepare(request& r) {
 
 bool request_preparer::prepare_special(request& r) {
     if (r.facts().how == handling::once_script) {  // sent in place of another request, which was prepared
+        --engine_.once().uncounted;
         watch_write(r);
         r.route.attempt.reset(subject_of(r));
         return true;
@@ -219,6 +222,10 @@ bool request_preparer::prepare_special(request& r) {
         return refuse_argument(r,
                                "at_most_stale() needs a choice of nodes, but its target or session is a replica: "
                                "leave the target out, or use on_replica()");
+    }
+    if (r.facts().how == handling::transaction && engine_.settings().once_prefix != routing::usual_once_prefix &&
+        routing::asks_for_outcome(r.bytes())) {
+        return refuse_argument(r, "with config::once_prefix, find_outcome() cannot be part of a transaction");
     }
     engine_.reads().begin_write(r);
     if (engine_.runs_once() || r.facts().how == handling::once || r.facts().how == handling::named_once ||

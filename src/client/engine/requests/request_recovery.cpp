@@ -7,9 +7,9 @@
 #include <string>
 
 #include "client/engine/engine.hpp"
-#include "client/engine/exactly_once/once_call.hpp"
+#include "client/engine/exactly_once/once_calls.hpp"
 #include "resp/server_error.hpp"
-#include "routing/exactly_once/once_script.hpp"
+#include "routing/exactly_once/once_dialogue.hpp"
 #include "routing/request_text.hpp"
 #include "routing/retry/program_error.hpp"
 
@@ -111,9 +111,10 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
 }
 
 bool request_recovery::must_start_over(request& r, std::string_view text) {
+    const bool has_changed = r.dialogue()->refused(text);
     if (const auto now = routing::read_clock_error(text)) {
         engine_.once().learn_clock(r.route.attempt.at(), *now - io::unix_time());
-    } else if (!routing::is_order_error(text) || r.order.caller == nullptr) {
+    } else if (!has_changed && (!routing::is_order_error(text) || r.order.caller == nullptr)) {
         return false;  // without a caller, it is part of a replica_confirmation, which decides itself
     }
     if (r.order.caller != nullptr) engine_.order().refused(r);
@@ -264,12 +265,6 @@ void request_recovery::no_memory(request& r, executed ran) noexcept {
 
 bool request_recovery::may_go_elsewhere(const request& r) const noexcept {
     return r.route.attempt.may_go_elsewhere(engine_.router(), engine_.dispatcher().policy_for(r));
-}
-
-void request_recovery::look_for_primary(const request& script) {
-    if (engine_.layout() != detail::layout::one_server) return;
-    primary_question_.ask(script);
-    script.wire.on->renew();
 }
 
 }  // namespace valkeyxx::clients

@@ -28,8 +28,6 @@ class request_recovery final : public request_events {
     void no_memory(request& r, executed ran) noexcept override;
     [[nodiscard]] bool may_go_elsewhere(const request& r) const noexcept override;
 
-    /// The server has refused the writes of this script, which it has just answered, and may be a replica now.
-    void look_for_primary(const request& script);
     [[nodiscard]] late_writes& lost_writes() noexcept { return late_writes_; }
 
   private:
@@ -39,8 +37,8 @@ class request_recovery final : public request_events {
         io::time_point until{};
     };
 
-    // True: the server has not run the request because the clocks differ, or because one before it has not run. It is
-    // sent again.
+    // True: the server has not run the request because the clocks differ, because one before it has not run, or because
+    // of its keys. It is sent again.
     [[nodiscard]] bool must_start_over(request& r, std::string_view text);
     // One entry for each request that was sent.
     [[nodiscard]] std::vector<routing::unanswered> which_may_repeat(std::span<const casualty> all) const;

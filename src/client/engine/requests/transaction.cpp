@@ -8,7 +8,6 @@
 #include "command/table.hpp"
 #include "command/without_keys.hpp"
 #include "resp/server_error.hpp"
-#include "routing/exactly_once/once_request.hpp"
 #include "routing/fanout/fanout.hpp"
 #include "routing/retry/repeat_rule.hpp"
 
@@ -171,8 +170,7 @@ result<pipeline_result> read_transaction(const transaction& t, reply_view reply)
         if (each.is_error()) {
             out.store(i, resp::read_server_error(each.text()).with(std::string{info.name}, {}, 0, executed::yes));
         } else {
-            resp::node counter{};
-            out.store(i, routing::as_counter(info, each, counter));
+            out.store(i, each);
         }
     }
     return done;

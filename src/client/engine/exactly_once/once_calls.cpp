@@ -1,0 +1,36 @@
+#include "client/engine/exactly_once/once_calls.hpp"
+
+#include "client/engine/engine.hpp"
+
+#include <valkeyxx/observer.hpp>
+
+namespace valkeyxx::clients {
+
+once_calls::once_calls(engine& e, std::uint64_t client)
+    : records{client, e.settings().once_prefix}, eviction{e}, trimmer{e}, engine_{e} {}
+
+void once_calls::learn_clock(routing::node_id node, std::chrono::milliseconds ahead) {
+    if (node >= ahead_.size()) ahead_.resize(node + std::size_t{1});
+    ahead_[node] = ahead;
+}
+
+std::shared_ptr<const routing::once_script> once_calls::script_with(std::string_view program) {
+    constexpr std::size_t most = 500;
+    const auto known = scripts_.find(program);
+    if (known != scripts_.end()) return known->second;
+    if (scripts_.size() == most) scripts_.clear();
+    return scripts_.emplace(program, std::make_shared<const routing::once_script>(routing::once_script_with(program)))
+        .first->second;
+}
+
+void once_calls::tell_unsupported(const request& r, const char* why) {
+    constexpr std::size_t most = 1000;  // users may send any name
+    if (!engine_.report().active() || unsupported_.size() == most) return;
+    const auto [name, is_new] = unsupported_.insert(r.name());
+    if (!is_new) return;
+    const error reason{errc::invalid_argument, *name + " runs at most once, not exactly once: " + why};
+    engine_.report().tell(&observer::happened,
+                          {.name = "once_unsupported", .level = log_level::warning, .why = &reason});
+}
+
+}  // namespace valkeyxx::clients

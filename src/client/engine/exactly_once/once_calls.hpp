@@ -1,0 +1,49 @@
+// What the requests of one client share that take effect once. Requires the engine's lock.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "client/connection/request.hpp"
+#include "client/engine/exactly_once/eviction_check.hpp"
+#include "client/engine/exactly_once/record_trimmer.hpp"
+#include "routing/exactly_once/once_records.hpp"
+#include "routing/exactly_once/once_script.hpp"
+
+namespace valkeyxx::clients {
+
+class once_calls {
+  public:
+    once_calls(engine& e, std::uint64_t client);
+
+    /// How far the node's clock is ahead of ours.
+    [[nodiscard]] std::chrono::milliseconds ahead(routing::node_id node) const noexcept {
+        return node < ahead_.size() ? ahead_[node] : std::chrono::milliseconds{0};
+    }
+    void learn_clock(routing::node_id node, std::chrono::milliseconds ahead);
+
+    /// The script for a script of the user.
+    std::shared_ptr<const routing::once_script> script_with(std::string_view program);
+
+    /// Tells the observer that the request runs at most once, if it is the first such one with its name.
+    void tell_unsupported(const request& r, const char* why);
+
+    routing::once_records records;
+    eviction_check eviction;
+    record_trimmer trimmer;
+    /// For stats::commands: the users' commands minus the requests that have been started for them.
+    std::int64_t uncounted = 0;
+
+  private:
+    engine& engine_;
+    std::vector<std::chrono::milliseconds> ahead_;                                             // by node
+    std::map<std::string, std::shared_ptr<const routing::once_script>, std::less<>> scripts_;  // by the user's
+    std::set<std::string> unsupported_;                                                        // names of commands
+};
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,110 @@
+#include "client/engine/pipeline/group_request.hpp"
+
+#include <new>
+#include <utility>
+#include <vector>
+
+#include "base/brief_error.hpp"
+#include "client/engine/exactly_once/once_choice.hpp"
+#include "client/engine/pipeline/batch_part.hpp"
+#include "routing/exactly_once/once_replies.hpp"
+
+namespace valkeyxx::detail {
+
+batch::part& batch::group_request::first() const noexcept {
+    return of_.parts_[group_.commands.front()];
+}
+
+const command_facts& batch::group_request::facts_of(std::size_t index) const noexcept {
+    return of_.commands_->entries_[index].facts;
+}
+
+void batch::group_request::submit() noexcept {
+    clients::engine& e = *of_.engine_;
+    for (const auto index : group_.commands) {
+        part& p = restore(index);
+        if (!e.report().wants_commands()) continue;
+        e.report().started(p);
+        p.at_end.remove(clients::on_end::tell_observer);
+    }
+    part& sent = first();
+    sent.route.attempt.reset({});
+    sent.route.demands.add(clients::demand::for_group);
+    sent.set_command(sent.bytes(), facts_of(group_.harmful));
+    sent.facts().how = handling::ordinary;
+    if (group_.spans_slots) sent.facts().route = key_route::cross_slot;
+    const bool has_options = of_.commands_->entries_[group_.commands.front()].options.for_this_call();
+    if (has_options && !of_.adopt_options(group_.commands.front())) return;
+    std::vector<routing::once_member> members;
+    std::vector<clients::request*> observed;
+    try {
+        members.reserve(group_.commands.size());
+        for (const auto index : group_.commands) {
+            members.push_back({of_.parts_[index].bytes(), &facts_of(index)});
+            if (e.report().wants_starts()) observed.push_back(&of_.parts_[index]);
+        }
+    } catch (const std::bad_alloc&) {
+        return failed(base::no_memory(executed::no));
+    }
+    if (group_.spans_slots && e.cache() != nullptr)
+        e.cached().keys_changed(sent);  // later, it has the route of its substitute
+    clients::submit_together(e, sent, members, std::move(observed));
+}
+
+void batch::group_request::replied(reply_view replies) noexcept {
+    if (replies.size() != group_.commands.size()) {
+        return failed(error{{.code = errc::unexpected_reply, .executed = executed::yes}});
+    }
+    auto reply = replies.begin();
+    for (const auto index : group_.commands) store(index, *reply++);
+}
+
+// The server may have run the reads, and refused the writes.
+void batch::group_request::failed(const error& why) noexcept {
+    const auto of_reads = std::move(first().order.early_reply);
+    auto reply = of_reads ? of_reads->view().begin() : reply_view::iterator{};
+    for (const auto index : group_.commands) {
+        if (of_reads && facts_of(index).info->has(command_flags::readonly)) {
+            store(index, *reply);
+        } else {
+            store(index, why, why.executed());
+        }
+        if (of_reads) ++reply;
+    }
+}
+
+batch::part& batch::group_request::restore(std::size_t index) noexcept {
+    part& p = of_.parts_[index];
+    p.facts() = facts_of(index);
+    if (p.facts().how == handling::blocks) p.facts().how = handling::ordinary;  // XREADGROUP without BLOCK
+    if (&p != &first()) p.route.attempt = first().route.attempt;
+    return p;
+}
+
+void batch::group_request::store(std::size_t index, reply_view reply) noexcept {
+    clients::engine& e = *of_.engine_;
+    try {
+        const auto why =
+            routing::failure_in_group(reply, {e.settings().max_reply_bytes, e.settings().max_reply_values});
+        if (why && *why == errc::protocol_error) return store(index, *why, executed::unknown);  // as for any command
+        if (why) {
+            // After a refusal, the group may have lost its node.
+            if (first().answered_by() != routing::no_node) ++e.tally(first().answered_by()).errors;
+            return store(index, *why, executed::yes);
+        }
+    } catch (const std::bad_alloc&) {
+        return store(index, base::no_memory(executed::yes), executed::yes);
+    }
+    if (e.report().wants_commands()) e.report().ended(restore(index), nullptr);
+    of_.store(index, reply);
+}
+
+void batch::group_request::store(std::size_t index, const error& why, executed ran) noexcept {
+    clients::engine& e = *of_.engine_;
+    part& p = restore(index);
+    error own = e.with_circumstances(p, why, ran);
+    if (e.report().wants_commands()) e.report().ended(p, &own);
+    of_.store(index, std::move(own));
+}
+
+}  // namespace valkeyxx::detail
