@@ -19,6 +19,7 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "routing/slot_tag.hpp"
 #include "support/fault_proxy.hpp"
+#include "support/sanitizer.hpp"
 #include "support/server.hpp"
 #include "support/server_binary.hpp"
 
@@ -154,6 +155,9 @@ struct setup {
 class once_differential : public ::testing::TestWithParam<setup> {
   protected:
     void SetUp() override {
+        if (sanitized && (GetParam().newer_server || GetParam().protocol == 2)) {
+            GTEST_SKIP() << "the run with RESP3 on the usual server covers the same code of the client";
+        }
         const auto program = GetParam().newer_server ? newer_server_binary() : server_binary();
         if (!program) GTEST_SKIP() << "there is no newer server";
         plain_.emplace(*program, GetParam().protocol, repeat_policy::at_most_once);
