@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <optional>
 #include <set>
+#include <span>
 #include <sstream>
 #include <string>
 #include <string_view>
@@ -176,7 +177,7 @@ class once_differential : public ::testing::TestWithParam<setup> {
     }
 
     // Other keys change the reply, but not how the forms treat it. So each is tried in one form.
-    void compare_all(const std::vector<std::string_view>& samples, const std::vector<form>& forms) {
+    void compare_all(std::span<const std::string_view> samples, const std::vector<form>& forms) {
         for (const std::string_view sample : samples) {
             const auto variants = variants_of(sample, plain_->port());
             if (!plain_->knows(variants[0])) continue;

@@ -1,8 +1,8 @@
 // Data, and commands for it, with which a client that runs commands exactly once is compared with one that does not.
 #pragma once
 
+#include <array>
 #include <string_view>
-#include <vector>
 
 namespace valkeyxx::testing::once_samples {
 
@@ -56,7 +56,7 @@ return all
 // clang-format off
 /// Words are separated by spaces, and `""` is an empty one. A key with `@` is also replaced by a missing one, and by
 /// one of another type.
-inline const std::vector<std::string_view> writes{
+inline constexpr auto writes = std::to_array<std::string_view>({
     // Strings
     "APPEND @text \"\"", "APPEND @binary \r\n", "DECR @least", "DECRBY @least 2", "DECRBY @large -1",
     "DECRBY @number -9223372036854775808", "INCR @number", "INCR @large", "INCR @most", "INCR text", "INCRBY most 2",
@@ -115,10 +115,10 @@ inline const std::vector<std::string_view> writes{
     "XGROUP DESTROY @stream group", "XGROUP SETID @stream group 0", "XREADGROUP GROUP group reader STREAMS @stream >",
     "XREADGROUP GROUP group reader STREAMS @stream 0", "XREADGROUP GROUP group taker STREAMS stream stream > >",
     "XREADGROUP GROUP group taker STREAMS stream 0", "SPUBLISH channel x",
-};
+});
 
 /// These have records only beside a write.
-inline const std::vector<std::string_view> reads{
+inline constexpr auto reads = std::to_array<std::string_view>({
     "BITCOUNT @text", "BITFIELD_RO text GET i64 0", "BITPOS @text 0", "DUMP @list", "EXISTS @text list",
     "EXPIRETIME @brief", "PEXPIRETIME @brief", "GEODIST @geo Palermo Catania", "GEOHASH @geo none Palermo none",
     "GEOPOS @geo none Palermo none", "GEORADIUS_RO @geo 15 37 200 km WITHCOORD ASC",
@@ -135,11 +135,11 @@ inline const std::vector<std::string_view> reads{
     "ZDIFF 2 @zset zset2 WITHSCORES", "ZINTER 2 @zset zset2 WITHSCORES", "ZMSCORE @zset none a c high none",
     "ZRANDMEMBER @zset2 9 WITHSCORES", "ZRANGE @zset 0 -1 WITHSCORES", "ZRANK @zset a WITHSCORE",
     "ZRANK @zset none WITHSCORE", "ZSCAN @zset 0", "ZSCORE @zset e", "ZSCORE @zset none",
-};
+});
 // clang-format on
 
 /// They get the key `number` and the argument `x`.
-inline const std::vector<std::string_view> scripts{
+inline constexpr auto scripts = std::to_array<std::string_view>({
     "return redis.call('INCR', KEYS[1])",
     "redis.call('INCR', KEYS[1])",
     "return {#KEYS, #ARGV, KEYS[1], ARGV[1], select('#', ...)}",
@@ -170,6 +170,6 @@ inline const std::vector<std::string_view> scripts{
     "return record",
     "return 1 -- a comment at the end",
     "return ) 1",
-};
+});
 
 }  // namespace valkeyxx::testing::once_samples

@@ -46,8 +46,7 @@ struct listener final : observer {
     int repeats = 0;
 };
 
-class once_unchanged : public ::testing::Test {
-  protected:
+struct once_unchanged : ::testing::Test {
     once_unchanged() {
         node.wait();
         settings.repeat = repeat_policy::exactly_once;

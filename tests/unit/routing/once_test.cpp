@@ -176,8 +176,7 @@ TEST(once_request, without_keys_has_only_the_records) {
     EXPECT_EQ(words_of(trimming), (words{"EVAL", the_trimming_script(), "1", "r2", "0000000000000003", "60000"}));
 }
 
-class once_attempts : public ::testing::Test {
-  protected:
+struct once_attempts : ::testing::Test {
     // Whether the server may run this attempt if it has no record.
     bool may_run(node_id node, std::chrono::milliseconds latest, bool in_doubt) {
         dialogue.begin_attempt({.node = node, .latest = latest, .protocol = 3, .in_doubt = in_doubt});
