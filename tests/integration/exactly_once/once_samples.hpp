@@ -165,7 +165,6 @@ inline constexpr auto scripts = std::to_array<std::string_view>({
     "return redis.pcall('LPUSH', KEYS[1], 'x')",
     "redis.call('INCR', KEYS[1]) error('broken')",
     "redis.call('INCR', KEYS[1]) error({err = 'QUOTA used up'})",
-    "redis.call('INCR', KEYS[1]) error({code = 1})",
     "return undefined",
     "return record",
     "return 1 -- a comment at the end",

@@ -174,6 +174,16 @@ TEST_F(once_unchanged, record_is_replicated_though_the_script_has_stopped_replic
     EXPECT_NE(replica.admin()({"KEYS", "*:name:order-1"}), "");
 }
 
+// This script is no sample of the differential test, since Valkey 8.0.1 crashes if it runs without the setting.
+TEST_F(once_unchanged, script_that_raises_a_table_without_a_text_fails_and_runs_once) {
+    client db = connected();
+    proxy.cut_next_reply();
+    const auto done = db.try_execute(raw<value>("EVAL", "redis.call('INCR', KEYS[1]) error({code = 1})", "1", "n"));
+    ASSERT_FALSE(done);
+    EXPECT_EQ(done.error().text(), "ERR unknown error");
+    EXPECT_EQ(ask({"GET", "n"}), "1");
+}
+
 TEST_F(once_unchanged, script_that_has_only_read_can_be_killed) {
     ask({"CONFIG", "SET", "busy-reply-threshold", "10"});
     client c = connected();
