@@ -272,6 +272,9 @@ std::string outcome(testing::admin& admin, const request& words, const verdict& 
     if (is_shard_channel_command(command) && we.search == key_search::found && they.search == key_search::none) {
         return "shard channels, which GETKEYS leaves out";
     }
+    if (command.id == command_id::pfmerge && words.size() == 2 && we.keys == request{words[1]}) {
+        return "PFMERGE without a source, which runs although most servers' GETKEYS refuses it";
+    }
     // GETKEYS reads numbers leniently, and specs do not know options.
     if (is_refused(admin, words)) return "different, but the server refuses to run it";
     const bool decided = we.search == key_search::found || we.search == key_search::none;

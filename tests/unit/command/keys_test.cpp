@@ -58,6 +58,12 @@ TEST(keys_by_spec, ranges) {
     EXPECT_EQ(keys_of({"COPY", "a", "b", "REPLACE"}), "1 2");
 }
 
+TEST(keys_by_spec, pfmerge_needs_no_source) {
+    EXPECT_EQ(keys_of({"PFMERGE", "d"}), "1");
+    EXPECT_EQ(keys_of({"PFMERGE", "d", "a"}), "1 2");
+    EXPECT_EQ(keys_of({"PFMERGE"}), "malformed");
+}
+
 TEST(keys_by_spec, the_caller_says_how_many) {
     EXPECT_EQ(keys_of({"EVAL", "return 1", "2", "a", "b", "c"}), "3 4");
     EXPECT_EQ(keys_of({"FCALL", "f", "1", "a"}), "3");
