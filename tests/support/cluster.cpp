@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <stdexcept>
 
+#include "support/features.hpp"
 #include "support/network.hpp"
 #include "support/poll.hpp"
 
@@ -32,11 +33,25 @@ bool is_linked(const valkey_server& replica) {
     return replica.admin()({"INFO", "replication"}).find("master_link_status:up") != std::string::npos;
 }
 
+std::uint16_t default_bus_port(std::uint16_t port) {
+    return static_cast<std::uint16_t>(port + 10000);
+}
+
+admin::request add_slots(int first, int last, const std::string& program) {
+    if (server_has("CLUSTER ADDSLOTSRANGE", program)) {
+        return {"CLUSTER", "ADDSLOTSRANGE", std::to_string(first), std::to_string(last)};
+    }
+    admin::request command{"CLUSTER", "ADDSLOTS"};
+    for (int slot = first; slot <= last; ++slot) command.push_back(std::to_string(slot));
+    return command;
+}
+
 constexpr const char* full_coverage = "cluster-require-full-coverage";
 
 }  // namespace
 
 valkey_cluster::valkey_cluster(cluster_options options) : options_(std::move(options)) {
+    if (options_.program.empty()) options_.program = server_binary();
     for (int i = 0; i < options_.shards * (1 + options_.replicas); ++i) {
         add_node(i % shards(), i < shards() ? state_of_a_replica() : std::string{});
     }
@@ -50,12 +65,13 @@ void valkey_cluster::add_node(int shard, std::string first_state) {
     node_options own;
     if (options_.customize) options_.customize(size(), own);
     const auto port = next_port();
-    const auto bus_port = next_port();
+    const bool any_bus_port = server_has("cluster-port", options_.program);
+    const auto bus_port = any_bus_port ? next_port() : default_bus_port(own.tls_port != 0 ? own.tls_port : port);
     auto proxy = options_.proxies ? std::make_unique<fault_proxy>(port, own.host) : nullptr;
 
     server_options server{
-        .extra = {"--cluster-enabled", "yes", "--cluster-config-file", "nodes.conf", "--cluster-port",
-                  std::to_string(bus_port), "--cluster-node-timeout", std::to_string(options_.node_timeout.count()),
+        .extra = {"--cluster-enabled", "yes", "--cluster-config-file", "nodes.conf", "--cluster-node-timeout",
+                  std::to_string(options_.node_timeout.count()),
                   // Without it nodes on other addresses than 127.0.0.1 never finish their handshake.
                   "--cluster-announce-ip", own.host,
                   // A primary whose slots have all moved keeps its replicas: shards stay what they are.
@@ -67,6 +83,7 @@ void valkey_cluster::add_node(int shard, std::string first_state) {
         .cluster_state = std::move(first_state),
         .program = options_.program};
     auto& extra = server.extra;
+    if (any_bus_port) extra.insert(extra.end(), {"--cluster-port", std::to_string(bus_port)});
     if (proxy) extra.insert(extra.end(), {"--cluster-announce-port", std::to_string(proxy->port())});
     extra.insert(extra.end(), options_.extra.begin(), options_.extra.end());
     extra.insert(extra.end(), own.extra.begin(), own.extra.end());
@@ -129,8 +146,6 @@ void valkey_cluster::assign_slots() {
         auto admin = one.server.admin();
         const auto epoch = std::to_string(i + 1);
         if (i < shards()) {
-            const auto first = std::to_string(16384 * i / shards());
-            const auto last = std::to_string(16384 * (i + 1) / shards() - 1);
             poll_until("a replica of nobody to be ready", [&] {
                 return is_state_ok(admin) || admin({"CLUSTER", "NODES"}).find("fail") != std::string::npos;
             });
@@ -145,7 +160,7 @@ void valkey_cluster::assign_slots() {
             admin({"MULTI"});
             admin({"CLUSTER", "RESET", "HARD"});
             admin({"CLUSTER", "SET-CONFIG-EPOCH", epoch});
-            admin({"CLUSTER", "ADDSLOTSRANGE", first, last});
+            admin(add_slots(16384 * i / shards(), 16384 * (i + 1) / shards() - 1, options_.program));
             if (const auto done = admin({"EXEC"}); done != "OK OK OK") throw std::runtime_error("slots: " + done);
         } else {
             admin({"CLUSTER", "SET-CONFIG-EPOCH", epoch});
@@ -210,9 +225,11 @@ bool valkey_cluster::is_ready(cluster_node& one, const std::string& ownership) {
         primaries += line.is_primary() ? 1 : 0;
     }
     if (primaries != shards()) return false;
-    // Before it knows which shard each replica is part of, it would not start again from the file it writes.
-    if (admin.call({"CLUSTER", "SHARDS"}).items.size() != static_cast<std::size_t>(shards())) return false;
-    if (admin({"CLUSTER", "SHARDS"}).find("loading") != std::string::npos) return false;
+    if (server_has("CLUSTER SHARDS", options_.program)) {
+        // Before it knows which shard each replica is part of, it would not start again from the file it writes.
+        if (admin.call({"CLUSTER", "SHARDS"}).items.size() != static_cast<std::size_t>(shards())) return false;
+        if (admin({"CLUSTER", "SHARDS"}).find("loading") != std::string::npos) return false;
+    }
     return view.myself().is_primary() || is_linked(one.server);
 }
 

@@ -10,6 +10,7 @@
 #include "support/network.hpp"
 #include "support/only_file.hpp"
 #include "support/server_binary.hpp"
+#include "support/server_release.hpp"
 
 namespace {
 
@@ -35,6 +36,7 @@ int main(int argc, char** argv) {
         std::cerr << "integration tests did not run: " << error.what() << '\n';
         return exit_code_without_server();
     }
+    std::cout << "server: " << valkeyxx::testing::release_of(valkeyxx::testing::server_binary()).text << '\n';
     valkeyxx::testing::watch_for_failures();
     return RUN_ALL_TESTS();
 }

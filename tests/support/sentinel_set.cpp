@@ -5,6 +5,7 @@
 #include <map>
 #include <stdexcept>
 
+#include "support/features.hpp"
 #include "support/network.hpp"
 #include "support/poll.hpp"
 
@@ -102,6 +103,7 @@ void sentinel_set::start_sentinels() {
 }
 
 void sentinel_set::set_periods(const admin::request& periods) {
+    if (!server_has("SENTINEL DEBUG")) return;  // everything then takes some seconds more
     admin::request command{"SENTINEL", "DEBUG"};
     command.insert(command.end(), periods.begin(), periods.end());
     for (auto& one : sentinels_) one.admin()(command);

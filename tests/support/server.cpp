@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "support/failure.hpp"
+#include "support/features.hpp"
 #include "support/network.hpp"
 #include "support/poll.hpp"
 #include "support/server_binary.hpp"
@@ -63,12 +64,13 @@ arguments valkey_server::command_line() const {
                  "--daemonize", "no", "--bind"});
     append(all, words_of(options_.bind));
     if (options_.sentinel_config.empty()) {
-        append(all, {"--save", "", "--appendonly", "no", "--enable-debug-command", "yes"});
+        append(all, {"--save", "", "--appendonly", "no"});
+        if (server_has("enable-debug-command", options_.program)) append(all, {"--enable-debug-command", "yes"});
         // A fresh replica is usable at once. By way of a file, since what is sent without one ends with a word of the
         // replica that it may say a second later only; and its offset is known after a second, not ten (until then 8.x
         // lists it as loading in CLUSTER SHARDS).
         append(all, {"--repl-diskless-sync", "no", "--repl-ping-replica-period", "1"});
-        if (!options_.password.empty()) append(all, {"--primaryauth", options_.password});
+        if (!options_.password.empty()) append(all, {"--masterauth", options_.password});
     }
     if (!options_.password.empty()) append(all, {"--requirepass", options_.password});
     append(all, options_.extra);

@@ -19,9 +19,12 @@ bool is_program(const fs::path& path) {
 }
 
 std::string from_bin_dir(const std::string& variable, const char* folder) {
-    const auto path = fs::absolute(folder) / "valkey-server";
-    if (!is_program(path)) throw std::runtime_error(variable + " is set, but there is no program " + path.string());
-    return path.string();
+    const auto valkey = fs::absolute(folder) / "valkey-server";
+    const auto redis = fs::absolute(folder) / "redis-server";
+    if (is_program(valkey)) return valkey.string();
+    if (is_program(redis)) return redis.string();
+    throw std::runtime_error(variable + " is set, but there is no program " + valkey.string() + " or " +
+                             redis.string());
 }
 
 std::string from_path() {

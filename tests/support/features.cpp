@@ -1,0 +1,91 @@
+// The table of features.
+#include "support/features.hpp"
+
+#include <array>
+#include <stdexcept>
+
+namespace valkeyxx::testing {
+
+namespace {
+
+constexpr std::optional<version_number> no_version;
+
+constexpr std::optional<version_number> since(int major, int minor) {
+    return version_number{major, minor};
+}
+
+// The name, Valkey, Redis. The first version of Valkey is 7.2.
+constexpr auto feature_table = std::to_array<server_feature>({
+    {"CLUSTER ADDSLOTSRANGE", since(7, 2), since(7, 0)},
+    {"CLUSTER SHARDS", since(7, 2), since(7, 0)},
+    {"SENTINEL DEBUG", since(7, 2), since(7, 0)},
+    {"cluster-port", since(7, 2), since(7, 0)},
+    {"enable-debug-command", since(7, 2), since(7, 0)},
+    {"cluster-announce-hostname", since(7, 2), since(7, 0)},
+    {"cluster-ping-interval", since(7, 2), since(7, 2)},
+    {"cluster-databases", since(9, 0), no_version},
+    {"CLIENT CAPA redirect", since(8, 0), no_version},
+    {"availability-zone", since(8, 0), no_version},
+    {"ZSCAN NOSCORES", since(8, 0), no_version},
+    {"CLUSTER SETSLOT TIMEOUT", since(8, 0), no_version},
+    {"migrations that replicas know of", since(8, 0), no_version},
+    {"refusal of an unknown type in SCAN", since(8, 0), no_version},
+    {"SET IFEQ", since(8, 1), since(8, 4)},
+    {"BGSAVE CANCEL", since(8, 1), no_version},
+    {"GEOSEARCH BYPOLYGON", since(9, 0), no_version},
+    {"CLIENT LIST NAME", since(9, 0), no_version},
+    {"HSETEX NX and XX", since(9, 0), no_version},
+    {"ACL rules for databases", since(9, 1), no_version},
+    {"Lua as a module", since(9, 1), no_version},
+    {"commands newer than Valkey 8.0", since(9, 0), no_version},
+    {"CLIENT SETINFO", since(7, 2), since(7, 2)},
+    {"cluster-preferred-endpoint-type", since(7, 2), since(7, 0)},
+});
+
+const server_feature& feature_named(std::string_view name) {
+    for (const auto& feature : feature_table) {
+        if (feature.name == name) return feature;
+    }
+    throw std::invalid_argument("the table of features has no \"" + std::string{name} + "\"");
+}
+
+std::string server_text(const std::string& server, version_number number) {
+    return server + " " + std::to_string(number.major) + "." + std::to_string(number.minor);
+}
+
+}  // namespace
+
+std::span<const server_feature> server_features() {
+    return feature_table;
+}
+
+bool server_has(std::string_view feature, const std::string& program) {
+    const auto& row = feature_named(feature);
+    const auto release = release_of(program);
+    const auto& first = release.is_redis ? row.redis : row.valkey;
+    return first && release.number >= *first;
+}
+
+std::vector<std::string> setting_if_known(const std::string& name, const std::string& value) {
+    if (!server_has(name)) return {};
+    return {"--" + name, value};
+}
+
+bool is_redis() {
+    return release_of(server_binary()).is_redis;
+}
+
+std::optional<std::string> server_with(std::string_view feature) {
+    if (server_has(feature)) return server_binary();
+    if (auto newer = newer_server_binary(); newer && server_has(feature, *newer)) return newer;
+    return std::nullopt;
+}
+
+std::string needs_text(std::string_view feature) {
+    const auto& row = feature_named(feature);
+    std::string servers = row.valkey ? server_text("Valkey", *row.valkey) : "";
+    if (row.redis) servers += (servers.empty() ? "" : ", ") + server_text("Redis", *row.redis);
+    return "needs " + std::string{feature} + " (" + servers + ")";
+}
+
+}  // namespace valkeyxx::testing
