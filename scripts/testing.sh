@@ -18,7 +18,7 @@ fi
 # Where it cannot be had, the tests of what only a newer Valkey has are skipped.
 use_newer_server() {
     local folder
-    if folder=$(scripts/newer_server.sh 2>"$logs/newer-server.log"); then
+    if folder=$(scripts/debian_server.sh forky 2>"$logs/newer-server.log"); then
         export VALKEY_NEWER_BIN_DIR=$folder
     else
         echo "no newer server beside the system's: see $logs/newer-server.log"

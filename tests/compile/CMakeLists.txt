@@ -37,6 +37,8 @@ valkeyxx_structure_test(commands_check_works ${Python3_EXECUTABLE} -B ${PROJECT_
 valkeyxx_structure_test(verdicts_work ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/verdicts_test.py
   ${CMAKE_CXX_COMPILER})
 valkeyxx_structure_test(run_tests_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/run_tests_test.py)
+valkeyxx_structure_test(servers_summary_works ${Python3_EXECUTABLE} -B
+  ${PROJECT_SOURCE_DIR}/scripts/servers_summary_test.py)
 valkeyxx_structure_test(quick_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/quick_test.py)
 
 # What the compiler says to guesses that cannot work.

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Puts a newer Valkey than the system's beside it, from Debian's next release, and says in which folder it is. Nothing is
-# installed: the programs run with libraries of their own.
+# Puts the Valkey of another release of Debian beside the system's, and says in which folder it is. Nothing is installed:
+# the programs run with libraries of their own.
 #
-#   export VALKEY_NEWER_BIN_DIR=$(scripts/newer_server.sh)
+#   export VALKEY_NEWER_BIN_DIR=$(scripts/debian_server.sh forky)
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-suite=forky
+suite=${1:?usage: scripts/debian_server.sh RELEASE}
 folder=$PWD/build/servers/$suite
 [[ ! -x $folder/bin/valkey-server ]] || { echo "$folder/bin" && exit 0; }
 
@@ -18,7 +18,7 @@ touch "$apt/status"
 # shellcheck disable=SC2016  # apt's variables, not the shell's
 uri=$(apt-get indextargets --format '$(RELEASE) $(REPO_URI)' 'Created-By: Packages' |
     awk '$1 ~ /^(bookworm|stable|oldstable)$/ {print $2; exit}')
-[[ -n $uri ]] || { echo "newer_server: apt knows no mirror of bookworm" >&2 && exit 1; }
+[[ -n $uri ]] || { echo "debian_server: apt knows no mirror of bookworm" >&2 && exit 1; }
 printf 'Types: deb\nURIs: %s\nSuites: %s\nComponents: main\nSigned-By: %s\n' "$uri" "$suite" \
     /usr/share/keyrings/debian-archive-keyring.gpg >"$apt/next.sources"
 cat >"$apt/apt.conf" <<END
