@@ -10,6 +10,7 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/clients/client_world.hpp"
+#include "support/features.hpp"
 #include "support/server.hpp"
 #include "support/thrown.hpp"
 #include "support/world.hpp"
@@ -157,6 +158,7 @@ TEST_F(one_server, of_a_cluster_refuses_what_belongs_to_others_and_says_why) {
 }
 
 TEST(client_of_a_replica, is_sent_on_to_the_primary_and_stays_there) {
+    SKIP_WITHOUT("CLIENT CAPA redirect");
     auto& [one, secret, nodes, first, second] = world<servers>();
     for (const char* protocol : {"2", "3"}) {
         client c{url_of(second, std::string{"?protocol="} + protocol)};
@@ -169,6 +171,7 @@ TEST(client_of_a_replica, is_sent_on_to_the_primary_and_stays_there) {
 }
 
 TEST(client_of_a_replica, follows_a_failover_without_sentinels) {
+    SKIP_WITHOUT("CLIENT CAPA redirect");
     auto& [one, secret, nodes, first, second] = world<servers>();
     client waiting{url_of(first)};
     async_client started{url_of(first)};

@@ -12,7 +12,7 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "support/cluster.hpp"
-#include "support/server_binary.hpp"
+#include "support/features.hpp"
 #include "support/world.hpp"
 
 #include <valkeyxx/asio/command_stream.hpp>
@@ -136,8 +136,8 @@ void expect_one_owner(client& c) {
 }
 
 TEST(locks_without_scripts, are_what_they_are_with_them) {
-    const auto program = newer_server_binary();
-    if (!program) GTEST_SKIP() << "VALKEY_NEWER_BIN_DIR is not set";
+    const auto program = server_with("Lua as a module");
+    if (!program) GTEST_SKIP() << needs_text("Lua as a module");
     valkey_server one{{.extra = {"--enable-module-command", "local"}, .program = *program}};
     one.wait();
     client c{config{.seeds = {{"127.0.0.1", one.port()}}}};

@@ -11,6 +11,7 @@
 #include <boost/asio/use_future.hpp>
 
 #include "support/fault_proxy.hpp"
+#include "support/features.hpp"
 #include "support/poll.hpp"
 #include "support/server.hpp"
 #include "support/server_report.hpp"
@@ -110,6 +111,7 @@ TEST_P(named_server, replica_answers_reads_itself) {
 }
 
 TEST_P(named_server, client_reads_its_own_writes) {
+    SKIP_WITHOUT("CLIENT CAPA redirect");
     client c{url(two.port())};
     c.execute(get("k"));
     for (int i = 0; i < 100; ++i) {
@@ -120,6 +122,7 @@ TEST_P(named_server, client_reads_its_own_writes) {
 }
 
 TEST_P(named_server, replica_where_the_user_may_not_read_leaves_reads_to_its_primary) {
+    SKIP_WITHOUT("CLIENT CAPA redirect");
     take_away("readonly");
     one.admin()({"SET", "k", "v"});
     const config plain = parse_url(url(two.port())).value();
@@ -137,6 +140,7 @@ TEST_P(named_server, replica_where_the_user_may_not_read_leaves_reads_to_its_pri
 }
 
 TEST_P(named_server, scan_goes_to_the_primary_if_the_user_may_not_read_from_the_replica) {
+    SKIP_WITHOUT("CLIENT CAPA redirect");
     const auto wanted = fill();
     take_away("readonly");
     client c{url(two.port())};
@@ -148,6 +152,7 @@ TEST_P(named_server, scan_goes_to_the_primary_if_the_user_may_not_read_from_the_
 }
 
 TEST_P(named_server, client_with_lanes_reads_in_each_what_it_has_written_in_another) {
+    SKIP_WITHOUT("CLIENT CAPA redirect");
     async_client c{url(two.port()) + "&lanes=4"};
     const std::array<std::string, 4> keys{"hello", "bar", "foo", "a"};  // each has a lane of its own
     for (const auto& key : keys) EXPECT_EQ(c.execute(get(key), boost::asio::use_future).get(), std::nullopt);
@@ -160,6 +165,7 @@ TEST_P(named_server, client_with_lanes_reads_in_each_what_it_has_written_in_anot
 }
 
 TEST_P(named_server, client_reads_what_its_script_has_written_at_a_target) {
+    SKIP_WITHOUT("CLIENT CAPA redirect");
     client c{url(two.port())};
     const script write{"return redis.call('SET', KEYS[1], ARGV[1])"};
     c.execute(get("k"));
@@ -180,6 +186,7 @@ TEST_P(named_server, replica_that_takes_over_goes_on_answering) {
 }
 
 TEST_P(named_server, primary_that_becomes_a_replica_sends_its_clients_on) {
+    SKIP_WITHOUT("CLIENT CAPA redirect");
     client c{url(one.port())};
     c.execute(get("k"));
     two.admin()({"REPLICAOF", "NO", "ONE"});
@@ -190,6 +197,7 @@ TEST_P(named_server, primary_that_becomes_a_replica_sends_its_clients_on) {
 }
 
 TEST_P(named_server, first_server_is_used_again_if_its_successor_is_gone) {
+    SKIP_WITHOUT("CLIENT CAPA redirect");
     client c = client_of_successor();
     two.kill9();
     one.admin()({"REPLICAOF", "NO", "ONE"});
@@ -199,6 +207,7 @@ TEST_P(named_server, first_server_is_used_again_if_its_successor_is_gone) {
 }
 
 TEST_P(named_server, successor_may_restart_while_the_first_server_is_its_replica) {
+    SKIP_WITHOUT("CLIENT CAPA redirect");
     client c = client_of_successor();
     two.kill9();
     two.start();
@@ -207,6 +216,7 @@ TEST_P(named_server, successor_may_restart_while_the_first_server_is_its_replica
 }
 
 TEST_P(named_server, successor_that_returns_is_found_while_the_first_server_is_gone) {
+    SKIP_WITHOUT("CLIENT CAPA redirect");
     client c = client_of_successor();
     one.kill9();
     two.kill9();
@@ -218,6 +228,7 @@ TEST_P(named_server, successor_that_returns_is_found_while_the_first_server_is_g
 }
 
 TEST_P(named_server, replica_is_read_again_after_its_connection_was_lost) {
+    SKIP_WITHOUT("CLIENT CAPA redirect");
     client c{url(one.port())};
     c.execute(get("k"));
     exchange_roles();
@@ -234,6 +245,7 @@ TEST_P(named_server, replica_is_read_again_after_its_connection_was_lost) {
 }
 
 TEST_P(named_server, scan_continues_at_the_new_primary) {
+    SKIP_WITHOUT("CLIENT CAPA redirect");
     const auto wanted = fill();
     client c{url(one.port())};
     auto run = scan(c, {.count = 10});
@@ -247,6 +259,7 @@ TEST_P(named_server, scan_continues_at_the_new_primary) {
 }
 
 TEST_P(named_server, scan_of_a_replica_continues_at_its_primary_after_a_write) {
+    SKIP_WITHOUT("CLIENT CAPA redirect");
     const auto wanted = fill();
     client c{url(two.port())};
     auto run = scan(c, {.count = 10});
@@ -261,6 +274,7 @@ TEST_P(named_server, scan_of_a_replica_continues_at_its_primary_after_a_write) {
 }
 
 TEST_P(named_server, optimistic_transaction_follows_the_primary) {
+    SKIP_WITHOUT("CLIENT CAPA redirect");
     fill();
     client c{url(one.port())};
     c.execute(get("key:1"));
@@ -270,6 +284,7 @@ TEST_P(named_server, optimistic_transaction_follows_the_primary) {
 }
 
 TEST_P(named_server, client_of_a_replica_can_begin_with_a_session) {
+    SKIP_WITHOUT("CLIENT CAPA redirect");
     fill();
     client first{url(two.port())};
     count_up(first, "key:1");
@@ -279,7 +294,7 @@ TEST_P(named_server, client_of_a_replica_can_begin_with_a_session) {
 }
 
 TEST_P(named_server, name_that_leads_to_another_primary_is_followed_without_the_servers_help) {
-    take_away("client|capa");
+    if (server_has("CLIENT CAPA redirect")) take_away("client|capa");
     fault_proxy name{one.port()};
     client c{url(name.port())};
     client of_scripts{url(name.port())};

@@ -16,6 +16,7 @@
 #include "integration/fixtures/faults/paused_node.hpp"
 #include "integration/fixtures/replicas/reads_world.hpp"
 #include "support/fake_server.hpp"
+#include "support/features.hpp"
 #include "support/thrown.hpp"
 #include "support/world.hpp"
 
@@ -212,6 +213,7 @@ TEST(read, needs_a_zone_for_a_replica_nearby) {
 }
 
 TEST(read, finds_the_node_in_the_zone_of_the_client) {
+    SKIP_WITHOUT("availability-zone");
     plant(nodes(), {"k"}, 1);
     nodes().primary(0).admin()({"CONFIG", "SET", "availability-zone", "here"});
     config settings = patient();

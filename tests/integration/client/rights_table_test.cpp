@@ -13,6 +13,7 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/sentinel/sentinel_world.hpp"
 #include "support/cluster.hpp"
+#include "support/features.hpp"
 #include "support/poll.hpp"
 #include "support/sentinel_set.hpp"
 #include "support/server.hpp"
@@ -90,7 +91,8 @@ void let(valkey_server& at, const std::vector<std::string>& but) {
     at.admin()({"ACL", "SETUSER", "app", "reset", "on", ">pw", "~*", "&*", "+@all"});
     for (const auto& right : but) {
         const admin_reply taken = at.admin().call({"ACL", "SETUSER", "app", "-" + right});
-        EXPECT_TRUE(!taken.is_error() || right == "delifeq") << taken.flat();  // older servers do not have that one
+        const bool is_unknown = right == "delifeq" || (right == "client|capa" && !server_has("CLIENT CAPA redirect"));
+        EXPECT_TRUE(!taken.is_error() || is_unknown) << taken.flat();
     }
 }
 

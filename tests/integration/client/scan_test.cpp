@@ -23,6 +23,7 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "support/cluster.hpp"
 #include "support/environment.hpp"
+#include "support/features.hpp"
 #include "support/thrown.hpp"
 #include "support/world.hpp"
 
@@ -236,6 +237,7 @@ TEST_F(scan_of_calm_cluster, tells_of_failures_and_can_be_gone_on_with) {
     const auto page = closed.try_next();
     ASSERT_FALSE(page);
     EXPECT_EQ(page.error().which(), errc::client_closed);
+    if (!server_has("refusal of an unknown type in SCAN")) return;
     cluster other{config_for(nodes)};
     auto wrong = scan(other, {.type = "no such type"});
     for (int i = 0; i < 2; ++i) EXPECT_EQ(wrong.try_next().error().server_code(), "ERR");

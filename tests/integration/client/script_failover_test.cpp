@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "integration/fixtures/clients/client_world.hpp"
+#include "support/features.hpp"
 #include "support/server.hpp"
 #include "support/world.hpp"
 
@@ -32,6 +33,7 @@ const auto registered = use_world<pair_of_servers>();
 
 struct scripts_of_one_server : ::testing::Test {
     scripts_of_one_server() { primary->admin()({"FLUSHALL"}); }
+    void SetUp() override { SKIP_WITHOUT("CLIENT CAPA redirect"); }
 
     config exactly_once_at(const valkey_server& node) const {
         config c = config_to(node.port());

@@ -171,7 +171,7 @@ TEST_F(cluster_reads_fault, replica_that_is_cut_off_from_its_primary_is_left_out
 TEST_F(cluster_reads_fault, loading_replica_fails_no_read_and_comes_back) {
     valkey_server& primary = nodes().primary(0);
     valkey_server& victim = nodes().replica(0);
-    primary.admin()({"EVAL", "for i = 1, 5000 do server.call('SET', KEYS[1] .. i, string.rep('x', 100)) end", "1",
+    primary.admin()({"EVAL", "for i = 1, 5000 do redis.call('SET', KEYS[1] .. i, string.rep('x', 100)) end", "1",
                      "{" + keys[0] + "}"});
     all_reads reads{settings, keys};
     wait_to_be_read_from("the replica", victim, reads);

@@ -16,6 +16,7 @@
 #include "integration/fixtures/fakes/view_node.hpp"
 #include "integration/fixtures/replicas/reads_world.hpp"
 #include "support/cluster.hpp"
+#include "support/features.hpp"
 #include "support/world.hpp"
 
 #include <valkeyxx/asio.hpp>
@@ -43,7 +44,7 @@ class cluster_reads : public ::testing::Test {
     cluster_reads() {
         nodes().heal();
         nodes().flush_all();
-        zones("", "", "");
+        if (server_has("availability-zone")) zones("", "", "");
         key = key_served_by(nodes(), nodes().primary(0), "read:");
         plant(nodes(), {key}, 2);
         forget_counts(nodes());
@@ -122,6 +123,7 @@ TYPED_TEST(cluster_reads_by, random_is_every_node_about_as_often) {
 }
 
 TYPED_TEST(cluster_reads_by, same_zone_is_the_replicas_there_else_the_primary_there_else_any_replica) {
+    SKIP_WITHOUT("availability-zone");
     this->zones("there", "here", "nearby");
     this->settings.availability_zone = "here";
     auto at_replica = this->client_with(read_from::same_zone);
@@ -144,6 +146,7 @@ TYPED_TEST(cluster_reads_by, same_zone_is_the_replicas_there_else_the_primary_th
 }
 
 TYPED_TEST(cluster_reads_by, same_zone_leaves_a_zone_that_is_down_and_comes_back) {
+    SKIP_WITHOUT("availability-zone");
     this->zones("there", "here", "nearby");
     this->settings.availability_zone = "here";
     auto client = this->client_with(read_from::same_zone);
@@ -235,7 +238,7 @@ TEST_F(cluster_reads, whatever_only_reads_goes_to_replicas) {
     client.execute(exists(key));
     client.execute(pttl(key));
     client.execute(raw("GETRANGE", key, "0", "-1"));
-    client.execute(raw("EVAL_RO", "return server.call('GET', KEYS[1])", "1", key));
+    client.execute(raw("EVAL_RO", "return redis.call('GET', KEYS[1])", "1", key));
     client.execute(raw("OBJECT", "ENCODING", key));
     for (const char* name : {"mget", "exists", "pttl", "getrange", "eval_ro", "object|encoding"}) {
         EXPECT_EQ(count_of(nodes().primary(0), name).run, 0) << name;

@@ -11,9 +11,9 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "support/cluster.hpp"
+#include "support/features.hpp"
 #include "support/network.hpp"
 #include "support/server.hpp"
-#include "support/server_binary.hpp"
 #include "support/thrown.hpp"
 #include "support/world.hpp"
 
@@ -171,10 +171,9 @@ TEST(cluster_start, says_what_the_server_says_about_a_database_that_it_does_not_
     EXPECT_EQ(e.executed(), executed::no);
 }
 
-// Valkey 8 has none of these; see VALKEY_NEWER_BIN_DIR.
 TEST(cluster_databases, are_apart_wherever_keys_go) {
-    const auto program = newer_server_binary();
-    if (!program) GTEST_SKIP() << "VALKEY_NEWER_BIN_DIR is not set";
+    const auto program = server_with("cluster-databases");
+    if (!program) GTEST_SKIP() << needs_text("cluster-databases");
     valkey_cluster nodes{{.replicas = 1, .extra = {"--cluster-databases", "16"}, .program = *program}};
     nodes.wait();
     config c = config_for(nodes);

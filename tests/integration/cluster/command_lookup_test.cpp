@@ -18,6 +18,7 @@
 #include "integration/fixtures/replicas/reads_world.hpp"
 #include "integration/fixtures/servers/described_write.hpp"
 #include "support/cluster.hpp"
+#include "support/features.hpp"
 #include "support/world.hpp"
 
 #include <valkeyxx/asio.hpp>
@@ -123,6 +124,7 @@ TEST_P(command_lookup, servers_describe_their_commands_as_the_table_does) {
         for (const reply_view sub : entry[9]) {
             const std::string_view word = sub[0].text().substr(sub[0].text().find('|') + 1);
             const listed_command* listed_sub = find_command(entry[0].text(), word);
+            if (listed_sub == nullptr && is_redis()) continue;  // the table is Valkey's
             ASSERT_NE(listed_sub, nullptr) << sub[0].text();
             ASSERT_NE(read->subcommand(word), nullptr) << sub[0].text();
             compare(sub, std::string{listed_sub->name}, *listed_sub);

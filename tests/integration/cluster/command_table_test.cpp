@@ -14,7 +14,7 @@
 
 #include "command/table.hpp"
 #include "integration/fixtures/servers/table_server.hpp"
-#include "support/server_binary.hpp"
+#include "support/features.hpp"
 
 namespace valkeyxx::command_table_test {
 namespace {
@@ -117,6 +117,13 @@ std::string flags_text(std::vector<std::string> names, depth how) {
     return sorted_text(std::move(names));
 }
 
+// Redis gives more commands the tip that their output varies, HTTL for one. The client caches none of these.
+std::string tips_text(std::vector<std::string> tips, const listed_command& info, depth how) {
+    if (how == depth::what_counts && testing::is_redis() && !reads_only_its_keys(info))
+        std::erase(tips, "nondeterministic_output");
+    return sorted_text(std::move(tips));
+}
+
 std::string key_flags_text(std::vector<std::string> names, depth how) {
     if (how == depth::what_counts) names = only(std::move(names), {"not_key", "incomplete"});
     return sorted_text(std::move(names));
@@ -155,7 +162,8 @@ std::string text_of(const key_spec& spec, depth how) {
 
 std::string text_of(const listed_command& info, depth how) {
     std::string text = how == depth::all ? "arity " + std::to_string(info.arity) : std::string{};
-    text += "\n  flags:" + flags_text(names_of(info.flags, flag_names), how) + "\n  tips:" + sorted_text(tips_of(info));
+    text += "\n  flags:" + flags_text(names_of(info.flags, flag_names), how) +
+            "\n  tips:" + tips_text(tips_of(info), info, how);
     for (const key_spec& spec : info.keys) text += text_of(spec, how);
     return text;
 }
@@ -196,9 +204,10 @@ std::vector<std::string> tips_of(const admin_reply& entry) {
 }
 
 /// One entry of COMMAND's reply: name, arity, flags, three legacy numbers, categories, tips, key specs, subcommands.
-std::string text_of(const admin_reply& entry, depth how) {
+std::string text_of(const admin_reply& entry, const listed_command& info, depth how) {
     std::string text = how == depth::all ? "arity " + entry.items.at(1).text : std::string{};
-    text += "\n  flags:" + flags_text(texts(entry.items.at(2)), how) + "\n  tips:" + sorted_text(tips_of(entry));
+    text +=
+        "\n  flags:" + flags_text(texts(entry.items.at(2)), how) + "\n  tips:" + tips_text(tips_of(entry), info, how);
     for (const admin_reply& spec : entry.items.at(8).items) {
         text += "\n  key spec:" + search_text(field(spec, "begin_search")) + search_text(field(spec, "find_keys")) +
                 key_flags_text(texts(field(spec, "flags")), how);
@@ -250,7 +259,7 @@ void expect_same_routing(const testing::valkey_server& server) {
     for (const listed_command& info : command_table()) {
         const auto found = there.find(std::string(info.name));
         if (found == there.end()) continue;
-        EXPECT_EQ(text_of(info, depth::what_counts), text_of(found->second, depth::what_counts)) << info.name;
+        EXPECT_EQ(text_of(info, depth::what_counts), text_of(found->second, info, depth::what_counts)) << info.name;
         ++compared;
     }
     EXPECT_GT(compared, 300);
@@ -269,15 +278,15 @@ TEST(command_table, says_what_the_server_says) {
         }
         const auto found = expected.find(std::string(info.name));
         ASSERT_NE(found, expected.end()) << info.name << " is not a command of the server";
-        EXPECT_EQ(text_of(info, depth::all), text_of(found->second, depth::all)) << info.name;
+        EXPECT_EQ(text_of(info, depth::all), text_of(found->second, info, depth::all)) << info.name;
         expected.erase(found);
     }
     EXPECT_TRUE(expected.empty()) << expected.begin()->first << " is not in the table";
 }
 
 TEST(command_table, says_what_a_newer_server_says) {
-    const auto program = testing::newer_server_binary();
-    if (!program) GTEST_SKIP() << "VALKEY_NEWER_BIN_DIR is not set";
+    const auto program = testing::server_with("commands newer than Valkey 8.0");
+    if (!program) GTEST_SKIP() << testing::needs_text("commands newer than Valkey 8.0");
     testing::valkey_server server{{.program = *program}};
     server.wait();
     if (testing::version_of(server) != newer_table_version()) {
@@ -289,7 +298,7 @@ TEST(command_table, says_what_a_newer_server_says) {
         const auto found = expected.find(std::string(info.name));
         ASSERT_NE(found, expected.end()) << info.name << " is not a command of the server";
         const depth how = is_newer(info) ? depth::all : depth::what_counts;
-        EXPECT_EQ(text_of(info, how), text_of(found->second, how)) << info.name;
+        EXPECT_EQ(text_of(info, how), text_of(found->second, info, how)) << info.name;
         EXPECT_TRUE(covers(std::stoi(found->second.items.at(1).text), info.arity)) << info.name;
         expected.erase(found);
     }

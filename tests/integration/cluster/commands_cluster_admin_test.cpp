@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "integration/fixtures/clients/client_world.hpp"
+#include "support/features.hpp"
 #include "support/poll.hpp"
 #include "support/server.hpp"
 #include "support/world.hpp"
@@ -224,7 +225,8 @@ TEST_P(cluster_commands, hostnames_and_failing_nodes_are_told) {
 TEST_P(cluster_commands, slots_on_their_way_are_told) {
     become_a_cluster();
     a.execute(cluster_setslot_migrating(5, id_of_b));
-    b.execute(cluster_setslot_importing(5, id_of_a, {.timeout = 1s}));
+    b.execute(server_has("CLUSTER SETSLOT TIMEOUT") ? cluster_setslot_importing(5, id_of_a, {.timeout = 1s})
+                                                    : cluster_setslot_importing(5, id_of_a));
     using ways = std::vector<std::pair<std::uint16_t, std::string>>;
     const auto at_a = a.execute(cluster_nodes());
     EXPECT_EQ(find(at_a, id_of_a)->migrating, (ways{{5, id_of_b}}));

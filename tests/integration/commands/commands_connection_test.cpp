@@ -153,9 +153,6 @@ TEST_P(commands, connections_are_found_by_what_is_true_of_them) {
     const target node = on((run(ping()), *node_for("k")));
     auto one = server_of("k").admin();
     one({"CLIENT", "SETNAME", "one"});
-    one({"CLIENT", "SETINFO", "LIB-NAME", "lib"});
-    one({"CLIENT", "SETINFO", "LIB-VER", "1.2"});
-    one({"CLIENT", "CAPA", "redirect"});
     auto two = server_of("k").admin();
     two({"CLIENT", "SETNAME", "two"});
     const std::int64_t id = id_of(one);
@@ -169,7 +166,10 @@ TEST_P(commands, connections_are_found_by_what_is_true_of_them) {
     };
     using numbers = std::vector<std::int64_t>;
     EXPECT_EQ(list({.ids = ids}), (numbers{id, id_of_two}));
-    if (!offers_since(9, 0, client_list({.ids = ids, .name = "one"}))) return;
+    if (!offers_form("CLIENT LIST NAME", client_list({.ids = ids, .name = "one"}))) return;
+    one({"CLIENT", "SETINFO", "LIB-NAME", "lib"});
+    one({"CLIENT", "SETINFO", "LIB-VER", "1.2"});
+    one({"CLIENT", "CAPA", "redirect"});
     const auto all = client().execute(client_list({.ids = ids}), node);
     EXPECT_EQ(find(all, id)->capa, "r");
     EXPECT_EQ(list({.ids = ids, .name = "one"}), numbers{id});

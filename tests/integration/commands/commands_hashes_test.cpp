@@ -217,6 +217,7 @@ TEST_P(commands, fields_whose_life_ended_before_1970_are_deleted) {
     const auto long_ago = system_clock::time_point{} - 1h;
     run(hset("h", {{"a", "1"}, {"b", "2"}, {"c", "3"}}));
     if (!offers("hpexpireat", hexpireat("h", long_ago, "a"))) return;
+    EXPECT_EQ(run(hexpireat("h", long_ago, "a")), std::vector{hexpired::removed});
     EXPECT_EQ(run(hexists("h", "a")), false);
     EXPECT_EQ(run(hgetex("h", long_ago, {"b"})), std::vector{std::optional{"2"s}});
     EXPECT_EQ(run(hkeys("h")), std::vector{"c"s});
@@ -238,7 +239,7 @@ TEST_P(commands, hexpireat_sets_the_end_of_fields_lives) {
     EXPECT_FALSE(exact[3].exists);
     const auto rounded = run(hexpiretime("h", {"a", "c"}));
     ASSERT_EQ(rounded.size(), 2U);
-    EXPECT_EQ(rounded[0].at, std::chrono::sys_seconds{4102444800s});
+    EXPECT_EQ(rounded[0].at, std::chrono::sys_seconds{is_redis() ? 4102444801s : 4102444800s});  // Redis rounds up
     EXPECT_EQ(rounded[1], end_of_life<std::chrono::sys_seconds>{.exists = true});
     EXPECT_EQ(run(hpexpiretime("none", texts{"a"})).at(0).exists, false);
     EXPECT_EQ(run(hexpiretime("none", "a")).at(0).exists, false);
@@ -273,9 +274,13 @@ TEST_P(commands, hgetex_changes_the_time_to_live_of_fields) {
 
 TEST_P(commands, hsetex_sets_fields_that_live_alike) {
     if (!offers("hsetex", hsetex("h", {{"a", "1"}}))) return;
-    EXPECT_FALSE(run(hsetex("h", {{"a", "1"}}, {.condition = set_if::exists})));
-    EXPECT_TRUE(run(hsetex("h", {{"a", "1"}, {"b", "2"}}, {.condition = set_if::does_not_exist, .expiry = 100h})));
-    EXPECT_FALSE(run(hsetex("h", {{"c", "3"}}, {.condition = set_if::does_not_exist})));
+    if (offers_form("HSETEX NX and XX", hsetex("h", {{"a", "1"}}, {.condition = set_if::exists}))) {
+        EXPECT_FALSE(run(hsetex("h", {{"a", "1"}}, {.condition = set_if::exists})));
+        EXPECT_TRUE(run(hsetex("h", {{"a", "1"}, {"b", "2"}}, {.condition = set_if::does_not_exist, .expiry = 100h})));
+        EXPECT_FALSE(run(hsetex("h", {{"c", "3"}}, {.condition = set_if::does_not_exist})));
+    } else {
+        EXPECT_TRUE(run(hsetex("h", {{"a", "1"}, {"b", "2"}}, {.expiry = 100h})));
+    }
     EXPECT_TRUE(within(run(hpttl("h", "a")).at(0), 100h));
     EXPECT_FALSE(run(hsetex("h", {{"b", "9"}, {"c", "9"}}, {.field_condition = set_if::exists})));
     EXPECT_FALSE(run(hsetex("h", {{"b", "9"}, {"c", "9"}}, {.field_condition = set_if::does_not_exist})));

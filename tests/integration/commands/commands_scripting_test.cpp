@@ -12,12 +12,12 @@ using texts = std::vector<std::string>;
 
 constexpr std::string_view library =
     "#!lua name=lib\n"
-    "server.register_function{function_name = 'second', callback = function(keys, args) return args[2] end,\n"
+    "redis.register_function{function_name = 'second', callback = function(keys, args) return args[2] end,\n"
     "                         flags = {'no-writes'}, description = 'the second argument'}\n"
-    "server.register_function('put', function(keys, args) return server.call('SET', keys[1], args[1]) end)\n";
+    "redis.register_function('put', function(keys, args) return redis.call('SET', keys[1], args[1]) end)\n";
 constexpr std::string_view endless =
     "#!lua name=endless\n"
-    "server.register_function{function_name = 'hang', callback = function() while true do end end,\n"
+    "redis.register_function{function_name = 'hang', callback = function() while true do end end,\n"
     "                         flags = {'no-writes'}}\n";
 constexpr std::string_view digest_of_return_1 = "e0e1f9fabfc9d4800c877a703b823ac0578ff8db";
 
@@ -63,11 +63,14 @@ TEST_P(commands, evalsha_runs_what_was_loaded) {
 TEST_P(commands, scripts_are_known_until_they_are_flushed) {
     for (const flush_mode mode : {flush_mode::by_config, flush_mode::sync, flush_mode::async}) {
         EXPECT_EQ(run(script_load("return 1")), digest_of_return_1);
-        EXPECT_EQ(run(script_show(digest_of_return_1)), "return 1");
+        const bool shows = offers("script|show", script_show(digest_of_return_1));
+        if (shows) {
+            EXPECT_EQ(run(script_show(digest_of_return_1)), "return 1");
+        }
         EXPECT_EQ(run(script_exists(digest_of_return_1, "unknown")), (std::vector<bool>{true, false}));
         run(script_flush(mode));
         EXPECT_EQ(run(script_exists(texts{std::string{digest_of_return_1}})), std::vector<bool>{false});
-        EXPECT_EQ(refusal(script_show(digest_of_return_1)), "NOSCRIPT");
+        EXPECT_EQ(refusal(script_show(digest_of_return_1)), shows ? "NOSCRIPT" : "ERR");
     }
     EXPECT_EQ(refusal(script_load("no Lua")), "ERR");
 }

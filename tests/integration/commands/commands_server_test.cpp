@@ -229,7 +229,7 @@ TEST_P(commands, command_logs_tell_of_what_is_large) {
 
 TEST_P(commands, bgsave_can_be_cancelled) {
     const target node = on(*default_node());
-    if (!offers_since(8, 1, bgsave_cancel())) return;
+    if (!offers_form("BGSAVE CANCEL", bgsave_cancel())) return;
     EXPECT_EQ(refused(client(), bgsave_cancel(), node), "ERR");  // nothing is being saved
     // So slowly that it does not end by itself.
     client().execute(raw<void>("DEBUG", "POPULATE", "1000"), node);
@@ -299,7 +299,7 @@ TEST_P(commands, memory_of_a_key_and_of_a_server) {
 TEST_P(commands, modules_are_not_loaded_unasked) {
     const target node = on(*default_node());
     for (const loaded_module& module : client().execute(module_list(), node)) {
-        EXPECT_EQ(module.name, "lua");  // which runs scripts, and is a module since Valkey 9.1
+        EXPECT_EQ(module.name, is_redis() ? "vectorset" : "lua");  // built into Redis 8 and Valkey 9.1
         EXPECT_GT(module.version, 0);
         EXPECT_TRUE(module.args.empty());
     }
@@ -334,7 +334,9 @@ TEST_P(commands, command_docs_document_commands) {
     const auto some = run(command_docs({"slaveof", "xgroup", "no such command"}));
     ASSERT_EQ(some.size(), 2U);
     const command_doc& slaveof = some.at("slaveof");
-    EXPECT_EQ(slaveof.summary, "Sets a server as a replica of another, or promotes it to being a primary.");
+    EXPECT_EQ(slaveof.summary, is_redis()
+                                   ? "Sets a Redis server as a replica of another, or promotes it to being a master."
+                                   : "Sets a server as a replica of another, or promotes it to being a primary.");
     EXPECT_EQ(slaveof.since, "1.0.0");
     EXPECT_EQ(slaveof.group, "server");
     EXPECT_EQ(slaveof.complexity, "O(1)");

@@ -244,18 +244,21 @@ TEST_P(commands, zscan_takes_several_steps_through_a_big_sorted_set) {
 
     std::map<std::string, double> found;
     std::set<std::string> members;
+    const bool omits_scores = offers_form("ZSCAN NOSCORES", zscan_members("z", 0));
     std::uint64_t cursor = 0;
     int steps = 0;
     do {
         const auto step = run(zscan("z", cursor, {.match = "m*", .count = 50}));
         found.insert(step.items.begin(), step.items.end());
-        const auto same_step = run(zscan_members("z", cursor, {.match = "m*", .count = 50}));
-        members.insert(same_step.items.begin(), same_step.items.end());
+        if (omits_scores) {
+            const auto same_step = run(zscan_members("z", cursor, {.match = "m*", .count = 50}));
+            members.insert(same_step.items.begin(), same_step.items.end());
+        }
         cursor = step.cursor;
         ++steps;
     } while (cursor != 0);
     EXPECT_EQ(found, all);
-    EXPECT_EQ(members.size(), 1000U);
+    EXPECT_EQ(members.size(), omits_scores ? 1000U : 0U);
     EXPECT_GT(steps, 1);
     EXPECT_LT(steps, 50);  // with the server's own count there would be twice as many
 }
@@ -263,8 +266,9 @@ TEST_P(commands, zscan_takes_several_steps_through_a_big_sorted_set) {
 TEST_P(commands, zscan_returns_members_that_match) {
     EXPECT_EQ(run(zadd("z", {{"a1", 1}, {"b1", 2}})), 2);
     EXPECT_EQ(run(zscan("z", 0, {.match = "a*"})).items, (member_scores{{"a1", 1}}));
-    EXPECT_EQ(run(zscan_members("z", 0, {.match = "b*"})).items, texts{"b1"});
     EXPECT_EQ(run(zscan("none", 0)).items, member_scores{});
+    if (!offers_form("ZSCAN NOSCORES", zscan_members("z", 0))) return;
+    EXPECT_EQ(run(zscan_members("z", 0, {.match = "b*"})).items, texts{"b1"});
 }
 
 TEST_P(commands, zrange_by_index_includes_both_ends) {

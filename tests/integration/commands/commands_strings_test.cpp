@@ -91,7 +91,7 @@ TEST_P(commands, set_get_returns_the_old_value) {
 
 TEST_P(commands, set_compares_with_the_old_value) {
     run(set("k", "v"));
-    if (!offers_since(8, 1, set("k", "w", {.if_equal = "v"}))) return;
+    if (!offers_form("SET IFEQ", set("k", "w", {.if_equal = "v"}))) return;
     EXPECT_FALSE(run(set("k", "w", {.if_equal = "x"})));
     EXPECT_EQ(run(get("k")), "v");
     EXPECT_TRUE(run(set("k", "w", {.if_equal = "v", .expiry = 100h})));

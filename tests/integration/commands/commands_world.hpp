@@ -7,7 +7,6 @@
 #include <gtest/gtest.h>
 
 #include <optional>
-#include <sstream>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -17,6 +16,7 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "support/cluster.hpp"
+#include "support/features.hpp"
 #include "support/world.hpp"
 
 #include <valkeyxx/valkeyxx.hpp>
@@ -66,16 +66,10 @@ class commands : public ::testing::TestWithParam<std::tuple<place, int>> {
         expect_refusal(c, "unknown");
         return false;
     }
-    /// The same for what a command has been able to do only since a version: older servers must find its words wrong.
+    /// The same for a form of a command in the table of features: servers without it must find its words wrong.
     template <class R>
-    bool offers_since(int major, int minor, const command<R>& c) {
-        const auto info = run(raw<std::string>("INFO", "server"));
-        const std::string field = "valkey_version:";
-        std::istringstream version{info.substr(info.find(field) + field.size())};
-        std::pair<int, int> there;
-        char dot = 0;
-        version >> there.first >> dot >> there.second;
-        if (there >= std::pair{major, minor}) return true;
+    bool offers_form(std::string_view feature, const command<R>& c) {
+        if (server_has(feature)) return true;
         expect_refusal(c, "");
         return false;
     }

@@ -12,6 +12,7 @@
 #include "integration/fixtures/clients/either_client.hpp"
 #include "integration/fixtures/faults/outage_world.hpp"
 #include "integration/fixtures/sentinel/sentinel_world.hpp"
+#include "support/features.hpp"
 #include "support/sentinel_set.hpp"
 #include "support/server_report.hpp"
 
@@ -62,7 +63,8 @@ TEST_F(refusing_node, that_loads_gets_one_command_at_a_time_and_later_all_in_ord
 }
 
 TEST_F(refusing_node, that_has_become_a_replica_gets_one_command_at_a_time_and_later_all_in_order) {
-    node.admin()({"ACL", "SETUSER", "default", "-client|capa"});          // else it would answer REDIRECT
+    // Else it would answer REDIRECT.
+    if (server_has("CLIENT CAPA redirect")) node.admin()({"ACL", "SETUSER", "default", "-client|capa"});
     const valkey_server primary{{.password = "unknown to the replica"}};  // so that their link stays down
     for (const char* const serves_stale_data : {"yes", "no"}) {           // READONLY, MASTERDOWN
         SCOPED_TRACE(serves_stale_data);

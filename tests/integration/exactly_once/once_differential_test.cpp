@@ -153,16 +153,20 @@ struct setup {
     int protocol = 2;
 };
 
+std::vector<setup> setups() {
+    if (!newer_server_binary()) return {{false, 2}, {false, 3}};
+    return {{false, 2}, {false, 3}, {true, 2}, {true, 3}};
+}
+
 class once_differential : public ::testing::TestWithParam<setup> {
   protected:
     void SetUp() override {
         if (sanitized && (GetParam().newer_server || GetParam().protocol == 2)) {
             GTEST_SKIP() << "the run with RESP3 on the usual server covers the same code of the client";
         }
-        const auto program = GetParam().newer_server ? newer_server_binary() : server_binary();
-        if (!program) GTEST_SKIP() << "there is no newer server";
-        plain_.emplace(*program, GetParam().protocol, repeat_policy::at_most_once);
-        once_.emplace(*program, GetParam().protocol, repeat_policy::exactly_once);
+        const std::string program = GetParam().newer_server ? newer_server_binary().value() : server_binary();
+        plain_.emplace(program, GetParam().protocol, repeat_policy::at_most_once);
+        once_.emplace(program, GetParam().protocol, repeat_policy::exactly_once);
     }
 
     void compare(const words& command, form how, bool from_record) {
@@ -207,12 +211,9 @@ TEST_P(once_differential, scripts) {
     }
 }
 
-INSTANTIATE_TEST_SUITE_P(on, once_differential,
-                         ::testing::Values(setup{false, 2}, setup{false, 3}, setup{true, 2}, setup{true, 3}),
-                         [](const auto& each) {
-                             return (each.param.newer_server ? "newer_server_resp" : "resp") +
-                                    std::to_string(each.param.protocol);
-                         });
+INSTANTIATE_TEST_SUITE_P(on, once_differential, ::testing::ValuesIn(setups()), [](const auto& each) {
+    return (each.param.newer_server ? "newer_server_resp" : "resp") + std::to_string(each.param.protocol);
+});
 
 TEST(once_samples, have_every_write_with_keys) {
     std::set<command_id> tried;

@@ -14,6 +14,7 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "support/fault_proxy.hpp"
+#include "support/features.hpp"
 #include "support/server.hpp"
 #include "support/server_report.hpp"
 
@@ -89,6 +90,7 @@ struct once_unchanged : ::testing::Test {
 };
 
 TEST_F(once_unchanged, record_of_a_demoted_primary_does_not_count) {
+    SKIP_WITHOUT("CLIENT CAPA redirect");
     valkey_server next;
     next.wait();
     settings.command_timeout = stretched(20s);

@@ -16,6 +16,7 @@
 #include "integration/fixtures/processes/cli_program.hpp"
 #include "support/cluster.hpp"
 #include "support/fake_server.hpp"
+#include "support/features.hpp"
 #include "support/nodes_view.hpp"
 #include "support/poll.hpp"
 #include "support/process.hpp"
@@ -30,10 +31,15 @@ namespace {
 using nlohmann::json;
 using namespace std::chrono_literals;
 
+/// The second node is in none.
+std::string zone_of(int node, const std::string& if_none = "") {
+    return node == 1 || !server_has("availability-zone") ? if_none : "zone-" + std::to_string(node);
+}
+
 struct servers {
     // Asked only: no test changes it.
     valkey_cluster calm{{.node_timeout = 5s, .customize = [](int index, node_options& node) {
-                             if (index != 1) node.extra = {"--availability-zone", "zone-" + std::to_string(index)};
+                             if (!zone_of(index).empty()) node.extra = {"--availability-zone", zone_of(index)};
                          }}};
     valkey_cluster changing{{.node_timeout = 1s}};
 
@@ -89,7 +95,7 @@ TEST(cli_topology, tells_in_json_what_the_nodes_say) {
                                                     {"role", line->is_primary() ? "primary" : "replica"},
                                                     {"shard", i % 3},
                                                     {"slots", slots_of(*line)},
-                                                    {"availability_zone", i == 1 ? "" : "zone-" + std::to_string(i)},
+                                                    {"availability_zone", zone_of(i)},
                                                     {"up", true}}));
     }
 }
@@ -117,10 +123,11 @@ TEST(cli_topology, prints_a_table_with_lags_for_people) {
         auto& node = cluster.node(index);
         return "127.0.0.1:" + std::to_string(node.port()) + rest + cluster.id_of(node) + " ";
     };
-    EXPECT_NE(flat.find(line(0, " primary up - - zone-0 ") + "0-5460\n"), std::string::npos) << flat;
+    EXPECT_NE(flat.find(line(0, " primary up - - " + zone_of(0, "-") + " ") + "0-5460\n"), std::string::npos) << flat;
     EXPECT_NE(flat.find(line(1, " primary up - - - ") + "5461-10921\n"), std::string::npos) << flat;
     EXPECT_NE(flat.find(" replica up up "), std::string::npos) << flat;
-    EXPECT_NE(flat.find(" bytes zone-4 " + cluster.id_of(cluster.node(4)) + " -\n"), std::string::npos) << flat;
+    EXPECT_NE(flat.find(" bytes " + zone_of(4, "-") + " " + cluster.id_of(cluster.node(4)) + " -\n"), std::string::npos)
+        << flat;
 }
 
 TEST(cli_topology, tells_a_silent_node_from_one_that_answers) {

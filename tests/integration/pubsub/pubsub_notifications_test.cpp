@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "integration/fixtures/clients/client_world.hpp"
-#include "support/network.hpp"
 #include "support/poll.hpp"
 #include "support/world.hpp"
 
@@ -156,13 +155,13 @@ TEST_P(notifications, of_a_named_node_come_alone) {
 }
 
 // Makes the server a shard of its own, with the slot of the key.
-void add_shard(valkey_cluster& to, valkey_server& added, std::uint16_t bus_port, const std::string& key) {
+void add_shard(valkey_cluster& to, valkey_server& added, const std::string& key) {
     auto fresh = added.admin();
     const std::string id = fresh({"CLUSTER", "MYID"});
     const std::string slot = std::to_string(key_slot(key));
     const std::string owner = to.id_of(to.node_serving(key_slot(key)));
     for (int i = 0; i < to.size(); ++i) {
-        to.node(i).admin()({"CLUSTER", "MEET", "127.0.0.1", std::to_string(added.port()), std::to_string(bus_port)});
+        to.node(i).admin()({"CLUSTER", "MEET", "127.0.0.1", std::to_string(added.port())});
     }
     poll_until("the new node to know the cluster", [&] {
         return fresh({"CLUSTER", "INFO"}).find("cluster_state:ok") != std::string::npos;
@@ -180,9 +179,7 @@ bool is_event(const monitored_command& m) {
 
 // The clients run no commands, so no redirect tells them. All share one test, since they ask only every few seconds.
 TEST(added_shard, is_noticed_by_keyspace_subscriptions_and_monitors) {
-    const std::uint16_t bus_port = next_port();
-    valkey_server added{{.extra = {"--cluster-enabled", "yes", "--cluster-port", std::to_string(bus_port),
-                                   "--notify-keyspace-events", "E$g"}}};
+    valkey_server added{{.extra = {"--cluster-enabled", "yes", "--notify-keyspace-events", "E$g"}}};
     valkey_cluster before{notifying(2, 0)};
     before.wait();
     added.wait();
@@ -202,7 +199,7 @@ TEST(added_shard, is_noticed_by_keyspace_subscriptions_and_monitors) {
     commands.ready(stretched(15s)).value();
     poll_until("the monitor to be ready", [&] { return async_commands.statistics().live == 2; });
 
-    add_shard(before, added, bus_port, "late");
+    add_shard(before, added, "late");
 
     const auto hears_it = [&](auto& feed) {
         return [&] {

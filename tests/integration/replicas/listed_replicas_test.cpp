@@ -9,6 +9,7 @@
 
 #include "integration/fixtures/replicas/freshness_world.hpp"
 #include "support/fault_proxy.hpp"
+#include "support/features.hpp"
 #include "support/stalled_replica.hpp"
 #include "support/thrown.hpp"
 
@@ -94,6 +95,7 @@ TEST_P(listed_replicas, are_not_taken_for_the_primary_while_that_is_down) {
 }
 
 TEST_P(listed_replicas, follow_a_failover) {
+    SKIP_WITHOUT("CLIENT CAPA redirect");
     settings.read_own_writes = true;
     list({first.port()});
     const auto c = new_client();

@@ -14,6 +14,7 @@
 
 #include "integration/fixtures/faults/paused_node.hpp"
 #include "integration/fixtures/replicas/freshness_world.hpp"
+#include "support/features.hpp"
 #include "support/stalled_replica.hpp"
 
 namespace valkeyxx::testing::read_share_test {
@@ -31,6 +32,7 @@ struct servers {
         for (auto* nodes : {&one_replica, &two_replicas}) {
             for (int i = 0; i < nodes->size(); ++i) {
                 nodes->node(i).wait();
+                if (!server_has("availability-zone")) continue;
                 nodes->node(i).admin()({"CONFIG", "SET", "availability-zone", i < 2 ? "here" : "there"});
             }
         }
@@ -132,6 +134,7 @@ struct read_share : ::testing::Test {
     void start_readers() {
         for (auto* nodes : {&one, &two}) {
             for (const auto how : {read_from::prefer_replica, read_from::round_robin, read_from::same_zone}) {
+                if (how == read_from::same_zone && !server_has("availability-zone")) continue;
                 for (const calls kind : {calls::waiting, calls::async}) {
                     readers.emplace_back(*nodes, kind, how, settings_for(*nodes, how));
                 }

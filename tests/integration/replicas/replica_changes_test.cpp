@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "integration/fixtures/replicas/freshness_world.hpp"
+#include "support/features.hpp"
 #include "support/stalled_replica.hpp"
 
 namespace valkeyxx::testing::replica_changes_test {
@@ -165,6 +166,7 @@ TEST_F(moving_slots, a_stalled_replica_of_the_new_shard_does_not_answer_for_keys
 }
 
 TEST_F(moving_slots, keys_that_have_left_a_slot_are_read_at_their_new_primary) {
+    SKIP_WITHOUT("migrations that replicas know of");
     const auto bound = stretched(300ms);
     const witnesses clients{*this, bound};
     for (const auto& each : clients.all) nodes.begin_migration(key_slot(each.key), target);

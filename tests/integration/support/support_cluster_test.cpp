@@ -5,6 +5,7 @@
 #include <iostream>
 
 #include "support/cluster.hpp"
+#include "support/features.hpp"
 #include "support/network.hpp"
 #include "support/poll.hpp"
 #include "support/world.hpp"
@@ -20,17 +21,17 @@ constexpr std::uint16_t slot_of_foo = 12182;
 struct servers {
     std::chrono::steady_clock::time_point begin = std::chrono::steady_clock::now();
     valkey_cluster cluster{{.node_timeout = 1s}};
-    valkey_cluster proxied{
-        {.shards = 3,
-         .replicas = 0,
-         .node_timeout = 5s,
-         .customize =
-             [](int index, node_options& node) {
-                 node.host = "127.0.0." + std::to_string(11 + index);
-                 node.extra = {"--cluster-announce-hostname", "node" + std::to_string(index) + ".test"};
-             },
-         .password = "secret",
-         .proxies = true}};
+    valkey_cluster proxied{{.shards = 3,
+                            .replicas = 0,
+                            .node_timeout = 5s,
+                            .customize =
+                                [](int index, node_options& node) {
+                                    node.host = "127.0.0." + std::to_string(11 + index);
+                                    node.extra = setting_if_known("cluster-announce-hostname",
+                                                                  "node" + std::to_string(index) + ".test");
+                                },
+                            .password = "secret",
+                            .proxies = true}};
 
     void wait() {
         cluster.wait();
@@ -142,6 +143,7 @@ TEST(support_proxied_cluster, leads_clients_through_the_proxies) {
     EXPECT_EQ(proxied().node(0).admin().call({"GET", "foo"}).text, moved);
     admin through(proxied().client_port(owner), {.host = owner.host(), .password = "secret"});
     EXPECT_EQ(through({"SET", "foo", "1"}), "OK");
+    if (!server_has("cluster-announce-hostname")) return;
     EXPECT_EQ(through({"CONFIG", "SET", "cluster-preferred-endpoint-type", "hostname"}), "OK");
     EXPECT_NE(through({"CLUSTER", "SLOTS"}).find("node2.test"), std::string::npos);
 }

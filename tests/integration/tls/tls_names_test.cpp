@@ -10,6 +10,7 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/sentinel/sentinel_world.hpp"
 #include "support/certificates.hpp"
+#include "support/features.hpp"
 #include "support/network.hpp"
 #include "support/sentinel_set.hpp"
 #include "support/world.hpp"
@@ -28,11 +29,13 @@ struct servers {
     certificate_authority ca;
     certificate_files named = ca.issue("DNS:localhost");
     std::vector<std::uint16_t> ports;
-    valkey_cluster nodes{{.shards = 2, .replicas = 1, .customize = [this](int, node_options& o) {
+    valkey_cluster nodes{{.shards = 2,
+                          .replicas = 1,
+                          .extra = setting_if_known("cluster-announce-hostname", "localhost"),
+                          .customize = [this](int, node_options& o) {
                               ports.push_back(next_port());
                               o.extra = ca.server_arguments(ports.back(), named);
-                              o.extra.insert(o.extra.end(), {"--tls-cluster", "yes", "--tls-replication", "yes",
-                                                             "--cluster-announce-hostname", "localhost"});
+                              o.extra.insert(o.extra.end(), {"--tls-cluster", "yes", "--tls-replication", "yes"});
                           }}};
     // Servers and sentinels have names in their certificates alone, and ask their clients for some.
     sentinel_set by_name{{.replicas = 1,
@@ -72,6 +75,7 @@ class tls_names : public ::testing::Test {
   protected:
     /// By what the nodes call each other from now on: "ip" or "hostname".
     static void nodes_go_by(const std::string& kind) {
+        if (kind == "ip" && !server_has("cluster-announce-hostname")) return;  // they know no other way
         for (int i = 0; i < those().nodes.size(); ++i) {
             those().nodes.node(i).admin()({"CONFIG", "SET", "cluster-preferred-endpoint-type", kind});
         }
@@ -146,6 +150,7 @@ void expect_service_followed(sentinel_set& watched, const config& c, const std::
 }
 
 TEST_F(tls_names, that_nodes_announce_are_those_of_their_certificates) {
+    SKIP_WITHOUT("cluster-announce-hostname");
     nodes_go_by("hostname");
     expect_all_reached(to("localhost"), "localhost");
 }

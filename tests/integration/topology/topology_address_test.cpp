@@ -13,6 +13,7 @@
 #include "integration/fixtures/fakes/view_node.hpp"
 #include "support/cluster.hpp"
 #include "support/fault_proxy.hpp"
+#include "support/features.hpp"
 #include "support/network.hpp"
 #include "support/world.hpp"
 
@@ -26,7 +27,8 @@ using namespace commands;
 namespace asio = boost::asio;
 
 struct servers {
-    valkey_cluster nodes{{.shards = 3, .replicas = 1, .extra = {"--cluster-announce-hostname", "localhost"}}};
+    valkey_cluster nodes{
+        {.shards = 3, .replicas = 1, .extra = setting_if_known("cluster-announce-hostname", "localhost")}};
     valkey_cluster sixes{{.shards = 2, .replicas = 1, .customize = [](int, node_options& n) { n.host = "::1"; }}};
     void wait() {
         nodes.wait();
@@ -161,9 +163,15 @@ TEST_F(topology_remap, lets_a_client_reach_a_real_cluster_through_proxies) {
 /// How nodes call each other: by "ip", by "hostname", or not at all ("unknown-endpoint").
 class topology_naming : public ::testing::TestWithParam<const char*> {
   protected:
-    topology_naming() { call_by(GetParam()); }
+    void SetUp() override {
+        if (std::string{GetParam()} != "ip") {
+            SKIP_WITHOUT("cluster-preferred-endpoint-type");
+        }
+        call_by(GetParam());
+    }
     void TearDown() override { call_by("ip"); }
     static void call_by(const std::string& type) {
+        if (!server_has("cluster-preferred-endpoint-type")) return;
         for (int i = 0; i < nodes().size(); ++i) {
             nodes().node(i).admin()({"CONFIG", "SET", "cluster-preferred-endpoint-type", type});
         }
