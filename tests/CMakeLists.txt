@@ -130,7 +130,7 @@ if(NOT unit/hand_over IN_LIST VALKEYXX_TESTS_LEFT_OUT)
 endif()
 
 # Real servers, which the program starts and stops itself, in a private network namespace.
-foreach(group client cluster connection exactly_once pubsub replicas support topology)
+foreach(group client cluster connection exactly_once pubsub replicas servers support topology)
   valkeyxx_tests(integration ${group} 600)
 endforeach()
 foreach(group sentinel tls)
@@ -146,6 +146,15 @@ if(TARGET integration_client)
     target_compile_definitions(integration_client PRIVATE ${name}="$<TARGET_FILE:valkeyxx_${program}>")
     add_dependencies(integration_client valkeyxx_${program})
   endforeach()
+endif()
+if(TARGET integration_servers)
+  add_library(valkeyxx_sample_module MODULE programs/sample_module.cpp)
+  valkeyxx_warnings(valkeyxx_sample_module)
+  target_compile_options(valkeyxx_sample_module PRIVATE -fno-sanitize=all)  # the server that loads it has none
+  target_link_options(valkeyxx_sample_module PRIVATE -fno-sanitize=all)
+  target_compile_definitions(integration_servers PRIVATE
+    VALKEYXX_SAMPLE_MODULE="$<TARGET_FILE:valkeyxx_sample_module>")
+  add_dependencies(integration_servers valkeyxx_sample_module)
 endif()
 valkeyxx_tests(integration commands 600 TOGETHER)  # hundreds of short tests on the same servers
 

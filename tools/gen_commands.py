@@ -37,7 +37,7 @@ SKIPPED = 77
 REPEAT = {
     # The second run overwrites the first with the same, and the reply carries no trace of the first.
     # Relative times to live count from the later run, which is a moment at which the one run could have happened.
-    # EXPIRE and its kin answer 0 in place of 1 on the second run if the key is gone by then: see STRICTER, SHORT_TIMES.
+    # EXPIRE and its kin answer 0 in place of 1 on the second run if the key is gone by then: see SHORT_TIMES.
     # SORT and GEORADIUS are reads unless they store.
     "last_write_wins": """
         SET SETEX PSETEX MSET HMSET SETRANGE
@@ -102,28 +102,31 @@ BREAKS = """
     CLIENT|REPLY CLUSTER|SYNCSLOTS SCRIPT|DEBUG""".split()
 SHARED = "WAIT WAITAOF".split()
 
-# Options that put a command in a stricter class: words, where they may stand from (index in the request), the class.
-# A value that happens to spell an option only makes the client more careful than needed.
-STRICTER = {
-    "SET": ("NX XX GET IFEQ", 3, "checked"),
-    "EXPIRE": ("NX XX GT LT", 3, "checked"),
-    "PEXPIRE": ("NX XX GT LT", 3, "checked"),
-    # The first run answers the value, the second nil, if the time is over by then.
-    "GETEX": ("EX PX EXAT PXAT", 2, "checked"),
-    "HGETEX": ("EX PX EXAT PXAT", 2, "checked"),
-    # What is added from now on: a second run would wait for what comes after what the first one has brought.
-    "XREAD": ("$", 2, "checked"),
-    "HSETEX": ("NX XX FNX FXX", 2, "checked"),
-    "HEXPIRE": ("NX XX GT LT", 3, "checked"),
-    "HPEXPIRE": ("NX XX GT LT", 3, "checked"),
-    "MSETEX": ("NX XX", 4, "checked"),
-    "ZADD": ("INCR", 2, "accumulating"),
-    "SORT": ("STORE", 2, "checked"),
-    "GEORADIUS": ("STORE STOREDIST", 6, "checked"),
-    "GEORADIUSBYMEMBER": ("STORE STOREDIST", 5, "checked"),
+# The options with which a last_write_wins command stays one, and the index in the request at which options begin. Any
+# other word that is no number makes it "checked": NX and STORE, but also an option of a newer server.
+# A name with ":" is followed by a text. The third number is the size of the items of a list that is no option: it
+# follows FIELDS and its length, or begins the request.
+HARMLESS_OPTIONS = {
+    "SET": ("EX PX EXAT PXAT KEEPTTL", 3),
+    "MSETEX": ("EX PX EXAT PXAT KEEPTTL", 1, 2),
+    "HSETEX": ("EX PX EXAT PXAT KEEPTTL", 2, 2),
+    "EXPIRE": ("", 3),
+    "PEXPIRE": ("", 3),
+    "HEXPIRE": ("", 3, 1),
+    "HPEXPIRE": ("", 3, 1),
+    # With a time, the first run answers the value, the second nil, if the time is over by then.
+    "GETEX": ("PERSIST", 2),
+    "HGETEX": ("PERSIST", 2, 1),
+    "SORT": ("BY: GET: LIMIT ASC DESC ALPHA", 2),
+    "GEORADIUS": ("WITHCOORD WITHDIST WITHHASH COUNT ANY ASC DESC", 6),
+    "GEORADIUSBYMEMBER": ("WITHCOORD WITHDIST WITHHASH COUNT ANY ASC DESC", 5),
+    "ACL|LOG": ("RESET", 2),
+    "SCRIPT|FLUSH": ("ASYNC SYNC", 2),
 }
+# Those that take any number of arguments, none of which is an option.
+WITHOUT_OPTIONS = "MSET HMSET CONFIG|SET".split()
 
-# Commands of STRICTER with a relative time that puts them in that class if it is short: where it stands, its unit.
+# Commands with a relative time that makes them "checked" if it is short: where it stands, its unit.
 SHORT_TIMES = {"EXPIRE": (2, 1), "PEXPIRE": (2, 1000), "HEXPIRE": (2, 1), "HPEXPIRE": (2, 1000)}
 
 # ---------------------------------------------------------------------------------------------------------------------
@@ -349,10 +352,12 @@ class Command:
             parts.append(f".request = request_policy::{self.request_policy}")
         if self.response_policy:
             parts.append(f".response = response_policy::{self.response_policy}")
-        if self.key in STRICTER:
-            words, start, stricter = STRICTER[self.key]
+        if self.key in HARMLESS_OPTIONS:
+            words, start, item = (*HARMLESS_OPTIONS[self.key], 0)[:3]
             time = "".join(f", {n}" for n in SHORT_TIMES.get(self.key, ()))
-            parts.append(f'.stricter = {{"{words}", {start}, repeatable::{stricter}{time}}}')
+            parts.append(f'.harmless = {{"{words}", {start}, {item}{time}}}')
+        elif self.repeat() == "last_write_wins" and self.arity < 0 and self.key not in WITHOUT_OPTIONS:
+            raise Problem(f"{self.key} may be repeated: list it in HARMLESS_OPTIONS or WITHOUT_OPTIONS")
         lines = wrapped(parts)
         if self.keys:
             lines[-1] += ","
@@ -472,7 +477,8 @@ def main():
 
     entries = sorted([Entry.of_command(c) for c in commands] + later, key=lambda e: e.id)
     names = {e.key for e in entries}
-    for name in [n for text in REPEAT.values() for n in text.split()] + list(STRICTER) + BINDS + BREAKS + SHARED:
+    listed = [n for text in REPEAT.values() for n in text.split()] + list(HARMLESS_OPTIONS) + WITHOUT_OPTIONS
+    for name in listed + BINDS + BREAKS + SHARED:
         if name not in names:
             raise Problem(f"{name} is listed in this generator, but the servers have no such command")
 

@@ -51,7 +51,7 @@ enum class retry_pauses : std::uint8_t {
 /// The connections on which Pub/Sub messages arrive.
 enum class push_connection : std::uint8_t {
     own,     ///< connections of their own, one to each node that is needed
-    shared,  ///< the connections of the commands, if they use RESP3; many messages then delay replies
+    shared,  ///< the connections of the commands, with RESP3 since Redis 7.2; many messages then delay replies
 };
 
 /// What happens to a command that exceeds the limits on unfinished commands.

@@ -59,7 +59,7 @@ bool may_repeat(repeatable r) noexcept {
 
 // Whether the options allow a repeat. `args` does not include the words of the name.
 bool may_repeat_with(const listed_command& info, std::span<const std::string_view> args) {
-    return info.stricter.words.empty() || may_repeat(repeat_class(info, args, info.words));
+    return !repeat_depends_on_arguments(info) || may_repeat(repeat_class(info, args, info.words));
 }
 
 // Whether the reply may be cached. The table decides, since earlier options have changed `how`.

@@ -115,15 +115,23 @@ std::unique_ptr<const described_command> described_command::read(reply_view entr
 }
 
 // Elements: name, arity, flags, first key, last key and step (older than key specs), ACL categories, tips, key specs,
-// subcommands. Source: https://valkey.io/commands/command
+// subcommands. Servers before version 7 send the first seven. Source: https://valkey.io/commands/command
 bool described_command::read_entry(reply_view entry) {
-    if (!entry.is_aggregate() || entry.size() < 10) return false;
+    if (!entry.is_aggregate() || entry.size() < 6) return false;
+    const bool is_older = entry.size() < 10;
     info_.name = name_;
     info_.words = static_cast<std::uint8_t>(1 + std::count(name_.begin(), name_.end(), ' '));
     info_.arity = static_cast<std::int8_t>(std::clamp<int>(small(entry[1]), -128, 127));
     info_.flags = set_of<command_flags>(flag_names, entry[2]);
-    info_.repeat = info_.has(command_flags::readonly) ? repeatable::read_only : repeatable::never;
+    if (is_older) info_.flags = info_.flags | command_flags::module;  // they do not tell
+    // For a module, `readonly` only says that no key changes: FT.CURSOR READ has it, and moves its cursor.
+    const bool changes_nothing = info_.has(command_flags::readonly) && !info_.has(command_flags::module);
+    info_.repeat = changes_nothing ? repeatable::read_only : repeatable::never;
     if (info_.has(command_flags::blocking)) info_.how = handling::blocks;
+    if (is_older) {
+        read_key_range(entry);
+        return true;
+    }
     for (const reply_view tip : entry[7]) read_tip(tip.text(), info_);
 
     std::vector<key_spec> specs;
@@ -157,6 +165,16 @@ bool described_command::read_entry(reply_view entry) {
     }
     info_.has_subcommands = !subcommands_.empty();
     return true;
+}
+
+void described_command::read_key_range(reply_view entry) {
+    const std::int16_t first = small(entry[3]);
+    const std::int16_t last = small(entry[4]);
+    const std::int16_t step = small(entry[5]);
+    hides_keys_ = info_.has(command_flags::movablekeys) || (first > 0 && (step <= 0 || (last >= 0 && last < first)));
+    if (hides_keys_ || first <= 0) return;
+    const auto relative = static_cast<std::int16_t>(last < 0 ? last : last - first);
+    info_.keys = {key_spec{key_begin::at(first), key_extent::range(relative, step, 0)}};
 }
 
 std::optional<key_spec> described_command::read_spec(reply_view spec) {

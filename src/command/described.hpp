@@ -25,8 +25,8 @@ class described_command {
     described_command(const described_command&) = delete;
     described_command& operator=(const described_command&) = delete;
 
-    /// The entry in the form of a table entry, with the id `raw`. It is repeatable only if the command is read-only.
-    /// Valid as long as this object.
+    /// The entry in the form of a table entry, with the id `raw`. It is repeatable only if it is a read of the server
+    /// itself, not of a module. Valid as long as this object.
     [[nodiscard]] const listed_command& info() const noexcept { return info_; }
     /// The subcommand with this name, in any case; nullptr if there is none.
     [[nodiscard]] const described_command* subcommand(std::string_view name) const noexcept;
@@ -36,6 +36,7 @@ class described_command {
   private:
     described_command() = default;
     bool read_entry(reply_view entry);
+    void read_key_range(reply_view entry);
     std::optional<key_spec> read_spec(reply_view spec);
 
     std::string name_;

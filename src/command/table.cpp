@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cassert>
 #include <charconv>
+#include <optional>
 
 namespace valkeyxx {
 
@@ -80,11 +81,47 @@ const listed_command* search(std::uint32_t hash, std::string_view first, std::st
     return nullptr;
 }
 
+std::optional<std::int64_t> integer_in(std::string_view word) noexcept {
+    std::int64_t value = 0;
+    const auto [end, failure] = std::from_chars(word.data(), word.data() + word.size(), value);
+    return failure == std::errc{} && end == word.data() + word.size() ? std::optional{value} : std::nullopt;
+}
+
 // A text that is not a number counts as short. The server will refuse it.
 bool is_short(std::string_view time, std::int64_t per_second) noexcept {
-    std::int64_t value = 0;
-    const auto [end, failure] = std::from_chars(time.data(), time.data() + time.size(), value);
-    return failure != std::errc{} || end != time.data() + time.size() || value < short_life_seconds * per_second;
+    return integer_in(time).value_or(0) < short_life_seconds * per_second;
+}
+
+// The number of words from the first of `rest` to the next option; 0: it is not harmless.
+std::size_t harmless_words(std::span<const std::string_view> rest, std::string_view names) noexcept {
+    if (integer_in(rest.front())) return 1;
+    while (!names.empty()) {
+        const std::string_view name = names.substr(0, names.find(' '));
+        const bool has_text = name.ends_with(':');
+        if (same_word(name.substr(0, name.size() - (has_text ? 1 : 0)), rest.front())) return has_text ? 2 : 1;
+        names.remove_prefix(std::min(name.size() + 1, names.size()));
+    }
+    return 0;
+}
+
+// The same for a list, whose length is the first of `rest`.
+std::size_t words_of_list(std::span<const std::string_view> rest, std::size_t per_item) noexcept {
+    const std::int64_t items = integer_in(rest.front()).value_or(-1);
+    if (items < 0 || static_cast<std::uint64_t>(items) > (rest.size() - 1) / per_item) return 0;
+    return 1 + static_cast<std::size_t>(items) * per_item;
+}
+
+bool are_harmless(std::span<const std::string_view> rest, const harmless_options& harmless) noexcept {
+    for (bool at_list = harmless.from == 1; !rest.empty();) {
+        const bool before_list = !at_list && harmless.per_item != 0 && same_word(rest.front(), "FIELDS");
+        const std::size_t words = before_list ? 1
+                                  : at_list   ? words_of_list(rest, harmless.per_item)
+                                              : harmless_words(rest, harmless.words);
+        if (words == 0) return false;
+        rest = rest.subspan(std::min(words, rest.size()));
+        at_list = before_list;
+    }
+    return true;
 }
 
 }  // namespace
@@ -157,18 +194,16 @@ std::string request_name(const listed_command& command, std::string_view bytes) 
 
 repeatable repeat_class(const listed_command& command, std::span<const std::string_view> args,
                         std::size_t first) noexcept {
-    const stricter_options& stricter = command.stricter;
-    for (std::size_t i = std::max<std::size_t>(stricter.from, first); i < first + args.size(); ++i) {
-        std::string_view words = stricter.words;
-        while (!words.empty()) {
-            const std::size_t end = std::min(words.find(' '), words.size());
-            if (same_word(words.substr(0, end), args[i - first])) return stricter.repeat;
-            words.remove_prefix(std::min(end + 1, words.size()));
-        }
+    // `$` means what is added from now on: a second run would miss what has arrived since the first one.
+    if (command.id == command_id::xread) {
+        return std::find(args.begin(), args.end(), "$") != args.end() ? repeatable::checked : command.repeat;
     }
-    const bool has_time = stricter.time_at != 0 && stricter.time_at >= first && stricter.time_at < first + args.size();
-    if (has_time && is_short(args[stricter.time_at - first], stricter.per_second)) return stricter.repeat;
-    return command.repeat;
+    const harmless_options& harmless = command.harmless;
+    if (harmless.from == 0) return command.repeat;
+    const bool has_time = harmless.time_at != 0 && harmless.time_at >= first && harmless.time_at < first + args.size();
+    if (has_time && is_short(args[harmless.time_at - first], harmless.per_second)) return repeatable::checked;
+    const auto options = args.subspan(std::min(std::max<std::size_t>(harmless.from, first) - first, args.size()));
+    return are_harmless(options, harmless) ? command.repeat : repeatable::checked;
 }
 
 }  // namespace valkeyxx

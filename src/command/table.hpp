@@ -169,11 +169,13 @@ class key_spec_list {
     std::uint8_t size_ = 0;
 };
 
-/// Options that put a command in another repeatability class: SET with NX, XX or GET is `checked`.
-struct stricter_options {
-    std::string_view words{};  ///< upper case, one space between
-    std::uint8_t from = 0;     ///< the first position in the request where an option may be
-    repeatable repeat = repeatable::never;
+/// The options with which a `last_write_wins` command stays one. With any other, it is `checked`: SET with NX, but also
+/// with an option that only a newer server knows. Numbers are no options.
+struct harmless_options {
+    std::string_view words{};  ///< upper case, one space between; a word that ends with ':' is followed by a text
+    std::uint8_t from = 0;     ///< the first position in the request where an option may be; 0: it has no options
+    /// The words of each item of a list that begins with its length, after FIELDS or at position 1; 0: there is none.
+    std::uint8_t per_item = 0;
     std::uint8_t time_at = 0;      ///< position of a relative time that must not be short; 0: there is none
     std::uint16_t per_second = 1;  ///< units of that time per second
 };
@@ -195,7 +197,7 @@ struct listed_command {
     command_tips tips = command_tips::none;
     request_policy request = request_policy::none;
     response_policy response = response_policy::none;
-    stricter_options stricter{};
+    harmless_options harmless{};
     key_spec_list keys{};
 
     [[nodiscard]] constexpr bool has(command_flags wanted) const noexcept { return valkeyxx::has(flags, wanted); }
@@ -231,6 +233,11 @@ std::span<const listed_command> command_table() noexcept;
 /// The Valkey version from which the table was taken, and the one from which later commands were added.
 std::string_view table_version() noexcept;
 std::string_view newer_table_version() noexcept;
+
+/// Whether repeat_class() can differ from `command.repeat`.
+inline bool repeat_depends_on_arguments(const listed_command& command) noexcept {
+    return command.harmless.from != 0 || command.id == command_id::xread;
+}
 
 /// The repeatability of one request, including its options.
 /// @param first  the position of args[0] in the request; 0 is the command's name

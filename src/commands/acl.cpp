@@ -11,6 +11,19 @@ using detail::decode_fields;
 using detail::field;
 using detail::member;
 
+namespace {
+
+// Servers before version 7 send an array of patterns instead of the rules.
+result<void> read_patterns(std::string& rules, char sign, reply_view v) {
+    if (!v.is_aggregate()) return detail::read_into(rules, v);
+    const auto patterns = decode<std::vector<std::string>>(v);
+    if (!patterns) return patterns.error();
+    for (const std::string& pattern : *patterns) rules.append(rules.empty() ? "" : " ").append(1, sign).append(pattern);
+    return {};
+}
+
+}  // namespace
+
 namespace commands {
 namespace {
 
@@ -101,9 +114,12 @@ result<commands::acl_selector> reply_to<commands::acl_selector>::from(reply_view
 result<commands::acl_user> reply_to<commands::acl_user>::from(reply_view v) {
     using user = commands::acl_user;
     static constexpr field<user> fields[] = {
-        member<&user::flags>("flags"),         member<&user::passwords>("passwords"),
-        member<&user::commands>("commands"),   member<&user::keys>("keys"),
-        member<&user::channels>("channels"),   member<&user::databases>("databases"),
+        member<&user::flags>("flags"),
+        member<&user::passwords>("passwords"),
+        member<&user::commands>("commands"),
+        {"keys", [](user& to, reply_view rules) { return read_patterns(to.keys, '~', rules); }},
+        {"channels", [](user& to, reply_view rules) { return read_patterns(to.channels, '&', rules); }},
+        member<&user::databases>("databases"),
         member<&user::selectors>("selectors"),
     };
     return decode_fields(v, "a user", fields);

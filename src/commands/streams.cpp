@@ -241,6 +241,7 @@ result<std::vector<T>> decode_each(reply_view v) {
     std::vector<T> all;
     all.reserve(v.size());
     for (reply_view child : v) {
+        if (child.is_null()) continue;  // XCLAIM and XAUTOCLAIM of Redis 6.2, for an entry that was deleted
         auto one = decode<T>(child);
         if (!one) return std::move(one).error();
         all.push_back(*std::move(one));

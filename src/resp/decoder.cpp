@@ -125,6 +125,8 @@ decoder::step decoder::next_value() {
         case '~':
             return next_aggregate(value_kind::set);
         case '>':
+            // Old servers write them there without counting them, so all later replies would go to the wrong commands.
+            if (depth_ != 0) return refuse(at_, "a push is inside a reply");
             return next_aggregate(value_kind::push);
         case '|':
             return next_aggregate(attribute);

@@ -76,6 +76,20 @@ void cut(std::string& text, const repetition& r) {
     text.replace(from, to - from, "...");
 }
 
+// If the text begins with `opening`, removes it and all up to the end of `closing`, and returns what is between them.
+std::string_view take_between(std::string_view& text, std::string_view opening, std::string_view closing) noexcept {
+    const auto end = text.starts_with(opening) ? text.find(closing, opening.size()) : std::string_view::npos;
+    if (end == std::string_view::npos) return {};
+    const std::string_view between = text.substr(opening.size(), end - opening.size());
+    text.remove_prefix(end + closing.size());
+    return between;
+}
+
+bool begins_with_code(std::string_view text) noexcept {
+    const std::string_view word = text.substr(0, text.find(' '));
+    return word.size() > 1 && std::ranges::all_of(word, [](char c) { return c >= 'A' && c <= 'Z'; });
+}
+
 }  // namespace
 
 errc code_of(std::string_view error_text) noexcept {
@@ -95,7 +109,26 @@ std::string without_arguments(std::string_view error_text) {
     return text;
 }
 
+std::optional<std::string> in_current_words(std::string_view error_text) {
+    std::string_view text = error_text;
+    const std::string_view digest = take_between(text, "ERR Error running script (call to f_"sv, "): "sv);
+    const std::string_view line = digest.empty() ? std::string_view{} : take_between(text, "@user_script:"sv, ": "sv);
+    // The server has refused a command of the script. Some of these texts are whole replies, with '-' and a line end.
+    const bool is_refusal = !take_between(text, "@user_script: "sv, ": "sv).empty();
+    if (line.empty() && (!is_refusal || !digest.empty())) return std::nullopt;
+    if (is_refusal && text.starts_with('-')) text.remove_prefix(1);
+    text = text.substr(0, text.find_last_not_of(" \r\n") + 1);
+    std::string current = text.starts_with("The user executing the script "sv) ? "ERR ACL failure in script: "
+                          : begins_with_code(text)                             ? ""
+                                                                               : "ERR ";
+    current += text;
+    if (!line.empty()) current.append(" script: ").append(digest).append(", on @user_script:").append(line) += '.';
+    return current;
+}
+
 error read_server_error(std::string_view error_text) {
+    const std::optional<std::string> current = in_current_words(error_text);
+    if (current) error_text = *current;
     return error{code_of(error_text), without_arguments(error_text)};
 }
 

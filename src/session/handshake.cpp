@@ -129,6 +129,16 @@ void handshake::want_tracking(round& r) {
     expected_.push_back(expect::tracking);
 }
 
+// It was requested before the version was known. Even without tracked keys, FLUSHDB would cause an invalidation.
+void handshake::stop_tracking() {
+    tracking_ = false;
+    not_tracking_ = "caching needs Valkey, or Redis 7.0.5: older servers write invalidations into other replies";
+    round r;
+    append(r, {"CLIENT", "TRACKING", "OFF"});
+    expected_.push_back(expect::ok);
+    pending_ = std::move(r);
+}
+
 // Selects the database, and enables reads from a replica.
 void handshake::say_where(round& r, expect reply) {
     if (settings_.database != 0) {
@@ -191,6 +201,7 @@ handshake::status handshake::on_hello(reply_view reply) {
     if (!reply.is_error()) {
         protocol_ = 3;
         client_id_ = resp::field(reply, "id").as_integer().value_or(0);  // https://valkey.io/commands/hello
+        server_ = server_version{resp::field(reply, "version").text()};
         at_replica_ = is_replica(resp::field(reply, "role").text());
         if (settings_.words != greeting::all) {
             not_tracking_ = "not requested, since the server has closed connections during the full handshake";
@@ -260,6 +271,7 @@ handshake::status handshake::on_reply(reply_view reply) {
         case expect::listened:
             break;
     }
+    if (expected_.empty() && tracking_ && server_.misplaces_invalidations()) stop_tracking();
     if (expected_.empty() && !settings_.commands.empty() && !std::exchange(sent_commands_, true)) run_commands();
     if (expected_.empty() && has_to_listen()) listen();
     return expected_.empty() ? status::done : status::more;

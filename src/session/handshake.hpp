@@ -17,6 +17,7 @@
 
 #include "session/connect_command.hpp"
 #include "session/greeting_memory.hpp"
+#include "session/server_version.hpp"
 
 #include <valkeyxx/error.hpp>
 #include <valkeyxx/value.hpp>
@@ -83,6 +84,8 @@ class handshake {
     [[nodiscard]] bool incomplete() const noexcept { return incomplete_; }
     /// The ID of the connection, from the reply to HELLO; 0: unknown, as in RESP2.
     [[nodiscard]] std::int64_t client_id() const noexcept { return client_id_; }
+    /// From the reply to HELLO; unknown in RESP2.
+    [[nodiscard]] server_version server() const noexcept { return server_; }
     /// Whether the server has reported that it is a replica, once done. Known if `wants_redirect` is set.
     [[nodiscard]] bool at_replica() const noexcept { return at_replica_; }
     /// Whether the server tracks keys, once done.
@@ -120,6 +123,7 @@ class handshake {
     void ask_favours(round& r);
     void want_redirect(round& r);
     void want_tracking(round& r);
+    void stop_tracking();
 
     round resp2_round();
     void run_commands();
@@ -132,6 +136,7 @@ class handshake {
     std::optional<error> failure_;
     int protocol_ = 2;
     std::int64_t client_id_ = 0;
+    server_version server_;
     bool fell_back_ = false;
     bool asked_to_listen_ = false;
     bool listening_ = false;

@@ -38,6 +38,7 @@ class async_lock {
         for (;;) {
             auto c = terms_.acquire();
             const auto holder = co_await client_->try_execute(std::move(c), boost::asio::use_awaitable);
+            if (terms_.falls_back(holder)) continue;
             if (const auto ours = hold_.answered(holder, terms_)) co_return *ours;
             auto renewing = ask(detail::lock_change::renew(terms_), true);
             const auto renewed = co_await std::move(renewing);

@@ -29,6 +29,8 @@ class lock_terms {
     /// Sets the key if it does not exist, and returns the previous owner. Safe to repeat: if that is the lock's own
     /// token, lock_change::renew() must follow.
     [[nodiscard]] command<std::optional<std::string>> acquire() const;
+    /// Whether this reply to acquire() shows that the server needs an older command. acquire() then returns that one.
+    [[nodiscard]] bool falls_back(const result<std::optional<std::string>>& holder) noexcept;
     [[nodiscard]] command<std::optional<std::string>> holder() const;
     [[nodiscard]] command<bool> locked() const;
 
@@ -36,6 +38,7 @@ class lock_terms {
     std::string key_;
     std::string token_;
     std::chrono::milliseconds lease_;
+    bool by_script_ = false;  // the server does not take NX together with GET
 };
 
 /// What a lock object knows of its key. One that was moved from knows of none, so only one object releases a lock.

@@ -321,6 +321,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     void resume();
     [[nodiscard]] bool paused() const noexcept { return socket_.paused(); }
     [[nodiscard]] int protocol() const noexcept { return handshake_.protocol(); }
+    [[nodiscard]] sessions::server_version server() const noexcept { return handshake_.server(); }
 
     // --- for its parts ---
 

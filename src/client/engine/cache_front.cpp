@@ -76,9 +76,9 @@ void cache_front::overwrite(const request& r) {
         return;
     }
     const listed_command& info = *r.facts().info;
-    if (&info == &info_of(command_id::raw)) {
+    if (info.id == command_id::raw) {
         engine_.cache()->overwrite_slot(r.facts().slot);  // a module's command: its first argument is probably its key
-        return;
+        if (&info == &info_of(command_id::raw)) return;   // it has not been looked up
     }
     const auto words = routing::words_of(r.bytes());
     std::vector<std::uint32_t> positions;

@@ -7,6 +7,8 @@
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
 #include "resp/server_error.hpp"
+#include "routing/retry/needed_version.hpp"
+#include "routing/retry/not_offered.hpp"
 #include "routing/retry/redirect.hpp"
 
 #include <valkeyxx/observer.hpp>
@@ -20,7 +22,9 @@ namespace {
 
 error refusal_of(std::string_view text, const endpoint& by) noexcept {
     try {
-        return resp::read_server_error(text).with("SUBSCRIBE", by.text(), 1, executed::no);
+        const bool is_sharded = routing::is_not_offered(resp::read_server_error(text), "SSUBSCRIBE");
+        const std::string_view request = is_sharded ? "*1\r\n$10\r\nSSUBSCRIBE\r\n" : "";
+        return routing::read_error_to(request, text).with("SUBSCRIBE", by.text(), 1, executed::no);
     } catch (const std::bad_alloc&) {
         return error{{.code = errc::server_error}};
     }

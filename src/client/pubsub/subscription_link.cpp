@@ -99,7 +99,8 @@ void subscription_link::resume() {
 
 void subscription_link::on_ready(int protocol) noexcept {
     if (state_ != state::opening) return;  // the connection is shared, and was opened for other users
-    if (shared_ && protocol < 3) {         // replies and messages cannot be told apart
+    // Replies and messages cannot be told apart.
+    if (shared_ && (protocol < 3 || connection_->server().misplaces_messages())) {
         detach();
         shared_ = false;
         try {

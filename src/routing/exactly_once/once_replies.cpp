@@ -4,8 +4,8 @@
 #include <cstdint>
 
 #include "resp/encoder.hpp"
-#include "resp/server_error.hpp"
 #include "routing/exactly_once/once_script.hpp"
+#include "routing/retry/needed_version.hpp"
 
 namespace valkeyxx::routing {
 namespace {
@@ -209,8 +209,8 @@ std::size_t wire_size(reply_view reply) noexcept {
     return size;
 }
 
-std::optional<error> failure_in_group(reply_view reply, const reply_limits& limits) {
-    if (reply.is_error() && !is_size_error(reply.text())) return resp::read_server_error(reply.text());
+std::optional<error> failure_in_group(std::string_view request, reply_view reply, const reply_limits& limits) {
+    if (reply.is_error() && !is_size_error(reply.text())) return read_error_to(request, reply.text());
     if (!reply.is_error() && reply.node()->span <= limits.values && wire_size(reply) <= limits.bytes)
         return std::nullopt;
     return error{errc::protocol_error,

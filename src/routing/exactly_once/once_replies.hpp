@@ -32,7 +32,7 @@ struct reply_limits {
 std::size_t most_packed(const reply_limits& limits) noexcept;
 
 /// The error of a command in a group, if its reply is an error or above the limits.
-std::optional<error> failure_in_group(reply_view reply, const reply_limits& limits);
+std::optional<error> failure_in_group(std::string_view request, reply_view reply, const reply_limits& limits);
 
 /// About the number of bytes that the server has sent for it.
 std::size_t wire_size(reply_view reply) noexcept;

@@ -16,6 +16,7 @@ constexpr std::string_view clock_error = "ONCECLOCK ";
 // refuses one, nothing has changed; and after one, it does not refuse the record.
 //
 // - Servers before version 7 refuse writes after TIME, except with replicate_commands().
+//   Their errors may lack a code, and end with a line end.
 // - A repeated request is a write, too, so that WAIT after it covers the first one. A replica refuses that, and so
 //   does not answer from a record that its new primary may lack.
 // - Whoever repeats a named command may want to keep its record for a shorter time. It then lives as long as before.
@@ -41,6 +42,11 @@ local function error_in(reply)
   local text = string.gsub(reply.err, '^@user_script: %d+: %-?', '')
   text = string.gsub(text, '^ERR ACL failure in script: ', 'NOPERM ')
   text = string.gsub(text, '^The user executing the script ', 'NOPERM the user ')
+  text = string.gsub(text, '^ERR Script attempted to access a slot being trimmed.*', 'TRYAGAIN Slot is being trimmed')
+  if not redis.acl_check_cmd then
+    text = string.match(text, '^.*%S') or text
+    if not string.find(text, '^%u%u+ ') then text = 'ERR ' .. text end
+  end
   return text, string.match(text, '^%S*')
 end
 local record = redis.call('GET', KEYS[1])
@@ -129,7 +135,7 @@ if unsure then
   end
 end
 if form == 't' then
-  if not redis.acl_check_cmd then return {err = 'ERR the server is too old for exactly-once transactions'} end
+  if not redis.acl_check_cmd then return {err = 'ERR exactly-once transactions need Valkey, or Redis 7.0'} end
   if not probed then probe() end
   local from, nth = at, 1
   while from <= all do
@@ -211,7 +217,9 @@ for i = first_key, #KEYS do keys[#keys + 1] = KEYS[i] end
 for i = 7, #ARGV do arguments[i - 6] = ARGV[i] end
 local ran, reply = xpcall(function() return program(keys, arguments) end, function(why) return why end)
 if not ran then
-  if type(reply) ~= 'table' then reply = {err = 'ERR ' .. tostring(reply)} end
+  if type(reply) ~= 'table' then
+    reply = {err = redis.acl_check_cmd and 'ERR ' .. tostring(reply) or error_in({err = tostring(reply)})}
+  end
   reply = {err = type(reply.err) == 'string' and reply.err or 'ERR unknown error'}
 end
 redis.set_repl(redis.REPL_ALL)

@@ -35,10 +35,11 @@ encoded_command detail::outcome_request(std::string_view name, std::string_view 
     return question;
 }
 
-std::string routing::outcome_request_with(std::string_view prefix, std::string_view request) {
+std::string routing::outcome_request_with(std::string_view prefix, std::string_view request, bool has_eval_ro) {
     auto words = words_of(request);  // EVAL_RO script 1 record
     const std::string record = std::string{prefix}.append(words[3].substr(usual_once_prefix.size()));
     words[3] = record;
+    if (!has_eval_ro) words[0] = "EVAL";
     std::string made;
     resp::append_command(made, words);
     return made;

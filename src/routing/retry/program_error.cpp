@@ -16,6 +16,7 @@ using namespace std::string_view_literals;
 // as "Script attempted to access a non local key".
 constexpr std::array before_it_starts{
     "TRYAGAIN Multiple keys request during rehashing of slot"sv,
+    "TRYAGAIN Slot is being trimmed"sv,
     "CLUSTERDOWN Hash slot not served"sv,
     "CLUSTERDOWN The cluster is down"sv,
     "CLUSTERDOWN The cluster is down and only accepts read commands"sv,
@@ -46,6 +47,21 @@ bool is_redirect(std::string_view error, const redirect& read, std::uint16_t slo
     return words == 3 && read.target && (slot >= slot_count || read.slot == slot);
 }
 
+bool lacks_eval_ro(std::string_view error) noexcept {
+    constexpr auto unknown = "ERR unknown command "sv;  // a quotation mark follows
+    return error.starts_with(unknown) && error.size() > unknown.size() &&
+           same_word(error.substr(unknown.size() + 1, 7), "EVAL_RO");
+}
+
+// What a server checks before it starts a command with these flags. So the command cannot have passed it on.
+rejection condition_before(const listed_command& command, std::string_view error) noexcept {
+    const bool by_server =
+        (error.starts_with("BUSY "sv) && error.find(" is busy running a "sv) != std::string_view::npos) ||
+        (command.has(command_flags::denyoom) && error.starts_with("OOM command not allowed when used memory"sv)) ||
+        (command.has(command_flags::write) && error.starts_with("MISCONF "sv));
+    return by_server ? read_condition(error) : rejection::none;
+}
+
 }  // namespace
 
 bool runs_program(const command_facts& command) noexcept {
@@ -64,6 +80,9 @@ bool runs_program(const command_facts& command) noexcept {
 }
 
 redirect read_program_error(std::string_view error, std::uint16_t slot, bool harmless) {
+    if (harmless && error.starts_with("ERR Script attempted to access a slot being trimmed"sv)) {
+        return {.kind = rejection::try_again, .target = {}};
+    }
     const redirect read = read_redirect(error);
     const bool by_server =
         std::find(before_it_starts.begin(), before_it_starts.end(), error) != before_it_starts.end() ||
@@ -74,15 +93,22 @@ redirect read_program_error(std::string_view error, std::uint16_t slot, bool har
 }
 
 redirect read_error_of(const command_facts& facts, std::string_view error, retry_on retries) {
+    const bool conditions = (retries & (retry_on::busy | retry_on::resources)) != retry_on::nothing;
     // The client's own script returns the errors of the user's script as a part of its reply.
     if (!runs_program(facts) || facts.how == handling::once_script) {
         redirect said = read_redirect(error);
-        const bool conditions = (retries & (retry_on::busy | retry_on::resources)) != retry_on::nothing;
         if (said.kind == rejection::none && conditions) said.kind = read_condition(error);
         return said;
     }
-    return read_program_error(error, facts.route == key_route::slot ? facts.slot : slot_count,
-                              facts.repeatable || facts.retry_if_refused);
+    // The next attempt uses EVAL.
+    if (facts.how == handling::once_record && lacks_eval_ro(error)) return {.kind = rejection::no_script, .target = {}};
+    // A server refuses a command with the flag `write` before it starts. Scripts and functions do not have that flag.
+    const listed_command& info = *facts.info;
+    redirect said = read_program_error(error, facts.route == key_route::slot ? facts.slot : slot_count,
+                                       facts.repeatable || facts.retry_if_refused || info.has(command_flags::write));
+    const bool is_looked_up = info.id == command_id::raw && !info.name.empty();
+    if (said.kind == rejection::none && conditions && is_looked_up) said.kind = condition_before(info, error);
+    return said;
 }
 
 }  // namespace valkeyxx::routing

@@ -26,7 +26,7 @@ encoded_command element_scan::question() const {
     std::vector<std::string_view> words{settings_.key, cursor_};
     if (settings_.match != "*") words.insert(words.end(), {"MATCH", settings_.match});
     words.insert(words.end(), {"COUNT", count});
-    if (settings_.no_values) words.emplace_back("NOVALUES");
+    if (settings_.no_values && !drops_values_) words.emplace_back("NOVALUES");
     return encoded_command{settings_.command, words, encoded_command::keys::first};
 }
 
@@ -47,10 +47,24 @@ std::optional<error> element_scan::take_step(reply_view reply, const endpoint& f
         return std::nullopt;
     }
     if (stage_ == stage::steps && from != node_) return begin_again();
-    if (auto used = use_(reply[1]); !used) return used.error();
+    if (auto used = deliver(reply[1]); !used) return used.error();
     cursor_ = next;
     if (next == "0") stage_ = stage_ == stage::first ? stage::end : stage::look_again;
     return std::nullopt;
+}
+
+result<void> element_scan::deliver(reply_view items) const {
+    if (!drops_values_ || !items.is_aggregate()) return use_(items);
+    std::vector<resp::node> fields{{.at = 0, .size = 0, .span = 1, .kind = value_kind::array}};
+    bool is_field = false;
+    for (const reply_view item : items) {
+        is_field = !is_field;
+        if (!is_field) continue;
+        fields.insert(fields.end(), item.node(), item.node() + item.node()->span);
+        ++fields.front().size;
+    }
+    fields.front().span = static_cast<std::uint32_t>(fields.size());
+    return use_({items.bytes(), fields.data()});
 }
 
 std::optional<error> element_scan::take_look(reply_view reply) {
@@ -75,6 +89,10 @@ std::optional<error> element_scan::begin_again() {
 }
 
 std::optional<error> element_scan::on_error(const error& why) {
+    if (settings_.no_values && !drops_values_ && !looks() && why.text().starts_with("ERR syntax error")) {
+        drops_values_ = true;
+        return std::nullopt;
+    }
     // The node that was to be checked is gone. The scan starts again at the node that has the key now.
     const bool gone = why == errc::cannot_connect || why == errc::connection_lost || why == errc::unknown_node ||
                       why.server_code() == "MOVED";

@@ -53,6 +53,7 @@ class element_scan {
 
     [[nodiscard]] bool looks() const noexcept { return stage_ == stage::look || stage_ == stage::look_again; }
     std::optional<error> take_step(reply_view reply, const endpoint& from);
+    [[nodiscard]] result<void> deliver(reply_view items) const;
     std::optional<error> take_look(reply_view reply);
     std::optional<error> begin_again();
 
@@ -63,6 +64,7 @@ class element_scan {
     endpoint node_{};
     std::string process_{};
     int restarts_ = 0;
+    bool drops_values_ = false;  // the server does not know NOVALUES
 };
 
 }  // namespace valkeyxx::routing

@@ -99,6 +99,27 @@ TEST(described, may_be_sent_again_only_if_it_reads) {
     EXPECT_EQ(read({.flags = {"readonly", "what is new"}})->info().repeat, repeatable::read_only);
 }
 
+TEST(described, read_of_a_module_is_not_sent_again) {
+    const auto c = read({.flags = {"readonly", "module"}});
+    EXPECT_EQ(c->info().repeat, repeatable::never);
+    EXPECT_TRUE(c->info().has(command_flags::readonly));
+}
+
+TEST(described, has_the_range_of_keys_that_an_older_server_gives) {
+    const auto older = [](const std::string& flag, int first, int last, int step) {
+        const std::string wire = array(
+            {bulk("mod.set"), integer(-2), texts({flag}), integer(first), integer(last), integer(step), array({})});
+        return described_command::read(reply_from(wire), "MOD.SET");
+    };
+    const std::vector<std::string_view> words{"mod.set", "a", "b", "c", "d"};
+    EXPECT_EQ(keys_of(*older("write", 2, 3, 1), words), (std::vector<std::uint32_t>{2, 3}));
+    EXPECT_EQ(keys_of(*older("write", 1, -1, 2), words), (std::vector<std::uint32_t>{1, 3}));
+    EXPECT_TRUE(keys_of(*older("write", 0, 0, 0), words).empty());
+    EXPECT_TRUE(older("movablekeys", 1, 1, 1)->hides_keys());
+    EXPECT_TRUE(older("write", 1, 1, 0)->hides_keys());
+    EXPECT_EQ(older("readonly", 1, 1, 1)->info().repeat, repeatable::never);  // it may belong to a module
+}
+
 TEST(described, finds_keys_after_words_and_numbers) {
     spec counted;
     counted.begin = {bulk("index"), integer(2)};

@@ -211,16 +211,37 @@ TEST(repeatability, options_put_a_command_in_a_stricter_class) {
     EXPECT_EQ(class_of({"HGETEX", "k", "PXAT", "10", "FIELDS", "1", "f"}), repeatable::checked);
     EXPECT_EQ(class_of({"MSETEX", "1", "k", "v", "XX"}), repeatable::checked);
     EXPECT_EQ(class_of({"ZADD", "k", "1", "m"}), repeatable::checked);
-    EXPECT_EQ(class_of({"ZADD", "k", "INCR", "1", "m"}), repeatable::accumulating);
     EXPECT_EQ(class_of({"SORT", "k"}), repeatable::last_write_wins);
     EXPECT_EQ(class_of({"SORT", "k", "STORE", "d"}), repeatable::checked);
 }
 
 TEST(repeatability, keys_and_values_that_spell_an_option_are_none) {
     EXPECT_EQ(class_of({"SET", "NX", "GET"}), repeatable::last_write_wins);
-    EXPECT_EQ(class_of({"SET", "k", "v", "NXX"}), repeatable::last_write_wins);
-    EXPECT_EQ(class_of({"SET", "k", "v", ""}), repeatable::last_write_wins);
-    EXPECT_EQ(class_of({"SET", "k", "v", "NX XX"}), repeatable::last_write_wins);
+    EXPECT_EQ(class_of({"SORT", "k", "BY", "STORE", "GET", "#", "LIMIT", "0", "-1"}), repeatable::last_write_wins);
+    EXPECT_EQ(class_of({"MSETEX", "2", "NX", "a", "b", "XX", "EX", "10"}), repeatable::last_write_wins);
+    EXPECT_EQ(class_of({"HSETEX", "k", "EX", "10", "FIELDS", "1", "FNX", "v"}), repeatable::last_write_wins);
+    EXPECT_EQ(class_of({"HEXPIRE", "k", "3600", "fields", "2", "FIELDS", "NX"}), repeatable::last_write_wins);
+}
+
+TEST(repeatability, write_with_an_unknown_option_is_not_repeated) {
+    EXPECT_EQ(class_of({"SET", "k", "v", "IFNE", "w"}), repeatable::checked);
+    EXPECT_EQ(class_of({"SET", "k", "v", "EX", "10", "IFDEQ", "123"}), repeatable::checked);
+    EXPECT_EQ(class_of({"SET", "k", "v", ""}), repeatable::checked);
+    EXPECT_EQ(class_of({"SET", "k", "v", "EX PX"}), repeatable::checked);
+    EXPECT_EQ(class_of({"EXPIRE", "k", "3600", "NEW"}), repeatable::checked);
+    EXPECT_EQ(class_of({"GETEX", "k", "NEW"}), repeatable::checked);
+    EXPECT_EQ(class_of({"SORT", "k", "BY", "w_*", "NEW"}), repeatable::checked);
+    EXPECT_EQ(class_of({"GEORADIUS", "k", "1.5", "2", "3", "km", "NEW"}), repeatable::checked);
+    EXPECT_EQ(class_of({"MSETEX", "1", "k", "v", "NEW"}), repeatable::checked);
+    EXPECT_EQ(class_of({"HSETEX", "k", "FIELDS", "1", "f", "v", "NEW"}), repeatable::checked);
+    EXPECT_EQ(class_of({"HEXPIRE", "k", "3600", "FIELDS", "1", "f", "NX"}), repeatable::checked);
+}
+
+TEST(repeatability, list_with_a_wrong_length_is_not_repeated) {
+    for (const std::string_view length : {"-1", "2", "x", "9223372036854775807"}) {
+        EXPECT_EQ(class_of({"HSETEX", "k", "FIELDS", length, "f", "v"}), repeatable::checked) << length;
+        EXPECT_EQ(class_of({"MSETEX", length, "k", "v"}), repeatable::checked) << length;
+    }
 }
 
 }  // namespace

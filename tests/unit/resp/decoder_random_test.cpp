@@ -25,9 +25,10 @@ class tree_maker {
   public:
     explicit tree_maker(std::uint32_t seed) : random_{seed} {}
 
-    tree make(int depth) {
+    tree make(int depth, bool is_inside = false) {
         tree t;
         t.kind = static_cast<value_kind>(below(depth > 0 ? 13 : 9));
+        if (is_inside && t.kind == value_kind::push) t.kind = value_kind::array;
         switch (t.kind) {
             case value_kind::null:
                 break;
@@ -55,7 +56,7 @@ class tree_maker {
                 break;
             default:
                 for (auto n = below(6) * (t.kind == value_kind::map ? 2 : 1); n > 0; --n)
-                    t.children.push_back(make(depth - 1));
+                    t.children.push_back(make(depth - 1, true));
         }
         return t;
     }
@@ -63,7 +64,7 @@ class tree_maker {
     // As a server could spell it, with attributes strewn in.
     std::string encode(const tree& t) {
         std::string out;
-        if (below(12) == 0) out = "|1\r\n" + encode(make(1)) + encode(make(1));
+        if (below(12) == 0) out = "|1\r\n" + encode(make(1, true)) + encode(make(1, true));
         const std::string size = std::to_string(t.text.size()) + "\r\n";
         switch (t.kind) {
             case value_kind::null:

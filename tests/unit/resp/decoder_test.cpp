@@ -187,6 +187,10 @@ TEST(decoder, missing_knows_the_rest_of_a_bulk_string) {
     EXPECT_EQ(d.missing(), 22U);
 }
 
+TEST(decoder, push_inside_a_reply_is_refused) {
+    EXPECT_EQ(refused("*2\r\n+OK\r\n>1\r\n:1\r\n"), "byte 9 of the reply: a push is inside a reply");
+}
+
 TEST(decoder, hostile_headers_are_refused_at_once) {
     EXPECT_EQ(
         refused("*4000000000\r\n"),

@@ -52,7 +52,7 @@ TEST(cli_text, bulk_strings_are_quoted_and_escaped) {
 
 TEST(cli_text, empty_aggregates) {
     EXPECT_EQ(cli("*3\r\n*0\r\n%0\r\n~0\r\n"), "1) (empty array)\n2) (empty hash)\n3) (empty set)");
-    EXPECT_EQ(cli("*1\r\n>0\r\n"), "1) (empty push)");
+    EXPECT_EQ(cli(">0\r\n"), "(empty push)");
 }
 
 TEST(cli_text, arrays_number_their_entries_and_indent_what_is_inside) {

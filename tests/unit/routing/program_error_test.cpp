@@ -31,6 +31,9 @@ TEST(program_error, first_word_of_a_refusal_proves_nothing) {
 
 TEST(program_error, sentences_of_the_server_before_it_starts_a_program_prove_that_it_has_not_run) {
     EXPECT_EQ(kind_of("TRYAGAIN Multiple keys request during rehashing of slot"), rejection::try_again);
+    EXPECT_EQ(kind_of("TRYAGAIN Slot is being trimmed"), rejection::try_again);
+    EXPECT_EQ(kind_of("ERR Script attempted to access a slot being trimmed"), rejection::none);
+    EXPECT_EQ(kind_of("ERR Script attempted to access a slot being trimmed", true), rejection::try_again);
     EXPECT_EQ(kind_of("CLUSTERDOWN Hash slot not served"), rejection::cluster_down);
     EXPECT_EQ(kind_of("CLUSTERDOWN The cluster is down"), rejection::cluster_down);
     EXPECT_EQ(kind_of("LOADING Redis is loading the dataset in memory"), rejection::loading);

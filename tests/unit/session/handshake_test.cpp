@@ -66,6 +66,28 @@ class script {
     bool started_ = false;
 };
 
+TEST(server_version, decides_what_may_share_a_connection) {
+    for (const char* const text : {"6.2.14", "7.0.4", "4", "7.0"}) {
+        EXPECT_TRUE(server_version{text}.misplaces_invalidations()) << text;
+    }
+    EXPECT_FALSE(server_version{"7.0.15"}.misplaces_invalidations());
+    EXPECT_TRUE(server_version{"7.0.15"}.misplaces_messages());
+    for (const char* const text : {"7.2.0", "10.0.0", "8.1.0-rc1", "", "unstable", "0.0.0", "99999999999"}) {
+        EXPECT_FALSE(server_version{text}.misplaces_messages()) << text;
+    }
+}
+
+TEST(handshake, turns_tracking_off_again_at_a_server_that_misplaces_invalidations) {
+    handshake h{{.wants_tracking = true}};
+    const int replies = h.start().replies;
+    h.on_reply(reply_from("%1\r\n$7\r\nversion\r\n$5\r\n6.2.6\r\n"));
+    for (int i = 1; i < replies; ++i) EXPECT_EQ(h.on_reply(reply_from("+OK\r\n")), status::more);
+    EXPECT_EQ(h.pending().value().bytes, request({"CLIENT", "TRACKING", "OFF"}));
+    EXPECT_EQ(h.on_reply(reply_from("+OK\r\n")), status::done);
+    EXPECT_FALSE(h.tracking());
+    EXPECT_NE(h.why_not_tracking().find("Redis 7.0.5"), std::string::npos);
+}
+
 TEST(handshake, speaks_resp3_where_the_server_does) {
     script s{{}};
     s.sends(request({"HELLO", "3"}) + set_info, 3)

@@ -24,6 +24,7 @@ lock::~lock() {
 bool lock::try_acquire() {
     for (;;) {
         const auto holder = client_->try_execute(terms_.acquire());
+        if (terms_.falls_back(holder)) continue;
         if (const auto ours = hold_.answered(holder, terms_)) return *ours;
         if (hold_.renewed(ask(detail::lock_change::renew(terms_), true))) return true;
     }

@@ -31,6 +31,17 @@ const script& release_script() {
     return *text;
 }
 
+// SET with NX and GET, for servers before version 7. ARGV[2]: the lease; 0: no limit.
+const script& acquire_script() {
+    static const base::immortal<script> text{
+        "local holder = redis.call('GET', KEYS[1])\n"
+        "if holder then return holder end\n"
+        "if ARGV[2] == '0' then redis.call('SET', KEYS[1], ARGV[1])\n"
+        "else redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[2]) end\n"
+        "return false"};
+    return *text;
+}
+
 const script& extend_script() {
     static const base::immortal<script> text{
         "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end\n"
@@ -94,9 +105,18 @@ std::string new_lock_token() {
 }
 
 command<std::optional<std::string>> lock_terms::acquire() const {
+    if (by_script_) {
+        return safe_to_repeat(acquire_script().call({key_of(*this)}, {token_, in_milliseconds(lease_)}))
+            .as<std::optional<std::string>>();
+    }
     commands::set_options options{.condition = commands::set_if::does_not_exist};
     if (lease_ != milliseconds{0}) options.expiry = std::min(lease_, longest_expiry);
     return safe_to_repeat(commands::set_get(key_of(*this), token_, options));
+}
+
+bool lock_terms::falls_back(const result<std::optional<std::string>>& holder) noexcept {
+    if (holder || !holder.error().text().starts_with("ERR syntax error")) return false;
+    return !std::exchange(by_script_, true);
 }
 
 command<std::optional<std::string>> lock_terms::holder() const {

@@ -128,6 +128,7 @@ error handshaker::refusal(const error& why) const {
 
 const sessions::handshake& handshaker::accept(io::time_point now) {
     protocol_ = handshake_->protocol();
+    server_ = handshake_->server();
     client_id_ = handshake_->client_id();
     subscribed_ = handshake_->listening();
     if (handshake_->at_replica()) context_.node_listener().at_replica(owner_);

@@ -40,6 +40,7 @@ class handshaker {
     // --- its result ---
 
     [[nodiscard]] int protocol() const noexcept { return protocol_; }
+    [[nodiscard]] sessions::server_version server() const noexcept { return server_; }
     [[nodiscard]] std::int64_t client_id() const noexcept { return client_id_; }
     /// Whether the channels of a sentinel were subscribed.
     [[nodiscard]] bool subscribed() const noexcept { return subscribed_; }
@@ -77,6 +78,7 @@ class handshaker {
     io::clock::duration repeat_after_{};  // grows while the handshakes stay incomplete
     io::time_point repeat_at_{};
     std::int64_t client_id_ = 0;
+    sessions::server_version server_;
     int protocol_ = 0;
     stage stage_ = stage::none;
     bool subscribed_ = false;

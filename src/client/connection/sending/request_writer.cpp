@@ -22,7 +22,8 @@ void request_writer::write(request& r, bool asking) {
     } else if (r.facts().how == handling::once_script) {
         write_once(r);
     } else if (r.facts().how == handling::once_record) {
-        const std::string request = routing::outcome_request_with(once_prefix_, r.bytes());
+        const bool has_eval_ro = !refuses_eval_ro_ && !owner_.server().lacks_eval_ro();
+        const std::string request = routing::outcome_request_with(once_prefix_, r.bytes(), has_eval_ro);
         out_.append(request);
         r.wire.position = mux_.add(&r, request.size());
     } else if (r.facts().how == handling::transaction) {
@@ -33,6 +34,14 @@ void request_writer::write(request& r, bool asking) {
         r.wire.position =
             out_.add(r, r.bytes(), r.room.counted ? sessions::entry_kind::request : sessions::entry_kind::question);
         if (!r.room.counted) record_.count_without_effect();
+    }
+}
+
+void request_writer::forget_scripts_before(const request& r) noexcept {
+    if (r.facts().how == handling::once_record) {
+        refuses_eval_ro_ = true;
+    } else {
+        scripts_.lost(r.wire.position);
     }
 }
 

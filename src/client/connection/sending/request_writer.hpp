@@ -44,7 +44,7 @@ class request_writer {
     bool abandon(request& r) noexcept;
 
     /// The server does not know the script of this request: it has lost all that were sent before the request.
-    void forget_scripts_before(const request& r) noexcept { scripts_.lost(r.wire.position); }
+    void forget_scripts_before(const request& r) noexcept;
     /// See sessions::known_scripts::explain().
     [[nodiscard]] std::string_view explain_script_error(const request& r, std::string_view error);
 
@@ -55,6 +55,7 @@ class request_writer {
     /// The connection has ended.
     void reset() noexcept {
         scripts_.clear();
+        refuses_eval_ro_ = false;
         transactions_.reset();
     }
 
@@ -72,6 +73,7 @@ class request_writer {
     transaction_writer transactions_;
     blocking_writer blocking_;
     sessions::known_scripts scripts_;
+    bool refuses_eval_ro_ = false;  // in RESP2, where the version of the server is unknown
 };
 
 }  // namespace valkeyxx::clients

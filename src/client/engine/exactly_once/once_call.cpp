@@ -9,10 +9,10 @@
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
 #include "client/engine/exactly_once/once_calls.hpp"
-#include "resp/server_error.hpp"
 #include "routing/exactly_once/once_replies.hpp"
 #include "routing/replication/replication.hpp"
 #include "routing/request_text.hpp"
+#include "routing/retry/needed_version.hpp"
 
 #include <valkeyxx/observer.hpp>
 
@@ -215,7 +215,8 @@ void once_call::deliver(reply_view reply) noexcept {
     try {
         if (reply.is_error()) {
             ++engine_.tally(answered_by_).errors;
-            return failed(engine_.with_circumstances(*call_, resp::read_server_error(reply.text()), executed::yes));
+            const error why = routing::read_error_to(whole_.bytes(), reply.text());
+            return failed(engine_.with_circumstances(*call_, why, executed::yes));
         }
         if (!is_script) reply = routing::as_from_commands(commands_, !is_single(), reply, dialogue_.protocol(), room);
     } catch (const std::bad_alloc&) {

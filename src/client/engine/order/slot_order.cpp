@@ -262,7 +262,9 @@ void slot_order::pass_barriers() noexcept {
 bool slot_order::runs_again(request& r, const reply_view& reply) noexcept {
     // The server keeps the order of calls that take effect once. What they replace cannot be sent: the bytes are those
     // of the first command only, or have a name behind them.
-    if (!r.facts().info->has(command_flags::readonly) || r.facts().how == handling::once_script) {
+    const listed_command& info = *r.facts().info;
+    const bool changes_nothing = info.has(command_flags::readonly) && info.repeat == repeatable::read_only;
+    if (!changes_nothing || r.facts().how == handling::once_script) {
         fail_overtaken(r);
         return false;
     }

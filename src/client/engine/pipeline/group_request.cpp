@@ -84,8 +84,8 @@ batch::part& batch::group_request::restore(std::size_t index) noexcept {
 void batch::group_request::store(std::size_t index, reply_view reply) noexcept {
     clients::engine& e = *of_.engine_;
     try {
-        const auto why =
-            routing::failure_in_group(reply, {e.settings().max_reply_bytes, e.settings().max_reply_values});
+        const auto why = routing::failure_in_group(of_.parts_[index].bytes(), reply,
+                                                   {e.settings().max_reply_bytes, e.settings().max_reply_values});
         if (why && *why == errc::protocol_error) return store(index, *why, executed::unknown);  // as for any command
         if (why) {
             // After a refusal, the group may have lost its node.

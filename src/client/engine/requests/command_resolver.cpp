@@ -87,6 +87,12 @@ bool command_resolver::resolve_by(const described_command& known, request& r,
         r.facts() = facts;
         return true;
     }
+    if (engine_.one_shard()) {  // where the keys do not decide on the node
+        facts.slot = r.facts().slot;
+        facts.route = key_route::cross_slot;
+        r.facts() = facts;
+        return true;
+    }
     if (const auto answer = keys_.find(r.number()); answer != keys_.end()) {
         if (answer->second) r.facts() = *answer->second;
         return answer->second.has_value();

@@ -99,9 +99,9 @@ bool request_dispatcher::may_send_again(const request& r, int nth) const noexcep
 // Routes a request, for the first time or after a wait.
 void request_dispatcher::route(request& r) {
     routing::router& router = engine_.router();
-    // The keys of a command that the table does not have are looked up, unless its node is known.
+    // A command that the table does not have is looked up, unless its node is known.
     if (r.facts().route == key_route::unlisted && r.route.pinned == routing::no_node && router.ready() &&
-        !engine_.one_shard()) {
+        engine_.layout() != detail::layout::sentinels) {
         engine_.reads().forget_write(r);  // it may turn out to have another slot, or to be a read
         const bool is_resolved = resolver_.resolve(r);
         engine_.reads().begin_write(r);

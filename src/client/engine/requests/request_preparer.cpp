@@ -336,7 +336,8 @@ routing::subject request_preparer::subject_of(const request& r) const noexcept {
         .apart = apart,
         .promised = reads && r.route.pinned == routing::no_node && engine_.reads().has_promise(r),
         .no_redirects = r.wants(demand::no_redirects),
-        .has_script = r.facts().how == handling::script || r.facts().how == handling::once_script,
+        .has_script = r.facts().how == handling::script || r.facts().how == handling::once_script ||
+                      r.facts().how == handling::once_record,
         .by_reader = r.route.by_reader || (where_named && reads && r.route.pinned == engine_.router().only_reader()),
         .persistent = r.facts().how == handling::once_script,
         .by_lease = r.route.confirmation != nullptr,

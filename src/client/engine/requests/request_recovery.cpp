@@ -4,6 +4,7 @@
 #include <cassert>
 #include <chrono>
 #include <new>
+#include <optional>
 #include <string>
 
 #include "client/engine/engine.hpp"
@@ -11,6 +12,7 @@
 #include "resp/server_error.hpp"
 #include "routing/exactly_once/once_dialogue.hpp"
 #include "routing/request_text.hpp"
+#include "routing/retry/needed_version.hpp"
 #include "routing/retry/program_error.hpp"
 
 #include <valkeyxx/slot.hpp>
@@ -25,9 +27,11 @@ error as_lost(const error& why) {
     return why == errc::client_closed ? error{errc::connection_lost, why.text()} : why;
 }
 
-// The command of a transaction that the server has refused.
-std::string refused_part_of(const request& r) {
-    return std::string{routing::name_in(routing::words_of(r.bytes(), r.wire.transaction->refused))};
+// For a transaction of which the server has refused a command.
+error error_of_refused_part(const request& r, std::string_view text) {
+    std::string_view part = r.bytes();
+    for (std::size_t i = 0; i < r.wire.transaction->refused; ++i) part.remove_prefix(routing::request_size(part));
+    return routing::read_error_to(part, text).refusing(std::string{routing::name_in(routing::words_of(part))});
 }
 
 }  // namespace
@@ -49,6 +53,8 @@ void request_recovery::track(request& r, connection& on, std::uint64_t position)
 void request_recovery::rejected(request& r, std::string_view text) noexcept try {
     r.move_to(request::place::nowhere);
     if (r.facts().how == handling::once_script && must_start_over(r, text)) return;
+    const std::optional<std::string> current = resp::in_current_words(text);
+    if (current) text = *current;
     if (r.facts().how == handling::script) text = r.wire.on->explain_script_error(r, text);
     const bool by_its_parts = r.wire.transaction && r.wire.transaction->refusal;
     if (by_its_parts) {
@@ -90,8 +96,7 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
     if (r.order.caller != nullptr && s.act != routing::action::finish && !follows_ask && r.route.attempt.is_ordered()) {
         engine_.order().refused(r);
     }
-    r.route.last_error = resp::read_server_error(text);
-    if (by_its_parts) r.route.last_error = r.route.last_error->refusing(refused_part_of(r));
+    r.route.last_error = by_its_parts ? error_of_refused_part(r, text) : routing::read_error_to(r.bytes(), text);
     if (from != routing::no_node) ++engine_.tally(from).errors;
     if (from != routing::no_node && r.room.counted) engine_.gate().rejected(r, from, said.kind, s);
     if (s.lost_script) r.wire.on->forget_scripts_before(r);

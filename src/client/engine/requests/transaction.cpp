@@ -7,8 +7,9 @@
 #include "command/script_request.hpp"
 #include "command/table.hpp"
 #include "command/without_keys.hpp"
-#include "resp/server_error.hpp"
 #include "routing/fanout/fanout.hpp"
+#include "routing/request_text.hpp"
+#include "routing/retry/needed_version.hpp"
 #include "routing/retry/repeat_rule.hpp"
 
 #include <valkeyxx/detail/movable_state.hpp>
@@ -159,6 +160,8 @@ result<pipeline_result> read_transaction(const transaction& t, reply_view reply)
         total += reply_view{reply.bytes(), n}.text().size();
     out.reserve(total);
     auto next = reply.begin();
+    std::size_t nth = 0;
+    std::vector<std::string_view> requests;  // found at the first error
     for (std::size_t i = 0; i < t.size(); ++i) {
         const listed_command& info = *t.entries_[i].info;
         if (!t.entries_[i].sent) {
@@ -166,12 +169,15 @@ result<pipeline_result> read_transaction(const transaction& t, reply_view reply)
             continue;
         }
         const reply_view each = *next;
-        ++next;
         if (each.is_error()) {
-            out.store(i, resp::read_server_error(each.text()).with(std::string{info.name}, {}, 0, executed::yes));
+            if (requests.empty()) requests = routing::queued_in(t.bytes_);
+            const error why = routing::read_error_to(requests[nth], each.text());
+            out.store(i, why.with(std::string{info.name}, {}, 0, executed::yes));
         } else {
             out.store(i, each);
         }
+        ++next;
+        ++nth;
     }
     return done;
 } catch (const std::bad_alloc&) {
