@@ -174,7 +174,7 @@ class inspection {
     }
 
     void ask_info(const std::vector<endpoint>& nodes) {
-        const auto question = raw<std::string>("INFO", "server", "replication");
+        const auto question = raw<std::string>("INFO");  // Redis 6.2 takes no list of sections
         for (auto& [node, reply] : client_.execute_each(question, on(nodes))) {
             if (reply) {
                 info_.emplace(node, *std::move(reply));
