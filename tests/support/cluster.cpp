@@ -8,6 +8,7 @@
 #include "support/features.hpp"
 #include "support/network.hpp"
 #include "support/poll.hpp"
+#include "support/slot_requests.hpp"
 
 namespace valkeyxx::testing {
 
@@ -35,15 +36,6 @@ bool is_linked(const valkey_server& replica) {
 
 std::uint16_t default_bus_port(std::uint16_t port) {
     return static_cast<std::uint16_t>(port + 10000);
-}
-
-admin::request add_slots(int first, int last, const std::string& program) {
-    if (server_has("CLUSTER ADDSLOTSRANGE", program)) {
-        return {"CLUSTER", "ADDSLOTSRANGE", std::to_string(first), std::to_string(last)};
-    }
-    admin::request command{"CLUSTER", "ADDSLOTS"};
-    for (int slot = first; slot <= last; ++slot) command.push_back(std::to_string(slot));
-    return command;
 }
 
 constexpr const char* full_coverage = "cluster-require-full-coverage";
@@ -160,7 +152,7 @@ void valkey_cluster::assign_slots() {
             admin({"MULTI"});
             admin({"CLUSTER", "RESET", "HARD"});
             admin({"CLUSTER", "SET-CONFIG-EPOCH", epoch});
-            admin(add_slots(16384 * i / shards(), 16384 * (i + 1) / shards() - 1, options_.program));
+            admin(slots_request("ADDSLOTS", 16384 * i / shards(), 16384 * (i + 1) / shards() - 1, options_.program));
             if (const auto done = admin({"EXEC"}); done != "OK OK OK") throw std::runtime_error("slots: " + done);
         } else {
             admin({"CLUSTER", "SET-CONFIG-EPOCH", epoch});

@@ -40,6 +40,54 @@ constexpr auto feature_table = std::to_array<server_feature>({
     {"commands newer than Valkey 8.0", since(9, 0), no_version},
     {"CLIENT SETINFO", since(7, 2), since(7, 2)},
     {"cluster-preferred-endpoint-type", since(7, 2), since(7, 0)},
+    {"sharded Pub/Sub", since(7, 2), since(7, 0)},
+    {"FUNCTION", since(7, 2), since(7, 0)},
+    {"EVAL_RO", since(7, 2), since(7, 0)},
+    {"client-side caching", since(7, 2), since(7, 0)},
+    {"ACL rules that deny a subcommand", since(7, 2), since(7, 0)},
+    {"subcommands in COMMAND and in statistics", since(7, 2), since(7, 0)},
+    {"several parameters in CONFIG GET and SET", since(7, 2), since(7, 0)},
+    {"loading-process-events-interval-bytes", since(7, 2), since(7, 0)},
+    {"LMPOP and ZMPOP", since(7, 2), since(7, 0)},
+    {"counters of streams and groups", since(7, 2), since(7, 0)},
+    {"ACL DRYRUN", since(7, 2), since(7, 0)},
+    {"ACL selectors and key permissions", since(7, 2), since(7, 0)},
+    {"BIT in BITCOUNT and BITPOS", since(7, 2), since(7, 0)},
+    {"conditions of EXPIRE", since(7, 2), since(7, 0)},
+    {"EXPIRETIME", since(7, 2), since(7, 0)},
+    {"SORT_RO", since(7, 2), since(7, 0)},
+    {"LPOP with a count of 0", since(7, 2), since(7, 0)},
+    {"several sections in INFO", since(7, 2), since(7, 0)},
+    {"LATENCY HISTOGRAM", since(7, 2), since(7, 0)},
+    {"COMMAND DOCS", since(7, 2), since(7, 0)},
+    {"COMMAND LIST", since(7, 2), since(7, 0)},
+    {"COMMAND GETKEYSANDFLAGS", since(7, 2), since(7, 0)},
+    {"SINTERCARD and ZINTERCARD", since(7, 2), since(7, 0)},
+    {"XADD with a partial ID", since(7, 2), since(7, 0)},
+    {"deleted entries in XAUTOCLAIM", since(7, 2), since(7, 0)},
+    {"SET NX GET", since(7, 2), since(7, 0)},
+    {"LCS", since(7, 2), since(7, 0)},
+    {"CLUSTER LINKS", since(7, 2), since(7, 0)},
+    {"CLIENT NO-EVICT", since(7, 2), since(7, 0)},
+    {"resp in CLIENT LIST", since(7, 2), since(7, 0)},
+    {"TRYAGAIN from the source of a slot", since(7, 2), since(7, 0)},
+    {"NOREPLICAS in scripts", since(7, 2), since(7, 0)},
+    {"appendonlydir", since(7, 2), since(7, 0)},
+    {"CLIENT NO-TOUCH", since(7, 2), since(7, 2)},
+    {"WAITAOF", since(7, 2), since(7, 2)},
+    {"ZRANK WITHSCORE", since(7, 2), since(7, 2)},
+    {"CLUSTER MYSHARDID", since(7, 2), since(7, 2)},
+    {"IDs and times in ACL LOG", since(7, 2), since(7, 2)},
+    {"inactive times of consumers", since(7, 2), since(7, 2)},
+    {"CLIENT KILL MAXAGE", since(8, 0), since(7, 4)},
+    {"HSCAN NOVALUES", since(8, 0), since(7, 4)},
+    {"XREAD with the ID +", since(8, 0), since(7, 4)},
+    {"SORT with patterns in a cluster", since(8, 0), since(7, 4)},
+    {"os.clock in scripts", since(8, 0), since(7, 4)},
+    {"traffic in CLIENT LIST", since(8, 0), since(8, 2)},
+    {"CLUSTER SLOT-STATS", since(8, 0), since(8, 2)},
+    {"min-string-size-avoid-copy-reply", since(9, 0), no_version},
+    {"exactly-once transactions", since(7, 2), since(7, 0)},
 });
 
 const server_feature& feature_named(std::string_view name) {
@@ -73,6 +121,10 @@ std::vector<std::string> setting_if_known(const std::string& name, const std::st
 
 bool is_redis() {
     return release_of(server_binary()).is_redis;
+}
+
+bool is_redis_6() {
+    return is_redis() && release_of(server_binary()).number.major == 6;
 }
 
 std::optional<std::string> server_with(std::string_view feature) {

@@ -31,6 +31,7 @@ std::vector<std::string> setting_if_known(const std::string& name, const std::st
 
 /// For what Redis words differently. What it lacks belongs in the table.
 bool is_redis();
+bool is_redis_6();
 
 /// server_binary() if it has the feature, else newer_server_binary() if there is one and it has.
 std::optional<std::string> server_with(std::string_view feature);

@@ -3,6 +3,7 @@
 
 #include <sstream>
 
+#include "support/features.hpp"
 #include "support/poll.hpp"
 
 namespace valkeyxx::testing {
@@ -42,7 +43,9 @@ std::string field_of(const std::string& client, const std::string& name) {
 
 command_count count_of(const valkey_server& node, const std::string& command) {
     const std::string all = node.admin()({"INFO", "commandstats"});
-    const auto line = all.find("cmdstat_" + command + ":");
+    const auto name_end =
+        server_has("subcommands in COMMAND and in statistics") ? std::string::npos : command.find('|');
+    const auto line = all.find("cmdstat_" + command.substr(0, name_end) + ":");
     if (line == std::string::npos) return {};
     const auto number = [&](const std::string& name) {
         return std::stoi(all.substr(all.find(name + "=", line) + name.size() + 1));

@@ -27,7 +27,7 @@ struct command_count {
     int refused = 0;  ///< MOVED, LOADING ...
 };
 
-/// @param command  as INFO writes it: "get", "config|set"
+/// @param command  as INFO writes it: "get", "config|set". Redis 6.2 counts all subcommands together
 command_count count_of(const valkey_server& node, const std::string& command);
 int calls_of(const valkey_server& node, const std::string& command);
 int gets(const valkey_server& node);

@@ -143,11 +143,13 @@ TEST_P(blocked_in_cluster, read_leaves_a_replica_that_has_lost_its_primary) {
     const std::string key = key_served_by(nodes(), primary, "s");
     auto read = c.try_execute(xread(key, "0", {.block = 0s}), asio::use_future);
     wait_for_blocked(replica, 1);
-    replica.admin()({"CONFIG", "SET", "masteruser", "nobody", "masterauth", "wrong"});
+    replica.admin()({"CONFIG", "SET", "masteruser", "nobody"});
+    replica.admin()({"CONFIG", "SET", "masterauth", "wrong"});
     primary.admin()({"CLIENT", "KILL", "TYPE", "replica"});
     primary.admin()({"XADD", key, "1-1", "f", "v"});
     EXPECT_EQ(first_id(read.get()), "1-1");
-    replica.admin()({"CONFIG", "SET", "masteruser", "", "masterauth", ""});
+    replica.admin()({"CONFIG", "SET", "masteruser", ""});
+    replica.admin()({"CONFIG", "SET", "masterauth", ""});
 }
 
 TEST_P(blocked_in_cluster, commands_leave_a_primary_that_hangs_and_is_replaced) {

@@ -12,6 +12,7 @@
 
 #include "integration/fixtures/clients/cache_world.hpp"
 #include "support/cluster.hpp"
+#include "support/features.hpp"
 #include "support/poll.hpp"
 #include "support/server.hpp"
 #include "support/world.hpp"
@@ -38,6 +39,7 @@ struct cache_in_cluster : ::testing::Test {
         nodes().heal();
         nodes().flush_all();
     }
+    void SetUp() override { SKIP_WITHOUT("client-side caching"); }
     std::optional<std::string> read(const std::string& key) { return read_cached(client, key); }
     static admin owner_of(const std::string& key) { return nodes().node_serving(key_slot(key)).admin(); }
 

@@ -13,6 +13,7 @@
 #include "integration/fixtures/clients/cache_world.hpp"
 #include "integration/fixtures/faults/paused_node.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
+#include "support/features.hpp"
 #include "support/poll.hpp"
 
 #include <valkeyxx/asio.hpp>
@@ -184,6 +185,7 @@ TYPED_TEST(cache_of, works_along_with_messages_on_the_same_connection) {
 }
 
 TEST(cache, sees_what_was_written_by_other_connections_of_the_client) {
+    SKIP_WITHOUT("client-side caching");
     client one{caching()};
     one.execute(raw("DEL", "k", "list"));
     const auto read = [&] { return one.execute(get("k").cached(60s)); };
@@ -214,6 +216,7 @@ TEST(cache, sees_what_was_written_by_other_connections_of_the_client) {
 // Each reader starts its next read when the last one is over, and all of them are answered from memory: the loop never
 // has to wait for anything, and must hear of changes all the same. So for single commands, and for pipelines.
 TEST(cache, the_loop_hears_of_changes_while_hits_follow_hits) {
+    SKIP_WITHOUT("client-side caching");
     auto admin = server().admin();
     admin({"SET", "k", "old"});
     struct readers {
@@ -267,6 +270,7 @@ TEST(cache, the_loop_hears_of_changes_while_hits_follow_hits) {
 }
 
 TEST(cache, keys_of_several_slots_on_one_server) {
+    SKIP_WITHOUT("client-side caching");
     client one{caching()};
     auto admin = server().admin();
     admin({"MSET", "a", "1", "b", "2"});

@@ -17,6 +17,7 @@
 #include "integration/fixtures/clients/cache_world.hpp"
 #include "integration/fixtures/faults/kill.hpp"
 #include "support/cluster.hpp"
+#include "support/features.hpp"
 #include "support/poll.hpp"
 #include "support/server.hpp"
 #include "support/world.hpp"
@@ -171,6 +172,7 @@ void write_and_read(cluster& client, const std::string& key, const std::atomic<b
 }
 
 TEST(cache_stress, what_is_given_was_true_within_the_bound) {
+    SKIP_WITHOUT("client-side caching");
     nodes().heal();
     nodes().flush_all();
     config settings = caching(config_for(nodes()));

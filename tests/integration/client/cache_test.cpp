@@ -11,6 +11,7 @@
 #include "integration/fixtures/clients/cache_world.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
 #include "support/exposition_parser.hpp"
+#include "support/features.hpp"
 #include "support/poll.hpp"
 #include "support/server_report.hpp"
 #include "support/thrown.hpp"
@@ -159,6 +160,7 @@ TYPED_TEST(cache_of, a_user_who_may_not_ask_for_the_expiry_is_served) {
 }
 
 TEST(cache, is_counted_also_for_clients_that_have_gone) {
+    SKIP_WITHOUT("client-side caching");
     const auto counted = std::make_shared<metrics>();
     const auto sums = [&counted] {
         const exposition_parser page{counted->prometheus_text()};

@@ -25,6 +25,7 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "support/cluster.hpp"
 #include "support/environment.hpp"
+#include "support/features.hpp"
 #include "support/poll.hpp"
 #include "support/server.hpp"
 #include "support/world.hpp"
@@ -185,7 +186,7 @@ class world_of_clients {
     template <class Feed>
     static void subscribe(Feed& to, dice& d) {
         if (d() % 2 == 0) to.subscribe("news", "life");
-        if (d() % 2 == 0) to.ssubscribe("news");
+        if (d() % 2 == 0 && server_has("sharded Pub/Sub")) to.ssubscribe("news");
         if (d() % 4 == 0) to.unsubscribe("news");
     }
     template <class Call>
@@ -238,7 +239,7 @@ class world_of_clients {
             }
             case 5:
                 book_.note(c->try_execute(publish("news", "today")));
-                book_.note(c->try_execute(spublish("news", "today")));
+                if (server_has("sharded Pub/Sub")) book_.note(c->try_execute(spublish("news", "today")));
                 break;
             default:
                 book_.note(c->try_execute(incr(key(d))));

@@ -14,6 +14,7 @@
 #include "integration/fixtures/clients/observability_world.hpp"
 #include "integration/fixtures/sentinel/sentinel_world.hpp"
 #include "support/exposition_parser.hpp"
+#include "support/features.hpp"
 #include "support/poll.hpp"
 #include "support/sentinel_set.hpp"
 #include "support/server.hpp"
@@ -222,6 +223,7 @@ TEST_F(observability, a_sentinels_switch_is_told) {
 }
 
 TEST_F(observability, connections_say_whose_they_are) {
+    SKIP_WITHOUT("CLIENT SETINFO");
     for (const int protocol : {2, 3}) {
         settings.protocol = protocol;
         cluster client{settings};

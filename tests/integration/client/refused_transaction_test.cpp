@@ -10,6 +10,7 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
+#include "support/features.hpp"
 
 #include <valkeyxx/asio.hpp>
 
@@ -67,6 +68,7 @@ TEST_P(refused_transactions, run_nothing_where_exec_is_refused_and_leave_the_con
 }
 
 TEST_P(refused_transactions, name_the_command_that_was_refused) {
+    SKIP_WITHOUT("ACL rules that deny a subcommand");
     may("-config|get");
     for (int i = 0; i < 2; ++i) {  // the first one of a connection asks for MULTI alone
         transaction t;

@@ -263,6 +263,7 @@ std::vector<std::string> rule_on_the_page() {
 }
 
 TEST(table_of_rights, is_true_row_by_row) {
+    SKIP_WITHOUT("ACL rules that deny a subcommand");
     const auto checks = all_checks();
     std::set<std::string> seen;
     for (const auto& [cell, refused] : rows()) {
@@ -283,6 +284,7 @@ TEST(table_of_rights, is_true_row_by_row) {
 }
 
 TEST(table_of_rights, comes_with_a_rule_that_is_enough_for_applications) {
+    SKIP_WITHOUT("CLIENT NO-TOUCH");
     std::vector<std::string> rule{"ACL", "SETUSER", "app", "reset"};
     for (const auto& word : rule_on_the_page()) rule.push_back(word == ">PASSWORD" ? ">pw" : word);
     ASSERT_GT(rule.size(), 5U);

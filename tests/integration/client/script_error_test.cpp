@@ -8,6 +8,7 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
+#include "support/features.hpp"
 #include "support/poll.hpp"
 #include "support/server_report.hpp"
 
@@ -65,6 +66,7 @@ TEST_F(script_errors, are_the_callers_and_end_the_call_whatever_their_first_word
 }
 
 TEST_F(script_errors, may_be_a_refusal_that_one_of_their_commands_has_met) {
+    SKIP_WITHOUT("NOREPLICAS in scripts");
     server().admin()({"CONFIG", "SET", "min-replicas-to-write", "1"});
     const script tells_and_writes{"redis.call('PUBLISH', 'news', 'x') return redis.pcall('SET', KEYS[1], '1')"};
     const auto r = c.try_execute(tells_and_writes.call({"k"}));
@@ -76,6 +78,7 @@ TEST_F(script_errors, may_be_a_refusal_that_one_of_their_commands_has_met) {
 }
 
 TEST_F(script_errors, of_functions_are_no_others) {
+    SKIP_WITHOUT("FUNCTION");
     c.execute(
         function_load("#!lua name=own_errors\n"
                       "redis.register_function('count', function(keys, args) redis.call('INCR', keys[1]) "
@@ -90,6 +93,7 @@ TEST_F(script_errors, of_functions_are_no_others) {
 }
 
 TEST_F(script_errors, of_scripts_that_only_read_are_given_back_at_once) {
+    SKIP_WITHOUT("EVAL_RO");
     const script refuses{"return redis.error_reply('TRYAGAIN later')"};
     EXPECT_EQ(c.try_execute(refuses.call_ro({"k"})).error().text(), "TRYAGAIN later");
     EXPECT_EQ(calls_of(server(), "eval_ro"), 1);

@@ -9,6 +9,7 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "support/cluster.hpp"
+#include "support/features.hpp"
 #include "support/server.hpp"
 #include "support/world.hpp"
 
@@ -145,6 +146,7 @@ TEST_P(scripts, in_a_transaction_run_whether_they_are_known_or_not) {
 }
 
 TEST_P(scripts, that_only_read_may_be_run_by_replicas) {
+    SKIP_WITHOUT("EVAL_RO");
     {
         cluster c{settings};
         c.execute(set("k", "here"));
@@ -201,6 +203,7 @@ TEST_P(scripts, run_asynchronously_and_on_named_nodes) {
 }
 
 TEST_P(scripts, functions_are_loaded_by_all_primaries) {
+    SKIP_WITHOUT("FUNCTION");
     cluster c{settings};
     c.execute(
         function_load("#!lua name=lib\n"

@@ -11,6 +11,7 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/servers/replicated_cluster.hpp"
+#include "support/features.hpp"
 #include "support/server.hpp"
 
 #include <valkeyxx/asio.hpp>
@@ -81,6 +82,7 @@ TEST_P(sessions, session_connections_come_back_clean) {
         transaction t;
         const auto n = t.add(incr(key));
         EXPECT_EQ(s.execute(t)[n].value(), 2);  // nothing is watched any more
+        SKIP_WITHOUT("CLIENT NO-EVICT");
         s.execute(raw("CLIENT", "NO-EVICT", "ON"));
     }
     session s = c.new_session();

@@ -7,6 +7,7 @@
 
 #include "integration/fixtures/clients/cache_world.hpp"
 #include "integration/fixtures/fakes/fake_node.hpp"
+#include "support/features.hpp"
 #include "support/thrown.hpp"
 #include "support/world.hpp"
 
@@ -42,7 +43,9 @@ config with_small_cache(cache_eviction policy) {
 }
 
 template <class Client>
-class cache_control : public ::testing::Test {};
+class cache_control : public ::testing::Test {
+    void SetUp() override { SKIP_WITHOUT("client-side caching"); }
+};
 using clients = ::testing::Types<client, async_client>;
 TYPED_TEST_SUITE(cache_control, clients);
 
@@ -100,6 +103,7 @@ TYPED_TEST(cache_control, what_is_excluded_is_read_each_time) {
 }
 
 TEST(cache_control, parts_of_a_command_for_several_slots_are_removed_with_it) {
+    SKIP_WITHOUT("client-side caching");
     cluster c{caching(config_for(world<servers>().nodes))};
     const auto all = across_slots(mget("a", "b", "c", "d"));
     poll_until("the replies to be kept", [&] {
@@ -111,6 +115,7 @@ TEST(cache_control, parts_of_a_command_for_several_slots_are_removed_with_it) {
 }
 
 TEST(shared_cache, has_what_any_of_its_clients_has_read) {
+    SKIP_WITHOUT("client-side caching");
     config settings = caching();
     settings.cache.shared = std::make_shared<shared_cache>(cache_options{.max_bytes = 1'000'000});
     client one{settings};
@@ -133,6 +138,7 @@ TEST(shared_cache, has_what_any_of_its_clients_has_read) {
 }
 
 TEST(shared_cache, forgets_what_scripts_with_a_target_change) {
+    SKIP_WITHOUT("client-side caching");
     config settings = caching();
     settings.cache.shared = std::make_shared<shared_cache>(cache_options{.max_bytes = 1'000'000});
     client idle{settings};  // it hears of no change before it is used again
@@ -151,6 +157,7 @@ TEST(shared_cache, forgets_what_scripts_with_a_target_change) {
 
 // The node reports no changes, so only the client's own writes remove a reply.
 TEST(cache_control, replies_do_not_outlive_a_write_with_a_target) {
+    SKIP_WITHOUT("client-side caching");
     fake_node node{[](const fake_node::request& r) {
         if (is_command(r, "PTTL")) return answer{resp::integer(-1)};
         return is_command(r, "GET") ? answer{resp::bulk("v")} : answer{resp::status("OK")};
@@ -175,6 +182,7 @@ TEST(cache_control, replies_do_not_outlive_a_write_with_a_target) {
 }
 
 TEST(shared_cache, forgets_what_commands_change_that_take_effect_once) {
+    SKIP_WITHOUT("client-side caching");
     config settings = caching(config_for(world<servers>().nodes));
     settings.cache.shared = std::make_shared<shared_cache>(cache_options{.max_bytes = 1'000'000});
     cluster idle{settings};  // it hears of no change before it is used again
@@ -195,6 +203,7 @@ TEST(shared_cache, forgets_what_commands_change_that_take_effect_once) {
 }
 
 TEST(shared_cache, hears_of_changes_by_others_within_the_bound) {
+    SKIP_WITHOUT("client-side caching");
     config settings = caching();
     settings.cache.max_silence = 2ms;  // means nothing: the cache has limits of its own
     settings.cache.shared = std::make_shared<shared_cache>(cache_options{.max_silence = stretched(300ms)});
@@ -214,6 +223,7 @@ TEST(shared_cache, has_limits_that_can_be_right) {
 }
 
 TEST(shared_cache, keeps_nothing_of_a_client_that_has_gone) {
+    SKIP_WITHOUT("client-side caching");
     config settings = caching();
     settings.cache.shared = std::make_shared<shared_cache>();
     {
@@ -231,6 +241,7 @@ struct events final : observer {
 };
 
 TEST(shared_cache, is_not_used_by_clients_of_another_cluster) {
+    SKIP_WITHOUT("client-side caching");
     fake_node other{[](const fake_node::request& r) {
         if (is_command(r, "PTTL")) return answer{resp::integer(-1)};
         return is_command(r, "GET") ? answer{resp::bulk("theirs")} : answer{resp::status("OK")};
@@ -257,6 +268,7 @@ TEST(shared_cache, is_not_used_by_clients_of_another_cluster) {
 }
 
 TEST(shared_cache, is_for_clients_of_the_same_servers) {
+    SKIP_WITHOUT("client-side caching");
     config settings = caching();
     settings.cache.enabled = false;  // the shared cache is enough
     settings.cache.shared = std::make_shared<shared_cache>();

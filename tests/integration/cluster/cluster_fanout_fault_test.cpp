@@ -151,7 +151,7 @@ TEST_F(cluster_fanout_fault, one_that_succeeds_is_enough_where_that_is_the_rule)
         EXPECT_EQ(r.error().server_code(), "NOTBUSY") << r.error().message();
     });
     auto busy = nodes().primary(2).admin();
-    busy({"CONFIG", "SET", "busy-reply-threshold", "10"});  // so long it would not listen to anybody
+    busy({"CONFIG", "SET", "lua-time-limit", "10"});  // so long it would not listen to anybody
     busy.send({"EVAL", "while true do end", "0"});
     poll_until("the script to be killed",
                [&] { return client.waiting.try_execute(raw<void>("SCRIPT", "KILL")).has_value(); });

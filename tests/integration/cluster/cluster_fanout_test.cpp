@@ -11,6 +11,7 @@
 #include "integration/fixtures/clients/all_faces.hpp"
 #include "integration/fixtures/clients/client_world.hpp"
 #include "support/cluster.hpp"
+#include "support/features.hpp"
 #include "support/server_report.hpp"
 #include "support/world.hpp"
 
@@ -171,6 +172,7 @@ TEST_P(cluster_fanout, scripts_are_loaded_everywhere_and_exist_only_if_everywher
 }
 
 TEST_P(cluster_fanout, function_is_loaded_on_every_shard) {
+    SKIP_WITHOUT("FUNCTION");
     const std::string library = "#!lua name=lib\nserver.register_function('f', function() return 'done' end)";
     client.each(raw<std::string>("FUNCTION", "LOAD", "REPLACE", library),
                 [](const auto& r) { EXPECT_EQ(r.value(), "lib"); });

@@ -16,6 +16,7 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/faults/kill.hpp"
 #include "support/cluster.hpp"
+#include "support/features.hpp"
 #include "support/thrown.hpp"
 #include "support/world.hpp"
 
@@ -105,7 +106,7 @@ TEST_P(cluster_pipeline, takes_what_concerns_no_key_or_all_nodes_or_several_keys
     const auto said = batch.add(echo("hello"));
     const auto crossed = batch.add(mget("a", "b", "c"));
     batch.add(across_slots(mset({{"a", "1"}, {"b", "2"}, {"c", "3"}})));
-    const auto sizes = batch.add(raw<std::int64_t>("SCRIPT", "EXISTS").as<value>());
+    const auto sizes = batch.add(is_redis_6() ? raw<value>("SCRIPT", "LOAD") : raw<value>("SCRIPT", "EXISTS"));
     const auto done = c.execute(batch);
     EXPECT_EQ(done[both].value()[1], "b");
     EXPECT_TRUE(done[renamed].value());

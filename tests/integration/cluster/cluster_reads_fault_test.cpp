@@ -13,6 +13,7 @@
 
 #include "integration/fixtures/replicas/reads_world.hpp"
 #include "support/cluster.hpp"
+#include "support/features.hpp"
 #include "support/world.hpp"
 
 #include <valkeyxx/asio.hpp>
@@ -26,8 +27,10 @@ namespace asio = boost::asio;
 
 struct servers {
     // The last: a node that loads its data answers meanwhile, after each so many bytes.
-    valkey_cluster nodes{
-        {.shards = 3, .replicas = 2, .node_timeout = 1s, .extra = {"--loading-process-events-interval-bytes", "1024"}}};
+    valkey_cluster nodes{{.shards = 3,
+                          .replicas = 2,
+                          .node_timeout = 1s,
+                          .extra = setting_if_known("loading-process-events-interval-bytes", "1024")}};
     void wait() { nodes.wait(); }
 };
 
@@ -169,6 +172,7 @@ TEST_F(cluster_reads_fault, replica_that_is_cut_off_from_its_primary_is_left_out
 }
 
 TEST_F(cluster_reads_fault, loading_replica_fails_no_read_and_comes_back) {
+    SKIP_WITHOUT("loading-process-events-interval-bytes");
     valkey_server& primary = nodes().primary(0);
     valkey_server& victim = nodes().replica(0);
     primary.admin()({"EVAL", "for i = 1, 5000 do redis.call('SET', KEYS[1] .. i, string.rep('x', 100)) end", "1",
@@ -264,6 +268,7 @@ TEST_F(cluster_reads_fault, replicas_of_a_dead_primary_are_read_from_if_nobody_t
 }
 
 TEST_F(cluster_reads_fault, slot_that_moves_fails_no_read) {
+    SKIP_WITHOUT("migrations that replicas know of");
     for (const auto how : {read_from::prefer_replica, read_from::round_robin}) {
         settings.reads = how;
         all_reads reads{settings, keys};

@@ -14,6 +14,7 @@
 #include "support/features.hpp"
 #include "support/network.hpp"
 #include "support/server.hpp"
+#include "support/slot_requests.hpp"
 #include "support/thrown.hpp"
 #include "support/world.hpp"
 
@@ -88,7 +89,7 @@ TEST(cluster_start, waits_for_a_cluster_that_starts_after_its_client) {
     valkey_server server{options};
     server.wait();
     EXPECT_EQ(asked.wait_for(300ms), std::future_status::timeout);
-    server.admin()({"CLUSTER", "ADDSLOTSRANGE", "0", "16383"});
+    server.admin()(slots_request("ADDSLOTS", 0, 16383));
     const auto outcome = asked.get();
     EXPECT_TRUE(outcome) << outcome.error().message();
 }

@@ -112,6 +112,7 @@ void compare(reply_view entry, const std::string& name, const listed_command& li
 }
 
 TEST_P(command_lookup, servers_describe_their_commands_as_the_table_does) {
+    SKIP_WITHOUT("subcommands in COMMAND and in statistics");
     cluster client{settings()};
     int compared = 0;
     const value all = client.execute(raw("COMMAND"));
@@ -178,8 +179,12 @@ TEST_P(command_lookup, keys_that_only_the_server_finds_are_asked_for) {
                   (std::vector<std::string>{"1", "2", "3"}));
     }
     EXPECT_EQ(client.statistics().moved, 0U);
-    EXPECT_EQ(questions("command|info"), 1);
-    EXPECT_EQ(questions("command|getkeys"), 3);
+    if (server_has("subcommands in COMMAND and in statistics")) {
+        EXPECT_EQ(questions("command|info"), 1);
+        EXPECT_EQ(questions("command|getkeys"), 3);
+    } else {
+        EXPECT_EQ(questions("command"), 4);
+    }
     const auto r = client.try_execute(raw("X.SORT", "{a}from", "STORE", "{b}to"));
     ASSERT_FALSE(r);
     EXPECT_EQ(r.error().which(), errc::cross_slot);
@@ -243,7 +248,8 @@ TEST_P(command_lookup, command_that_no_server_knows_is_refused_by_the_server) {
     });
     client.each(raw("CLUSTER", "NONESUCH", "a"), [](const auto& r) {
         ASSERT_FALSE(r);
-        EXPECT_NE(r.error().text().find("unknown subcommand"), std::string::npos) << r.error().text();
+        EXPECT_NE(r.error().text().find(is_redis_6() ? "Unknown subcommand" : "unknown subcommand"), std::string::npos)
+            << r.error().text();
     });
     EXPECT_EQ(questions("command|info"), 4);  // once for each client and name
 }
@@ -254,6 +260,7 @@ TEST_P(command_lookup, user_who_may_not_ask_is_served_all_the_same) {
 }
 
 TEST_P(command_lookup, first_argument_is_the_key_if_no_server_may_find_the_keys) {
+    SKIP_WITHOUT("ACL rules that deny a subcommand");
     cluster client{settings_without("command|getkeys")};
     for (const char* tag : {"{a}", "{b}", "{c}", "{d}"}) {
         const std::string from = tag + std::string{"from"};

@@ -266,6 +266,7 @@ void expect_same_routing(const testing::valkey_server& server) {
 }
 
 TEST(command_table, says_what_the_server_says) {
+    SKIP_WITHOUT("subcommands in COMMAND and in statistics");
     if (testing::table_server_version() != table_version()) {
         expect_same_routing(testing::table_server());
         return;

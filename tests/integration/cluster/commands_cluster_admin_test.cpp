@@ -12,6 +12,7 @@
 #include "support/features.hpp"
 #include "support/poll.hpp"
 #include "support/server.hpp"
+#include "support/slot_requests.hpp"
 #include "support/world.hpp"
 
 #include <valkeyxx/commands/cluster_admin.hpp>
@@ -79,7 +80,7 @@ class cluster_commands : public ::testing::TestWithParam<int> {
 
     /// The nodes know each other, and `a` serves all slots.
     void become_a_cluster() {
-        a.execute(cluster_addslotsrange(std::array{range{0, 16383}}));
+        world<strangers>().a.admin()(slots_request("ADDSLOTS", 0, 16383));
         a.execute(cluster_meet("127.0.0.1", port_of_b()));
         poll_until("b to know who serves the slots", [&] {
             const auto seen = b.execute(cluster_nodes());
@@ -128,7 +129,7 @@ class cluster_commands : public ::testing::TestWithParam<int> {
         const auto r = a.try_execute(c);
         EXPECT_FALSE(r);
         const std::string why = r ? "" : r.error().text();
-        EXPECT_NE(why.find("unknown"), std::string::npos) << why;
+        EXPECT_NE(why.find(is_redis_6() ? "Unknown" : "unknown"), std::string::npos) << why;
         return false;
     }
 
@@ -144,16 +145,18 @@ INSTANTIATE_TEST_SUITE_P(protocols, cluster_commands, ::testing::Values(2, 3),
 TEST_P(cluster_commands, node_tells_who_it_is) {
     EXPECT_EQ(id_of_a.size(), 40U);
     EXPECT_NE(id_of_a, id_of_b);
-    EXPECT_EQ(a.execute(cluster_myshardid()).size(), 40U);
     EXPECT_NE(a.execute(cluster_info()).find("cluster_known_nodes:1\r\n"), std::string::npos);
     EXPECT_EQ(a.execute(cluster_keyslot("foo")), 12182);
     EXPECT_EQ(a.execute(cluster_keyslot(std::string{"\0\r\n{x}", 6})), key_slot("x"));
+    SKIP_WITHOUT("CLUSTER MYSHARDID");
+    EXPECT_EQ(a.execute(cluster_myshardid()).size(), 40U);
 }
 
 TEST_P(cluster_commands, slots_are_given_and_taken) {
     a.execute(cluster_addslots(std::array<std::uint16_t, 3>{1, 2, 9}));
     EXPECT_EQ(slots_of(a, id_of_a), (ranges{{1, 2}, {9, 9}}));
     EXPECT_EQ(refusal(a, cluster_addslots(std::array<std::uint16_t, 1>{1})), "ERR");
+    SKIP_WITHOUT("CLUSTER ADDSLOTSRANGE");
     a.execute(cluster_addslotsrange(std::array{range{10, 20}, range{30, 30}}));
     EXPECT_EQ(slots_of(a, id_of_a), (ranges{{1, 2}, {9, 20}, {30, 30}}));
     a.execute(cluster_delslots(std::array<std::uint16_t, 2>{1, 15}));
@@ -188,13 +191,15 @@ TEST_P(cluster_commands, nodes_meet_and_forget) {
 
     EXPECT_EQ(a.execute(cluster_count_failure_reports(id_of_b)), 0);
     EXPECT_EQ(refusal(a, cluster_count_failure_reports("nobody")), "ERR");
-    const auto links = a.execute(cluster_links());
-    ASSERT_FALSE(links.empty());
-    EXPECT_TRUE(links[0].direction == "to" || links[0].direction == "from");
-    EXPECT_EQ(links[0].node_id, id_of_b);
-    EXPECT_GT(links[0].created, std::chrono::system_clock::now() - 1h);
-    EXPECT_NE(links[0].events, "");
-    EXPECT_GE(links[0].send_buffer_allocated, links[0].send_buffer_used);
+    if (server_has("CLUSTER LINKS")) {
+        const auto links = a.execute(cluster_links());
+        ASSERT_FALSE(links.empty());
+        EXPECT_TRUE(links[0].direction == "to" || links[0].direction == "from");
+        EXPECT_EQ(links[0].node_id, id_of_b);
+        EXPECT_GT(links[0].created, std::chrono::system_clock::now() - 1h);
+        EXPECT_NE(links[0].events, "");
+        EXPECT_GE(links[0].send_buffer_allocated, links[0].send_buffer_used);
+    }
 
     a.execute(cluster_forget(id_of_b));
     EXPECT_EQ(a.execute(cluster_nodes()).size(), 1U);
@@ -202,6 +207,7 @@ TEST_P(cluster_commands, nodes_meet_and_forget) {
 }
 
 TEST_P(cluster_commands, hostnames_and_failing_nodes_are_told) {
+    SKIP_WITHOUT("cluster-announce-hostname");
     a.execute(raw<void>("CONFIG", "SET", "cluster-announce-hostname", "a.test"));
     EXPECT_EQ(a.execute(cluster_nodes()).at(0).hostname, "a.test");
     a.execute(cluster_addslots(std::array<std::uint16_t, 1>{7}));
@@ -319,6 +325,7 @@ TEST_P(cluster_commands, keys_of_a_slot_are_counted_and_listed) {
     EXPECT_EQ(found, (texts{"{x}1", "{x}2"}));
     EXPECT_EQ(a.execute(cluster_getkeysinslot(slot, 1)).size(), 1U);
 
+    SKIP_WITHOUT("CLUSTER SLOT-STATS");
     const auto around = a.execute(cluster_slot_stats(slot, static_cast<std::uint16_t>(slot + 1)));
     ASSERT_EQ(around.size(), 2U);
     EXPECT_EQ(around[0].slot, slot);
@@ -355,24 +362,26 @@ TEST_P(cluster_commands, replica_takes_its_primarys_place) {
     EXPECT_EQ(a.execute(cluster_slaves(id_of_a)).at(0).id, id_of_b);
     EXPECT_EQ(refusal(a, cluster_replicas("nobody")), "ERR");
 
-    const auto shards = a.execute(cluster_shards());
-    ASSERT_EQ(shards.size(), 1U);
-    EXPECT_EQ(shards[0].slots, (ranges{{0, 16383}}));
-    ASSERT_EQ(shards[0].nodes.size(), 2U);
-    const bool a_first = shards[0].nodes[0].id == id_of_a;
-    const cluster_shard_node& of_a = shards[0].nodes[a_first ? 0 : 1];
-    const cluster_shard_node& of_b = shards[0].nodes[a_first ? 1 : 0];
-    EXPECT_EQ(of_a.id, id_of_a);
-    EXPECT_EQ(of_a.port, port_of_a());
-    EXPECT_EQ(of_a.tls_port, 0);
-    EXPECT_EQ(of_a.role, "master");
-    EXPECT_EQ(of_a.health, "online");
-    EXPECT_GT(of_a.replication_offset, 0);
-    EXPECT_EQ(of_b.id, id_of_b);
-    EXPECT_EQ(of_b.ip, "127.0.0.1");
-    EXPECT_EQ(of_b.endpoint, "127.0.0.1");
-    EXPECT_EQ(of_b.role, "replica");
-    EXPECT_EQ(of_b.availability_zone, "");
+    if (server_has("CLUSTER SHARDS")) {
+        const auto shards = a.execute(cluster_shards());
+        ASSERT_EQ(shards.size(), 1U);
+        EXPECT_EQ(shards[0].slots, (ranges{{0, 16383}}));
+        ASSERT_EQ(shards[0].nodes.size(), 2U);
+        const bool a_first = shards[0].nodes[0].id == id_of_a;
+        const cluster_shard_node& of_a = shards[0].nodes[a_first ? 0 : 1];
+        const cluster_shard_node& of_b = shards[0].nodes[a_first ? 1 : 0];
+        EXPECT_EQ(of_a.id, id_of_a);
+        EXPECT_EQ(of_a.port, port_of_a());
+        EXPECT_EQ(of_a.tls_port, 0);
+        EXPECT_EQ(of_a.role, "master");
+        EXPECT_EQ(of_a.health, "online");
+        EXPECT_GT(of_a.replication_offset, 0);
+        EXPECT_EQ(of_b.id, id_of_b);
+        EXPECT_EQ(of_b.ip, "127.0.0.1");
+        EXPECT_EQ(of_b.endpoint, "127.0.0.1");
+        EXPECT_EQ(of_b.role, "replica");
+        EXPECT_EQ(of_b.availability_zone, "");
+    }
 
     const auto served = a.execute(cluster_slots());
     ASSERT_EQ(served.size(), 1U);

@@ -17,6 +17,7 @@
 #include "command/table.hpp"
 #include "integration/fixtures/servers/table_server.hpp"
 #include "support/environment.hpp"
+#include "support/features.hpp"
 
 namespace valkeyxx::find_keys_test {
 namespace {
@@ -282,6 +283,7 @@ std::string outcome(testing::admin& admin, const request& words, const verdict& 
 }
 
 TEST(find_keys, agrees_with_command_getkeys) {
+    SKIP_WITHOUT("COMMAND LIST");
     const std::uint32_t seed = chosen_seed();
     const std::vector<std::string> known = texts(testing::table_server().admin().call({"COMMAND", "LIST"}));
     const std::vector<request> corpus = corpus_writer{seed, known}.write(60);

@@ -12,6 +12,7 @@
 
 #include "integration/fixtures/fakes/fake_node.hpp"
 #include "integration/fixtures/servers/proxied_cluster.hpp"
+#include "support/features.hpp"
 
 namespace valkeyxx::testing::guarantees_test {
 namespace {
@@ -120,7 +121,8 @@ TEST_F(guarantees, pipeline_keeps_its_order_while_its_slot_moves) {
 // Of the two keys of a slot that is half moved, MSET is refused until both are at the new node.
 class half_moved_slot : public guarantees {
   protected:
-    half_moved_slot() {
+    void SetUp() override {
+        SKIP_WITHOUT("TRYAGAIN from the source of a slot");
         client.execute(mset({{"{t}a", "1"}, {"{t}b", "1"}}));
         nodes().begin_migration(slot, to);
         nodes().migrate_keys(slot, to, 1);
@@ -256,6 +258,7 @@ TEST_F(silent_connection, is_closed_by_the_server_although_its_answer_about_it_i
 }
 
 TEST_F(silent_connection, write_is_not_repeated_if_the_user_may_not_end_connections) {
+    SKIP_WITHOUT("ACL rules that deny a subcommand");
     cluster client{settings};
     client.execute(set("{t}k", "0"));
     home().admin().call({"ACL", "SETUSER", "default", "-client|kill"});

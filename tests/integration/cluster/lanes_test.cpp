@@ -28,6 +28,7 @@
 #include "integration/fixtures/processes/in_child.hpp"
 #include "integration/fixtures/replicas/reads_world.hpp"
 #include "support/cluster.hpp"
+#include "support/features.hpp"
 #include "support/server.hpp"
 #include "support/thrown.hpp"
 #include "support/world.hpp"
@@ -214,6 +215,7 @@ TEST_F(lanes, transactions_and_sessions_work) {
 }
 
 TEST_F(lanes, only_the_first_lane_asks_for_the_topology) {
+    SKIP_WITHOUT("subcommands in COMMAND and in statistics");
     settings.lanes = 16;
     forget_counts(nodes());
     async_cluster client{settings};
@@ -532,6 +534,7 @@ TEST_F(lanes, command_for_several_lanes_cannot_have_a_name) {
 
 // Its session is in any lane, and the reply was cached by another one.
 TEST_F(lanes, cached_reply_is_removed_by_a_write_of_another_lane) {
+    SKIP_WITHOUT("client-side caching");
     settings.cache.enabled = true;
     async_cluster client{settings};
     const std::string key = keys_of_all_lanes(lane_count)[2];

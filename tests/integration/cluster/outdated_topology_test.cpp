@@ -17,6 +17,7 @@
 #include "support/cluster.hpp"
 #include "support/poll.hpp"
 #include "support/server_report.hpp"
+#include "support/slot_requests.hpp"
 #include "support/world.hpp"
 
 #include <valkeyxx/asio.hpp>
@@ -64,8 +65,8 @@ struct outdated_topology : ::testing::Test {
         for (const admin_reply& each : from.call({"CLUSTER", "SLOTS"}).items) {
             if (each.items[2].items[2].text == nodes().id_of(spare())) range = {each.items[0].text, each.items[1].text};
         }
-        first().admin()({"CLUSTER", "DELSLOTSRANGE", range.at(0), range.at(1)});
-        first().admin()({"CLUSTER", "ADDSLOTSRANGE", range.at(0), range.at(1)});
+        first().admin()(slots_request("DELSLOTS", std::stoi(range.at(0)), std::stoi(range.at(1))));
+        first().admin()(slots_request("ADDSLOTS", std::stoi(range.at(0)), std::stoi(range.at(1))));
         first().admin()({"CLUSTER", "BUMPEPOCH"});
         poll_until("the last shard to have no slots",
                    [] { return !is_listed(first()) && !is_listed(nodes().node(1)) && !is_listed(spare()); });

@@ -9,6 +9,7 @@
 #include "integration/fixtures/clients/all_faces.hpp"
 #include "integration/fixtures/clients/client_world.hpp"
 #include "support/cluster.hpp"
+#include "support/features.hpp"
 #include "support/poll.hpp"
 #include "support/world.hpp"
 
@@ -77,6 +78,7 @@ TEST_F(slot_commands, migration_begins_and_ends_at_the_owner) {
 }
 
 TEST_F(slot_commands, slots_of_several_owners_are_removed_from_each) {
+    SKIP_WITHOUT("CLUSTER ADDSLOTSRANGE");
     const auto gone = [](std::uint16_t slot) {
         valkey_server& owner = nodes().primary(slot < 5461 ? 0 : slot < 10923 ? 1 : 2);
         const std::string number = std::to_string(slot);

@@ -10,6 +10,7 @@
 
 #include "integration/fixtures/faults/paused_node.hpp"
 #include "integration/fixtures/replicas/replication_world.hpp"
+#include "support/features.hpp"
 #include "support/server_report.hpp"
 
 #include <valkeyxx/asio.hpp>
@@ -37,7 +38,9 @@ TEST_F(waiting_for_replicas, fails_after_a_reconnect_until_the_client_has_writte
             c.execute(get(key));
             EXPECT_EQ(briefly(c).error(), errc::connection_lost);
             EXPECT_EQ(briefly(c).error(), errc::connection_lost);
-            EXPECT_EQ(c.try_execute(waitaof(0, 1, 50ms), on_slot(key_slot(key))).error(), errc::connection_lost);
+            if (server_has("WAITAOF")) {
+                EXPECT_EQ(c.try_execute(waitaof(0, 1, 50ms), on_slot(key_slot(key))).error(), errc::connection_lost);
+            }
         }
         c.execute(set(key, "2"));
         EXPECT_EQ(patiently(c).value(), 1);

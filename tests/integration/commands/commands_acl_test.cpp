@@ -30,6 +30,7 @@ TEST_P(commands, acl_cat_has_categories_with_their_commands) {
 }
 
 TEST_P(commands, users_are_made_and_removed) {
+    SKIP_WITHOUT("ACL selectors and key permissions");
     remove(client(), "ada");
     EXPECT_EQ(run(acl_getuser("ada")), std::nullopt);
     run(acl_setuser("ada", {"on", ">secret", "~ada:*", "%R~all:*", "&news", "+get", "(+set ~more:*)"}));
@@ -67,6 +68,7 @@ TEST_P(commands, users_may_be_kept_to_databases) {
 }
 
 TEST_P(commands, acl_dryrun_says_why_not) {
+    SKIP_WITHOUT("ACL DRYRUN");
     run(acl_setuser("ada", "reset", "~ada:*", "+get"));
     EXPECT_TRUE(run(acl_dryrun("ada", {"GET", "ada:1"})).allowed);
     EXPECT_EQ(run(acl_dryrun("ada", {"GET", "ada:1"})).reason, "");
@@ -103,9 +105,11 @@ TEST_P(commands, acl_log_tells_what_was_not_allowed) {
     EXPECT_GE(log[1].age, 0ms);
     EXPECT_LT(log[1].age, 1h);
     EXPECT_EQ(log[1].client_info.substr(0, 3), "id=");
-    EXPECT_LT(log[1].entry_id, log[0].entry_id);
-    EXPECT_GT(log[1].created, before);
-    EXPECT_GE(log[1].updated, log[1].created);
+    if (server_has("IDs and times in ACL LOG")) {
+        EXPECT_LT(log[1].entry_id, log[0].entry_id);
+        EXPECT_GT(log[1].created, before);
+        EXPECT_GE(log[1].updated, log[1].created);
+    }
     EXPECT_EQ(client().execute(acl_log(1), node).size(), 1U);
     client().execute(acl_log_reset(), node);
 }

@@ -40,8 +40,9 @@ TEST_P(commands, bitcount_counts_in_bytes_or_bits) {
     EXPECT_EQ(run(bitcount("k")), 26);
     EXPECT_EQ(run(bitcount("k", {.first = 1, .last = 1})), 6);
     EXPECT_EQ(run(bitcount("k", {.first = -1})), 4);
-    EXPECT_EQ(run(bitcount("k", {.first = 5, .last = 30, .unit = bitmap_unit::bits})), 17);
     EXPECT_EQ(run(bitcount("none", {.first = 1})), 0);
+    SKIP_WITHOUT("BIT in BITCOUNT and BITPOS");
+    EXPECT_EQ(run(bitcount("k", {.first = 5, .last = 30, .unit = bitmap_unit::bits})), 17);
 }
 
 TEST_P(commands, bitpos_finds_the_first_bit) {
@@ -53,9 +54,10 @@ TEST_P(commands, bitpos_finds_the_first_bit) {
     EXPECT_EQ(run(bitpos("k", true, {.first = 2})), -1);
     EXPECT_EQ(run(bitpos("k", false, {.last = 0})), -1);
     EXPECT_EQ(run(bitpos("k", true, {.first = 1})), 8);
-    EXPECT_EQ(run(bitpos("k", false, {.first = 13, .unit = bitmap_unit::bits})), 13);
     run(set("full", "\xff"));
     EXPECT_EQ(run(bitpos("full", false)), 8);
+    SKIP_WITHOUT("BIT in BITCOUNT and BITPOS");
+    EXPECT_EQ(run(bitpos("k", false, {.first = 13, .unit = bitmap_unit::bits})), 13);
 }
 
 TEST_P(commands, bitop_combines_strings) {

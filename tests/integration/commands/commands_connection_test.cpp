@@ -40,20 +40,22 @@ TEST_P(commands, connection_tells_of_itself) {
     EXPECT_EQ(self.laddr, default_node()->text());
     EXPECT_EQ(self.addr.substr(0, 10), "127.0.0.1:");
     EXPECT_GT(self.fd, 0);
-    EXPECT_EQ(self.resp, protocol());
-    EXPECT_EQ(self.cmd, "client|info");
     EXPECT_EQ(self.user, "default");
     EXPECT_EQ(self.multi, -1);
     EXPECT_EQ(self.redir, -1);
     EXPECT_NE(self.flags, "");
     EXPECT_NE(self.events, "");
     EXPECT_GT(self.tot_mem, 0);
-    EXPECT_GT(self.tot_net_in, 0);
-    EXPECT_GT(self.tot_net_out, 0);
-    EXPECT_GT(self.tot_cmds, 0);
     EXPECT_LT(self.age, 1h);
     EXPECT_EQ(client().execute(client_getredir(), node), -1);
     EXPECT_EQ(run(client_getredir()), -1);
+    SKIP_WITHOUT("resp in CLIENT LIST");
+    EXPECT_EQ(self.resp, protocol());
+    EXPECT_EQ(self.cmd, "client|info");
+    SKIP_WITHOUT("traffic in CLIENT LIST");
+    EXPECT_GT(self.tot_net_in, 0);
+    EXPECT_GT(self.tot_net_out, 0);
+    EXPECT_GT(self.tot_cmds, 0);
 }
 
 TEST_P(commands, name_of_a_connection_is_there_or_not) {
@@ -85,8 +87,6 @@ TEST_P(commands, client_list_has_a_line_for_each_connection) {
     const connected_client* found = find(all, other_id);
     ASSERT_NE(found, nullptr);
     EXPECT_EQ(found->name, "other");
-    EXPECT_EQ(found->cmd, "client|id");
-    EXPECT_EQ(found->resp, 2);
     EXPECT_EQ(found->sub, 0);
     const auto subscribers = client().execute(client_list({.type = client_type::pubsub}), node);
     ASSERT_EQ(subscribers.size(), 1U);
@@ -102,6 +102,9 @@ TEST_P(commands, client_list_has_a_line_for_each_connection) {
     const auto named = client().execute(client_list({.ids = ids}), node);
     ASSERT_EQ(named.size(), 1U);
     EXPECT_EQ(named[0].id, other_id);
+    SKIP_WITHOUT("resp in CLIENT LIST");
+    EXPECT_EQ(found->cmd, "client|id");
+    EXPECT_EQ(found->resp, 2);
 }
 
 TEST_P(commands, client_list_of_all_nodes_is_one_list) {
@@ -125,7 +128,9 @@ TEST_P(commands, client_kill_ends_those_that_match) {
         auto victim = server.admin();
         const std::array ids{id_of(victim)};
         EXPECT_EQ(kill({.type = client_type::replica, .ids = ids}), 0);
-        EXPECT_EQ(kill({.ids = ids, .older_than = 1h}), 0);
+        if (server_has("CLIENT KILL MAXAGE")) {
+            EXPECT_EQ(kill({.ids = ids, .older_than = 1h}), 0);
+        }
         EXPECT_EQ(kill({.type = client_type::normal, .ids = ids, .user = "default"}), 1);
         EXPECT_TRUE(victim.is_closed_by_server());
         EXPECT_EQ(kill({.ids = ids}), 0);

@@ -89,6 +89,7 @@ TEST_P(commands, expire_gives_a_time_to_live) {
 }
 
 TEST_P(commands, expire_keeps_to_its_condition) {
+    SKIP_WITHOUT("conditions of EXPIRE");
     run(set("k", "v"));
     EXPECT_FALSE(run(expire("k", 100h, expire_if::has_one)));
     EXPECT_FALSE(run(expire("k", 100h, expire_if::longer)));
@@ -107,6 +108,7 @@ TEST_P(commands, expire_keeps_to_its_condition) {
 }
 
 TEST_P(commands, expireat_sets_the_end_of_a_life) {
+    SKIP_WITHOUT("EXPIRETIME");
     const std::chrono::sys_time<std::chrono::milliseconds> at{4102444800123ms};
     EXPECT_FALSE(run(expireat("k", at)));
     EXPECT_EQ(run(expiretime("k")), end_of_life<std::chrono::sys_seconds>{});
@@ -323,27 +325,34 @@ TEST_P(commands, sort_orders_elements) {
     EXPECT_EQ(run(sort("none")), texts{});
     run(raw("RPUSH", "{k}", "3", "10", "2", "1"));
     EXPECT_EQ(run(sort("{k}")), (texts{"1", "2", "3", "10"}));
-    EXPECT_EQ(run(sort_ro("{k}", {.order = sort_order::descending})), (texts{"10", "3", "2", "1"}));
     EXPECT_EQ(run(sort("{k}", {.alphabetically = true})), (texts{"1", "10", "2", "3"}));
     EXPECT_EQ(run(sort("{k}", {.offset = 1, .count = 2})), (texts{"2", "3"}));
     EXPECT_EQ(run(sort("{k}", {.offset = 3})), texts{"10"});
-    EXPECT_EQ(run(sort("{k}", {.by = "nosort"})), (texts{"3", "10", "2", "1"}));
+    if (!clustered() || server_has("SORT with patterns in a cluster")) {
+        EXPECT_EQ(run(sort("{k}", {.by = "nosort"})), (texts{"3", "10", "2", "1"}));
+    }
     run(raw("RPUSH", "words", "b", "a"));
     EXPECT_EQ(refusal(sort("words")), "ERR");
     run(set("string", "v"));
     EXPECT_EQ(refusal(sort("string")), "WRONGTYPE");
+    SKIP_WITHOUT("SORT_RO");
+    EXPECT_EQ(run(sort_ro("{k}", {.order = sort_order::descending})), (texts{"10", "3", "2", "1"}));
 }
 
 TEST_P(commands, sort_looks_up_weights_and_objects) {
+    if (clustered()) {
+        SKIP_WITHOUT("SORT with patterns in a cluster");
+    }
     run(raw("RPUSH", "{k}", "1", "2", "3"));
     run(mset({{"{k}weight_1", "30"}, {"{k}weight_2", "20"}, {"{k}weight_3", "10"}}));
     run(mset({{"{k}name_1", "one"}, {"{k}name_3", "three"}}));
     EXPECT_EQ(run(sort("{k}", {.by = "{k}weight_*"})), (texts{"3", "2", "1"}));
     const optional_texts named{"three", "10", std::nullopt, "20", "one", "30"};
     EXPECT_EQ(run(sort_get("{k}", {"{k}name_*", "{k}weight_*"}, {.by = "{k}weight_*"})), named);
-    EXPECT_EQ(run(sort_ro_get("{k}", {"{k}name_*", "{k}weight_*"}, {.by = "{k}weight_*"})), named);
     EXPECT_EQ(run(sort_get_store("{k}", {"{k}name_*"}, "{k}names", {.count = 2})), 2);
     EXPECT_EQ(run(raw<texts>("LRANGE", "{k}names", "0", "-1")), (texts{"one", ""}));
+    SKIP_WITHOUT("SORT_RO");
+    EXPECT_EQ(run(sort_ro_get("{k}", {"{k}name_*", "{k}weight_*"}, {.by = "{k}weight_*"})), named);
 }
 
 TEST_P(commands, sort_stores_a_list) {
@@ -367,6 +376,7 @@ TEST_P(commands, wait_counts_the_replicas_that_have_all_writes) {
 }
 
 TEST_P(commands, waitaof_counts_the_disks_that_have_all_writes) {
+    SKIP_WITHOUT("WAITAOF");
     run(set("k", "v"));
     const target here = on_slot(key_slot("k"));
     EXPECT_EQ(client().execute(waitaof(0, 1, 1ms), here), (waitaof_counts{.local = 0, .replicas = 0}));

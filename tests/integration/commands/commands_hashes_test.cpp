@@ -157,6 +157,7 @@ TEST_P(commands, hscan_returns_fields_that_match) {
 }
 
 TEST_P(commands, hscan_fields_leaves_the_values_out) {
+    SKIP_WITHOUT("HSCAN NOVALUES");
     EXPECT_EQ(run(hset("h", {{"a1", "1"}, {"a2", "2"}, {"b1", "3"}})), 3);
     EXPECT_EQ(sorted(run(hscan_fields("h", 0)).items), (texts{"a1", "a2", "b1"}));
     EXPECT_EQ(run(hscan_fields("h", 0, {.match = "b*"})).items, texts{"b1"});

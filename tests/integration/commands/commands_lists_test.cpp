@@ -64,7 +64,9 @@ TEST_P(commands, lpop_and_rpop_take_from_their_ends) {
     EXPECT_EQ(run(lpop("l")), "a");
     EXPECT_EQ(run(rpop("l")), "f");
     EXPECT_EQ(run(lpop("l", 2)), (texts{"b", "c"}));
-    EXPECT_EQ(run(lpop("l", 0)), texts{});
+    if (server_has("LPOP with a count of 0")) {
+        EXPECT_EQ(run(lpop("l", 0)), texts{});
+    }
     EXPECT_EQ(run(rpop("l", 9)), (texts{"e", "d"}));
     EXPECT_EQ(run(exists("l")), 0);
     EXPECT_EQ(run(lpop("l")), std::nullopt);
@@ -74,6 +76,7 @@ TEST_P(commands, lpop_and_rpop_take_from_their_ends) {
 }
 
 TEST_P(commands, lmpop_takes_from_the_first_list_that_has_elements) {
+    SKIP_WITHOUT("LMPOP and ZMPOP");
     EXPECT_EQ(run(lmpop({"{k}1", "{k}2"}, left)), std::nullopt);
     EXPECT_EQ(run(rpush("{k}2", {"a", "b", "c", "d"})), 4);
     EXPECT_EQ(run(lmpop({"{k}1", "{k}2"}, left)), (popped{"{k}2", {"a"}}));
@@ -186,9 +189,10 @@ TEST_P(commands, blpop_and_brpop_take_at_once_what_is_there) {
 TEST_P(commands, blocking_pops_of_lists_end_with_their_time) {
     EXPECT_EQ(run(blpop({"{k}1", "{k}2"}, soon)), std::nullopt);
     EXPECT_EQ(run(brpop({"{k}1", "{k}2"}, soon)), std::nullopt);
-    EXPECT_EQ(run(blmpop({"{k}1", "{k}2"}, left, soon)), std::nullopt);
     EXPECT_EQ(run(blmove("{k}1", "{k}2", left, right, soon)), std::nullopt);
     EXPECT_EQ(run(brpoplpush("{k}1", "{k}2", soon)), std::nullopt);
+    SKIP_WITHOUT("LMPOP and ZMPOP");
+    EXPECT_EQ(run(blmpop({"{k}1", "{k}2"}, left, soon)), std::nullopt);
 }
 
 TEST_P(commands, blpop_waits_for_a_push) {
@@ -202,6 +206,7 @@ TEST_P(commands, blpop_waits_for_a_push) {
 }
 
 TEST_P(commands, blmpop_takes_several_elements) {
+    SKIP_WITHOUT("LMPOP and ZMPOP");
     EXPECT_EQ(run(rpush("{k}2", {"a", "b", "c"})), 3);
     EXPECT_EQ(run(blmpop({"{k}1", "{k}2"}, left, 0ms)), (popped{"{k}2", {"a"}}));
     EXPECT_EQ(run(blmpop({"{k}1", "{k}2"}, right, 1500ms, 9)), (popped{"{k}2", {"c", "b"}}));

@@ -45,6 +45,7 @@ TEST_P(commands, publish_counts_the_subscribers_of_the_node) {
 }
 
 TEST_P(commands, spublish_goes_where_the_channel_is) {
+    SKIP_WITHOUT("sharded Pub/Sub");
     for (const char* channel : {"a", "b", "c", "d"}) {
         auto subscriber = server_of(channel).admin();
         subscribe(subscriber, "SSUBSCRIBE", channel);
@@ -72,6 +73,7 @@ TEST_P(commands, pubsub_tells_of_channels_and_patterns) {
 }
 
 TEST_P(commands, pubsub_tells_of_channels_of_shards) {
+    SKIP_WITHOUT("sharded Pub/Sub");
     const auto node = on(*node_for("a"));
     auto one = server_of("a").admin();
     auto two = server_of("a").admin();

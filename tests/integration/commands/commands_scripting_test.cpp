@@ -23,7 +23,7 @@ constexpr std::string_view digest_of_return_1 = "e0e1f9fabfc9d4800c877a703b823ac
 
 /// What runs for too long is told apart from what the server waits for after this time.
 void answer_soon_while_busy(valkey_server& server) {
-    server.admin()({"CONFIG", "SET", "busy-reply-threshold", "1"});
+    server.admin()({"CONFIG", "SET", "lua-time-limit", "1"});
 }
 
 TEST_P(commands, eval_gives_keys_and_arguments_to_the_script) {
@@ -43,6 +43,7 @@ TEST_P(commands, eval_gives_keys_and_arguments_to_the_script) {
 }
 
 TEST_P(commands, eval_ro_reads_only) {
+    SKIP_WITHOUT("EVAL_RO");
     run(raw<void>("SET", "k", "v"));
     EXPECT_EQ(run(eval_ro<std::string>("return redis.call('GET', KEYS[1])", {"k"})), "v");
     EXPECT_EQ(refusal(eval_ro("return redis.call('DEL', KEYS[1])", {"k"})), "ERR");
@@ -54,6 +55,7 @@ TEST_P(commands, evalsha_runs_what_was_loaded) {
     EXPECT_EQ(run(evalsha<std::int64_t>(sha1, {"k"}, {"4"})), 4);
     EXPECT_EQ(run(evalsha<std::int64_t>(sha1, {"other"}, {"5"})), 5);  // wherever its key is
     EXPECT_EQ(refusal(evalsha(std::string(40, '0'), {"k"})), "NOSCRIPT");
+    SKIP_WITHOUT("EVAL_RO");
     const std::string reader = run(script_load("return redis.call('GET', KEYS[1])"));
     EXPECT_EQ(run(evalsha_ro<std::string>(reader, {"k"})), "4");
     EXPECT_EQ(refusal(evalsha_ro(sha1, {"k"}, {"4"})), "ERR");
@@ -86,6 +88,7 @@ TEST_P(commands, script_kill_ends_a_script) {
 }
 
 TEST_P(commands, functions_are_called_by_name) {
+    SKIP_WITHOUT("FUNCTION");
     EXPECT_EQ(run(function_load(library, {.replace = true})), "lib");
     EXPECT_EQ(run(fcall<std::string>("put", {"k"}, {"v"})), "OK");
     EXPECT_EQ(run(raw<std::string>("GET", "k")), "v");
@@ -97,6 +100,7 @@ TEST_P(commands, functions_are_called_by_name) {
 }
 
 TEST_P(commands, function_load_replaces_if_it_is_told_to) {
+    SKIP_WITHOUT("FUNCTION");
     run(function_flush());
     EXPECT_EQ(run(function_load(library)), "lib");
     EXPECT_FALSE(attempt(function_load(library)));
@@ -107,6 +111,7 @@ TEST_P(commands, function_load_replaces_if_it_is_told_to) {
 }
 
 TEST_P(commands, function_list_tells_of_libraries) {
+    SKIP_WITHOUT("FUNCTION");
     run(function_flush());
     run(function_load(library));
     run(function_load(endless));
@@ -131,6 +136,7 @@ TEST_P(commands, function_list_tells_of_libraries) {
 }
 
 TEST_P(commands, functions_are_dumped_and_restored) {
+    SKIP_WITHOUT("FUNCTION");
     run(function_flush());
     run(function_load(library));
     const std::string dumped = run(function_dump());
@@ -149,6 +155,7 @@ TEST_P(commands, functions_are_dumped_and_restored) {
 }
 
 TEST_P(commands, function_stats_tells_what_runs_and_function_kill_ends_it) {
+    SKIP_WITHOUT("FUNCTION");
     run(function_flush());
     run(function_load(library));
     run(function_load(endless));

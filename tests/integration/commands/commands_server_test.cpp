@@ -64,6 +64,7 @@ TEST_P(commands, info_has_the_sections_that_are_asked_for) {
     const std::string one = run(info("clients"));
     EXPECT_NE(one.find("connected_clients:"), std::string::npos);
     EXPECT_EQ(one.find("# Server"), std::string::npos);
+    SKIP_WITHOUT("several sections in INFO");
     for (const std::string& both : {run(info("clients", "server")), run(info(texts{"server", "clients"}))}) {
         EXPECT_NE(both.find("# Clients"), std::string::npos);
         EXPECT_NE(both.find("# Server"), std::string::npos);
@@ -92,6 +93,7 @@ TEST_P(commands, lolwut_ends_with_the_version) {
 }
 
 TEST_P(commands, settings_are_read_and_changed) {
+    SKIP_WITHOUT("several parameters in CONFIG GET and SET");
     const auto before = run(config_get("maxmemory-samples", "list-max-*"));
     EXPECT_TRUE(before.contains("maxmemory-samples"));
     EXPECT_TRUE(before.contains("list-max-listpack-size"));
@@ -268,6 +270,7 @@ TEST_P(commands, latencies_are_told_and_forgotten) {
 }
 
 TEST_P(commands, latency_histogram_counts_runs_of_commands) {
+    SKIP_WITHOUT("LATENCY HISTOGRAM");
     const target node = on(*node_for("k"));
     run(config_resetstat());
     EXPECT_FALSE(client().execute(latency_histogram({"get"}), node).contains("get"));
@@ -320,10 +323,11 @@ TEST_P(commands, command_info_tells_of_commands) {
     EXPECT_EQ(some[0]->last_key, 1);
     EXPECT_EQ(some[0]->key_step, 1);
     EXPECT_TRUE(has(some[0]->categories, "@string"));
-    EXPECT_EQ(some[0]->key_specs.size(), 1U);
     EXPECT_TRUE(some[0]->subcommands.empty());
     EXPECT_FALSE(some[1]);
     ASSERT_TRUE(some[2]);
+    SKIP_WITHOUT("subcommands in COMMAND and in statistics");
+    EXPECT_EQ(some[0]->key_specs.size(), 1U);
     const auto& subs = some[2]->subcommands;
     EXPECT_TRUE(std::any_of(subs.begin(), subs.end(), [](const auto& s) { return s.name == "xgroup|create"; }));
     EXPECT_TRUE(has(run(valkeyxx::commands::command_info("dbsize")).at(0)->tips, "request_policy:all_shards"));
@@ -331,6 +335,7 @@ TEST_P(commands, command_info_tells_of_commands) {
 }
 
 TEST_P(commands, command_docs_document_commands) {
+    SKIP_WITHOUT("COMMAND DOCS");
     const auto some = run(command_docs({"slaveof", "xgroup", "no such command"}));
     ASSERT_EQ(some.size(), 2U);
     const command_doc& slaveof = some.at("slaveof");
@@ -357,6 +362,7 @@ TEST_P(commands, command_docs_document_commands) {
 }
 
 TEST_P(commands, command_list_has_the_names_that_fit) {
+    SKIP_WITHOUT("COMMAND LIST");
     EXPECT_TRUE(has(run(command_list()), "get"));
     const texts ranges = run(command_list({.pattern = "x*range"}));
     EXPECT_EQ(ranges.size(), 2U);
@@ -370,6 +376,7 @@ TEST_P(commands, command_list_has_the_names_that_fit) {
 TEST_P(commands, command_getkeys_finds_keys) {
     EXPECT_EQ(run(command_getkeys({"mset", "a", "1", "b", "2"})), (texts{"a", "b"}));
     EXPECT_EQ(refusal(command_getkeys({"ping"})), "ERR");
+    SKIP_WITHOUT("COMMAND GETKEYSANDFLAGS");
     const auto flagged = run(command_getkeysandflags({"get", "a"}));
     ASSERT_EQ(flagged.size(), 1U);
     EXPECT_EQ(flagged[0].first, "a");

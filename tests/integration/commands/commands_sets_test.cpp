@@ -125,6 +125,7 @@ TEST_P(commands, combined_sets_can_be_stored) {
 }
 
 TEST_P(commands, sintercard_counts_up_to_its_limit) {
+    SKIP_WITHOUT("SINTERCARD and ZINTERCARD");
     EXPECT_EQ(run(sadd("{k}1", {"a", "b", "c"})), 3);
     EXPECT_EQ(run(sadd("{k}2", {"b", "c", "d"})), 3);
     EXPECT_EQ(run(sintercard({"{k}1", "{k}2"})), 2);

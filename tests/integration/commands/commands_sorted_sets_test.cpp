@@ -153,6 +153,7 @@ TEST_P(commands, zpopmin_and_zpopmax_take_from_their_ends) {
 }
 
 TEST_P(commands, zmpop_takes_from_the_first_sorted_set_that_has_members) {
+    SKIP_WITHOUT("LMPOP and ZMPOP");
     EXPECT_EQ(run(zmpop({"{k}1", "{k}2"}, lowest)), std::nullopt);
     add_four(client(), "{k}2");
     EXPECT_EQ(run(zmpop({"{k}1", "{k}2"}, lowest)), (popped{"{k}2", {{"a", 1}}}));
@@ -163,6 +164,7 @@ TEST_P(commands, blocking_pops_of_sorted_sets_take_at_once_what_is_there) {
     add_four(client(), "{k}2");
     EXPECT_EQ(run(bzpopmin({"{k}1", "{k}2"}, 0ms)), (popped_member{"{k}2", "a", 1}));
     EXPECT_EQ(run(bzpopmax({"{k}1", "{k}2"}, 36h)), (popped_member{"{k}2", "d", 4}));
+    SKIP_WITHOUT("LMPOP and ZMPOP");
     EXPECT_EQ(run(bzmpop({"{k}1", "{k}2"}, lowest, 0ms)), (popped{"{k}2", {{"b", 2}}}));
     EXPECT_EQ(run(bzmpop({"{k}1", "{k}2"}, highest, 1500ms, 9)), (popped{"{k}2", {{"c", 3}}}));
 }
@@ -170,6 +172,7 @@ TEST_P(commands, blocking_pops_of_sorted_sets_take_at_once_what_is_there) {
 TEST_P(commands, blocking_pops_of_sorted_sets_end_with_their_time) {
     EXPECT_EQ(run(bzpopmin({"{k}1", "{k}2"}, soon)), std::nullopt);
     EXPECT_EQ(run(bzpopmax({"{k}1", "{k}2"}, soon)), std::nullopt);
+    SKIP_WITHOUT("LMPOP and ZMPOP");
     EXPECT_EQ(run(bzmpop({"{k}1", "{k}2"}, lowest, soon)), std::nullopt);
 }
 
@@ -197,10 +200,11 @@ TEST_P(commands, zrank_and_zrevrank_count_from_their_ends) {
     add_four(client(), "z");
     EXPECT_EQ(run(zrank("z", "b")), 1);
     EXPECT_EQ(run(zrevrank("z", "b")), 2);
-    EXPECT_EQ(run(zrank_with_score("z", "b")), (ranked{1, 2}));
-    EXPECT_EQ(run(zrevrank_with_score("z", "b")), (ranked{2, 2}));
     EXPECT_EQ(run(zrank("z", "x")), std::nullopt);
     EXPECT_EQ(run(zrevrank("none", "b")), std::nullopt);
+    SKIP_WITHOUT("ZRANK WITHSCORE");
+    EXPECT_EQ(run(zrank_with_score("z", "b")), (ranked{1, 2}));
+    EXPECT_EQ(run(zrevrank_with_score("z", "b")), (ranked{2, 2}));
     EXPECT_EQ(run(zrank_with_score("z", "x")), std::nullopt);
     EXPECT_EQ(run(zrevrank_with_score("none", "b")), std::nullopt);
 }
@@ -422,6 +426,7 @@ TEST_P(commands, combined_sorted_sets_can_be_stored) {
 }
 
 TEST_P(commands, zintercard_counts_up_to_its_limit) {
+    SKIP_WITHOUT("SINTERCARD and ZINTERCARD");
     add_four(client(), "{k}1");
     EXPECT_EQ(run(zadd("{k}2", {{"b", 7}, {"d", 7}})), 2);
     EXPECT_EQ(run(zintercard({"{k}1", "{k}2"})), 2);

@@ -46,6 +46,7 @@ TEST_P(commands, xadd_keeps_fields_in_order_and_binary) {
     EXPECT_EQ(entries[0].id, "5-1");
     EXPECT_EQ(entries[0].fields, (text_pairs{{"b", odd}, {"a", ""}, {"b", "again"}}));
     EXPECT_EQ(refusal(xadd("s", {{"a", "1"}}, {.id = "5-0"})), "ERR");
+    SKIP_WITHOUT("XADD with a partial ID");
     EXPECT_EQ(run(xadd("s", {{"a", "1"}}, {.id = "5-*"})), "5-2");
 }
 
@@ -105,6 +106,7 @@ TEST_P(commands, xsetid_moves_the_last_id) {
     add_stream(client());
     run(xsetid("s", "9-0"));
     EXPECT_EQ(refusal(xadd("s", {{"n", "5"}}, {.id = "5-0"})), "ERR");
+    SKIP_WITHOUT("counters of streams and groups");
     run(xsetid("s", "9-1", {.entries_added = 12, .max_deleted_id = "4-0"}));
     const auto state = run(xinfo_stream("s"));
     EXPECT_EQ(state.last_generated_id, "9-1");
@@ -152,6 +154,7 @@ TEST_P(commands, xread_leaves_out_streams_without_news) {
     EXPECT_EQ(ids_of(read[0].entries), (texts{"1-0", "2-0"}));
     EXPECT_TRUE(run(xread({{"s", "$"}})).empty());
     EXPECT_TRUE(run(xread({{"s", "$"}}, {.block = 1ms})).empty());
+    SKIP_WITHOUT("XREAD with the ID +");
     EXPECT_EQ(ids_of(run(xread({{"s", "+"}})).at(0).entries), (texts{"3-0"}));
 }
 
@@ -263,8 +266,9 @@ TEST_P(commands, xautoclaim_goes_through_what_is_pending) {
     const auto second = run(xautoclaim("s", "g", "b", 0ms, first.next));
     EXPECT_EQ(second.next, "0-0");
     EXPECT_TRUE(second.entries.empty());
-    EXPECT_EQ(second.deleted, (texts{"3-0"}));
     EXPECT_TRUE(run(xautoclaim("s", "g", "b", 1h)).entries.empty());
+    SKIP_WITHOUT("deleted entries in XAUTOCLAIM");
+    EXPECT_EQ(second.deleted, (texts{"3-0"}));
 }
 
 TEST_P(commands, xautoclaim_justid_gives_ids_alone) {
@@ -272,10 +276,11 @@ TEST_P(commands, xautoclaim_justid_gives_ids_alone) {
     deliver_to(client(), "a");
     run(xdel("s", "2-0"));
     const auto claimed = run(xautoclaim_justid("s", "g", "b", 0ms));
-    EXPECT_EQ(claimed.ids, (texts{"1-0", "3-0"}));
-    EXPECT_EQ(claimed.deleted, (texts{"2-0"}));
     EXPECT_EQ(claimed.next, "0-0");
     EXPECT_EQ(refusal(xautoclaim_justid("s", "none", "b", 0ms)), "NOGROUP");
+    SKIP_WITHOUT("deleted entries in XAUTOCLAIM");
+    EXPECT_EQ(claimed.ids, (texts{"1-0", "3-0"}));
+    EXPECT_EQ(claimed.deleted, (texts{"2-0"}));
 }
 
 TEST_P(commands, xpending_sums_up) {
@@ -313,11 +318,14 @@ TEST_P(commands, xpending_lists_entries) {
 }
 
 TEST_P(commands, xgroup_create_needs_a_stream_or_makes_one) {
+    SKIP_WITHOUT("counters of streams and groups");
     EXPECT_EQ(refusal(xgroup_create("s", "g", "$")), "ERR");
     run(xgroup_create("s", "g", "$", {.create_stream = true, .entries_read = 3}));
     EXPECT_EQ(refusal(xgroup_create("s", "g", "$")), "BUSYGROUP");
     EXPECT_EQ(run(xlen("s")), 0);
-    EXPECT_EQ(run(xinfo_groups("s")).at(0).entries_read, 3);
+    const auto read = run(xinfo_groups("s")).at(0).entries_read;
+    if (is_redis() && read == 0) return;  // newer versions allow no more than the stream has had
+    EXPECT_EQ(read, 3);
 }
 
 TEST_P(commands, groups_and_consumers_come_and_go) {
@@ -333,6 +341,7 @@ TEST_P(commands, groups_and_consumers_come_and_go) {
 }
 
 TEST_P(commands, xgroup_setid_delivers_again) {
+    SKIP_WITHOUT("counters of streams and groups");
     add_stream(client());
     deliver_to(client(), "a");
     run(xgroup_setid("s", "g", "1-0", {.entries_read = 1}));
@@ -350,15 +359,16 @@ TEST_P(commands, xinfo_stream_tells_its_state) {
     EXPECT_EQ(state.radix_tree_nodes, 2);
     EXPECT_EQ(state.groups, 1);
     EXPECT_EQ(state.last_generated_id, "3-0");
-    EXPECT_EQ(state.max_deleted_entry_id, "1-0");
-    EXPECT_EQ(state.entries_added, 3);
-    EXPECT_EQ(state.recorded_first_entry_id, "2-0");
     ASSERT_TRUE(state.first_entry && state.last_entry);
     EXPECT_EQ(state.first_entry->id, "2-0");
     EXPECT_EQ(state.last_entry->fields, (text_pairs{{"n", "3-0"}}));
     run(xtrim("s", {.max_length = 0}));
     EXPECT_FALSE(run(xinfo_stream("s")).first_entry);
     EXPECT_EQ(refusal(xinfo_stream("absent")), "ERR");
+    SKIP_WITHOUT("counters of streams and groups");
+    EXPECT_EQ(state.max_deleted_entry_id, "1-0");
+    EXPECT_EQ(state.entries_added, 3);
+    EXPECT_EQ(state.recorded_first_entry_id, "2-0");
 }
 
 TEST_P(commands, xinfo_stream_full_has_groups_and_consumers) {
@@ -371,16 +381,11 @@ TEST_P(commands, xinfo_stream_full_has_groups_and_consumers) {
     EXPECT_EQ(state.radix_tree_keys, 1);
     EXPECT_EQ(state.radix_tree_nodes, 2);
     EXPECT_EQ(state.last_generated_id, "3-0");
-    EXPECT_EQ(state.max_deleted_entry_id, "0-0");
-    EXPECT_EQ(state.entries_added, 3);
-    EXPECT_EQ(state.recorded_first_entry_id, "1-0");
     EXPECT_EQ(ids_of(state.entries), (texts{"1-0", "2-0", "3-0"}));
     ASSERT_EQ(state.groups.size(), 1U);
     const stream_group_details& group = state.groups[0];
     EXPECT_EQ(group.name, "g");
     EXPECT_EQ(group.last_delivered_id, "3-0");
-    EXPECT_EQ(group.entries_read, 3);
-    EXPECT_EQ(group.lag, 0);
     EXPECT_EQ(group.pending_count, 3);
     ASSERT_EQ(group.pending.size(), 3U);
     EXPECT_EQ(group.pending[1].id, "2-0");
@@ -391,8 +396,6 @@ TEST_P(commands, xinfo_stream_full_has_groups_and_consumers) {
     const stream_consumer_details& a = group.consumers[0];
     EXPECT_EQ(a.name, "a");
     EXPECT_GT(a.seen_at, before);
-    ASSERT_TRUE(a.active_at);
-    EXPECT_GT(*a.active_at, before);
     EXPECT_EQ(a.pending_count, 3);
     ASSERT_EQ(a.pending.size(), 3U);
     EXPECT_EQ(a.pending[2].id, "3-0");
@@ -403,6 +406,15 @@ TEST_P(commands, xinfo_stream_full_has_groups_and_consumers) {
     EXPECT_EQ(run(xinfo_stream_full("s", {.count = 1})).entries.size(), 1U);
     EXPECT_EQ(run(xinfo_stream_full("s", {.count = std::nullopt})).entries.size(),
               static_cast<std::size_t>(run(xlen("s"))));
+    SKIP_WITHOUT("counters of streams and groups");
+    EXPECT_EQ(state.max_deleted_entry_id, "0-0");
+    EXPECT_EQ(state.entries_added, 3);
+    EXPECT_EQ(state.recorded_first_entry_id, "1-0");
+    EXPECT_EQ(group.entries_read, 3);
+    EXPECT_EQ(group.lag, 0);
+    SKIP_WITHOUT("inactive times of consumers");
+    ASSERT_TRUE(a.active_at);
+    EXPECT_GT(*a.active_at, before);
 }
 
 TEST_P(commands, xinfo_groups_and_consumers_tell_their_state) {
@@ -415,8 +427,6 @@ TEST_P(commands, xinfo_groups_and_consumers_tell_their_state) {
     EXPECT_EQ(groups[0].consumers, 2);
     EXPECT_EQ(groups[0].pending, 2);
     EXPECT_EQ(groups[0].last_delivered_id, "2-0");
-    EXPECT_EQ(groups[0].entries_read, 2);
-    EXPECT_EQ(groups[0].lag, 1);
     run(xdel("s", "2-0"));
     run(xgroup_create("s", "behind", "1-0"));
     EXPECT_EQ(run(xinfo_groups("s")).at(0).entries_read, std::nullopt);
@@ -426,11 +436,15 @@ TEST_P(commands, xinfo_groups_and_consumers_tell_their_state) {
     EXPECT_EQ(consumers[0].name, "a");
     EXPECT_EQ(consumers[0].pending, 2);
     EXPECT_LT(consumers[0].idle, 1h);
-    ASSERT_TRUE(consumers[0].inactive);
-    EXPECT_LT(*consumers[0].inactive, 1h);
     EXPECT_EQ(consumers[1].inactive, std::nullopt);
     EXPECT_EQ(refusal(xinfo_consumers("s", "none")), "NOGROUP");
     EXPECT_EQ(refusal(xinfo_groups("absent")), "ERR");
+    SKIP_WITHOUT("counters of streams and groups");
+    EXPECT_EQ(groups[0].entries_read, 2);
+    EXPECT_EQ(groups[0].lag, 1);
+    SKIP_WITHOUT("inactive times of consumers");
+    ASSERT_TRUE(consumers[0].inactive);
+    EXPECT_LT(*consumers[0].inactive, 1h);
 }
 
 }  // namespace

@@ -73,6 +73,7 @@ TEST_P(commands, set_gives_or_keeps_a_time_to_live) {
 TEST_P(commands, set_takes_a_point_in_time_to_the_millisecond) {
     const std::chrono::sys_time<std::chrono::milliseconds> at{4102444800123ms};
     EXPECT_TRUE(run(set("k", "v", {.expire_at = at + 999us})));
+    SKIP_WITHOUT("EXPIRETIME");
     EXPECT_EQ(run(raw<std::int64_t>("PEXPIRETIME", "k")), 4102444800123);
 }
 
@@ -81,7 +82,9 @@ TEST_P(commands, set_get_returns_the_old_value) {
     EXPECT_EQ(run(set_get("k", "w", {.expiry = 100h})), "v");
     EXPECT_EQ(run(get("k")), "w");
     EXPECT_TRUE(within(run(pttl("k")), 100h));
-    EXPECT_EQ(run(set_get("k", "x", {.condition = set_if::does_not_exist})), "w");
+    if (server_has("SET NX GET")) {
+        EXPECT_EQ(run(set_get("k", "x", {.condition = set_if::does_not_exist})), "w");
+    }
     EXPECT_EQ(run(get("k")), "w");
     EXPECT_EQ(run(set_get("none", "x", {.condition = set_if::exists})), std::nullopt);
     EXPECT_EQ(run(get("none")), std::nullopt);
@@ -239,6 +242,7 @@ TEST_P(commands, msetnx_sets_all_or_nothing) {
 }
 
 TEST_P(commands, lcs_finds_what_two_values_have_in_common) {
+    SKIP_WITHOUT("LCS");
     run(mset({{"{k}1", "ohmytext"}, {"{k}2", "mynewtext"}}));
     EXPECT_EQ(run(lcs("{k}1", "{k}2")), "mytext");
     EXPECT_EQ(run(lcs_len("{k}1", "{k}2")), 6);

@@ -63,7 +63,7 @@ class commands : public ::testing::TestWithParam<std::tuple<place, int>> {
     template <class R>
     bool offers(const std::string& name, const command<R>& c) {
         if (!run(raw<value>("COMMAND", "INFO", name))[0].is_null()) return true;
-        expect_refusal(c, "unknown");
+        expect_refusal(c, is_redis_6() ? "nknown" : "unknown");  // Redis 6.2: "Unknown subcommand"
         return false;
     }
     /// The same for a form of a command in the table of features: servers without it must find its words wrong.

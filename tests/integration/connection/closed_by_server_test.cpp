@@ -7,6 +7,7 @@
 #include <string>
 #include <thread>
 
+#include "support/features.hpp"
 #include "support/server.hpp"
 #include "support/world.hpp"
 
@@ -22,8 +23,13 @@ constexpr std::size_t mebibyte = 1U << 20U;
 
 struct servers {
     valkey_server small{
-        {.extra = {"--client-query-buffer-limit", "1mb", "--client-output-buffer-limit", "normal 1mb 0 0"}}};
-    void wait() { small.wait(); }
+        {.extra = {"--client-query-buffer-limit", "1mb", "--client-output-buffer-limit", "normal", "1mb", "0", "0"}}};
+    void wait() {
+        small.wait();
+        // A long string that the server sends without copying it does not count for the limit.
+        constexpr const char* setting = "min-string-size-avoid-copy-reply";
+        if (server_has(setting)) small.admin()({"CONFIG", "SET", setting, "0"});
+    }
 };
 
 const auto registered = use_world<servers>();

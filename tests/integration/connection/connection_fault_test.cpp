@@ -14,6 +14,7 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/servers/proxied_cluster.hpp"
+#include "support/features.hpp"
 #include "support/server_report.hpp"
 
 #include <valkeyxx/asio.hpp>
@@ -315,6 +316,7 @@ TEST_F(connection_fault, node_that_has_paused_its_clients_is_waited_for) {
 }
 
 TEST_F(connection_fault, node_that_does_not_tell_of_its_clients_is_asked_once) {
+    SKIP_WITHOUT("ACL rules that deny a subcommand");
     settings.command_timeout = stretched(3s);
     settings.suspect_after = stretched(100ms);
     settings.connect_timeout = stretched(500ms);

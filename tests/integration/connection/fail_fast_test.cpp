@@ -10,6 +10,7 @@
 #include "integration/fixtures/faults/outage_world.hpp"
 #include "integration/fixtures/faults/paused_node.hpp"
 #include "integration/fixtures/sentinel/sentinel_world.hpp"
+#include "support/features.hpp"
 #include "support/sentinel_set.hpp"
 
 namespace valkeyxx::testing::fail_fast_test {
@@ -63,6 +64,7 @@ TEST(fail_fast, for_a_dead_primary_while_other_shards_go_on) {
 
 // Nothing runs between its calls, so the calls that fail have to find out that the server is back.
 TEST(fail_fast, in_a_synchronous_client_ends_when_the_server_is_back_or_has_loaded) {
+    SKIP_WITHOUT("loading-process-events-interval-bytes");
     valkey_server node;
     node.wait();
     client waiting{failing_fast(config_to(node.port()))};

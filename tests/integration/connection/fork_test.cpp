@@ -18,6 +18,7 @@
 #include "integration/fixtures/processes/fork_world.hpp"
 #include "integration/fixtures/processes/in_child.hpp"
 #include "support/cluster.hpp"
+#include "support/features.hpp"
 #include "support/poll.hpp"
 #include "support/sentinel_set.hpp"
 #include "support/server.hpp"
@@ -70,7 +71,7 @@ struct everything_waiting {
         id = of->execute(client_id(), on_primary_of("k"));
         begun.emplace(of->new_session());
         begun->execute(raw("WATCH", "k"));
-        begun->execute(raw("CLIENT", "NO-TOUCH", "on"));  // its connection is closed when the session is over
+        begun->execute(raw("CLIENT", "SETNAME", "changed"));  // its connection is closed when the session is over
         messages.emplace(of->subscriber({.events = false}));
         messages->subscribe("news");
         if (auto r = messages->ready(stretched(5s)); !r) throw exception{r.error()};
@@ -157,7 +158,7 @@ struct everything_started {
         id = of->execute(client_id(), on_slot(key_slot("k")), asio::use_future).get();
         begun.emplace(of->new_session());
         begun->execute(raw("WATCH", "k"), asio::use_future).get();
-        begun->execute(raw("CLIENT", "NO-TOUCH", "on"), asio::use_future).get();
+        begun->execute(raw("CLIENT", "SETNAME", "changed"), asio::use_future).get();
         messages.emplace(of->subscriber({.events = false}));
         messages->subscribe("news");
         messages->ready(asio::use_future).get();
@@ -300,6 +301,7 @@ TEST(a_forked_child, is_refused_by_a_client_of_a_service) {
 }
 
 TEST(a_forked_child, is_refused_by_a_client_that_keeps_replies) {
+    SKIP_WITHOUT("client-side caching");
     config c = of_cluster();
     c.cache.enabled = true;
     cluster nodes{c};

@@ -11,6 +11,7 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
 #include "support/fake_server.hpp"
+#include "support/features.hpp"
 #include "support/poll.hpp"
 #include "support/resp_text.hpp"
 #include "support/server_report.hpp"
@@ -57,6 +58,7 @@ struct late_proxy {
 };
 
 TEST(greeting, is_the_same_for_a_connection_that_takes_the_place_of_another) {
+    SKIP_WITHOUT("CLIENT NO-TOUCH");
     server().admin()({"ACL", "SETUSER", "ada", "reset", "on", ">secret", "~*", "&*", "+@all"});
     config settings = config_to(server().port());
     settings.username = "ada";
@@ -90,6 +92,7 @@ TEST(greeting, is_the_same_for_a_connection_that_takes_the_place_of_another) {
 }
 
 TEST(greeting, does_without_favours_that_the_user_may_not_ask_for) {
+    SKIP_WITHOUT("CLIENT NO-TOUCH");
     server().admin()(
         {"ACL", "SETUSER", "bob", "reset", "on", ">secret", "~*", "+@all", "-client|no-evict", "-client|no-touch"});
     for (const int protocol : {2, 3}) {

@@ -28,6 +28,7 @@
 #include "support/private_hosts.hpp"
 #include "support/sanitizer.hpp"
 #include "support/server.hpp"
+#include "support/slot_requests.hpp"
 #include "support/socket.hpp"
 #include "support/thread_count.hpp"
 #include "support/world.hpp"
@@ -131,7 +132,7 @@ TEST(addresses, one_that_leads_to_a_node_outside_of_the_cluster_is_left) {
         valkey_server member{{.extra = as_node, .port = outside.port(), .bind = "127.0.0.2"}};
         outside.wait();
         member.wait();
-        member.admin()({"CLUSTER", "ADDSLOTSRANGE", "0", "16383"});
+        member.admin()(slots_request("ADDSLOTS", 0, 16383));
         poll_until("the cluster to work", [&] {
             return member.admin()({"CLUSTER", "INFO"}).find("cluster_state:ok") != std::string::npos;
         });

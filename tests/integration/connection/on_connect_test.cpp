@@ -8,6 +8,7 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/clients/client_world.hpp"
+#include "support/features.hpp"
 #include "support/sentinel_set.hpp"
 #include "support/server.hpp"
 #include "support/server_report.hpp"
@@ -40,6 +41,7 @@ config to_one() {
 }
 
 TEST(on_connect, runs_on_connections_of_every_kind) {
+    SKIP_WITHOUT("CLIENT NO-TOUCH");
     for (const int protocol : {2, 3}) {
         config settings = to_one();
         settings.protocol = protocol;
@@ -82,6 +84,7 @@ TEST(on_connect, is_not_for_sentinels) {
     c.execute(ping());
     EXPECT_EQ(clients_with(watched.primary(), " name=hooked ").size(), 1U);
     EXPECT_TRUE(clients_with(watched.sentinel(0), " name=hooked ").empty());
+    SKIP_WITHOUT("CLIENT SETINFO");
     EXPECT_EQ(clients_with(watched.sentinel(0), "lib-name=valkeyxx(orm_v2) ").size(), 1U);
 }
 
@@ -122,6 +125,7 @@ TEST(framework, stands_behind_the_name_of_the_library) {
     settings.framework = "orm_v2;app_v1";
     client c{settings};
     c.execute(ping());
+    SKIP_WITHOUT("CLIENT SETINFO");
     EXPECT_EQ(clients_with(world<servers>().one, "lib-name=valkeyxx(orm_v2;app_v1) ").size(), 1U);
 }
 

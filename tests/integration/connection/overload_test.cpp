@@ -9,6 +9,7 @@
 
 #include "integration/fixtures/clients/either_client.hpp"
 #include "integration/fixtures/faults/outage_world.hpp"
+#include "support/features.hpp"
 
 #include <valkeyxx/script.hpp>
 
@@ -26,6 +27,7 @@ struct overload : ::testing::Test {
         node.wait();
         settings.command_timeout = stretched(500ms);
     }
+    void SetUp() override { SKIP_WITHOUT("os.clock in scripts"); }
 
     /// Takes the server 5 ms, and returns how many calls it has run.
     command<std::int64_t> call() const { return work.call<std::int64_t>({"runs"}, stretched(5ms).count()); }

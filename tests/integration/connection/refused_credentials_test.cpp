@@ -20,6 +20,7 @@
 #include "integration/fixtures/sentinel/sentinel_world.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
 #include "integration/fixtures/servers/three_primaries.hpp"
+#include "support/features.hpp"
 #include "support/network.hpp"
 #include "support/poll.hpp"
 #include "support/server.hpp"
@@ -58,7 +59,9 @@ void expect_shut_out(const outcome& o, std::string_view code = "WRONGPASS") {
 
 /// Attempts to authenticate that the server has refused.
 int refused_by(const valkey_server& node) {
-    return std::stoi(info_of(node, "acl_access_denied_auth"));
+    if (!is_redis_6()) return std::stoi(info_of(node, "acl_access_denied_auth"));
+    const std::string errors = info_of(node, "errorstat_WRONGPASS");  // "count=3"
+    return errors.empty() ? 0 : std::stoi(errors.substr(errors.find('=') + 1));
 }
 
 struct refused : credentials_fixture {

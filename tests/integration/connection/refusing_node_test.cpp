@@ -56,6 +56,7 @@ struct refusing_node : ::testing::Test {
 };
 
 TEST_F(refusing_node, that_loads_gets_one_command_at_a_time_and_later_all_in_order) {
+    SKIP_WITHOUT("loading-process-events-interval-bytes");
     async_client client{settings};
     execute(client, llen("list"));
     loading_node loading{node};

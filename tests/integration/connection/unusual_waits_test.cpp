@@ -10,6 +10,7 @@
 #include "integration/fixtures/clients/either_client.hpp"
 #include "integration/fixtures/faults/outage_world.hpp"
 #include "integration/fixtures/faults/paused_node.hpp"
+#include "support/slot_requests.hpp"
 
 namespace valkeyxx::testing::unusual_waits_test {
 namespace {
@@ -65,7 +66,7 @@ TEST(unusual_waits, rare_call_that_fails_fast_waits_for_its_refresh) {
     cluster client{settings};
     only.admin()({"CLUSTER", "FLUSHSLOTS"});
     EXPECT_EQ(client.try_execute(get("k")).error(), errc::no_topology);
-    only.admin()({"CLUSTER", "ADDSLOTSRANGE", "0", "16383"});
+    only.admin()(slots_request("ADDSLOTS", 0, 16383));
     poll_until("the slots", [&] { return only.admin()({"CLUSTER", "INFO"}).find("state:ok") != std::string::npos; });
     std::this_thread::sleep_for(2 * settings.refresh_interval);  // the pause of the program is what is tested
     EXPECT_TRUE(client.try_execute(get("k")));

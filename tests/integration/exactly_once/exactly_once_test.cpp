@@ -12,6 +12,7 @@
 
 #include "integration/fixtures/fakes/fake_node.hpp"
 #include "integration/fixtures/servers/proxied_cluster.hpp"
+#include "support/features.hpp"
 #include "support/network.hpp"
 #include "support/poll.hpp"
 #include "support/thrown.hpp"
@@ -111,6 +112,8 @@ TEST_F(exactly_once, repeated_command_returns_what_a_plain_one_would) {
         settings.repeat = repeat_policy::exactly_once;
         cluster client{settings};
         for (const sample& s : samples) {
+            if (s.command.front().ends_with("MPOP") && !server_has("LMPOP and ZMPOP")) continue;
+            if (s.command.front() == "EXPIRE" && !server_has("conditions of EXPIRE")) continue;
             const auto run = [&](cluster& by, std::vector<std::string_view> words) {
                 for (auto& word : words) {
                     if (word.data() != nullptr && word.empty()) word = key;
@@ -191,6 +194,7 @@ TEST_F(exactly_once, commands_beside_one_that_cannot_join_them_are_repeated_as_w
 }
 
 TEST_F(exactly_once, large_integers_are_exact) {
+    SKIP_WITHOUT("exactly-once transactions");
     const std::string bits = "{" + key + "}bits";
     const std::string large = "9007199254740993";  // 2^53 + 1, which a double cannot hold
     const auto stored = raw<std::vector<std::int64_t>>("BITFIELD_RO", bits, "GET", "i64", "0");
@@ -217,6 +221,7 @@ TEST_F(exactly_once, large_integers_are_exact) {
 }
 
 TEST_F(exactly_once, transaction_runs_once) {
+    SKIP_WITHOUT("exactly-once transactions");
     cluster client{settings};
     client.execute(set(key, "100"));
     transaction t;
@@ -229,6 +234,7 @@ TEST_F(exactly_once, transaction_runs_once) {
 }
 
 TEST_F(exactly_once, refused_transaction_says_that_it_has_not_run) {
+    SKIP_WITHOUT("exactly-once transactions");
     cluster client{settings};
     client.execute(set(key, "1"));
     transaction t;
@@ -247,6 +253,7 @@ TEST_F(exactly_once, refused_transaction_says_that_it_has_not_run) {
 }
 
 TEST_F(exactly_once, transaction_waits_if_a_moving_slot_would_cut_it_in_two) {
+    SKIP_WITHOUT("exactly-once transactions");
     async_cluster client{settings};
     client.execute(set(key, "5"), asio::use_future).get();
     transaction t;
@@ -421,9 +428,11 @@ TEST_F(exactly_once, warns_if_the_server_may_forget_what_has_run) {
         return seen_by->reason;
     };
     EXPECT_EQ(warning(), "");
-    node.admin()({"CONFIG", "SET", "maxmemory", "1gb", "maxmemory-policy", "volatile-ttl"});
+    node.admin()({"CONFIG", "SET", "maxmemory", "1gb"});
+    node.admin()({"CONFIG", "SET", "maxmemory-policy", "volatile-ttl"});
     EXPECT_NE(warning().find("volatile-ttl"), std::string::npos);
-    node.admin()({"CONFIG", "SET", "maxmemory", "0", "maxmemory-policy", "noeviction"});
+    node.admin()({"CONFIG", "SET", "maxmemory", "0"});
+    node.admin()({"CONFIG", "SET", "maxmemory-policy", "noeviction"});
 }
 
 TEST_F(exactly_once, command_that_cannot_have_it_is_refused_before_it_is_sent) {

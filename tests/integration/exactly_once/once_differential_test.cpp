@@ -20,6 +20,7 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "routing/slot_tag.hpp"
 #include "support/fault_proxy.hpp"
+#include "support/features.hpp"
 #include "support/sanitizer.hpp"
 #include "support/server.hpp"
 #include "support/server_binary.hpp"
@@ -170,6 +171,7 @@ class once_differential : public ::testing::TestWithParam<setup> {
     }
 
     void compare(const words& command, form how, bool from_record) {
+        if (how == form::transaction && !server_has("exactly-once transactions")) return;
         std::string what = "form " + std::to_string(static_cast<int>(how)) + ":";
         for (const std::string& word : command) what += ' ' + word;
         SCOPED_TRACE(what);

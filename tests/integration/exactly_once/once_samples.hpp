@@ -33,7 +33,7 @@ run('XDEL stream 1-1')
 
 /// A script that returns the data of the server, without records. Lifetimes are rounded to hours.
 inline constexpr std::string_view dump = R"(
-local reads = {string = {'GET'}, list = {'LRANGE', 0, -1}, hash = {'HGETALL'}, set = {'SORT_RO', 'ALPHA'},
+local reads = {string = {'GET'}, list = {'LRANGE', 0, -1}, hash = {'HGETALL'}, set = {'SORT', 'ALPHA'},
                zset = {'ZRANGE', 0, -1, 'WITHSCORES'}, stream = {'XRANGE', '-', '+'}}
 local all = {}
 for database = 0, 1 do
@@ -42,7 +42,7 @@ for database = 0, 1 do
   table.sort(keys)
   for _, key in ipairs(keys) do
     local kind, life = redis.call('TYPE', key).ok, redis.call('TTL', key)
-    if life > 1e8 then life = math.floor(redis.call('EXPIRETIME', key) / 1e8) end
+    if life > 1e8 then life = math.floor((life + redis.call('TIME')[1]) / 1e8 + 0.5) end
     all[#all + 1] = {database, key, life < 0 and life or math.floor(life / 3600 + 0.5),
                      redis.call(reads[kind][1], key, unpack(reads[kind], 2))}
     if kind == 'stream' then

@@ -187,7 +187,7 @@ TEST_F(once_unchanged, script_that_raises_a_table_without_a_text_fails_and_runs_
 }
 
 TEST_F(once_unchanged, script_that_has_only_read_can_be_killed) {
-    ask({"CONFIG", "SET", "busy-reply-threshold", "10"});
+    ask({"CONFIG", "SET", "lua-time-limit", "10"});
     client c = connected();
     auto killer = node.admin();
     auto looping = std::async(std::launch::async, [&] { return c.try_execute(eval("while true do end", {"k"})); });
@@ -196,6 +196,7 @@ TEST_F(once_unchanged, script_that_has_only_read_can_be_killed) {
 }
 
 TEST_F(once_unchanged, reads_succeed_beside_refused_writes) {
+    SKIP_WITHOUT("NOREPLICAS in scripts");
     settings.max_retries = 0;
     client c = connected();
     ask({"SET", "k", "5"});
@@ -273,6 +274,7 @@ TEST_F(once_unchanged, large_reply_leaves_its_record_unless_it_has_a_name) {
 }
 
 TEST_F(once_unchanged, command_needs_only_its_own_rights_to_its_keys) {
+    SKIP_WITHOUT("ACL selectors and key permissions");
     log_in_with({"%W~{u}log", "%R~{u}name", "+rpush"});
     ask({"SET", "{u}name", "Ada"});
     client c = connected();
@@ -285,7 +287,7 @@ TEST_F(once_unchanged, command_needs_only_its_own_rights_to_its_keys) {
 
 TEST_F(once_unchanged, user_needs_rights_only_for_the_records_with_its_prefix) {
     settings.once_prefix = "app:once:";
-    log_in_with({"~orders", "+incr", "+eval_ro"});
+    log_in_with({"~orders", "+incr", server_has("EVAL_RO") ? "+eval_ro" : "+eval"});
     client c = connected();
     EXPECT_EQ(c.execute(incr("orders")), 1);
     EXPECT_EQ(c.execute(incr("orders").exactly_once("order-1", 1h)), 2);

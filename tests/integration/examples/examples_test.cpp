@@ -5,6 +5,7 @@
 #include <string>
 
 #include "support/cluster.hpp"
+#include "support/features.hpp"
 #include "support/program.hpp"
 #include "support/sentinel_set.hpp"
 #include "support/world.hpp"
@@ -95,6 +96,7 @@ TEST(examples, no_exceptions) {
 }
 
 TEST(examples, pubsub) {
+    SKIP_WITHOUT("sharded Pub/Sub");
     expect_output("09_pubsub",
                   "news: all is well\n"
                   "orders:us: two hats\n"
@@ -111,6 +113,7 @@ TEST(examples, observability) {
 }
 
 TEST(examples, cache) {
+    SKIP_WITHOUT("client-side caching");
     expect_output("12_cache",
                   "999 of 1000 came from memory\n"
                   "and the news of a change came\n"
@@ -176,6 +179,7 @@ TEST(examples, your_types) {
 }
 
 TEST(examples, commands) {
+    SKIP_WITHOUT("ACL DRYRUN");
     expect_output("commands",
                   "session of ada, kept\n"
                   "Welcome by ?: visit 42\n"

@@ -22,6 +22,7 @@
 
 #include "integration/fixtures/faults/kill.hpp"
 #include "support/cluster.hpp"
+#include "support/features.hpp"
 #include "support/network.hpp"
 #include "support/process.hpp"
 #include "support/program.hpp"
@@ -188,6 +189,7 @@ TEST_F(recipes, cache_aside_stores_no_answer_after_an_error) {
 }
 
 TEST_F(recipes, chat_loses_no_message_without_a_gap) {
+    SKIP_WITHOUT("sharded Pub/Sub");
     EXPECT_EQ(run("chat"), "5000 of 5000 messages received, 0 gaps\n");
     const std::string out = run_through_failover("chat", "chat:{lobby}", 50'000);
     const auto n = numbers_in(out, "(\\d+) of 5000 messages received, (\\d+) gaps");

@@ -11,6 +11,7 @@
 #include "integration/fixtures/processes/cli_program.hpp"
 #include "support/cluster.hpp"
 #include "support/fake_server.hpp"
+#include "support/features.hpp"
 #include "support/poll.hpp"
 #include "support/resp_text.hpp"
 #include "support/sanitizer.hpp"
@@ -67,6 +68,7 @@ class cli_pipe_file : public ::testing::Test {
 };
 
 TEST_F(cli_pipe_file, loads_an_append_only_file_into_the_same_databases) {
+    SKIP_WITHOUT("appendonlydir");
     auto admin = world<servers>().source.admin();
     admin({"SET", "config", "live"});
     admin({"SELECT", "3"});

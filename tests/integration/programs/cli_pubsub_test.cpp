@@ -9,6 +9,7 @@
 
 #include "integration/fixtures/processes/cli_program.hpp"
 #include "support/cluster.hpp"
+#include "support/features.hpp"
 #include "support/poll.hpp"
 #include "support/process.hpp"
 #include "support/socket.hpp"
@@ -67,6 +68,7 @@ class listener {
 };
 
 TEST(cli_pubsub, lines_of_json_tell_of_messages_and_subscriptions) {
+    SKIP_WITHOUT("sharded Pub/Sub");
     listener on{{"ssub", "--json", "--count", "2", "a", "b"}};
     on.lines(2);
     EXPECT_EQ(cli(words({"spub", "a", "x\ny"})), success("1\n"));

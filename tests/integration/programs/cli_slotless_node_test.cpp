@@ -6,6 +6,7 @@
 #include "integration/fixtures/processes/cli_program.hpp"
 #include "support/poll.hpp"
 #include "support/server.hpp"
+#include "support/slot_requests.hpp"
 
 namespace valkeyxx::testing::cli_slotless_node_test {
 
@@ -32,7 +33,7 @@ TEST(cli_exec_slotless_node, runs_commands_in_place_of_the_nodes_with_slots) {
     valkey_server spare{{.extra = as_node}};
     serving.wait();
     spare.wait();
-    serving.admin()({"CLUSTER", "ADDSLOTSRANGE", "0", "16383"});
+    serving.admin()(slots_request("ADDSLOTS", 0, 16383));
     serving.admin()({"CLUSTER", "MEET", "127.0.0.1", std::to_string(spare.port())});
     poll_until("the spare node to know who has the slots", [&] {
         return !spare.admin()({"CLUSTER", "SLOTS"}).empty();

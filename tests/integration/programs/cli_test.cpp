@@ -13,6 +13,7 @@
 #include "integration/fixtures/processes/cli_program.hpp"
 #include "support/cluster.hpp"
 #include "support/fake_server.hpp"
+#include "support/features.hpp"
 #include "support/poll.hpp"
 #include "support/program.hpp"
 #include "support/temp_dir.hpp"
@@ -197,7 +198,8 @@ TEST(cli_exec, reports_errors_of_the_server_in_its_own_words) {
     EXPECT_EQ(exec({"--json", "INCR", "error:s"}),
               failure("INCR at " + node + ": ERR value is not an integer or out of range"));
     expect_failure(exec({"GET", "error:s", "more"}), "GET at ", ": ERR wrong number of arguments for 'get' command");
-    expect_failure(exec({"NOSUCH", "error:s"}), "NOSUCH at " + node + ": ERR unknown command 'NOSUCH'", "");
+    const std::string quoted = is_redis_6() ? "`NOSUCH`" : "'NOSUCH'";
+    expect_failure(exec({"NOSUCH", "error:s"}), "NOSUCH at " + node + ": ERR unknown command " + quoted, "");
 }
 
 TEST(cli_exec, reports_keys_of_several_slots) {

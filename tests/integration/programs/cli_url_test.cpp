@@ -9,6 +9,7 @@
 #include "integration/fixtures/fakes/view_node.hpp"
 #include "integration/fixtures/processes/cli_program.hpp"
 #include "support/cluster.hpp"
+#include "support/features.hpp"
 #include "support/poll.hpp"
 #include "support/process.hpp"
 #include "support/sentinel_set.hpp"
@@ -55,7 +56,9 @@ TEST(cli_url, may_name_anything_for_exec_scan_and_pub) {
         EXPECT_EQ(cli({"exec", "--url", url, "--json", "--all-primaries", "ECHO", "x"}).exit_code, 0);
         EXPECT_EQ(cli({"scan", "--url", url, "--count-only", "--match", "one"}), success("1\n"));
         EXPECT_EQ(cli({"pubsub", "pub", "--url", url, "nobody", "x"}), success("0\n"));
-        EXPECT_EQ(cli({"pubsub", "spub", "--url", url, "nobody", "x"}), success("0\n"));
+        if (server_has("sharded Pub/Sub")) {
+            EXPECT_EQ(cli({"pubsub", "spub", "--url", url, "nobody", "x"}), success("0\n"));
+        }
     }
 }
 
@@ -133,6 +136,7 @@ TEST(cli_url, wins_over_the_environment_for_each_subcommand) {
                                                          {"pubsub", "spub", "a", "b"},
                                                          {"topology"},
                                                          {"pipe", "/dev/null"}}) {
+        if (words.size() > 1 && words[1] == "spub" && !server_has("sharded Pub/Sub")) continue;
         auto line = words;
         line.insert(line.begin() + (words[0] == "pubsub" ? 2 : 1), {"--url", cluster().url()});
         EXPECT_EQ(cli(line, stdout_is::pipe, elsewhere).exit_code, 0) << words[0];

@@ -11,6 +11,7 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "support/cluster.hpp"
+#include "support/features.hpp"
 #include "support/poll.hpp"
 #include "support/processor_wait.hpp"
 #include "support/sanitizer.hpp"
@@ -175,6 +176,7 @@ TEST(a_burst, that_is_not_taken_holds_up_nobody_for_long) {
 
 // The same words, published once to the old shard and once to the new one, are two messages.
 TEST(a_channel_of_a_shard, hears_what_is_said_again_after_its_slot_has_moved) {
+    SKIP_WITHOUT("sharded Pub/Sub");
     valkey_cluster& nodes = world<servers>().nodes;
     cluster c{config_for(nodes)};
     auto feed = c.subscriber();

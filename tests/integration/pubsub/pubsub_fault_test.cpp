@@ -13,6 +13,7 @@
 #include "support/cluster.hpp"
 #include "support/fake_server.hpp"
 #include "support/fault_proxy.hpp"
+#include "support/features.hpp"
 #include "support/world.hpp"
 
 #include <valkeyxx/valkeyxx.hpp>
@@ -241,6 +242,7 @@ TEST_P(pubsub_fault, channels_without_a_slot_move_on_when_their_node_is_killed) 
 }
 
 TEST_P(pubsub_fault, hanging_primary_is_left_when_a_replica_has_taken_over) {
+    SKIP_WITHOUT("sharded Pub/Sub");
     cluster c{settings()};
     auto feed = c.subscriber();
     const std::string channel = key_served_by(nodes(), nodes().primary(1), "hang");

@@ -19,6 +19,7 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "support/cluster.hpp"
 #include "support/fake_server.hpp"
+#include "support/features.hpp"
 #include "support/poll.hpp"
 #include "support/server.hpp"
 #include "support/thrown.hpp"
@@ -98,6 +99,7 @@ class pubsub_handlers : public ::testing::TestWithParam<int> {
 INSTANTIATE_TEST_SUITE_P(resp, pubsub_handlers, ::testing::Values(2, 3));
 
 TEST_P(pubsub_handlers, threads_that_wait_call_them_and_get_the_rest) {
+    SKIP_WITHOUT("sharded Pub/Sub");
     const std::string end = own_end();
     notes seen;
     subscriber feed = commands.subscriber();
@@ -289,6 +291,7 @@ TEST_P(pubsub_handlers, node_is_the_one_that_was_chosen) {
 }
 
 TEST_P(pubsub_handlers, ping_is_answered_by_every_connection) {
+    SKIP_WITHOUT("sharded Pub/Sub");
     subscriber feed = commands.subscriber();
     EXPECT_EQ(feed.ping().error(), errc::invalid_argument) << "nothing is subscribed to";
     feed.subscribe("a");

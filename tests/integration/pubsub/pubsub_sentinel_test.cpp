@@ -9,6 +9,7 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/pubsub/pubsub_world.hpp"
 #include "integration/fixtures/sentinel/sentinel_world.hpp"
+#include "support/features.hpp"
 #include "support/world.hpp"
 
 #include <valkeyxx/valkeyxx.hpp>
@@ -106,6 +107,10 @@ class audience {
 class pubsub_sentinel : public ::testing::TestWithParam<bool> {
   protected:
     ~pubsub_sentinel() override { three().heal(); }
+    void SetUp() override {
+        if (!GetParam()) return;
+        SKIP_WITHOUT("sharded Pub/Sub");
+    }
 
     static std::vector<std::string> channels() { return GetParam() ? shard_channels() : plain_channels(); }
 

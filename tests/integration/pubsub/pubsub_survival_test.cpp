@@ -19,6 +19,7 @@
 #include "support/cluster.hpp"
 #include "support/environment.hpp"
 #include "support/fault_proxy.hpp"
+#include "support/features.hpp"
 #include "support/world.hpp"
 
 #include <valkeyxx/valkeyxx.hpp>
@@ -151,6 +152,7 @@ int rounds() {
 }
 
 TEST_F(pubsub_survival, every_channel_lives_through_every_fault) {
+    SKIP_WITHOUT("sharded Pub/Sub");
     expect_all_live("the start");
     for (int round = 0; round < rounds(); ++round) {
         std::cout << "round " << round << std::endl;

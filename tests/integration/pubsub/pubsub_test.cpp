@@ -15,6 +15,7 @@
 
 #include "integration/fixtures/pubsub/pubsub_place.hpp"
 #include "integration/fixtures/servers/three_primaries.hpp"
+#include "support/features.hpp"
 #include "support/network.hpp"
 #include "support/poll.hpp"
 #include "support/server.hpp"
@@ -108,6 +109,7 @@ TEST_P(pubsub, patterns_and_channels_both_bring_a_message) {
 }
 
 TEST_P(pubsub, channels_of_all_shards_come_by_one_subscriber) {
+    SKIP_WITHOUT("sharded Pub/Sub");
     auto feed = commands().subscriber();
     const auto channels = channels_of_all_shards("shard");
     feed.ssubscribe(channels);
@@ -129,6 +131,7 @@ TEST_P(pubsub, channels_of_all_shards_come_by_one_subscriber) {
 }
 
 TEST_P(pubsub, one_after_the_other_ends_and_begins_again) {
+    SKIP_WITHOUT("sharded Pub/Sub");
     auto feed = commands().subscriber();
     for (int i = 0; i < 3; ++i) {
         feed.subscribe("c");
@@ -181,6 +184,7 @@ TEST_P(pubsub, subscribers_of_one_client_share_a_subscription) {
 }
 
 TEST_P(pubsub, many_channels_are_subscribed_to_at_once) {
+    SKIP_WITHOUT("sharded Pub/Sub");
     auto feed = commands().subscriber();
     texts names;
     for (int i = 0; i < 1500; ++i) names.push_back("many" + std::to_string(i));
@@ -211,6 +215,7 @@ TEST_P(pubsub, commands_of_the_same_client_go_on) {
 }
 
 TEST_P(pubsub, messages_can_share_the_connection_of_commands) {
+    SKIP_WITHOUT("sharded Pub/Sub");
     config c = settings();
     c.pushes = push_connection::shared;
     const auto shared = made(c);
@@ -271,8 +276,14 @@ TEST_P(pubsub, keys_of_all_primaries_are_told_of) {
     commands().execute(del("last"));
 }
 
-TEST_P(pubsub, who_subscribes_is_told_over_all_nodes) {
-    if (!clustered()) GTEST_SKIP() << "there is one node";
+struct pubsub_of_a_cluster : pubsub_place {};
+
+INSTANTIATE_TEST_SUITE_P(places, pubsub_of_a_cluster,
+                         ::testing::Combine(::testing::Values(place::on_a_cluster), ::testing::Values(2, 3)),
+                         name_of_place);
+
+TEST_P(pubsub_of_a_cluster, who_subscribes_is_told_over_all_nodes) {
+    SKIP_WITHOUT("sharded Pub/Sub");
     std::vector<std::unique_ptr<client>> clients;
     std::vector<subscriber> feeds;
     const std::array<texts, 3> wanted{texts{"foo", "bar", "baz"}, texts{"bar", "baz"}, texts{"baz"}};

@@ -80,7 +80,8 @@ INSTANTIATE_TEST_SUITE_P(in, replica_changes, deployment_test::all(), deployment
 TEST_P(replica_changes, a_replica_that_has_restarted_empty_answers_when_it_has_the_data) {
     const witnesses clients{*this, 1min};
     auto source = primary->admin();
-    source({"CONFIG", "SET", "repl-diskless-sync", "yes", "repl-diskless-sync-delay", "600"});
+    source({"CONFIG", "SET", "repl-diskless-sync", "yes"});
+    source({"CONFIG", "SET", "repl-diskless-sync-delay", "600"});
     replica->kill9();
     std::filesystem::remove(replica->folder() + "/dump.rdb");
     replica->restart();
@@ -90,7 +91,8 @@ TEST_P(replica_changes, a_replica_that_has_restarted_empty_answers_when_it_has_t
         return std::stoul(info_of(*replica, "connected_clients")) > clients.all.size();
     });
     clients.expect("old");
-    source({"CONFIG", "SET", "repl-diskless-sync", "no", "repl-diskless-sync-delay", "0"});
+    source({"CONFIG", "SET", "repl-diskless-sync", "no"});
+    source({"CONFIG", "SET", "repl-diskless-sync-delay", "0"});
     poll_until("the replica to have the data", [&] {
         clients.expect("old");
         return info_of(*replica, "master_link_status") == "up";

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "integration/fixtures/replicas/freshness_world.hpp"
+#include "support/features.hpp"
 #include "support/stalled_replica.hpp"
 
 namespace valkeyxx::testing::staleness_bound_test {
@@ -162,6 +163,7 @@ TEST_P(staleness_bound, of_a_command_may_be_longer_than_that_of_the_client_or_ze
 }
 
 TEST_P(staleness_bound, limits_how_long_a_reply_is_cached) {
+    SKIP_WITHOUT("client-side caching");
     const auto key = old_key();
     settings.cache.enabled = true;
     settings.cache.max_silence = 1h;

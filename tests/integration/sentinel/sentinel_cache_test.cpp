@@ -9,12 +9,15 @@
 
 #include "integration/fixtures/clients/cache_world.hpp"
 #include "integration/fixtures/sentinel/three_sentinels.hpp"
+#include "support/features.hpp"
 
 namespace valkeyxx::testing::sentinel_cache_test {
 namespace {
 
 template <class Client>
 struct cache_of_a_service : ::testing::Test {
+    void SetUp() override { SKIP_WITHOUT("client-side caching"); }
+
     Client c{caching(config_for(three()))};
 };
 using clients = ::testing::Types<client, async_client>;
@@ -38,6 +41,7 @@ TYPED_TEST(cache_of_a_service, follows_the_primary) {
 }
 
 TEST(sentinel_cache, can_be_shared_by_the_clients_that_a_sentinel_creates) {
+    SKIP_WITHOUT("client-side caching");
     for (const bool client_first : {false, true}) {
         config c = config_for(three());
         c.cache.shared = std::make_shared<shared_cache>();

@@ -15,6 +15,7 @@
 #include "integration/fixtures/sentinel/guarded_service.hpp"
 #include "integration/fixtures/sentinel/three_sentinels.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
+#include "support/features.hpp"
 #include "support/network.hpp"
 #include "support/poll.hpp"
 #include "support/server_report.hpp"
@@ -194,6 +195,7 @@ std::pair<int, int> connections_and_listeners(int protocol) {
 }
 
 TEST(sentinel_client, speaks_resp2_and_then_does_not_listen) {
+    SKIP_WITHOUT("CLIENT SETINFO");
     client listening{config_for(three())};
     EXPECT_EQ(listening.execute(echo("x")), "x");
     poll_until("a client that speaks RESP3 to listen", [] { return connections_and_listeners(3).second > 0; });

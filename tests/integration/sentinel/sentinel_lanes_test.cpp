@@ -12,6 +12,7 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/sentinel/sentinel_world.hpp"
+#include "support/features.hpp"
 #include "support/world.hpp"
 
 #include <valkeyxx/asio.hpp>
@@ -70,6 +71,7 @@ TEST(sentinel_lanes, all_follow_the_primary) {
 }
 
 TEST(sentinel_lanes, can_share_a_cache_with_other_clients) {
+    SKIP_WITHOUT("client-side caching");
     config settings = config_for(three());
     settings.cache.enabled = true;
     settings.cache.shared = std::make_shared<shared_cache>();

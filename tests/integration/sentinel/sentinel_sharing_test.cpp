@@ -15,6 +15,7 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/sentinel/three_sentinels.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
+#include "support/features.hpp"
 #include "support/network.hpp"
 #include "support/poll.hpp"
 #include "support/server_report.hpp"
@@ -31,7 +32,12 @@ namespace asio = boost::asio;
 std::vector<int> connections_to_sentinels() {
     std::vector<int> all;
     for (int i = 0; i < three().sentinels(); ++i) {
-        all.push_back(static_cast<int>(clients_with(three().sentinel(i), " lib-name=valkeyxx ").size()));
+        const auto count = [&](const std::string& text) {
+            return static_cast<int>(clients_with(three().sentinel(i), text).size());
+        };
+        // Where they have no name, they are all but those of other sentinels and the one that asks.
+        all.push_back(server_has("CLIENT SETINFO") ? count(" lib-name=valkeyxx ")
+                                                   : count("id=") - count(" name=sentinel-") - 1);
     }
     return all;
 }

@@ -25,6 +25,7 @@
 #include "integration/fixtures/tls/tls_files.hpp"
 #include "support/at_once.hpp"
 #include "support/certificates.hpp"
+#include "support/features.hpp"
 #include "support/network.hpp"
 #include "support/sentinel_set.hpp"
 #include "support/world.hpp"
@@ -177,8 +178,9 @@ class audience {
             by_handler_.insert(m.channel + m.payload);
         });
         waiting_.subscribe(channel_);
-        waiting_.ssubscribe(shard_channel_);
         started_.subscribe(channel_);
+        if (!server_has("sharded Pub/Sub")) return;
+        waiting_.ssubscribe(shard_channel_);
         started_.ssubscribe(shard_channel_);
     }
 
@@ -186,10 +188,11 @@ class audience {
     void expect_heard(const std::string& what) {
         poll_until("to hear " + what, [&] {
             publishing_.execute(publish(channel_, what), asio::use_future).get();
-            publishing_.execute(spublish(shard_channel_, what), asio::use_future).get();
+            const bool sharded = server_has("sharded Pub/Sub");
+            if (sharded) publishing_.execute(spublish(shard_channel_, what), asio::use_future).get();
             while (const auto m = waiting_.next(20ms)) by_waiting_.insert(m->channel + m->payload);
             const std::lock_guard lock{mutex_};
-            for (const auto& channel : {channel_, shard_channel_}) {
+            for (const auto& channel : {channel_, sharded ? shard_channel_ : channel_}) {
                 if (!by_waiting_.contains(channel + what) || !by_handler_.contains(channel + what)) return false;
             }
             return true;
@@ -326,6 +329,7 @@ class authority_of_nodes {
 };
 
 TEST(mutual_cluster, may_get_another_authority_under_load) {
+    SKIP_WITHOUT("several parameters in CONFIG GET and SET");
     const auto& s = those();
     const tls_folder files{s.ca, s.client};
     config c = to_nodes(files.options());
@@ -443,7 +447,7 @@ TEST(mutual_sentinels, are_listened_to_when_another_primary_takes_over) {
             for (std::string line; std::getline(lines, line);) {
                 const bool listens = line.find("laddr=127.0.0.1" + tls) != std::string::npos &&
                                      line.find(" sub=0 ") == std::string::npos &&
-                                     line.find("resp=3") != std::string::npos;
+                                     (line.find("resp=3") != std::string::npos || !server_has("resp in CLIENT LIST"));
                 listeners += listens ? 1 : 0;
             }
             if (listeners < service_load::clients) return false;

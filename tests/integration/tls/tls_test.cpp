@@ -19,6 +19,7 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/faults/paused_node.hpp"
 #include "integration/fixtures/tls/tls_world.hpp"
+#include "support/features.hpp"
 #include "support/poll.hpp"
 #include "support/server_report.hpp"
 
@@ -121,6 +122,7 @@ TEST(tls, carries_large_values_wherever_they_go) {
 }
 
 TEST(tls, carries_the_news_that_kept_replies_are_outdated) {
+    SKIP_WITHOUT("client-side caching");
     const config c = caching(tls_config_to(those().one.port));
     auto other = those().one.server.admin();
     const auto expect_told = [&](auto& client) {
