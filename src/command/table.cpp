@@ -114,11 +114,11 @@ std::size_t words_of_list(std::span<const std::string_view> rest, std::size_t pe
 bool are_harmless(std::span<const std::string_view> rest, const harmless_options& harmless) noexcept {
     for (bool at_list = harmless.from == 1; !rest.empty();) {
         const bool before_list = !at_list && harmless.per_item != 0 && same_word(rest.front(), "FIELDS");
-        const std::size_t words = before_list ? 1
+        const std::size_t taken = before_list ? 1
                                   : at_list   ? words_of_list(rest, harmless.per_item)
                                               : harmless_words(rest, harmless.words);
-        if (words == 0) return false;
-        rest = rest.subspan(std::min(words, rest.size()));
+        if (taken == 0) return false;
+        rest = rest.subspan(std::min(taken, rest.size()));
         at_list = before_list;
     }
     return true;
