@@ -82,8 +82,9 @@ auto blocking_call::send(time_point now) -> attempt {
         goes_on_from_ = now + slice_ - slice_ / 10;  // the clocks of client and server may run at different speeds
     }
     auto words = with_ids();
-    const std::string text = time == whole_ ? std::string{} : time_text(time);
-    if (time != whole_) words[time_at_] = text;
+    const bool as_written = time == whole_ && words[time_at_] != "0.001";  // see time_text()
+    const std::string text = as_written ? std::string{} : time_text(time);
+    if (!as_written) words[time_at_] = text;
     return {.questions = {},
             .command = request_from(words),
             .blocks_for = time == milliseconds::max() ? std::nullopt : std::optional{time}};

@@ -43,6 +43,10 @@ TEST(blocking_call, that_is_short_is_sent_as_it_was_written) {
     EXPECT_FALSE(pop.call.goes_on(start + 2s));
 }
 
+TEST(blocking_call, of_one_millisecond_is_not_left_for_the_server_to_round_to_zero) {
+    EXPECT_EQ((sliced{{"BLPOP", "k", "0.001"}}.call.send(start).command), request({"BLPOP", "k", "0.0011"}));
+}
+
 TEST(blocking_call, is_sent_again_with_the_time_that_is_left) {
     sliced pop{{"BLPOP", "k", "2"}};
     EXPECT_EQ(pop.call.send(start + 950ms).command, request({"BLPOP", "k", "1.050"}));
