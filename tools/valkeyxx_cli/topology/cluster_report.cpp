@@ -156,6 +156,7 @@ class inspection {
                 add_strangers(report_.nodes, *shards, {.host = node.host, .tls = settings_.tls.enabled});
                 return;
             }
+            if (shards.error().text().starts_with("ERR Unknown subcommand")) return;  // Redis 6.2 has no such list
             problem = shards.error().message();
         }
         if (!problem.empty()) report_.problems.push_back(std::move(problem));
