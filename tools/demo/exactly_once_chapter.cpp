@@ -12,6 +12,7 @@
 #include "demo/chapters.hpp"
 #include "demo/interrupt.hpp"
 #include "demo/require.hpp"
+#include "support/features.hpp"
 #include "support/poll.hpp"
 
 namespace valkeyxx::demo {
@@ -51,6 +52,10 @@ std::int64_t number_at(cluster& client, std::string_view key) {
 
 void move_money_once(narrator& out, testing::valkey_cluster& servers, const std::string& seed) {
     out.chapter("Transfers take effect exactly once");
+    if (!testing::server_has("exactly-once transactions")) {
+        out.tell("left out: it " + testing::needs_text("exactly-once transactions"));
+        return;
+    }
     auto settings = parse_url(seed + "?repeat=exactly_once&command_timeout=30s").value();
     cluster client{settings};
     client.execute(set(giver, std::to_string(at_first)));

@@ -12,6 +12,7 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "support/features.hpp"
 #include "support/server.hpp"
+#include "support/server_report.hpp"
 #include "support/thrown.hpp"
 #include "support/world.hpp"
 
@@ -135,11 +136,11 @@ TEST_F(one_server, is_found_again_when_it_comes_back) {
     EXPECT_EQ(c.execute(get("k")), "w");
 }
 
-TEST_F(one_server, unknown_commands_are_not_asked_about) {
+TEST_F(one_server, unknown_commands_are_asked_about_once) {
     server().admin()({"CONFIG", "RESETSTAT"});
     EXPECT_EQ(waiting.try_execute(raw("NO.SUCH", "a")).error().which(), errc::server_error);
-    const std::string counts = server().admin()({"INFO", "commandstats"});
-    EXPECT_EQ(counts.find("cmdstat_command"), std::string::npos) << counts;
+    EXPECT_EQ(waiting.try_execute(raw("NO.SUCH", "a")).error().which(), errc::server_error);
+    EXPECT_EQ(calls_of(server(), "command|info"), 1);
 }
 
 TEST_F(one_server, of_a_cluster_refuses_what_belongs_to_others_and_says_why) {

@@ -13,6 +13,7 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
 #include "support/fault_proxy.hpp"
+#include "support/features.hpp"
 #include "support/server_report.hpp"
 #include "support/thrown.hpp"
 
@@ -106,6 +107,7 @@ TEST_F(lock_lease, may_be_as_long_as_possible) {
 }
 
 TEST_F(lock_lease, lock_that_may_have_been_acquired_ends_with_its_object) {
+    SKIP_WITHOUT("SET NX GET");
     client c{settings};
     c.execute(ping());
     {

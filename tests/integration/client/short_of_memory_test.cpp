@@ -10,6 +10,7 @@
 #include "integration/fixtures/fakes/view_node.hpp"
 #include "integration/fixtures/servers/described_write.hpp"
 #include "support/fake_server.hpp"
+#include "support/features.hpp"
 #include "support/program.hpp"
 #include "support/resp_text.hpp"
 #include "support/sanitizer.hpp"
@@ -32,6 +33,9 @@ const auto registered = use_world<servers>();
 
 void expect_good(const std::string& scenario, const std::string& url) {
     if (sanitized) GTEST_SKIP() << "a sanitizer brings its own operator new";
+    if (scenario == "cache") {
+        SKIP_WITHOUT("client-side caching");
+    }
     const auto ended =
         run_program({VALKEYXX_SHORT_OF_MEMORY, scenario, url}, stdout_is::pipe, {}, std::chrono::minutes{5});
     EXPECT_EQ(ended, program_result{});

@@ -289,7 +289,7 @@ TEST_F(cluster_reads, on_primary_reads_what_was_written) {
 TEST_F(cluster_reads, user_who_may_not_ask_for_the_role_reads_from_replicas_all_the_same) {
     for (int i = 0; i < nodes().size(); ++i) {
         nodes().node(i).admin()({"ACL", "SETUSER", "app", "on", ">secret", "~*", "+@read", "+@write", "+@connection",
-                                 "+cluster|slots", "+readonly", "-@dangerous"});
+                                 "-@dangerous", "+cluster|slots", "+readonly"});
     }
     settings.username = "app";
     settings.password = "secret";

@@ -15,6 +15,7 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "support/cluster.hpp"
+#include "support/features.hpp"
 #include "support/world.hpp"
 
 #include <valkeyxx/asio.hpp>
@@ -276,7 +277,9 @@ TEST_F(cluster_redirect, graceful_failover_under_load_fails_nothing) {
     for (int shard = 0; shard < nodes().shards(); ++shard) {
         const int before = traffic.commands();
         nodes().failover(shard);
-        poll_until("traffic after the failover", [&] { return traffic.commands() > before + 2000; });
+        // In Redis 6.2, the old primary holds its clients up for 10 s in any case.
+        poll_until(
+            "traffic after the failover", [&] { return traffic.commands() > before + 2000; }, is_redis_6() ? 45s : 15s);
     }
     EXPECT_EQ(traffic.finish(), none);
     std::cout << traffic.commands() << " commands during three failovers: " << client.statistics().moved << " MOVED, "

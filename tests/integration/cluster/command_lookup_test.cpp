@@ -191,6 +191,7 @@ TEST_P(command_lookup, keys_that_only_the_server_finds_are_asked_for) {
 }
 
 TEST_P(command_lookup, policies_of_the_server_are_obeyed) {
+    SKIP_WITHOUT("tips in COMMAND");
     all_faces client{settings()};
     for (const char* key : {"a", "b", "c", "d"}) client.waiting.execute(raw("RPUSH", key, "v"));
     client.each(raw<int>("X.DBSIZE"), [](const auto& r) { EXPECT_EQ(r.value(), 4); });

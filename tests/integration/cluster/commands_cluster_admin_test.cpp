@@ -116,6 +116,17 @@ class cluster_commands : public ::testing::TestWithParam<int> {
             return served.size() == 1 && served[0].nodes.size() == 2;
         });
     }
+    /// A failover that gets no vote ends after 5 s without effect, and has to be requested again.
+    void promote(valkeyxx::client& replica, const std::string& id, const command<void>& failover) {
+        replica.execute(failover);
+        auto again = std::chrono::steady_clock::now() + 6s;
+        const auto is_primary = [&] {
+            if (slots_of(a, id).size() == 1 && slots_of(b, id).size() == 1) return true;
+            if (std::chrono::steady_clock::now() >= again && replica.try_execute(failover)) again += 6s;
+            return false;
+        };
+        poll_until("the replica to be the primary", is_primary, 45s);
+    }
     static ranges slots_of(valkeyxx::client& node, std::string_view id) {
         const auto all = node.execute(cluster_nodes());
         const cluster_node* one = find(all, id);
@@ -397,16 +408,12 @@ TEST_P(cluster_commands, replica_takes_its_primarys_place) {
     // Nodes give nobody their vote who replaces the same one a second time within two node timeouts.
     auto voter = world<strangers>().a.admin();
     voter({"CONFIG", "SET", "cluster-node-timeout", "100"});
-    b.execute(cluster_failover());
-    poll_until("b to be the primary",
-               [&] { return slots_of(a, id_of_b).size() == 1 && slots_of(b, id_of_b).size() == 1; });
+    promote(b, id_of_b, cluster_failover());
     voter({"CONFIG", "SET", "cluster-node-timeout", "5000"});
     poll_until("a's link", [&] {
         return a.execute(raw<std::string>("INFO", "replication")).find("master_link_status:up") != std::string::npos;
     });
-    a.execute(cluster_failover(cluster_failover_how::takeover));
-    poll_until("a to be the primary",
-               [&] { return slots_of(b, id_of_a).size() == 1 && slots_of(a, id_of_a).size() == 1; });
+    promote(a, id_of_a, cluster_failover(cluster_failover_how::takeover));
 
     const auto left = b.try_execute(cluster_replicate_no_one());
     if (!left) {  // before Valkey 9.0

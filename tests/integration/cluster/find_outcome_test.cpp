@@ -6,6 +6,7 @@
 #include <string>
 
 #include "integration/fixtures/servers/replicated_cluster.hpp"
+#include "support/features.hpp"
 #include "support/server_report.hpp"
 
 namespace valkeyxx::testing::find_outcome_test {
@@ -35,6 +36,7 @@ TEST(find_outcome, asks_the_primary_although_the_client_reads_from_replicas) {
     }
     EXPECT_EQ(calls_of(nodes.replica(0), "eval_ro"), 0);
 
+    SKIP_WITHOUT("EVAL_RO");
     transaction together;
     const auto done = together.add(question);
     const auto now = together.add(get(key));

@@ -63,6 +63,14 @@ bool runs_at_most_once(const words& command, form how) {
     return blocks || in_script || command[0].starts_with("BITFIELD") || !entry.takes(command.size());
 }
 
+// It words the refusal of a newer option differently in a script, deletes a key if its lifetime overflows, and reports
+// some errors of Lua with the places of its own helper functions.
+bool is_beyond_redis_6(const std::string& sample, const std::string& plain_result) {
+    const auto says = [&](std::string_view text) { return plain_result.find(text) != std::string::npos; };
+    return says(" needs Valkey") || sample.ends_with("EXPIRE text 9223372036854775807") || says("outside a vararg") ||
+           says("@err_handler_def") || says("@enable_strict_lua");
+}
+
 std::string shown(reply_view reply, bool any_order) {
     std::vector<std::string> elements;
     for (const reply_view element : reply) elements.push_back(shown(element, false));
@@ -176,6 +184,7 @@ class once_differential : public ::testing::TestWithParam<setup> {
         for (const std::string& word : command) what += ' ' + word;
         SCOPED_TRACE(what);
         const std::string expected = plain_->run(command, how, false);
+        if (is_redis_6() && is_beyond_redis_6(what, expected)) return;
         EXPECT_EQ(once_->run(command, how, false), expected);
         if (from_record && !runs_at_most_once(command, how)) {
             EXPECT_EQ(once_->run(command, how, true), expected) << "after a lost reply";

@@ -187,6 +187,7 @@ TEST_F(once_unchanged, script_that_raises_a_table_without_a_text_fails_and_runs_
 }
 
 TEST_F(once_unchanged, script_that_has_only_read_can_be_killed) {
+    SKIP_WITHOUT("redis.acl_check_cmd in scripts");
     ask({"CONFIG", "SET", "lua-time-limit", "10"});
     client c = connected();
     auto killer = node.admin();

@@ -124,6 +124,7 @@ TEST_F(recipes, job_queue_loses_no_job) {
 }
 
 TEST_F(recipes, transfers_are_whole) {
+    SKIP_WITHOUT("exactly-once transactions");
     const std::string out = run_through_failover("transfers", "{bank}", 200'000);
     const auto n = numbers_in(out, "(\\d+) of 20000 transfers are in the books, the accounts hold (\\d+)");
     EXPECT_GE(n[0], 19'500);  // those of the last moments may be lost, each as a whole

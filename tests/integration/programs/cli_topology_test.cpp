@@ -253,6 +253,7 @@ TEST(cli_topology_watch, prints_again_when_a_replica_takes_over) {
 
 // From here on nodes die, and stay dead.
 TEST(cli_topology_losses, show_a_killed_replica_before_and_after_the_cluster_notices) {
+    SKIP_WITHOUT("CLUSTER SHARDS");
     auto& cluster = world<servers>().changing;
     auto& dead = cluster.replica(1);
     watching watch(cluster, {"--json"});
@@ -280,6 +281,7 @@ TEST(cli_topology_losses, show_a_killed_replica_before_and_after_the_cluster_not
 }
 
 TEST(cli_topology_losses, show_a_killed_primary_in_the_shard_that_its_replica_took_over) {
+    SKIP_WITHOUT("CLUSTER SHARDS");
     auto& cluster = world<servers>().changing;
     auto& dead = cluster.primary(2);
     auto& successor = cluster.replica(2);

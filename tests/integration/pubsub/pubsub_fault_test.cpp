@@ -137,7 +137,7 @@ TEST_P(pubsub_fault, server_that_is_busy_with_a_command_keeps_the_connection_tha
     one().admin()({"CLIENT", "PAUSE", std::to_string(stretched(3s).count()), "ALL"});  // as during a long script
     const auto done = of_one.try_execute(incr("busy"));
     EXPECT_TRUE(done) << done.error();
-    if (GetParam() == 3) {  // in RESP2, the subscription has its own connection
+    if (GetParam() == 3 && server_has("shared pushes")) {  // otherwise, the subscription has its own connection
         one().admin()({"PUBLISH", "c", "x"});
         EXPECT_EQ(next(feed), "message c x");
     }

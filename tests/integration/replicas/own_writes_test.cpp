@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "integration/fixtures/replicas/freshness_world.hpp"
+#include "support/features.hpp"
 #include "support/stalled_replica.hpp"
 
 namespace valkeyxx::testing::own_writes_test {
@@ -200,7 +201,9 @@ TEST_P(own_writes, are_read_from_the_primary_until_the_replica_has_them) {
         EXPECT_EQ(c.execute(get(key).at_most_stale(1h)), "new");
         EXPECT_EQ(c.execute(across_slots(mget(untouched, key))).at(1), "new");
         if (deployed != deployment::cluster) EXPECT_EQ(c.execute(mget(untouched, key)).at(1), "new");
-        EXPECT_EQ(c.execute(script{"return redis.call('GET', KEYS[1])"}.call_ro<text>({key})), "new");
+        if (server_has("EVAL_RO")) {
+            EXPECT_EQ(c.execute(script{"return redis.call('GET', KEYS[1])"}.call_ro<text>({key})), "new");
+        }
         EXPECT_GT(c.reads().own_write, 0U);
     }
 

@@ -16,6 +16,7 @@
 #include "integration/fixtures/sentinel/sentinel_world.hpp"
 #include "support/environment.hpp"
 #include "support/fake_server.hpp"
+#include "support/features.hpp"
 #include "support/resp_text.hpp"
 #include "support/world.hpp"
 
@@ -264,6 +265,11 @@ class divide {
             at({"SENTINEL", "CONFIG", "SET", "sentinel-user", user(i)});
             at({"SENTINEL", "CONFIG", "SET", "sentinel-pass", "pass"});
         }
+        if (!is_redis_6()) return;
+        // Its sentinels keep their connections when they get another user.
+        for_all([](valkey_server& at) {
+            for (const char* type : {"normal", "pubsub"}) at.admin()({"CLIENT", "KILL", "TYPE", type});
+        });
     }
     static std::string user(int sentinel) { return "sentinel" + std::to_string(sentinel); }
     template <class Do>

@@ -104,7 +104,7 @@ TEST_F(module_commands, are_looked_up_once_and_keep_their_place_in_a_pipeline) {
     const auto done = db.execute(all);
     EXPECT_EQ(done.get<std::int64_t>(1).value(), 1);
     EXPECT_EQ(done.get<std::int64_t>(3).value(), 2);
-    EXPECT_EQ(calls_of(node, "command|info") + calls_of(node, "command"), 1);
+    EXPECT_EQ(calls_of(node, "command|info"), 1);
 }
 
 TEST(module_commands_at_a_service, reads_go_to_a_replica) {

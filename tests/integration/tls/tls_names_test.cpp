@@ -33,7 +33,7 @@ struct servers {
                           .replicas = 1,
                           .extra = setting_if_known("cluster-announce-hostname", "localhost"),
                           .customize = [this](int, node_options& o) {
-                              ports.push_back(next_port());
+                              o.tls_port = ports.emplace_back(next_port());
                               o.extra = ca.server_arguments(ports.back(), named);
                               o.extra.insert(o.extra.end(), {"--tls-cluster", "yes", "--tls-replication", "yes"});
                           }}};

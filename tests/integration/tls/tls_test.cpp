@@ -48,7 +48,7 @@ void use(client& c, const std::string& prefix) {
         batch.add(set(prefix + std::to_string(i), pattern(static_cast<std::size_t>(i % 700))));
     for (int i = 0; i < 20'000; ++i) batch.add(get(prefix + std::to_string(i)));
     const auto done = c.execute(batch);
-    ASSERT_TRUE(done.ok());
+    done.throw_first_error();
     for (std::size_t i = 0; i < 20'000; ++i) ASSERT_EQ(done.get<std::string>(20'000 + i).value(), pattern(i % 700));
 }
 

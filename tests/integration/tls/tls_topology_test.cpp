@@ -67,7 +67,7 @@ TEST(tls, reaches_a_cluster_and_follows_it) {
     const auto keys = key_for_each_slot("tls");
     pipeline batch;
     for (const auto& key : keys) batch.add(set(key, key));
-    ASSERT_TRUE(waiting.execute(batch).ok());
+    waiting.execute(batch).throw_first_error();
     for (std::size_t slot = 0; slot < keys.size(); slot += 1000)
         EXPECT_EQ(waiting.execute(get(keys[slot])), keys[slot]);
     const auto map = waiting.topology();
