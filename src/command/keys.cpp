@@ -79,8 +79,10 @@ key_search add_spec(const listed_command& command, const key_spec& spec, words a
     const bool keyword = spec.begin.how == key_begin::kind::keyword;
     const std::size_t first = keyword ? index_after(spec.begin, args) : static_cast<std::size_t>(spec.begin.from);
     if (keyword && first == 0) return key_search::none;
-    // SUNSUBSCRIBE without arguments means all channels, and PFMERGE needs no source.
-    const bool optional = has(spec.flags, key_flags::not_key) || command.id == command_id::pfmerge;
+    // SUNSUBSCRIBE without arguments means all channels. A last list after other keys may be empty if the arity allows
+    // it, as the sources of PFMERGE.
+    const bool is_last_list = spec.extent.how == key_extent::kind::range && spec.extent.last == -1;
+    const bool optional = has(spec.flags, key_flags::not_key) || (is_last_list && !positions.empty());
     if (first >= args.size()) return optional ? key_search::none : key_search::malformed;
     if (spec.extent.how == key_extent::kind::range) return add_range(spec.extent, first, args.size(), positions);
     return add_counted(spec.extent, first, args, command.has(command_flags::no_mandatory_keys), positions);
