@@ -173,7 +173,7 @@ TEST_P(cluster_fanout, scripts_are_loaded_everywhere_and_exist_only_if_everywher
 
 TEST_P(cluster_fanout, function_is_loaded_on_every_shard) {
     SKIP_WITHOUT("FUNCTION");
-    const std::string library = "#!lua name=lib\nserver.register_function('f', function() return 'done' end)";
+    const std::string library = "#!lua name=lib\nredis.register_function('f', function() return 'done' end)";
     client.each(raw<std::string>("FUNCTION", "LOAD", "REPLACE", library),
                 [](const auto& r) { EXPECT_EQ(r.value(), "lib"); });
     for (const char* key : {"a", "b", "c", "d"}) {

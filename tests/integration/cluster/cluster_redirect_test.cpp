@@ -270,6 +270,7 @@ TEST_F(cluster_redirect, asynchronous_commands_survive_moves_once_each) {
 }
 
 TEST_F(cluster_redirect, graceful_failover_under_load_fails_nothing) {
+    SKIP_WITHOUT("CLUSTER FAILOVER that keeps paused clients connected");
     settings.command_timeout = stretched(20s);  // a failover that does not succeed holds clients up for seconds
     cluster client{settings};
     client.connect();
@@ -277,9 +278,7 @@ TEST_F(cluster_redirect, graceful_failover_under_load_fails_nothing) {
     for (int shard = 0; shard < nodes().shards(); ++shard) {
         const int before = traffic.commands();
         nodes().failover(shard);
-        // In Redis 6.2, the old primary holds its clients up for 10 s in any case.
-        poll_until(
-            "traffic after the failover", [&] { return traffic.commands() > before + 2000; }, is_redis_6() ? 45s : 15s);
+        poll_until("traffic after the failover", [&] { return traffic.commands() > before + 2000; });
     }
     EXPECT_EQ(traffic.finish(), none);
     std::cout << traffic.commands() << " commands during three failovers: " << client.statistics().moved << " MOVED, "

@@ -99,6 +99,8 @@ void compare(reply_view entry, const std::string& name, const listed_command& li
     EXPECT_EQ(read->info().response, listed.response) << name;
     for (const auto flag : {command_flags::write, command_flags::readonly, command_flags::blocking,
                             command_flags::no_mandatory_keys, command_flags::movablekeys}) {
+        if (flag == command_flags::blocking && name.starts_with("WAIT") && !server_has("the flag blocking for WAIT"))
+            continue;
         EXPECT_EQ(read->info().has(flag), listed.has(flag)) << name;
     }
     for (std::size_t more = 0; more < 4 && !read->hides_keys(); ++more) {

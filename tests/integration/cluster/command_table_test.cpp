@@ -259,6 +259,7 @@ void expect_same_routing(const testing::valkey_server& server) {
     for (const listed_command& info : command_table()) {
         const auto found = there.find(std::string(info.name));
         if (found == there.end()) continue;
+        if (info.name.starts_with("WAIT") && !testing::server_has("the flag blocking for WAIT")) continue;
         EXPECT_EQ(text_of(info, depth::what_counts), text_of(found->second, info, depth::what_counts)) << info.name;
         ++compared;
     }

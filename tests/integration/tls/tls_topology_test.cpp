@@ -14,6 +14,7 @@
 #include "integration/fixtures/tls/tls_world.hpp"
 #include "support/certificates.hpp"
 #include "support/cluster.hpp"
+#include "support/features.hpp"
 #include "support/network.hpp"
 #include "support/server.hpp"
 #include "support/world.hpp"
@@ -61,6 +62,7 @@ struct servers {
 const auto registered = use_world<servers>();
 
 TEST(tls, reaches_a_cluster_and_follows_it) {
+    SKIP_WITHOUT("TLS ports in a cluster without tls-cluster");
     auto& s = world<servers>();
     config c = tls_config_to(s.ports.front());
     cluster waiting{c};
