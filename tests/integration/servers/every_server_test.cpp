@@ -59,6 +59,7 @@ TEST_P(every_server, message_to_itself_does_not_shift_replies) {
     client db{settings};
     auto news = db.subscriber();
     news.subscribe("news");
+    ASSERT_EQ(news.next(stretched(5s)).value().what, message_kind::subscribed);
     expect_own_replies(db, raw("PUBLISH", "news", "hello"));
     EXPECT_EQ(news.next(stretched(5s)).value().payload, "hello");
 }

@@ -65,7 +65,7 @@ inline const std::string samples[] = {
     "*3\r\n:1\r\n$3\r\ntwo\r\n*2\r\n+3\r\n*1\r\n_\r\n",
     "%2\r\n+a\r\n%1\r\n+b\r\n*0\r\n+c\r\n~2\r\n#t\r\n,2.5\r\n",
     ">3\r\n+message\r\n$1\r\nc\r\n$1\r\nm\r\n",
-    "*2\r\n>2\r\n$1\r\ns\r\n:1\r\n+OK\r\n",
+    ">2\r\n*2\r\n$1\r\ns\r\n:1\r\n+OK\r\n",
     "|1\r\n+ttl\r\n:3600\r\n$1\r\nv\r\n",
     "|0\r\n:1\r\n",
     "|1\r\n+a\r\n*2\r\n:1\r\n*1\r\n:2\r\n*2\r\n|1\r\n|1\r\n+in\r\n+in\r\n+k\r\n%1\r\n:1\r\n:2\r\n:7\r\n*1\r\n|2\r\n:"

@@ -67,7 +67,7 @@ TEST(cli_text, arrays_number_their_entries_and_indent_what_is_inside) {
     EXPECT_EQ(cli("*2\r\n*2\r\n$1\r\nm\r\n,1.5\r\n*2\r\n$1\r\nn\r\n,3\r\n"),
               "1) 1) \"m\"\n   2) (double) 1.5\n2) 1) \"n\"\n   2) (double) 3");
     EXPECT_EQ(cli("*2\r\n-ERR z\r\n+QUEUED\r\n"), "1) (error) ERR z\n2) QUEUED");
-    EXPECT_EQ(cli("*1\r\n>2\r\n+a\r\n:3\r\n"), "1) 1) a\n   2) (integer) 3");
+    EXPECT_EQ(cli(">1\r\n*2\r\n+a\r\n:3\r\n"), "1) 1) a\n   2) (integer) 3");
 }
 
 TEST(cli_text, numbers_are_aligned_to_the_longest) {

@@ -322,7 +322,8 @@ void request_preparer::answer_without_keys(request& r) {
 routing::subject request_preparer::subject_of(const request& r) const noexcept {
     const bool where_named = engine_.router().only_reader() != routing::no_node;
     const bool reads = r.route.read == routing::read_reason::replica;
-    const bool any_slot = engine_.one_shard() && r.facts().route != key_route::any;
+    const bool any_slot =
+        engine_.one_shard() && r.facts().route != key_route::any && r.facts().route != key_route::unlisted;
     const bool apart = r.route.session != nullptr || r.facts().how == handling::blocks ||
                        (r.route.confirmation != nullptr && r.order.caller == nullptr);
     const bool in_order = !reads && !apart && r.route.pinned == routing::no_node && !r.route.substitute;
