@@ -35,8 +35,8 @@ struct tls_options {
     /// URL: valkeys://, valkeys+sentinel://
     bool enabled = false;
 
-    /// Certificates of the trusted authorities. If none of `ca_file`, `ca_directory` and `ca_certificates` is set, the
-    /// client trusts those of the system.
+    /// Certificates of the trusted authorities: roots or intermediate ones. If none of `ca_file`, `ca_directory` and
+    /// `ca_certificates` is set, the client trusts those of the system.
     /// URL: tls_ca
     std::string ca_file = {};
     /// The same as a folder that was prepared with `openssl rehash`. Added and removed files take effect with the next

@@ -87,6 +87,13 @@ bool is_address(const std::string& host) {
     return ::inet_pton(AF_INET, host.c_str(), binary) == 1 || ::inet_pton(AF_INET6, host.c_str(), binary) == 1;
 }
 
+// What to do if the certificate is for another name or address than `wanted`.
+std::string advice_on_name(const std::string& wanted, bool is_server_name) {
+    return ": it is not for \"" + wanted + "\"; " +
+           (is_server_name ? "correct that name" : "if the server is the right one, set the certificate's name") +
+           " (server_name, in a URL tls_server_name)";
+}
+
 }  // namespace
 
 // --- one connection --------------------------------------------------------------------------------------------------
@@ -181,8 +188,10 @@ tls_progress tls_layer::shake_hands() {
     const bool asked = (static_cast<unsigned>(SSL_get_verify_mode(session_.get())) & SSL_VERIFY_PEER) != 0;
     if (const auto verdict = SSL_get_verify_result(session_.get()); asked && verdict != X509_V_OK) {
         ERR_clear_error();
-        return {.problem =
-                    std::string{"the server's certificate is refused: "} + X509_verify_cert_error_string(verdict)};
+        const bool misnamed = verdict == X509_V_ERR_HOSTNAME_MISMATCH || verdict == X509_V_ERR_IP_ADDRESS_MISMATCH;
+        return {.problem = std::string{"the server's certificate is refused: "} +
+                           X509_verify_cert_error_string(verdict) +
+                           (misnamed ? advice_on_name(name_, has_server_name_) : "")};
     }
     return {.problem = last_reason()};
 }
@@ -286,11 +295,14 @@ result<std::unique_ptr<tls_layer>> tls_context::begin(int fd, const std::string&
     const bool numeric = is_address(name);
     bool named = numeric || SSL_set_tlsext_host_name(session.get(), name.c_str()) == 1;
     if (options_.verify == tls_verify::full) {
+        SSL_set_hostflags(session.get(), X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);  // RFC 9525, section 6.3
         named = named && (numeric ? X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(session.get()), name.c_str()) == 1
                                   : SSL_set1_host(session.get(), name.c_str()) == 1);
     }
     if (!named) return error{errc::cannot_connect, "\"" + name + "\" is not a valid server name: " + last_reason()};
     std::unique_ptr<tls_layer> layer{new tls_layer{context_, session.release(), fd}};
+    layer->name_ = std::move(name);
+    layer->has_server_name_ = !options_.server_name.empty();
     BIO_set_data(link, &layer->fd_);
     set_staple_problem(layer->session_.get(), layer->staple_problem_);
     return layer;

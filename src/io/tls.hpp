@@ -63,9 +63,11 @@ class tls_layer {
 
     std::shared_ptr<ssl_ctx_st> context_;
     std::unique_ptr<ssl_st, deleter> session_;
-    int fd_;                      // the session's BIO points here
-    std::size_t pending_ = 0;     // bytes in the record that write() has begun, but not sent completely
-    std::string staple_problem_;  // why the check of the OCSP response has ended the handshake
+    int fd_;                        // the session's BIO points here
+    std::size_t pending_ = 0;       // bytes in the record that write() has begun, but not sent completely
+    std::string staple_problem_;    // why the check of the OCSP response has ended the handshake
+    std::string name_;              // the host name or address that the certificate has to be for
+    bool has_server_name_ = false;  // name_ is tls_options::server_name
     bool filled_ = false;
     bool ready_ = false;
     bool broken_ = false;

@@ -100,6 +100,9 @@ std::string why_no_certificate(const std::string& path) {
 }  // namespace
 
 result<void> trust(SSL_CTX* c, const tls_options& o) {
+    // A chain may end at any trusted certificate, not only at a root. The flag is not set on the store: OpenSSL also
+    // completes the client's own chain from there, and would stop at its first intermediate authority.
+    X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(c), X509_V_FLAG_PARTIAL_CHAIN);
     if (!o.ca_file.empty() && SSL_CTX_load_verify_file(c, o.ca_file.c_str()) != 1) {
         return bad_tls("no certificates can be read from ca_file \"" + o.ca_file +
                        "\": " + why_no_certificate(o.ca_file));

@@ -23,6 +23,8 @@ using statements = std::unique_ptr<OCSP_BASICRESP, released_by<OCSP_BASICRESP_fr
 using certificate_id = std::unique_ptr<OCSP_CERTID, released_by<OCSP_CERTID_free>>;
 
 constexpr long clocks_differ_by = 300;  // seconds, at most
+constexpr long one_day = 86'400;        // seconds
+constexpr long any_age = -1;
 
 bool is_about(const OCSP_CERTID* id, const X509* subject, const X509* issuer) {
     ASN1_OBJECT* digest = nullptr;
@@ -44,7 +46,14 @@ std::string problem_of(OCSP_SINGLERESP* one) {
         default:
             return "the authority does not know the server's certificate (OCSP)";
     }
-    const bool current = OCSP_check_validity(from, until, clocks_differ_by, -1) == 1;
+    if (OCSP_check_validity(from, nullptr, clocks_differ_by, any_age) != 1) {
+        return "the server's OCSP response is not valid yet; check the clock of this machine";
+    }
+    // Without a limit, a server could go on with its last good response for ever.
+    if (until == nullptr && OCSP_check_validity(from, nullptr, clocks_differ_by, one_day) != 1) {
+        return "the server's OCSP response is out of date: it has no nextUpdate, and is more than a day old";
+    }
+    const bool current = OCSP_check_validity(from, until, clocks_differ_by, any_age) == 1;
     return current ? "" : "the server's OCSP response is out of date";
 }
 
@@ -62,12 +71,18 @@ std::string problem_of(SSL* connection, bool required) {
     const statements all{OCSP_response_get1_basic(whole.get())};
     STACK_OF(X509)* const chain = SSL_get0_verified_chain(connection);
     if (!all || chain == nullptr || sk_X509_num(chain) == 0) return "the server's OCSP response cannot be checked";
+    X509* const own = sk_X509_value(chain, 0);
+    const bool alone = sk_X509_num(chain) == 1;
+    if (alone && X509_self_signed(own, 0) != 1) {
+        return "the server's OCSP response cannot be checked, since only the server's own certificate is trusted; add "
+               "that of its authority (ca_file, in a URL tls_ca)";
+    }
     X509_STORE* const trusted = SSL_CTX_get_cert_store(SSL_get_SSL_CTX(connection));
-    if (OCSP_basic_verify(all.get(), chain, trusted, 0) != 1) {
+    // As that of the server, the chain of the signer may end at an intermediate authority.
+    if (OCSP_basic_verify(all.get(), chain, trusted, OCSP_PARTIAL_CHAIN) != 1) {
         return "the server's OCSP response is not signed by its authority: " + last_reason();
     }
-    const X509* const own = sk_X509_value(chain, 0);
-    const X509* const issuer = sk_X509_value(chain, sk_X509_num(chain) > 1 ? 1 : 0);
+    const X509* const issuer = alone ? own : sk_X509_value(chain, 1);
     for (int i = 0; i < OCSP_resp_count(all.get()); ++i) {
         OCSP_SINGLERESP* const one = OCSP_resp_get0(all.get(), i);
         if (is_about(OCSP_SINGLERESP_get0_id(one), own, issuer)) return problem_of(one);

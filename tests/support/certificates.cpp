@@ -27,11 +27,24 @@ certificate_authority::certificate_authority(const std::string& name) {
              "basicConstraints=critical,CA:TRUE", "-days", "2", "-out", file()});
 }
 
+certificate_authority::certificate_authority(const std::string& name, const certificate_authority& above, int days) {
+    above.sign(folder_.file("ca"), name, "basicConstraints=critical,CA:TRUE", days);
+}
+
 certificate_files certificate_authority::issue(const std::string& names, int days) {
-    const std::string stem = folder_.file(std::to_string(++issued_));
+    return sign(folder_.file(std::to_string(++issued_)), "test", "subjectAltName=" + names, days);
+}
+
+certificate_files certificate_authority::issue_responder() {
+    return sign(folder_.file(std::to_string(++issued_)), "responder", "extendedKeyUsage=OCSPSigning", 2);
+}
+
+certificate_files certificate_authority::sign(const std::string& stem, const std::string& subject,
+                                              const std::string& extension, int days) const {
     make_key(stem + ".key");
-    openssl({"req", "-config", "/dev/null", "-new", "-key", stem + ".key", "-subj", "/CN=test", "-out", stem + ".csr"});
-    std::ofstream{stem + ".ext"} << "subjectAltName=" << names << '\n';
+    openssl({"req", "-config", "/dev/null", "-new", "-key", stem + ".key", "-subj", "/CN=" + subject, "-out",
+             stem + ".csr"});
+    std::ofstream{stem + ".ext"} << extension << '\n';
     openssl({"x509", "-req", "-in", stem + ".csr", "-CA", file(), "-CAkey", key_file(), "-CAcreateserial", "-days",
              std::to_string(days), "-extfile", stem + ".ext", "-out", stem + ".pem"});
     return {stem + ".pem", stem + ".key"};

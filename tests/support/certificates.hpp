@@ -17,10 +17,15 @@ struct certificate_files {
 class certificate_authority {
   public:
     explicit certificate_authority(const std::string& name = "test authority");
+    /// An intermediate authority.
+    /// @param days  as for issue()
+    certificate_authority(const std::string& name, const certificate_authority& above, int days = 2);
 
     /// @param names  what it is for, as "DNS:localhost,IP:127.0.0.1"
     /// @param days   that it is good for, from now on; negative: it is no longer
     certificate_files issue(const std::string& names, int days = 2);
+    /// For a responder that may sign OCSP responses in its place.
+    certificate_files issue_responder();
 
     /// Its own certificate.
     std::string file() const { return folder_.file("ca.pem"); }
@@ -33,6 +38,10 @@ class certificate_authority {
                                const std::string& clients = "no") const;
 
   private:
+    /// Makes a key and a certificate in the files `stem`.key and `stem`.pem.
+    certificate_files sign(const std::string& stem, const std::string& subject, const std::string& extension,
+                           int days) const;
+
     temp_dir folder_;
     int issued_ = 0;
 };

@@ -40,19 +40,26 @@ int status_of(certificate_state state) {
 
 std::string ocsp_response(const certificate_authority& by, const certificate_authority& issuer,
                           const certificate_files& about, certificate_state state, std::chrono::seconds until) {
-    const auto signer = certificate_in(by.file());
-    const auto key =
-        owned(PEM_read_PrivateKey(open_pem(by.key_file()).get(), nullptr, nullptr, nullptr), &EVP_PKEY_free);
+    return ocsp_response(certificate_files{by.file(), by.key_file()}, issuer, about, state, {.next_update = until});
+}
+
+std::string ocsp_response(const certificate_files& by, const certificate_authority& issuer,
+                          const certificate_files& about, certificate_state state, const ocsp_times& times) {
+    const auto signer = certificate_in(by.certificate);
+    const auto key = owned(PEM_read_PrivateKey(open_pem(by.key).get(), nullptr, nullptr, nullptr), &EVP_PKEY_free);
     const auto authority = certificate_in(issuer.file());
     const auto certificate = certificate_in(about.certificate);
     const auto id = owned(OCSP_cert_to_id(EVP_sha256(), certificate.get(), authority.get()), &OCSP_CERTID_free);
     const std::time_t now = std::time(nullptr);
-    const auto from = owned(ASN1_GENERALIZEDTIME_set(nullptr, now - 86'400), &ASN1_GENERALIZEDTIME_free);
-    const auto end = owned(ASN1_GENERALIZEDTIME_set(nullptr, now + until.count()), &ASN1_GENERALIZEDTIME_free);
+    const auto from =
+        owned(ASN1_GENERALIZEDTIME_set(nullptr, now + times.this_update.count()), &ASN1_GENERALIZEDTIME_free);
+    const auto end =
+        owned(ASN1_GENERALIZEDTIME_set(nullptr, now + times.next_update.value_or(times.this_update).count()),
+              &ASN1_GENERALIZEDTIME_free);
     const auto all = owned(OCSP_BASICRESP_new(), &OCSP_BASICRESP_free);
     const bool made = OCSP_basic_add1_status(all.get(), id.get(), status_of(state), OCSP_REVOKED_STATUS_KEYCOMPROMISE,
                                              state == certificate_state::revoked ? from.get() : nullptr, from.get(),
-                                             end.get()) != nullptr &&
+                                             times.next_update ? end.get() : nullptr) != nullptr &&
                       OCSP_basic_sign(all.get(), signer.get(), key.get(), EVP_sha256(), nullptr, 0) == 1;
     if (!made) throw std::runtime_error{"OpenSSL cannot sign an OCSP response"};
     const auto whole = owned(OCSP_response_create(OCSP_RESPONSE_STATUS_SUCCESSFUL, all.get()), &OCSP_RESPONSE_free);

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "support/certificates.hpp"
@@ -17,5 +18,15 @@ enum class certificate_state : std::uint8_t { good, revoked, unknown };
 std::string ocsp_response(const certificate_authority& by, const certificate_authority& issuer,
                           const certificate_files& about, certificate_state state = certificate_state::good,
                           std::chrono::seconds until = std::chrono::hours{1});
+
+/// Both times count from now.
+struct ocsp_times {
+    std::chrono::seconds this_update = -std::chrono::hours{24};
+    std::optional<std::chrono::seconds> next_update = std::chrono::hours{1};
+};
+
+/// The same with any signer and any times.
+std::string ocsp_response(const certificate_files& by, const certificate_authority& issuer,
+                          const certificate_files& about, certificate_state state, const ocsp_times& times);
 
 }  // namespace valkeyxx::testing
