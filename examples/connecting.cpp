@@ -52,6 +52,20 @@ void reach_containers(const std::string& url) {
     std::cout << "it has " << cluster.execute(get("motto")).value_or("").size() << " bytes\n";
 }
 
+// main() does not call the next two functions, which need a mounted secret and an account at AWS.
+[[maybe_unused]] void log_in_with_a_file(vk::config& settings) {
+    const vk::file_credentials_options secret{.password_file = "/run/secrets/valkey/password", .username = "app"};
+    settings.credentials = vk::file_credentials(secret).value();  // throws if the file cannot be used
+}
+
+[[maybe_unused]] void log_in_with_iam(vk::config& settings, vk::aws_keys (*current_keys)()) {
+    const vk::aws_iam_options cache{
+        .service = vk::aws_service::elasticache, .cache_name = "orders", .region = "eu-west-1", .user = "app"};
+    const auto supply_keys = [current_keys](const vk::aws_keys_answer& answer) { answer(current_keys()); };
+    settings.credentials = vk::aws_iam_credentials(cache, supply_keys).value();
+    settings.tls.enabled = true;
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {

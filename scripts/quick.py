@@ -24,6 +24,7 @@ CONCERNS = [
     (r"src/(base|resp|command|commands)/|include/valkeyxx/commands/", r"integration\.commands$"),
     (r"src/io/", EVERY_FACE + r"|integration\.(tls|connection_hostile)_test"),
     (r"src/telemetry/", r"integration\.(observability|observed_connections)_test"),
+    (r"src/secrets/", r"integration\.(aws_iam|file_credentials)_test"),
     (r"src/client/discovery/(sentinel|shared)",
      r"integration\.(sentinel_client|sentinel_following|support_sentinel)_test"),
     (r"src/client/pubsub/", r"integration\.(pubsub|pubsub_subscriber|pubsub_survival)_test"),

@@ -1,5 +1,5 @@
 # Arrows point down only. Without sockets, clocks and threads: base <- resp <- command <- {commands, session, topology <-
-# routing}, base <- config. With them: base <- io, and the client, which sees both sides.
+# routing}, base <- config. With them: base <- {io, secrets}, and the client, which sees both sides.
 valkeyxx_module(base)
 valkeyxx_module(resp      SEES base)
 valkeyxx_module(command   SEES resp)
@@ -10,6 +10,7 @@ valkeyxx_module(routing   SEES topology)
 valkeyxx_module(config    SEES base)
 valkeyxx_module(telemetry SEES topology)
 valkeyxx_module(io        SEES base LINKS Boost::headers Threads::Threads OpenSSL::SSL)
+valkeyxx_module(secrets   SEES base LINKS OpenSSL::Crypto)
 valkeyxx_module(client/connection SEES routing session io)
 valkeyxx_module(client/engine     SEES client/connection)
 valkeyxx_module(client/discovery  SEES client/engine)
@@ -21,7 +22,7 @@ valkeyxx_part(engine    io client/connection client/engine)
 valkeyxx_part(api       client/pubsub client/api)
 valkeyxx_part(logic     base resp command session routing)
 valkeyxx_part(commands  commands telemetry)
-valkeyxx_part(discovery client/discovery)
+valkeyxx_part(discovery client/discovery secrets)
 valkeyxx_part(setup     config topology)
 
 valkeyxx_optimized_for_size(valkeyxx_part_setup valkeyxx_part_discovery)

@@ -10,7 +10,7 @@ import re
 import sys
 
 # Only these modules may touch the outside world: sockets, clocks, threads, TLS.
-OUTSIDE_MODULES = {"io", "client", "telemetry"}
+OUTSIDE_MODULES = {"io", "client", "secrets", "telemetry"}
 OUTSIDE_HEADER = re.compile(
     r"(sys|arpa|netinet|net|linux|openssl)/|(netdb|poll|unistd|fcntl|signal|pthread|time|spawn)\.h$|boost/asio"
     r"|(thread|mutex|shared_mutex|condition_variable|semaphore|latch|barrier|future|stop_token|csignal|ctime)$"

@@ -1,4 +1,5 @@
-// Credentials that change at run time: from a vault, a file, or tokens that expire.
+// Credentials that change at run time: from a vault, a file, or tokens that expire. file_credentials.hpp and
+// aws_iam.hpp have sources that are ready to use.
 //
 //   auto source = std::make_shared<vk::credential_source>([](const vk::endpoint&, auto answer) {
 //       answer(vk::credentials{.username = "app", .password = read_token(), .renew_after = 10min});

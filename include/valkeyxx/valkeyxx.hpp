@@ -8,11 +8,13 @@
 #include <valkeyxx/async_scan.hpp>
 #include <valkeyxx/async_session.hpp>
 #include <valkeyxx/async_subscriber.hpp>
+#include <valkeyxx/aws_iam.hpp>
 #include <valkeyxx/client.hpp>
 #include <valkeyxx/cluster.hpp>
 #include <valkeyxx/command_monitor.hpp>
 #include <valkeyxx/commands.hpp>
 #include <valkeyxx/credentials.hpp>
+#include <valkeyxx/file_credentials.hpp>
 #include <valkeyxx/lock.hpp>
 #include <valkeyxx/log.hpp>
 #include <valkeyxx/metrics.hpp>

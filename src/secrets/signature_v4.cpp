@@ -1,0 +1,116 @@
+#include "secrets/signature_v4.hpp"
+
+#include <openssl/err.h>
+#include <openssl/evp.h>
+#include <openssl/sha.h>
+
+#include <array>
+#include <ctime>
+
+namespace valkeyxx::secrets {
+namespace {
+
+void append_hex(std::string& to, char byte, std::string_view digits) {
+    const auto bits = static_cast<unsigned char>(byte);
+    to += digits[bits / 16U];
+    to += digits[bits % 16U];
+}
+
+std::string hex_of(std::string_view bytes) {
+    std::string text;
+    for (const char byte : bytes) append_hex(text, byte, "0123456789abcdef");
+    return text;
+}
+
+// Everything but the unreserved characters of RFC 3986.
+std::string percent_encoded(std::string_view value) {
+    std::string text;
+    for (const char c : value) {
+        const bool is_alphanumeric = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+        if (is_alphanumeric || c == '-' || c == '_' || c == '.' || c == '~') {
+            text += c;
+        } else {
+            text += '%';
+            append_hex(text, c, "0123456789ABCDEF");
+        }
+    }
+    return text;
+}
+
+// "20250101T000000Z"
+std::string timestamp_of(std::chrono::system_clock::time_point time) {
+    const std::time_t seconds = std::chrono::system_clock::to_time_t(time);
+    std::tm parts{};
+    ::gmtime_r(&seconds, &parts);  // the years of a time_point fit
+    std::array<char, 32> text{};
+    return {text.data(), std::strftime(text.data(), text.size(), "%Y%m%dT%H%M%SZ", &parts)};
+}
+
+// Computes digests, and remembers whether all of them have succeeded.
+class sha256_digests {
+  public:
+    std::string hash(std::string_view data) {
+        std::string digest(SHA256_DIGEST_LENGTH, '\0');
+        if (EVP_Q_digest(nullptr, "SHA256", nullptr, data.data(), data.size(), bytes(digest), nullptr) != 1) fail();
+        return digest;
+    }
+    std::string hmac(std::string_view key, std::string_view data) {
+        std::string digest(SHA256_DIGEST_LENGTH, '\0');
+        const auto* const input = reinterpret_cast<const unsigned char*>(data.data());
+        if (EVP_Q_mac(nullptr, "HMAC", nullptr, "SHA256", nullptr, key.data(), key.size(), input, data.size(),
+                      bytes(digest), digest.size(), nullptr) == nullptr) {
+            fail();
+        }
+        return digest;
+    }
+    [[nodiscard]] bool failed() const noexcept { return failed_; }
+
+  private:
+    static unsigned char* bytes(std::string& of) noexcept { return reinterpret_cast<unsigned char*>(of.data()); }
+    void fail() noexcept {
+        ERR_clear_error();
+        failed_ = true;
+    }
+
+    bool failed_ = false;
+};
+
+}  // namespace
+
+result<std::string> presigned(aws_request request, const aws_keys& keys, std::chrono::system_clock::time_point now) {
+    const std::string algorithm = "AWS4-HMAC-SHA256";
+    const std::string host{request.host};
+    const std::string time = timestamp_of(now);
+    const std::string day = time.substr(0, time.find('T'));
+
+    sha256_digests sha256;
+    std::string scope;
+    std::string key = "AWS4" + keys.secret_access_key;
+    for (const auto part : std::array<std::string_view, 4>{day, request.region, request.service, "aws4_request"}) {
+        if (!scope.empty()) scope += '/';
+        scope += part;
+        key = sha256.hmac(key, part);
+    }
+
+    request.query["X-Amz-Algorithm"] = algorithm;
+    request.query["X-Amz-Credential"] = keys.access_key_id + '/' + scope;
+    request.query["X-Amz-Date"] = time;
+    request.query["X-Amz-Expires"] = std::to_string(request.valid_for.count());
+    request.query["X-Amz-SignedHeaders"] = "host";
+    if (!keys.session_token.empty()) request.query["X-Amz-Security-Token"] = keys.session_token;
+    std::string query;  // sorted by name, as the signature requires
+    for (const auto& [name, value] : request.query) {
+        if (!query.empty()) query += '&';
+        query.append(name).append("=").append(percent_encoded(value));
+    }
+
+    const std::string canonical = "GET\n/\n" + query + "\nhost:" + host + "\n\nhost\n" + hex_of(sha256.hash(""));
+    const std::string to_sign = algorithm + '\n' + time + '\n' + scope + '\n' + hex_of(sha256.hash(canonical));
+    const std::string signature = hex_of(sha256.hmac(key, to_sign));
+    if (sha256.failed()) {
+        return error{errc::cannot_connect, "aws_iam: OpenSSL cannot compute HMAC-SHA256; check its configuration"};
+    }
+    return host + "/?" + query + "&X-Amz-Signature=" + signature;
+}
+
+}  // namespace valkeyxx::secrets
