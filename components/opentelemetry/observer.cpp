@@ -73,6 +73,7 @@ struct opentelemetry_observer::state {
     static void describe_end(const operation& op) {
         attributes result;
         op.describe_result(result);
+        op.describe_details(result);
         result.ForEachKeyValue([&](api::nostd::string_view key, const api::common::AttributeValue& value) {
             op.span->SetAttribute(key, value);
             return true;
@@ -124,9 +125,14 @@ void* opentelemetry_observer::command_started(const started_command& what) {
     op->commands = what.commands;
     op->name = name_of(what);
     op->database = std::to_string(what.database);
-    if (op->whole != nullptr) op->whole->add_command(op->name);
+    if (state_->tracer) op->procedure = what.procedure;
+    if (op->whole != nullptr) op->whole->add_command(*op);
     state_->start_span(*op);
     return op.release();
+}
+
+void opentelemetry_observer::command_sent(const sent_command& what) {
+    if (what.started != nullptr && state_->tracer) static_cast<operation*>(what.started)->sent_to(*what.peer);
 }
 
 void opentelemetry_observer::command_repeated(const repeated_command& what) {

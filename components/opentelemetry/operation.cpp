@@ -4,12 +4,14 @@
 
 namespace valkeyxx::otel {
 
-void operation::add_command(std::string_view command) {
-    if (!is_pipeline || names_differ_) return;
+void operation::add_command(const operation& command) {
+    if (!is_pipeline) return;
     if (common_name_.empty()) {
-        common_name_ = command;
+        common_name_ = command.name;
+        procedure = command.procedure;
     } else {
-        names_differ_ = common_name_ != command;
+        names_differ_ = names_differ_ || common_name_ != command.name;
+        if (procedure != command.procedure) procedure.clear();
     }
 }
 
@@ -34,6 +36,7 @@ void operation::failed(const error& why) {
 
 void operation::part_ended(const operation& part) {
     if (part.has_node_) ran_at(&part.node_);
+    if (part.peer_) peer_ = part.peer_;
     at_several_ = at_several_ || part.at_several_;
     // The result of a command for several nodes is reported itself; that of a pipeline is the first error.
     if (is_pipeline && !has_failed()) {
@@ -52,6 +55,13 @@ void operation::describe_result(attributes& into) const {
     if (has_node_ && !at_several_) describe(node_, into);
     if (has_failed()) into.add("error.type", error_type_);
     if (!status_code_.empty()) into.add("db.response.status_code", status_code_);
+}
+
+void operation::describe_details(attributes& into) const {
+    if (!procedure.empty()) into.add("db.stored_procedure.name", procedure);
+    if (!peer_ || at_several_) return;
+    into.add("network.peer.address", peer_->host);
+    if (!peer_->is_unix_socket()) into.add("network.peer.port", std::int64_t{peer_->port});
 }
 
 ::opentelemetry::trace::Span* operation::recording() const noexcept {

@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -23,14 +24,16 @@ struct operation {
     std::size_t commands = 1;  // of a pipeline or transaction
     std::string name;          // "GET", "MULTI", "PIPELINE SET"
     std::string database;
+    std::string procedure;  // the script or function that it calls; of a pipeline, that all commands so far call
     std::chrono::steady_clock::time_point began = std::chrono::steady_clock::now();
     ::opentelemetry::nostd::shared_ptr<::opentelemetry::trace::Span> span;  // nullptr: only the whole has one
 
-    /// The commands of a pipeline are reported one by one, each with its name.
-    void add_command(std::string_view command);
+    /// The commands of a pipeline are reported one by one, each with its name and procedure.
+    void add_command(const operation& command);
     /// The name when all commands are known.
     [[nodiscard]] std::string pipeline_name() const;
 
+    void sent_to(const endpoint& peer) { peer_ = peer; }
     /// @param node  nullptr: none, or several whose parts have been reported before
     void ran_at(const endpoint* node);
     void failed(const error& why);
@@ -40,6 +43,8 @@ struct operation {
     [[nodiscard]] bool has_failed() const noexcept { return !error_type_.empty(); }
     void describe_call(std::string_view system, attributes& into) const;
     void describe_result(attributes& into) const;
+    /// The attributes that only spans have: in the metric, they would multiply the time series.
+    void describe_details(attributes& into) const;
     /// The span that gets the events of this operation; nullptr: none.
     [[nodiscard]] ::opentelemetry::trace::Span* recording() const noexcept;
 
@@ -49,8 +54,9 @@ struct operation {
     endpoint node_;  // valid if has_node_
     bool has_node_ = false;
     bool at_several_ = false;
-    std::string error_type_;   // empty: it has not failed
-    std::string status_code_;  // empty: the error is not one of a server
+    std::optional<endpoint> peer_;  // of the last attempt that was sent
+    std::string error_type_;        // empty: it has not failed
+    std::string status_code_;       // empty: the error is not one of a server
 };
 
 /// Attributes for an address.

@@ -42,12 +42,23 @@ struct started_command {
     std::size_t commands = 1;  ///< of a transaction: how many it has between MULTI and EXEC
     /// Of a transaction whose commands all have the same name: that name. Otherwise empty.
     std::string_view all_name = {};
+    /// The function that FCALL calls, or the SHA1 digest of the script of EVAL or EVALSHA; also of their _RO forms, and
+    /// of a transaction whose commands all call the same one. Otherwise empty.
+    std::string_view procedure = {};
 };
 
 /// A pipeline of at least two commands that starts.
 struct started_pipeline {
     std::size_t commands = 0;
     int database = 0;  ///< config::database
+};
+
+/// A command that is handed to a ready connection. Its pointer is valid only during the call.
+struct sent_command {
+    void* started = nullptr;  ///< what command_started() returned
+    /// The other end of the socket: the IP address to which the name of the node has led, or the path of a Unix socket.
+    /// With config::proxy, that of the proxy. Never nullptr.
+    const endpoint* peer = nullptr;
 };
 
 /// A command that will be sent once more. Its pointers are valid only during the call.
@@ -161,6 +172,9 @@ class observer {
     /// having been sent. If this function throws, the value is nullptr. In a forked child, the commands that the parent
     /// has started do not end.
     virtual void* command_started(const started_command& /*what*/) { return nullptr; }
+    /// A command is about to be sent: once for each attempt, and for each further wait of a command that blocks. A
+    /// command for several nodes is not sent itself, only its parts.
+    virtual void command_sent(const sent_command& /*what*/) {}
     /// A command was redirected, or will be retried. Called in addition to redirected() and retried().
     virtual void command_repeated(const repeated_command& /*what*/) {}
     /// A pipeline starts. Called before command_started() for its first command, whose `whole` is the returned value.
@@ -235,6 +249,7 @@ class observers final : public observer {
     void command_ended(const ended_command& what) override;
     [[nodiscard]] bool wants_starts() const override { return !starters_.empty(); }
     void* command_started(const started_command& what) override;
+    void command_sent(const sent_command& what) override;
     void command_repeated(const repeated_command& what) override;
     void* pipeline_started(const started_pipeline& what) override;
     void pipeline_ended(void* started) override;

@@ -157,6 +157,16 @@ void* observers::command_started(const started_command& what) {
     });
 }
 
+void observers::command_sent(const sent_command& what) {
+    if (starters_.size() == 1) {
+        starters_.front()->command_sent(what);
+        return;
+    }
+    tell_all(starters_.size(), [&](std::size_t i) {
+        starters_[i]->command_sent({.started = value_at(what.started, i), .peer = what.peer});
+    });
+}
+
 void observers::command_repeated(const repeated_command& what) {
     if (starters_.size() == 1) {
         starters_.front()->command_repeated(what);

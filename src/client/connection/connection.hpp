@@ -398,6 +398,8 @@ class connection final : public std::enable_shared_from_this<connection>,
         }
         r.move_to(request::place::in_flight);
         mark();
+        if (context_.report().wants_starts()) [[unlikely]]
+            context_.report().sent(r, connector_.peer());
     }
     static void note_end_of_wait(request& r) noexcept;
     void write_queued() noexcept;

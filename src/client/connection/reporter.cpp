@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "command/table.hpp"
+#include "routing/procedure.hpp"
 #include "routing/request_text.hpp"
 
 namespace valkeyxx::clients {
@@ -23,6 +24,15 @@ command_class class_of(const command_facts& facts) noexcept {
 std::string unlisted_name(const request& r) noexcept {
     try {
         return r.facts().info->id == command_id::raw ? r.name() : std::string{};
+    } catch (const std::bad_alloc&) {
+        return {};
+    }
+}
+
+// Without the memory for it, the observer gets none.
+std::string procedure_called_by(const request& r) noexcept {
+    try {
+        return routing::procedure_of(r.facts(), r.bytes());
     } catch (const std::bad_alloc&) {
         return {};
     }
@@ -72,12 +82,14 @@ void reporter::started(request& r) const noexcept {
         void* const whole = r.whole_started();
         const std::string unlisted = unlisted_name(r);
         const contents inside = contents_of(r.facts(), r.bytes());
+        const std::string procedure = procedure_called_by(r);
         r.trace.started = tell(&observer::command_started, {.name = unlisted.empty() ? r.facts().info->name : unlisted,
                                                             .what = class_of(r.facts()),
                                                             .whole = whole,
                                                             .database = settings_.database,
                                                             .commands = inside.commands,
-                                                            .all_name = inside.all_name});
+                                                            .all_name = inside.all_name,
+                                                            .procedure = procedure});
     }
     r.at_end.add(on_end::tell_observer);
 }
@@ -119,6 +131,13 @@ void reporter::answered(const command_facts& each, std::size_t count, routing::n
                              .took = took,
                              .count = takes_groups_ ? count : 1};
     for (std::size_t told = 0; told != count; told += what.count) tell(&observer::command_ended, what);
+}
+
+void reporter::sent(const request& r, const endpoint& peer) const noexcept {
+    if (follows(r)) tell(&observer::command_sent, {.started = r.trace.started, .peer = &peer});
+    for (const request* const command : r.stands_for()) {
+        tell(&observer::command_sent, {.started = command->trace.started, .peer = &peer});
+    }
 }
 
 void reporter::retried(const request& r, const error& why) const {

@@ -59,10 +59,12 @@ class reporter {
     void answered(const command_facts& each, std::size_t count, routing::node_id by,
                   std::chrono::nanoseconds took) const noexcept;
 
-    /// Whether the observer is told when the request is repeated.
+    /// Whether the observer is told when the request is sent or repeated.
     [[nodiscard]] bool follows(const request& r) const noexcept {
         return wants_starts_ && r.at_end.has(on_end::tell_observer);
     }
+    /// Requires wants_starts().
+    void sent(const request& r, const endpoint& peer) const noexcept;
     void retried(const request& r, const error& why) const;
     void redirected(const request& r, const routing::step& next, routing::node_id from) const noexcept;
     /// Requires active().

@@ -242,7 +242,7 @@ class request : public timed,
     /// connection.
     /// @param protocol  2 or 3
     virtual void on_write(routing::node_id /*node*/, int /*protocol*/) noexcept {}
-    /// The requests whose repetitions the observer is told of in place of this one's.
+    /// The requests whose attempts the observer is told of in place of this one's.
     [[nodiscard]] virtual std::span<request* const> stands_for() const noexcept { return {}; }
 
     /// What take_replies() has taken.

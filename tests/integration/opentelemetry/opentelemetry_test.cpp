@@ -30,6 +30,7 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "support/cluster.hpp"
 #include "support/program.hpp"
+#include "support/temp_dir.hpp"
 #include "support/world.hpp"
 
 #include <valkeyxx/asio.hpp>
@@ -142,7 +143,12 @@ class opentelemetry : public ::testing::Test {
         }
         return all;
     }
+    /// The attributes of a span.
     static texts at(const valkey_server& node, texts others) {
+        others.insert({{"network.peer.address", "127.0.0.1"}, {"network.peer.port", std::to_string(node.port())}});
+        return measured_at(node, std::move(others));
+    }
+    static texts measured_at(const valkey_server& node, texts others) {
         others.insert({{"db.system.name", "valkey"},
                        {"db.namespace", "0"},
                        {"server.address", "127.0.0.1"},
@@ -286,6 +292,7 @@ TEST_F(opentelemetry, parts_have_spans_if_they_are_wanted) {
         const span whole = take_one();
         EXPECT_EQ(whole.name, "DBSIZE");
         EXPECT_FALSE(whole.attributes.contains("server.port")) << "it ran on three nodes";
+        EXPECT_FALSE(whole.attributes.contains("network.peer.address"));
     }
     options.parts = true;
     observe();
@@ -295,7 +302,7 @@ TEST_F(opentelemetry, parts_have_spans_if_they_are_wanted) {
     ASSERT_EQ(all.size(), 4U);
     for (std::size_t i = 0; i < 3; ++i) {
         EXPECT_EQ(all[i].parent, all[3].id);
-        EXPECT_TRUE(all[i].attributes.contains("server.port"));
+        EXPECT_EQ(all[i].attributes.at("network.peer.port"), all[i].attributes.at("server.port"));
     }
     pipeline batch;
     batch.add(get("k"));
@@ -307,6 +314,45 @@ TEST_F(opentelemetry, parts_have_spans_if_they_are_wanted) {
     EXPECT_EQ(std::count_if(all.begin(), all.end(), [&](const span& s) { return s.parent == all.back().id; }), 2);
 }
 
+TEST_F(opentelemetry, the_peer_is_the_address_behind_the_name) {
+    settings.address_remap = [](const endpoint& announced) { return endpoint{"localhost", announced.port}; };
+    cluster c{settings};
+    c.execute(get("k"));
+    const span one = take_one();
+    EXPECT_EQ(one.attributes.at("server.address"), "localhost");
+    EXPECT_EQ(one.attributes.at("network.peer.address"), "127.0.0.1");
+}
+
+TEST_F(opentelemetry, the_peer_of_a_unix_socket_has_no_port) {
+    const temp_dir folder;
+    valkey_server local{{.extra = {"--unixsocket", folder.file("socket")}}};
+    local.wait();
+    settings.seeds = {{folder.file("socket"), 0}};
+    client{settings}.execute(get("k"));
+    const span one = take_one();
+    EXPECT_EQ(one.attributes.at("network.peer.address"), folder.file("socket"));
+    EXPECT_FALSE(one.attributes.contains("network.peer.port"));
+}
+
+TEST_F(opentelemetry, spans_name_the_script_that_all_their_commands_call) {
+    const script one{"return 1"};
+    const script two{"return 2"};
+    cluster c{settings};
+    c.execute(one.call({"k"}));
+    EXPECT_EQ(take_one().attributes, at(nodes().node_serving(key_slot("k")),
+                                        {{"db.operation.name", "EVAL"}, {"db.stored_procedure.name", one.digest()}}));
+    pipeline batch;
+    batch.add(one.call({"k"}));
+    batch.add(one.call({"k"}));
+    c.execute(batch);
+    EXPECT_EQ(take_one().attributes.at("db.stored_procedure.name"), one.digest());
+    batch.add(two.call({"k"}));
+    batch.add(one.call({"k"}));
+    c.execute(batch);
+    EXPECT_FALSE(take_one().attributes.contains("db.stored_procedure.name"));
+    for (const measured& m : durations()) EXPECT_FALSE(m.attributes.contains("db.stored_procedure.name"));
+}
+
 TEST_F(opentelemetry, redirects_are_events) {
     cluster c{settings};
     c.execute(set("moved", "1"));
@@ -316,6 +362,7 @@ TEST_F(opentelemetry, redirects_are_events) {
     c.execute(get("moved"));
     const span one = take_one();
     EXPECT_EQ(one.attributes.at("server.port"), std::to_string(target.port()));
+    EXPECT_EQ(one.attributes.at("network.peer.port"), std::to_string(target.port()));
     ASSERT_EQ(one.events.size(), 1U);
     EXPECT_EQ(one.events[0].first, "valkeyxx.redirect");
     EXPECT_EQ(one.events[0].second, (texts{{"valkeyxx.redirect.kind", "moved"},
@@ -355,7 +402,7 @@ TEST_F(opentelemetry, durations_are_those_of_the_spans) {
     }
     const auto all = durations();
     ASSERT_EQ(all.size(), 1U);
-    EXPECT_EQ(all[0].attributes, at(nodes().node_serving(key_slot("k")), {{"db.operation.name", "GET"}}));
+    EXPECT_EQ(all[0].attributes, measured_at(nodes().node_serving(key_slot("k")), {{"db.operation.name", "GET"}}));
     EXPECT_EQ(all[0].values.boundaries_, (std::vector<double>{0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10}));
     EXPECT_EQ(all[0].values.count_, 10U);
     EXPECT_NEAR(api::nostd::get<double>(all[0].values.sum_), sum, 1e-6);

@@ -41,7 +41,7 @@ struct opentelemetry_options {
 };
 
 /// An observer that creates spans and measures durations for one or more clients. Thread-safe. Nothing that it exports
-/// contains keys, values or other arguments of commands.
+/// contains keys, values or other arguments of commands, except for the names of functions and the digests of scripts.
 ///
 /// Spans end while the client holds its lock, so their processor must not export them at once: use a
 /// BatchSpanProcessor.
@@ -53,6 +53,7 @@ class opentelemetry_observer final : public observer {
     [[nodiscard]] bool wants_commands() const override;
     [[nodiscard]] bool wants_starts() const override;
     void* command_started(const started_command& what) override;
+    void command_sent(const sent_command& what) override;
     void command_repeated(const repeated_command& what) override;
     void command_ended(const ended_command& what) override;
     void* pipeline_started(const started_pipeline& what) override;

@@ -38,8 +38,12 @@ void connector::begin(io::time_point now) {
     set_timer();
 }
 
+const endpoint& connector::first_hop() const noexcept {
+    return through_proxy() ? context_.settings().proxy.address : owner_.at();
+}
+
 void connector::connect() {
-    const endpoint& first = through_proxy() ? context_.settings().proxy.address : owner_.at();
+    const endpoint& first = first_hop();
     if (const auto address = io::stream::address_of(first)) {
         sequence_.set_addresses({*address});
         try_next_address({});
@@ -101,6 +105,10 @@ void connector::try_next_address(std::error_code last) {
 void connector::connected() {
     sequence_.connected();
     socket_.stream().connected(tcp_options_of(context_.settings()));
+    if (context_.report().wants_starts()) {
+        peer_ = first_hop();
+        if (!peer_.is_unix_socket()) peer_.host = io::stream::numeric_host(*sequence_.trying());
+    }
     if (through_proxy()) {
         const endpoint& at = owner_.at();
         proxy_ = sessions::proxy_dialogue::begin(context_.settings().proxy, at, io::stream::numeric_bytes(at.host));

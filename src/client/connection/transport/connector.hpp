@@ -35,6 +35,8 @@ class connector {
     /// Why the node has not been reached. @param limit  " within ... ms"
     [[nodiscard]] std::string why_not_connected(const std::string& limit) const;
     [[nodiscard]] io::time_point began() const noexcept { return sequence_.began(); }
+    /// The other end of the connected socket. Known only if the observer wants the starts of commands.
+    [[nodiscard]] const endpoint& peer() const noexcept { return peer_; }
 
     /// The handshake has succeeded: tells the other connections to the node.
     void succeeded();
@@ -50,6 +52,8 @@ class connector {
     void try_next_address(std::error_code last);
     void connected();
     [[nodiscard]] bool through_proxy() const noexcept { return static_cast<bool>(context_.settings().proxy); }
+    // What the socket connects to: the proxy or the node.
+    [[nodiscard]] const endpoint& first_hop() const noexcept;
     [[nodiscard]] std::string named_proxy() const;
     void talk_to_proxy();
     void connected_to_node();
@@ -60,6 +64,7 @@ class connector {
     timed& timer_;
     connection_socket& socket_;
     sessions::connect_sequence<io::address> sequence_;
+    endpoint peer_;
     std::unique_ptr<sessions::proxy_dialogue> proxy_;  // until the proxy has connected to the node
     std::uint64_t tries_ = 0;                          // counts addresses: handlers of earlier ones are ignored
     bool encrypting_ = false;                          // the TLS handshake is in progress

@@ -19,7 +19,7 @@ class once_call final : public substitute, public replica_confirmation::owner {
     /// @param whole     gets the reply; for several commands, the array of replies. If the server has refused the
     ///                  writes of a group, `order.early_reply` has the replies to its reads when it gets the error
     /// @param commands  in the slot of `whole`, unless its route is not key_route::slot; copied
-    /// @param observed  the requests whose repetitions the observer is told of
+    /// @param observed  the requests whose attempts the observer is told of
     /// @param name      of the record, as the user has chosen it; nullptr: the client chooses one
     once_call(engine& e, request& whole, routing::once_form how, std::span<const routing::once_member> commands,
               std::vector<request*> observed, const routing::once_name* name = nullptr);
