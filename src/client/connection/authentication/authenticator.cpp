@@ -149,7 +149,8 @@ void authenticator::changed() noexcept {
 }
 
 void authenticator::got(const credentials& c) {
-    if (c.renew_after > 0ms) ask_all_by(io::clock::now() + c.renew_after);
+    constexpr std::chrono::milliseconds longest = 24h * 365 * 10;  // milliseconds::max() would overflow
+    if (c.renew_after > 0ms) ask_all_by(io::clock::now() + std::min(c.renew_after, longest));
 }
 
 void authenticator::failed(const connection& c, const error& why) {
