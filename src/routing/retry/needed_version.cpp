@@ -51,8 +51,11 @@ constexpr auto newer_forms = std::to_array<newer_form>({
     {",SET,", 3, ",IFEQ,", "Valkey 8.1 or Redis 8.4"},
     {",SHUTDOWN,", 1, ",SAFE,FAILOVER,", "Valkey 9.0"},
     {",SHUTDOWN,", 1, ",NOW,FORCE,ABORT,", redis_7},
+    {",XADD,XTRIM,", 2, ",ACKED,DELREF,KEEPREF,", "Redis 8.2"},
     {",XGROUP CREATE,XGROUP SETID,", 5, ",ENTRIESREAD,", redis_7},
+    {",XREADGROUP,", 4, ",CLAIM,", "Redis 8.4"},
     {",XSETID,", 3, ",ENTRIESADDED,MAXDELETEDID,", redis_7},
+    {",ZINTER,ZINTERSTORE,ZUNION,ZUNIONSTORE,", 4, ",COUNT,", "Redis 8.8", "AGGREGATE COUNT"},
     {",ZRANK,ZREVRANK,", 3, ",WITHSCORE,", redis_7_2},
     {",ZSCAN,", 3, ",NOSCORES,", "Valkey 8.0"},
 });
@@ -92,6 +95,17 @@ std::string_view option_in(request_words words, const newer_form& form) noexcept
     return {};
 }
 
+// What came with version 7.0, and is no single word; empty: the request has none of it.
+std::string_view form_of_redis_7(command_id command, request_words words) noexcept {
+    const auto has_option = [words](std::string_view options) {
+        return !option_in(words, {{}, 3, options, {}}).empty();
+    };
+    const auto ends_with_star = [](std::string_view word) { return word.ends_with("-*"); };
+    if (command == command_id::set && has_option(",NX,") && has_option(",GET,")) return "NX with GET";
+    if (command == command_id::xadd && std::ranges::any_of(words, ends_with_star)) return "an ID that ends with -*";
+    return command == command_id::eval && words.size() > 1 && words[1].starts_with("#!") ? "a first line with #!" : "";
+}
+
 // Each returns the note for the error; empty: Redis 6.2 has all that the request uses.
 std::string note_on_command(const listed_command& command) {
     const std::string_view since = command.since.substr(0, command.since.rfind('.'));
@@ -110,9 +124,9 @@ std::string note_on_options(const listed_command& command, request_words words) 
         const std::string_view used = entry_for(form.commands, command.name).empty() ? "" : option_in(words, form);
         if (!used.empty()) return std::string{used}.append(" needs ").append(form.servers);
     }
-    const auto set_has = [words](std::string_view options) { return !option_in(words, {{}, 3, options, {}}).empty(); };
-    if (command.id != command_id::set || !set_has(",NX,") || !set_has(",GET,")) return {};
-    return std::string{"NX with GET needs "}.append(redis_7);
+    const std::string_view form = form_of_redis_7(command.id, words);
+    if (!form.empty()) return std::string{form}.append(" needs ").append(redis_7);
+    return command.id == command_id::bitcount && words.size() == 3 ? "a start without an end needs Valkey 8.0" : "";
 }
 
 // Scripts word it differently: "ERR Unknown Redis command called from script".
@@ -125,7 +139,9 @@ bool calls_it_unknown(std::string_view error_text) noexcept {
 bool may_be_too_old(std::string_view error_text) noexcept {
     return calls_it_unknown(error_text) || error_text.starts_with("ERR syntax error") ||
            (error_text.starts_with("ERR ") && same_word(error_text.substr(4, 19), "wrong number of arg")) ||
-           error_text.starts_with("ERR Invalid CLUSTER SETSLOT action");
+           error_text.starts_with("ERR Invalid CLUSTER SETSLOT action") ||
+           error_text.starts_with("ERR Invalid stream ID") ||
+           error_text.starts_with("ERR Error compiling script (new function): user_script:1: unexpected symbol");
 }
 
 }  // namespace

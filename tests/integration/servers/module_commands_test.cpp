@@ -107,6 +107,13 @@ TEST_F(module_commands, are_looked_up_once_and_keep_their_place_in_a_pipeline) {
     EXPECT_EQ(calls_of(node, "command|info") + calls_of(node, "command"), 1);
 }
 
+TEST_F(module_commands, fail_at_once_on_request_while_the_server_is_down) {
+    proxy.set([](toxics& t) { t.refuse = true; });
+    settings.when_down = down_policy::fail;
+    client db{settings};
+    for (int i = 0; i < 3; ++i) EXPECT_EQ(db.try_execute(add_item()).error().which(), errc::cannot_connect);
+}
+
 TEST(module_commands_at_a_service, reads_go_to_a_replica) {
     sentinel_set service{{.sentinels = 1, .replicas = 1, .extra = with_module}};
     service.wait();

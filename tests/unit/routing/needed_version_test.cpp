@@ -30,6 +30,9 @@ TEST(needed_version, is_named_for_a_newer_form_of_an_older_command) {
               " (NX needs Valkey, or Redis 7.0)");
     EXPECT_EQ(note({"SET", "k", "v", "GET", "NX"}, "ERR syntax error"), " (NX with GET needs Valkey, or Redis 7.0)");
     EXPECT_EQ(note({"SET", "k", "v", "IFNE", "w"}, "ERR syntax error"), " (IFNE needs Redis 8.4)");
+    EXPECT_EQ(note({"XADD", "s", "5-*", "f", "v"}, "ERR Invalid stream ID specified"),
+              " (an ID that ends with -* needs Valkey, or Redis 7.0)");
+    EXPECT_EQ(note({"BITCOUNT", "k", "1"}, "ERR syntax error"), " (a start without an end needs Valkey 8.0)");
     EXPECT_EQ(note({"CONFIG", "GET", "a", "b"}, "ERR Unknown subcommand or wrong number of arguments for 'GET'."),
               " (more than one pattern needs Valkey, or Redis 7.0)");
 }

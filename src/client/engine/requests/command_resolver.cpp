@@ -17,11 +17,21 @@ using namespace std::chrono_literals;
 constexpr std::size_t most_entries = 1000;  // limits the memory if a program makes up names
 // an unknown command is looked up again after this time: its module may have been loaded
 constexpr auto forget_after = 10s;
+constexpr auto ask_again_after = 1s;  // if the question has not reached a server in time
 
 std::string upper(std::string_view word) {
     std::string text{word};
     for (char& c : text) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
     return text;
+}
+
+// If the command table contains the command, only its subcommand is unknown.
+bool has_unknown_subcommand(const std::vector<std::string_view>& words) noexcept {
+    return words.size() > 1 && find_command(words[0], {}) != nullptr;
+}
+
+std::string name_to_ask(const std::vector<std::string_view>& words) {
+    return upper(words[0]) + (has_unknown_subcommand(words) ? '|' + upper(words[1]) : std::string{});
 }
 
 std::string request_of(std::vector<std::string_view> words) {
@@ -41,13 +51,24 @@ struct command_resolver::entry {
 command_resolver::command_resolver(engine& e) noexcept : engine_{e} {}
 command_resolver::~command_resolver() = default;
 
+bool command_resolver::applies_to(const request& r) const {
+    routing::router& router = engine_.router();
+    if (r.route.pinned != routing::no_node || !router.ready()) return false;
+    if (!engine_.one_shard()) return true;
+    if (engine_.layout() == detail::layout::sentinels) return false;
+    // While it waits for the answer, so do all other commands. If the only server to ask is down, they must be able to
+    // fail at once or to go to replicas.
+    const routing::node_id primary = router.primary(0);
+    if (primary != routing::no_node && router.status(primary).state() != node_state::unreachable) return true;
+    const auto found = entries_.find(name_to_ask(routing::words_of(r.bytes())));
+    return found != entries_.end() && found->second.known;
+}
+
 bool command_resolver::resolve(request& r) {
     const auto words = routing::words_of(r.bytes());
-    // If the command table contains the command, only its subcommand is unknown.
-    const bool is_sub = words.size() > 1 && find_command(words[0], {}) != nullptr;
-    const std::string name = upper(words[0]) + (is_sub ? '|' + upper(words[1]) : std::string{});
+    const std::string name = name_to_ask(words);
     command_facts guess = r.facts();
-    guess.route = words.size() > 1 && !is_sub ? key_route::slot : key_route::any;
+    guess.route = words.size() > 1 && !has_unknown_subcommand(words) ? key_route::slot : key_route::any;
     if (!entries_.contains(name) && entries_.size() >= most_entries) {
         r.facts() = guess;
         return true;
@@ -79,7 +100,9 @@ bool command_resolver::resolve_by(const described_command& known, request& r,
     facts.slot = 0;
     facts.route = key_route::any;
     facts.repeatable = facts.repeatable || info.repeat == repeatable::read_only;
-    facts.how = info.how;
+    // Modules give the flag `blocking` to ordinary commands that run in other threads. On connections of their own,
+    // those of a pipeline would lose the order that they have always had without a cluster.
+    if (!engine_.one_shard() || !r.has_caller()) facts.how = info.how;
     if (!known.hides_keys()) {
         std::vector<std::uint32_t> positions;
         find_keys(info, words, positions);
@@ -126,7 +149,9 @@ void command_resolver::described(const std::string& name, const result<reply_vie
         std::replace(spaced.begin(), spaced.end(), '|', ' ');
         e.known = described_command::read((*answer)[0], spaced);
     }
-    if (!e.known) e.unknown_until = io::clock::now() + forget_after;
+    const bool has_not_arrived = !answer && (answer.error() == errc::timed_out || !answer.error().may_have_run()) &&
+                                 answer.error() != errc::server_error;
+    if (!e.known) e.unknown_until = io::clock::now() + (has_not_arrived ? ask_again_after : forget_after);
     for (std::uint16_t slot : std::exchange(e.waiting, {})) engine_.order().release(slot);
 }
 

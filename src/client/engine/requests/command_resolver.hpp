@@ -23,6 +23,8 @@ class command_resolver {
     explicit command_resolver(engine& e) noexcept;
     ~command_resolver();
 
+    /// Whether resolve() is to be called now for this request, which is not in the table.
+    [[nodiscard]] bool applies_to(const request& r) const;
     /// Determines how to route the request and stores it in the request's facts. False: not known yet. Then a server is
     /// asked, and slot_order::release() is called for the request's slot after the reply. This may also be called again
     /// before that. If no server gives a usable answer, the first argument counts as the key. If it is not, the server

@@ -99,9 +99,7 @@ bool request_dispatcher::may_send_again(const request& r, int nth) const noexcep
 // Routes a request, for the first time or after a wait.
 void request_dispatcher::route(request& r) {
     routing::router& router = engine_.router();
-    // A command that the table does not have is looked up, unless its node is known.
-    if (r.facts().route == key_route::unlisted && r.route.pinned == routing::no_node && router.ready() &&
-        engine_.layout() != detail::layout::sentinels) {
+    if (r.facts().route == key_route::unlisted && resolver_.applies_to(r)) {
         engine_.reads().forget_write(r);  // it may turn out to have another slot, or to be a read
         const bool is_resolved = resolver_.resolve(r);
         engine_.reads().begin_write(r);
@@ -110,6 +108,7 @@ void request_dispatcher::route(request& r) {
             engine_.order().wait_until(r, io::clock::now() + policy_.max_delay, false);
             return;
         }
+        engine_.preparer().watch_write(r);
         engine_.reads().begin_read(r);
         r.route.attempt.reset(engine_.preparer().subject_of(r));
         split_or_route(r);

@@ -26,6 +26,8 @@ class request_preparer {
     [[nodiscard]] bool prepare(request& r);
     /// Fails a request in prepare(). Returns false.
     bool refuse_argument(request& r, std::string why);
+    /// Makes WAIT count for the request, if it is a write. Called again if its facts have changed.
+    void watch_write(request& r) noexcept;
     /// What its attempt needs to know.
     [[nodiscard]] routing::subject subject_of(const request& r) const noexcept;
 
@@ -43,7 +45,6 @@ class request_preparer {
     // Whether the request needs a confirmed_call.
     [[nodiscard]] static bool asks_for_confirmation(const request& r) noexcept;
     [[nodiscard]] bool is_bound_to_replica(const request& r) const noexcept;
-    void watch_write(request& r) noexcept;
     // Answers a command for any number of keys that has none.
     void answer_without_keys(request& r);
 
