@@ -11,9 +11,10 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "support/cluster.hpp"
+#include "support/features.hpp"
 #include "support/network.hpp"
 #include "support/server.hpp"
-#include "support/server_binary.hpp"
+#include "support/slot_requests.hpp"
 #include "support/thrown.hpp"
 #include "support/world.hpp"
 
@@ -88,7 +89,7 @@ TEST(cluster_start, waits_for_a_cluster_that_starts_after_its_client) {
     valkey_server server{options};
     server.wait();
     EXPECT_EQ(asked.wait_for(300ms), std::future_status::timeout);
-    server.admin()({"CLUSTER", "ADDSLOTSRANGE", "0", "16383"});
+    server.admin()(slots_request("ADDSLOTS", 0, 16383));
     const auto outcome = asked.get();
     EXPECT_TRUE(outcome) << outcome.error().message();
 }
@@ -171,10 +172,9 @@ TEST(cluster_start, says_what_the_server_says_about_a_database_that_it_does_not_
     EXPECT_EQ(e.executed(), executed::no);
 }
 
-// Valkey 8 has none of these; see VALKEY_NEWER_BIN_DIR.
 TEST(cluster_databases, are_apart_wherever_keys_go) {
-    const auto program = newer_server_binary();
-    if (!program) GTEST_SKIP() << "VALKEY_NEWER_BIN_DIR is not set";
+    const auto program = server_with("cluster-databases");
+    if (!program) GTEST_SKIP() << needs_text("cluster-databases");
     valkey_cluster nodes{{.replicas = 1, .extra = {"--cluster-databases", "16"}, .program = *program}};
     nodes.wait();
     config c = config_for(nodes);

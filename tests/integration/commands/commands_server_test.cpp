@@ -64,6 +64,7 @@ TEST_P(commands, info_has_the_sections_that_are_asked_for) {
     const std::string one = run(info("clients"));
     EXPECT_NE(one.find("connected_clients:"), std::string::npos);
     EXPECT_EQ(one.find("# Server"), std::string::npos);
+    SKIP_WITHOUT("several sections in INFO");
     for (const std::string& both : {run(info("clients", "server")), run(info(texts{"server", "clients"}))}) {
         EXPECT_NE(both.find("# Clients"), std::string::npos);
         EXPECT_NE(both.find("# Server"), std::string::npos);
@@ -92,6 +93,7 @@ TEST_P(commands, lolwut_ends_with_the_version) {
 }
 
 TEST_P(commands, settings_are_read_and_changed) {
+    SKIP_WITHOUT("several parameters in CONFIG GET and SET");
     const auto before = run(config_get("maxmemory-samples", "list-max-*"));
     EXPECT_TRUE(before.contains("maxmemory-samples"));
     EXPECT_TRUE(before.contains("list-max-listpack-size"));
@@ -229,7 +231,7 @@ TEST_P(commands, command_logs_tell_of_what_is_large) {
 
 TEST_P(commands, bgsave_can_be_cancelled) {
     const target node = on(*default_node());
-    if (!offers_since(8, 1, bgsave_cancel())) return;
+    if (!offers_form("BGSAVE CANCEL", bgsave_cancel())) return;
     EXPECT_EQ(refused(client(), bgsave_cancel(), node), "ERR");  // nothing is being saved
     // So slowly that it does not end by itself.
     client().execute(raw<void>("DEBUG", "POPULATE", "1000"), node);
@@ -268,6 +270,7 @@ TEST_P(commands, latencies_are_told_and_forgotten) {
 }
 
 TEST_P(commands, latency_histogram_counts_runs_of_commands) {
+    SKIP_WITHOUT("LATENCY HISTOGRAM");
     const target node = on(*node_for("k"));
     run(config_resetstat());
     EXPECT_FALSE(client().execute(latency_histogram({"get"}), node).contains("get"));
@@ -299,7 +302,7 @@ TEST_P(commands, memory_of_a_key_and_of_a_server) {
 TEST_P(commands, modules_are_not_loaded_unasked) {
     const target node = on(*default_node());
     for (const loaded_module& module : client().execute(module_list(), node)) {
-        EXPECT_EQ(module.name, "lua");  // which runs scripts, and is a module since Valkey 9.1
+        EXPECT_EQ(module.name, is_redis() ? "vectorset" : "lua");  // built into Redis 8 and Valkey 9.1
         EXPECT_GT(module.version, 0);
         EXPECT_TRUE(module.args.empty());
     }
@@ -320,10 +323,11 @@ TEST_P(commands, command_info_tells_of_commands) {
     EXPECT_EQ(some[0]->last_key, 1);
     EXPECT_EQ(some[0]->key_step, 1);
     EXPECT_TRUE(has(some[0]->categories, "@string"));
-    EXPECT_EQ(some[0]->key_specs.size(), 1U);
     EXPECT_TRUE(some[0]->subcommands.empty());
     EXPECT_FALSE(some[1]);
     ASSERT_TRUE(some[2]);
+    SKIP_WITHOUT("subcommands in COMMAND and in statistics");
+    EXPECT_EQ(some[0]->key_specs.size(), 1U);
     const auto& subs = some[2]->subcommands;
     EXPECT_TRUE(std::any_of(subs.begin(), subs.end(), [](const auto& s) { return s.name == "xgroup|create"; }));
     EXPECT_TRUE(has(run(valkeyxx::commands::command_info("dbsize")).at(0)->tips, "request_policy:all_shards"));
@@ -331,10 +335,13 @@ TEST_P(commands, command_info_tells_of_commands) {
 }
 
 TEST_P(commands, command_docs_document_commands) {
+    SKIP_WITHOUT("COMMAND DOCS");
     const auto some = run(command_docs({"slaveof", "xgroup", "no such command"}));
     ASSERT_EQ(some.size(), 2U);
     const command_doc& slaveof = some.at("slaveof");
-    EXPECT_EQ(slaveof.summary, "Sets a server as a replica of another, or promotes it to being a primary.");
+    EXPECT_EQ(slaveof.summary, is_redis()
+                                   ? "Sets a Redis server as a replica of another, or promotes it to being a master."
+                                   : "Sets a server as a replica of another, or promotes it to being a primary.");
     EXPECT_EQ(slaveof.since, "1.0.0");
     EXPECT_EQ(slaveof.group, "server");
     EXPECT_EQ(slaveof.complexity, "O(1)");
@@ -355,6 +362,7 @@ TEST_P(commands, command_docs_document_commands) {
 }
 
 TEST_P(commands, command_list_has_the_names_that_fit) {
+    SKIP_WITHOUT("COMMAND LIST");
     EXPECT_TRUE(has(run(command_list()), "get"));
     const texts ranges = run(command_list({.pattern = "x*range"}));
     EXPECT_EQ(ranges.size(), 2U);
@@ -368,6 +376,7 @@ TEST_P(commands, command_list_has_the_names_that_fit) {
 TEST_P(commands, command_getkeys_finds_keys) {
     EXPECT_EQ(run(command_getkeys({"mset", "a", "1", "b", "2"})), (texts{"a", "b"}));
     EXPECT_EQ(refusal(command_getkeys({"ping"})), "ERR");
+    SKIP_WITHOUT("COMMAND GETKEYSANDFLAGS");
     const auto flagged = run(command_getkeysandflags({"get", "a"}));
     ASSERT_EQ(flagged.size(), 1U);
     EXPECT_EQ(flagged[0].first, "a");

@@ -153,6 +153,7 @@ TEST_P(commands, zpopmin_and_zpopmax_take_from_their_ends) {
 }
 
 TEST_P(commands, zmpop_takes_from_the_first_sorted_set_that_has_members) {
+    SKIP_WITHOUT("LMPOP and ZMPOP");
     EXPECT_EQ(run(zmpop({"{k}1", "{k}2"}, lowest)), std::nullopt);
     add_four(client(), "{k}2");
     EXPECT_EQ(run(zmpop({"{k}1", "{k}2"}, lowest)), (popped{"{k}2", {{"a", 1}}}));
@@ -163,6 +164,7 @@ TEST_P(commands, blocking_pops_of_sorted_sets_take_at_once_what_is_there) {
     add_four(client(), "{k}2");
     EXPECT_EQ(run(bzpopmin({"{k}1", "{k}2"}, 0ms)), (popped_member{"{k}2", "a", 1}));
     EXPECT_EQ(run(bzpopmax({"{k}1", "{k}2"}, 36h)), (popped_member{"{k}2", "d", 4}));
+    SKIP_WITHOUT("LMPOP and ZMPOP");
     EXPECT_EQ(run(bzmpop({"{k}1", "{k}2"}, lowest, 0ms)), (popped{"{k}2", {{"b", 2}}}));
     EXPECT_EQ(run(bzmpop({"{k}1", "{k}2"}, highest, 1500ms, 9)), (popped{"{k}2", {{"c", 3}}}));
 }
@@ -170,6 +172,7 @@ TEST_P(commands, blocking_pops_of_sorted_sets_take_at_once_what_is_there) {
 TEST_P(commands, blocking_pops_of_sorted_sets_end_with_their_time) {
     EXPECT_EQ(run(bzpopmin({"{k}1", "{k}2"}, soon)), std::nullopt);
     EXPECT_EQ(run(bzpopmax({"{k}1", "{k}2"}, soon)), std::nullopt);
+    SKIP_WITHOUT("LMPOP and ZMPOP");
     EXPECT_EQ(run(bzmpop({"{k}1", "{k}2"}, lowest, soon)), std::nullopt);
 }
 
@@ -197,10 +200,11 @@ TEST_P(commands, zrank_and_zrevrank_count_from_their_ends) {
     add_four(client(), "z");
     EXPECT_EQ(run(zrank("z", "b")), 1);
     EXPECT_EQ(run(zrevrank("z", "b")), 2);
-    EXPECT_EQ(run(zrank_with_score("z", "b")), (ranked{1, 2}));
-    EXPECT_EQ(run(zrevrank_with_score("z", "b")), (ranked{2, 2}));
     EXPECT_EQ(run(zrank("z", "x")), std::nullopt);
     EXPECT_EQ(run(zrevrank("none", "b")), std::nullopt);
+    SKIP_WITHOUT("ZRANK WITHSCORE");
+    EXPECT_EQ(run(zrank_with_score("z", "b")), (ranked{1, 2}));
+    EXPECT_EQ(run(zrevrank_with_score("z", "b")), (ranked{2, 2}));
     EXPECT_EQ(run(zrank_with_score("z", "x")), std::nullopt);
     EXPECT_EQ(run(zrevrank_with_score("none", "b")), std::nullopt);
 }
@@ -244,18 +248,21 @@ TEST_P(commands, zscan_takes_several_steps_through_a_big_sorted_set) {
 
     std::map<std::string, double> found;
     std::set<std::string> members;
+    const bool omits_scores = offers_form("ZSCAN NOSCORES", zscan_members("z", 0));
     std::uint64_t cursor = 0;
     int steps = 0;
     do {
         const auto step = run(zscan("z", cursor, {.match = "m*", .count = 50}));
         found.insert(step.items.begin(), step.items.end());
-        const auto same_step = run(zscan_members("z", cursor, {.match = "m*", .count = 50}));
-        members.insert(same_step.items.begin(), same_step.items.end());
+        if (omits_scores) {
+            const auto same_step = run(zscan_members("z", cursor, {.match = "m*", .count = 50}));
+            members.insert(same_step.items.begin(), same_step.items.end());
+        }
         cursor = step.cursor;
         ++steps;
     } while (cursor != 0);
     EXPECT_EQ(found, all);
-    EXPECT_EQ(members.size(), 1000U);
+    EXPECT_EQ(members.size(), omits_scores ? 1000U : 0U);
     EXPECT_GT(steps, 1);
     EXPECT_LT(steps, 50);  // with the server's own count there would be twice as many
 }
@@ -263,8 +270,9 @@ TEST_P(commands, zscan_takes_several_steps_through_a_big_sorted_set) {
 TEST_P(commands, zscan_returns_members_that_match) {
     EXPECT_EQ(run(zadd("z", {{"a1", 1}, {"b1", 2}})), 2);
     EXPECT_EQ(run(zscan("z", 0, {.match = "a*"})).items, (member_scores{{"a1", 1}}));
-    EXPECT_EQ(run(zscan_members("z", 0, {.match = "b*"})).items, texts{"b1"});
     EXPECT_EQ(run(zscan("none", 0)).items, member_scores{});
+    if (!offers_form("ZSCAN NOSCORES", zscan_members("z", 0))) return;
+    EXPECT_EQ(run(zscan_members("z", 0, {.match = "b*"})).items, texts{"b1"});
 }
 
 TEST_P(commands, zrange_by_index_includes_both_ends) {
@@ -418,6 +426,7 @@ TEST_P(commands, combined_sorted_sets_can_be_stored) {
 }
 
 TEST_P(commands, zintercard_counts_up_to_its_limit) {
+    SKIP_WITHOUT("SINTERCARD and ZINTERCARD");
     add_four(client(), "{k}1");
     EXPECT_EQ(run(zadd("{k}2", {{"b", 7}, {"d", 7}})), 2);
     EXPECT_EQ(run(zintercard({"{k}1", "{k}2"})), 2);

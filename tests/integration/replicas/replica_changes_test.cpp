@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "integration/fixtures/replicas/freshness_world.hpp"
+#include "support/features.hpp"
 #include "support/stalled_replica.hpp"
 
 namespace valkeyxx::testing::replica_changes_test {
@@ -79,7 +80,8 @@ INSTANTIATE_TEST_SUITE_P(in, replica_changes, deployment_test::all(), deployment
 TEST_P(replica_changes, a_replica_that_has_restarted_empty_answers_when_it_has_the_data) {
     const witnesses clients{*this, 1min};
     auto source = primary->admin();
-    source({"CONFIG", "SET", "repl-diskless-sync", "yes", "repl-diskless-sync-delay", "600"});
+    source({"CONFIG", "SET", "repl-diskless-sync", "yes"});
+    source({"CONFIG", "SET", "repl-diskless-sync-delay", "600"});
     replica->kill9();
     std::filesystem::remove(replica->folder() + "/dump.rdb");
     replica->restart();
@@ -89,7 +91,8 @@ TEST_P(replica_changes, a_replica_that_has_restarted_empty_answers_when_it_has_t
         return std::stoul(info_of(*replica, "connected_clients")) > clients.all.size();
     });
     clients.expect("old");
-    source({"CONFIG", "SET", "repl-diskless-sync", "no", "repl-diskless-sync-delay", "0"});
+    source({"CONFIG", "SET", "repl-diskless-sync", "no"});
+    source({"CONFIG", "SET", "repl-diskless-sync-delay", "0"});
     poll_until("the replica to have the data", [&] {
         clients.expect("old");
         return info_of(*replica, "master_link_status") == "up";
@@ -165,6 +168,7 @@ TEST_F(moving_slots, a_stalled_replica_of_the_new_shard_does_not_answer_for_keys
 }
 
 TEST_F(moving_slots, keys_that_have_left_a_slot_are_read_at_their_new_primary) {
+    SKIP_WITHOUT("migrations that replicas know of");
     const auto bound = stretched(300ms);
     const witnesses clients{*this, bound};
     for (const auto& each : clients.all) nodes.begin_migration(key_slot(each.key), target);
