@@ -29,6 +29,7 @@ CONCERNS = [
     (r"src/client/pubsub/", r"integration\.(pubsub|pubsub_subscriber|pubsub_survival)_test"),
     (r"src/(session|topology|routing|config|client)/",
      EVERY_FACE + r"|integration\.(cluster_redirect|transaction|session)_test|simulation"),
+    (r"include/valkeyxx/(asio|detail/(handler_|listener))", EVERY_FACE + r"|integration\.asio_"),
     (r"include/", EVERY_FACE),
     (r"tools/", r"integration\.(cli_|demo)"),
     (r"examples/", r"integration\.examples_test"),

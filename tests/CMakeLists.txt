@@ -130,7 +130,7 @@ if(NOT unit/hand_over IN_LIST VALKEYXX_TESTS_LEFT_OUT)
 endif()
 
 # Real servers, which the program starts and stops itself, in a private network namespace.
-foreach(group client cluster connection exactly_once pubsub replicas support topology)
+foreach(group asio client cluster connection exactly_once pubsub replicas support topology)
   valkeyxx_tests(integration ${group} 600)
 endforeach()
 foreach(group sentinel tls)

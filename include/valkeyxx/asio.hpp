@@ -21,6 +21,7 @@
 #include <utility>
 
 #include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/associated_allocator.hpp>
 #include <boost/asio/associated_cancellation_slot.hpp>
 #include <boost/asio/associated_executor.hpp>
 #include <boost/asio/async_result.hpp>
@@ -33,12 +34,14 @@
 
 #include <valkeyxx/asio/cancellation.hpp>
 #include <valkeyxx/asio/hand_over.hpp>
+#include <valkeyxx/asio/initiation.hpp>
 #include <valkeyxx/asio/subscriber.hpp>
 #include <valkeyxx/async_client.hpp>
 #include <valkeyxx/async_cluster.hpp>
 #include <valkeyxx/async_scan.hpp>
 #include <valkeyxx/async_session.hpp>
 #include <valkeyxx/detail/after_fork.hpp>
+#include <valkeyxx/detail/listener.hpp>
 
 namespace valkeyxx::detail {
 
@@ -88,10 +91,12 @@ class asio_handler {
   public:
     asio_handler(Handler handler, boost::asio::io_context& loop)
         : handler_{std::move(handler)},
+          loop_{&loop},
           work_{boost::asio::get_associated_executor(handler_, loop.get_executor())},
           ticket_{ticket_for(handler_)} {}
 
     [[nodiscard]] cancel_ticket* ticket() const noexcept { return ticket_.get(); }
+    [[nodiscard]] allocator_for<Handler> allocator() const noexcept { return detail::allocator_of(handler_); }
 
     template <class... Args>
     void complete(Args... args) {
@@ -102,21 +107,16 @@ class asio_handler {
     template <class Finish>
     void complete_by(Finish&& finish) {
         auto executor = work_.get_executor();
+        const auto memory = allocator();
         auto call = [executor, handler = std::move(handler_), cancellable = ticket_ != nullptr,
                      finish = std::forward<Finish>(finish)]() mutable {
             if (cancellable) boost::asio::get_associated_cancellation_slot(handler).clear();
-            try {
-                finish(handler);
-            } catch (...) {
-                // An exception here would interrupt the client's own work. As with any handler, it leaves
-                // io_context::run().
-                boost::asio::post(executor, [why = std::current_exception()] { std::rethrow_exception(why); });
-            }
+            finish_on(executor, finish, handler);
         };
         if (refuses_here()) [[unlikely]] {
-            pass_later(executor, std::move(call));
+            detail::pass_later(executor, *loop_, memory, std::move(call));
         } else {
-            pass(executor, std::move(call));
+            detail::pass(executor, memory, std::move(call));
         }
         work_.reset();
     }
@@ -124,7 +124,23 @@ class asio_handler {
   private:
     using executor_type = boost::asio::associated_executor_t<Handler, boost::asio::io_context::executor_type>;
 
+    template <class Finish>
+    static void finish_on([[maybe_unused]] const executor_type& executor, Finish& finish, Handler& handler) {
+        if constexpr (takes_posts<executor_type>) {
+            try {
+                finish(handler);
+            } catch (...) {
+                // An exception here would interrupt the client's own work. As with any handler, it leaves
+                // io_context::run().
+                boost::asio::post(executor, [why = std::current_exception()] { std::rethrow_exception(why); });
+            }
+        } else {
+            finish(handler);  // if the client has called this, it treats an exception as that of a callback
+        }
+    }
+
     Handler handler_;
+    boost::asio::io_context* loop_;
     boost::asio::executor_work_guard<executor_type> work_;
     ticket_owner ticket_;  // nullptr: the handler's cancellation slot is not connected
 };
@@ -132,9 +148,12 @@ class asio_handler {
 /// A callback that completes with the value or an exception.
 template <class R, class Handler>
 struct throwing_callback {
+    using allocator_type = allocator_for<Handler>;
+
     asio_handler<Handler> done;
 
     [[nodiscard]] cancel_ticket* ticket() const noexcept { return done.ticket(); }
+    [[nodiscard]] allocator_type get_allocator() const noexcept { return done.allocator(); }
     void operator()(result<R> r) {
         auto why = r ? std::exception_ptr{} : std::make_exception_ptr(exception{r.error()});
         if constexpr (std::is_void_v<R>) {
@@ -155,9 +174,12 @@ throwing_callback<R, Handler> value_or_throw(asio_handler<Handler> done) {
 /// A callback that completes with the result itself.
 template <class Outcome, class Handler>
 struct plain_callback {
+    using allocator_type = allocator_for<Handler>;
+
     asio_handler<Handler> done;
 
     [[nodiscard]] cancel_ticket* ticket() const noexcept { return done.ticket(); }
+    [[nodiscard]] allocator_type get_allocator() const noexcept { return done.allocator(); }
     void operator()(Outcome r) { done.complete(std::move(r)); }
 };
 
@@ -166,26 +188,18 @@ plain_callback<Outcome, Handler> as_it_is(asio_handler<Handler> done) {
     return {std::move(done)};
 }
 
-template <class R>
-struct signature_or_throw {
-    using type = void(std::exception_ptr, R);
-};
-template <>
-struct signature_or_throw<void> {
-    using type = void(std::exception_ptr);
-};
-
 /// execute() of a command or a transaction: the value or an exception. `to`: nothing, or a target.
 template <class R>
 struct send_or_throw {
     template <class Client, class Sent, class T, class... To>
     static auto execute(Client& client, Sent sent, T&& token, To... to) {
-        return boost::asio::async_initiate<T, typename signature_or_throw<R>::type>(
+        return detail::start_operation<typename signature_or_throw<R>::type>(
+            client.context(),
             [&client](auto handler, Sent started, To... where) {
                 asio_handler<decltype(handler)> done{std::move(handler), client.context()};
                 client.execute(std::move(started), std::move(where)..., value_or_throw<R>(std::move(done)));
             },
-            token, std::move(sent), std::move(to)...);
+            std::forward<T>(token), std::move(sent), std::move(to)...);
     }
 };
 
@@ -194,12 +208,13 @@ template <class R>
 struct send_as_it_is {
     template <class Client, class Sent, class T, class... To>
     static auto execute(Client& client, Sent sent, T&& token, To... to) {
-        return boost::asio::async_initiate<T, void(result<R>)>(
+        return detail::start_operation<void(result<R>)>(
+            client.context(),
             [&client](auto handler, Sent started, To... where) {
                 asio_handler<decltype(handler)> done{std::move(handler), client.context()};
                 client.try_execute(std::move(started), std::move(where)..., as_it_is<result<R>>(std::move(done)));
             },
-            token, std::move(sent), std::move(to)...);
+            std::forward<T>(token), std::move(sent), std::move(to)...);
     }
 };
 
@@ -218,12 +233,13 @@ struct valkeyxx_asio_hpp_must_be_included<result<std::vector<node_result<R>>>, T
     template <class T>
     static auto execute(async_client& client, command<R> c, T&& token, target to) {
         using outcome = result<std::vector<node_result<R>>>;
-        return boost::asio::async_initiate<T, void(outcome)>(
+        return detail::start_operation<void(outcome)>(
+            client.context(),
             [&client](auto handler, command<R> started, target where) {
                 asio_handler<decltype(handler)> done{std::move(handler), client.context()};
                 client.execute_each(std::move(started), std::move(where), as_it_is<outcome>(std::move(done)));
             },
-            token, std::move(c), std::move(to));
+            std::forward<T>(token), std::move(c), std::move(to));
     }
 };
 
@@ -231,41 +247,38 @@ template <class Token>
 struct valkeyxx_asio_hpp_must_be_included<pipeline_result, Token> {
     template <class T>
     static auto execute(async_client& client, pipeline batch, T&& token) {
-        return boost::asio::async_initiate<T, void(pipeline_result)>(
+        return detail::start_operation<void(pipeline_result)>(
+            client.context(),
             [&client](auto handler, pipeline started) {
                 asio_handler<decltype(handler)> done{std::move(handler), client.context()};
                 client.execute(std::move(started), as_it_is<pipeline_result>(std::move(done)));
             },
-            token, std::move(batch));
+            std::forward<T>(token), std::move(batch));
     }
 };
 
-/// A call that is started by a function, which gets another one for the result: the value or an exception.
+/// A call that is started by a function, which gets a listener for the result: the value or an exception.
 template <class T, class Token>
 struct valkeyxx_asio_hpp_must_be_included<started_call<T>, Token> {
     template <class Start, class Tok>
     static auto execute(boost::asio::io_context& loop, Start start, Tok&& token) {
-        if constexpr (takes_result<Token, T>) {  // a callback that is bound to an executor or a cancellation slot
-            return boost::asio::async_initiate<Tok, void(result<T>)>(
-                [&loop](auto handler, Start begin) {
-                    run(begin, plain_callback<result<T>, decltype(handler)>{{std::move(handler), loop}});
+        if constexpr (prefers_result<Token, T>) {  // a callback that is bound to an executor or a cancellation slot
+            return detail::start_operation<void(result<T>)>(
+                loop,
+                [&loop](auto handler, const Start& begin) {
+                    asio_handler<decltype(handler)> done{std::move(handler), loop};
+                    begin(listener_for<result<T>>(as_it_is<result<T>>(std::move(done))));
                 },
-                token, std::move(start));
+                std::forward<Tok>(token), std::move(start));
         } else {
-            return boost::asio::async_initiate<Tok, void(std::exception_ptr, T)>(
-                [&loop](auto handler, Start begin) {
-                    run(begin, throwing_callback<T, decltype(handler)>{{std::move(handler), loop}});
+            return detail::start_operation<void(std::exception_ptr, T)>(
+                loop,
+                [&loop](auto handler, const Start& begin) {
+                    asio_handler<decltype(handler)> done{std::move(handler), loop};
+                    begin(listener_for<result<T>>(value_or_throw<T>(std::move(done))));
                 },
-                token, std::move(start));
+                std::forward<Tok>(token), std::move(start));
         }
-    }
-
-  private:
-    template <class Start, class Callback>
-    static void run(Start& begin, Callback callback) {
-        // std::function requires a copy constructor.
-        const auto done = std::make_shared<Callback>(std::move(callback));
-        begin([done](result<T> r) { (*done)(std::move(r)); });
     }
 };
 
@@ -274,9 +287,12 @@ struct valkeyxx_asio_hpp_must_be_included<started_call<T>, Token> {
 /// @tparam Throws  the handler gets the value or an exception, not the result
 template <class T, bool Throws, class Handler>
 struct scan_callback {
+    using allocator_type = allocator_for<Handler>;
+
     asio_handler<Handler> done;
 
     [[nodiscard]] cancel_ticket* ticket() const noexcept { return done.ticket(); }
+    [[nodiscard]] allocator_type get_allocator() const noexcept { return done.allocator(); }
     /// @param take  returns the result; its argument is whether the step was cancelled
     template <class Take>
     void complete_late(Take take) {
@@ -298,12 +314,13 @@ template <class T, class Token>
 struct valkeyxx_asio_hpp_must_be_included<scan_outcome<T>, Token> {
     template <class Scan, class State, class Tok, class Take>
     static auto execute(Scan& /*of*/, const std::shared_ptr<State>& state, Tok&& token, Take take) {
-        return boost::asio::async_initiate<Tok, void(std::exception_ptr, T)>(
+        return detail::start_operation<void(std::exception_ptr, T)>(
+            state->run.context(),
             [state, take](auto handler) {
                 asio_handler<decltype(handler)> done{std::move(handler), state->run.context()};
                 Scan::template begin<T>(state, scan_callback<T, true, decltype(handler)>{std::move(done)}, take);
             },
-            token);
+            std::forward<Tok>(token));
     }
 };
 
@@ -312,12 +329,13 @@ template <class T, class Token>
 struct valkeyxx_asio_hpp_must_be_included<scan_outcome<result<T>>, Token> {
     template <class Scan, class State, class Tok, class Take>
     static auto execute(Scan& /*of*/, const std::shared_ptr<State>& state, Tok&& token, Take take) {
-        return boost::asio::async_initiate<Tok, void(result<T>)>(
+        return detail::start_operation<void(result<T>)>(
+            state->run.context(),
             [state, take](auto handler) {
                 asio_handler<decltype(handler)> done{std::move(handler), state->run.context()};
                 Scan::template begin<T>(state, scan_callback<T, false, decltype(handler)>{std::move(done)}, take);
             },
-            token);
+            std::forward<Tok>(token));
     }
 };
 

@@ -61,7 +61,7 @@ class scan_operation;
 /// completed.
 ///
 /// Calls with an Asio token support cancellation: they then fail with `errc::cancelled`. See
-/// docs/guide/failures.md.
+/// docs/guide/failures.md. For the executor and allocator of a handler, see docs/reference/asio.md.
 ///
 /// With `config::lanes`, the client has several event loops with a thread each, and callbacks can run at the same time:
 /// see docs/reference/threads.md.
@@ -101,7 +101,7 @@ class async_client {
     auto execute(command<R> c, Handler&& handler) {
         if constexpr (detail::callback<std::decay_t<Handler>, result<R>>) {
             start_call(std::move(c), std::forward<Handler>(handler));
-        } else if constexpr (detail::takes<std::decay_t<Handler>, result<R>>) {
+        } else if constexpr (detail::takes_result<std::decay_t<Handler>, R>) {
             try_execute(std::move(c), std::forward<Handler>(handler));
         } else {
             return detail::valkeyxx_asio_hpp_must_be_included<R, std::decay_t<Handler>>::execute(
@@ -112,7 +112,7 @@ class async_client {
     /// Runs the command on the nodes that `to` selects, and combines their replies.
     template <class R, class Handler>
     auto execute(command<R> c, target to, Handler&& handler) {
-        if constexpr (detail::takes<std::decay_t<Handler>, result<R>>) {
+        if constexpr (detail::takes_result<std::decay_t<Handler>, R>) {
             try_execute(std::move(c), std::move(to), std::forward<Handler>(handler));
         } else {
             return detail::valkeyxx_asio_hpp_must_be_included<R, std::decay_t<Handler>>::execute(
@@ -146,7 +146,8 @@ class async_client {
     template <class R, class Use>
         requires detail::callback<std::decay_t<Use>, result<reply_view>>
     void visit(command<R> c, Use&& use) {
-        auto* started = new detail::visit_call<R, std::decay_t<Use>>{std::move(c), std::forward<Use>(use)};
+        using owned = detail::visit_call<R, std::decay_t<Use>>;
+        auto* started = detail::new_call<owned>(std::forward<Use>(use), std::move(c));
         run(started->encoded(), nullptr, *started, started->storage());
     }
 
@@ -157,7 +158,7 @@ class async_client {
         using outcome = result<std::vector<node_result<R>>>;
         if constexpr (detail::callback<std::decay_t<Handler>, outcome>) {
             using owned = detail::each_call<R, std::decay_t<Handler>>;
-            auto* started = new owned{std::move(c), std::forward<Handler>(handler)};
+            auto* started = detail::new_call<owned>(std::forward<Handler>(handler), std::move(c));
             if (auto* const ticket = started->ticket()) {
                 run(started->encoded(), &to, true, *started, started->storage(), *ticket);
             } else {
@@ -273,7 +274,7 @@ class async_client {
     void start_call(command<R>&& c, Handler&& handler, const target* to = nullptr) {
         using owned = detail::call<command<R>, std::decay_t<Handler>>;
         // Deletes itself after it has called the handler.
-        auto* started = new owned{std::move(c), std::forward<Handler>(handler)};
+        auto* started = detail::new_call<owned>(std::forward<Handler>(handler), std::move(c));
         if (auto* const ticket = started->ticket()) [[unlikely]] {
             run(started->sent().encoded(), to, false, *started, started->storage(), *ticket);
         } else {
@@ -284,7 +285,7 @@ class async_client {
     template <class Handler>
     void start_pipeline(pipeline batch, Handler&& handler) {
         using owned = detail::pipeline_call<std::decay_t<Handler>>;
-        auto started = std::make_unique<owned>(std::move(batch), std::forward<Handler>(handler));
+        detail::call_owner<owned> started{detail::new_call<owned>(std::forward<Handler>(handler), std::move(batch))};
         if (!only_lane_ && !state_) [[unlikely]] {
             refuse_all(started->commands(), started->into());
             started.release()->finish();

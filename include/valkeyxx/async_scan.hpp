@@ -19,6 +19,7 @@
 
 #include <valkeyxx/async_client.hpp>
 #include <valkeyxx/command_id.hpp>
+#include <valkeyxx/detail/listener.hpp>
 #include <valkeyxx/detail/movable_state.hpp>
 #include <valkeyxx/detail/scan_run.hpp>
 #include <valkeyxx/scan_options.hpp>
@@ -30,12 +31,8 @@ namespace detail {
 /// Runs a scan for asynchronous callers.
 class scan_operation {
   public:
-    /// Gets the outcome of a call, once. True: there are items in the sink. False: the scan has ended.
-    class listener {
-      public:
-        virtual ~listener() = default;
-        virtual void told(result<bool> more) = 0;
-    };
+    /// Gets the outcome of a call. True: there are items in the sink. False: the scan has ended.
+    using caller = listener_ptr<result<bool>>;
 
     scan_operation(async_client& c, const key_scan_options& options, scan_sink& into);
     scan_operation(async_client& c, const member_scan_plan& plan, scan_sink& into);
@@ -45,10 +42,9 @@ class scan_operation {
 
     /// Continues the scan until there are items in the sink, and then calls the listener on the event loop's thread.
     /// Keeps `keep` alive until then.
-    /// @param ticket  nullptr: the call cannot be cancelled
-    void fill(std::unique_ptr<listener> who, std::shared_ptr<void> keep, cancel_ticket* ticket);
+    void fill(caller who, std::shared_ptr<void> keep);
     /// Another call is in progress: the listener gets this error, also on the event loop's thread.
-    void refuse(std::unique_ptr<listener> who) const;
+    void refuse(caller who) const;
     [[nodiscard]] std::string cursor() const;
     [[nodiscard]] bool finished() const noexcept;
     [[nodiscard]] std::size_t slots_done() const noexcept;
@@ -126,12 +122,13 @@ class async_item_scan {
     static std::optional<std::vector<Item>> take_page(state& s) { return s.page.rest(); }
 
     template <class T, class Handler>
-    class call final : public detail::scan_operation::listener {
+    class call final : public detail::listener<result<bool>> {
       public:
-        call(std::shared_ptr<state> of, T (*take)(state&), Handler handler)
-            : state_{std::move(of)}, take_{take}, handler_{std::move(handler)} {}
+        call(std::shared_ptr<state> of, T (*take)(state&), Handler h)
+            : state_{std::move(of)}, take_{take}, handler_{std::move(h)} {}
 
-        [[nodiscard]] detail::cancel_ticket* ticket() const noexcept { return detail::ticket_of(handler_); }
+        [[nodiscard]] Handler& handler() noexcept { return handler_; }
+        [[nodiscard]] detail::cancel_ticket* ticket() const noexcept override { return detail::ticket_of(handler_); }
         /// False: another call of the scan is in progress.
         [[nodiscard]] bool begins() noexcept { return begun_ = !state_->busy.exchange(true); }
         void told(result<bool> more) override {
@@ -144,12 +141,14 @@ class async_item_scan {
                 if (begun) of->busy = false;
                 return outcome;
             };
-            if constexpr (requires { handler_.complete_late(std::move(take)); }) {
-                handler_.complete_late(std::move(take));
+            auto done = detail::release_call(this);
+            if constexpr (requires { done.complete_late(std::move(take)); }) {
+                done.complete_late(std::move(take));
             } else {
-                handler_(take(false));
+                done(take(false));
             }
         }
+        void discard() noexcept override { detail::discard_call{}(this); }
 
       private:
         std::shared_ptr<state> state_;
@@ -160,10 +159,10 @@ class async_item_scan {
 
     template <class T, class Handler>
     static void begin(const std::shared_ptr<state>& s, Handler&& handler, T (*take)(state&)) {
-        auto waiting = std::make_unique<call<T, std::decay_t<Handler>>>(s, take, std::forward<Handler>(handler));
-        if (!waiting->begins()) return s->run.refuse(std::move(waiting));
-        auto* const ticket = waiting->ticket();
-        s->run.fill(std::move(waiting), s, ticket);
+        auto* const started = detail::new_call<call<T, std::decay_t<Handler>>>(std::forward<Handler>(handler), s, take);
+        detail::scan_operation::caller waiting{started};
+        if (!started->begins()) return s->run.refuse(std::move(waiting));
+        s->run.fill(std::move(waiting), s);
     }
 
     template <class T, class Handler>
@@ -177,7 +176,7 @@ class async_item_scan {
 
     template <class T, class Handler>
     auto start(Handler&& handler, T (*take)(state&)) {
-        if constexpr (detail::takes_result<std::decay_t<Handler>, T>) {
+        if constexpr (detail::prefers_result<std::decay_t<Handler>, T>) {
             start_result<T>(std::forward<Handler>(handler), take);
         } else {
             return detail::valkeyxx_asio_hpp_must_be_included<detail::scan_outcome<T>, std::decay_t<Handler>>::execute(

@@ -31,7 +31,7 @@ class async_session {
     /// As in async_client.
     template <class R, class Handler>
     auto execute(command<R> c, Handler&& handler) {
-        if constexpr (detail::takes<std::decay_t<Handler>, result<R>>) {
+        if constexpr (detail::takes_result<std::decay_t<Handler>, R>) {
             return try_execute(std::move(c), std::forward<Handler>(handler));
         } else {
             return detail::valkeyxx_asio_hpp_must_be_included<R, std::decay_t<Handler>>::execute(
@@ -42,7 +42,7 @@ class async_session {
     auto try_execute(command<R> c, Handler&& handler) {
         if constexpr (detail::callback<std::decay_t<Handler>, result<R>>) {
             using owned = detail::call<command<R>, kept<std::decay_t<Handler>>>;
-            auto* started = new owned{std::move(c), keep(std::forward<Handler>(handler))};
+            auto* started = detail::new_call<owned>(keep(std::forward<Handler>(handler)), std::move(c));
             run(started->sent().encoded(), *started, started->storage(), started->ticket());
         } else {
             return detail::valkeyxx_asio_hpp_must_be_included<result<R>, std::decay_t<Handler>>::execute(
@@ -51,7 +51,7 @@ class async_session {
     }
     template <class Handler>
     auto execute(transaction t, Handler&& handler) {
-        if constexpr (detail::takes<std::decay_t<Handler>, result<pipeline_result>>) {
+        if constexpr (detail::takes_result<std::decay_t<Handler>, pipeline_result>) {
             return try_execute(std::move(t), std::forward<Handler>(handler));
         } else {
             return detail::execute_transaction(*this, std::move(t), std::forward<Handler>(handler));
@@ -82,6 +82,8 @@ class async_session {
     /// A handler that keeps the session's connection until it has been called.
     template <class Handler>
     struct kept {
+        using allocator_type = detail::allocator_for<Handler>;
+
         std::shared_ptr<state> session;
         Handler handler;
 
@@ -90,6 +92,7 @@ class async_session {
             handler(std::move(outcome));
         }
         [[nodiscard]] detail::cancel_ticket* ticket() const noexcept { return detail::ticket_of(handler); }
+        [[nodiscard]] allocator_type get_allocator() const noexcept { return detail::allocator_of(handler); }
     };
 
     template <class Handler>

@@ -88,6 +88,15 @@ struct ping_question {
     }
 };
 
+/// Called when a call starts, which a lazy token does later or never. Returns what the call waits for.
+template <class Question>
+Question begin_asking(const Question& what, const subscriber_access& /*from*/) noexcept {
+    return what;
+}
+inline ping_question begin_asking(const ping_question& /*what*/, const subscriber_access& from) {
+    return {.sent = from.ping()};
+}
+
 /// Asks for an answer. If there is no memory for it, that is the answer.
 template <class Question>
 std::optional<result<typename Question::value_type>> answer_safely(const Question& what,
@@ -105,9 +114,10 @@ template <class Question, class Handler>
 class subscriber_call final : public subscriber_wait {
   public:
     template <class H>
-    subscriber_call(subscriber_access from, const Question& what, H&& handler)
-        : from_{std::move(from)}, what_{what}, handler_{std::forward<H>(handler)} {}
+    subscriber_call(subscriber_access from, const Question& what, H&& h)
+        : from_{std::move(from)}, what_{what}, handler_{std::forward<H>(h)} {}
 
+    [[nodiscard]] Handler& handler() noexcept { return handler_; }
     void start() { from_.wait(*this, what_.interest()); }
     void wake() noexcept override {
         auto answer = answer_safely(what_, from_);
@@ -120,16 +130,27 @@ class subscriber_call final : public subscriber_wait {
                 answer.emplace(error{{.code = errc::out_of_memory}});
             }
         }
-        const std::unique_ptr<subscriber_call> self{this};
-        VALKEYXX_TRY {
-            handler_(*std::move(answer));
-        }
-        VALKEYXX_CATCH(...) {
-            from_.leave_to_loop();
+        if constexpr (has_allocator<Handler>) {
+            const subscriber_access from = std::move(from_);
+            auto done = detail::release_call(this);
+            call_back(done, *std::move(answer), from);
+        } else {
+            const std::unique_ptr<subscriber_call> self{this};
+            call_back(handler_, *std::move(answer), from_);
         }
     }
 
   private:
+    static void call_back(Handler& done, result<typename Question::value_type>&& answer,
+                          const subscriber_access& from) noexcept {
+        VALKEYXX_TRY {
+            done(std::move(answer));
+        }
+        VALKEYXX_CATCH(...) {
+            from.leave_to_loop();
+        }
+    }
+
     subscriber_access from_;
     Question what_;
     Handler handler_;
@@ -184,9 +205,7 @@ class async_subscriber : public basic_subscriber {
     /// subscription.
     template <class Handler>
     auto ping(Handler&& handler) {
-        detail::ping_question question;
-        if (state_) question.sent = detail::subscriber_access{state_.pointer()}.ping();
-        return ask(question, std::forward<Handler>(handler));
+        return ask(detail::ping_question{}, std::forward<Handler>(handler));
     }
 
     /// Calls `handler` for every message and event of subscriptions without a handler of their own, one after the
@@ -212,8 +231,11 @@ class async_subscriber : public basic_subscriber {
                 std::forward<Handler>(handler)(outcome{detail::moved_from()});
                 return;
             }
-            auto started = std::make_unique<detail::subscriber_call<Question, handler_type>>(
-                detail::subscriber_access{state_.pointer()}, what, std::forward<Handler>(handler));
+            using owned = detail::subscriber_call<Question, handler_type>;
+            detail::subscriber_access from{state_.pointer()};
+            const Question asked = detail::begin_asking(what, from);
+            detail::call_owner<owned> started{
+                detail::new_call<owned>(std::forward<Handler>(handler), std::move(from), asked)};
             started->start();
             static_cast<void>(started.release());  // deletes itself after it has called the handler
         } else {

@@ -18,6 +18,7 @@
 
 #include <valkeyxx/async_client.hpp>
 #include <valkeyxx/client.hpp>
+#include <valkeyxx/detail/listener.hpp>
 #include <valkeyxx/detail/no_url.hpp>
 #include <valkeyxx/endpoint.hpp>
 #include <valkeyxx/sentinel_commands.hpp>
@@ -103,9 +104,9 @@ class async_sentinel : public async_client {
 
   private:
     template <class T>
-    using found = std::function<void(result<T>)>;
+    using found = detail::listener_ptr<result<T>>;
 
-    /// @param start  called with the function that takes the result
+    /// @param start  called with the listener that takes the result
     template <class T, class Start, class Handler>
     auto find(Start start, Handler&& handler) const {
         if constexpr (detail::callback<std::decay_t<Handler>, result<T>>) {
@@ -113,7 +114,7 @@ class async_sentinel : public async_client {
                 std::forward<Handler>(handler)(result<T>{detail::moved_from()});
                 return;
             }
-            start(found<T>{std::forward<Handler>(handler)});
+            start(detail::listener_for<result<T>>(std::forward<Handler>(handler)));
         } else {
             return detail::valkeyxx_asio_hpp_must_be_included<detail::started_call<T>, std::decay_t<Handler>>::execute(
                 context(), std::move(start), std::forward<Handler>(handler));

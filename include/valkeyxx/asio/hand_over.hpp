@@ -2,23 +2,25 @@
 #pragma once
 
 #include <cstddef>
-#include <memory>
 #include <type_traits>
 #include <utility>
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/dispatch.hpp>
+#include <boost/asio/execution/blocking.hpp>
 #include <boost/asio/execution/context.hpp>
 #include <boost/asio/execution/outstanding_work.hpp>
 #include <boost/asio/execution_context.hpp>
+#include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
+#include <boost/asio/is_executor.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/query.hpp>
 #include <boost/asio/require.hpp>
 #include <boost/asio/system_executor.hpp>
 
+#include <valkeyxx/asio/result_allocator.hpp>
 #include <valkeyxx/detail/after_fork.hpp>
-#include <valkeyxx/detail/call_memory.hpp>
 
 namespace valkeyxx::detail {
 
@@ -42,69 +44,71 @@ bool uses_global_pool(const Executor& executor) {
     }
 }
 
-/// Something for an executor to run, which must not be lost: see allocate_result().
-template <class Call>
+/// Whether post() accepts the executor. It does not accept that of an any_completion_handler.
+template <class Executor>
+inline constexpr bool takes_posts =
+    boost::asio::is_executor<Executor>::value ||
+    boost::asio::can_require<const Executor&, boost::asio::execution::blocking_t::never_t>::value;
+
+/// Something for an executor to run, which must not be lost.
+/// @tparam Allocator  that of the handler
+template <class Call, class Allocator>
 class safe_call {
   public:
-    template <class T>
-    struct allocator {
-        using value_type = T;
-        allocator() = default;
-        template <class Other>
-        explicit(false) allocator(const allocator<Other>& /*same*/) noexcept {}
+    using allocator_type = result_allocator<std::byte, Allocator>;
 
-        T* allocate(std::size_t n) {
-            if constexpr (own_alignment) return std::allocator<T>{}.allocate(n);
-            return static_cast<T*>(allocate_result(n * sizeof(T)));
-        }
-        void deallocate(T* memory, std::size_t n) noexcept {
-            if constexpr (own_alignment) return std::allocator<T>{}.deallocate(memory, n);
-            free_result(memory, n * sizeof(T));
-        }
-        friend bool operator==(const allocator&, const allocator&) noexcept { return true; }
+    safe_call(Call call, const Allocator& allocator) : call_{std::move(call)}, allocator_(allocator) {}
 
-      private:
-        static constexpr bool own_alignment = alignof(T) > alignof(std::max_align_t);  // because of the handler's
-    };
-    using allocator_type = allocator<std::byte>;
-
-    explicit safe_call(Call call) : call_{std::move(call)} {}
-
-    [[nodiscard]] allocator_type get_allocator() const noexcept { return {}; }
+    [[nodiscard]] allocator_type get_allocator() const noexcept { return allocator_type{allocator_}; }
     void operator()() { call_(); }
 
   private:
     Call call_;
+    [[no_unique_address]] Allocator allocator_;
 };
 
 /// Calls `use` with the executor. An any_io_executor ignores the allocator of a call, so if there is the executor of an
 /// io_context in it, `use` gets that.
-/// @param executor  of an executor_work_guard, and therefore one that tracks work
 template <class Executor, class Use>
 void with_allocating(const Executor& executor, Use use) {
     if constexpr (std::is_same_v<Executor, boost::asio::any_io_executor>) {
-        using of_loop = std::decay_t<decltype(boost::asio::require(
-            std::declval<boost::asio::io_context::executor_type>(), boost::asio::execution::outstanding_work.tracked))>;
-        if (const auto* const found = executor.template target<of_loop>()) return use(*found);
+        using plain = boost::asio::io_context::executor_type;
+        using tracked = std::decay_t<decltype(boost::asio::require(std::declval<plain>(),
+                                                                   boost::asio::execution::outstanding_work.tracked))>;
+        if (const auto* const found = executor.template target<plain>()) return use(plain{*found});
+        if (const auto* const found = executor.template target<tracked>()) return use(found->context().get_executor());
     }
     use(executor);
 }
 
 /// Runs `call` on the executor: at once, if this thread belongs to it.
-template <class Executor, class Call>
-void pass(const Executor& executor, Call call) {
-    with_allocating(executor, [&call](const auto& to) { boost::asio::dispatch(to, safe_call<Call>{std::move(call)}); });
+template <class Executor, class Allocator, class Call>
+void pass(const Executor& executor, const Allocator& allocator, Call call) {
+    with_allocating(executor, [&](const auto& to) {
+        boost::asio::dispatch(to, safe_call<Call, Allocator>{std::move(call), allocator});
+    });
 }
 
-/// Runs `call` on the executor, but not in this function.
+/// Runs `call` on the executor, but not in this function. If the executor cannot promise that, `call` goes through the
+/// client's event loop.
 ///
 /// In a forked child, Asio's global pool may be a copy of the parent's, whose threads do not exist there. So a handler
 /// for the pool runs at once: it is the only way in which `use_future` gets a result.
-template <class Executor, class Call>
-void pass_later(const Executor& executor, Call call) {
-    if (is_forked_child() && uses_global_pool(executor)) [[unlikely]]
-        return pass(executor, std::move(call));
-    with_allocating(executor, [&call](const auto& to) { boost::asio::post(to, safe_call<Call>{std::move(call)}); });
+template <class Executor, class Allocator, class Call>
+void pass_later(const Executor& executor, boost::asio::io_context& loop, const Allocator& allocator, Call call) {
+    if constexpr (takes_posts<Executor>) {
+        if (is_forked_child() && uses_global_pool(executor)) [[unlikely]]
+            return detail::pass(executor, allocator, std::move(call));
+        with_allocating(executor, [&](const auto& to) {
+            boost::asio::post(to, safe_call<Call, Allocator>{std::move(call), allocator});
+        });
+    } else {
+        auto pass_on = [work = boost::asio::executor_work_guard<Executor>{executor}, allocator,
+                        last = std::move(call)]() mutable {
+            detail::pass(work.get_executor(), allocator, std::move(last));
+        };
+        detail::pass_later(loop.get_executor(), loop, allocator, std::move(pass_on));
+    }
 }
 
 }  // namespace valkeyxx::detail

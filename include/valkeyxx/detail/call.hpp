@@ -1,9 +1,6 @@
 // Asynchronous calls in progress. Each deletes itself after it has called its handler. Internal.
 #pragma once
 
-#include <concepts>
-#include <exception>
-#include <memory>
 #include <optional>
 #include <string>
 #include <type_traits>
@@ -13,6 +10,8 @@
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/detail/call_memory.hpp>
 #include <valkeyxx/detail/cancel_ticket.hpp>
+#include <valkeyxx/detail/handler_kinds.hpp>
+#include <valkeyxx/detail/handler_memory.hpp>
 #include <valkeyxx/detail/receiver.hpp>
 #include <valkeyxx/detail/spare_text.hpp>
 #include <valkeyxx/pipeline.hpp>
@@ -28,36 +27,13 @@ namespace valkeyxx::detail {
 template <class Outcome, class Token>
 struct valkeyxx_asio_hpp_must_be_included;
 
-/// Stands for the result type of a call that takes a function for its result, in valkeyxx_asio_hpp_must_be_included.
+/// Stands for the result type of a call that takes a listener for its result, in valkeyxx_asio_hpp_must_be_included.
 template <class T>
 struct started_call;
 
 /// The io_context behind an executor; defined in <valkeyxx/asio.hpp>.
 template <class Executor>
 boost::asio::io_context& context_of(const Executor& executor);
-
-/// A handler with its own executor or cancellation slot.
-template <class Handler>
-concept bound = requires { typename Handler::executor_type; } || requires { typename Handler::cancellation_slot_type; };
-
-/// The handler returns void. This distinguishes callbacks from completion tokens, some of which (use_future, deferred)
-/// can be called with any arguments.
-template <class Handler, class Outcome>
-concept takes = std::invocable<Handler&, Outcome> && std::is_void_v<std::invoke_result_t<Handler&, Outcome>>;
-
-template <class Handler, class Outcome>
-concept callback = takes<Handler, Outcome> && !bound<Handler>;
-
-template <class Handler, class T>
-inline constexpr bool takes_value_or_exception = std::invocable<Handler&, std::exception_ptr, T>;
-template <class Handler>
-inline constexpr bool takes_value_or_exception<Handler, void> = std::invocable<Handler&, std::exception_ptr>;
-
-/// A callback for a `result<T>`. One that is bound and accepts any arguments gets an exception and a value instead, as
-/// completion tokens do.
-template <class Handler, class T>
-concept takes_result =
-    callback<Handler, result<T>> || (takes<Handler, result<T>> && !takes_value_or_exception<Handler, T>);
 
 template <class R>
 result<R> read_reply(const command<R>& /*to*/, reply_view reply) noexcept {
@@ -109,21 +85,18 @@ template <class Sent, class Handler>
 class call final : public receiver, public in_call_memory {
   public:
     template <class H>
-    call(Sent&& sent, H&& handler)
-        : receiver{detail::decodes_unlocked<Sent>}, sent_{std::move(sent)}, handler_{std::forward<H>(handler)} {}
+    call(Sent&& sent, H&& h)
+        : receiver{detail::decodes_unlocked<Sent>}, sent_{std::move(sent)}, handler_{std::forward<H>(h)} {}
 
     [[nodiscard]] const Sent& sent() const noexcept { return sent_; }
     [[nodiscard]] call_storage& storage() noexcept { return storage_; }
+    [[nodiscard]] Handler& handler() noexcept { return handler_; }
     [[nodiscard]] cancel_ticket* ticket() const noexcept { return ticket_of(handler_); }
 
     void deliver(reply_view reply) noexcept override { keep(read_reply(sent_, reply)); }
     void deliver_text(std::string text) noexcept override { keep(read_text(sent_, std::move(text))); }
     void fail(error why) noexcept override { out_.emplace(std::move(why)); }
-    void finish() override {
-        const std::unique_ptr<call> self{this};
-        auto handler = std::move(handler_);
-        handler(*std::move(out_));
-    }
+    void finish() override { detail::finish_call(this, *out_); }
     bool complete(reply_view reply, spare_text& spare) override {
         if constexpr (detail::decodes_unlocked<Sent>) {
             auto&& outcome = read_reply(sent_, reply, spare);
@@ -131,10 +104,8 @@ class call final : public receiver, public in_call_memory {
                 note_misread(out_.emplace(std::move(outcome)));
                 return false;
             }
-            std::unique_ptr<call> self{this};
-            auto handler = std::move(handler_);
-            self.reset();  // first, so that a command which the handler starts gets this memory
-            handler(std::move(outcome));
+            auto done = detail::release_call(this);  // first, so that a command which it starts gets this memory
+            done(std::move(outcome));
             return true;
         } else {
             return receiver::complete(reply, spare);
@@ -160,16 +131,16 @@ template <class R, class Handler>
 class each_call final : public part_collector<R, node_result<R>> {
   public:
     template <class H>
-    each_call(command<R> c, H&& handler) : command_{std::move(c)}, handler_{std::forward<H>(handler)} {}
+    each_call(command<R> c, H&& h) : command_{std::move(c)}, handler_{std::forward<H>(h)} {}
 
     [[nodiscard]] const encoded_command& encoded() const noexcept { return command_.encoded(); }
     [[nodiscard]] call_storage& storage() noexcept { return storage_; }
+    [[nodiscard]] Handler& handler() noexcept { return handler_; }
     [[nodiscard]] cancel_ticket* ticket() const noexcept { return ticket_of(handler_); }
 
     void finish() override {
-        const std::unique_ptr<each_call> self{this};
-        auto handler = std::move(handler_);
-        handler(this->take());
+        auto outcome = this->take();
+        detail::finish_call(this, outcome);
     }
 
   private:
@@ -182,19 +153,16 @@ template <class Handler>
 class pipeline_call final : public receiver {
   public:
     template <class H>
-    pipeline_call(pipeline batch, H&& handler) : batch_{std::move(batch)}, handler_{std::forward<H>(handler)} {}
+    pipeline_call(pipeline batch, H&& h) : batch_{std::move(batch)}, handler_{std::forward<H>(h)} {}
 
     [[nodiscard]] const pipeline& commands() const noexcept { return batch_; }
     [[nodiscard]] pipeline_result& into() noexcept { return result_; }
+    [[nodiscard]] Handler& handler() noexcept { return handler_; }
     [[nodiscard]] cancel_ticket* ticket() const noexcept { return ticket_of(handler_); }
 
     void deliver(reply_view) noexcept override {}  // the results are written directly to result_
     void fail(error) noexcept override {}
-    void finish() override {
-        const std::unique_ptr<pipeline_call> self{this};
-        auto handler = std::move(handler_);
-        handler(std::move(result_));
-    }
+    void finish() override { detail::finish_call(this, result_); }
 
   private:
     pipeline batch_;
@@ -204,7 +172,8 @@ class pipeline_call final : public receiver {
 
 template <class Client, class Handler>
 void start_transaction(Client& client, transaction t, Handler&& handler) {
-    auto* started = new call<transaction, std::decay_t<Handler>>{std::move(t), std::forward<Handler>(handler)};
+    using owned = call<transaction, std::decay_t<Handler>>;
+    auto* started = detail::new_call<owned>(std::forward<Handler>(handler), std::move(t));
     client.run(started->sent(), *started, started->storage(), started->ticket());
 }
 
@@ -224,7 +193,7 @@ auto try_execute_transaction(Client& client, transaction t, Handler&& handler) {
 
 template <class Client, class Handler>
 auto execute_transaction(Client& client, transaction t, Handler&& handler) {
-    if constexpr (takes<std::decay_t<Handler>, result<pipeline_result>>) {
+    if constexpr (takes_result<std::decay_t<Handler>, pipeline_result>) {
         return try_execute_transaction(client, std::move(t), std::forward<Handler>(handler));
     } else {
         return valkeyxx_asio_hpp_must_be_included<transaction_or_throw, std::decay_t<Handler>>::execute(

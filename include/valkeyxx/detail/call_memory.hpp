@@ -60,4 +60,9 @@ struct in_call_memory {
 [[nodiscard]] void* allocate_result(std::size_t size);
 void free_result(void* memory, std::size_t size) noexcept;
 
+/// That reserve, for a result whose handler has an allocator that has failed. Throws std::bad_alloc.
+[[nodiscard]] void* take_reserve(std::size_t size);
+/// False: the memory is not from the reserve.
+[[nodiscard]] bool return_to_reserve(void* memory) noexcept;
+
 }  // namespace valkeyxx::detail

@@ -13,9 +13,11 @@ struct subscriber_interest {
     std::chrono::steady_clock::time_point since = {};  ///< pong: when the PING was sent
 };
 
-/// Called once, by the event loop, without the client's lock: there may be a result now.
 class subscriber_wait {
   public:
+    /// Called under the client's lock: the call waits from now on.
+    virtual void queued() noexcept {}
+    /// Called once, by the event loop, without the client's lock: there may be a result now.
     virtual void wake() noexcept = 0;
 
   protected:

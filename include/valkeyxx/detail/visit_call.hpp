@@ -1,13 +1,13 @@
 // An asynchronous call whose handler gets the reply as a view: see async_client::visit(). Internal.
 #pragma once
 
-#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/detail/call_memory.hpp>
+#include <valkeyxx/detail/handler_memory.hpp>
 #include <valkeyxx/detail/receiver.hpp>
 
 namespace valkeyxx::detail {
@@ -17,11 +17,11 @@ template <class R, class Handler>
 class visit_call final : public receiver, public in_call_memory {
   public:
     template <class H>
-    visit_call(command<R>&& sent, H&& handler)
-        : receiver{true}, sent_{std::move(sent)}, handler_{std::forward<H>(handler)} {}
+    visit_call(command<R>&& sent, H&& h) : receiver{true}, sent_{std::move(sent)}, handler_{std::forward<H>(h)} {}
 
     [[nodiscard]] const encoded_command& encoded() const noexcept { return sent_.encoded(); }
     [[nodiscard]] call_storage& storage() noexcept { return storage_; }
+    [[nodiscard]] Handler& handler() noexcept { return handler_; }
 
     // These replies are in a buffer that only the client's lock protects, so the handler gets a copy.
     void deliver(reply_view reply) noexcept override { note_misread(copy_.emplace(decode_safely<value>(reply))); }
@@ -30,17 +30,15 @@ class visit_call final : public receiver, public in_call_memory {
     }
     void fail(error why) noexcept override { copy_.emplace(std::move(why)); }
     void finish() override {
-        const std::unique_ptr<visit_call> self{this};
-        result<value>& got = *copy_;
-        handler_(got ? result<reply_view>{got->view()} : result<reply_view>{std::move(got).error()});
+        result<value> got = *std::move(copy_);
+        auto use = detail::release_call(this);
+        use(got ? result<reply_view>{got->view()} : result<reply_view>{std::move(got).error()});
     }
 
     bool complete(reply_view reply, spare_text& /*spare*/) override {
         const resp::node scalar = *reply.node();  // which is in `storage_`
-        std::unique_ptr<visit_call> self{this};
-        auto handler = std::move(handler_);
-        self.reset();  // first, so that a command which the handler starts gets this memory
-        handler(result<reply_view>{reply_view{reply.bytes(), &scalar}});
+        auto use = detail::release_call(this);    // first, so that a command which it starts gets this memory
+        use(result<reply_view>{reply_view{reply.bytes(), &scalar}});
         return true;
     }
 

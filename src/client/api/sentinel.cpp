@@ -76,6 +76,20 @@ result<std::vector<endpoint>> replicas_up(const result<std::vector<commands::sen
     return up;
 }
 
+// The callback for the command of an asynchronous search. The listener gets what `read` makes of the reply.
+template <class T, class Read>
+struct search_callback {
+    detail::listener_ptr<result<T>> done;
+    Read read;
+
+    [[nodiscard]] detail::cancel_ticket* ticket() const noexcept { return done->ticket(); }
+    template <class Reply>
+    void operator()(const result<Reply>& reply) {
+        auto outcome = read(reply);
+        done.release()->told(std::move(outcome));
+    }
+};
+
 }  // namespace
 
 sentinel::sentinel(std::string_view url) : sentinel{parse_url(url).value()} {}
@@ -139,17 +153,19 @@ async_client async_sentinel::replica(std::string_view service, const std::functi
 
 void async_sentinel::start_find_primary(std::string_view service, found<endpoint> done) const {
     const auto follower = std::make_shared<async_client>(primary(service));
-    // The callback keeps the client until it has been called.
-    follower->try_execute(raw("ECHO", "there"), [follower, done = std::move(done)](const result<value>& there) {
-        done(found_primary(*follower->topology(), there));
-    });
+    // The callback keeps that client until it has been called, and this one's event loop, which may get the result.
+    auto read = [follower, loop = state_->loop()](const result<value>& there) {
+        return found_primary(*follower->topology(), there);
+    };
+    follower->try_execute(raw("ECHO", "there"),
+                          search_callback<endpoint, decltype(read)>{std::move(done), std::move(read)});
 }
 
 void async_sentinel::start_find_replicas(std::string_view service, found<std::vector<endpoint>> done) {
-    try_execute(
-        commands::sentinel_replicas(with_service(settings_, service).service),
-        // The engine ends after its last callback.
-        [engine = state_->engine.get(), done = std::move(done)](const auto& all) { done(replicas_up(all, *engine)); });
+    // The engine ends after its last callback.
+    const auto read = [engine = state_->engine.get()](const auto& all) { return replicas_up(all, *engine); };
+    try_execute(commands::sentinel_replicas(with_service(settings_, service).service),
+                search_callback<std::vector<endpoint>, decltype(read)>{std::move(done), read});
 }
 
 }  // namespace valkeyxx

@@ -67,16 +67,23 @@ void* allocate_result(std::size_t size) {
     try {
         return allocate_call(size);
     } catch (const std::bad_alloc&) {
-        return io::reserve::take(size, io::reserve::for_results);
+        return take_reserve(size);
     }
 }
 
 void free_result(void* memory, std::size_t size) noexcept {
-    if (io::reserve::owns(memory)) [[unlikely]] {
-        io::reserve::give_back(memory);
-    } else {
+    if (!return_to_reserve(memory)) [[likely]]
         free_call(memory, size);
-    }
+}
+
+void* take_reserve(std::size_t size) {
+    return io::reserve::take(size, io::reserve::for_results);
+}
+
+bool return_to_reserve(void* memory) noexcept {
+    if (!io::reserve::owns(memory)) return false;
+    io::reserve::give_back(memory);
+    return true;
 }
 
 }  // namespace valkeyxx::detail

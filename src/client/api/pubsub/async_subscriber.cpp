@@ -57,6 +57,7 @@ bool subscriber_access::wait(subscriber_wait& w, const subscriber_interest& what
         static_cast<void>(state_->remove(w));  // it may have been added already
         throw;
     }
+    w.queued();
     return true;
 }
 

@@ -14,15 +14,15 @@ namespace valkeyxx::detail {
 
 class scan_operation::refused_call final : public clients::completion {
   public:
-    explicit refused_call(std::unique_ptr<listener> who) noexcept : listener_{std::move(who)} {}
+    explicit refused_call(caller who) noexcept : listener_{std::move(who)} {}
 
     void run() override {
         const std::unique_ptr<refused_call> self{this};
-        listener_->told(base::brief_error(errc::invalid_argument, "a call of this scan is under way"));
+        listener_.release()->told(base::brief_error(errc::invalid_argument, "a call of this scan is under way"));
     }
 
   private:
-    std::unique_ptr<listener> listener_;
+    caller listener_;
 };
 
 class scan_operation::running final : public clients::round::owner,
@@ -33,11 +33,11 @@ class scan_operation::running final : public clients::round::owner,
     running(const async_client::state& on, const Plan& plan, scan_sink& into)
         : engine_{on.engine}, course_{source_of(plan, on.engine->settings(), on.engine->one_shard(), into), into} {}
 
-    void fill(std::unique_ptr<listener> who, std::shared_ptr<void> keep, cancel_ticket* ticket) {
+    void fill(caller who, std::shared_ptr<void> keep) {
         listener_ = std::move(who);
         keep_ = std::move(keep);
         if (course_.must_ask()) {
-            ticket_ = ticket;
+            ticket_ = listener_->ticket();
             begin();
             return;
         }
@@ -45,7 +45,7 @@ class scan_operation::running final : public clients::round::owner,
         const clients::engine::call_scope locked{*engine_};
         engine_->defer(*this);
     }
-    void refuse(std::unique_ptr<listener> who) const {
+    void refuse(caller who) const {
         auto* const refused = new refused_call{std::move(who)};  // deletes itself
         const clients::engine::call_scope locked{*engine_};
         engine_->defer(*refused);
@@ -81,8 +81,7 @@ class scan_operation::running final : public clients::round::owner,
         }
         auto more = outcome();
         const auto keep = std::move(keep_);
-        const auto who = std::move(listener_);
-        who->told(std::move(more));
+        listener_.release()->told(std::move(more));
     }
 
   private:
@@ -124,7 +123,7 @@ class scan_operation::running final : public clients::round::owner,
     std::shared_ptr<clients::engine> engine_;
     scan_course course_;
     clients::round round_;
-    std::unique_ptr<listener> listener_;
+    caller listener_;
     std::shared_ptr<void> keep_;       // this object and the sink
     cancel_ticket* ticket_ = nullptr;  // of the current call; nullptr if it cannot be cancelled
     bool cancelled_ = false;           // guarded by the engine's lock
@@ -140,11 +139,11 @@ scan_operation::scan_operation(scan_operation&&) noexcept = default;
 scan_operation& scan_operation::operator=(scan_operation&&) noexcept = default;
 scan_operation::~scan_operation() = default;
 
-void scan_operation::fill(std::unique_ptr<listener> who, std::shared_ptr<void> keep, cancel_ticket* ticket) {
-    running_->fill(std::move(who), std::move(keep), ticket);
+void scan_operation::fill(caller who, std::shared_ptr<void> keep) {
+    running_->fill(std::move(who), std::move(keep));
 }
 
-void scan_operation::refuse(std::unique_ptr<listener> who) const {
+void scan_operation::refuse(caller who) const {
     running_->refuse(std::move(who));
 }
 
