@@ -1,7 +1,7 @@
 # The short names for what people and CI do here; each recipe is one script.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo playground test check docs quick chaos fleet package compilers opentelemetry bench bench-compile bench-isolation bench-replicas format tidy install-deps clean
+.PHONY: help demo playground test check docs quick chaos fleet package compilers boost opentelemetry bench bench-compile bench-isolation bench-replicas format tidy install-deps clean
 
 help: ## Show this list
 	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/  make \1\t\2/p' $(MAKEFILE_LIST) | expand -t 24
@@ -35,6 +35,9 @@ package: ## Build Debian packages of the library and the command-line program
 
 compilers: ## Build the library and examples with each compiler that is installed; ONLY="clang++-16 g++"
 	@scripts/compilers.sh $(ONLY)
+
+boost: ## Test Asio's requirements with the newest Boost of conda-forge, or with the one in BOOST=
+	@scripts/boost.sh $(BOOST)
 
 opentelemetry: ## Build and test the optional component for OpenTelemetry
 	@scripts/opentelemetry.sh
