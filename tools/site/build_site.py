@@ -26,7 +26,8 @@ SECTIONS = {
     "Guide": ("docs/guide", "start commands failures connecting pubsub-and-cache threads recipes-and-testing operating "
                             "coming-from performance"),
     "Reference": ("docs/reference", "commands options errors metrics guarantees exactly-once calls scans-and-locks "
-                                    "connections security pubsub caching threads cli installing upgrading headers"),
+                                    "connections security pubsub caching threads asio cli installing upgrading "
+                                    "headers"),
     "Internals": ("docs/internals", "architecture decisions benchmarks"),
 }
 IMAGES = (".svg", ".png", ".jpg", ".gif")
