@@ -11,28 +11,28 @@ void once_order::enter(place& p) {
         p.call->facts().route == key_route::slot ? p.call->facts().slot : routing::every_slot;
     place*& latest = latest_[{whose, slot}];
     if (latest != nullptr) p.sent->run_after(*latest->sent);
-    p.whose = whose;
-    p.slot = slot;
-    p.after_previous = latest != nullptr;
-    p.previous = std::exchange(latest, &p);
-    if (p.previous != nullptr) p.previous->next = &p;
+    p.whose_ = whose;
+    p.slot_ = slot;
+    p.after_previous_ = latest != nullptr;
+    p.previous_ = std::exchange(latest, &p);
+    if (p.previous_ != nullptr) p.previous_->next_ = &p;
     ++whose->once;
 }
 
 void once_order::leave(place& p) noexcept {
     if (!p.entered()) return;
-    if (p.next != nullptr) {
-        p.next->previous = p.previous;
-        p.next->after_previous = false;
-    } else if (p.previous != nullptr) {
-        latest_.find({p.whose, p.slot})->second = p.previous;
+    if (p.next_ != nullptr) {
+        p.next_->previous_ = p.previous_;
+        p.next_->after_previous_ = false;
+    } else if (p.previous_ != nullptr) {
+        latest_.find({p.whose_, p.slot_})->second = p.previous_;
     } else {
-        latest_.erase({p.whose, p.slot});
+        latest_.erase({p.whose_, p.slot_});
     }
-    if (p.previous != nullptr) p.previous->next = p.next;
-    --p.whose->once;
-    p.whose = nullptr;
-    p.previous = p.next = nullptr;
+    if (p.previous_ != nullptr) p.previous_->next_ = p.next_;
+    --p.whose_->once;
+    p.whose_ = nullptr;
+    p.previous_ = p.next_ = nullptr;
 }
 
 // Calls that wait for a retry are left to the retry_queue. All others are on one connection, so any of them will do.
@@ -40,7 +40,7 @@ const request* once_order::before_in_any_slot(const request& r) const noexcept {
     if (r.order.caller->once == 0) return nullptr;
     for (const auto& [of, latest] : latest_) {
         if (of.whose != r.order.caller) continue;
-        for (const place* p = latest; p != nullptr; p = p->previous) {
+        for (const place* p = latest; p != nullptr; p = p->previous_) {
             const auto where = p->call->where();
             const bool has_left = where == request::place::in_flight || where == request::place::queued;
             if (has_left && !p->answered && p->whole->number() < r.number()) return p->call;
@@ -53,7 +53,7 @@ const request* once_order::before_in_any_slot(const request& r) const noexcept {
 const request* once_order::before_across_slots(const request& r) const noexcept {
     const bool only_reads = r.facts().how != handling::once_script && r.facts().info->has(command_flags::readonly);
     const auto found = only_reads ? latest_.end() : latest_.find({r.order.caller, routing::every_slot});
-    for (const place* p = found != latest_.end() ? found->second : nullptr; p != nullptr; p = p->previous) {
+    for (const place* p = found != latest_.end() ? found->second : nullptr; p != nullptr; p = p->previous_) {
         if (!p->answered && p->whole->number() < r.number()) return p->call;
     }
     return nullptr;
@@ -66,14 +66,14 @@ const request* once_order::before(const request& r) const noexcept {
     const auto found = latest_.find({r.order.caller, r.facts().slot});
     if (found == latest_.end()) return nullptr;
     const place* p = found->second;
-    while (p != nullptr && p->call != &r && p->whole->number() > r.number()) p = p->previous;
+    while (p != nullptr && p->call != &r && p->whole->number() > r.number()) p = p->previous_;
     if (p != nullptr && p->call == &r) {
-        if (p->after_previous) return nullptr;
-        p = p->previous;
+        if (p->after_previous_) return nullptr;
+        p = p->previous_;
     } else if (r.facts().info->has(command_flags::readonly)) {
         return nullptr;
     }
-    while (p != nullptr && p->answered) p = p->previous;
+    while (p != nullptr && p->answered) p = p->previous_;
     return p != nullptr ? p->call : nullptr;
 }
 

@@ -27,15 +27,15 @@ class once_order {
         routing::once_request* sent = nullptr;
         bool answered = false;  ///< it has a reply, but replicas still have to confirm it
 
-        [[nodiscard]] bool entered() const noexcept { return whose != nullptr; }
+        [[nodiscard]] bool entered() const noexcept { return whose_ != nullptr; }
 
       private:
         friend class once_order;
-        caller* whose = nullptr;  // nullptr: it is in no order
-        std::uint16_t slot = 0;
-        bool after_previous = false;  // the server runs it only after `previous`
-        place* previous = nullptr;
-        place* next = nullptr;
+        caller* whose_ = nullptr;  // nullptr: it is in no order
+        std::uint16_t slot_ = 0;
+        bool after_previous_ = false;  // the server runs it only after `previous_`
+        place* previous_ = nullptr;
+        place* next_ = nullptr;
     };
 
     /// The call starts. Throws std::bad_alloc.
@@ -44,7 +44,7 @@ class once_order {
     void leave(place& p) noexcept;
     [[nodiscard]] bool empty() const noexcept { return latest_.empty(); }
     /// Whether the server still has to look for the call before this one.
-    [[nodiscard]] static bool follows(const place& p) noexcept { return p.after_previous; }
+    [[nodiscard]] static bool follows(const place& p) noexcept { return p.after_previous_; }
 
     /// The call that must have a reply before the request is sent; nullptr: none. A request that does not take effect
     /// once cannot name the call before it, and waits. A read does not: if it runs too early, it runs again. A

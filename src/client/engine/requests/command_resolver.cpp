@@ -59,7 +59,7 @@ bool command_resolver::applies_to(const request& r) const {
     // While it waits for the answer, so do all other commands. If the only server to ask is down, they must be able to
     // fail at once or to go to replicas.
     const routing::node_id primary = router.primary(0);
-    if (primary != routing::no_node && router.status(primary).state() != node_state::unreachable) return true;
+    if (primary != routing::no_node && !router.status(primary).is_down()) return true;
     const auto found = entries_.find(name_to_ask(routing::words_of(r.bytes())));
     return found != entries_.end() && found->second.known;
 }
