@@ -1,6 +1,7 @@
 // The commands of the group "server", and their replies.
 #include <valkeyxx/commands/server.hpp>
 
+#include "base/joined_time.hpp"
 #include "commands/arguments.hpp"
 #include "commands/fields.hpp"
 #include "commands/flush.hpp"
@@ -252,7 +253,9 @@ result<commands::server_time> reply_to<commands::server_time>::from(reply_view v
     const auto done =
         v.is_aggregate() ? decode_elements(v, "seconds and microseconds", whole, rest) : detail::read_into(whole, v);
     if (!done) return done.error();
-    return commands::server_time{whole + rest};
+    const auto time = base::joined_time<commands::server_time::duration>(whole, rest);
+    if (!time) return detail::shape_error("a time since 1970", v);
+    return commands::server_time{*time};
 }
 
 result<commands::attached_replica> reply_to<commands::attached_replica>::from(reply_view v) {

@@ -8,6 +8,8 @@
 #include <system_error>
 #include <vector>
 
+#include "base/joined_time.hpp"
+
 namespace valkeyxx::sessions {
 namespace {
 
@@ -74,7 +76,9 @@ bool understand(std::string_view line, monitored_command& into) {
     std::int64_t microseconds = 0;
     int database = 0;
     if (!take_number(line, '.', seconds) || !take_number(line, ' ', microseconds)) return false;
-    if (!line.starts_with('[')) return false;
+    const auto time = base::joined_time<std::chrono::system_clock::duration>(std::chrono::seconds{seconds},
+                                                                             std::chrono::microseconds{microseconds});
+    if (!time || !line.starts_with('[')) return false;
     line.remove_prefix(1);
     if (!take_number(line, ' ', database)) return false;
     const auto end = line.find("] \"");  // a bracket alone also ends an IPv6 address
@@ -90,8 +94,7 @@ bool understand(std::string_view line, monitored_command& into) {
         if (!line.starts_with(' ')) return false;
         line.remove_prefix(1);
     }
-    into.time =
-        std::chrono::system_clock::time_point{std::chrono::seconds{seconds} + std::chrono::microseconds{microseconds}};
+    into.time = std::chrono::system_clock::time_point{*time};
     into.database = database;
     into.client = client;
     into.words = std::move(words);

@@ -90,6 +90,17 @@ TEST(builders_server, commands_of_old_servers_have_fewer_facts) {
     EXPECT_TRUE(entry->tips.empty());
 }
 
+TEST(builders_server, a_time_that_does_not_fit_its_type_is_refused) {
+    const auto time_of = [](const char* whole, const char* rest) {
+        return decode<server_time>(reply_from(array({bulk(whole), bulk(rest)})));
+    };
+    EXPECT_EQ(time_of("7", "999999").value().time_since_epoch(), std::chrono::microseconds{7'999'999});
+    EXPECT_EQ(time_of("9223372036854775", "0").error(), errc::unexpected_reply);
+    EXPECT_EQ(time_of("-9223372036854775", "0").error(), errc::unexpected_reply);
+    EXPECT_EQ(time_of("7", "9223372036854775807").error(), errc::unexpected_reply);
+    EXPECT_EQ(decode<server_time>(reply_from(integer(9'223'372'036'854'775))).error(), errc::unexpected_reply);
+}
+
 TEST(builders_server, lines_about_connections_may_have_unknown_fields) {
     const auto list = decode<std::vector<connected_client>>(
         reply_from(bulk("id=3 new=1 name= qbuf-free=5 odd\nid=4 addr=[::1]:7 lib-name=a=b\r\n\n")));

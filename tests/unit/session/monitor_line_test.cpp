@@ -51,6 +51,14 @@ TEST(monitor_line, what_is_in_another_format_is_one_word) {
     }
 }
 
+TEST(monitor_line, with_a_time_that_the_clock_cannot_hold_is_one_word) {
+    for (const std::string time :
+         {"13391339518083.107412", "-9223372036854775808.0", "1.9223372036854775807", "1.-1"}) {
+        const std::string line = time + R"( [0 lua] "get")";
+        EXPECT_EQ(read(line).words, words{line});
+    }
+}
+
 TEST(monitor_line, is_told_from_other_lines_by_its_time) {
     EXPECT_TRUE(is_monitor_line("1339518083.107412 [0 lua] \"get\""));
     EXPECT_FALSE(is_monitor_line("OK"));
