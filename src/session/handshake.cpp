@@ -1,5 +1,7 @@
 #include "session/handshake.hpp"
 
+#include <algorithm>
+#include <array>
 #include <initializer_list>
 #include <span>
 #include <string_view>
@@ -38,10 +40,16 @@ bool turns_away(std::string_view refusal) {
            starts_with_any(refusal, {"DENIED ", "ERR max number of clients"});
 }
 
-// Errors of Valkey and Redis that do not repeat arguments.
+// Errors of Valkey and Redis that do not repeat arguments. Whole sentences, since a proxy may add to them.
 bool is_fixed_sentence(std::string_view refusal) {
-    return starts_with_any(refusal,
-                           {"WRONGPASS invalid username-password pair", "NOAUTH ", "ERR max number of clients"});
+    constexpr std::array<std::string_view, 5> sentences{
+        "WRONGPASS invalid username-password pair",
+        "WRONGPASS invalid username-password pair or user is disabled.",
+        "NOAUTH Authentication required.",
+        "ERR max number of clients reached",
+        "ERR max number of clients + cluster connections reached",
+    };
+    return std::find(sentences.begin(), sentences.end(), refusal) != sentences.end();
 }
 
 // The configured client name is not valid.

@@ -265,6 +265,10 @@ TEST(handshake, does_not_pass_on_a_password_that_the_server_repeats) {
     refused("secret is wrong").fails_with("(the server's answer is not shown, since the password is in it)");
     const std::string usual = "WRONGPASS invalid username-password pair or user is disabled.";
     refused(usual, "pair").fails_with(usual, errc::authentication_failed);
+    refused(usual + " You said secret")
+        .fails_with("WRONGPASS (the rest is not shown, since the password is in it)", errc::authentication_failed);
+    refused("NOAUTH secret has expired")
+        .fails_with("NOAUTH (the rest is not shown, since the password is in it)", errc::authentication_failed);
     script greeted{{.password = "secret"}};
     greeted.sends(request({"HELLO", "3", "AUTH", "default", "secret"}) + set_info, 3)
         .gets("-WRONGPASS 'secret' is no password\r\n", status::failed)
