@@ -295,7 +295,9 @@ std::optional<std::chrono::milliseconds> read_clock_error(std::string_view error
     error.remove_prefix(clock_error.size());
     std::int64_t now = 0;
     const auto [end, problem] = std::from_chars(error.data(), error.data() + error.size(), now);
-    if (problem != std::errc{}) return std::nullopt;
+    // The greatest integer of Lua. Sums and differences of such times cannot overflow.
+    constexpr std::int64_t latest = std::int64_t{1} << 53U;
+    if (problem != std::errc{} || now < 0 || now > latest) return std::nullopt;
     return std::chrono::milliseconds{now};
 }
 

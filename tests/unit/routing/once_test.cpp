@@ -224,6 +224,8 @@ TEST_F(once_attempts, denied_key_is_left_out_once) {
 TEST(once_script, its_clock_error_tells_the_time) {
     EXPECT_EQ(read_clock_error("ONCECLOCK 1700000000123"), 1700000000123ms);
     EXPECT_FALSE(read_clock_error("ONCECLOCK "));
+    EXPECT_FALSE(read_clock_error("ONCECLOCK -9223372036854775808"));
+    EXPECT_FALSE(read_clock_error("ONCECLOCK 9223372036854775807"));
     EXPECT_FALSE(read_clock_error("ERR unknown command"));
 }
 
