@@ -24,9 +24,16 @@ class slot_set {
     }
 
     void insert(std::uint16_t slot) noexcept { words_[slot / 64] |= bit(slot); }
-    /// Slots first to last, both included.
+    /// Slots first to last, both included. A word at a time, since a cursor or a reply may have very many ranges.
     void insert(std::uint16_t first, std::uint16_t last) noexcept {
-        for (std::uint32_t s = first; s <= last; ++s) insert(static_cast<std::uint16_t>(s));
+        constexpr std::uint64_t full = ~std::uint64_t{0};
+        const std::size_t begin = first / 64U;
+        const std::size_t end = last / 64U;
+        for (std::size_t at = begin; at <= end; ++at) {
+            const std::uint64_t from_first = at == begin ? full << (first % 64U) : full;
+            const std::uint64_t up_to_last = at == end ? full >> (63U - last % 64U) : full;
+            words_[at] |= from_first & up_to_last;
+        }
     }
     void erase(std::uint16_t slot) noexcept { words_[slot / 64] &= ~bit(slot); }
     void clear() noexcept { words_.fill(0); }
