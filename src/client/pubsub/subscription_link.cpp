@@ -7,6 +7,7 @@
 #include "client/engine/engine.hpp"
 #include "client/pubsub/subscription_hub.hpp"
 #include "resp/encoder.hpp"
+#include "routing/pubsub/subscription_push.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -16,10 +17,6 @@ using namespace std::string_view_literals;
 constexpr std::string_view encoded_ping = "*1\r\n$4\r\nPING\r\n";
 constexpr std::array subscribe_verbs{"SUBSCRIBE"sv, "PSUBSCRIBE"sv, "SSUBSCRIBE"sv};
 constexpr std::array unsubscribe_verbs{"UNSUBSCRIBE"sv, "PUNSUBSCRIBE"sv, "SUNSUBSCRIBE"sv};
-
-constexpr std::array kinds{channel_kind::channel, channel_kind::pattern, channel_kind::shard};
-constexpr std::array confirmations{"subscribe"sv, "psubscribe"sv, "ssubscribe"sv};
-constexpr std::array farewells{"unsubscribe"sv, "punsubscribe"sv, "sunsubscribe"sv};
 
 }  // namespace
 
@@ -177,28 +174,18 @@ bool subscription_link::is_push(reply_view reply) const noexcept {
 }
 
 bool subscription_link::on_push(reply_view reply) {
-    const std::string_view word = reply.empty() ? std::string_view{} : reply[0].text();
-    const bool is_message = word.ends_with("message");
-    if (reply.size() < 2 || (!is_message && !word.ends_with("subscribe"))) {
-        if (word != "invalidate") hub_.other_push(*this, reply);  // meant for the client-side cache
+    using meaning = routing::subscription_push::meaning;
+    const auto push = routing::read_subscription_push(reply);
+    if (push.what == meaning::other) {
+        const bool for_cache = !reply.empty() && reply[0].text() == "invalidate";
+        if (!for_cache) hub_.other_push(*this, reply);
         return false;
     }
-    auto part = reply.begin();
-    if (state_ != state::ready || reply.size() < 3) return true;
-    const std::string_view name = (*++part).text();
-    if (is_message) {
-        if (word.size() == 7 || word.front() == 's') {
-            const auto kind = word.size() == 7 ? channel_kind::channel : channel_kind::shard;
-            hub_.message(*this, kind, name, name, (*++part).text());
-        } else if (word.front() == 'p' && reply.size() == 4) {
-            const std::string_view channel = (*++part).text();
-            hub_.message(*this, channel_kind::pattern, name, channel, (*++part).text());
-        }
-        return true;
-    }
-    for (std::size_t i = 0; i < kinds.size(); ++i) {
-        if (word == confirmations[i]) hub_.pushed(*this, true, kinds[i], name);
-        if (word == farewells[i]) hub_.pushed(*this, false, kinds[i], name);
+    if (state_ != state::ready) return true;
+    if (push.what == meaning::message) {
+        hub_.message(*this, push.kind, push.name, push.channel, push.payload);
+    } else if (push.what != meaning::unclear) {
+        hub_.pushed(*this, push.what == meaning::subscribed, push.kind, push.name);
     }
     return true;
 }
