@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs the Debian packages that a profile needs and this machine lacks; says nothing if there are none.
 #
-#   scripts/setup.sh demo|playground|test|quick|check|docs|bench|package|compilers|opentelemetry ...     installs what is missing
+#   scripts/setup.sh demo|playground|test|quick|check|docs|bench|fuzz|package|compilers|opentelemetry ...     installs what is missing
 #   scripts/setup.sh --check demo ...        only looks: exit code 0 if nothing is missing
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -19,17 +19,18 @@ demo,package libcli11-dev         header   CLI/CLI.hpp
 demo,package nlohmann-json3-dev   header   nlohmann/json.hpp
 demo,playground valkey-tools     valkey   8
 test,docs   git                  command  git
-test,bench,package python3     command  python3
+test,bench,fuzz,package python3     command  python3
 test        ccache               command  ccache
 test,bench  pkgconf              command  pkg-config
 test        openssl              command  openssl
 test        libgtest-dev         header   gtest/gtest.h
 test        libgmock-dev         header   gmock/gmock.h
-test,compilers clang-16          command  clang++-16
+test,fuzz,compilers clang-16          command  clang++-16
 test,compilers libc++-16-dev     file     /usr/lib/llvm-*/include/c++/v1/version
 test,compilers libc++abi-16-dev  file     /usr/lib/llvm-*/lib/libc++abi.so
 compilers   clang-19             command  clang++-19
-check       libclang-rt-16-dev   file     /usr/lib/llvm-16/lib/clang/16*/lib/linux/libclang_rt.tsan*.a
+check,fuzz  libclang-rt-16-dev   file     /usr/lib/llvm-16/lib/clang/16*/lib/linux/libclang_rt.tsan*.a
+fuzz        llvm                 command  llvm-symbolizer
 check,quick clang-format-16      command  clang-format-16
 check       clang-tidy-22        command  clang-tidy-22
 check       shellcheck           command  shellcheck

@@ -152,6 +152,7 @@ valkeyxx_tests(integration commands 600 TOGETHER)  # hundreds of short tests on 
 # These run the programs of tools/ and examples/; what those decide without servers is tested apart.
 if(TARGET valkeyxx_cli)
   valkeyxx_tests(unit cli 600 TOGETHER)
+  valkeyxx_tests(unit fuzz 600 TOGETHER)  # replays the corpus of the fuzzers
   valkeyxx_tests(integration programs 600 COST 50)  # a program with a sanitizer takes a fifth of a second to start
   # Of which a fifth goes into a search for leaks, though the system takes back what a program leaves.
   get_property(tests DIRECTORY PROPERTY TESTS)
@@ -166,6 +167,12 @@ if(TARGET unit_cli)
     target_sources(unit_cli PRIVATE ${PROJECT_SOURCE_DIR}/tools/valkeyxx_cli/${part}.cpp)
   endforeach()
   target_include_directories(unit_cli PRIVATE ${PROJECT_SOURCE_DIR}/tools)
+endif()
+if(TARGET unit_fuzz)
+  include(fuzz/sources.cmake)
+  target_sources(unit_fuzz PRIVATE ${fuzz_targets} ${fuzz_support})
+  target_include_directories(unit_fuzz PRIVATE ${PROJECT_SOURCE_DIR}/tests ${PROJECT_SOURCE_DIR}/tools)
+  target_compile_definitions(unit_fuzz PRIVATE VALKEYXX_FUZZ_CORPUS="${PROJECT_SOURCE_DIR}/tests/fuzz/corpus")
 endif()
 if(TARGET integration_programs)
   target_include_directories(integration_programs PRIVATE ${PROJECT_SOURCE_DIR}/tools)

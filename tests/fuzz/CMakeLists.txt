@@ -1,17 +1,26 @@
-# One libFuzzer program for each tests/fuzz/<stem>_fuzz.cpp. Needs clang; run as <stem>_fuzz [corpus folder].
-option(VALKEYXX_BUILD_FUZZ "Build the fuzzers (clang only)" OFF)
-if(NOT VALKEYXX_BUILD_FUZZ OR NOT CMAKE_CXX_COMPILER_ID MATCHES "Clang")
-  return()
-endif()
+# One libFuzzer program for each targets/NAME_fuzz.cpp. Only for the preset "fuzz", which instruments the library.
+include(sources.cmake)
 
-file(GLOB fuzzers CONFIGURE_DEPENDS *_fuzz.cpp)
-foreach(source IN LISTS fuzzers)
+# Only the modules without sockets, clocks and threads. The library compiles `commands` together with `telemetry`.
+file(GLOB commands CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/commands/*.cpp)
+add_library(valkeyxx_fuzz_commands OBJECT ${commands})
+target_link_libraries(valkeyxx_fuzz_commands PUBLIC valkeyxx_commands)
+valkeyxx_compiled_together(valkeyxx_fuzz_commands 50)
+
+add_library(valkeyxx_fuzz_support STATIC ${fuzz_support})
+target_link_libraries(valkeyxx_fuzz_support PUBLIC valkeyxx_part_logic valkeyxx_part_setup valkeyxx_fuzz_commands)
+target_include_directories(valkeyxx_fuzz_support PUBLIC ${PROJECT_SOURCE_DIR}/tests ${PROJECT_SOURCE_DIR}/tools)
+valkeyxx_compiled_together(valkeyxx_fuzz_support 50)
+valkeyxx_warnings(valkeyxx_fuzz_support)
+
+add_custom_target(valkeyxx_fuzzers)
+foreach(source IN LISTS fuzz_targets)
   cmake_path(GET source STEM name)
-  # The modules are compiled again, instrumented: coverage of the code under test is what guides the fuzzer.
-  file(GLOB modules CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/base/error.cpp ${PROJECT_SOURCE_DIR}/src/resp/*.cpp)
-  add_executable(${name} ${source} ${modules})
-  target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR}/include ${PROJECT_SOURCE_DIR}/src)
-  target_compile_options(${name} PRIVATE -fsanitize=fuzzer,address,undefined -fno-sanitize-recover=all)
-  target_link_options(${name} PRIVATE -fsanitize=fuzzer,address,undefined)
+  add_executable(${name} ${source} main.cpp)
+  target_compile_definitions(${name} PRIVATE VALKEYXX_FUZZ_TARGET=${name})
+  target_link_libraries(${name} PRIVATE valkeyxx_fuzz_support)
+  # libFuzzer reads the counters of all linked code after each input.
+  target_link_options(${name} PRIVATE -fsanitize=fuzzer LINKER:--gc-sections)
   valkeyxx_warnings(${name})
+  add_dependencies(valkeyxx_fuzzers ${name})
 endforeach()

@@ -27,7 +27,7 @@ SECTIONS = {
                             "coming-from performance"),
     "Reference": ("docs/reference", "commands options errors metrics guarantees exactly-once calls scans-and-locks "
                                     "connections security pubsub caching threads cli installing upgrading headers"),
-    "Internals": ("docs/internals", "architecture decisions benchmarks"),
+    "Internals": ("docs/internals", "architecture decisions benchmarks fuzzing"),
 }
 IMAGES = (".svg", ".png", ".jpg", ".gif")
 FENCED = re.compile(r"(^ *```.*?^ *```$)", re.MULTILINE | re.DOTALL)

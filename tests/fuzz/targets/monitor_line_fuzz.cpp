@@ -1,0 +1,72 @@
+// What a server sends without being asked: a line of MONITOR or, if the input begins with '>', a push for a subscriber
+// in the notation of reply_notation.hpp.
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "fuzz/reply_notation.hpp"
+#include "fuzz/target.hpp"
+#include "routing/pubsub/subscription_push.hpp"
+#include "session/monitor_line.hpp"
+
+namespace valkeyxx::monitor_line_fuzz {
+namespace {
+
+using fuzz::require;
+
+// As a server writes a word.
+std::string in_quotes(std::string_view word) {
+    constexpr std::string_view special = "\\\"\n\r\t\a\b";
+    constexpr std::string_view letters = "\\\"nrtab";
+    std::string text = "\"";
+    for (const char c : word) {
+        if (const auto which = special.find(c); which != std::string_view::npos) {
+            text += {'\\', letters[which]};
+        } else if (c >= ' ' && c <= '~') {
+            text += c;
+        } else {
+            text += "\\x" + fuzz::in_hex(c);
+        }
+    }
+    return text + '"';
+}
+
+void read_back(const std::vector<std::string>& words) {
+    std::string line = "1339518083.107412 [3 [::1]:60866]";
+    for (const std::string& word : words) line += ' ' + in_quotes(word);
+    monitored_command again;
+    sessions::read_monitor_line(line, again);
+    require(again.words == words && again.database == 3 && again.client == "[::1]:60866",
+            "a command is read as the server has written it");
+}
+
+void read_push(reply_view reply) {
+    using meaning = routing::subscription_push::meaning;
+    const auto push = routing::read_subscription_push(reply);
+    if (push.what == meaning::other || push.what == meaning::unclear) return;
+    require(reply.size() >= 3 && push.name == reply[1].text(), "a push names its subscription");
+    if (push.what != meaning::message) return;
+    const std::size_t channel = push.kind == channel_kind::pattern ? 2 : 1;
+    require(push.channel == reply[channel].text() && push.payload == reply[channel + 1].text(),
+            "a message has its channel and payload");
+}
+
+}  // namespace
+
+void run(std::string_view input) {
+    if (input.starts_with('>')) {
+        read_push(fuzz::read_reply(input));
+        return;
+    }
+    monitored_command command;
+    sessions::read_monitor_line(input, command);
+    require(!command.words.empty(), "a command has a word");
+    if (command.words.front() == input) {
+        require(command.words.size() == 1 && command.client.empty() && command.database == 0,
+                "a line that is not understood is only a word");
+    }
+    read_back(command.words);
+}
+
+}  // namespace valkeyxx::monitor_line_fuzz
