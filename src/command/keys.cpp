@@ -1,6 +1,7 @@
 // Finds keys with the key specs of the command table, and with special code where the specs are incomplete.
 #include "command/keys.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <optional>
 
@@ -93,6 +94,14 @@ key_search by_specs(const listed_command& command, words args, positions_list& p
     return positions.empty() ? key_search::none : key_search::found;
 }
 
+/// The specs that a server reports may be in any order, and may overlap.
+key_search described_keys(const listed_command& command, words args, positions_list& positions) {
+    const key_search result = by_specs(command, args, positions);
+    std::sort(positions.begin(), positions.end());
+    positions.erase(std::unique(positions.begin(), positions.end()), positions.end());
+    return result;
+}
+
 // --- commands with incomplete key specs ------------------------------------------------------------------------------
 
 /// An option of a command, with its number of arguments.
@@ -175,7 +184,8 @@ key_search stream_keys(words args, positions_list& positions) {
 key_search search(const listed_command& command, words args, positions_list& positions) {
     switch (command.id) {
         case command_id::raw:  // unknown, or described by a server (COMMAND INFO)
-            return &command == &info_of(command_id::raw) ? key_search::not_known : by_specs(command, args, positions);
+            return &command == &info_of(command_id::raw) ? key_search::not_known
+                                                         : described_keys(command, args, positions);
         case command_id::sort:
             return sort_keys(args, positions);
         case command_id::sort_ro:

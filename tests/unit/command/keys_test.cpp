@@ -144,6 +144,13 @@ TEST(keys_by_spec, a_limit_shares_the_rest) {
     EXPECT_EQ(keys_of(half, {"X", "a"}), "malformed");
 }
 
+TEST(keys_by_spec, those_of_a_server_may_be_in_any_order_and_overlap) {
+    const key_spec last{key_begin::at(3), key_extent::range(0, 1, 0), key_flags::none};
+    const key_spec all{key_begin::at(1), key_extent::range(-1, 1, 0), key_flags::none};
+    const listed_command described{.id = command_id::raw, .name = "X", .words = 1, .arity = -1, .keys = {last, all}};
+    EXPECT_EQ(keys_of(described, {"X", "a", "b", "c"}), "1 2 3");
+}
+
 TEST(keys_by_hand, sort_obeys_the_last_store) {
     EXPECT_EQ(keys_of({"SORT", "k"}), "1");
     EXPECT_EQ(keys_of({"SORT", "k", "ALPHA", "store", "d"}), "1 4");
