@@ -20,6 +20,7 @@ SOURCES = ROOT / "tests/fuzz"
 BUILD = ROOT / "build/fuzz"
 # No input of this size needs so much time or memory.
 LIMITS = ["-max_len=6000", "-timeout=20", "-malloc_limit_mb=64"]
+CORPUS_FILE_BYTES = 40_000
 
 
 def to_line(data: bytes) -> bytes:
@@ -66,15 +67,32 @@ def run(target: str, seconds: int) -> bool:
     return True
 
 
-def keep(target: str) -> None:
-    """Keeps few inputs that together take every branch that any input takes."""
-    with tempfile.TemporaryDirectory() as chosen:
+def branches_of(target: str) -> dict[bytes, set[str]]:
+    """For each input, as a line of the corpus file, the branches that it takes."""
+    with tempfile.TemporaryDirectory() as empty:
+        control = BUILD / f"{target}.merge"
+        control.unlink(missing_ok=True)
         subprocess.run([program(target), *LIMITS, "-set_cover_merge=1", "-use_counters=0",
-                        f"-artifact_prefix={BUILD}/{target}-", chosen, unpacked(target)],
-                       check=True, capture_output=True)
-        lines = sorted(to_line(file.read_bytes()) + b"\n" for file in Path(chosen).iterdir())
-    size = corpus_file(target).write_bytes(b"".join(lines))
-    print(f"{target:<20} {len(lines):>5} inputs, {size:>7,} bytes")
+                        f"-merge_control_file={control}", f"-artifact_prefix={BUILD}/{target}-", empty,
+                        unpacked(target)], check=True, capture_output=True)
+    # Two counts, the paths of the inputs, and for each input that has passed a line "FT INDEX BRANCH...".
+    lines = control.read_text().splitlines()
+    records = (line.split() for line in lines if line.startswith("FT "))
+    return {to_line(Path(lines[2 + int(index)]).read_bytes()) + b"\n": set(taken) for _, index, *taken in records}
+
+
+def keep(target: str) -> None:
+    """Keeps the inputs that add most branches for their size, as long as they fit into the file."""
+    left = branches_of(target)
+    chosen: list[bytes] = []
+    room = CORPUS_FILE_BYTES
+    while left := {line: taken for line, taken in left.items() if taken and len(line) <= room}:
+        best = max(left, key=lambda line: len(left[line]) / len(line))
+        chosen.append(best)
+        room -= len(best)
+        left = {line: taken - left[best] for line, taken in left.items()}
+    size = corpus_file(target).write_bytes(b"".join(sorted(chosen)))
+    print(f"{target:<20} {len(chosen):>5} inputs, {size:>7,} bytes")
 
 
 def main() -> int:
