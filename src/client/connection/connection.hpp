@@ -321,6 +321,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     void resume();
     [[nodiscard]] bool paused() const noexcept { return socket_.paused(); }
     [[nodiscard]] int protocol() const noexcept { return handshake_.protocol(); }
+    [[nodiscard]] sessions::server_version server() const noexcept { return handshake_.server(); }
 
     // --- for its parts ---
 
@@ -398,6 +399,8 @@ class connection final : public std::enable_shared_from_this<connection>,
         }
         r.move_to(request::place::in_flight);
         mark();
+        if (context_.report().wants_starts()) [[unlikely]]
+            context_.report().sent(r, connector_.peer());
     }
     static void note_end_of_wait(request& r) noexcept;
     void write_queued() noexcept;

@@ -73,7 +73,7 @@ void read_once_result(std::string_view input) {
     for (const bool several : {false, true}) {
         check_made(routing::as_from_commands(std::span{ids}.first(several ? 2 : 1), several, reply, 3, room));
     }
-    const auto failure = routing::failure_in_group(reply, {.bytes = 100, .values = 10});
+    const auto failure = routing::failure_in_group({}, reply, {.bytes = 100, .values = 10});
     require(failure || !reply.is_error(), "an error in a group is a failure");
 }
 

@@ -13,6 +13,7 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/sentinel/sentinel_world.hpp"
 #include "support/cluster.hpp"
+#include "support/features.hpp"
 #include "support/poll.hpp"
 #include "support/sentinel_set.hpp"
 #include "support/server.hpp"
@@ -90,7 +91,8 @@ void let(valkey_server& at, const std::vector<std::string>& but) {
     at.admin()({"ACL", "SETUSER", "app", "reset", "on", ">pw", "~*", "&*", "+@all"});
     for (const auto& right : but) {
         const admin_reply taken = at.admin().call({"ACL", "SETUSER", "app", "-" + right});
-        EXPECT_TRUE(!taken.is_error() || right == "delifeq") << taken.flat();  // older servers do not have that one
+        const bool is_unknown = right == "delifeq" || (right == "client|capa" && !server_has("CLIENT CAPA redirect"));
+        EXPECT_TRUE(!taken.is_error() || is_unknown) << taken.flat();
     }
 }
 
@@ -261,6 +263,7 @@ std::vector<std::string> rule_on_the_page() {
 }
 
 TEST(table_of_rights, is_true_row_by_row) {
+    SKIP_WITHOUT("ACL rules that deny a subcommand");
     const auto checks = all_checks();
     std::set<std::string> seen;
     for (const auto& [cell, refused] : rows()) {
@@ -281,6 +284,7 @@ TEST(table_of_rights, is_true_row_by_row) {
 }
 
 TEST(table_of_rights, comes_with_a_rule_that_is_enough_for_applications) {
+    SKIP_WITHOUT("CLIENT NO-TOUCH");
     std::vector<std::string> rule{"ACL", "SETUSER", "app", "reset"};
     for (const auto& word : rule_on_the_page()) rule.push_back(word == ">PASSWORD" ? ">pw" : word);
     ASSERT_GT(rule.size(), 5U);

@@ -17,6 +17,7 @@
 #include "command/table.hpp"
 #include "integration/fixtures/servers/table_server.hpp"
 #include "support/environment.hpp"
+#include "support/features.hpp"
 
 namespace valkeyxx::find_keys_test {
 namespace {
@@ -272,6 +273,9 @@ std::string outcome(testing::admin& admin, const request& words, const verdict& 
     if (is_shard_channel_command(command) && we.search == key_search::found && they.search == key_search::none) {
         return "shard channels, which GETKEYS leaves out";
     }
+    if (command.id == command_id::pfmerge && words.size() == 2 && we.keys == request{words[1]}) {
+        return "PFMERGE without a source, which runs although most servers' GETKEYS refuses it";
+    }
     // GETKEYS reads numbers leniently, and specs do not know options.
     if (is_refused(admin, words)) return "different, but the server refuses to run it";
     const bool decided = we.search == key_search::found || we.search == key_search::none;
@@ -279,6 +283,7 @@ std::string outcome(testing::admin& admin, const request& words, const verdict& 
 }
 
 TEST(find_keys, agrees_with_command_getkeys) {
+    SKIP_WITHOUT("COMMAND LIST");
     const std::uint32_t seed = chosen_seed();
     const std::vector<std::string> known = texts(testing::table_server().admin().call({"COMMAND", "LIST"}));
     const std::vector<request> corpus = corpus_writer{seed, known}.write(60);

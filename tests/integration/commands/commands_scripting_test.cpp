@@ -12,18 +12,18 @@ using texts = std::vector<std::string>;
 
 constexpr std::string_view library =
     "#!lua name=lib\n"
-    "server.register_function{function_name = 'second', callback = function(keys, args) return args[2] end,\n"
+    "redis.register_function{function_name = 'second', callback = function(keys, args) return args[2] end,\n"
     "                         flags = {'no-writes'}, description = 'the second argument'}\n"
-    "server.register_function('put', function(keys, args) return server.call('SET', keys[1], args[1]) end)\n";
+    "redis.register_function('put', function(keys, args) return redis.call('SET', keys[1], args[1]) end)\n";
 constexpr std::string_view endless =
     "#!lua name=endless\n"
-    "server.register_function{function_name = 'hang', callback = function() while true do end end,\n"
+    "redis.register_function{function_name = 'hang', callback = function() while true do end end,\n"
     "                         flags = {'no-writes'}}\n";
 constexpr std::string_view digest_of_return_1 = "e0e1f9fabfc9d4800c877a703b823ac0578ff8db";
 
 /// What runs for too long is told apart from what the server waits for after this time.
 void answer_soon_while_busy(valkey_server& server) {
-    server.admin()({"CONFIG", "SET", "busy-reply-threshold", "1"});
+    server.admin()({"CONFIG", "SET", "lua-time-limit", "1"});
 }
 
 TEST_P(commands, eval_gives_keys_and_arguments_to_the_script) {
@@ -43,6 +43,7 @@ TEST_P(commands, eval_gives_keys_and_arguments_to_the_script) {
 }
 
 TEST_P(commands, eval_ro_reads_only) {
+    SKIP_WITHOUT("EVAL_RO");
     run(raw<void>("SET", "k", "v"));
     EXPECT_EQ(run(eval_ro<std::string>("return redis.call('GET', KEYS[1])", {"k"})), "v");
     EXPECT_EQ(refusal(eval_ro("return redis.call('DEL', KEYS[1])", {"k"})), "ERR");
@@ -54,6 +55,7 @@ TEST_P(commands, evalsha_runs_what_was_loaded) {
     EXPECT_EQ(run(evalsha<std::int64_t>(sha1, {"k"}, {"4"})), 4);
     EXPECT_EQ(run(evalsha<std::int64_t>(sha1, {"other"}, {"5"})), 5);  // wherever its key is
     EXPECT_EQ(refusal(evalsha(std::string(40, '0'), {"k"})), "NOSCRIPT");
+    SKIP_WITHOUT("EVAL_RO");
     const std::string reader = run(script_load("return redis.call('GET', KEYS[1])"));
     EXPECT_EQ(run(evalsha_ro<std::string>(reader, {"k"})), "4");
     EXPECT_EQ(refusal(evalsha_ro(sha1, {"k"}, {"4"})), "ERR");
@@ -63,11 +65,14 @@ TEST_P(commands, evalsha_runs_what_was_loaded) {
 TEST_P(commands, scripts_are_known_until_they_are_flushed) {
     for (const flush_mode mode : {flush_mode::by_config, flush_mode::sync, flush_mode::async}) {
         EXPECT_EQ(run(script_load("return 1")), digest_of_return_1);
-        EXPECT_EQ(run(script_show(digest_of_return_1)), "return 1");
+        const bool shows = offers("script|show", script_show(digest_of_return_1));
+        if (shows) {
+            EXPECT_EQ(run(script_show(digest_of_return_1)), "return 1");
+        }
         EXPECT_EQ(run(script_exists(digest_of_return_1, "unknown")), (std::vector<bool>{true, false}));
         run(script_flush(mode));
         EXPECT_EQ(run(script_exists(texts{std::string{digest_of_return_1}})), std::vector<bool>{false});
-        EXPECT_EQ(refusal(script_show(digest_of_return_1)), "NOSCRIPT");
+        EXPECT_EQ(refusal(script_show(digest_of_return_1)), shows ? "NOSCRIPT" : "ERR");
     }
     EXPECT_EQ(refusal(script_load("no Lua")), "ERR");
 }
@@ -83,6 +88,7 @@ TEST_P(commands, script_kill_ends_a_script) {
 }
 
 TEST_P(commands, functions_are_called_by_name) {
+    SKIP_WITHOUT("FUNCTION");
     EXPECT_EQ(run(function_load(library, {.replace = true})), "lib");
     EXPECT_EQ(run(fcall<std::string>("put", {"k"}, {"v"})), "OK");
     EXPECT_EQ(run(raw<std::string>("GET", "k")), "v");
@@ -94,6 +100,7 @@ TEST_P(commands, functions_are_called_by_name) {
 }
 
 TEST_P(commands, function_load_replaces_if_it_is_told_to) {
+    SKIP_WITHOUT("FUNCTION");
     run(function_flush());
     EXPECT_EQ(run(function_load(library)), "lib");
     EXPECT_FALSE(attempt(function_load(library)));
@@ -104,6 +111,7 @@ TEST_P(commands, function_load_replaces_if_it_is_told_to) {
 }
 
 TEST_P(commands, function_list_tells_of_libraries) {
+    SKIP_WITHOUT("FUNCTION");
     run(function_flush());
     run(function_load(library));
     run(function_load(endless));
@@ -128,6 +136,7 @@ TEST_P(commands, function_list_tells_of_libraries) {
 }
 
 TEST_P(commands, functions_are_dumped_and_restored) {
+    SKIP_WITHOUT("FUNCTION");
     run(function_flush());
     run(function_load(library));
     const std::string dumped = run(function_dump());
@@ -146,6 +155,7 @@ TEST_P(commands, functions_are_dumped_and_restored) {
 }
 
 TEST_P(commands, function_stats_tells_what_runs_and_function_kill_ends_it) {
+    SKIP_WITHOUT("FUNCTION");
     run(function_flush());
     run(function_load(library));
     run(function_load(endless));

@@ -20,6 +20,7 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "routing/slot_tag.hpp"
 #include "support/fault_proxy.hpp"
+#include "support/features.hpp"
 #include "support/sanitizer.hpp"
 #include "support/server.hpp"
 #include "support/server_binary.hpp"
@@ -153,19 +154,24 @@ struct setup {
     int protocol = 2;
 };
 
+std::vector<setup> setups() {
+    if (!newer_server_binary()) return {{false, 2}, {false, 3}};
+    return {{false, 2}, {false, 3}, {true, 2}, {true, 3}};
+}
+
 class once_differential : public ::testing::TestWithParam<setup> {
   protected:
     void SetUp() override {
         if (sanitized && (GetParam().newer_server || GetParam().protocol == 2)) {
             GTEST_SKIP() << "the run with RESP3 on the usual server covers the same code of the client";
         }
-        const auto program = GetParam().newer_server ? newer_server_binary() : server_binary();
-        if (!program) GTEST_SKIP() << "there is no newer server";
-        plain_.emplace(*program, GetParam().protocol, repeat_policy::at_most_once);
-        once_.emplace(*program, GetParam().protocol, repeat_policy::exactly_once);
+        const std::string program = GetParam().newer_server ? newer_server_binary().value() : server_binary();
+        plain_.emplace(program, GetParam().protocol, repeat_policy::at_most_once);
+        once_.emplace(program, GetParam().protocol, repeat_policy::exactly_once);
     }
 
     void compare(const words& command, form how, bool from_record) {
+        if (how == form::transaction && !server_has("exactly-once transactions")) return;
         std::string what = "form " + std::to_string(static_cast<int>(how)) + ":";
         for (const std::string& word : command) what += ' ' + word;
         SCOPED_TRACE(what);
@@ -207,12 +213,9 @@ TEST_P(once_differential, scripts) {
     }
 }
 
-INSTANTIATE_TEST_SUITE_P(on, once_differential,
-                         ::testing::Values(setup{false, 2}, setup{false, 3}, setup{true, 2}, setup{true, 3}),
-                         [](const auto& each) {
-                             return (each.param.newer_server ? "newer_server_resp" : "resp") +
-                                    std::to_string(each.param.protocol);
-                         });
+INSTANTIATE_TEST_SUITE_P(on, once_differential, ::testing::ValuesIn(setups()), [](const auto& each) {
+    return (each.param.newer_server ? "newer_server_resp" : "resp") + std::to_string(each.param.protocol);
+});
 
 TEST(once_samples, have_every_write_with_keys) {
     std::set<command_id> tried;

@@ -322,7 +322,8 @@ void request_preparer::answer_without_keys(request& r) {
 routing::subject request_preparer::subject_of(const request& r) const noexcept {
     const bool where_named = engine_.router().only_reader() != routing::no_node;
     const bool reads = r.route.read == routing::read_reason::replica;
-    const bool any_slot = engine_.one_shard() && r.facts().route != key_route::any;
+    const bool any_slot =
+        engine_.one_shard() && r.facts().route != key_route::any && r.facts().route != key_route::unlisted;
     const bool apart = r.route.session != nullptr || r.facts().how == handling::blocks ||
                        (r.route.confirmation != nullptr && r.order.caller == nullptr);
     const bool in_order = !reads && !apart && r.route.pinned == routing::no_node && !r.route.substitute;
@@ -336,7 +337,8 @@ routing::subject request_preparer::subject_of(const request& r) const noexcept {
         .apart = apart,
         .promised = reads && r.route.pinned == routing::no_node && engine_.reads().has_promise(r),
         .no_redirects = r.wants(demand::no_redirects),
-        .has_script = r.facts().how == handling::script || r.facts().how == handling::once_script,
+        .has_script = r.facts().how == handling::script || r.facts().how == handling::once_script ||
+                      r.facts().how == handling::once_record,
         .by_reader = r.route.by_reader || (where_named && reads && r.route.pinned == engine_.router().only_reader()),
         .persistent = r.facts().how == handling::once_script,
         .by_lease = r.route.confirmation != nullptr,
