@@ -8,6 +8,7 @@
 #include "routing/exactly_once/once_script.hpp"
 #include "routing/nodes/refusal.hpp"
 #include "routing/own_machine.hpp"
+#include "routing/retry/needed_version.hpp"
 #include "routing/retry/not_offered.hpp"
 #include "routing/retry/program_error.hpp"
 #include "routing/retry/redirect.hpp"
@@ -35,6 +36,8 @@ void check_as_error(std::string_view text) {
     const error why = resp::read_server_error(text);
     require(why == errc::server_error, "an error reply is a server_error");
     require(why.text().starts_with(why.server_code()), "the code begins the text");
+    const error noted = routing::read_error_to("*2\r\n$10\r\nEXPIRETIME\r\n$1\r\nk\r\n", text);
+    require(noted.which() == why.which() && noted.text().starts_with(why.text()), "a note on versions only adds text");
     require(!routing::passes_by_itself(why) || routing::may_answer_later(why), "what passes is answered later");
     const auto clock = routing::read_clock_error(text).value_or(std::chrono::milliseconds{0});
     require(clock.count() >= 0 && clock < std::chrono::milliseconds::max() / 4, "times can be added and subtracted");
