@@ -57,7 +57,8 @@ void run(std::string_view input) {
     if (read.target) check_target(read);
     for (const bool harmless : {false, true}) {
         const redirect of_script = routing::read_program_error(input, 866, harmless);
-        require(of_script == read || of_script == redirect{}, "the error of a script means the same, or nothing");
+        require(of_script == read || of_script == redirect{} || (harmless && !of_script.sends_on()),
+                "only a script that may run again is retried for errors of its own");
         require(!of_script.by_cluster() || (of_script.slot == 866 && of_script.target),
                 "a script is only redirected for its own slot");
     }
