@@ -292,6 +292,7 @@ TEST(command_reader, skips_comments) {
 TEST(command_reader, passes_byte_order_marks) {
     const std::string mark = "\xef\xbb\xbf";
     EXPECT_EQ(read_anyhow(mark + "SET a 1\n" + mark + "SET b 2\n").commands, two_commands) << "two files in one";
+    EXPECT_EQ(read_anyhow("SET a 1\n" + mark + mark + "SET b 2\n").commands, two_commands) << "an empty one between";
     const auto arrays = read_anyhow(mark + resp({"SET", "a", "1"}) + mark + resp({"SET", "b", "2"}));
     EXPECT_EQ(arrays.commands, two_commands);
     EXPECT_EQ(arrays.begins.front(), 3U);

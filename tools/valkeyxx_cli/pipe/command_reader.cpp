@@ -113,16 +113,13 @@ bool command_reader::read_start() {
     return true;
 }
 
-// In concatenated files, lines may begin with a byte-order mark. Returns false if there may be an incomplete one.
-bool command_reader::pass_mark() {
+// In concatenated files, lines may begin with byte-order marks. Returns false if there may be an incomplete one.
+bool command_reader::pass_marks() {
     constexpr std::string_view mark = "\xef\xbb\xbf";
     if (at_ != from_) return true;
-    const auto text = rest().substr(0, mark.size());
-    if (!mark.starts_with(text)) return true;
-    if (text.size() < mark.size()) return ended_;
-    at_ += mark.size();
+    while (rest().starts_with(mark)) at_ += mark.size();
     finish();
-    return true;
+    return ended_ || rest().empty() || !mark.starts_with(rest());
 }
 
 bool command_reader::ends_in_a_character() const noexcept {
@@ -133,7 +130,7 @@ command_reader::status command_reader::next() {
     words_.clear();
     if (!broken_ && !read_start()) return status::more;
     while (!broken_ && from_ != filled_) {
-        if (!pass_mark()) return status::more;
+        if (!pass_marks()) return status::more;
         if (from_ == filled_) break;
         begin_ = end();
         const auto found = buffer_.get()[from_] == '*' ? read_array() : read_line();

@@ -83,7 +83,7 @@ class command_reader {
     bool make_room();
     bool exceeds(std::size_t n, std::size_t limits::*which);
     bool read_start();
-    bool pass_mark();
+    bool pass_marks();
     status read_array();
     std::optional<std::size_t> read_number(char mark, std::size_t limits::*most, std::string_view of_what);
     bool read_word();
