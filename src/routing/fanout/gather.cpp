@@ -173,7 +173,7 @@ result<reply_view> gather::elements(bool once_each) {
         if (reply.is_aggregate() != model.is_aggregate()) {
             return misfit(part, describe(model) + " as part " + std::to_string(first_part_));
         }
-        if (maps && (sets || reply.size() % 2 != 0)) return misfit(part, "keys and values in turn");
+        if (maps && (once_each || reply.size() % 2 != 0)) return misfit(part, "keys and values in turn");
         for (const reply_view item : items{reply}) {
             if (!once_each || seen.insert(item).second) builder_.copy(item);
         }

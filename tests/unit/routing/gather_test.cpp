@@ -191,6 +191,8 @@ TEST(gather, says_which_elements_do_not_fit) {
     EXPECT_EQ(misfit_of(command_id::slowlog_get, {"%0\r\n", "*1\r\n:1\r\n"}),
               "the replies do not fit together: part 1 sent array of 1, not keys and values in turn");
     EXPECT_NE(misfit_of(command_id::slowlog_get, {"%0\r\n", "~0\r\n"}), "they fit");
+    // Without its second copy of an element, the map would have a key without a value.
+    EXPECT_NE(misfit_of(command_id::keys, {"%1\r\n:1\r\n:2\r\n", "%1\r\n:1\r\n:3\r\n"}), "they fit");
 }
 
 TEST(gather, adds_up_the_numbers_of_each_channel) {
