@@ -38,6 +38,18 @@ std::uint16_t default_bus_port(std::uint16_t port) {
     return static_cast<std::uint16_t>(port + 10000);
 }
 
+// Since version 9, Valkey waits for a tenth of the node timeout before it connects to a node again. With a long one, a
+// new cluster could take minutes. So it gets that timeout when it is ready.
+std::chrono::milliseconds first_node_timeout(const cluster_options& options) {
+    const server_release release = release_of(options.program);
+    const bool waits_long = !release.is_redis && release.number.major >= 9;
+    return waits_long ? std::min(options.node_timeout, std::chrono::milliseconds{10'000}) : options.node_timeout;
+}
+
+void set_node_timeout(const valkey_server& node, std::chrono::milliseconds timeout) {
+    node.admin()({"CONFIG", "SET", "cluster-node-timeout", std::to_string(timeout.count())});
+}
+
 constexpr const char* full_coverage = "cluster-require-full-coverage";
 
 }  // namespace
@@ -84,6 +96,7 @@ void valkey_cluster::add_node(int shard, std::string first_state) {
 
 void valkey_cluster::wait() {
     if (forming_.valid()) forming_.get();
+    const auto while_forming = first_node_timeout(options_);
     for (auto& one : nodes_) one.server.wait();
     // Nodes tell each other of a replica that has caught up, or of a shard, when it is their turn, which takes seconds.
     // Not too often: as long as two nodes greet each other, the cluster does not count as ready.
@@ -103,6 +116,9 @@ void valkey_cluster::wait() {
             return false;
         },
         std::chrono::seconds{30});
+    if (while_forming != options_.node_timeout) {
+        for (auto& one : nodes_) set_node_timeout(one.server, options_.node_timeout);
+    }
     // What a node that is killed finds again: by itself it may have written no more than half of the changes by then.
     for (auto& one : nodes_) {
         poll_until("a node to save its configuration", [&] {
@@ -113,6 +129,9 @@ void valkey_cluster::wait() {
 
 void valkey_cluster::form() {
     for (auto& one : nodes_) one.server.wait();
+    if (const auto timeout = first_node_timeout(options_); timeout != options_.node_timeout) {
+        for (auto& one : nodes_) set_node_timeout(one.server, timeout);
+    }
     const auto coverage = node(0).admin().call({"CONFIG", "GET", full_coverage}).items.at(1).text;
     assign_slots();
     meet();

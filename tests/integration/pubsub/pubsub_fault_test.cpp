@@ -191,6 +191,9 @@ TEST_P(pubsub_fault, refusal_is_told_and_ends_when_it_is_allowed) {
 TEST_P(pubsub_fault, reader_whom_the_server_drops_is_told_of_the_gap) {
     admin a = one().admin();
     a({"CONFIG", "SET", "client-output-buffer-limit", "pubsub 1mb 0 0"});
+    // A long string that the server sends without copying it does not count for the limit.
+    constexpr const char* setting = "min-string-size-avoid-copy-reply";
+    if (server_has(setting)) a({"CONFIG", "SET", setting, "0"});
     client of_one{settings_of_one()};
     auto feed = of_one.subscriber({.max_messages = 10, .when_full = overflow::wait});
     feed.subscribe("c");
