@@ -174,6 +174,8 @@ result<reply_view> gather::elements(bool once_each) {
             return misfit(part, describe(model) + " as part " + std::to_string(first_part_));
         }
         if (maps && (sets || reply.size() % 2 != 0)) return misfit(part, "keys and values in turn");
+        // To leave out a duplicate would separate a key from its value.
+        if (once_each && reply.kind() == value_kind::map) return misfit(part, "an array or a set");
         for (const reply_view item : items{reply}) {
             if (!once_each || seen.insert(item).second) builder_.copy(item);
         }

@@ -155,6 +155,11 @@ TEST(gather, joins_key_lists_without_the_keys_that_are_at_two_nodes) {
                 array({bulk("x\0y"s), bulk("x\0z"s)}));
 }
 
+TEST(gather, does_not_remove_duplicates_from_maps) {
+    const std::string text = misfit_of(command_id::keys, {"%1\r\n+a\r\n+b\r\n", "%1\r\n+a\r\n+c\r\n"});
+    EXPECT_NE(text.find("an array or a set"), std::string::npos) << text;
+}
+
 TEST(gather, joins_the_elements_of_lists_and_keeps_equal_ones) {
     const std::string entry = array({integer(1), integer(2), array({bulk("GET"), bulk("a")})});
     const std::string other = array({integer(2), integer(2), array({})});
