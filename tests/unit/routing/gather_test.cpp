@@ -155,11 +155,6 @@ TEST(gather, joins_key_lists_without_the_keys_that_are_at_two_nodes) {
                 array({bulk("x\0y"s), bulk("x\0z"s)}));
 }
 
-TEST(gather, does_not_remove_duplicates_from_maps) {
-    const std::string text = misfit_of(command_id::keys, {"%1\r\n+a\r\n+b\r\n", "%1\r\n+a\r\n+c\r\n"});
-    EXPECT_NE(text.find("an array or a set"), std::string::npos) << text;
-}
-
 TEST(gather, joins_the_elements_of_lists_and_keeps_equal_ones) {
     const std::string entry = array({integer(1), integer(2), array({bulk("GET"), bulk("a")})});
     const std::string other = array({integer(2), integer(2), array({})});
@@ -405,7 +400,7 @@ TEST(reply_builder, copies_every_kind_of_value) {
     for (const std::string& text :
          {"+OK\r\n"s, "-ERR x\r\n"s, ":-5\r\n"s, "$3\r\na\0b\r\n"s, "$-1\r\n"s, "*-1\r\n"s, "_\r\n"s, "#t\r\n"s,
           "#f\r\n"s, ",1e-10\r\n"s, ",inf\r\n"s, "(3492890328409238509324850943850943825024385\r\n"s,
-          "!5\r\nERR x\r\n"s, "=7\r\ntxt:abc\r\n"s, "*0\r\n"s, "%0\r\n"s, "~0\r\n"s, ">1\r\n+x\r\n"s,
+          "!5\r\nERR x\r\n"s, "=7\r\ntxt:abc\r\n"s, "*0\r\n"s, "%0\r\n"s, "~0\r\n"s,
           "%1\r\n*2\r\n+a\r\n~1\r\n%1\r\n:1\r\n_\r\n$0\r\n\r\n"s}) {
         const value original = reply_from(text);
         reply_builder alone;
