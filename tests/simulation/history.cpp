@@ -62,7 +62,7 @@ void history::redirected(command_number n, int to_node, bool ask) {
 
 bool history::was_told(command_number n, const std::string& why) const {
     const record& r = of(n);
-    return r.refusal == why || (r.transaction != 0 && told_to_nobody_.contains(why));
+    return r.refusal == why || r.own_error == why || (r.transaction != 0 && told_to_nobody_.contains(why));
 }
 
 std::shared_ptr<void> history::run_together(const std::vector<command_number>& all) {
@@ -83,6 +83,7 @@ void history::told(command_number n, const std::string& why) {
     if (!known(n)) return;
     of(n).refusal = why;
     of(n).arrivals.back().how = fate::rejected;
+    of(n).own_error = why;
 }
 
 void history::asked_for_more(command_number n) {

@@ -108,8 +108,9 @@ struct record {
     std::uint32_t all_redirects = 0;
     std::uint32_t followed_moved = 0;  ///< it came from one node to the one that this one had named
     std::uint32_t followed_ask = 0;
-    std::string refusal;     ///< the last one that its caller is to be told
-    bool unguarded = false;  ///< of a transaction, and its last run was not by EXEC
+    std::string refusal;         ///< the last one that its caller is to be told
+    std::string own_error = {};  ///< a read in an exactly-once group keeps it if the server refuses the writes
+    bool unguarded = false;      ///< of a transaction, and its last run was not by EXEC
 };
 
 class history {
