@@ -38,6 +38,12 @@ include(cmake/unity.cmake)
 include(cmake/optimization.cmake)
 
 add_subdirectory(src)
+# The library that CMake finds when it is installed.
+set(VALKEYXX_EXPORTED valkeyxx)
+if(VALKEYXX_SHARED_TOO AND TARGET valkeyxx_shared)
+  set(VALKEYXX_EXPORTED valkeyxx_shared)
+endif()
+add_subdirectory(components/testing)
 if(VALKEYXX_OPENTELEMETRY)
   add_subdirectory(components/opentelemetry)
 endif()

@@ -89,14 +89,12 @@ valkeyxx_warnings(valkeyxx_bench_isolation)
 set_target_properties(valkeyxx_bench_isolation PROPERTIES
   RUNTIME_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/isolation)
 
-# How many reads replicas answer. It starts its servers with the fixtures of the tests, and has a folder of its own.
-if(TARGET valkeyxx_fixtures)
-  add_executable(valkeyxx_bench_replicas replicas.cpp)
-  target_link_libraries(valkeyxx_bench_replicas PRIVATE valkeyxx::valkeyxx valkeyxx_fixtures)
-  valkeyxx_warnings(valkeyxx_bench_replicas)
-  set_target_properties(valkeyxx_bench_replicas PROPERTIES
-    RUNTIME_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/replicas)
-endif()
+# How many reads replicas answer. It starts its own servers, and has a folder of its own.
+add_executable(valkeyxx_bench_replicas replicas.cpp)
+target_link_libraries(valkeyxx_bench_replicas PRIVATE valkeyxx_testing_internals)
+valkeyxx_warnings(valkeyxx_bench_replicas)
+set_target_properties(valkeyxx_bench_replicas PROPERTIES
+  RUNTIME_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/replicas)
 
 # A subscriber at full blast, beside hiredis' one. Run by hand, from a folder of its own.
 if(peer_hiredis_FOUND)

@@ -23,11 +23,11 @@
 #include <thread>
 #include <vector>
 
+#include <valkeyxx/testing/poll.hpp>
 #include <valkeyxx/valkeyxx.hpp>
 
-#include "support/cluster.hpp"
-#include "support/poll.hpp"
-#include "support/server.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/servers/server.hpp"
 
 namespace {
 

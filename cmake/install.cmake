@@ -3,12 +3,10 @@
 include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
 
-set(offered valkeyxx)
-if(VALKEYXX_SHARED_TOO AND TARGET valkeyxx_shared)
+if(VALKEYXX_EXPORTED STREQUAL "valkeyxx_shared")
   install(TARGETS valkeyxx ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT archive)
-  set(offered valkeyxx_shared)
 endif()
-install(TARGETS ${offered} EXPORT valkeyxx
+install(TARGETS ${VALKEYXX_EXPORTED} EXPORT valkeyxx
   ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT archive
   LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT runtime NAMELINK_COMPONENT dev
   INCLUDES DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})

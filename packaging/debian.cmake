@@ -47,7 +47,8 @@ set(CPACK_DEBIAN_DEV_PACKAGE_NAME libvalkeyxx-dev)
 set(CPACK_DEBIAN_DEV_PACKAGE_SECTION libdevel)
 set(CPACK_DEBIAN_DEV_PACKAGE_DEPENDS
   "${library} (= ${version}), libboost-dev (>= 1.81) | libboost1.81-dev, libssl-dev")
-set(CPACK_COMPONENT_DEV_DESCRIPTION "Headers, the static library, and the files for CMake and pkg-config.")
+set(CPACK_DEBIAN_DEV_PACKAGE_SUGGESTS "valkey-tools")
+set(CPACK_COMPONENT_DEV_DESCRIPTION "Headers, the static library, the library for tests, and the files for CMake and pkg-config.")
 
 set(CPACK_DEBIAN_PROGRAM_PACKAGE_NAME valkeyxx)
 set(CPACK_DEBIAN_PROGRAM_PACKAGE_SECTION database)

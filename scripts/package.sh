@@ -12,7 +12,7 @@ scripts/setup.sh package
 step "configure" cmake -B $output/built -G Ninja -DCMAKE_BUILD_TYPE=Release -DVALKEYXX_SHARED_TOO=ON \
     -DVALKEYXX_BUILD_TESTS=OFF -DVALKEYXX_BUILD_EXAMPLES=OFF -DCMAKE_INSTALL_PREFIX=/usr \
     "-DCMAKE_CXX_COMPILER_LAUNCHER=${VALKEYXX_COMPILER_LAUNCHER-}"
-step "build" cmake --build $output/built -j "$jobs" --target valkeyxx valkeyxx_shared valkeyxx_cli
+step "build" cmake --build $output/built -j "$jobs" --target valkeyxx valkeyxx_shared valkeyxx_testing valkeyxx_cli
 step "man page" python3 -B tools/gen_cli_pages.py $output/built/bin/valkeyxx $output/built/pages
 
 rm -f $output/*.deb

@@ -12,10 +12,7 @@ if(VALKEYXX_TEST_COMPILER)
   add_compile_options(-Qunused-arguments -Wno-unknown-warning-option)  # what is meant for the other one
 endif()
 
-# tests/support: fixtures that start real servers, a scripted fake server, a fault proxy; tools/ may have brought them in.
-if(NOT TARGET valkeyxx_fixtures)
-  add_subdirectory(support)
-endif()
+add_subdirectory(support)
 add_library(valkeyxx_test_support STATIC support/gtest_support.cpp support/only_file.cpp)
 target_link_libraries(valkeyxx_test_support PUBLIC valkeyxx_fixtures GTest::gtest)
 valkeyxx_warnings(valkeyxx_test_support)

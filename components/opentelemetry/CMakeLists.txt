@@ -10,13 +10,8 @@ endif()
 add_library(valkeyxx_opentelemetry buckets.cpp observer.cpp operation.cpp)
 add_library(valkeyxx::opentelemetry ALIAS valkeyxx_opentelemetry)
 target_include_directories(valkeyxx_opentelemetry PUBLIC $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include>)
-# Installed, it needs the library that cmake/install.cmake exports.
-set(exported valkeyxx)
-if(VALKEYXX_SHARED_TOO AND TARGET valkeyxx_shared)
-  set(exported valkeyxx_shared)
-endif()
 target_link_libraries(valkeyxx_opentelemetry
-  PUBLIC $<BUILD_INTERFACE:valkeyxx> $<INSTALL_INTERFACE:${exported}> opentelemetry-cpp::api
+  PUBLIC $<BUILD_INTERFACE:valkeyxx> $<INSTALL_INTERFACE:${VALKEYXX_EXPORTED}> opentelemetry-cpp::api
   PRIVATE opentelemetry-cpp::metrics)
 valkeyxx_warnings(valkeyxx_opentelemetry)
 set_target_properties(valkeyxx_opentelemetry PROPERTIES

@@ -27,12 +27,12 @@ class Valkeyxx(ConanFile):
         root, target = pathlib.Path(self.recipe_folder, "../..").resolve(), pathlib.Path(self.export_sources_folder)
         for file in ("CMakeLists.txt", "LICENSE"):
             copy(self, file, root, target)
-        for folder in ("cmake", "include", "src"):
+        for folder in ("cmake", "components/testing", "include", "src"):
             copy(self, "*", root / folder, target / folder)
 
     def requirements(self):
         self.requires("boost/[>=1.81 <2]", transitive_headers=True)
-        self.requires("openssl/[>=3 <4]")
+        self.requires("openssl/[>=3 <4]", transitive_libs=True)  # valkeyxx::testing is always static
 
     def validate(self):
         check_min_cppstd(self, 20)
@@ -59,10 +59,23 @@ class Valkeyxx(ConanFile):
             rmdir(self, pathlib.Path(self.package_folder, "lib", folder))
 
     def package_info(self):
-        self.cpp_info.libs = ["valkeyxx"]
-        self.cpp_info.system_libs = ["pthread"]
-        self.cpp_info.requires = ["boost::headers", "openssl::ssl"]
+        self.cpp_info.set_property("cmake_target_name", "valkeyxx::all")
+        self.cpp_info.set_property("pkg_config_name", "valkeyxx-all")
+        # With [platform_requires], Conan does not link the system's libraries.
+        system_openssl = [] if "openssl" in self.dependencies else ["ssl", "crypto"]
+
+        client = self.cpp_info.components["client"]
+        client.set_property("cmake_target_name", "valkeyxx::valkeyxx")
+        client.set_property("pkg_config_name", "valkeyxx")
+        client.libs = ["valkeyxx"]
+        client.system_libs = ["pthread"]
+        client.requires = ["boost::headers", "openssl::ssl"]
         if not self.options.shared:
-            self.cpp_info.exelinkflags = ["-Wl,--gc-sections"]  # programs leave out what they do not call
-            if "openssl" not in self.dependencies:  # [platform_requires]: Conan does not link the system's libraries
-                self.cpp_info.system_libs += ["ssl", "crypto"]
+            client.exelinkflags = ["-Wl,--gc-sections"]  # programs leave out what they do not call
+            client.system_libs += system_openssl
+
+        testing = self.cpp_info.components["testing"]
+        testing.set_property("pkg_config_name", "valkeyxx-testing")
+        testing.libs = ["valkeyxx_testing"]
+        testing.system_libs = system_openssl
+        testing.requires = ["client", "openssl::ssl"]

@@ -2,9 +2,8 @@
 
 #include <chrono>
 
-#include "support/poll.hpp"
-
 #include <valkeyxx/slot.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::chaos {
 

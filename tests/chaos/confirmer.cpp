@@ -5,7 +5,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "support/poll.hpp"
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::chaos {
 namespace {

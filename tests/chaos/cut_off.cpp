@@ -7,7 +7,7 @@
 #include <stdexcept>
 #include <thread>
 
-#include "support/poll.hpp"
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::chaos {
 namespace {

@@ -16,9 +16,9 @@
 #include <boost/asio/use_future.hpp>
 
 #include "chaos/faults.hpp"
-#include "support/poll.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/testing/poll.hpp>
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace valkeyxx::chaos {

@@ -12,9 +12,9 @@
 #include "base/random.hpp"
 #include "chaos/risks.hpp"
 #include "chaos/stillness.hpp"
-#include "support/cluster.hpp"
-#include "support/fault_proxy.hpp"
-#include "support/sentinel_set.hpp"
+#include "testing/proxy/fault_proxy.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/servers/sentinel_set.hpp"
 
 #include <valkeyxx/config.hpp>
 

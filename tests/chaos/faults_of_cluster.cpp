@@ -2,10 +2,10 @@
 #include <thread>
 
 #include "chaos/faults.hpp"
-#include "support/poll.hpp"
 #include "support/server_report.hpp"
 
 #include <valkeyxx/slot.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::chaos {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
-#include "support/poll.hpp"
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::chaos {
 

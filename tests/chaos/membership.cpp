@@ -7,9 +7,9 @@
 #include <thread>
 
 #include "chaos/surveyor.hpp"
-#include "support/poll.hpp"
 
 #include <valkeyxx/slot.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::chaos {
 namespace {

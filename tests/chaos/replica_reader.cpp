@@ -4,9 +4,8 @@
 #include <stdexcept>
 #include <utility>
 
-#include "support/poll.hpp"
-
 #include <valkeyxx/slot.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::chaos {
 namespace {

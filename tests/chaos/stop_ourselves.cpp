@@ -3,9 +3,10 @@
 #include <unistd.h>
 
 #include "chaos/faults.hpp"
-#include "support/poll.hpp"
-#include "support/process.hpp"
-#include "support/temp_dir.hpp"
+#include "testing/system/process.hpp"
+#include "testing/system/temp_dir.hpp"
+
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::chaos {
 

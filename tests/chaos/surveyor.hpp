@@ -9,7 +9,7 @@
 #include "chaos/stillness.hpp"
 #include "chaos/tally.hpp"
 #include "chaos/user.hpp"
-#include "support/cluster.hpp"
+#include "testing/servers/cluster.hpp"
 
 namespace valkeyxx::chaos {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <exception>
 
-#include "support/poll.hpp"
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::chaos {
 

@@ -88,7 +88,7 @@ class PackageRecipes(unittest.TestCase):
 
     def test_fetch_content_as_documented(self):
         origin, user = self.work / "origin", self.work / "user"
-        for folder in ("cmake", "include", "src"):
+        for folder in ("cmake", "components", "include", "src"):
             shutil.copytree(ROOT / folder, origin / folder)
         shutil.copy(ROOT / "CMakeLists.txt", origin)
         git = ["git", "-C", origin, "-c", "user.name=test", "-c", "user.email=test@localhost", "-c", "gc.auto=0"]

@@ -10,8 +10,8 @@
 #include <string_view>
 #include <vector>
 
-#include "support/server_binary.hpp"
-#include "support/server_release.hpp"
+#include "testing/servers/server_binary.hpp"
+#include "testing/servers/server_release.hpp"
 
 namespace valkeyxx::testing {
 

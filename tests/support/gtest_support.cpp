@@ -5,7 +5,7 @@
 
 #include <atomic>
 
-#include "support/failure.hpp"
+#include "testing/servers/failure.hpp"
 
 namespace valkeyxx::testing {
 

@@ -7,10 +7,10 @@
 #include <string_view>
 
 #include "support/gtest_support.hpp"
-#include "support/network.hpp"
 #include "support/only_file.hpp"
-#include "support/server_binary.hpp"
-#include "support/server_release.hpp"
+#include "testing/servers/server_binary.hpp"
+#include "testing/servers/server_release.hpp"
+#include "testing/system/network.hpp"
 
 namespace {
 

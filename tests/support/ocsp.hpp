@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "support/certificates.hpp"
+#include "testing/tls/certificates.hpp"
 
 namespace valkeyxx::testing {
 

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "support/temp_dir.hpp"
+#include "testing/system/temp_dir.hpp"
 
 namespace valkeyxx::testing {
 

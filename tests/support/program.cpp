@@ -15,8 +15,9 @@
 #include <stdexcept>
 #include <system_error>
 
-#include "support/poll.hpp"
-#include "support/socket.hpp"
+#include "testing/system/socket.hpp"
+
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing {
 

@@ -5,7 +5,7 @@
 #include <ostream>
 #include <string>
 
-#include "support/spawner.hpp"
+#include "testing/system/spawner.hpp"
 
 namespace valkeyxx::testing {
 

@@ -4,7 +4,8 @@
 #include <sstream>
 
 #include "support/features.hpp"
-#include "support/poll.hpp"
+
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing {
 

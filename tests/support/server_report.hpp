@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "support/cluster.hpp"
-#include "support/server.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/servers/server.hpp"
 
 namespace valkeyxx::testing {
 

@@ -3,7 +3,7 @@
 
 #include <exception>
 
-#include "support/server.hpp"
+#include "testing/servers/server.hpp"
 
 namespace valkeyxx::testing {
 

@@ -15,7 +15,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "support/network.hpp"
+#include "testing/system/network.hpp"
 
 namespace valkeyxx::testing {
 namespace {

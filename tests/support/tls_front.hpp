@@ -8,8 +8,8 @@
 #include <string>
 #include <thread>
 
-#include "support/certificates.hpp"
-#include "support/socket.hpp"
+#include "testing/system/socket.hpp"
+#include "testing/tls/certificates.hpp"
 
 struct ssl_ctx_st;
 

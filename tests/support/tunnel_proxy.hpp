@@ -9,7 +9,7 @@
 #include <string>
 #include <thread>
 
-#include "support/socket.hpp"
+#include "testing/system/socket.hpp"
 
 namespace valkeyxx::testing {
 

@@ -8,7 +8,7 @@
 #include "demo/narrator.hpp"
 #include "demo/redirect_log.hpp"
 #include "demo/traces.hpp"
-#include "support/cluster.hpp"
+#include "testing/servers/cluster.hpp"
 
 namespace valkeyxx::demo {
 

@@ -7,13 +7,14 @@
 #include <vector>
 
 #include <valkeyxx/commands/strings.hpp>
+#include <valkeyxx/testing/poll.hpp>
 #include <valkeyxx/transaction.hpp>
 
 #include "demo/chapters.hpp"
 #include "demo/interrupt.hpp"
 #include "demo/require.hpp"
-#include "support/features.hpp"
-#include "support/poll.hpp"
+#include "testing/servers/server_binary.hpp"
+#include "testing/servers/server_release.hpp"
 
 namespace valkeyxx::demo {
 
@@ -52,8 +53,8 @@ std::int64_t number_at(cluster& client, std::string_view key) {
 
 void move_money_once(narrator& out, testing::valkey_cluster& servers, const std::string& seed) {
     out.chapter("Transfers take effect exactly once");
-    if (!testing::server_has("exactly-once transactions")) {
-        out.tell("left out: it " + testing::needs_text("exactly-once transactions"));
+    if (!testing::is_7_or_newer(testing::server_binary())) {
+        out.tell("left out: exactly-once transactions need Valkey, or Redis 7.0");
         return;
     }
     auto settings = parse_url(seed + "?repeat=exactly_once&command_timeout=30s").value();

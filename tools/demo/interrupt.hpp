@@ -1,7 +1,7 @@
 // Ctrl-C: the demo ends at its next step, and takes its servers and folders down as it would anyway.
 #pragma once
 
-#include "support/poll.hpp"
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::demo {
 

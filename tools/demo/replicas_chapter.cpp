@@ -6,11 +6,11 @@
 #include <vector>
 
 #include <valkeyxx/commands/strings.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 #include "demo/chapters.hpp"
 #include "demo/interrupt.hpp"
 #include "demo/require.hpp"
-#include "support/poll.hpp"
 #include "support/stalled_replica.hpp"
 
 namespace valkeyxx::demo {

@@ -11,7 +11,7 @@
 #include "demo/chapters.hpp"
 #include "demo/interrupt.hpp"
 #include "demo/require.hpp"
-#include "support/sentinel_set.hpp"
+#include "testing/servers/sentinel_set.hpp"
 
 namespace valkeyxx::demo {
 

@@ -6,8 +6,8 @@
 #include <set>
 #include <string>
 
-#include "support/cluster.hpp"
-#include "support/sentinel_set.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/servers/sentinel_set.hpp"
 
 namespace valkeyxx::demo {
 

@@ -22,8 +22,8 @@
 #endif
 
 #include "integration/asio/two_loops.hpp"
-#include "support/sentinel_set.hpp"
 #include "support/world.hpp"
+#include "testing/servers/sentinel_set.hpp"
 
 #include <valkeyxx/asio.hpp>
 #include <valkeyxx/valkeyxx.hpp>

@@ -11,8 +11,8 @@
 #include "integration/fixtures/faults/paused_node.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
 #include "integration/fixtures/servers/replicated_cluster.hpp"
-#include "support/fault_proxy.hpp"
 #include "support/server_report.hpp"
+#include "testing/proxy/fault_proxy.hpp"
 
 #include <valkeyxx/asio.hpp>
 

@@ -11,11 +11,12 @@
 #include <vector>
 
 #include "integration/fixtures/clients/cache_world.hpp"
-#include "support/cluster.hpp"
 #include "support/features.hpp"
-#include "support/poll.hpp"
-#include "support/server.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/servers/server.hpp"
+
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::cache_in_cluster_test {
 namespace {

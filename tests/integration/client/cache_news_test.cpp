@@ -14,9 +14,9 @@
 #include "integration/fixtures/faults/paused_node.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
 #include "support/features.hpp"
-#include "support/poll.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::cache_news_test {
 namespace {

@@ -16,11 +16,12 @@
 
 #include "integration/fixtures/clients/cache_world.hpp"
 #include "integration/fixtures/faults/kill.hpp"
-#include "support/cluster.hpp"
 #include "support/features.hpp"
-#include "support/poll.hpp"
-#include "support/server.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/servers/server.hpp"
+
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::cache_stress_test {
 namespace {

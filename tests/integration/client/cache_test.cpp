@@ -12,11 +12,11 @@
 #include "integration/fixtures/servers/one_server.hpp"
 #include "support/exposition_parser.hpp"
 #include "support/features.hpp"
-#include "support/poll.hpp"
 #include "support/server_report.hpp"
 #include "support/thrown.hpp"
 
 #include <valkeyxx/metrics.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::cache_test {
 namespace {

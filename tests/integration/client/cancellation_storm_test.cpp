@@ -25,9 +25,9 @@
 #include "integration/fixtures/clients/cancellation_world.hpp"
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/servers/three_primaries.hpp"
-#include "support/poll.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::cancellation_storm_test {
 namespace {

@@ -16,7 +16,7 @@
 #include "integration/fixtures/faults/paused_node.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
 #include "integration/fixtures/servers/three_primaries.hpp"
-#include "support/server.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/asio.hpp>
 

@@ -11,10 +11,10 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "support/features.hpp"
-#include "support/server.hpp"
 #include "support/server_report.hpp"
 #include "support/thrown.hpp"
 #include "support/world.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/asio.hpp>
 

@@ -28,18 +28,18 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/clients/client_world.hpp"
-#include "support/fake_server.hpp"
 #include "support/features.hpp"
-#include "support/network.hpp"
-#include "support/poll.hpp"
 #include "support/program.hpp"
-#include "support/server.hpp"
 #include "support/server_report.hpp"
-#include "support/socket.hpp"
 #include "support/thrown.hpp"
 #include "support/world.hpp"
+#include "testing/scripted/fake_server.hpp"
+#include "testing/servers/server.hpp"
+#include "testing/system/network.hpp"
+#include "testing/system/socket.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/testing/poll.hpp>
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace valkeyxx::testing::ends_test {

@@ -15,10 +15,10 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/processes/in_child.hpp"
-#include "support/cluster.hpp"
 #include "support/sanitizer.hpp"
-#include "support/server.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/asio.hpp>
 #include <valkeyxx/command_stream.hpp>

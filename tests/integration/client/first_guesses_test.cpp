@@ -22,12 +22,12 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/asio/use_future.hpp>
 
-#include "support/poll.hpp"
-#include "support/sentinel_set.hpp"
-#include "support/server.hpp"
 #include "support/world.hpp"
+#include "testing/servers/sentinel_set.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/testing/poll.hpp>
 #include <valkeyxx/valkeyxx.hpp>
 
 // Not inside valkeyxx, whose names would be found before those of the system.

@@ -21,16 +21,16 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/processes/in_child.hpp"
-#include "support/admin.hpp"
-#include "support/answer.hpp"
-#include "support/certificates.hpp"
-#include "support/fake_server.hpp"
-#include "support/fault_proxy.hpp"
 #include "support/memory.hpp"
-#include "support/network.hpp"
 #include "support/sanitizer.hpp"
-#include "support/server.hpp"
 #include "support/world.hpp"
+#include "testing/proxy/fault_proxy.hpp"
+#include "testing/scripted/answer.hpp"
+#include "testing/scripted/fake_server.hpp"
+#include "testing/servers/admin.hpp"
+#include "testing/servers/server.hpp"
+#include "testing/system/network.hpp"
+#include "testing/tls/certificates.hpp"
 
 #include <valkeyxx/asio.hpp>
 #include <valkeyxx/valkeyxx.hpp>

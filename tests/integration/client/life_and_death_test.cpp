@@ -23,16 +23,16 @@
 #include <boost/asio/io_context.hpp>
 
 #include "integration/fixtures/clients/client_world.hpp"
-#include "support/cluster.hpp"
 #include "support/environment.hpp"
 #include "support/features.hpp"
-#include "support/poll.hpp"
-#include "support/server.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/asio.hpp>
 #include <valkeyxx/command_stream.hpp>
 #include <valkeyxx/lock.hpp>
+#include <valkeyxx/testing/poll.hpp>
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace valkeyxx::testing::life_and_death_test {

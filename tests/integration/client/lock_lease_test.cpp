@@ -12,10 +12,10 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
-#include "support/fault_proxy.hpp"
 #include "support/features.hpp"
 #include "support/server_report.hpp"
 #include "support/thrown.hpp"
+#include "testing/proxy/fault_proxy.hpp"
 
 #include <valkeyxx/asio/lock.hpp>
 

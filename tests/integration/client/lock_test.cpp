@@ -11,9 +11,9 @@
 #include <boost/asio/co_spawn.hpp>
 
 #include "integration/fixtures/clients/client_world.hpp"
-#include "support/cluster.hpp"
 #include "support/features.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
 
 #include <valkeyxx/asio/command_stream.hpp>
 #include <valkeyxx/asio/lock.hpp>

@@ -14,10 +14,10 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/fakes/fake_node.hpp"
-#include "support/poll.hpp"
-#include "support/resp_text.hpp"
+#include "testing/protocol/resp_text.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/testing/poll.hpp>
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace valkeyxx::testing::lone_commands_test {

@@ -10,9 +10,9 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/clients/client_world.hpp"
-#include "support/server.hpp"
 #include "support/thrown.hpp"
 #include "support/world.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/asio.hpp>
 #include <valkeyxx/asio/lock.hpp>

@@ -10,15 +10,15 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "support/fault_proxy.hpp"
 #include "support/features.hpp"
-#include "support/poll.hpp"
-#include "support/server.hpp"
 #include "support/server_report.hpp"
 #include "support/world.hpp"
+#include "testing/proxy/fault_proxy.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/asio.hpp>
 #include <valkeyxx/commands.hpp>
+#include <valkeyxx/testing/poll.hpp>
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace valkeyxx::testing::named_server_test {

@@ -10,10 +10,10 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/processes/in_child.hpp"
-#include "support/admin.hpp"
 #include "support/sanitizer.hpp"
-#include "support/server.hpp"
 #include "support/world.hpp"
+#include "testing/servers/admin.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/asio.hpp>
 #include <valkeyxx/valkeyxx.hpp>

@@ -18,10 +18,10 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/clients/observability_world.hpp"
-#include "support/poll.hpp"
-#include "support/server.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::observability_test {
 namespace {

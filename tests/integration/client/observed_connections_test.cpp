@@ -15,10 +15,11 @@
 #include "integration/fixtures/sentinel/sentinel_world.hpp"
 #include "support/exposition_parser.hpp"
 #include "support/features.hpp"
-#include "support/poll.hpp"
-#include "support/sentinel_set.hpp"
-#include "support/server.hpp"
 #include "support/thrown.hpp"
+#include "testing/servers/sentinel_set.hpp"
+#include "testing/servers/server.hpp"
+
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::observed_connections_test {
 namespace {

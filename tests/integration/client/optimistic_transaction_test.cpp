@@ -19,7 +19,7 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/servers/replicated_cluster.hpp"
-#include "support/server.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/asio.hpp>
 #include <valkeyxx/asio/optimistic.hpp>

@@ -11,10 +11,10 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/clients/client_world.hpp"
-#include "support/poll.hpp"
-#include "support/server.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::order_of_keys_test {
 namespace {

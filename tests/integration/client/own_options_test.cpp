@@ -15,10 +15,10 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/faults/paused_node.hpp"
 #include "integration/fixtures/replicas/reads_world.hpp"
-#include "support/fake_server.hpp"
 #include "support/features.hpp"
 #include "support/thrown.hpp"
 #include "support/world.hpp"
+#include "testing/scripted/fake_server.hpp"
 
 #include <valkeyxx/asio.hpp>
 

@@ -14,8 +14,8 @@
 
 #include "compatibility/once_writes.hpp"
 #include "integration/fixtures/clients/client_world.hpp"
-#include "support/cluster.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
 
 #include <valkeyxx/lock.hpp>
 #include <valkeyxx/scan.hpp>

@@ -12,14 +12,14 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/sentinel/sentinel_world.hpp"
-#include "support/cluster.hpp"
 #include "support/features.hpp"
-#include "support/poll.hpp"
-#include "support/sentinel_set.hpp"
-#include "support/server.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/servers/sentinel_set.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/lock.hpp>
+#include <valkeyxx/testing/poll.hpp>
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace valkeyxx::testing::rights_table_test {

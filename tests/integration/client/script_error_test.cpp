@@ -9,11 +9,11 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
 #include "support/features.hpp"
-#include "support/poll.hpp"
 #include "support/server_report.hpp"
 
 #include <valkeyxx/lock.hpp>
 #include <valkeyxx/script.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::script_error_test {
 namespace {

@@ -10,8 +10,8 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "support/features.hpp"
-#include "support/server.hpp"
 #include "support/world.hpp"
+#include "testing/servers/server.hpp"
 
 namespace valkeyxx::testing::script_failover_test {
 namespace {

@@ -12,7 +12,7 @@
 
 #include "integration/fixtures/servers/replicated_cluster.hpp"
 #include "support/features.hpp"
-#include "support/server.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/asio.hpp>
 

@@ -9,14 +9,14 @@
 
 #include "integration/fixtures/fakes/view_node.hpp"
 #include "integration/fixtures/servers/described_write.hpp"
-#include "support/fake_server.hpp"
 #include "support/features.hpp"
 #include "support/program.hpp"
-#include "support/resp_text.hpp"
 #include "support/sanitizer.hpp"
-#include "support/sentinel_set.hpp"
-#include "support/server.hpp"
 #include "support/world.hpp"
+#include "testing/protocol/resp_text.hpp"
+#include "testing/scripted/fake_server.hpp"
+#include "testing/servers/sentinel_set.hpp"
+#include "testing/servers/server.hpp"
 
 namespace valkeyxx::testing::short_of_memory_test {
 namespace {

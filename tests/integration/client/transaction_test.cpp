@@ -20,11 +20,11 @@
 
 #include "integration/fixtures/servers/one_server.hpp"
 #include "integration/fixtures/servers/replicated_cluster.hpp"
-#include "support/poll.hpp"
-#include "support/server.hpp"
 #include "support/thrown.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::transaction_test {
 namespace {

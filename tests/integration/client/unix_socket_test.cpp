@@ -12,14 +12,14 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "support/poll.hpp"
-#include "support/server.hpp"
-#include "support/socket.hpp"
-#include "support/temp_dir.hpp"
 #include "support/thrown.hpp"
 #include "support/world.hpp"
+#include "testing/servers/server.hpp"
+#include "testing/system/socket.hpp"
+#include "testing/system/temp_dir.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/testing/poll.hpp>
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace valkeyxx::testing::unix_socket_test {

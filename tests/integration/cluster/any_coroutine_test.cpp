@@ -1,5 +1,6 @@
 // co_execute() in a coroutine type that knows nothing of Asio.
 #include <valkeyxx/coroutine.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 #include <gtest/gtest.h>
 
@@ -14,7 +15,6 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/servers/three_primaries.hpp"
-#include "support/poll.hpp"
 
 namespace valkeyxx::testing::any_coroutine_test {
 namespace {

@@ -10,7 +10,8 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/servers/three_primaries.hpp"
-#include "support/poll.hpp"
+
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::async_visit_test {
 namespace {

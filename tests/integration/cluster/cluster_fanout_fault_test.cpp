@@ -13,8 +13,8 @@
 #include "integration/fixtures/clients/all_faces.hpp"
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/faults/kill.hpp"
-#include "support/cluster.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
 
 namespace valkeyxx::testing::cluster_fanout_fault_test {
 namespace {

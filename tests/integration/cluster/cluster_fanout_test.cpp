@@ -10,10 +10,10 @@
 
 #include "integration/fixtures/clients/all_faces.hpp"
 #include "integration/fixtures/clients/client_world.hpp"
-#include "support/cluster.hpp"
 #include "support/features.hpp"
 #include "support/server_report.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
 
 namespace valkeyxx::testing::cluster_fanout_test {
 namespace {

@@ -14,9 +14,9 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/clients/client_world.hpp"
-#include "support/cluster.hpp"
 #include "support/features.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
 
 #include <valkeyxx/asio.hpp>
 

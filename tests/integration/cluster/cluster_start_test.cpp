@@ -10,13 +10,13 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/clients/client_world.hpp"
-#include "support/cluster.hpp"
 #include "support/features.hpp"
-#include "support/network.hpp"
-#include "support/server.hpp"
-#include "support/slot_requests.hpp"
 #include "support/thrown.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/servers/server.hpp"
+#include "testing/servers/slot_requests.hpp"
+#include "testing/system/network.hpp"
 
 #include <valkeyxx/asio.hpp>
 

@@ -11,10 +11,10 @@
 #include "integration/fixtures/clients/all_faces.hpp"
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/faults/kill.hpp"
-#include "support/cluster.hpp"
 #include "support/server_report.hpp"
 #include "support/thrown.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
 
 #include <valkeyxx/asio.hpp>
 

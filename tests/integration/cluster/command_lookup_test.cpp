@@ -17,9 +17,9 @@
 #include "integration/fixtures/fakes/fake_node.hpp"
 #include "integration/fixtures/replicas/reads_world.hpp"
 #include "integration/fixtures/servers/described_write.hpp"
-#include "support/cluster.hpp"
 #include "support/features.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
 
 #include <valkeyxx/asio.hpp>
 

@@ -10,12 +10,12 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "support/features.hpp"
-#include "support/poll.hpp"
-#include "support/server.hpp"
-#include "support/slot_requests.hpp"
 #include "support/world.hpp"
+#include "testing/servers/server.hpp"
+#include "testing/servers/slot_requests.hpp"
 
 #include <valkeyxx/commands/cluster_admin.hpp>
+#include <valkeyxx/testing/poll.hpp>
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace valkeyxx::testing::commands_cluster_admin_test {

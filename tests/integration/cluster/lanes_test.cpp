@@ -27,11 +27,11 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/processes/in_child.hpp"
 #include "integration/fixtures/replicas/reads_world.hpp"
-#include "support/cluster.hpp"
 #include "support/features.hpp"
-#include "support/server.hpp"
 #include "support/thrown.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/asio.hpp>
 

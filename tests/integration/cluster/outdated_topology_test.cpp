@@ -14,13 +14,13 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/fakes/fake_node.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
-#include "support/cluster.hpp"
-#include "support/poll.hpp"
 #include "support/server_report.hpp"
-#include "support/slot_requests.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/servers/slot_requests.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/testing/poll.hpp>
 #include <valkeyxx/topology_refresh.hpp>
 
 namespace valkeyxx::testing::outdated_topology_test {

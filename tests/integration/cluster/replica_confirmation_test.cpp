@@ -12,9 +12,9 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/faults/paused_node.hpp"
-#include "support/cluster.hpp"
 #include "support/server_report.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
 
 #include <valkeyxx/asio.hpp>
 #include <valkeyxx/command_stream.hpp>

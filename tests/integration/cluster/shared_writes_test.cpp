@@ -15,8 +15,8 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/faults/paused_node.hpp"
 #include "integration/fixtures/servers/three_primaries.hpp"
-#include "support/poll.hpp"
 
+#include <valkeyxx/testing/poll.hpp>
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace valkeyxx::testing::shared_writes_test {

@@ -8,12 +8,12 @@
 
 #include "integration/fixtures/clients/all_faces.hpp"
 #include "integration/fixtures/clients/client_world.hpp"
-#include "support/cluster.hpp"
 #include "support/features.hpp"
-#include "support/poll.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
 
 #include <valkeyxx/commands/cluster_admin.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::slot_commands_test {
 namespace {

@@ -21,9 +21,9 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/processes/in_child.hpp"
 #include "integration/fixtures/servers/three_primaries.hpp"
-#include "support/poll.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/testing/poll.hpp>
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace valkeyxx::testing::staged_commands_test {

@@ -7,11 +7,11 @@
 #include <vector>
 
 #include "integration/commands/commands_world.hpp"
-#include "support/poll.hpp"
-#include "support/server.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/commands/generic.hpp>
 #include <valkeyxx/commands/strings.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::commands_generic_test {
 namespace {

@@ -12,9 +12,9 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/clients/client_world.hpp"
-#include "support/fault_proxy.hpp"
-#include "support/server.hpp"
 #include "support/world.hpp"
+#include "testing/proxy/fault_proxy.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/asio.hpp>
 #include <valkeyxx/command_stream.hpp>

@@ -13,10 +13,10 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/clients/first_connection.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
-#include "support/poll.hpp"
 #include "support/server_report.hpp"
 
 #include <valkeyxx/aws_iam.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::aws_iam_test {
 namespace {

@@ -17,11 +17,11 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/clients/client_world.hpp"
-#include "support/cluster.hpp"
 #include "support/memory.hpp"
 #include "support/sanitizer.hpp"
-#include "support/server.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/asio.hpp>
 

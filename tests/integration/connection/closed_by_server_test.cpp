@@ -8,8 +8,8 @@
 #include <thread>
 
 #include "support/features.hpp"
-#include "support/server.hpp"
 #include "support/world.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/commands.hpp>
 #include <valkeyxx/valkeyxx.hpp>

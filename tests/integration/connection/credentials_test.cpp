@@ -25,11 +25,11 @@
 #include "integration/fixtures/sentinel/sentinel_world.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
 #include "integration/fixtures/servers/three_primaries.hpp"
-#include "support/poll.hpp"
 #include "support/server_report.hpp"
 #include "support/thrown.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::credentials_test {
 namespace {

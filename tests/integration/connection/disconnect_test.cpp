@@ -9,10 +9,10 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/clients/either_client.hpp"
-#include "support/server.hpp"
 #include "support/server_report.hpp"
 #include "support/thrown.hpp"
 #include "support/world.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/asio.hpp>
 

@@ -11,7 +11,7 @@
 #include "integration/fixtures/faults/paused_node.hpp"
 #include "integration/fixtures/sentinel/sentinel_world.hpp"
 #include "support/features.hpp"
-#include "support/sentinel_set.hpp"
+#include "testing/servers/sentinel_set.hpp"
 
 namespace valkeyxx::testing::fail_fast_test {
 namespace {

@@ -14,10 +14,10 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/clients/first_connection.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
-#include "support/poll.hpp"
-#include "support/temp_dir.hpp"
+#include "testing/system/temp_dir.hpp"
 
 #include <valkeyxx/file_credentials.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::file_credentials_test {
 namespace {

@@ -23,14 +23,14 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/processes/fork_world.hpp"
 #include "integration/fixtures/processes/in_child.hpp"
-#include "support/cluster.hpp"
-#include "support/poll.hpp"
-#include "support/server.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/asio.hpp>
 #include <valkeyxx/command_stream.hpp>
 #include <valkeyxx/metrics.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::fork_moment_test {
 namespace {

@@ -17,15 +17,15 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/processes/fork_world.hpp"
 #include "integration/fixtures/processes/in_child.hpp"
-#include "support/cluster.hpp"
 #include "support/features.hpp"
-#include "support/poll.hpp"
-#include "support/sentinel_set.hpp"
-#include "support/server.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/servers/sentinel_set.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/asio.hpp>
 #include <valkeyxx/lock.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::fork_test {
 namespace {

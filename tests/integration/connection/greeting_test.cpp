@@ -10,11 +10,12 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
-#include "support/fake_server.hpp"
 #include "support/features.hpp"
-#include "support/poll.hpp"
-#include "support/resp_text.hpp"
 #include "support/server_report.hpp"
+#include "testing/protocol/resp_text.hpp"
+#include "testing/scripted/fake_server.hpp"
+
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::greeting_test {
 namespace {

@@ -24,16 +24,16 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
-#include "support/poll.hpp"
 #include "support/private_hosts.hpp"
 #include "support/sanitizer.hpp"
-#include "support/server.hpp"
-#include "support/slot_requests.hpp"
-#include "support/socket.hpp"
 #include "support/thread_count.hpp"
 #include "support/world.hpp"
+#include "testing/servers/server.hpp"
+#include "testing/servers/slot_requests.hpp"
+#include "testing/system/socket.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::host_names_test {
 namespace {

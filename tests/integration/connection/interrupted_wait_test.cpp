@@ -7,10 +7,10 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "support/poll.hpp"
-#include "support/server.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/testing/poll.hpp>
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace valkeyxx::testing::interrupted_wait_test {

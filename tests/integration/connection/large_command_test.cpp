@@ -17,9 +17,9 @@
 #include "integration/fixtures/processes/in_child.hpp"
 #include "support/memory.hpp"
 #include "support/sanitizer.hpp"
-#include "support/server.hpp"
 #include "support/thrown.hpp"
 #include "support/world.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/asio.hpp>
 #include <valkeyxx/valkeyxx.hpp>

@@ -12,12 +12,12 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/clients/client_world.hpp"
-#include "support/fake_server.hpp"
-#include "support/poll.hpp"
-#include "support/resp_text.hpp"
-#include "support/server.hpp"
+#include "testing/protocol/resp_text.hpp"
+#include "testing/scripted/fake_server.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/testing/poll.hpp>
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace valkeyxx::testing::last_reply_test {

@@ -12,8 +12,8 @@
 #include "integration/fixtures/faults/paused_node.hpp"
 #include "integration/fixtures/sentinel/sentinel_world.hpp"
 #include "support/exposition_parser.hpp"
-#include "support/sentinel_set.hpp"
 #include "support/server_report.hpp"
+#include "testing/servers/sentinel_set.hpp"
 
 #include <valkeyxx/metrics.hpp>
 

@@ -9,8 +9,8 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
-#include "support/network.hpp"
 #include "support/tunnel_proxy.hpp"
+#include "testing/system/network.hpp"
 
 namespace valkeyxx::testing::observed_sends_test {
 namespace {

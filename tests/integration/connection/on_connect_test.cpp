@@ -9,11 +9,11 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "support/features.hpp"
-#include "support/sentinel_set.hpp"
-#include "support/server.hpp"
 #include "support/server_report.hpp"
 #include "support/thrown.hpp"
 #include "support/world.hpp"
+#include "testing/servers/sentinel_set.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/asio.hpp>
 

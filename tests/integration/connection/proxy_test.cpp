@@ -9,9 +9,9 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/sentinel/sentinel_world.hpp"
-#include "support/network.hpp"
 #include "support/tunnel_proxy.hpp"
 #include "support/world.hpp"
+#include "testing/system/network.hpp"
 
 #include <valkeyxx/asio.hpp>
 #include <valkeyxx/valkeyxx.hpp>

@@ -21,13 +21,13 @@
 #include "integration/fixtures/servers/one_server.hpp"
 #include "integration/fixtures/servers/three_primaries.hpp"
 #include "support/features.hpp"
-#include "support/network.hpp"
-#include "support/poll.hpp"
-#include "support/server.hpp"
 #include "support/server_report.hpp"
 #include "support/thrown.hpp"
+#include "testing/servers/server.hpp"
+#include "testing/system/network.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::refused_credentials_test {
 namespace {

@@ -13,8 +13,8 @@
 #include "integration/fixtures/faults/outage_world.hpp"
 #include "integration/fixtures/sentinel/sentinel_world.hpp"
 #include "support/features.hpp"
-#include "support/sentinel_set.hpp"
 #include "support/server_report.hpp"
+#include "testing/servers/sentinel_set.hpp"
 
 namespace valkeyxx::testing::refusing_node_test {
 namespace {

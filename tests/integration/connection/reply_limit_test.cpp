@@ -8,11 +8,11 @@
 #include <vector>
 
 #include "integration/fixtures/servers/one_server.hpp"
-#include "support/fake_server.hpp"
-#include "support/poll.hpp"
-#include "support/resp_text.hpp"
+#include "testing/protocol/resp_text.hpp"
+#include "testing/scripted/fake_server.hpp"
 
 #include <valkeyxx/commands.hpp>
+#include <valkeyxx/testing/poll.hpp>
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace valkeyxx::testing::reply_limit_test {

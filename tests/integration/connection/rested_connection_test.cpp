@@ -12,7 +12,7 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/servers/proxied_cluster.hpp"
-#include "support/fake_server.hpp"
+#include "testing/scripted/fake_server.hpp"
 
 #include <valkeyxx/asio.hpp>
 #include <valkeyxx/metrics.hpp>

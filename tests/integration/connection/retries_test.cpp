@@ -10,8 +10,8 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/fakes/fake_node.hpp"
-#include "support/network.hpp"
 #include "support/thrown.hpp"
+#include "testing/system/network.hpp"
 
 #include <valkeyxx/asio.hpp>
 

@@ -15,12 +15,12 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/faults/suspicion_world.hpp"
-#include "support/fake_server.hpp"
-#include "support/poll.hpp"
-#include "support/resp_text.hpp"
-#include "support/server.hpp"
+#include "testing/protocol/resp_text.hpp"
+#include "testing/scripted/fake_server.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::shard_limits_test {
 namespace {

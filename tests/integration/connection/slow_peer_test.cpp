@@ -10,15 +10,15 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "support/fake_server.hpp"
-#include "support/poll.hpp"
-#include "support/resp_text.hpp"
+#include "testing/protocol/resp_text.hpp"
+#include "testing/scripted/fake_server.hpp"
 
 #include <valkeyxx/asio.hpp>
 #include <valkeyxx/async_client.hpp>
 #include <valkeyxx/client.hpp>
 #include <valkeyxx/commands/strings.hpp>
 #include <valkeyxx/subscriber.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::slow_peer_test {
 namespace {

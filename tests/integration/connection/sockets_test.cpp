@@ -24,11 +24,11 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
-#include "support/poll.hpp"
 #include "support/server_report.hpp"
 #include "support/thrown.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::sockets_test {
 namespace {

@@ -20,12 +20,12 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/faults/suspicion_world.hpp"
-#include "support/cluster.hpp"
-#include "support/poll.hpp"
-#include "support/server.hpp"
 #include "support/server_report.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::suspicion_test {
 namespace {

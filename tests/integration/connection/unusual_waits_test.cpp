@@ -10,7 +10,7 @@
 #include "integration/fixtures/clients/either_client.hpp"
 #include "integration/fixtures/faults/outage_world.hpp"
 #include "integration/fixtures/faults/paused_node.hpp"
-#include "support/slot_requests.hpp"
+#include "testing/servers/slot_requests.hpp"
 
 namespace valkeyxx::testing::unusual_waits_test {
 namespace {

@@ -13,12 +13,12 @@
 #include "integration/fixtures/fakes/fake_node.hpp"
 #include "integration/fixtures/servers/proxied_cluster.hpp"
 #include "support/features.hpp"
-#include "support/network.hpp"
-#include "support/poll.hpp"
 #include "support/thrown.hpp"
+#include "testing/system/network.hpp"
 
 #include <valkeyxx/asio.hpp>
 #include <valkeyxx/print.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::exactly_once_test {
 namespace {

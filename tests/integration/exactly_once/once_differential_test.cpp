@@ -19,11 +19,11 @@
 #include "integration/exactly_once/once_samples.hpp"
 #include "integration/fixtures/clients/client_world.hpp"
 #include "routing/slot_tag.hpp"
-#include "support/fault_proxy.hpp"
 #include "support/features.hpp"
 #include "support/sanitizer.hpp"
-#include "support/server.hpp"
-#include "support/server_binary.hpp"
+#include "testing/proxy/fault_proxy.hpp"
+#include "testing/servers/server.hpp"
+#include "testing/servers/server_binary.hpp"
 
 #include <valkeyxx/valkeyxx.hpp>
 

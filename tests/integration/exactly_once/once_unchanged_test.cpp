@@ -13,10 +13,10 @@
 #include <vector>
 
 #include "integration/fixtures/clients/client_world.hpp"
-#include "support/fault_proxy.hpp"
 #include "support/features.hpp"
-#include "support/server.hpp"
 #include "support/server_report.hpp"
+#include "testing/proxy/fault_proxy.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/command_stream.hpp>
 #include <valkeyxx/valkeyxx.hpp>

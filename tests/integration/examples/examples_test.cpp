@@ -4,11 +4,11 @@
 #include <chrono>
 #include <string>
 
-#include "support/cluster.hpp"
 #include "support/features.hpp"
 #include "support/program.hpp"
-#include "support/sentinel_set.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/servers/sentinel_set.hpp"
 
 namespace valkeyxx::testing::examples_test {
 

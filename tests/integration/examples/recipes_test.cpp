@@ -21,13 +21,13 @@
 #include <valkeyxx/slot.hpp>
 
 #include "integration/fixtures/faults/kill.hpp"
-#include "support/cluster.hpp"
 #include "support/features.hpp"
-#include "support/network.hpp"
-#include "support/process.hpp"
 #include "support/program.hpp"
-#include "support/temp_dir.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/system/network.hpp"
+#include "testing/system/process.hpp"
+#include "testing/system/temp_dir.hpp"
 
 namespace valkeyxx::testing::recipes_test {
 

@@ -28,10 +28,10 @@
 #include <opentelemetry/trace/scope.h>
 
 #include "integration/fixtures/clients/client_world.hpp"
-#include "support/cluster.hpp"
 #include "support/program.hpp"
-#include "support/temp_dir.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/system/temp_dir.hpp"
 
 #include <valkeyxx/asio.hpp>
 #include <valkeyxx/opentelemetry.hpp>

@@ -3,9 +3,10 @@
 #include <signal.h>
 
 #include "integration/fixtures/processes/cli_bench_program.hpp"
-#include "support/poll.hpp"
-#include "support/process.hpp"
-#include "support/temp_dir.hpp"
+#include "testing/system/process.hpp"
+#include "testing/system/temp_dir.hpp"
+
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::cli_bench_run_test {
 

@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "integration/fixtures/processes/cli_bench_program.hpp"
-#include "support/fake_server.hpp"
-#include "support/resp_text.hpp"
+#include "testing/protocol/resp_text.hpp"
+#include "testing/scripted/fake_server.hpp"
 
 namespace valkeyxx::testing::cli_bench_test {
 

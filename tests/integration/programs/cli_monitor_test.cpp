@@ -3,13 +3,13 @@
 #include <signal.h>
 
 #include "integration/fixtures/processes/cli_program.hpp"
-#include "support/cluster.hpp"
-#include "support/poll.hpp"
-#include "support/process.hpp"
-#include "support/temp_dir.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/system/process.hpp"
+#include "testing/system/temp_dir.hpp"
 
 #include <valkeyxx/slot.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::cli_monitor_test {
 

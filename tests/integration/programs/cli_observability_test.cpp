@@ -19,14 +19,15 @@
 
 #include "integration/fixtures/processes/cli_program.hpp"
 #include "integration/fixtures/processes/full_pipe.hpp"
-#include "support/cluster.hpp"
 #include "support/exposition_parser.hpp"
-#include "support/fake_server.hpp"
-#include "support/poll.hpp"
-#include "support/process.hpp"
-#include "support/resp_text.hpp"
-#include "support/temp_dir.hpp"
 #include "support/world.hpp"
+#include "testing/protocol/resp_text.hpp"
+#include "testing/scripted/fake_server.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/system/process.hpp"
+#include "testing/system/temp_dir.hpp"
+
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::cli_observability_test {
 namespace {

@@ -10,10 +10,10 @@
 #include <string>
 
 #include "integration/fixtures/processes/cli_program.hpp"
-#include "support/server.hpp"
-#include "support/socket.hpp"
-#include "support/temp_dir.hpp"
 #include "support/world.hpp"
+#include "testing/servers/server.hpp"
+#include "testing/system/socket.hpp"
+#include "testing/system/temp_dir.hpp"
 
 namespace valkeyxx::testing::cli_password_test {
 namespace {

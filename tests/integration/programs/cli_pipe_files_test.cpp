@@ -9,16 +9,16 @@
 #include <vector>
 
 #include "integration/fixtures/processes/cli_program.hpp"
-#include "support/cluster.hpp"
-#include "support/fake_server.hpp"
 #include "support/features.hpp"
-#include "support/poll.hpp"
-#include "support/resp_text.hpp"
 #include "support/sanitizer.hpp"
-#include "support/temp_dir.hpp"
 #include "support/world.hpp"
+#include "testing/protocol/resp_text.hpp"
+#include "testing/scripted/fake_server.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/system/temp_dir.hpp"
 
 #include <valkeyxx/slot.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::cli_pipe_files_test {
 

@@ -8,14 +8,14 @@
 #include <array>
 
 #include "integration/fixtures/processes/cli_program.hpp"
-#include "support/cluster.hpp"
 #include "support/features.hpp"
-#include "support/poll.hpp"
-#include "support/process.hpp"
-#include "support/socket.hpp"
-#include "support/temp_dir.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/system/process.hpp"
+#include "testing/system/socket.hpp"
+#include "testing/system/temp_dir.hpp"
 
+#include <valkeyxx/testing/poll.hpp>
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace valkeyxx::testing::cli_pubsub_test {

@@ -9,9 +9,9 @@
 
 #include "integration/fixtures/processes/cli_program.hpp"
 #include "support/saved_text.hpp"
-#include "support/server.hpp"
-#include "support/temp_dir.hpp"
 #include "support/world.hpp"
+#include "testing/servers/server.hpp"
+#include "testing/system/temp_dir.hpp"
 
 namespace valkeyxx::testing::cli_saved_files_test {
 

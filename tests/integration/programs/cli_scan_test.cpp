@@ -12,15 +12,15 @@
 #include <utility>
 
 #include "integration/fixtures/processes/cli_program.hpp"
-#include "support/cluster.hpp"
-#include "support/fake_server.hpp"
-#include "support/poll.hpp"
-#include "support/process.hpp"
-#include "support/resp_text.hpp"
-#include "support/socket.hpp"
-#include "support/temp_dir.hpp"
 #include "support/world.hpp"
+#include "testing/protocol/resp_text.hpp"
+#include "testing/scripted/fake_server.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/system/process.hpp"
+#include "testing/system/socket.hpp"
+#include "testing/system/temp_dir.hpp"
 
+#include <valkeyxx/testing/poll.hpp>
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace valkeyxx::testing::cli_scan_test {

@@ -17,15 +17,15 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/fakes/fake_node.hpp"
 #include "integration/fixtures/processes/cli_program.hpp"
-#include "support/poll.hpp"
-#include "support/sentinel_set.hpp"
-#include "support/server.hpp"
-#include "support/temp_dir.hpp"
 #include "support/world.hpp"
+#include "testing/servers/sentinel_set.hpp"
+#include "testing/servers/server.hpp"
+#include "testing/system/temp_dir.hpp"
 
 #include <valkeyxx/log.hpp>
 #include <valkeyxx/metrics.hpp>
 #include <valkeyxx/monitor.hpp>
+#include <valkeyxx/testing/poll.hpp>
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace valkeyxx::testing::cli_secrets_test {

@@ -8,11 +8,12 @@
 #include "integration/fixtures/fakes/fake_service.hpp"
 #include "integration/fixtures/processes/cli_program.hpp"
 #include "integration/fixtures/processes/full_pipe.hpp"
-#include "support/poll.hpp"
-#include "support/process.hpp"
-#include "support/sentinel_set.hpp"
-#include "support/temp_dir.hpp"
 #include "support/world.hpp"
+#include "testing/servers/sentinel_set.hpp"
+#include "testing/system/process.hpp"
+#include "testing/system/temp_dir.hpp"
+
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::cli_sentinel_test {
 namespace {

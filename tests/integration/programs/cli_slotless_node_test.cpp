@@ -4,9 +4,10 @@
 #include <string>
 
 #include "integration/fixtures/processes/cli_program.hpp"
-#include "support/poll.hpp"
-#include "support/server.hpp"
-#include "support/slot_requests.hpp"
+#include "testing/servers/server.hpp"
+#include "testing/servers/slot_requests.hpp"
+
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::cli_slotless_node_test {
 

@@ -4,11 +4,11 @@
 #include <algorithm>
 
 #include <valkeyxx/slot.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 #include "integration/fixtures/processes/cli_program.hpp"
-#include "support/cluster.hpp"
-#include "support/poll.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
 
 namespace valkeyxx::testing::cli_target_test {
 

@@ -7,17 +7,17 @@
 #include <iterator>
 
 #include <valkeyxx/slot.hpp>
+#include <valkeyxx/testing/poll.hpp>
 #include <valkeyxx/version.hpp>
 
 #include "integration/fixtures/fakes/fake_node.hpp"
 #include "integration/fixtures/processes/cli_program.hpp"
-#include "support/cluster.hpp"
-#include "support/fake_server.hpp"
 #include "support/features.hpp"
-#include "support/poll.hpp"
 #include "support/program.hpp"
-#include "support/temp_dir.hpp"
 #include "support/world.hpp"
+#include "testing/scripted/fake_server.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/system/temp_dir.hpp"
 
 namespace valkeyxx::testing::cli_test {
 

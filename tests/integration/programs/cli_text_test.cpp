@@ -7,8 +7,8 @@
 
 #include "integration/fixtures/fakes/view_node.hpp"
 #include "integration/fixtures/processes/cli_program.hpp"
-#include "support/server.hpp"
 #include "support/world.hpp"
+#include "testing/servers/server.hpp"
 
 namespace valkeyxx::testing::cli_text_test {
 

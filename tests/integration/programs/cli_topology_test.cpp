@@ -11,18 +11,18 @@
 #include <vector>
 
 #include <valkeyxx/slot.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 #include "integration/fixtures/fakes/fake_node.hpp"
 #include "integration/fixtures/processes/cli_program.hpp"
-#include "support/cluster.hpp"
-#include "support/fake_server.hpp"
 #include "support/features.hpp"
-#include "support/nodes_view.hpp"
-#include "support/poll.hpp"
-#include "support/process.hpp"
-#include "support/resp_text.hpp"
-#include "support/temp_dir.hpp"
 #include "support/world.hpp"
+#include "testing/protocol/resp_text.hpp"
+#include "testing/scripted/fake_server.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/servers/nodes_view.hpp"
+#include "testing/system/process.hpp"
+#include "testing/system/temp_dir.hpp"
 
 namespace valkeyxx::testing::cli_topology_test {
 

@@ -8,13 +8,14 @@
 
 #include "integration/fixtures/fakes/view_node.hpp"
 #include "integration/fixtures/processes/cli_program.hpp"
-#include "support/cluster.hpp"
 #include "support/features.hpp"
-#include "support/poll.hpp"
-#include "support/process.hpp"
-#include "support/sentinel_set.hpp"
-#include "support/temp_dir.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/servers/sentinel_set.hpp"
+#include "testing/system/process.hpp"
+#include "testing/system/temp_dir.hpp"
+
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::cli_url_test {
 

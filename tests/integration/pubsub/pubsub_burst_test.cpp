@@ -10,14 +10,14 @@
 #include <thread>
 
 #include "integration/fixtures/clients/client_world.hpp"
-#include "support/cluster.hpp"
 #include "support/features.hpp"
-#include "support/poll.hpp"
 #include "support/processor_wait.hpp"
 #include "support/sanitizer.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/testing/poll.hpp>
 #include <valkeyxx/valkeyxx.hpp>
 
 #include <boost/asio/co_spawn.hpp>

@@ -19,11 +19,11 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/fakes/fake_node.hpp"
 #include "integration/fixtures/fakes/fake_service.hpp"
-#include "support/poll.hpp"
 #include "support/thrown.hpp"
 
 #include <valkeyxx/asio.hpp>
 #include <valkeyxx/command_stream.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::pubsub_fake_nodes_test {
 namespace {

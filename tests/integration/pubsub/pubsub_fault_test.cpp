@@ -10,11 +10,11 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/faults/kill.hpp"
-#include "support/cluster.hpp"
-#include "support/fake_server.hpp"
-#include "support/fault_proxy.hpp"
 #include "support/features.hpp"
 #include "support/world.hpp"
+#include "testing/proxy/fault_proxy.hpp"
+#include "testing/scripted/fake_server.hpp"
+#include "testing/servers/cluster.hpp"
 
 #include <valkeyxx/valkeyxx.hpp>
 

@@ -17,15 +17,15 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/clients/client_world.hpp"
-#include "support/cluster.hpp"
-#include "support/fake_server.hpp"
 #include "support/features.hpp"
-#include "support/poll.hpp"
-#include "support/server.hpp"
 #include "support/thrown.hpp"
 #include "support/world.hpp"
+#include "testing/scripted/fake_server.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::pubsub_handlers_test {
 namespace {

@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "integration/fixtures/clients/client_world.hpp"
-#include "support/poll.hpp"
 #include "support/world.hpp"
 
+#include <valkeyxx/testing/poll.hpp>
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace valkeyxx::testing::pubsub_notifications_test {

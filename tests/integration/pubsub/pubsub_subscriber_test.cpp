@@ -24,10 +24,10 @@
 
 #include "integration/fixtures/pubsub/pubsub_place.hpp"
 #include "integration/fixtures/servers/three_primaries.hpp"
-#include "support/poll.hpp"
 #include "support/thrown.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::pubsub_subscriber_test {
 namespace {

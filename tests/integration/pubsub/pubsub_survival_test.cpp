@@ -16,11 +16,11 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/faults/kill.hpp"
 #include "integration/fixtures/pubsub/pubsub_world.hpp"
-#include "support/cluster.hpp"
 #include "support/environment.hpp"
-#include "support/fault_proxy.hpp"
 #include "support/features.hpp"
 #include "support/world.hpp"
+#include "testing/proxy/fault_proxy.hpp"
+#include "testing/servers/cluster.hpp"
 
 #include <valkeyxx/valkeyxx.hpp>
 

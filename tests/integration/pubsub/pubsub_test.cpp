@@ -16,10 +16,11 @@
 #include "integration/fixtures/pubsub/pubsub_place.hpp"
 #include "integration/fixtures/servers/three_primaries.hpp"
 #include "support/features.hpp"
-#include "support/network.hpp"
-#include "support/poll.hpp"
-#include "support/server.hpp"
 #include "support/thrown.hpp"
+#include "testing/servers/server.hpp"
+#include "testing/system/network.hpp"
+
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::pubsub_test {
 namespace {

@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "integration/fixtures/replicas/freshness_world.hpp"
-#include "support/fault_proxy.hpp"
 #include "support/features.hpp"
 #include "support/stalled_replica.hpp"
 #include "support/thrown.hpp"
+#include "testing/proxy/fault_proxy.hpp"
 
 namespace valkeyxx::testing::listed_replicas_test {
 namespace {

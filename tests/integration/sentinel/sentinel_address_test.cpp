@@ -8,7 +8,7 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/sentinel/three_sentinels.hpp"
-#include "support/sentinel_set.hpp"
+#include "testing/servers/sentinel_set.hpp"
 
 #include <valkeyxx/asio.hpp>
 

@@ -12,12 +12,12 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/fakes/fake_service.hpp"
-#include "support/poll.hpp"
 
 #include <valkeyxx/asio.hpp>
 #include <valkeyxx/asio/optimistic.hpp>
 #include <valkeyxx/async_client.hpp>
 #include <valkeyxx/commands/strings.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::sentinel_announcement_test {
 namespace {

@@ -18,11 +18,11 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/sentinel/three_sentinels.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
-#include "support/fake_server.hpp"
-#include "support/poll.hpp"
 #include "support/thrown.hpp"
+#include "testing/scripted/fake_server.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::sentinel_face_test {
 namespace {

@@ -15,10 +15,10 @@
 #include "integration/fixtures/sentinel/sentinel_load.hpp"
 #include "integration/fixtures/sentinel/sentinel_world.hpp"
 #include "support/environment.hpp"
-#include "support/fake_server.hpp"
 #include "support/features.hpp"
-#include "support/resp_text.hpp"
 #include "support/world.hpp"
+#include "testing/protocol/resp_text.hpp"
+#include "testing/scripted/fake_server.hpp"
 
 namespace valkeyxx::testing::sentinel_fault_test {
 namespace {

@@ -6,12 +6,12 @@
 #include <string>
 
 #include "integration/fixtures/clients/client_world.hpp"
-#include "support/fake_server.hpp"
-#include "support/poll.hpp"
-#include "support/resp_text.hpp"
+#include "testing/protocol/resp_text.hpp"
+#include "testing/scripted/fake_server.hpp"
 
 #include <valkeyxx/client.hpp>
 #include <valkeyxx/commands/strings.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::sentinel_flood_test {
 namespace {

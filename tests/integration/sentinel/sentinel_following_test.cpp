@@ -18,11 +18,11 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/sentinel/three_sentinels.hpp"
-#include "support/poll.hpp"
 #include "support/server_report.hpp"
 
 #include <valkeyxx/asio.hpp>
 #include <valkeyxx/lock.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::sentinel_following_test {
 namespace {

@@ -8,11 +8,11 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/fakes/fake_service.hpp"
-#include "support/network.hpp"
-#include "support/poll.hpp"
+#include "testing/system/network.hpp"
 
 #include <valkeyxx/asio.hpp>
 #include <valkeyxx/sentinel.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::sentinel_outage_test {
 namespace {

@@ -18,12 +18,12 @@
 #include "integration/fixtures/clients/either_client.hpp"
 #include "integration/fixtures/fakes/fake_service.hpp"
 #include "support/at_once.hpp"
-#include "support/fault_proxy.hpp"
-#include "support/poll.hpp"
 #include "support/server_report.hpp"
 #include "support/world.hpp"
+#include "testing/proxy/fault_proxy.hpp"
 
 #include <valkeyxx/sentinel_link.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::sentinel_outdated_test {
 namespace {

@@ -7,15 +7,15 @@
 
 #include "integration/fixtures/fakes/fake_service.hpp"
 #include "integration/fixtures/sentinel/sentinel_world.hpp"
-#include "support/fake_server.hpp"
-#include "support/poll.hpp"
-#include "support/resp_text.hpp"
-#include "support/sentinel_set.hpp"
-#include "support/server.hpp"
 #include "support/server_report.hpp"
+#include "testing/protocol/resp_text.hpp"
+#include "testing/scripted/fake_server.hpp"
+#include "testing/servers/sentinel_set.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/client.hpp>
 #include <valkeyxx/commands/strings.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::sentinel_reads_test {
 namespace {

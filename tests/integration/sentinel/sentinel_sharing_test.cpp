@@ -16,11 +16,11 @@
 #include "integration/fixtures/sentinel/three_sentinels.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
 #include "support/features.hpp"
-#include "support/network.hpp"
-#include "support/poll.hpp"
 #include "support/server_report.hpp"
+#include "testing/system/network.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::sentinel_sharing_test {
 namespace {

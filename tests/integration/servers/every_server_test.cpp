@@ -9,8 +9,8 @@
 #include <string>
 
 #include "integration/fixtures/clients/client_world.hpp"
-#include "support/fault_proxy.hpp"
-#include "support/server.hpp"
+#include "testing/proxy/fault_proxy.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/lock.hpp>
 #include <valkeyxx/outcome.hpp>

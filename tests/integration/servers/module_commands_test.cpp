@@ -7,10 +7,10 @@
 #include <string>
 
 #include "integration/fixtures/clients/client_world.hpp"
-#include "support/fault_proxy.hpp"
-#include "support/sentinel_set.hpp"
-#include "support/server.hpp"
 #include "support/server_report.hpp"
+#include "testing/proxy/fault_proxy.hpp"
+#include "testing/servers/sentinel_set.hpp"
+#include "testing/servers/server.hpp"
 
 #include <valkeyxx/valkeyxx.hpp>
 

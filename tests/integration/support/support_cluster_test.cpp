@@ -4,11 +4,12 @@
 #include <chrono>
 #include <iostream>
 
-#include "support/cluster.hpp"
 #include "support/features.hpp"
-#include "support/network.hpp"
-#include "support/poll.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/system/network.hpp"
+
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::support_cluster_test {
 

@@ -4,13 +4,14 @@
 #include <chrono>
 #include <system_error>
 
-#include "support/fake_server.hpp"
-#include "support/fault_proxy.hpp"
-#include "support/network.hpp"
-#include "support/poll.hpp"
-#include "support/resp_text.hpp"
-#include "support/server.hpp"
 #include "support/world.hpp"
+#include "testing/protocol/resp_text.hpp"
+#include "testing/proxy/fault_proxy.hpp"
+#include "testing/scripted/fake_server.hpp"
+#include "testing/servers/server.hpp"
+#include "testing/system/network.hpp"
+
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::support_fault_test {
 

@@ -4,8 +4,8 @@
 #include <chrono>
 #include <iostream>
 
-#include "support/sentinel_set.hpp"
 #include "support/world.hpp"
+#include "testing/servers/sentinel_set.hpp"
 
 namespace valkeyxx::testing::support_sentinel_test {
 

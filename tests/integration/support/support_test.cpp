@@ -12,11 +12,12 @@
 #include <string>
 #include <system_error>
 
-#include "support/network.hpp"
-#include "support/poll.hpp"
-#include "support/process.hpp"
-#include "support/server.hpp"
-#include "support/temp_dir.hpp"
+#include "testing/servers/server.hpp"
+#include "testing/system/network.hpp"
+#include "testing/system/process.hpp"
+#include "testing/system/temp_dir.hpp"
+
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::support_test {
 

@@ -16,15 +16,15 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/tls/tls_files.hpp"
 #include "integration/fixtures/tls/tls_world.hpp"
-#include "support/certificates.hpp"
-#include "support/network.hpp"
-#include "support/poll.hpp"
 #include "support/program.hpp"
-#include "support/server.hpp"
-#include "support/temp_dir.hpp"
 #include "support/tunnel_proxy.hpp"
+#include "testing/servers/server.hpp"
+#include "testing/system/network.hpp"
+#include "testing/system/temp_dir.hpp"
+#include "testing/tls/certificates.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::tls_certificates_test {
 namespace {

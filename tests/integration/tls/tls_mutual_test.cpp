@@ -24,11 +24,11 @@
 #include "integration/fixtures/sentinel/sentinel_world.hpp"
 #include "integration/fixtures/tls/tls_files.hpp"
 #include "support/at_once.hpp"
-#include "support/certificates.hpp"
 #include "support/features.hpp"
-#include "support/network.hpp"
-#include "support/sentinel_set.hpp"
 #include "support/world.hpp"
+#include "testing/servers/sentinel_set.hpp"
+#include "testing/system/network.hpp"
+#include "testing/tls/certificates.hpp"
 
 #include <valkeyxx/asio.hpp>
 

@@ -9,11 +9,11 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/sentinel/sentinel_world.hpp"
-#include "support/certificates.hpp"
 #include "support/features.hpp"
-#include "support/network.hpp"
-#include "support/sentinel_set.hpp"
 #include "support/world.hpp"
+#include "testing/servers/sentinel_set.hpp"
+#include "testing/system/network.hpp"
+#include "testing/tls/certificates.hpp"
 
 #include <valkeyxx/asio.hpp>
 

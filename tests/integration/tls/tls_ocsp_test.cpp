@@ -7,15 +7,15 @@
 #include <boost/asio/use_future.hpp>
 
 #include "support/at_once.hpp"
-#include "support/certificates.hpp"
 #include "support/ocsp.hpp"
-#include "support/poll.hpp"
-#include "support/server.hpp"
 #include "support/thrown.hpp"
 #include "support/tls_front.hpp"
 #include "support/world.hpp"
+#include "testing/servers/server.hpp"
+#include "testing/tls/certificates.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/testing/poll.hpp>
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace valkeyxx::testing::tls_ocsp_test {

@@ -20,10 +20,10 @@
 #include "integration/fixtures/faults/paused_node.hpp"
 #include "integration/fixtures/tls/tls_world.hpp"
 #include "support/features.hpp"
-#include "support/poll.hpp"
 #include "support/server_report.hpp"
 
 #include <valkeyxx/asio.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing::tls_test {
 namespace {

@@ -12,12 +12,12 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/tls/tls_world.hpp"
-#include "support/certificates.hpp"
-#include "support/cluster.hpp"
 #include "support/features.hpp"
-#include "support/network.hpp"
-#include "support/server.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/servers/server.hpp"
+#include "testing/system/network.hpp"
+#include "testing/tls/certificates.hpp"
 
 #include <valkeyxx/asio.hpp>
 

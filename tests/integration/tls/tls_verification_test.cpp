@@ -13,14 +13,14 @@
 #include "integration/fixtures/clients/first_connection.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
 #include "integration/fixtures/tls/tls_files.hpp"
-#include "support/certificates.hpp"
-#include "support/network.hpp"
 #include "support/ocsp.hpp"
 #include "support/program.hpp"
-#include "support/server.hpp"
-#include "support/temp_dir.hpp"
 #include "support/tls_front.hpp"
 #include "support/world.hpp"
+#include "testing/servers/server.hpp"
+#include "testing/system/network.hpp"
+#include "testing/system/temp_dir.hpp"
+#include "testing/tls/certificates.hpp"
 
 namespace valkeyxx::testing::tls_verification_test {
 namespace {

@@ -11,11 +11,11 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/fakes/view_node.hpp"
-#include "support/cluster.hpp"
-#include "support/fault_proxy.hpp"
 #include "support/features.hpp"
-#include "support/network.hpp"
 #include "support/world.hpp"
+#include "testing/proxy/fault_proxy.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/system/network.hpp"
 
 #include <valkeyxx/asio.hpp>
 

@@ -11,8 +11,8 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/replicas/reads_world.hpp"
-#include "support/cluster.hpp"
 #include "support/world.hpp"
+#include "testing/servers/cluster.hpp"
 
 #include <valkeyxx/asio.hpp>
 

@@ -12,8 +12,8 @@
 #include <utility>
 
 #include "io/tls.hpp"
-#include "support/certificates.hpp"
-#include "support/socket.hpp"
+#include "testing/system/socket.hpp"
+#include "testing/tls/certificates.hpp"
 
 #include <valkeyxx/tls.hpp>
 

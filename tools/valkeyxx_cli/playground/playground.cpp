@@ -6,8 +6,8 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
-#include "support/cluster.hpp"
-#include "support/sentinel_set.hpp"
+#include "testing/servers/cluster.hpp"
+#include "testing/servers/sentinel_set.hpp"
 #include "valkeyxx_cli/output/show.hpp"
 
 namespace valkeyxx::cli {
