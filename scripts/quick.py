@@ -32,6 +32,8 @@ CONCERNS = [
      EVERY_FACE + r"|integration\.(cluster_redirect|transaction|session)_test|simulation"),
     (r"include/valkeyxx/(asio|detail/(handler_|listener))", EVERY_FACE + r"|integration\.asio_"),
     (r"include/", EVERY_FACE),
+    (r"components/testing/", r"integration\.(support|local_|scripted_server|random_faults)"),
+    (r"examples/testing/", r"packaging\.consumer"),
     (r"tools/", r"integration\.(cli_|demo)"),
     (r"examples/", r"integration\.examples_test"),
     (r"docs/|.*\.(md|py)$|.*CMakeLists\.txt$", r"structure\.(docs|reference|configuration|layers|commands)"),

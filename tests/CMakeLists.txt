@@ -102,9 +102,9 @@ function(valkeyxx_tests kind folder timeout)
   endforeach()
 endfunction()
 
-# The pure side: no server, no socket, no waiting. The folders are those of src/, and one for programs that count what they
-# allocate.
-foreach(module base config io resp command commands session topology telemetry client memory)
+# The pure side: no server, no socket, no waiting. The folders are those of src/, one for programs that count what they
+# allocate, and one for valkeyxx::testing.
+foreach(module base config io resp command commands session topology telemetry client memory testing)
   valkeyxx_tests(unit ${module} 600 TOGETHER)
 endforeach()
 valkeyxx_tests(unit routing 600)  # with random walks of some seconds each
@@ -130,7 +130,7 @@ endif()
 foreach(group asio client cluster connection exactly_once pubsub replicas servers support topology)
   valkeyxx_tests(integration ${group} 600)
 endforeach()
-foreach(group sentinel tls)
+foreach(group sentinel testing tls)
   valkeyxx_tests(integration ${group} 600 COST 40)  # failovers of services, and many handshakes that time out
 endforeach()
 if(TARGET integration_client)

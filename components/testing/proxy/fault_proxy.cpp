@@ -6,15 +6,14 @@
 #include <utility>
 
 #include "testing/proxy/proxied_link.hpp"
-#include "testing/system/network.hpp"
 
 namespace valkeyxx::testing {
 
-fault_proxy::fault_proxy(std::uint16_t target_port, std::string host)
+fault_proxy::fault_proxy(std::uint16_t target_port, std::string host, link_filters filters)
     : host_(std::move(host)),
       target_port_(target_port),
-      port_(next_port()),
-      listener_(listen_on(host_, port_)),
+      filters_(std::move(filters)),
+      listener_(listen_on(host_, port())),
       thread_([this](poll_thread::turn& turn) { prepare(turn); }) {}
 
 fault_proxy::~fault_proxy() = default;
@@ -27,7 +26,7 @@ void fault_proxy::set(const std::function<void(toxics&)>& change) {
         if (toxics_.refuse) {
             listener_.reset();
         } else if (!listener_) {
-            listener_ = listen_on(host_, port_);
+            listener_ = listen_on(host_, port());
         }
     });
 }
@@ -55,6 +54,25 @@ void fault_proxy::lead_to(std::uint16_t target_port) {
     thread_.run_inside([this, target_port] {
         accept_waiting();  // those that connected before this call have got the old one
         target_port_ = target_port;
+    });
+}
+
+void fault_proxy::end_delays() {
+    thread_.run_inside([this] {
+        poll_thread::turn now{poll_thread::clock::now()};
+        for (auto& link : links_) {
+            link.make_due(now.now());
+            link.forward(toxics_, now);
+        }
+    });
+}
+
+void fault_proxy::reset_clients() {
+    thread_.run_inside([this] {
+        accept_waiting();
+        for (auto& link : links_) {
+            if (!is_server(link.peer())) link.reset();
+        }
     });
 }
 
@@ -104,7 +122,8 @@ void fault_proxy::accept_waiting() {
         if (toxics_.accept_then_close) {
             close_gently(client);
         } else {
-            links_.emplace_back(std::move(client), start_connect(host_, target_port_));
+            links_.emplace_back(std::move(client), start_connect(host_, target_port_),
+                                filters_ ? filters_(port()) : nullptr);
         }
     }
 }

@@ -8,6 +8,8 @@
 #include <optional>
 #include <string>
 
+#include "testing/proxy/link_filter.hpp"
+#include "testing/system/network.hpp"
 #include "testing/system/poll_thread.hpp"
 #include "testing/system/socket.hpp"
 
@@ -17,7 +19,7 @@ enum class direction { up, down };  ///< from client to server; from server to c
 
 /// What the proxy does to traffic; as made it does nothing.
 struct toxics {
-    std::chrono::microseconds delay{0};       ///< each piece of data is held for so long, in both directions
+    std::chrono::microseconds delay{0};       ///< each piece of a client's data is held so long, in both directions
     std::size_t chunk = 0;                    ///< writes are cut to so many bytes; 0: not cut
     std::chrono::microseconds chunk_gap{50};  ///< pause between such writes
     bool blackhole_up = false;                ///< nothing of this direction passes, data and FIN alike, until lifted:
@@ -31,6 +33,9 @@ struct toxics {
     std::optional<std::size_t> close_after{};
     int cuts = -1;  ///< so many connections are cut, then the two above are lifted; negative: all
 
+    /// As blackhole_down, for the connections that a filter has found to be those of replicas.
+    bool hold_replication = false;
+
     /// May change the bytes as they are read.
     std::function<void(std::string& bytes, direction way)> mangle{};
 };
@@ -42,13 +47,13 @@ class proxied_link;
 /// Example: `proxy.set([](toxics& t) { t.delay = 10ms; });`
 class fault_proxy {
   public:
-    explicit fault_proxy(std::uint16_t target_port, std::string host = "127.0.0.1");
+    explicit fault_proxy(std::uint16_t target_port, std::string host = "127.0.0.1", link_filters filters = {});
     fault_proxy(const fault_proxy&) = delete;
     fault_proxy& operator=(const fault_proxy&) = delete;
     ~fault_proxy();
 
     /// The port to connect to, on the same host.
-    std::uint16_t port() const { return port_; }
+    std::uint16_t port() const { return port_.number(); }
 
     void set(const std::function<void(toxics&)>& change);
     void clear();  ///< back to doing nothing
@@ -62,8 +67,10 @@ class fault_proxy {
     /// Connections from now on lead to another server on the same host, as behind a name that was given to it.
     void lead_to(std::uint16_t target_port);
 
-    void reset_all();  ///< RST on all connections, both sides
-    void close_all();  ///< FIN on all connections, both sides
+    void end_delays();     ///< what is held because of `delay` passes now
+    void reset_clients();  ///< as reset_all(), except for connections that a filter has found to be those of servers
+    void reset_all();      ///< RST on all connections, both sides
+    void close_all();      ///< FIN on all connections, both sides
 
     int open_connections();
     int accepted();  ///< connections since the start, without refused ones
@@ -74,7 +81,8 @@ class fault_proxy {
 
     std::string host_;
     std::uint16_t target_port_;
-    std::uint16_t port_;
+    reserved_port port_;
+    link_filters filters_;
     toxics toxics_;
     unique_fd listener_;
     std::list<proxied_link> links_;

@@ -23,9 +23,10 @@ std::size_t cut_at(const toxics& rules) {
 
 }  // namespace
 
-proxied_link::proxied_link(unique_fd client, unique_fd server)
+proxied_link::proxied_link(unique_fd client, unique_fd server, std::unique_ptr<link_filter> filter)
     : client_(std::move(client)),
       server_(std::move(server)),
+      filter_(std::move(filter)),
       up_{direction::up, client_, server_},
       down_{direction::down, server_, client_} {}
 
@@ -39,7 +40,14 @@ void proxied_link::close() {
     close_gently(server_);
 }
 
-bool proxied_link::is_blackholed(const stream& one, const toxics& rules) {
+void proxied_link::make_due(poll_thread::clock::time_point now) {
+    for (auto* one : {&up_, &down_}) {
+        for (auto& piece : one->queue) piece.due = now;
+    }
+}
+
+bool proxied_link::is_blackholed(const stream& one, const toxics& rules) const {
+    if (rules.hold_replication && one.way == direction::down && peer() == peer_kind::replica) return true;
     return one.is_forgotten || (one.way == direction::up ? rules.blackhole_up : rules.blackhole_down);
 }
 
@@ -47,7 +55,7 @@ void proxied_link::forward(toxics& rules, poll_thread::turn& turn) {
     for (auto* one : {&up_, &down_}) {
         if (!has_ended()) forward(*one, rules, turn);
     }
-    if (!has_ended() && up_.end_passed && down_.end_passed) close();
+    if (!has_ended() && (up_.end_passed || is_closing_) && down_.end_passed) close();
 }
 
 void proxied_link::forward(stream& one, toxics& rules, poll_thread::turn& turn) {
@@ -107,7 +115,7 @@ void proxied_link::cut(toxics& rules) {
 }
 
 bool proxied_link::wants_read(const stream& one, const toxics& rules) const {
-    return !one.end_seen && !is_blackholed(one, rules) && one.queue.size() < most_held;
+    return !one.end_seen && !is_closing_ && !is_blackholed(one, rules) && one.queue.size() < most_held;
 }
 
 void proxied_link::watch(const toxics& rules, poll_thread::turn& turn) {
@@ -122,7 +130,7 @@ void proxied_link::watch(unique_fd& fd, stream& input, const stream& output, con
     // Watched for nothing, a socket still reports its end, over and over.
     if (events == 0) return;
     turn.watch(fd, events, [this, &input, &rules, reads](short ready) {
-        if (reads && (ready & ~POLLOUT) != 0 && !has_ended()) read(input, rules);
+        if (reads && (ready & ~POLLOUT) != 0 && !has_ended() && !is_closing_) read(input, rules);
     });
 }
 
@@ -139,7 +147,18 @@ void proxied_link::read(stream& one, const toxics& rules) {
         rules.mangle(bytes, one.way);
         if (bytes.empty()) return;
     }
-    one.queue.push_back({poll_thread::clock::now() + rules.delay, std::move(bytes)});
+    if (count == 0 || !filter_) return hold(one, std::move(bytes), rules);
+
+    auto passed = one.way == direction::up ? filter_->from_client(bytes) : filter_->from_server(bytes);
+    if (!passed.to_server.empty()) hold(up_, std::move(passed.to_server), rules);
+    if (!passed.to_client.empty()) hold(down_, std::move(passed.to_client), rules);
+    is_closing_ = passed.then_close;
+    if (is_closing_) hold(down_, {}, rules);
+}
+
+void proxied_link::hold(stream& one, std::string bytes, const toxics& rules) const {
+    const auto delay = peer() == peer_kind::client ? rules.delay : std::chrono::microseconds{0};
+    one.queue.push_back({poll_thread::clock::now() + delay, std::move(bytes)});
 }
 
 }  // namespace valkeyxx::testing

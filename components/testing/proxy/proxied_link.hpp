@@ -2,6 +2,7 @@
 #pragma once
 
 #include <deque>
+#include <memory>
 #include <string>
 
 #include "testing/proxy/fault_proxy.hpp"
@@ -13,7 +14,8 @@ namespace valkeyxx::testing {
 /// Used on the proxy's thread only.
 class proxied_link {
   public:
-    proxied_link(unique_fd client, unique_fd server);
+    /// `filter` may be null.
+    proxied_link(unique_fd client, unique_fd server, std::unique_ptr<link_filter> filter);
     proxied_link(const proxied_link&) = delete;
     proxied_link& operator=(const proxied_link&) = delete;
 
@@ -22,6 +24,8 @@ class proxied_link {
     void watch(const toxics& rules, poll_thread::turn& turn);
 
     bool has_ended() const { return !client_; }
+    peer_kind peer() const { return filter_ ? filter_->peer() : peer_kind::client; }
+    void make_due(poll_thread::clock::time_point now);
     void reset();
     void close();
     void restart_count() { down_.sent = 0; }
@@ -50,16 +54,19 @@ class proxied_link {
         bool is_forgotten = false;
     };
 
-    static bool is_blackholed(const stream& one, const toxics& rules);
+    bool is_blackholed(const stream& one, const toxics& rules) const;
     void forward(stream& one, toxics& rules, poll_thread::turn& turn);
     bool write_front(stream& one, std::size_t count);
     void read(stream& one, const toxics& rules);
+    void hold(stream& one, std::string bytes, const toxics& rules) const;
     bool wants_read(const stream& one, const toxics& rules) const;
     void watch(unique_fd& fd, stream& input, const stream& output, const toxics& rules, poll_thread::turn& turn);
     void cut(toxics& rules);
 
     unique_fd client_;
     unique_fd server_;
+    std::unique_ptr<link_filter> filter_;
+    bool is_closing_ = false;  // by the filter: it ends when the client has what is held for it
     stream up_;
     stream down_;
 };

@@ -12,7 +12,6 @@
 #include <utility>
 
 #include "testing/protocol/resp_text.hpp"
-#include "testing/system/network.hpp"
 
 namespace valkeyxx::testing {
 
@@ -44,8 +43,7 @@ fake_server::fake_server(script steps, std::string host) : fake_server(follow(st
 fake_server::fake_server(connection_handler handle, std::string host)
     : handle_(std::move(handle)),
       host_(std::move(host)),
-      port_(next_port()),
-      listener_(listen_on(host_, port_)),
+      listener_(listen_on(host_, port())),
       thread_([this](poll_thread::turn& turn) { prepare(turn); }) {}
 
 std::vector<fake_server::request> fake_server::requests() {
@@ -111,7 +109,7 @@ void fake_server::refuse(bool on) {
         if (on) {
             listener_.reset();
         } else if (!listener_) {
-            listener_ = listen_on(host_, port_);
+            listener_ = listen_on(host_, port());
         }
     });
 }

@@ -10,6 +10,7 @@
 
 #include "testing/protocol/request_reader.hpp"
 #include "testing/scripted/answer.hpp"
+#include "testing/system/network.hpp"
 #include "testing/system/poll_thread.hpp"
 #include "testing/system/socket.hpp"
 
@@ -33,7 +34,7 @@ class fake_server {
     fake_server(const fake_server&) = delete;
     fake_server& operator=(const fake_server&) = delete;
 
-    std::uint16_t port() const { return port_; }
+    std::uint16_t port() const { return port_.number(); }
     const std::string& host() const { return host_; }
 
     /// All requests so far, in the order they came; or those of one connection.
@@ -77,7 +78,7 @@ class fake_server {
 
     connection_handler handle_;
     std::string host_;
-    std::uint16_t port_;
+    reserved_port port_;
     unique_fd listener_;
     std::list<connection> connections_;
     std::vector<received> received_;

@@ -32,10 +32,6 @@ bool is_state_ok(admin& node) {
     return node({"CLUSTER", "INFO"}).find("cluster_state:ok") != std::string::npos;
 }
 
-bool is_linked(const valkey_server& replica) {
-    return replica.admin()({"INFO", "replication"}).find("master_link_status:up") != std::string::npos;
-}
-
 std::uint16_t default_bus_port(std::uint16_t port) {
     return static_cast<std::uint16_t>(port + 10000);
 }
@@ -70,10 +66,11 @@ valkey_cluster::~valkey_cluster() = default;
 void valkey_cluster::add_node(int shard, std::string first_state) {
     node_options own;
     if (options_.customize) options_.customize(size(), own);
-    const auto port = next_port();
+    const auto port = ports_.emplace_back().number();
     const bool any_bus_port = is_7_or_newer(options_.program);
-    const auto bus_port = any_bus_port ? next_port() : default_bus_port(own.tls_port != 0 ? own.tls_port : port);
-    auto proxy = options_.proxies ? std::make_unique<fault_proxy>(port, own.host) : nullptr;
+    const auto bus_port =
+        any_bus_port ? ports_.emplace_back().number() : default_bus_port(own.tls_port != 0 ? own.tls_port : port);
+    auto proxy = options_.proxies ? std::make_unique<fault_proxy>(port, own.host, options_.filters) : nullptr;
 
     server_options server{
         .extra = {"--cluster-enabled", "yes", "--cluster-config-file", "nodes.conf", "--cluster-node-timeout",
@@ -146,7 +143,7 @@ void valkey_cluster::form() {
     }
     // A replica that has replicated nothing yet counts as loading.
     for (int i = shards(); i < size(); ++i) {
-        poll_until("replicas to be linked", [&] { return is_linked(node(i)); });
+        poll_until("replicas to be linked", [&] { return node(i).replication().is_linked; });
     }
     for (int i = 0; i < shards(); ++i) node(i).admin().call({"FLUSHALL"});
     meet();
@@ -243,7 +240,7 @@ bool valkey_cluster::is_ready(cluster_node& one, const std::string& ownership) {
         if (admin.call({"CLUSTER", "SHARDS"}).items.size() != static_cast<std::size_t>(shards())) return false;
         if (admin({"CLUSTER", "SHARDS"}).find("loading") != std::string::npos) return false;
     }
-    return view.myself().is_primary() || is_linked(one.server);
+    return view.myself().is_primary() || one.server.replication().is_linked;
 }
 
 bool valkey_cluster::is_ok() {

@@ -36,6 +36,7 @@ struct cluster_options {
     std::string program{};                                      ///< empty: server_binary()
     bool proxies =
         false;  ///< one fault_proxy before each node, whose port the node announces: clients go through proxies
+    link_filters filters{};  ///< of the proxies
 };
 
 enum class failover_mode { graceful, force, takeover };
@@ -105,6 +106,8 @@ class valkey_cluster {
     void begin_migration(std::uint16_t slot, valkey_server& to);
     /// At most `limit` keys. @return how many were moved
     int migrate_keys(std::uint16_t slot, valkey_server& to, int limit = 1'000'000);
+    /// Only these keys, as far as they exist.
+    void migrate(const valkey_server& from, const valkey_server& to, const std::vector<std::string>& keys) const;
     void finish_migration(std::uint16_t slot, valkey_server& to);
     /// Instead of finishing: keys stay where they are now.
     void cancel_migration(std::uint16_t slot, valkey_server& to);
@@ -143,6 +146,7 @@ class valkey_cluster {
     cluster_node& entry_of(const valkey_server& server);
 
     cluster_options options_;
+    std::deque<reserved_port> ports_;
     std::deque<cluster_node> nodes_;
     std::future<void> forming_;  // last: it ends before the nodes do
 };

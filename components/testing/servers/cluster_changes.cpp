@@ -134,20 +134,30 @@ void valkey_cluster::begin_migration(std::uint16_t slot, valkey_server& to) {
 }
 
 int valkey_cluster::migrate_keys(std::uint16_t slot, valkey_server& to, int limit) {
-    auto source = node_serving(slot).admin();
+    const auto& from = node_serving(slot);
+    auto source = from.admin();
     int moved = 0;
     while (moved < limit) {
         const auto batch = std::to_string(std::min(100, limit - moved));
-        const auto keys = source.call({"CLUSTER", "GETKEYSINSLOT", std::to_string(slot), batch}).items;
+        const auto listed = source.call({"CLUSTER", "GETKEYSINSLOT", std::to_string(slot), batch});
+        std::vector<std::string> keys;
+        for (const auto& key : listed.items) keys.push_back(key.text);
         if (keys.empty()) break;
-        admin::request command{"MIGRATE", to.host(), std::to_string(to.secure_port()), "", "0", "5000"};
-        if (!options_.password.empty()) command.insert(command.end(), {"AUTH", options_.password});
-        command.emplace_back("KEYS");
-        for (const auto& key : keys) command.push_back(key.text);
-        when_accepted(source, command);
+        migrate(from, to, keys);
         moved += static_cast<int>(keys.size());
     }
     return moved;
+}
+
+// REPLACE: after a failover in the middle of a move, a key can be on both nodes.
+void valkey_cluster::migrate(const valkey_server& from, const valkey_server& to,
+                             const std::vector<std::string>& keys) const {
+    admin::request command{"MIGRATE", to.host(), std::to_string(to.secure_port()), "", "0", "5000", "REPLACE"};
+    if (!options_.password.empty()) command.insert(command.end(), {"AUTH", options_.password});
+    command.emplace_back("KEYS");
+    command.insert(command.end(), keys.begin(), keys.end());
+    auto source = from.admin();
+    when_accepted(source, command);
 }
 
 // The target first: it takes the slot with a new epoch, and the source then never points to a node that refuses.

@@ -14,8 +14,8 @@ namespace fs = std::filesystem;
 namespace {
 
 std::function<bool()>& hook() {
-    static std::function<bool()> has_failed;
-    return has_failed;
+    static auto* const has_failed = new std::function<bool()>;  // never destroyed: servers may have static storage
+    return *has_failed;
 }
 
 std::string program_name() {

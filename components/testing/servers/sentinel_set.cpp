@@ -2,6 +2,7 @@
 #include "testing/servers/sentinel_set.hpp"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <stdexcept>
 
@@ -19,17 +20,17 @@ constexpr std::chrono::seconds long_wait{30};
 
 // ping-period: a lost link is made again no sooner. tilt-period: a sentinel that was paused would else start no
 // failover for 30 s.
-const admin::request quick_links{"ask-period", "100",         "ping-period", "300", "min-link-reconnect-period",
+constexpr std::array quick_links{"ask-period", "100",         "ping-period", "300", "min-link-reconnect-period",
                                  "100",        "tilt-period", "1000"};
 
 // Quick discovery, for when nobody is replaced any more: see below. And when replicas are linked: one that was seen
 // without a link is looked at again after a second, whatever is set.
-const admin::request quick_news{"publish-period", "100", "info-period", "100"};
+constexpr std::array quick_news{"publish-period", "100", "info-period", "100"};
 
 // Before any failover: a sentinel turns a promoted replica back when four publish-periods have passed. And it asks the
 // other replicas once a second only whether they follow; it is not to wait for that. A replica is good enough to be
 // promoted only if its INFO, which also comes once a second then, is younger than five ping-periods.
-const admin::request safe_periods{"publish-period", "500", "info-period",          "500",
+constexpr std::array safe_periods{"publish-period", "500", "info-period",          "500",
                                   "ping-period",    "500", "slave-reconf-timeout", "100"};
 
 using fields = std::map<std::string, std::string>;
@@ -42,20 +43,50 @@ fields to_fields(const admin_reply& flat_pairs) {
     return result;
 }
 
+// Any text as one word of a configuration file.
+std::string config_word(const std::string& text) {
+    constexpr std::string_view hex = "0123456789abcdef";
+    std::string word = "\"";
+    for (const char c : text) {
+        const auto byte = static_cast<unsigned char>(c);
+        word += {'\\', 'x', hex[byte / 16], hex[byte % 16]};
+    }
+    return word + '"';
+}
+
 }  // namespace
 
 sentinel_set::sentinel_set(sentinel_options options) : options_(std::move(options)) {
     servers_.emplace_back(base(false));
 }
 
-server_options sentinel_set::base(bool sentinel) const {
+server_options sentinel_set::base(bool sentinel) {
     server_options o{.bind = options_.bind, .password = sentinel ? options_.sentinel_password : options_.password};
     if (options_.tls) {
         o.tls_port = next_port();
         o.extra = options_.tls(o.tls_port, sentinel);
     }
+    if (options_.proxies) {
+        o.port = ports_.emplace_back().number();
+        const auto& proxy = proxies_.try_emplace(o.port, o.port, "127.0.0.1", options_.filters).first->second;
+        if (sentinel) {
+            o.sentinel_config = "sentinel announce-port " + std::to_string(proxy.port()) + "\n";
+        } else {
+            o.extra.insert(o.extra.end(), {"--replica-announce-port", std::to_string(proxy.port())});
+        }
+    }
     if (!sentinel) o.extra.insert(o.extra.end(), options_.extra.begin(), options_.extra.end());
     return o;
+}
+
+std::uint16_t sentinel_set::client_port(const valkey_server& node) const {
+    return options_.proxies ? proxies_.at(node.port()).port() : node.secure_port();
+}
+
+bool sentinel_set::is_calm() {
+    return std::all_of(sentinels_.begin(), sentinels_.end(), [this](auto& one) {
+        return !one.is_answering() || to_fields(one.admin().call({"SENTINEL", "MASTER", name()}))["flags"] == "master";
+    });
 }
 
 void sentinel_set::wait() {
@@ -80,7 +111,7 @@ void sentinel_set::wait() {
 void sentinel_set::start_replicas() {
     for (int i = 0; i < options_.replicas; ++i) {
         auto one = base(false);
-        const arguments primary{"--replicaof", first_host(), std::to_string(server(0).secure_port())};
+        const arguments primary{"--replicaof", first_host(), std::to_string(client_port(server(0)))};
         one.extra.insert(one.extra.begin(), primary.begin(), primary.end());
         servers_.emplace_back(std::move(one));
     }
@@ -92,19 +123,20 @@ void sentinel_set::start_sentinels() {
     };
     const auto quorum = std::to_string(options_.sentinels / 2 + 1);
     auto config = options_.sentinel_lines;
-    config += line("monitor", first_host() + " " + std::to_string(server(0).secure_port()) + " " + quorum) +
+    config += line("monitor", first_host() + " " + std::to_string(client_port(server(0))) + " " + quorum) +
               line("down-after-milliseconds", std::to_string(options_.down_after.count())) +
               line("failover-timeout", "3000") + line("parallel-syncs", "2");
-    if (!options_.password.empty()) config += line("auth-pass", options_.password);
-    if (!options_.sentinel_password.empty()) config += "sentinel sentinel-pass " + options_.sentinel_password + "\n";
+    if (!options_.password.empty()) config += line("auth-pass", config_word(options_.password));
+    if (!options_.sentinel_password.empty())
+        config += "sentinel sentinel-pass " + config_word(options_.sentinel_password) + "\n";
     for (int i = 0; i < options_.sentinels; ++i) {
         auto one = base(true);
-        one.sentinel_config = config;
+        one.sentinel_config += config;
         sentinels_.emplace_back(std::move(one));
     }
 }
 
-void sentinel_set::set_periods(const admin::request& periods) {
+void sentinel_set::set_periods(std::span<const char* const> periods) {
     if (!is_7_or_newer(server_binary())) return;  // everything then takes some seconds more
     admin::request command{"SENTINEL", "DEBUG"};
     command.insert(command.end(), periods.begin(), periods.end());
@@ -117,11 +149,8 @@ void sentinel_set::await_links() {
         "servers to follow the primary that sentinels name",
         [this] {
             const auto& now = primary();
-            const bool calm = std::all_of(sentinels_.begin(), sentinels_.end(), [this](auto& one) {
-                return to_fields(one.admin().call({"SENTINEL", "MASTER", name()}))["flags"] == "master";
-            });
-            if (!calm || now.role() != "primary") return false;
-            const auto port = std::to_string(now.secure_port());
+            if (!is_calm() || now.role() != "primary") return false;
+            const auto port = std::to_string(client_port(now));
             for (auto& one : servers_) {
                 if (&one == &now) continue;
                 auto admin = one.admin();
@@ -135,10 +164,8 @@ void sentinel_set::await_links() {
 }
 
 bool sentinel_set::all_follow(const valkey_server& primary) {
-    return std::all_of(servers_.begin(), servers_.end(), [&](auto& one) {
-        return &one == &primary ||
-               one.admin()({"INFO", "replication"}).find("master_link_status:up") != std::string::npos;
-    });
+    return std::all_of(servers_.begin(), servers_.end(),
+                       [&](auto& one) { return &one == &primary || one.replication().is_linked; });
 }
 
 void sentinel_set::await_agreement() {
@@ -188,7 +215,7 @@ valkey_server& sentinel_set::primary() {
 
 valkey_server& sentinel_set::server_at(std::uint16_t port) {
     for (auto& one : servers_) {
-        if (one.secure_port() == port) return one;
+        if (client_port(one) == port) return one;
     }
     throw std::runtime_error("no server of this set has port " + std::to_string(port));
 }
@@ -237,7 +264,7 @@ void sentinel_set::failover() {
 
 void sentinel_set::wait_replaced(const valkey_server& old) {
     constexpr std::chrono::seconds soon{1};
-    const bool sooner = options_.down_after > soon && !server_at(old.secure_port()).is_answering();
+    const bool sooner = options_.down_after > soon && !server_at(client_port(old)).is_answering();
     if (sooner) take_for_dead_after(soon);
     poll_until(
         "sentinels to name another primary",
@@ -263,7 +290,7 @@ std::string sentinel_set::url() const {
     const std::string scheme = options_.tls ? "valkeys+sentinel://" : "valkey+sentinel://";
     std::string text;
     for (const auto& one : sentinels_) {
-        text += (text.empty() ? scheme : ",") + address_text(one.host(), one.secure_port());
+        text += (text.empty() ? scheme : ",") + address_text(one.host(), client_port(one));
     }
     return text + "/" + name();
 }

@@ -5,8 +5,11 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <map>
+#include <span>
 #include <string>
 
+#include "testing/proxy/fault_proxy.hpp"
 #include "testing/servers/server.hpp"
 
 namespace valkeyxx::testing {
@@ -27,6 +30,8 @@ struct sentinel_options {
     std::string bind = "127.0.0.1";  ///< as server_options::bind, for all of them
     std::string host{};              ///< by which they reach the first primary; empty: the first of `bind`
     std::string sentinel_lines{};    ///< of the sentinels' configuration, before the service is named
+    bool proxies = false;    ///< each server and sentinel announces the port of a fault_proxy before it; not with `tls`
+    link_filters filters{};  ///< of the proxies
 };
 
 /// Starts the primary when made; wait() starts the rest in the order that does not lose time (a third of a second in
@@ -44,10 +49,17 @@ class sentinel_set {
 
     /// The first primary is server 0.
     valkey_server& server(int index) { return servers_.at(static_cast<std::size_t>(index)); }
-    valkey_server& server_at(std::uint16_t port);  ///< by its port for TLS, if it has one
+    valkey_server& server_at(std::uint16_t port);  ///< by its client_port()
     valkey_server& sentinel(int index) { return sentinels_.at(static_cast<std::size_t>(index)); }
     int servers() const { return static_cast<int>(servers_.size()); }
     int sentinels() const { return static_cast<int>(sentinels_.size()); }
+
+    /// Only with options.proxies.
+    fault_proxy& proxy_of(const valkey_server& node) { return proxies_.at(node.port()); }
+    /// Where the others reach a server or sentinel: at its proxy or its port for TLS, if it has one.
+    std::uint16_t client_port(const valkey_server& node) const;
+    /// Whether no running sentinel doubts the primary or is in a failover.
+    bool is_calm();
 
     /// The primary's port as one sentinel names it.
     std::uint16_t primary_port(int sentinel = 0);
@@ -74,10 +86,10 @@ class sentinel_set {
 
   private:
     std::string first_host() { return options_.host.empty() ? server(0).host() : options_.host; }
-    server_options base(bool sentinel) const;
+    server_options base(bool sentinel);
     void start_replicas();
     void start_sentinels();
-    void set_periods(const admin::request& periods);
+    void set_periods(std::span<const char* const> periods);
     void take_for_dead_after(std::chrono::milliseconds silence);
     void await_agreement();
     void await_links();
@@ -85,6 +97,8 @@ class sentinel_set {
     bool knows_all(valkey_server& sentinel);
 
     sentinel_options options_;
+    std::deque<reserved_port> ports_;
+    std::map<std::uint16_t, fault_proxy> proxies_;  // by the port behind them
     std::deque<valkey_server> servers_;
     std::deque<valkey_server> sentinels_;
 };

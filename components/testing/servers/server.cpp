@@ -10,7 +10,6 @@
 #include "testing/servers/failure.hpp"
 #include "testing/servers/server_binary.hpp"
 #include "testing/servers/server_release.hpp"
-#include "testing/system/network.hpp"
 
 #include <valkeyxx/testing/poll.hpp>
 
@@ -44,7 +43,7 @@ void keep_last_lines(const std::string& path, std::size_t count, std::deque<std:
 
 valkey_server::valkey_server(server_options options)
     : options_(std::move(options)), host_(words_of(options_.bind).at(0)) {
-    if (options_.port == 0) options_.port = next_port();
+    if (options_.port == 0) options_.port = own_port_.emplace().number();
     if (options_.program.empty()) options_.program = server_binary();
     std::filesystem::create_symlink(options_.program, folder_.file("valkey-server"));
     if (!options_.sentinel_config.empty()) std::ofstream(folder_.file("sentinel.conf")) << options_.sentinel_config;
@@ -53,7 +52,7 @@ valkey_server::valkey_server(server_options options)
 }
 
 valkey_server::~valkey_server() {
-    if (has_failed() || std::uncaught_exceptions() > 0) {
+    if (has_failed() || (log_on_exceptions_ && std::uncaught_exceptions() > 0)) {
         report_log("server-" + std::to_string(port()), folder_.file("log"), log_tail());
     }
 }
@@ -115,6 +114,28 @@ testing::admin valkey_server::admin() const {
 
 testing::admin valkey_server::admin(std::chrono::milliseconds timeout) const {
     return testing::admin(port(), {.host = host_, .timeout = timeout, .password = options_.password});
+}
+
+admin_reply valkey_server::insist(const testing::admin::request& words) const {
+    admin_reply got;
+    poll_until(address() + " to accept " + words.at(0), [&] {
+        got = admin().call(words);
+        if (got.is_error()) throw admin_error{got.text};
+        return true;
+    });
+    return got;
+}
+
+replication_state valkey_server::replication() const {
+    const std::string info = insist({"INFO", "replication"}).text;
+    const auto number = [&info](const std::string& name) {
+        const auto at = info.find('\n' + name + ':');
+        return at == std::string::npos ? 0 : std::stoll(info.substr(at + name.size() + 2));
+    };
+    return {.is_primary = info.find("role:master") != std::string::npos,
+            .is_linked = info.find("master_link_status:up") != std::string::npos,
+            .primary_port = static_cast<int>(number("master_port")),
+            .offset = number("master_repl_offset")};
 }
 
 std::string valkey_server::address() const {

@@ -3,9 +3,11 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "testing/servers/admin.hpp"
+#include "testing/system/network.hpp"
 #include "testing/system/process.hpp"
 #include "testing/system/temp_dir.hpp"
 
@@ -13,13 +15,21 @@ namespace valkeyxx::testing {
 
 struct server_options {
     arguments extra{};           ///< appended to the command line, so they win: {"--maxmemory", "1mb"}
-    std::uint16_t port = 0;      ///< 0: next_port()
+    std::uint16_t port = 0;      ///< 0: a free one
     std::uint16_t tls_port = 0;  ///< where it also listens, for those who speak TLS, as `extra` tells it; 0: nowhere
     std::string bind = "127.0.0.1";  ///< numeric addresses with spaces between; admin() uses the first
     std::string password{};          ///< sets requirepass and primaryauth; admin() uses it
     std::string sentinel_config{};   ///< not empty: runs as a sentinel with these lines as its configuration file
     std::string cluster_state{};     ///< what it finds in nodes.conf, its file about the cluster, at its first start
     std::string program{};           ///< empty: server_binary()
+};
+
+/// From INFO.
+struct replication_state {
+    bool is_primary = false;
+    bool is_linked = false;  ///< a replica whose link is up
+    int primary_port = 0;    ///< of a replica
+    long long offset = 0;    ///< what it has written or applied
 };
 
 /// Starts when made, without waiting: start all servers a program needs, then wait() for each.
@@ -50,6 +60,11 @@ class valkey_server {
     testing::admin admin() const;
     testing::admin admin(std::chrono::milliseconds timeout) const;
 
+    /// The reply to a command that is safe to repeat. It is sent until it succeeds, since a server may be loading, and
+    /// sentinels close connections in a failover.
+    admin_reply insist(const testing::admin::request& words) const;
+    replication_state replication() const;
+
     /// "primary", "replica" or "sentinel", from ROLE.
     std::string role() const;
 
@@ -62,12 +77,16 @@ class valkey_server {
     pid_t pid() { return process_.pid(); }
     const std::string& folder() const { return folder_.path(); }
     std::string log_tail(std::size_t lines = 25) const;
+    /// Otherwise, it shows the end of its log if an exception destroys it.
+    void show_no_log_on_exceptions() { log_on_exceptions_ = false; }
 
   private:
     arguments command_line() const;
 
     server_options options_;
     std::string host_;
+    std::optional<reserved_port> own_port_;
+    bool log_on_exceptions_ = true;
     temp_dir folder_;
     process process_;
 };

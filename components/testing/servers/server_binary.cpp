@@ -14,6 +14,10 @@ namespace fs = std::filesystem;
 
 namespace {
 
+constexpr const char* how_to_install =
+    "Install Valkey: `apt install valkey-tools` (Debian 12 has it in bookworm-backports), `dnf install valkey` or "
+    "`apk add valkey`. Or set VALKEY_BIN_DIR to a folder with valkey-server or redis-server";
+
 bool is_program(const fs::path& path) {
     return ::access(path.c_str(), X_OK) == 0 && !fs::is_directory(path);
 }
@@ -24,15 +28,15 @@ std::string from_bin_dir(const std::string& variable, const char* folder) {
     if (is_program(valkey)) return valkey.string();
     if (is_program(redis)) return redis.string();
     throw std::runtime_error(variable + " is set, but there is no program " + valkey.string() + " or " +
-                             redis.string());
+                             redis.string() + ". " + how_to_install);
 }
 
-std::string from_path() {
+std::string from_path(const char* name) {
     const char* folders = std::getenv("PATH");
     std::istringstream stream(folders != nullptr ? folders : "");
     for (std::string folder; std::getline(stream, folder, ':');) {
         if (folder.empty()) continue;
-        if (const auto path = fs::absolute(folder) / "valkey-server"; is_program(path)) return path.string();
+        if (const auto path = fs::absolute(folder) / name; is_program(path)) return path.string();
     }
     return {};
 }
@@ -44,11 +48,10 @@ std::string from_tools_package() {
 
 std::string find_binary() {
     if (const char* folder = std::getenv("VALKEY_BIN_DIR")) return from_bin_dir("VALKEY_BIN_DIR", folder);
-    if (auto path = from_path(); !path.empty()) return path;
+    if (auto path = from_path("valkey-server"); !path.empty()) return path;
     if (auto path = from_tools_package(); !path.empty()) return path;
-    throw std::runtime_error(
-        "no valkey-server found: set VALKEY_BIN_DIR to its folder, or install the package valkey-server or "
-        "valkey-tools");
+    if (auto path = from_path("redis-server"); !path.empty()) return path;
+    throw std::runtime_error(std::string{"no valkey-server found in PATH. "} + how_to_install);
 }
 
 }  // namespace

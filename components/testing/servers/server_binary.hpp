@@ -8,7 +8,7 @@ namespace valkeyxx::testing {
 
 /// valkey-server or redis-server in VALKEY_BIN_DIR if that variable is set; else valkey-server from PATH; else
 /// valkey-check-rdb of the tools package, which is the same program: the name it is called by decides what it does, so
-/// call it valkey-server.
+/// call it valkey-server; else redis-server from PATH.
 /// @return an absolute path. Throws std::runtime_error saying what is missing.
 std::string server_binary();
 

@@ -12,6 +12,7 @@
 #include <cstddef>
 #include <cstdlib>
 #include <cstring>
+#include <deque>
 #include <mutex>
 #include <stdexcept>
 #include <string>
@@ -27,6 +28,8 @@ namespace {
 constexpr int first_port = 22000;
 constexpr int end_port = 32700;  // net.ipv4.ip_local_port_range starts at 32768: no client socket takes one of ours
 constexpr int block_size = 100;
+// So many other ports are given back before one is used again: the clients of an earlier test may still try it.
+constexpr std::size_t ports_at_rest = 150;
 
 std::atomic<bool> isolated{false};
 
@@ -67,8 +70,18 @@ class port_counter {
         throw std::runtime_error("no free port left");
     }
 
+    void give_back(int port) {
+        const std::lock_guard guard(mutex_);
+        if (!isolated) given_back_.push_back(port);
+    }
+
   private:
     int advance() {
+        if (given_back_.size() > ports_at_rest) {
+            const int port = given_back_.front();
+            given_back_.pop_front();
+            return port;
+        }
         if (next_ == end_of_block_) next_block();
         return next_++;
     }
@@ -102,7 +115,13 @@ class port_counter {
     int end_of_block_ = first_port;
     std::vector<int> held_;
     std::vector<unique_fd> holds_;
+    std::deque<int> given_back_;
 };
+
+port_counter& all_ports() {
+    static auto* const ports = new port_counter;  // never destroyed: servers may have static storage
+    return *ports;
+}
 
 }  // namespace
 
@@ -120,8 +139,11 @@ bool is_network_isolated() {
 }
 
 std::uint16_t next_port() {
-    static port_counter ports;
-    return ports.next();
+    return all_ports().next();
+}
+
+reserved_port::~reserved_port() {
+    if (number_ != 0) all_ports().give_back(number_);
 }
 
 }  // namespace valkeyxx::testing

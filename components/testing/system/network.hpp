@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <utility>
 
 namespace valkeyxx::testing {
 
@@ -13,8 +14,21 @@ bool isolate_network();
 
 bool is_network_isolated();
 
-/// A free TCP port from 22000 up, below the range the kernel gives to outgoing connections. Never the same one twice
-/// unless all have been handed out. Thread-safe.
+/// A free TCP port from 22000 up, below the range the kernel gives to outgoing connections. Never the same one twice,
+/// unless all have been handed out or a reserved_port has given it back long ago. Thread-safe.
 std::uint16_t next_port();
+
+/// A port of next_port() that is given back, so that a program with many tests leaves ports to other programs.
+class reserved_port {
+  public:
+    reserved_port() : number_{next_port()} {}
+    reserved_port(reserved_port&& other) noexcept : number_{std::exchange(other.number_, 0)} {}
+    ~reserved_port();
+
+    std::uint16_t number() const { return number_; }
+
+  private:
+    std::uint16_t number_;
+};
 
 }  // namespace valkeyxx::testing

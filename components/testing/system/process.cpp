@@ -5,7 +5,6 @@
 #include <sys/wait.h>
 
 #include <cerrno>
-#include <system_error>
 
 namespace valkeyxx::testing {
 
@@ -66,7 +65,11 @@ bool process::reap(int wait_options) {
     pid_t ended = 0;
     while ((ended = ::waitpid(pid_, &status, wait_options)) < 0 && errno == EINTR) {
     }
-    if (ended < 0) throw std::system_error(errno, std::generic_category(), "waitpid");
+    if (ended < 0) {  // the program ignores SIGCHLD, or has waited for any child
+        end_text_ = "an unknown status";
+        pid_ = -1;
+        return true;
+    }
     if (ended == 0) return false;
     end_text_ = WIFSIGNALED(status) ? "signal " + std::to_string(WTERMSIG(status))
                                     : "exit code " + std::to_string(WEXITSTATUS(status));

@@ -32,6 +32,7 @@ struct prepared_child {
     std::vector<char*> argv;
     const char* output;
     const char* folder;
+    int input;
     pid_t parent;
     int report;  // takes errno if exec fails; closed by a successful exec
 };
@@ -44,15 +45,18 @@ struct prepared_child {
 
 [[noreturn]] void become(const prepared_child& child) {
     // The request to be killed counts from now on only: the parent may have died in between.
-    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-    if (::getppid() != child.parent) ::_exit(127);
+    if (child.input < 0) {
+        ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+        if (::getppid() != child.parent) ::_exit(127);
+    }
     ::setpgid(0, 0);
 
     sigset_t none;
     ::sigemptyset(&none);
     ::sigprocmask(SIG_SETMASK, &none, nullptr);
 
-    const int in = ::open("/dev/null", O_RDONLY | O_CLOEXEC);
+    const int in =
+        child.input >= 0 ? ::fcntl(child.input, F_DUPFD_CLOEXEC, 10) : ::open("/dev/null", O_RDONLY | O_CLOEXEC);
     const int out = ::open(child.output, O_CREAT | O_WRONLY | O_APPEND | O_CLOEXEC, 0644);
     if (in < 0 || out < 0 || ::chdir(child.folder) != 0) report_failure(child.report);
     // `report` may be any number, also 3 itself, which dup3 refuses: F_DUPFD first finds a place that is out of the
@@ -73,7 +77,8 @@ pid_t fork_child(const child_options& options) {
     const unique_fd read_end{ends[0]};
     unique_fd write_end{ends[1]};
 
-    prepared_child child{{}, options.output.c_str(), options.folder.c_str(), ::getpid(), write_end.get()};
+    prepared_child child{{},         options.output.c_str(), options.folder.c_str(), options.input,
+                         ::getpid(), write_end.get()};
     for (const auto& word : options.argv) child.argv.push_back(const_cast<char*>(word.c_str()));
     child.argv.push_back(nullptr);
 
@@ -130,7 +135,15 @@ class forking_thread {
 }  // namespace
 
 pid_t spawn(const child_options& child) {
-    static auto* const thread = new forking_thread;  // never destroyed: its thread still waits on it at exit
+    if (child.input >= 0) return fork_child(child);
+    static std::mutex mutex;
+    static forking_thread* thread = nullptr;  // never destroyed: its thread still waits on it at exit
+    static pid_t owner = 0;
+    const std::lock_guard guard(mutex);
+    if (owner != ::getpid()) {  // the copy that fork() makes of a process does not have its threads
+        thread = new forking_thread;
+        owner = ::getpid();
+    }
     return thread->fork(child);
 }
 

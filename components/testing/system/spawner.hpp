@@ -14,6 +14,9 @@ struct child_options {
     arguments argv;      ///< argv[0] is an absolute path
     std::string output;  ///< file that takes stdout and stderr, appended to
     std::string folder;  ///< working folder
+    /// A descriptor for its stdin. With one, it outlives this process, and has to end by itself at the end of its
+    /// input.
+    int input = -1;
 };
 
 /// Forks and runs a program. The child gets SIGKILL when this process ends, has no descriptors but 0-2, and is in a

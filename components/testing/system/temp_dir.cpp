@@ -1,10 +1,12 @@
-// Temp folders: one folder per program, locked while the program lives, so that the next one can sweep what was left.
+// Temp folders: one for each program. If the program is killed, a small process removes it. If that is killed too, the
+// next program finds the folder unlocked, and removes it.
 #include "testing/system/temp_dir.hpp"
 
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <array>
 #include <atomic>
 #include <cerrno>
 #include <cstdlib>
@@ -13,6 +15,7 @@
 #include <mutex>
 #include <system_error>
 
+#include "testing/system/process.hpp"
 #include "testing/system/socket.hpp"
 
 namespace valkeyxx::testing {
@@ -66,6 +69,7 @@ class session_dir {
         // A sweeping program may take the lock between our creating and locking the file: then it removes the folder.
         while (!create()) {
         }
+        if (!keeps_folders()) start_remover();
     }
     session_dir(const session_dir&) = delete;
     session_dir& operator=(const session_dir&) = delete;
@@ -94,8 +98,19 @@ class session_dir {
     }
 
   private:
+    // The first attempt can fail, since the servers may still write until they are killed.
+    void start_remover() {
+        constexpr const char* script = R"(trap '' HUP INT TERM; read -r _; PATH=$PATH:/usr/bin:/bin; )"
+                                       R"(rm -rf -- "$1" || { sleep 1; rm -rf -- "$1"; })";
+        std::array<int, 2> ends{};
+        if (::pipe2(ends.data(), O_CLOEXEC) != 0) throw std::system_error(errno, std::generic_category(), "pipe2");
+        const unique_fd input{ends[0]};
+        alive_ = unique_fd{ends[1]};
+        remover_.start({{"/bin/sh", "-c", script, "valkeyxx-remover", path_}, "/dev/null", "/", input.get()});
+    }
+
     bool create() {
-        path_ = (fs::temp_directory_path() / (std::string(prefix) + "XXXXXX")).string();
+        path_ = (fs::absolute(fs::temp_directory_path()) / (std::string(prefix) + "XXXXXX")).string();
         if (::mkdtemp(path_.data()) == nullptr)
             throw std::system_error(errno, std::generic_category(), "mkdtemp " + path_);
         lock_ = unique_fd{::open((path_ + "/lock").c_str(), O_CREAT | O_EXCL | O_RDWR | O_CLOEXEC, 0600)};
@@ -105,6 +120,8 @@ class session_dir {
 
     std::string path_;
     unique_fd lock_;
+    unique_fd alive_;  // the remover waits until this is closed
+    process remover_;
     std::atomic<int> count_{0};
 };
 

@@ -1,4 +1,4 @@
-// Folders that go away with the object, and with the next test program when this one was killed.
+// Folders that go away with the object, also if the program crashes or is killed.
 #pragma once
 
 #include <memory>

@@ -40,7 +40,7 @@ struct listed_replicas : ::testing::TestWithParam<calls> {
         settings.replicas.clear();
         for (const auto port : ports) settings.replicas.push_back({"127.0.0.1", port});
     }
-    any_client new_client() const { return {deployment::listed, GetParam(), settings}; }
+    any_client new_client() const { return {deployment_kind::listed, GetParam(), settings}; }
     static int sets_sent_to(const valkey_server& server) { return count_of(server, "set").refused; }
 
     valkey_server primary;
@@ -52,7 +52,7 @@ INSTANTIATE_TEST_SUITE_P(calls, listed_replicas, ::testing::Values(calls::waitin
                          [](const auto& kind) { return name_of(kind.param); });
 
 TEST_P(listed_replicas, answer_reads_in_turn_and_get_no_writes) {
-    const any_client c{deployment::listed, GetParam(),
+    const any_client c{deployment_kind::listed, GetParam(),
                        parse_url("valkey://" + primary.address() +
                                  "?read_from=prefer_replica&replicas=" + first.address() + "," + second.address())
                            .value()};

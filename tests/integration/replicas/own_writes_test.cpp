@@ -27,7 +27,7 @@ struct way_to_write {
     bool names_its_keys = true;  // so that the client can tell which slots it leaves alone
 };
 
-std::vector<way_to_write> ways_to_write(deployment deployed) {
+std::vector<way_to_write> ways_to_write(deployment_kind deployed) {
     using key_name = const std::string&;
     std::vector<way_to_write> all{
         {"SET", [](const any_client& c, key_name key, key_name) { c.execute(set(key, "new")); }},
@@ -120,7 +120,7 @@ std::vector<way_to_write> ways_to_write(deployment deployed) {
          },
          false},
     };
-    if (deployed == deployment::cluster) return all;
+    if (deployed == deployment_kind::cluster) return all;
     all.insert(all.end(), {{"MSET",
                             [](const any_client& c, key_name key, key_name other) {
                                 c.execute(mset({{other, "new"}, {key, "new"}}));
@@ -200,7 +200,7 @@ TEST_P(own_writes, are_read_from_the_primary_until_the_replica_has_them) {
         EXPECT_EQ(c.execute(get(key)), "new");
         EXPECT_EQ(c.execute(get(key).at_most_stale(1h)), "new");
         EXPECT_EQ(c.execute(across_slots(mget(untouched, key))).at(1), "new");
-        if (deployed != deployment::cluster) EXPECT_EQ(c.execute(mget(untouched, key)).at(1), "new");
+        if (deployed != deployment_kind::cluster) EXPECT_EQ(c.execute(mget(untouched, key)).at(1), "new");
         if (server_has("EVAL_RO")) {
             EXPECT_EQ(c.execute(script{"return redis.call('GET', KEYS[1])"}.call_ro<text>({key})), "new");
         }
@@ -270,7 +270,7 @@ TEST_P(own_writes, include_those_of_commands_that_block) {
         const stalled_replica stalled{*replica};
         c.execute(raw("BLPOP", list, "0"));
         EXPECT_EQ(c.execute(first), "b");
-        if (deployed == deployment::cluster) continue;
+        if (deployed == deployment_kind::cluster) continue;
         by_second_key.execute(raw("BLPOP", unused_key(), list, "0"));
         EXPECT_EQ(by_second_key.execute(first), "c");
     }

@@ -55,7 +55,7 @@ constexpr std::uint64_t reads_of_a_round = 12;
 class reader {
   public:
     reader(valkey_cluster& of, calls kind, read_from policy, const config& settings)
-        : nodes{of}, how{policy}, client{deployment::cluster, kind, settings}, kind_{kind} {
+        : nodes{of}, how{policy}, client{deployment_kind::cluster, kind, settings}, kind_{kind} {
         thread_ = std::jthread{[this](const std::stop_token& stop) {
             while (!stop.stop_requested()) read_round();
         }};

@@ -87,7 +87,7 @@ TEST_P(replica_changes, a_replica_that_has_restarted_empty_answers_when_it_has_t
     replica->restart();
     poll_until("the clients to connect again", [&] {
         clients.expect("old");
-        if (deployed == deployment::cluster) return true;  // its topology may leave such a replica out
+        if (deployed == deployment_kind::cluster) return true;  // its topology may leave such a replica out
         return std::stoul(info_of(*replica, "connected_clients")) > clients.all.size();
     });
     clients.expect("old");
@@ -100,7 +100,7 @@ TEST_P(replica_changes, a_replica_that_has_restarted_empty_answers_when_it_has_t
     clients.read_until_replica_answers("old");
 }
 
-void check_failover(deployment deployed, const std::function<void()>& fail_over) {
+void check_failover(deployment_kind deployed, const std::function<void()>& fail_over) {
     const auto bound = stretched(300ms);
     const replicated_pair before{deployed};
     const witnesses clients{before, bound};
@@ -114,18 +114,18 @@ void check_failover(deployment deployed, const std::function<void()>& fail_over)
 }
 
 TEST(replica_failover, the_old_primary_of_a_shard_answers_only_while_it_keeps_up) {
-    check_failover(deployment::cluster, [] { world<steady_cluster>().nodes.failover(0); });
+    check_failover(deployment_kind::cluster, [] { world<steady_cluster>().nodes.failover(0); });
 }
 
 TEST(replica_failover, the_old_primary_of_a_service_answers_only_while_it_keeps_up) {
-    check_failover(deployment::sentinel, [] {
+    check_failover(deployment_kind::sentinel, [] {
         world<steady_service>().set.failover();
         world<steady_service>().set.heal();
     });
 }
 
 struct moving_slots : ::testing::Test, replicated_pair {
-    moving_slots() : replicated_pair{deployment::cluster} {}
+    moving_slots() : replicated_pair{deployment_kind::cluster} {}
 
     // CLUSTER SETSLOT would wait for the replicas. The others, also a stalled one, hear of this on the cluster bus.
     void take_slots_without_replica(const witnesses& clients) {

@@ -224,7 +224,7 @@ TEST_P(staleness_bound, leads_to_the_primary_if_the_user_may_not_ask_for_offsets
     settings.password = "secret";
     const int answered = gets(*replica);
     for (const bool role : {true, false}) {
-        if (!role && deployed == deployment::sentinel) continue;  // such a client needs ROLE to accept a primary
+        if (!role && deployed == deployment_kind::sentinel) continue;  // such a client needs ROLE to accept a primary
         for (const auto* server : servers) {
             server->admin()(
                 {"ACL", "SETUSER", "limited", "on", ">secret", "~*", "&*", "+@all", "-info", role ? "+role" : "-role"});

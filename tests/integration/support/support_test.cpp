@@ -219,6 +219,12 @@ TEST(support_second_program, DISABLED_holds_a_server) {
         "SIGKILL", [] { return false; }, 60s);
 }
 
+TEST(support_second_program, DISABLED_takes_many_ports) {
+    std::set<int> ports;
+    for (int i = 0; i < 2000; ++i) ports.insert(reserved_port{}.number());
+    std::cout << "ports=" << ports.size() << std::endl;
+}
+
 TEST(support_second_program, DISABLED_fails) {
     valkey_server server;
     server.wait();
@@ -226,26 +232,35 @@ TEST(support_second_program, DISABLED_fails) {
     FAIL() << "on purpose";
 }
 
-TEST(support_program_end, by_sigkill_takes_its_servers_along) {
-    const temp_dir logs;
-    const environment_value no_real_failure("VALKEYXX_TEST_LOGS", logs.path());
+TEST(support_program_end, by_sigkill_takes_its_servers_and_files_along) {
     const temp_dir apart;  // other test programs that begin meanwhile clean up, too
     const environment_value own_folders("TMPDIR", apart.path());
-    std::string folder;
-    {
-        same_program second("*DISABLED_holds_a_server");
-        const auto pid = std::stoi(second.wait_for_value("pid"));
-        folder = second.wait_for_value("folder");
-        EXPECT_TRUE(is_alive(pid));
-        second.process().kill();
-        poll_until("its server to die", [&] { return !is_alive(pid); });
-    }
-    EXPECT_TRUE(fs::exists(folder)) << "a killed program cannot clean up";
-    same_program third("*DISABLED_fails");
-    third.wait_for_end();
-    EXPECT_FALSE(fs::exists(fs::path(folder).parent_path())) << "so the next one does";
-    EXPECT_FALSE(fs::exists(fs::path(third.wait_for_value("folder")).parent_path()))
-        << "and takes its own folders along";
+    same_program second("*DISABLED_holds_a_server");
+    const auto pid = std::stoi(second.wait_for_value("pid"));
+    EXPECT_TRUE(is_alive(pid));
+    EXPECT_FALSE(fs::is_empty(apart.path()));
+    ::kill(pid, SIGSTOP);
+    second.process().kill();
+    poll_until("its server to die", [&] { return !is_alive(pid); });
+    poll_until("its files to go", [&] { return fs::is_empty(apart.path()); });
+}
+
+TEST(support_program_end, with_all_its_processes_leaves_the_files_to_the_next_program) {
+    const temp_dir logs;
+    const environment_value no_real_failure("VALKEYXX_TEST_LOGS", logs.path());
+    const temp_dir apart;
+    const environment_value own_folders("TMPDIR", apart.path());
+    fs::create_directory(apart.file("valkeyxx-test-killed"));
+    std::ofstream{apart.file("valkeyxx-test-killed/lock")}.close();
+    same_program next("*DISABLED_fails");
+    next.wait_for_end();
+    EXPECT_TRUE(fs::is_empty(apart.path()));
+}
+
+TEST(support_network, that_is_shared_has_ports_for_any_number_of_tests) {
+    const environment_value shared("VALKEYXX_NO_NETNS", "1");
+    same_program second("*DISABLED_takes_many_ports");
+    EXPECT_LT(std::stoi(second.wait_for_value("ports")), 200);
 }
 
 TEST(support_program_end, with_a_failed_test_shows_and_copies_the_logs) {
@@ -267,6 +282,7 @@ TEST(support_program_end, without_a_server_binary_is_a_skip_here_and_a_failure_i
         same_program second("*DISABLED_fails");
         EXPECT_EQ(second.wait_for_end(), "exit code 77");
         EXPECT_NE(second.output().find("/no/such/folder/valkey-server"), std::string::npos) << second.output();
+        EXPECT_NE(second.output().find("apt install valkey-tools"), std::string::npos) << second.output();
     }
     {
         const environment_value in_ci("CI", "true");

@@ -1,4 +1,6 @@
-// The only way a fixture waits: ask again and again until something holds or the time is up.
+// Waiting without a fixed sleep: asks again and again until something holds or the time is up.
+//
+//   poll_until("the worker to take the job", [&] { return cluster.execute(llen("jobs")) == 0; });
 #pragma once
 
 #include <chrono>
@@ -8,20 +10,19 @@
 
 namespace valkeyxx::testing {
 
-/// Thrown by a predicate that knows waiting longer is pointless (a server that died does not come up): it passes
-/// through.
+/// A predicate of poll_until() throws this if waiting longer is pointless. It reaches the caller at once.
 struct give_up : std::runtime_error {
     using std::runtime_error::runtime_error;
 };
 
-/// By how much all time limits are stretched: VALKEYXX_TEST_TIME_FACTOR from the environment (sanitizers, slow
-/// machines), else 1.
+/// The factor for all time limits of this library: the environment variable VALKEYXX_TEST_TIME_FACTOR, or 1.
 double time_factor();
 
+/// `limit` multiplied by time_factor().
 std::chrono::milliseconds stretched(std::chrono::milliseconds limit);
 
-/// Returns as soon as `done` returns true. A throwing predicate counts as "not yet".
-/// Throws std::runtime_error naming `what` and the last error seen once `limit` (stretched) is over.
+/// Returns as soon as `done` returns true. An exception counts as false. After `stretched(limit)`, throws
+/// std::runtime_error, which names `what` and the last exception.
 void poll_until(std::string_view what, const std::function<bool()>& done,
                 std::chrono::milliseconds limit = std::chrono::seconds{15});
 

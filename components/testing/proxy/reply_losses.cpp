@@ -1,0 +1,80 @@
+#include "testing/proxy/reply_losses.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "testing/protocol/conversation.hpp"
+
+namespace valkeyxx::testing {
+
+class reply_losses::filter final : public link_filter {
+  public:
+    filter(reply_losses& losses, std::uint16_t proxy_port) : losses_{losses}, proxy_port_{proxy_port} {}
+
+    output from_client(std::string_view bytes) override {
+        if (last_ != outcome::passes) return {};
+        conversation_.requested(bytes);
+        return link_filter::from_client(bytes);
+    }
+
+    output from_server(std::string_view bytes) override {
+        std::string passed = conversation_.replied(bytes, [this](std::vector<command_words> requests) {
+            last_ = losses_.decide(std::move(requests), proxy_port_);
+            return last_ == outcome::passes;
+        });
+        return {.to_client = std::move(passed), .then_close = last_ == outcome::closes};
+    }
+
+    [[nodiscard]] peer_kind peer() const override { return conversation_.peer(); }
+
+  private:
+    reply_losses& losses_;
+    std::uint16_t proxy_port_;
+    conversation conversation_;
+    outcome last_ = outcome::passes;
+};
+
+link_filters reply_losses::filters() {
+    return [this](std::uint16_t proxy_port) { return std::make_unique<filter>(*this, proxy_port); };
+}
+
+void reply_losses::add(command_pattern of, consequence then) {
+    const std::lock_guard lock{mutex_};
+    waiting_.push_back({std::move(of), std::move(then)});
+}
+
+void reply_losses::cancel() {
+    const std::lock_guard lock{mutex_};
+    waiting_.clear();
+}
+
+int reply_losses::count() const {
+    const std::lock_guard lock{mutex_};
+    return count_;
+}
+
+void reply_losses::reset_count() {
+    const std::lock_guard lock{mutex_};
+    count_ = 0;
+}
+
+reply_losses::outcome reply_losses::decide(std::vector<command_words> requests, std::uint16_t proxy_port) {
+    const std::lock_guard lock{mutex_};
+    for (command_words& request : requests) {
+        const unwrapped_request inside = unwrapper_.unwrap(std::move(request));
+        for (const command_words& words : inside.commands) {
+            const auto found =
+                std::find_if(waiting_.begin(), waiting_.end(), [&](const loss& one) { return one.of.matches(words); });
+            if (found == waiting_.end()) continue;
+            const consequence then = std::move(found->then);
+            waiting_.erase(found);
+            ++count_;
+            if (!then) return outcome::closes;
+            then(proxy_port);
+            return outcome::stays_silent;
+        }
+    }
+    return outcome::passes;
+}
+
+}  // namespace valkeyxx::testing

@@ -1,0 +1,50 @@
+// The replies that the proxies of a deployment are to lose.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <mutex>
+#include <vector>
+
+#include "testing/protocol/request_unwrapper.hpp"
+#include "testing/proxy/link_filter.hpp"
+
+#include <valkeyxx/testing/command_pattern.hpp>
+
+namespace valkeyxx::testing {
+
+/// Thread-safe. It must outlive the proxies that have its filters.
+class reply_losses {
+  public:
+    /// Runs on the thread of the proxy with this port, and must not wait for a proxy.
+    using consequence = std::function<void(std::uint16_t proxy_port)>;
+
+    link_filters filters();
+
+    /// Loses one reply. Its connection is closed; with a consequence, it stays open and silent.
+    void add(command_pattern of, consequence then = {});
+    /// Removes those that still wait. No consequence runs after this has returned.
+    void cancel();
+
+    /// How many replies have been lost.
+    int count() const;
+    void reset_count();
+
+  private:
+    class filter;
+    enum class outcome : std::uint8_t { passes, closes, stays_silent };
+
+    struct loss {
+        command_pattern of;
+        consequence then;
+    };
+
+    outcome decide(std::vector<command_words> requests, std::uint16_t proxy_port);
+
+    mutable std::mutex mutex_;
+    request_unwrapper unwrapper_;
+    std::vector<loss> waiting_;
+    int count_ = 0;
+};
+
+}  // namespace valkeyxx::testing
