@@ -13,8 +13,8 @@ valkeyxx_unoptimized_with_sanitizers(valkeyxx_cli)
 
 file(GLOB demo_sources CONFIGURE_DEPENDS demo/*.cpp)
 add_executable(valkeyxx_demo ${demo_sources})
-target_include_directories(valkeyxx_demo PRIVATE ${CMAKE_CURRENT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/tests)
-target_link_libraries(valkeyxx_demo PRIVATE valkeyxx_testing_internals)
+target_include_directories(valkeyxx_demo PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
+target_link_libraries(valkeyxx_demo PRIVATE valkeyxx::testing)
 set_target_properties(valkeyxx_demo PROPERTIES UNITY_BUILD ${VALKEYXX_UNITY_BUILD} UNITY_BUILD_BATCH_SIZE 16)
 valkeyxx_warnings(valkeyxx_demo)
 target_compile_options(valkeyxx_demo PRIVATE -O0)  # it waits for servers

@@ -4,13 +4,16 @@
 #include <string>
 
 #include <valkeyxx/cluster.hpp>
+#include <valkeyxx/testing/deployment.hpp>
 
 #include "demo/narrator.hpp"
 #include "demo/redirect_log.hpp"
 #include "demo/traces.hpp"
-#include "testing/servers/cluster.hpp"
 
 namespace valkeyxx::demo {
+
+/// The seed of the clients is the primary of this key.
+inline constexpr auto key_at_seed = "seed";
 
 /// From one seed the client finds the whole cluster.
 void find_topology(narrator& out, const std::string& seed, cluster& client);
@@ -19,18 +22,16 @@ void find_topology(narrator& out, const std::string& seed, cluster& client);
 void spread_keys(narrator& out, const std::string& seed, cluster& client);
 
 /// A slot moves behind the client's back; the next command heals the client's map. `redirects` watches `client`.
-void heal_stale_map(narrator& out, testing::valkey_cluster& servers, cluster& client, redirect_log& redirects);
+void heal_stale_map(narrator& out, testing::deployment& servers, cluster& client, redirect_log& redirects);
 
-/// Transfers by several threads, while the server closes their connections.
-void move_money_once(narrator& out, testing::valkey_cluster& servers, const std::string& seed);
+/// Transfers by several threads, while their connections are cut.
+void move_money_once(narrator& out, testing::deployment& servers, const std::string& seed);
 
 /// A replica stops applying writes: reads from it are stale, unless they must see own writes or have a bound.
-void read_fresh_values(narrator& out, testing::valkey_cluster& servers, const std::string& seed);
+void read_fresh_values(narrator& out, testing::deployment& servers, const std::string& seed);
 
 /// The primary that is also the seed is killed while another client writes; `client` looks afterwards what is there.
-/// @param node_timeout  after how long the nodes take a silent one for failed
-void survive_failover(narrator& out, testing::valkey_cluster& servers, const std::string& seed, cluster& client,
-                      std::chrono::milliseconds node_timeout);
+void survive_failover(narrator& out, testing::deployment& servers, const std::string& seed, cluster& client);
 
 /// Other servers, watched by sentinels, lose their primary; they are noted in `left`.
 void follow_sentinels(narrator& out, traces& left);

@@ -6,6 +6,7 @@
 #include <thread>
 #include <vector>
 
+#include <valkeyxx/client.hpp>
 #include <valkeyxx/commands/strings.hpp>
 #include <valkeyxx/testing/poll.hpp>
 #include <valkeyxx/transaction.hpp>
@@ -13,8 +14,6 @@
 #include "demo/chapters.hpp"
 #include "demo/interrupt.hpp"
 #include "demo/require.hpp"
-#include "testing/servers/server_binary.hpp"
-#include "testing/servers/server_release.hpp"
 
 namespace valkeyxx::demo {
 
@@ -49,11 +48,15 @@ std::int64_t number_at(cluster& client, std::string_view key) {
     return client.execute(get(key).as<std::int64_t>());
 }
 
+bool is_redis_6(const std::string& node) {
+    return client{node}.execute(raw<std::string>("INFO", "server")).find("redis_version:6.") != std::string::npos;
+}
+
 }  // namespace
 
-void move_money_once(narrator& out, testing::valkey_cluster& servers, const std::string& seed) {
+void move_money_once(narrator& out, testing::deployment& servers, const std::string& seed) {
     out.chapter("Transfers take effect exactly once");
-    if (!testing::is_7_or_newer(testing::server_binary())) {
+    if (is_redis_6(seed)) {
         out.tell("left out: exactly-once transactions need Valkey, or Redis 7.0");
         return;
     }
@@ -71,14 +74,14 @@ void move_money_once(narrator& out, testing::valkey_cluster& servers, const std:
     int broken = 0;
     std::int64_t next = transfers;  // a transfer that was cut off several times in a row would count as the reason
     const auto from = client.statistics();
-    auto& owner = servers.node_serving(key_slot(giver));
+    const endpoint owner = servers.primary_of(giver);
     testing::poll_until(
         "the transfers",
         [&] {
             check_interrupt();
             if (left <= next) {
                 next = left - 100;
-                owner.admin()({"CLIENT", "KILL", "TYPE", "normal"});
+                servers.cut_connections(owner);
                 ++broken;
             }
             return left <= 0;
@@ -87,7 +90,7 @@ void move_money_once(narrator& out, testing::valkey_cluster& servers, const std:
     for (auto& teller : tellers) teller.get();
 
     const auto done = client.statistics();
-    out.tell(std::to_string(transfers) + " transfers by 4 threads, while the server closes all connections " +
+    out.tell(std::to_string(transfers) + " transfers by 4 threads, while all connections are cut " +
              std::to_string(broken) + " times");
     out.tell(std::to_string(done.retries - from.retries) + " attempts were retries; " +
              std::to_string(done.found_done - from.found_done) + " of them found their transfer done");

@@ -29,17 +29,15 @@ void write_more(const writer& load, std::size_t count) {
     });
 }
 
-testing::valkey_server& wait_for_primary(testing::valkey_cluster& servers, int shard) {
-    testing::valkey_server* found = nullptr;
+endpoint wait_for_successor(const testing::deployment& servers, const endpoint& old) {
     poll_until(
         "the replica to be promoted",
         [&] {
             check_interrupt();
-            found = &servers.primary(shard);
-            return true;
+            return servers.primary_of(key_at_seed) != old;
         },
         30s);
-    return *found;
+    return servers.primary_of(key_at_seed);
 }
 
 write wait_for_write(const writer& load, const std::function<bool(const write&)>& wanted) {
@@ -92,12 +90,9 @@ void tell_audit(narrator& out, const audit_result& found) {
 
 }  // namespace
 
-void survive_failover(narrator& out, testing::valkey_cluster& servers, const std::string& seed, cluster& client,
-                      std::chrono::milliseconds node_timeout) {
+void survive_failover(narrator& out, testing::deployment& servers, const std::string& seed, cluster& client) {
     out.chapter("A primary dies under load");
-    constexpr int shard = 0;
-    auto& victim = servers.primary(shard);
-    const endpoint address{victim.host(), victim.port()};
+    const endpoint address = servers.primary_of(key_at_seed);
     const auto map = client.topology();
     const auto concerned = [&](const write& w) { return map->shard_of(w.slot())->primary.address == address; };
 
@@ -109,12 +104,12 @@ void survive_failover(narrator& out, testing::valkey_cluster& servers, const std
 
     timeline t;
     t.kill = clock::now();
-    victim.kill9();
+    servers.kill(address);
     t.dead = clock::now();
-    const auto& heir = wait_for_primary(servers, shard);
+    const endpoint heir = wait_for_successor(servers, address);
     t.promoted = clock::now();
-    // What is acknowledged right after the kill was written before it: no heir is elected before the node timeout.
-    const auto old_news = t.dead + node_timeout / 2;
+    // What is acknowledged right after the kill was written before it: no heir is elected within a second.
+    const auto old_news = t.dead + 500ms;
     const auto first = wait_for_write(load, [&](const write& w) { return concerned(w) && w.ended > old_news; });
     write_more(load, 300);
     load.stop();
@@ -122,11 +117,10 @@ void survive_failover(narrator& out, testing::valkey_cluster& servers, const std
     const auto last = last_of(load.writes(), [&](const write& w) { return concerned(w) && w.ended <= old_news; });
 
     const auto after = [&](clock::time_point when) { return "+" + to_text(when - t.kill); };
-    out.table(
-        {{"time", "event"},
-         {"+0.00 s", "SIGKILL to " + address.text() + ", a primary and the client's only seed"},
-         {after(t.promoted), "the nodes report that " + endpoint{heir.host(), heir.port()}.text() + " has replaced it"},
-         {after(first.ended), "the first write to its slots is acknowledged again"}});
+    out.table({{"time", "event"},
+               {"+0.00 s", "SIGKILL to " + address.text() + ", a primary and the client's only seed"},
+               {after(t.promoted), "the nodes report that " + heir.text() + " has replaced it"},
+               {after(first.ended), "the first write to its slots is acknowledged again"}});
     out.tell("this call took " + to_text(first.ended - first.started) +
              " with all its retries; the old primary's last acknowledgement was " + to_text(first.ended - last.ended) +
              " earlier");

@@ -16,10 +16,8 @@ using namespace std::chrono_literals;
 using namespace valkeyxx;
 using demo::narrator;
 
-constexpr auto node_timeout = 1000ms;
-
-void tell_story(narrator& out, testing::valkey_cluster& servers) {
-    const auto seed = "valkey://127.0.0.1:" + std::to_string(servers.primary(0).port());
+void tell_story(narrator& out, testing::deployment& servers) {
+    const auto seed = "valkey://" + servers.primary_of(demo::key_at_seed).text();
     const auto redirects = std::make_shared<demo::redirect_log>();
     auto settings = parse_url(seed).value();
     settings.command_timeout = 10s;
@@ -36,17 +34,15 @@ void tell_story(narrator& out, testing::valkey_cluster& servers) {
     demo::check_interrupt();
     demo::read_fresh_values(out, servers, seed);
     demo::check_interrupt();
-    demo::survive_failover(out, servers, seed, client, node_timeout);
+    demo::survive_failover(out, servers, seed, client);
 }
 
-// Returns why the story ended early, or nothing. Ctrl-C is not thrown through the servers' ends: with an exception
-// under way they would show their logs.
+// Returns why the story ended early, or nothing.
 std::string run(narrator& out, demo::traces& left) {
     out.title("valkeyxx demo: a client for Valkey, and servers to try it on");
     out.chapter("Start a cluster");
     const auto from = std::chrono::steady_clock::now();
-    testing::valkey_cluster servers{{.shards = 3, .replicas = 1, .node_timeout = node_timeout}};
-    servers.wait();
+    testing::local_cluster servers{{.shards = 3, .replicas = 1}};
     left.note(servers);
     out.tell("3 primaries and 3 replicas, " + std::to_string(left.processes().size()) + " processes on 127.0.0.1, in " +
              demo::to_text(std::chrono::steady_clock::now() - from));

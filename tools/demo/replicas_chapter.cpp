@@ -11,7 +11,6 @@
 #include "demo/chapters.hpp"
 #include "demo/interrupt.hpp"
 #include "demo/require.hpp"
-#include "support/stalled_replica.hpp"
 
 namespace valkeyxx::demo {
 
@@ -39,16 +38,9 @@ void wait_for_replica(cluster& client, const Read& read, const std::string& valu
     });
 }
 
-testing::valkey_server& replica_for(testing::valkey_cluster& servers, const std::string& key) {
-    const auto& primary = servers.node_serving(key_slot(key));
-    int shard = 0;
-    while (&servers.primary(shard) != &primary) ++shard;
-    return servers.replica(shard);
-}
-
 }  // namespace
 
-void read_fresh_values(narrator& out, testing::valkey_cluster& servers, const std::string& seed) {
+void read_fresh_values(narrator& out, testing::deployment& servers, const std::string& seed) {
     out.chapter("Reads from replicas see your own writes");
     constexpr auto bound = 200ms;
     const std::string key = "order:1";
@@ -62,12 +54,12 @@ void read_fresh_values(narrator& out, testing::valkey_cluster& servers, const st
     wait_for_replica(plain, read, "open");
     wait_for_replica(plain, bounded, "open");
     wait_for_replica(careful, read, "open");
-    auto& replica = replica_for(servers, key);
-    out.tell(key + " is \"open\". The replica " + replica.address() + " answers, also with read_own_writes");
+    const endpoint replica = servers.replicas_of(key).front();
+    out.tell(key + " is \"open\". The replica " + replica.text() + " answers, also with read_own_writes");
     check_interrupt();
 
-    testing::stalled_replica stalled{replica};
-    out.tell("the replica stalls: it applies no more writes, but still answers reads");
+    servers.stall_replication(key);
+    out.tell("the replica stalls: it gets no more writes, but still answers reads");
     std::vector<std::vector<std::string>> rows{{"SET " + key + " paid, then GET", "value", "answered by"}};
     const auto note = [&rows](const std::string& how, const read_outcome& got) {
         rows.push_back({how, got.value == "paid" ? got.value : got.value + " (stale)",
@@ -85,7 +77,7 @@ void read_fresh_values(narrator& out, testing::valkey_cluster& servers, const st
     require(own_is_fresh, "a read with read_own_writes missed a write of its client");
     require(bounded_is_fresh, "a read with " + bounded_name + " missed an older write");
 
-    stalled.resume();
+    servers.resume_replication(key);
     const auto resumed = std::chrono::steady_clock::now();
     wait_for_replica(careful, read, "paid");
     out.tell("the replica catches up; after " + to_text(std::chrono::steady_clock::now() - resumed) +

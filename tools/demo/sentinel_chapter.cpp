@@ -11,7 +11,6 @@
 #include "demo/chapters.hpp"
 #include "demo/interrupt.hpp"
 #include "demo/require.hpp"
-#include "testing/servers/sentinel_set.hpp"
 
 namespace valkeyxx::demo {
 
@@ -44,8 +43,7 @@ class switch_log final : public observer {
 
 void follow_sentinels(narrator& out, traces& left) {
     out.chapter("Servers that sentinels watch lose their primary");
-    testing::sentinel_set servers;
-    servers.wait();
+    testing::local_sentinel servers;
     left.note(servers);
     out.tell("a primary, two replicas and three sentinels: " + servers.url());
 
@@ -58,10 +56,8 @@ void follow_sentinels(narrator& out, traces& left) {
     int written = 0;
     for (; written < 300; ++written) write(written);
 
-    auto& victim = servers.primary();
+    const endpoint victim = servers.kill_primary("step:0");
     const auto kill = clock::now();
-    victim.kill9();
-    const auto started = clock::now();
     write(written++);  // inside this call the sentinels notice, agree, and have a replica take over
     const auto ended = clock::now();
     for (const int last = written + 300; written < last; ++written) {
@@ -70,15 +66,15 @@ void follow_sentinels(narrator& out, traces& left) {
     }
 
     const endpoint now = primary.topology()->shards().front().primary.address;
-    require(now.port != victim.port(), "the client still takes the killed server for the primary");
+    require(now != victim, "the client still takes the killed server for the primary");
     require(log->switched().has_value(), "the client has not told of the other primary");
     sentinel watch{settings};
     require(watch.find_primary() == now, "the sentinels name another primary than the client");
     out.table({{"time", "event"},
-               {"+0.00 s", "SIGKILL to " + endpoint{victim.host(), victim.port()}.text() + ", the primary"},
+               {"+0.00 s", "SIGKILL to " + victim.text() + ", the primary"},
                {"+" + to_text(*log->switched() - kill), "the client uses " + now.text() + " as the primary"},
                {"+" + to_text(ended - kill), "the write that was under way is acknowledged there"}});
-    out.tell("this call took " + to_text(ended - started) + " with all its retries; " +
+    out.tell("this call took " + to_text(ended - kill) + " with all its retries; " +
              counted(static_cast<std::size_t>(written), "write") + " in all, none of which failed");
     int found = 0;
     for (int i = 300; i < written; ++i) found += primary.execute(exists("step:" + std::to_string(i))) == 1 ? 1 : 0;

@@ -6,33 +6,17 @@
 
 namespace valkeyxx::demo {
 
-namespace {
-
 using commands::get;
 
-endpoint address_of(const testing::valkey_server& server) {
-    return {server.host(), server.port()};
-}
-
-testing::valkey_server& another_primary(testing::valkey_cluster& servers, const testing::valkey_server& than) {
-    auto& first = servers.primary(0);
-    return &first != &than ? first : servers.primary(1);
-}
-
-}  // namespace
-
-void heal_stale_map(narrator& out, testing::valkey_cluster& servers, cluster& client, redirect_log& redirects) {
+void heal_stale_map(narrator& out, testing::deployment& servers, cluster& client, redirect_log& redirects) {
     out.chapter("The client corrects an outdated slot map");
     const std::string key = "user:1";
     const auto slot = key_slot(key);
-    auto& source = servers.node_serving(slot);
-    auto& target = another_primary(servers, source);
-    const auto from = address_of(source);
-    const auto to = address_of(target);
+    const endpoint from = servers.primary_of(key);
     const auto value = client.execute(get(key));
     require(client.node_for(key) == from, "the client does not know who serves " + key);
 
-    servers.move_slot(slot, target);
+    const endpoint to = servers.move_slot(key);
     out.tell("without telling the client, slot " + std::to_string(slot) + " (" + key + ") moves from " + from.text() +
              " to " + to.text());
     const auto known = client.node_for(key).value();

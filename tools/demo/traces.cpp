@@ -10,20 +10,12 @@
 
 namespace valkeyxx::demo {
 
-void traces::note(testing::valkey_cluster& servers) {
-    for (int i = 0; i < servers.size(); ++i) note(servers.node(i));
-}
-
-void traces::note(testing::sentinel_set& servers) {
-    for (int i = 0; i < servers.servers(); ++i) note(servers.server(i));
-    for (int i = 0; i < servers.sentinels(); ++i) note(servers.sentinel(i));
-}
-
-void traces::note(testing::valkey_server& server) {
-    const std::filesystem::path folder = server.folder();
-    processes_.insert(server.pid());
-    folders_.insert(folder);
-    folders_.insert(folder.parent_path());
+void traces::note(const testing::deployment& servers) {
+    for (const testing::local_node& node : servers.nodes()) {
+        processes_.insert(node.process_id);
+        folders_.insert(node.folder);
+        folders_.insert(std::filesystem::path{node.folder}.parent_path());
+    }
 }
 
 void traces::require_gone() const {

@@ -6,16 +6,14 @@
 #include <set>
 #include <string>
 
-#include "testing/servers/cluster.hpp"
-#include "testing/servers/sentinel_set.hpp"
+#include <valkeyxx/testing/deployment.hpp>
 
 namespace valkeyxx::demo {
 
 class traces {
   public:
     /// Remembers the servers' processes and folders, while they run.
-    void note(testing::valkey_cluster& servers);
-    void note(testing::sentinel_set& servers);
+    void note(const testing::deployment& servers);
 
     [[nodiscard]] const std::set<pid_t>& processes() const { return processes_; }
     [[nodiscard]] const std::set<std::string>& folders() const { return folders_; }
@@ -24,8 +22,6 @@ class traces {
     void require_gone() const;
 
   private:
-    void note(testing::valkey_server& server);
-
     std::set<pid_t> processes_;
     std::set<std::string> folders_;  // of each server, and the one above them
 };
