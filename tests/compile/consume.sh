@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds and runs consumer/ the ways users take: find_package, pkg-config, add_subdirectory; with the shared library, and
-# without exceptions.
+# without exceptions. Also examples/testing/, against the installed library.
 #
 #   consume.sh BUILT COMPILER     BUILT: the folder valkeyxx was built in; everything is written below it
 set -euo pipefail
@@ -60,6 +60,16 @@ mapfile -t flags < <(PKG_CONFIG_PATH=$pc pkg-config --cflags --libs --static val
 program main.cpp "$work/pkg_config/consumer" "${flags[@]}"
 LD_LIBRARY_PATH=$(dirname "$pc") "$work/pkg_config/consumer"
 no_dead_weight "$work/pkg_config/consumer"
+
+echo "--- the tests of the guide, with valkeyxx::testing"
+cmake -S "$project/examples/testing" -B "$work/testing" -G Ninja -DCMAKE_CXX_COMPILER="$compiler" \
+    -DCMAKE_CXX_COMPILER_LAUNCHER="${VALKEYXX_COMPILER_LAUNCHER-}" -DCMAKE_PREFIX_PATH="$work/installed" \
+    -DCMAKE_CXX_FLAGS="-Wall -Wextra -Werror"
+cmake --build "$work/testing"
+VALKEYXX_TEST_SEED=1 "$work/testing/wallets_test"
+mapfile -t testing_flags < <(PKG_CONFIG_PATH=$pc pkg-config --libs --static valkeyxx-testing gtest_main | xargs -n 1)
+"$compiler" "$work/testing/CMakeFiles/wallets_test.dir/wallets_test.cpp.o" "${testing_flags[@]}" -o "$work/testing/linked"
+VALKEY_BIN_DIR=/no/server LD_LIBRARY_PATH=$(dirname "$pc") "$work/testing/linked" --gtest_filter='*begin_empty*'
 
 # As a program that hides its own symbols, which must not keep it from catching what the library throws.
 echo "--- shared library"

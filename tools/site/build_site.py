@@ -23,10 +23,10 @@ HERE = Path(__file__).resolve().parent
 HEADERS = "docs/reference/headers"
 # The navigation. What is in one of the folders and not named here follows in alphabetical order.
 SECTIONS = {
-    "Guide": ("docs/guide", "start commands failures connecting pubsub-and-cache threads recipes-and-testing operating "
+    "Guide": ("docs/guide", "start commands failures connecting pubsub-and-cache threads recipes testing operating "
                             "coming-from performance"),
     "Reference": ("docs/reference", "commands options errors metrics guarantees exactly-once calls scans-and-locks "
-                                    "connections security pubsub caching threads asio cli installing servers "
+                                    "connections security pubsub caching threads asio testing cli installing servers "
                                     "upgrading headers"),
     "Internals": ("docs/internals", "architecture decisions benchmarks fuzzing"),
 }
@@ -131,7 +131,8 @@ def collect(root: Path, work: Path) -> Pages:
     for file in (root / "README.md", root / "CONTRIBUTING.md", *sorted((root / "docs").rglob("*"))):
         if file.suffix in (".md", *IMAGES):
             pages.add(str(file.relative_to(root)))
-    for name, text in header_pages.pages(root / "include" / "valkeyxx", work / "doxygen").items():
+    includes = [root / "include" / "valkeyxx", root / "components" / "testing" / "include" / "valkeyxx"]
+    for name, text in header_pages.pages(includes, work / "doxygen").items():
         pages.texts[f"{HEADERS}/{name}"] = text
     return pages
 

@@ -227,9 +227,10 @@ def page_of(header: str) -> str:
     return header.removesuffix(".hpp") + ".md"
 
 
-def pages(include: Path, work: Path) -> dict[str, str]:
-    """The pages by their names. INCLUDE is the folder that holds the headers; WORK gets Doxygen's files."""
-    headers = {str(file.relative_to(include)): file.read_text() for file in sorted(include.rglob("*.hpp"))
+def pages(includes: list[Path], work: Path) -> dict[str, str]:
+    """The pages by their names. INCLUDES are the folders that hold the headers; WORK gets Doxygen's files."""
+    headers = {str(file.relative_to(include)): file.read_text()
+               for include in includes for file in sorted(include.rglob("*.hpp"))
                if file.relative_to(include).parts[0] not in LEFT_OUT}
     for header, text in headers.items():
         (work / "valkeyxx" / header).parent.mkdir(parents=True, exist_ok=True)

@@ -126,7 +126,7 @@ class Markdown(InFolder):
 class Headers(InFolder):
     def test_page_has_what_is_public_as_it_was_written(self):
         self.write({"include/box.hpp": HEADER, "include/detail/inner.hpp": ""})
-        pages = header_pages.pages(self.root / "include", self.root / "work")
+        pages = header_pages.pages([self.root / "include"], self.root / "work")
         self.assertEqual(set(pages), {"README.md", "box.md"})
         self.assertIn("| [box.hpp](box.md) | Boxes for &lt;things>. |", pages["README.md"])
         for part in ("```cpp\nbox b{1};\n```",
