@@ -48,8 +48,8 @@ struct aws_keys {
 /// The function that receives the keys, or an error. The rules of credential_source::answer apply.
 using aws_keys_answer = std::function<void(result<aws_keys>)>;
 
-/// A source for `config::credentials` that signs a token for each new connection and each renewal. It contacts nobody,
-/// reads no files or environment variables, and keeps no keys. The services also require TLS.
+/// A source for `config::credentials` that signs a token for each new connection and each renewal. It makes no
+/// network requests, reads no files or environment variables, and keeps no keys. The services also require TLS.
 ///
 /// Fails with `invalid_argument` if the options are invalid, or if `ask` is empty.
 /// @param ask  supplies the current keys for each token, so it should have them in memory. It runs as the function of a
