@@ -1,6 +1,7 @@
 // The ACL commands, and their replies.
 #include <valkeyxx/commands/acl.hpp>
 
+#include "base/reported_time.hpp"
 #include "commands/arguments.hpp"
 #include "commands/fields.hpp"
 
@@ -137,7 +138,9 @@ result<commands::acl_log_entry> reply_to<commands::acl_log_entry>::from(reply_vi
          [](entry& to, reply_view content) -> result<void> {
              const auto seconds = content.as_real();
              if (!seconds) return seconds.error();
-             to.age = std::chrono::round<std::chrono::milliseconds>(std::chrono::duration<double>{*seconds});
+             const auto age = base::in_milliseconds(*seconds);
+             if (!age) return detail::shape_error("an age in seconds", content);
+             to.age = *age;
              return {};
          }},
         member<&entry::client_info>("client-info"),

@@ -27,7 +27,7 @@ result<void> read_into(T& to, reply_view v) {
 /// Reads a number in the units of the duration.
 template <class Rep, class Period>
 result<void> read_into(std::chrono::duration<Rep, Period>& to, reply_view v) {
-    const auto number = v.as_integer();
+    const auto number = decode<Rep>(v);
     if (!number) return number.error();
     to = std::chrono::duration<Rep, Period>{*number};
     return {};

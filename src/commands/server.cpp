@@ -1,7 +1,7 @@
 // The commands of the group "server", and their replies.
 #include <valkeyxx/commands/server.hpp>
 
-#include "base/joined_time.hpp"
+#include "base/reported_time.hpp"
 #include "commands/arguments.hpp"
 #include "commands/fields.hpp"
 #include "commands/flush.hpp"

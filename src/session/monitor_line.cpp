@@ -8,7 +8,7 @@
 #include <system_error>
 #include <vector>
 
-#include "base/joined_time.hpp"
+#include "base/reported_time.hpp"
 
 namespace valkeyxx::sessions {
 namespace {

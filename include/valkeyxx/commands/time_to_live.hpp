@@ -57,7 +57,10 @@ struct reply_to<commands::time_to_live<std::chrono::duration<Rep, Period>>> {
         life all;
         const auto number = detail::decode_life(v, all.exists);
         if (!number) return number.error();
-        if (*number) all.left = std::chrono::duration<Rep, Period>{**number};
+        if (!*number) return all;
+        const auto count = decode<Rep>(v);
+        if (!count) return count.error();
+        all.left = std::chrono::duration<Rep, Period>{*count};
         return all;
     }
 };
@@ -70,7 +73,10 @@ struct reply_to<commands::end_of_life<std::chrono::sys_time<Duration>>> {
         life all;
         const auto number = detail::decode_life(v, all.exists);
         if (!number) return number.error();
-        if (*number) all.at = std::chrono::sys_time<Duration>{Duration{**number}};
+        if (!*number) return all;
+        const auto count = decode<typename Duration::rep>(v);
+        if (!count) return count.error();
+        all.at = std::chrono::sys_time<Duration>{Duration{*count}};
         return all;
     }
 };
