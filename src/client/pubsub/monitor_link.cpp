@@ -95,7 +95,11 @@ bool monitor_link::is_push(reply_view reply) const noexcept {
 
 bool monitor_link::on_push(reply_view reply) {
     if (reply.kind() == value_kind::push) return false;
-    hub_.line(*this, reply.text());
+    if (connection_->server().omits_monitor_escapes()) {
+        hub_.line(*this, sessions::with_monitor_escapes(reply.text()));
+    } else {
+        hub_.line(*this, reply.text());
+    }
     return true;
 }
 

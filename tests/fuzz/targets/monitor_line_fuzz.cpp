@@ -16,12 +16,13 @@ namespace {
 using fuzz::require;
 
 // As a server writes a word.
-std::string in_quotes(std::string_view word) {
+std::string in_quotes(std::string_view word, bool omits_escapes) {
     constexpr std::string_view special = "\\\"\n\r\t\a\b";
     constexpr std::string_view letters = "\\\"nrtab";
     std::string text = "\"";
     for (const char c : word) {
-        if (const auto which = special.find(c); which != std::string_view::npos) {
+        const bool is_bare = omits_escapes && (c == '"' || c == '\\');
+        if (const auto which = special.find(c); which != std::string_view::npos && !is_bare) {
             text += {'\\', letters[which]};
         } else if (c >= ' ' && c <= '~') {
             text += c;
@@ -32,13 +33,20 @@ std::string in_quotes(std::string_view word) {
     return text + '"';
 }
 
-void read_back(const std::vector<std::string>& words) {
+std::string line_of(const std::vector<std::string>& words, bool omits_escapes) {
     std::string line = "1339518083.107412 [3 [::1]:60866]";
-    for (const std::string& word : words) line += ' ' + in_quotes(word);
+    for (const std::string& word : words) line += ' ' + in_quotes(word, omits_escapes);
+    return line;
+}
+
+void read_back(const std::vector<std::string>& words) {
     monitored_command again;
-    sessions::read_monitor_line(line, again);
+    sessions::read_monitor_line(line_of(words, false), again);
     require(again.words == words && again.database == 3 && again.client == "[::1]:60866",
             "a command is read as the server has written it");
+    const std::string ambiguous = line_of(words, true);
+    sessions::read_monitor_line(sessions::with_monitor_escapes(ambiguous), again);
+    require(line_of(again.words, true) == ambiguous, "a line without escapes is read as a command that has this line");
 }
 
 void read_push(reply_view reply) {

@@ -118,6 +118,21 @@ TYPED_TEST(monitor_of, one_server_reports_commands_with_all_that_belongs_to_them
     }
 }
 
+TYPED_TEST(monitor_of, quotation_marks_and_backslashes_arrive_as_they_were_sent) {
+    for (const int protocol : {2, 3}) {
+        TypeParam c{to_one(protocol)};
+        auto feed = c.command_monitor();
+        wait_ready(feed);
+        texts values{R"({"name": "a \"b\"", "path": "c:\\d", "none": ""})", R"(c:\dir\)", "\""};
+        // Without its escapes, the line for this one is still valid. Only the version in HELLO tells how to read it.
+        if (protocol == 3) values.emplace_back(R"(\\host\")");
+        for (const std::string& text : values) {
+            one().admin()({"SET", "quoted", text, "KEEPTTL"});
+            EXPECT_EQ(next_about(feed, "quoted").words, (texts{"SET", "quoted", text, "KEEPTTL"}));
+        }
+    }
+}
+
 TYPED_TEST(monitor_of, lost_connection_is_reported_with_the_time_that_is_missing) {
     TypeParam c{to_one()};
     const auto before = std::chrono::steady_clock::now();

@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "session/server_version.hpp"
+
 namespace valkeyxx::sessions::monitor_line_test {
 namespace {
 
@@ -15,6 +17,10 @@ monitored_command read(std::string_view line) {
     monitored_command c;
     read_monitor_line(line, c);
     return c;
+}
+
+words read_unescaped(const std::string& quoted) {
+    return read(with_monitor_escapes("1.0 [0 lua] " + quoted)).words;
 }
 
 TEST(monitor_line, has_time_database_client_and_words) {
@@ -39,6 +45,39 @@ TEST(monitor_line, clients_are_scripts_sockets_and_ipv6_addresses_too) {
 TEST(monitor_line, escapes_are_undone) {
     EXPECT_EQ(read(R"(1.0 [0 lua] "a\"b\\c" "\n\r\t\a\b" "\x00\xff\x92" "" "x] \"y")").words,
               (words{"a\"b\\c", "\n\r\t\a\b", std::string{"\0\xff\x92", 3}, "", "x] \"y"}));
+}
+
+TEST(monitor_line, lacks_escapes_in_two_versions) {
+    for (const char* const text : {"8.1.0", "8.1.1"}) EXPECT_TRUE(server_version{text}.omits_monitor_escapes()) << text;
+    for (const char* const text : {"", "6.2.6", "8.0.9", "8.1.2", "8.1.10", "9.1.1"}) {
+        EXPECT_FALSE(server_version{text}.omits_monitor_escapes()) << text;
+    }
+}
+
+TEST(monitor_line, without_escapes_keeps_quotation_marks_and_backslashes) {
+    EXPECT_EQ(read_unescaped(R"("SET" "{"a": "b \"c\"", "d": ""}" "NX")"),
+              (words{"SET", R"({"a": "b \"c\"", "d": ""})", "NX"}));
+    EXPECT_EQ(read_unescaped(R"("a\" "\\c" """ "" " " "\")"), (words{"a\\", "\\\\c", "\"", "", " ", "\\"}));
+}
+
+TEST(monitor_line, without_escapes_keeps_what_no_server_writes_for_a_byte) {
+    EXPECT_EQ(read_unescaped(R"("\x41\x0a\xFF\d\x9")"), words{R"(\x41\x0a\xFF\d\x9)"});
+}
+
+TEST(monitor_line, without_escapes_has_separators_and_unprintable_bytes_where_it_is_ambiguous) {
+    EXPECT_EQ(read_unescaped(R"("a" "b\n\\t\xff")"), (words{"a", "b\n\\\t\xff"}));
+}
+
+TEST(monitor_line, can_show_by_itself_that_it_lacks_escapes) {
+    EXPECT_EQ(read(R"(1.0 [0 lua] "a\\c" "{"a":1}")").words, (words{R"(a\\c)", R"({"a":1})"}));
+    EXPECT_EQ(read(R"(1.0 [0 lua] "c:\dir")").words, words{R"(c:\dir)"});
+    EXPECT_EQ(read(R"(1.0 [0 lua] "a\" "b")").words, (words{"a\\", "b"}));
+}
+
+TEST(monitor_line, in_another_format_gets_no_escapes) {
+    for (const std::string line : {"", R"(1 "a\")", R"(1.0 [0 lua] ")", R"(1.0 [0 lua] "a"b)"}) {
+        EXPECT_EQ(with_monitor_escapes(line), line);
+    }
 }
 
 TEST(monitor_line, what_is_in_another_format_is_one_word) {
