@@ -85,6 +85,15 @@ std::string_view take_between(std::string_view& text, std::string_view opening, 
     return between;
 }
 
+// Removes the place of a script's error from the front, and returns the line in the script; empty if there is none.
+std::string_view take_script_line(std::string_view& text) noexcept {
+    if (take_between(text, "@enable_strict_lua:"sv, ": "sv).empty())
+        return take_between(text, "@user_script:"sv, ": "sv);
+    // The place was in the server's guard of global variables, whose message begins with that in the script.
+    std::string_view rest = text;
+    return take_between(rest, "user_script:"sv, ": "sv);
+}
+
 bool begins_with_code(std::string_view text) noexcept {
     const std::string_view word = text.substr(0, text.find(' '));
     return word.size() > 1 && std::ranges::all_of(word, [](char c) { return c >= 'A' && c <= 'Z'; });
@@ -112,7 +121,7 @@ std::string without_arguments(std::string_view error_text) {
 std::optional<std::string> in_current_words(std::string_view error_text) {
     std::string_view text = error_text;
     const std::string_view digest = take_between(text, "ERR Error running script (call to f_"sv, "): "sv);
-    const std::string_view line = digest.empty() ? std::string_view{} : take_between(text, "@user_script:"sv, ": "sv);
+    const std::string_view line = digest.empty() ? std::string_view{} : take_script_line(text);
     // The server has refused a command of the script. Some of these texts are whole replies, with '-' and a line end.
     const bool is_refusal = !take_between(text, "@user_script: "sv, ": "sv).empty();
     if (line.empty() && (!is_refusal || !digest.empty())) return std::nullopt;

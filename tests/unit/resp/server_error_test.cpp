@@ -25,6 +25,12 @@ TEST(older_script_error, without_a_code_gets_err) {
     EXPECT_EQ(in_current_words(older), "ERR " + ending);
 }
 
+TEST(older_script_error, about_a_global_variable_names_the_line_of_the_script) {
+    const std::string words = "user_script:3: Script attempted to access nonexistent global variable 'x'";
+    EXPECT_EQ(in_current_words("ERR Error running script (call to f_1bae): @enable_strict_lua:15: " + words),
+              "ERR " + words + ending);
+}
+
 TEST(older_script_error, is_not_found_in_other_texts) {
     for (const char* const text :
          {"", "ERR user_script:1: boom", "ERR Error running script (call to f_1bae)",
