@@ -10,6 +10,7 @@
 #include "command/table.hpp"
 #include "resp/server_error.hpp"
 #include "routing/request_text.hpp"
+#include "routing/retry/not_offered.hpp"
 
 namespace valkeyxx::routing {
 namespace {
@@ -136,8 +137,9 @@ bool calls_it_unknown(std::string_view error_text) noexcept {
 }
 
 // Whether a server replies with this error to a command, an option or a number of arguments that it does not know.
-bool may_be_too_old(std::string_view error_text) noexcept {
-    return calls_it_unknown(error_text) || error_text.starts_with("ERR syntax error") ||
+bool may_be_too_old(const error& why) noexcept {
+    const std::string_view error_text = why.text();
+    return calls_it_unknown(error_text) || is_syntax_error(why) ||
            (error_text.starts_with("ERR ") && same_word(error_text.substr(4, 19), "wrong number of arg")) ||
            error_text.starts_with("ERR Invalid CLUSTER SETSLOT action") ||
            error_text.starts_with("ERR Invalid stream ID") ||
@@ -148,7 +150,7 @@ bool may_be_too_old(std::string_view error_text) noexcept {
 
 error read_error_to(std::string_view request, std::string_view error_text) {
     error why = resp::read_server_error(error_text);
-    if (request.empty() || !may_be_too_old(why.text())) return why;
+    if (request.empty() || !may_be_too_old(why)) return why;
     const std::vector<std::string_view> words = words_of(request);
     const listed_command* const command = listed(words);
     if (command == nullptr) return why;

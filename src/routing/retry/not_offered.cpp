@@ -13,6 +13,10 @@ bool is_not_offered(const error& why, std::string_view command) {
     return std::search(text.begin(), text.end(), command.begin(), command.end(), same) != text.end() || command.empty();
 }
 
+bool is_syntax_error(const error& why) noexcept {
+    return why.text().starts_with("ERR syntax error");
+}
+
 bool runs_no_scripts(const error& why) {
     return is_not_offered(why) || why.text().find("Could not find scripting engine") != std::string::npos;
 }

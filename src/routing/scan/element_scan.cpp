@@ -3,6 +3,8 @@
 #include <utility>
 #include <vector>
 
+#include "routing/fanout/reply_builder.hpp"
+#include "routing/retry/not_offered.hpp"
 #include "topology/node_facts.hpp"
 
 #include <valkeyxx/command_id.hpp>
@@ -55,16 +57,16 @@ std::optional<error> element_scan::take_step(reply_view reply, const endpoint& f
 
 result<void> element_scan::deliver(reply_view items) const {
     if (!drops_values_ || !items.is_aggregate()) return use_(items);
-    std::vector<resp::node> fields{{.at = 0, .size = 0, .span = 1, .kind = value_kind::array}};
+    reply_builder fields;
+    fields.open(value_kind::array);
     bool is_field = false;
     for (const reply_view item : items) {
         is_field = !is_field;
-        if (!is_field) continue;
-        fields.insert(fields.end(), item.node(), item.node() + item.node()->span);
-        ++fields.front().size;
+        if (is_field) fields.copy(item);
     }
-    fields.front().span = static_cast<std::uint32_t>(fields.size());
-    return use_({items.bytes(), fields.data()});
+    const auto built = fields.finish();
+    if (!built) return built.error();
+    return use_(*built);
 }
 
 std::optional<error> element_scan::take_look(reply_view reply) {
@@ -89,7 +91,7 @@ std::optional<error> element_scan::begin_again() {
 }
 
 std::optional<error> element_scan::on_error(const error& why) {
-    if (settings_.no_values && !drops_values_ && !looks() && why.text().starts_with("ERR syntax error")) {
+    if (settings_.no_values && !drops_values_ && !looks() && is_syntax_error(why)) {
         drops_values_ = true;
         return std::nullopt;
     }

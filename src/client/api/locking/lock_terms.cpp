@@ -115,7 +115,7 @@ command<std::optional<std::string>> lock_terms::acquire() const {
 }
 
 bool lock_terms::falls_back(const result<std::optional<std::string>>& holder) noexcept {
-    if (holder || !holder.error().text().starts_with("ERR syntax error")) return false;
+    if (holder || !routing::is_syntax_error(holder.error())) return false;
     return !std::exchange(by_script_, true);
 }
 
