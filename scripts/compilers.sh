@@ -26,15 +26,6 @@ compilers() {
 has_libcxx() { "$1" -stdlib=libc++ -x c++ - -o /dev/null <<<'#include <string>
 int main() { return std::string{}.size() == 0 ? 0 : 1; }' 2>/dev/null; }
 
-is_wanted() {
-    local name
-    ((${#wanted[@]} > 0)) || return 0
-    for name in "${wanted[@]}"; do
-        [[ $1 != "$name"* ]] || return 0
-    done
-    return 1
-}
-
 # As `step`, but a failure ends only this compiler's column.
 passes() {
     if (step "$@"); then
@@ -85,7 +76,7 @@ done
 
 while read -r compiler flags; do
     name=$compiler${flags:+-libc++}
-    is_wanted "$name" || continue
+    is_wanted "$name" "${wanted[@]}" || continue
     table+=$(printf '\n%-20s' "$name")
     passes "$name: library" build_library "$work/$name" "$compiler" "$flags" || continue
     passes "$name: C++20" run_examples "$work/$name" "$compiler" "$flags" 20 || true

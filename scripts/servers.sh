@@ -24,15 +24,6 @@ folders=()
 table=
 all_passed=true
 
-is_wanted() {
-    local beginning
-    ((${#wanted[@]} > 0)) || return 0
-    for beginning in "${wanted[@]}"; do
-        [[ $1 != "$beginning"* ]] || return 0
-    done
-    return 1
-}
-
 add_row() { table+=$(printf '\n%-16s %s' "$1" "$2"); }
 
 # A server that cannot be had is a failure only if it was asked for.
@@ -41,7 +32,7 @@ find_known_servers() {
     for line in "${known[@]}"; do
         read -ra words <<<"$line"
         name=${words[0]}
-        is_wanted "$name" || continue
+        is_wanted "$name" "${wanted[@]}" || continue
         if folder=$("${words[@]:1}" 2>"$logs/$name-install.log"); then
             names+=("$name") folders+=("$folder")
         else
@@ -57,7 +48,7 @@ find_own_servers() {
     for folder in "${own[@]}"; do
         [[ -x $folder/valkey-server || -x $folder/redis-server ]] ||
             { echo "servers: there is no valkey-server or redis-server in '$folder'" >&2 && exit 2; }
-        is_wanted "$folder" || continue
+        is_wanted "$folder" "${wanted[@]}" || continue
         names+=("$folder") folders+=("$(realpath "$folder")")
     done
 }

@@ -115,3 +115,13 @@ cxx_sources() {
         [[ ! -f $file ]] || echo "$file"
     done
 }
+
+# is_wanted NAME [BEGINNING...]: whether the name has one of these beginnings, or none is given.
+is_wanted() {
+    local beginning
+    (($# > 1)) || return 0
+    for beginning in "${@:2}"; do
+        [[ $1 != "$beginning"* ]] || return 0
+    done
+    return 1
+}
