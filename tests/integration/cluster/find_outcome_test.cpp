@@ -36,10 +36,15 @@ TEST(find_outcome, asks_the_primary_although_the_client_reads_from_replicas) {
     }
     EXPECT_EQ(calls_of(nodes.replica(0), "eval_ro"), 0);
 
-    SKIP_WITHOUT("EVAL_RO");
     transaction together;
     const auto done = together.add(question);
     const auto now = together.add(get(key));
+    if (!server_has("EVAL_RO")) {
+        const auto refused = client.try_execute(together);
+        ASSERT_FALSE(refused);
+        EXPECT_NE(refused.error().text().find("EVAL_RO needs"), std::string::npos) << refused.error().text();
+        return;
+    }
     const auto both = client.execute(together);
     EXPECT_EQ(both[done].value()->reply, 1);
     EXPECT_EQ(both[now].value(), "1");
