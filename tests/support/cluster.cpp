@@ -38,8 +38,8 @@ std::uint16_t default_bus_port(std::uint16_t port) {
     return static_cast<std::uint16_t>(port + 10000);
 }
 
-// Since version 9, Valkey waits for a tenth of the node timeout before it connects to a node again. With a long one, a
-// new cluster could take minutes. So it gets that timeout when it is ready.
+// Since version 9, Valkey waits for a twentieth of the node timeout before it connects to a node again. With a long
+// one, a new cluster could take minutes. So it gets that timeout when it is ready.
 std::chrono::milliseconds first_node_timeout(const cluster_options& options) {
     const server_release release = release_of(options.program);
     const bool waits_long = !release.is_redis && release.number.major >= 9;
@@ -129,11 +129,11 @@ void valkey_cluster::wait() {
 
 void valkey_cluster::form() {
     for (auto& one : nodes_) one.server.wait();
+    const auto coverage = node(0).admin().call({"CONFIG", "GET", full_coverage}).items.at(1).text;
+    assign_slots();  // may restart nodes, which then forget what CONFIG SET has told them
     if (const auto timeout = first_node_timeout(options_); timeout != options_.node_timeout) {
         for (auto& one : nodes_) set_node_timeout(one.server, timeout);
     }
-    const auto coverage = node(0).admin().call({"CONFIG", "GET", full_coverage}).items.at(1).text;
-    assign_slots();
     meet();
     poll_until("cluster nodes to meet", [this] { return all_met(); });
     meet();
