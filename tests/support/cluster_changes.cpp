@@ -156,7 +156,6 @@ void valkey_cluster::finish_migration(std::uint16_t slot, valkey_server& to) {
     const auto& owner = id_of(to);
     const admin::request command{"CLUSTER", "SETSLOT", std::to_string(slot), "NODE", owner};
     when_accepted(target, command);
-    when_accepted(source, command);
     // With its new epoch, too: a node that takes the slot back before it has heard of that would choose the same one.
     poll_until("all nodes to know the slot's new owner", [&] {
         std::set<std::uint64_t> epochs;
@@ -167,6 +166,9 @@ void valkey_cluster::finish_migration(std::uint16_t slot, valkey_server& to) {
         }
         return epochs.size() == 1;
     });
+    // Only now: a replica that gets this command before the new epoch gives the slot back to its primary at the next
+    // message that still claims it, and reports its keys as missing.
+    when_accepted(source, command);
 }
 
 void valkey_cluster::cancel_migration(std::uint16_t slot, valkey_server& to) {
