@@ -69,8 +69,14 @@ class io_thread : public ::testing::Test {
     }
 
     /// Returns when there is one thread more than the callers.
-    void wait_for_it() const {
-        poll_until("the client's thread", [this] { return new_threads() == callers + 1; });
+    void wait_for_it(cluster& c) const {
+        // A caller that reads the replies of all others ends a row of meetings, and on a busy machine that may happen
+        // in each round. It does not while this thread waits in the client, too.
+        auto silent = c.subscriber();
+        poll_until("the client's thread", [&] {
+            EXPECT_FALSE(silent.next(stretched(50ms)));
+            return new_threads() == callers + 1;
+        });
     }
 
     config settings = config_for(nodes());
@@ -86,7 +92,7 @@ TEST_F(io_thread, is_there_while_callers_meet) {
                 c.execute(incr("n" + std::to_string(i)));
                 ++counted;
             }};
-            wait_for_it();
+            wait_for_it(c);
         }
         std::int64_t sum = 0;
         for (int i = 0; i < callers; ++i) sum += std::stoll(c.execute(getdel("n" + std::to_string(i))).value());
@@ -115,7 +121,7 @@ TEST_F(io_thread, gives_each_caller_its_own_replies_of_every_kind) {
         EXPECT_EQ(c.execute(t)[inner].value(), value);
         EXPECT_EQ(c.try_execute(incr(key)).error(), errc::server_error);
     }};
-    wait_for_it();
+    wait_for_it(c);
     const int then = rounds;
     poll_until("some more rounds", [&] { return rounds > then + 300; });
 }
@@ -135,7 +141,7 @@ TEST_F(io_thread, passes_on_long_values_and_says_where_a_reply_was_not_what_the_
         EXPECT_EQ(number.error().node(), c.topology()->shard_of(key_slot(key))->primary.address.text());
         ++rounds;
     }};
-    wait_for_it();
+    wait_for_it(c);
     const int then = rounds;
     poll_until("some more rounds", [&] { return rounds > then + 300; });
 }
@@ -150,7 +156,7 @@ TEST_F(io_thread, tells_the_observer_of_each_command) {
             c.execute(incr("n" + std::to_string(i)));
             ++calls;
         }};
-        wait_for_it();
+        wait_for_it(c);
         const int then = calls;
         poll_until("some more calls", [&] { return calls > then + 2000; });
     }
@@ -169,7 +175,7 @@ TEST_F(io_thread, keeps_the_limit_for_commands_in_progress) {
         EXPECT_EQ(*n, ++counted.at(static_cast<std::size_t>(i)));
         ++calls;
     }};
-    wait_for_it();
+    wait_for_it(c);
     const int then = calls;
     poll_until("some more calls", [&] {
         EXPECT_LE(c.statistics().under_way, settings.max_in_flight);
@@ -189,7 +195,7 @@ TEST_F(io_thread, follows_a_slot_that_moves_and_runs_each_write_once) {
         EXPECT_EQ(*n, ++counted.at(static_cast<std::size_t>(i)));
         ++rounds;
     }};
-    wait_for_it();
+    wait_for_it(c);
     for (valkey_server* const to : {&nodes().node_serving(key_slot("{b}")), &home}) {
         nodes().move_slot(slot, *to);
         const int then = rounds;
@@ -213,7 +219,7 @@ TEST_F(io_thread, repeats_reads_but_no_writes_whose_connection_was_lost) {
             EXPECT_LE(n ? *n : 0, may_have_run.at(caller));
             ++rounds.at(caller);
         }};
-        wait_for_it();
+        wait_for_it(c);
         for (int losses = 0; losses < 10; ++losses) {
             c.disconnect();
             for (const auto& of_caller : rounds) {  // so that no command loses more than one connection
@@ -240,7 +246,7 @@ TEST_F(io_thread_with_deadlines, keeps_that_of_the_last_caller) {
     cluster c{settings};
     c.execute(get(stuck));
     std::optional<crowd> busy{std::in_place, [&](int /*caller*/) { static_cast<void>(c.try_execute(get(free))); }};
-    wait_for_it();
+    wait_for_it(c);
     // The timer is then set for the deadline of a command that has long had its reply.
     const auto then = c.statistics().commands;
     poll_until("some more commands", [&] { return c.statistics().commands > then + 2000; });
@@ -277,7 +283,7 @@ TEST_F(io_thread_with_deadlines, keeps_those_of_a_node_that_hangs) {
             ++late;
         }
     }};
-    wait_for_it();
+    wait_for_it(c);
     const paused_node pause{nodes().node(0)};
     poll_until("deadlines that have passed", [&] { return late >= 4; });
     const int then = served;
@@ -287,7 +293,7 @@ TEST_F(io_thread_with_deadlines, keeps_those_of_a_node_that_hangs) {
 TEST_F(io_thread, sends_nothing_whose_deadline_has_passed_while_a_function_of_the_user_has_blocked_it) {
     cluster c{settings};
     const crowd busy{[&](int i) { static_cast<void>(c.try_execute(get("k" + std::to_string(i)))); }};
-    wait_for_it();
+    wait_for_it(c);
     std::binary_semaphore blocked{0};
     std::binary_semaphore calls{0};
     std::jthread blocks{[&] {
@@ -317,7 +323,7 @@ TEST_F(io_thread, ends_what_waits_when_the_client_is_closed) {
             EXPECT_EQ(outcome.error(), errc::client_closed) << outcome.error().message();
             ++refused;
         }};
-        wait_for_it();
+        wait_for_it(c);
         c.close();
         poll_until("all to have heard", [&] { return refused > callers; });
     }
@@ -326,7 +332,7 @@ TEST_F(io_thread, ends_what_waits_when_the_client_is_closed) {
 TEST_F(io_thread, is_not_there_in_a_child) {
     cluster c{settings};
     const crowd busy{[&](int i) { c.execute(incr("n" + std::to_string(i))); }};
-    wait_for_it();
+    wait_for_it(c);
     EXPECT_EQ(in_child([&] { expect(c.try_execute(get("k")).error() == errc::after_fork, "not refused"); }), "");
 }
 
