@@ -12,6 +12,7 @@
 #include "support/features.hpp"
 #include "support/poll.hpp"
 #include "support/process.hpp"
+#include "support/server.hpp"
 #include "support/socket.hpp"
 #include "support/temp_dir.hpp"
 #include "support/world.hpp"
@@ -130,18 +131,22 @@ TEST(cli_pubsub, keys_of_all_nodes_are_told_of) {
 // Nothing is read until all is published.
 TEST(cli_pubsub, loses_nothing_when_its_output_is_slow) {
     constexpr int count = 60'000;
+    // No cluster: on a busy machine such a burst keeps its nodes from answering, and the subscriber leaves its node.
+    valkey_server server;
+    server.wait();
+    const std::string url = "valkey://127.0.0.1:" + std::to_string(server.port());
     const temp_dir folder;
     const std::string path = folder.file("fifo");
     ASSERT_EQ(::mkfifo(path.c_str(), 0600), 0);
     const unique_fd slow{::open(path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC)};
     process listening;
-    listening.start({{"/bin/sh", "-c",
-                      "exec " VALKEYXX_CLI " pubsub sub --count " + std::to_string(count) + " --url " + nodes().url() +
-                          " burst > " + path},
-                     folder.file("err"),
-                     folder.path()});
+    listening.start(
+        {{"/bin/sh", "-c",
+          "exec " VALKEYXX_CLI " pubsub sub --count " + std::to_string(count) + " --url " + url + " burst > " + path},
+         folder.file("err"),
+         folder.path()});
     poll_until("the subscription", [&] { return !lines_of(folder.file("err")).empty(); });
-    valkeyxx::cluster c{nodes().url()};
+    valkeyxx::client c{url};
     for (int i = 0; i < count / 1000; ++i) {
         pipeline batch;
         for (int k = 0; k < 1000; ++k) batch.add(commands::publish("burst", std::to_string(i * 1000 + k)));
@@ -151,12 +156,13 @@ TEST(cli_pubsub, loses_nothing_when_its_output_is_slow) {
     poll_until(
         "all messages",
         [&] {
+            const bool has_ended = !listening.running();  // first, so that its last lines are read
             std::array<char, 65'536> part{};
             for (auto n = ::read(slow.get(), part.data(), part.size()); n > 0;
                  n = ::read(slow.get(), part.data(), part.size())) {
                 all.append(part.data(), static_cast<std::size_t>(n));
             }
-            return !listening.running();
+            return has_ended;
         },
         30s);
     std::string expected;
