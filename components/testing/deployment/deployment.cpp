@@ -234,6 +234,10 @@ void deployment::kill_before_reply(command_pattern of) {
     });
 }
 
+std::uint64_t deployment::executed_commands() const {
+    return state_->losses.commands();
+}
+
 int deployment::lost_replies() const {
     return state_->losses.count();
 }
@@ -242,9 +246,8 @@ void deployment::delay(const endpoint& node, std::chrono::milliseconds time) {
     if (time.count() < 0 || time > std::chrono::hours{24}) {
         throw std::invalid_argument{"the delay is " + std::to_string(time.count()) + " ms, but must be from 0 to 24 h"};
     }
-    fault_proxy& proxy = *state_->nodes.at(node).proxy;
-    proxy.set([time](toxics& now) { now.delay = std::chrono::microseconds{time} / 2; });  // in each direction
-    if (time.count() == 0) proxy.end_delays();
+    const auto lock = state_->lock();
+    state_->nodes.delay(state_->nodes.at(node), time);
 }
 
 void deployment::cut_connections() {
@@ -263,11 +266,9 @@ void deployment::heal() {
 
 void deployment::reset() {
     state_->losses.cancel();
-    state_->losses.reset_count();
     const auto lock = state_->lock();
-    state_->nodes.heal();
-    state_->nodes.remove_data();
-    state_->nodes.slots().move_back();
+    state_->nodes.reset();
+    state_->losses.reset_counts();
 }
 
 }  // namespace valkeyxx::testing

@@ -9,8 +9,22 @@
 #include "testing/servers/server_release.hpp"
 
 #include <valkeyxx/print.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing {
+namespace {
+
+// A server answers so when a script has run for 5 s. One that has written cannot be stopped by a command.
+bool runs_endless_script(const valkey_server& server) {
+    std::string said;
+    poll_until(server.address() + " to answer PING", [&] {
+        said = server.admin().call({"PING"}).text;
+        return true;
+    });
+    return said.starts_with("BUSY ");
+}
+
+}  // namespace
 
 node_set::node_set(std::unique_ptr<server_group> group)
     : group_{std::move(group)}, slots_{group_->as_cluster(), shards_, memory_} {
@@ -54,6 +68,7 @@ void node_set::hang(const proxied_node& node) {
     }
     if (local_shard* shard = shard_with(node)) {
         shard->hang(node);
+        backlogged_.insert(node.address());
     } else {
         node.server->pause();
     }
@@ -68,6 +83,15 @@ void node_set::revive(const proxied_node& node) {
     }
 }
 
+void node_set::delay(const proxied_node& node, std::chrono::milliseconds time) {
+    node.proxy->set([time](toxics& now) { now.delay = std::chrono::microseconds{time} / 2; });  // in each direction
+    if (time.count() == 0) {
+        node.proxy->end_delays();
+    } else if (shard_with(node) != nullptr) {
+        backlogged_.insert(node.address());
+    }
+}
+
 void node_set::settle() {
     if (std::all_of(all_.begin(), all_.end(), [](const proxied_node& one) { return one.is_up(); })) {
         group_->wait_healthy();
@@ -77,10 +101,7 @@ void node_set::settle() {
 }
 
 void node_set::heal() {
-    for (const proxied_node& one : all_) {
-        one.proxy->set([](toxics& now) { now.delay = {}; });
-        one.proxy->end_delays();
-    }
+    for (const proxied_node& one : all_) delay(one, {});
     for (const proxied_node& one : group_->sentinels()) revive(one);
     for (local_shard& shard : shards_) {
         shard.revive(shard.nodes());
@@ -90,6 +111,20 @@ void node_set::heal() {
     settle();
     slots_.complete_moves();
     for (local_shard& shard : shards_) shard.await_replicas();
+}
+
+void node_set::reset() {
+    for (const proxied_node& one : all_) {
+        if (one.is_up() && runs_endless_script(*one.server)) one.kill();
+    }
+    heal();
+    // Requests that are still on their way must not run after the data is removed.
+    for (const endpoint& address : std::exchange(backlogged_, {})) {
+        at(address).proxy->reset_clients();
+        at(address).server->insist({"CLIENT", "KILL", "TYPE", "normal"});
+    }
+    remove_data();
+    slots_.move_back();
 }
 
 void node_set::remove_data() {

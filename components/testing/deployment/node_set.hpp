@@ -1,8 +1,10 @@
 // All nodes of a deployment by their addresses, and what concerns more than one shard.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -32,18 +34,21 @@ class node_set {
     void kill(const proxied_node& node);
     void hang(const proxied_node& node);
     void revive(const proxied_node& node);
+    void delay(const proxied_node& node, std::chrono::milliseconds time);
     /// Waits until the nodes agree, as far as they can while some are down.
     void settle();
 
     void heal();
-    /// Requires heal().
-    void remove_data();
+    void reset();
     std::vector<std::string> keys(std::size_t limit);
 
   private:
+    void remove_data();
+
     std::unique_ptr<server_group> group_;
     std::vector<local_shard> shards_;
     server_group::members all_;
+    std::set<endpoint> backlogged_;  // since the last reset, requests may have piled up for these nodes
     full_memory memory_;
     slot_placement slots_;
 };

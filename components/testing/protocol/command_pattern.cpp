@@ -52,20 +52,6 @@ bool matches_glob(std::string_view glob, std::string_view word) {
     return glob.find_first_not_of('*', g) == std::string_view::npos;
 }
 
-// The position of the time for which the command blocks, or 0.
-std::size_t blocking_time_at(const command_words& words) {
-    if (is_any_of(words, {"BLPOP", "BRPOP", "BLMOVE", "BRPOPLPUSH", "BZPOPMIN", "BZPOPMAX"})) return words.size() - 1;
-    if (is_any_of(words, {"BLMPOP", "BZMPOP"})) return 1;
-    if (!is_any_of(words, {"XREAD", "XREADGROUP"})) return 0;
-    for (std::size_t i = 1; i < words.size(); ++i) {
-        const std::string option = in_upper_case(words[i]);
-        if (option == "BLOCK") return i + 1;
-        if (option == "STREAMS") break;
-        if (option == "GROUP") i += 2;
-    }
-    return 0;
-}
-
 }  // namespace
 
 command_pattern::command_pattern(const encoded_command& typed) {

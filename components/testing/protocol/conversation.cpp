@@ -78,6 +78,8 @@ std::vector<command_words> conversation::answered_by(std::string_view bytes) {
         transaction_.reset();
     }
     if (bytes[0] == '-' || bytes[0] == '!') return {};
+    const bool is_null = bytes[0] == '_' || bytes == "*-1\r\n" || bytes == "$-1\r\n";
+    if (is_null && blocking_time_at(request) != 0) return {};
     if (is_any_of(request, {"MULTI"})) transaction_.emplace();
     ran.push_back(std::move(request));
     return ran;

@@ -26,7 +26,8 @@ class conversation {
     using judge = std::function<bool(std::vector<command_words> requests)>;
 
     void requested(std::string_view bytes);
-    /// Returns the bytes that pass. After a reply that does not, nothing passes any more. Errors always pass.
+    /// Returns the bytes that pass. After a reply that does not, nothing passes any more. Errors always pass, and so
+    /// does the null of a blocking command whose time is over.
     std::string replied(std::string_view bytes, const judge& passes);
 
     [[nodiscard]] peer_kind peer() const { return peer_; }

@@ -55,6 +55,19 @@ bool frames_transaction(const command_words& words) {
     return is_any_of(words, {"MULTI", "EXEC", "DISCARD", "WATCH", "UNWATCH"});
 }
 
+std::size_t blocking_time_at(const command_words& words) {
+    if (is_any_of(words, {"BLPOP", "BRPOP", "BLMOVE", "BRPOPLPUSH", "BZPOPMIN", "BZPOPMAX"})) return words.size() - 1;
+    if (is_any_of(words, {"BLMPOP", "BZMPOP"})) return 1;
+    if (!is_any_of(words, {"XREAD", "XREADGROUP"})) return 0;
+    for (std::size_t i = 1; i < words.size(); ++i) {
+        const std::string option = in_upper_case(words[i]);
+        if (option == "BLOCK") return i + 1;
+        if (option == "STREAMS") break;
+        if (option == "GROUP") i += 2;
+    }
+    return 0;
+}
+
 std::string command_text(const command_words& words) {
     std::string line;
     for (std::size_t i = 0; i < std::min(words.size(), most_shown_words); ++i) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <charconv>
+#include <cstddef>
 #include <initializer_list>
 #include <optional>
 #include <string>
@@ -21,6 +22,9 @@ bool is_upkeep(const command_words& words);
 
 /// Whether it belongs to a transaction without being one of its commands.
 bool frames_transaction(const command_words& words);
+
+/// The position of the time for which the command blocks, or 0.
+std::size_t blocking_time_at(const command_words& words);
 
 /// One line that is safe for a terminal. Long words and commands are cut.
 std::string command_text(const command_words& words);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "testing/protocol/conversation.hpp"
+#include "testing/protocol/words.hpp"
 
 namespace valkeyxx::testing {
 
@@ -53,28 +54,34 @@ int reply_losses::count() const {
     return count_;
 }
 
-void reply_losses::reset_count() {
+std::uint64_t reply_losses::commands() const {
+    const std::lock_guard lock{mutex_};
+    return commands_;
+}
+
+void reply_losses::reset_counts() {
     const std::lock_guard lock{mutex_};
     count_ = 0;
+    commands_ = 0;
 }
 
 reply_losses::outcome reply_losses::decide(std::vector<command_words> requests, std::uint16_t proxy_port) {
     const std::lock_guard lock{mutex_};
+    auto found = waiting_.end();  // the first one that matches any of the commands
     for (command_words& request : requests) {
         const unwrapped_request inside = unwrapper_.unwrap(std::move(request));
         for (const command_words& words : inside.commands) {
-            const auto found =
-                std::find_if(waiting_.begin(), waiting_.end(), [&](const loss& one) { return one.of.matches(words); });
-            if (found == waiting_.end()) continue;
-            const consequence then = std::move(found->then);
-            waiting_.erase(found);
-            ++count_;
-            if (!then) return outcome::closes;
-            then(proxy_port);
-            return outcome::stays_silent;
+            if (!is_upkeep(words) && !frames_transaction(words)) ++commands_;
+            found = std::find_if(waiting_.begin(), found, [&](const loss& one) { return one.of.matches(words); });
         }
     }
-    return outcome::passes;
+    if (found == waiting_.end()) return outcome::passes;
+    const consequence then = std::move(found->then);
+    waiting_.erase(found);
+    ++count_;
+    if (!then) return outcome::closes;
+    then(proxy_port);
+    return outcome::stays_silent;
 }
 
 }  // namespace valkeyxx::testing

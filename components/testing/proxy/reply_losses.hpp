@@ -28,7 +28,9 @@ class reply_losses {
 
     /// How many replies have been lost.
     int count() const;
-    void reset_count();
+    /// How many commands it has seen answered, without those for upkeep.
+    std::uint64_t commands() const;
+    void reset_counts();
 
   private:
     class filter;
@@ -45,6 +47,7 @@ class reply_losses {
     request_unwrapper unwrapper_;
     std::vector<loss> waiting_;
     int count_ = 0;
+    std::uint64_t commands_ = 0;
 };
 
 }  // namespace valkeyxx::testing

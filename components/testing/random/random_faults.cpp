@@ -43,6 +43,7 @@ class fault_run {
     fault_report run(const std::function<void(int)>& work, const std::function<bool()>& check) {
         // Now, since the code under test may crash.
         std::cerr << "random faults with VALKEYXX_TEST_SEED=" + std::to_string(report_.seed) + '\n';
+        const std::uint64_t executed = servers_.executed_commands();
         threads_.start(options_.threads, work);
         const auto of_servers = message_thrown_by([this] { inject_all(); });
         if (of_servers)
@@ -56,6 +57,8 @@ class fault_run {
         if (of_work) note(of_work->text, of_work->time);
         if (of_servers) fail("a fault could not be injected or healed: " + *of_servers);
         if (of_work) fail(of_work->text);
+        if (servers_.executed_commands() == executed)
+            fail("these servers have run no command. Does the code use their URL?");
         bool holds = false;
         if (const auto thrown = message_thrown_by([&] { holds = check(); })) fail("the check threw: " + *thrown);
         if (!holds) fail("the check returned false");
@@ -72,9 +75,11 @@ class fault_run {
             threads_.await_a_call(stretched(std::chrono::seconds{5}));  // so that no call has to outlast several faults
             threads_.let_run(next.before);
             if (threads_.failed()) return;
+            const int lost_before = servers_.lost_replies();
             inject(next, key_for(next.choice));
             servers_.heal();
-            note("healed");
+            const std::string lost = std::to_string(servers_.lost_replies() - lost_before);
+            note(next.kind == fault_kind::lose_next_reply ? "healed; lost replies: " + lost : "healed");
         }
     }
 
@@ -93,7 +98,7 @@ class fault_run {
         const std::string place = " for the key " + command_text({key}) + " at " + primary.text();
         switch (fault.kind) {
             case fault_kind::lose_next_reply:
-                note("lose_next_reply, three times");
+                note("lose_next_reply, up to three times");
                 for (int i = 0; i < 3; ++i) servers_.lose_next_reply("*");
                 break;
             case fault_kind::cut_connections:

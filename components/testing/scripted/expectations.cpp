@@ -54,6 +54,15 @@ reply expectations::take_or_refuse(const command_words& words) {
     return reply::error("ERR the scripted server does not expect " + unexpected_.back());
 }
 
+void expectations::check(const command_words& words) {
+    const auto matches = [&words](const rule& one) { return one.which.matches(words); };
+    if (is_upkeep(words) || frames_transaction(words) || std::any_of(expected_.begin(), expected_.end(), matches) ||
+        std::any_of(allowed_.begin(), allowed_.end(), matches)) {
+        return;
+    }
+    unexpected_.push_back(command_text(words));
+}
+
 void expectations::record(const command_words& words, std::string remark) {
     received_.push_back({words, std::move(remark)});
 }

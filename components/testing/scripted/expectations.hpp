@@ -20,6 +20,9 @@ class expectations {
     /// The same, but without one, the command is noted as unexpected and gets an error.
     reply take_or_refuse(const command_words& words);
 
+    /// For a command that does not run: notes it as unexpected unless a pattern matches it.
+    void check(const command_words& words);
+
     /// `remark` follows the command in the report.
     void record(const command_words& words, std::string remark = {});
 

@@ -18,8 +18,9 @@ answer scripted_node::respond(int connection, const command_words& request) {
         return reply_access::to_answer(known->second, from.resp3);
     }
     for (const command_words& words : inside.commands) {
-        if (!is_upkeep(words))
-            expectations_.record(words, has_ended ? "ignored: its connection was silent or closed" : "");
+        if (is_upkeep(words)) continue;
+        expectations_.record(words, has_ended ? "not answered: its connection was silent or closed" : "");
+        if (has_ended) expectations_.check(words);
     }
     if (has_ended) return answer::silence();
 
@@ -61,13 +62,15 @@ reply scripted_node::respond_to_frame(client_state& from, const command_words& w
     if (!is_any_of(words, {"EXEC", "DISCARD"})) return given.value_or(reply::ok());
 
     const auto queued = std::exchange(from.transaction, std::nullopt);
-    if (given) return *given;
     if (!queued) return reply::error("ERR " + in_upper_case(words[0]) + " without MULTI");
-    if (is_any_of(words, {"DISCARD"})) return reply::ok();
+    if (is_any_of(words, {"DISCARD"}) || (given && (reply_access::is_null(*given) || reply_access::is_error(*given)))) {
+        for (const command_words& one : *queued) expectations_.check(one);
+        return given.value_or(reply::ok());
+    }
     std::vector<reply> all;
     all.reserve(queued->size());
     for (const command_words& one : *queued) all.push_back(respond_plain(from, one));
-    return reply_access::joined(std::move(all));
+    return given.value_or(reply_access::joined(std::move(all)));
 }
 
 reply scripted_node::respond_to_upkeep(client_state& from, const command_words& words) {

@@ -86,7 +86,7 @@ TEST_P(replica_changes, a_replica_that_has_restarted_empty_answers_when_it_has_t
     std::filesystem::remove(replica->folder() + "/dump.rdb");
     replica->restart();
     // After a failover it starts as the primary that it first was, and a sentinel may take 20 s to correct that.
-    if (deployed == deployment::sentinel) {
+    if (deployed == deployment_kind::sentinel) {
         replica->admin()({"REPLICAOF", primary->host(), std::to_string(primary->port())});
     }
     poll_until("the clients to connect again", [&] {

@@ -162,6 +162,32 @@ TEST(local_server, keeps_its_data_when_it_hangs_and_loses_it_when_killed) {
     EXPECT_EQ(c.execute(get("k")), std::nullopt);
 }
 
+TEST(local_server, runs_no_request_of_the_last_test_after_reset) {
+    local_server one;
+    const endpoint node = one.primary_of("k");
+    for (const bool hangs : {false, true}) {
+        admin late{node.port};
+        late({"GET", "k"});
+        if (hangs) one.hang(node);
+        if (!hangs) one.delay(node, 1h);
+        late.send({"SET", "k", std::string(1'000'000, 'x')});
+        one.reset();
+        EXPECT_TRUE(late.is_closed_by_server());
+        EXPECT_EQ(one.keys(), command_words{});
+    }
+}
+
+TEST(local_server, is_freed_from_an_endless_script_by_reset) {
+    local_server one{{.arguments = {"--lua-time-limit", "10"}}};
+    const endpoint node = one.primary_of("k");
+    admin caller{node.port};
+    caller.send({"EVAL", "redis.call('SET', KEYS[1], 41) while true do end", "1", "k"});
+    poll_until("the script to run", [&] { return admin{node.port}.call({"PING"}).is_error(); });
+    one.reset();
+    EXPECT_EQ(client{one.url(patient)}.execute(incr("k")), 1);
+    EXPECT_EQ(one.executed_commands(), 1U);
+}
+
 TEST(local_server, demands_tls_and_its_password_and_still_loses_replies) {
     local_server one{{.tls = true, .password = "secret"}};
     client c{one.url(patient)};

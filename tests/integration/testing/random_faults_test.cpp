@@ -71,5 +71,13 @@ TEST(random_faults, end_at_the_first_exception_and_heal_the_servers) {
     EXPECT_THROW(run_under_faults(servers, work, check, {.threads = 0}), std::invalid_argument);
 }
 
+TEST(random_faults, do_not_pass_if_the_code_uses_other_servers) {
+    const auto idle = [](int) {};
+    const auto check = [] { return true; };
+    const random_fault_options options{.threads = 1, .seed = 6, .faults = {fault_kind::cut_connections}};
+    EXPECT_THAT(what_is_thrown([&] { run_under_faults(fresh<local_server>(), idle, check, options); }),
+                HasSubstr("have run no command"));
+}
+
 }  // namespace
 }  // namespace valkeyxx::testing::random_faults_test

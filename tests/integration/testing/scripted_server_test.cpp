@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "deployments.hpp"
+#include "testing/servers/admin.hpp"
 
 namespace valkeyxx::testing::scripted_server_test {
 namespace {
@@ -176,6 +177,23 @@ received:
   DEL a
   SET "a b" \x1b[2J
 )");
+}
+
+TEST(scripted_server, checks_commands_that_get_no_answer) {
+    for (const reply& to_exec : {reply::close(), reply::error("EXECABORT no")}) {
+        scripted_server server;
+        server.expect("EXEC", to_exec);
+        transaction t;
+        t.add(del("precious"));
+        EXPECT_FALSE(client{server.url(patient)}.try_execute(t));
+        EXPECT_THAT(server.problems(), HasSubstr("unexpected:\n  DEL precious"));
+    }
+    scripted_server server;
+    server.expect(get("a"), reply::silence());
+    admin connection{server.address().port};
+    connection.send({"GET", "a"});
+    connection.send({"DEL", "precious"});
+    poll_until("the report", [&] { return server.problems().starts_with("unexpected:\n  DEL precious"); });
 }
 
 TEST(scripted_server, prints_problems_that_nobody_has_asked_for) {

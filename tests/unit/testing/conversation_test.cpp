@@ -42,6 +42,7 @@ std::vector<exchange> exchanges() {
         {{{"MULTI"}, {"INCR", "k"}, {"EXEC"}}, "+OK\r\n+QUEUED\r\n*1\r\n:1\r\n", "MULTI;INCREXEC;"},
         {{{"MULTI"}, {"INCR", "k"}, {"EXEC"}}, "+OK\r\n+QUEUED\r\n*-1\r\n", "MULTI;EXEC;"},
         {{{"MULTI"}, {"INCR", "k"}, {"DISCARD"}}, "+OK\r\n+QUEUED\r\n+OK\r\n", "MULTI;DISCARD;"},
+        {{{"BLPOP", "k", "3"}, {"BLPOP", "k", "3"}}, "*-1\r\n*2\r\n+k\r\n+job\r\n", "BLPOP;"},
         subscription('>'),
         subscription('*'),
     };

@@ -7,6 +7,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -30,7 +31,7 @@ struct local_node {
 ///
 /// Each function returns when it has taken effect. A `key` selects the shard that serves it, and need not exist. What
 /// cannot be done, such as a failover without a replica, throws std::logic_error. If the servers do not start or do not
-/// react, std::runtime_error is thrown. Thread-safe: one call runs at a time.
+/// react, std::runtime_error is thrown. Thread-safe.
 class deployment {
   public:
     deployment(const deployment&) = delete;
@@ -49,6 +50,8 @@ class deployment {
     [[nodiscard]] std::vector<endpoint> replicas_of(std::string_view key) const;
     /// Up to `limit` keys of database 0 from each running primary, sorted.
     [[nodiscard]] std::vector<std::string> keys(std::size_t limit = 1000) const;
+    /// How many commands the servers have run for clients since the last reset(), without errors and the client's own.
+    [[nodiscard]] std::uint64_t executed_commands() const;
 
     /// Ends the process with SIGKILL: its connections are reset, new ones are refused, and its memory is lost. The
     /// replicas of a primary first get all earlier writes, unless replication is stalled.
