@@ -23,13 +23,13 @@ void require_between(const char* option, int given, int least, int most) {
                                 std::to_string(least) + " to " + std::to_string(most)};
 }
 
-const local_cluster_options& in_range(const local_cluster_options& options) {
+local_cluster_options in_range(const local_cluster_options& options) {
     require_between("local_cluster_options::shards", options.shards, 1, 30);
     require_between("local_cluster_options::replicas", options.replicas, 0, 5);
     return options;
 }
 
-const local_sentinel_options& in_range(const local_sentinel_options& options) {
+local_sentinel_options in_range(const local_sentinel_options& options) {
     require_between("local_sentinel_options::replicas", options.replicas, 0, 5);
     return options;
 }

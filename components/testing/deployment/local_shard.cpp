@@ -16,8 +16,9 @@ proxied_node local_shard::primary() {
     const auto is_primary = [](const proxied_node& one) { return one.is_up() && one.server->replication().is_primary; };
     if (nodes_.size() == 1 || is_primary(primary_)) return primary_;
     const auto found = std::find_if(nodes_.begin(), nodes_.end(), is_primary);
-    if (found != nodes_.end()) primary_ = *found;
-    return primary_;
+    if (found == nodes_.end()) return primary_;
+    for (auto& [node, count] : missed_failovers_) ++count;
+    return primary_ = *found;
 }
 
 proxied_node local_shard::running_primary(std::string_view action) {
@@ -49,22 +50,32 @@ void local_shard::kill(const proxied_node& node) {
 void local_shard::hang(const proxied_node& node) {
     prepare_outage(node);
     node.server->pause();
+    if (node == primary_) missed_failovers_.try_emplace(node.address(), 0);
+}
+
+// A primary that has missed two failovers is restarted instead. It would announce that it follows its first successor,
+// and with Valkey 8.0, that replica then takes itself for a primary without slots, and the cluster never recovers.
+void local_shard::resume(const proxied_node& node) {
+    const auto missed = missed_failovers_.extract(node.address());
+    if (missed && missed.mapped() > 1) node.kill();
+    node.server->resume();
 }
 
 void local_shard::revive(server_group::members which) {
     std::erase_if(which, [](const proxied_node& one) { return one.is_up(); });
     if (which.empty()) return;
     group_.allow_failover(nodes_, false);
-    const proxied_node old = lost_ ? *lost_ : primary();
+    const proxied_node old = lost_.value_or(primary());
     bool has_successor = is_any_up_except(old);
     for (const proxied_node& one : which) {
-        one.server->resume();
+        resume(one);
         has_successor = has_successor || (one.is_up() && !one.server->replication().is_primary);
     }
     // If a killed primary returned as the primary, its replicas would copy its empty memory.
     if (!old.is_up() && has_successor) {
         group_.replace(nodes_, old);
     } else {
+        resume(old);
         old.bring_up();
     }
     lost_.reset();
@@ -76,7 +87,7 @@ void local_shard::revive(server_group::members which) {
 }
 
 void local_shard::fail_over() {
-    const proxied_node old = lost_ ? *lost_ : primary();
+    const proxied_node old = lost_.value_or(primary());
     if (!is_any_up_except(old)) {
         throw std::logic_error{
             "cannot fail over: " + old.address().text() + " has no replica" +

@@ -1,6 +1,7 @@
 // A primary and its replicas, and the faults that change their roles or their replication.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string_view>
 
@@ -35,14 +36,16 @@ class local_shard {
 
   private:
     void prepare_outage(const proxied_node& node);
+    void resume(const proxied_node& node);
     void replace_running(const proxied_node& old);
     [[nodiscard]] bool is_any_up_except(const proxied_node& node) const;
 
     server_group& group_;
     server_group::members nodes_;
-    proxied_node primary_;                 // as last seen
-    std::optional<proxied_node> lost_;     // a primary that went down; until fail_over() or revive()
-    std::optional<proxied_node> stalled_;  // whose proxy holds back replication
+    proxied_node primary_;                      // as last seen
+    std::optional<proxied_node> lost_;          // a primary that went down; until fail_over() or revive()
+    std::optional<proxied_node> stalled_;       // whose proxy holds back replication
+    std::map<endpoint, int> missed_failovers_;  // of the nodes that were made to hang as the primary
 };
 
 }  // namespace valkeyxx::testing

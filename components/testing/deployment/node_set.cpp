@@ -93,9 +93,13 @@ void node_set::delay(const proxied_node& node, std::chrono::milliseconds time) {
 }
 
 void node_set::settle() {
-    if (std::all_of(all_.begin(), all_.end(), [](const proxied_node& one) { return one.is_up(); })) {
+    if (!std::all_of(shards_.begin(), shards_.end(), [](local_shard& one) { return one.primary().is_up(); })) return;
+    slots_.renew_moves();
+    // A full server of Redis 8 refuses the subscriptions of sentinels.
+    const auto is_well = [this](const proxied_node& one) { return one.is_up() && !memory_.is_filled(one); };
+    if (std::all_of(all_.begin(), all_.end(), is_well)) {
         group_->wait_healthy();
-    } else if (std::all_of(shards_.begin(), shards_.end(), [](local_shard& one) { return one.primary().is_up(); })) {
+    } else {
         group_->wait_serving();
     }
 }

@@ -73,7 +73,7 @@ class sentinel_group final : public server_group {
         running_sentinel();
         poll_until(
             "the sentinels to agree on the primary",
-            [&] { return service_.is_calm() && follow(shard, service_.primary()); }, agreement_limit);
+            [&] { return !is_failing_over() && follow(shard, service_.primary()); }, agreement_limit);
     }
 
     void wait_healthy() override { service_.wait(); }

@@ -37,7 +37,7 @@ class server_group {
     /// Returns when another member is the primary, which may be so already, and `old` is a replica or down. Requires
     /// another member that is up.
     virtual void replace(const members& /*shard*/, const proxied_node& /*old*/) {}
-    /// Tells members that have returned whom to follow, unless they find that out themselves. The primary must be up.
+    /// Makes all members that are up follow the primary, which must be up.
     virtual void direct_followers(const members& /*shard*/) {}
 
     /// Until all keys are served. Each shard must have a primary that is up.

@@ -4,8 +4,11 @@
 #include <string>
 
 #include "testing/servers/cluster.hpp"
+#include "testing/servers/server_binary.hpp"
+#include "testing/servers/server_release.hpp"
 
 #include <valkeyxx/slot.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::testing {
 namespace {
@@ -41,7 +44,7 @@ std::size_t slot_placement::owner(std::uint16_t slot) const {
     return found != moved_.end() ? found->second : first_owner(slot);
 }
 
-// Also for a slot that is half moved: a new primary of Redis does not know of the move.
+// Also for a slot that is half moved.
 valkey_server& slot_placement::begin_move(std::uint16_t slot, std::size_t to) {
     if (shards_.size() < 2) throw std::logic_error{"cannot move a slot: that takes a cluster with two shards or more"};
     for (local_shard& shard : shards_) shard.running_primary("move a slot");  // otherwise the cluster is down
@@ -76,6 +79,20 @@ void slot_placement::move(std::uint16_t slot, std::size_t to) {
     moved_[slot] = to;
     if (to == first_owner(slot)) moved_.erase(slot);
     shards_[to].await_replicas();
+}
+
+// With Redis, replicas do not know of a move, and a node ignores news of who serves a slot that it imports.
+void slot_placement::renew_moves() {
+    if (!release_of(server_binary()).is_redis) return;
+    for (const auto& [slot, to] : half_moved_) {
+        valkey_server& target = *shards_[to].primary().server;
+        const std::string& source = nodes_->id_of(*shards_[owner(slot)].primary().server);
+        target.insist({"CLUSTER", "SETSLOT", std::to_string(slot), "NODE", source});
+        poll_until("a half-moved slot to be opened again", [&, number = slot] {
+            nodes_->begin_migration(number, target);  // fails until each knows the other as a primary
+            return true;
+        });
+    }
 }
 
 void slot_placement::complete_moves() {

@@ -23,6 +23,8 @@ class slot_placement {
 
     void move(std::string_view key);
     void half_move(std::string_view key);
+    /// Tells the nodes of the half-moved slots again, where a failover makes them forget. All primaries must be up.
+    void renew_moves();
     void complete_moves();
     /// Requires that no slot is half moved.
     void move_back();

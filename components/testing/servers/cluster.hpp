@@ -68,6 +68,7 @@ class valkey_cluster {
     /// Where clients reach the node: its proxy if there is one. Its own port: node.port().
     std::uint16_t client_port(const valkey_server& node);
     const std::string& id_of(const valkey_server& node);
+    int shard_of(const valkey_server& node) { return entry_of(node).shard; }
 
     /// Throw std::runtime_error when there is no such node now (between a kill and the promotion); fit for poll_until.
     valkey_server& primary(int shard);

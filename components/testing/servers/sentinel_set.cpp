@@ -85,7 +85,7 @@ std::uint16_t sentinel_set::client_port(const valkey_server& node) const {
 
 bool sentinel_set::is_calm() {
     return std::all_of(sentinels_.begin(), sentinels_.end(), [this](auto& one) {
-        return !one.is_answering() || to_fields(one.admin().call({"SENTINEL", "MASTER", name()}))["flags"] == "master";
+        return to_fields(one.admin().call({"SENTINEL", "MASTER", name()}))["flags"] == "master";
     });
 }
 

@@ -58,8 +58,6 @@ class sentinel_set {
     fault_proxy& proxy_of(const valkey_server& node) { return proxies_.at(node.port()); }
     /// Where the others reach a server or sentinel: at its proxy or its port for TLS, if it has one.
     std::uint16_t client_port(const valkey_server& node) const;
-    /// Whether no running sentinel doubts the primary or is in a failover.
-    bool is_calm();
 
     /// The primary's port as one sentinel names it.
     std::uint16_t primary_port(int sentinel = 0);
@@ -93,6 +91,7 @@ class sentinel_set {
     void take_for_dead_after(std::chrono::milliseconds silence);
     void await_agreement();
     void await_links();
+    bool is_calm();
     bool all_follow(const valkey_server& primary);
     bool knows_all(valkey_server& sentinel);
 

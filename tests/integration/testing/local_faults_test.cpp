@@ -138,6 +138,17 @@ TEST_F(local_faults, what_cannot_be_done_is_refused_with_the_reason) {
     EXPECT_THAT(refusal([&] { one.fill_memory("k"); }), HasSubstr("is down"));
 }
 
+TEST(local_cluster, restarts_a_primary_that_has_missed_two_failovers) {
+    local_cluster own{{.shards = 1, .replicas = 2}};
+    const int before = own.nodes().front().process_id;
+    own.hang_primary("k");
+    own.fail_over("k");
+    const endpoint last = own.fail_over("k");
+    own.heal();
+    EXPECT_NE(own.nodes().front().process_id, before);
+    EXPECT_EQ(own.primary_of("k"), last);
+}
+
 TEST(local_server, with_full_memory_evicts_nothing_and_gets_its_settings_back) {
     local_server one{{.arguments = {"--maxmemory", "100000000", "--maxmemory-policy", "allkeys-lru"}}};
     client c{one.url(patient)};
