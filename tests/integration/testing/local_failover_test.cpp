@@ -113,7 +113,7 @@ TYPED_TEST(local_failover, reset_brings_back_servers_that_have_all_died) {
 }
 
 TYPED_TEST(local_failover, without_automatic_failover_the_outage_lasts_also_with_tls_and_a_password) {
-    TypeParam own{{.replicas = 1, .tls = true, .password = "a \"b\" @/?#%&\\", .automatic_failover = false}};
+    TypeParam own{{.replicas = 1, .tls = true, .password = "a 'b @/?#%&+", .automatic_failover = false}};
     client_for<TypeParam> secure{own.url(patient)};
     secure.execute(set("k", "v"));
     const endpoint dead = own.kill_primary("k");
