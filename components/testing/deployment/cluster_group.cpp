@@ -1,10 +1,10 @@
 // A cluster as a server_group.
-#include <algorithm>
 #include <cstddef>
 #include <utility>
 
 #include "testing/deployment/server_group.hpp"
 #include "testing/servers/cluster.hpp"
+#include "testing/servers/cluster_followers.hpp"
 
 #include <valkeyxx/testing/poll.hpp>
 
@@ -23,17 +23,6 @@ cluster_options settings_for(const local_cluster_options& options, link_filters 
             .password = options.password,
             .proxies = true,
             .filters = std::move(filters)};
-}
-
-// Returns whether it did already.
-bool make_follow(const valkey_server& node, const std::string& primary_id) {
-    auto connection = node.admin();
-    const nodes_line self = parse_nodes(connection({"CLUSTER", "NODES"})).myself();
-    if (self.primary_id == primary_id) return true;
-    if (!self.slots.empty()) return false;  // it has not heard of the failover yet
-    if (self.is_primary()) connection({"FLUSHALL"});
-    connection({"CLUSTER", "REPLICATE", primary_id});
-    return false;
 }
 
 class cluster_group final : public server_group {
@@ -82,15 +71,8 @@ class cluster_group final : public server_group {
         poll_until("a replica to replace " + old.address().text(), is_replaced, agreement_limit);
     }
 
-    // Depending on the order of their messages, a node may stay the replica of a replica, or a primary without slots.
     void direct_followers(const members& shard) override {
-        const auto all_follow = [&] {
-            const valkey_server& primary = nodes_.primary(nodes_.shard_of(*shard.front().server));
-            return std::all_of(shard.begin(), shard.end(), [&](const proxied_node& one) {
-                return !one.is_up() || one.server == &primary || make_follow(*one.server, nodes_.id_of(primary));
-            });
-        };
-        poll_until("the nodes of a shard to follow their primary", all_follow, agreement_limit);
+        make_all_follow(nodes_, nodes_.shard_of(*shard.front().server));
     }
 
     void wait_serving() override { nodes_.wait_ok(); }

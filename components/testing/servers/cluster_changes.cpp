@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "testing/servers/cluster.hpp"
+#include "testing/servers/cluster_followers.hpp"
 
 #include <valkeyxx/testing/poll.hpp>
 
@@ -44,6 +45,9 @@ void valkey_cluster::heal() {
     for (auto& one : nodes_) {
         if (!one.server.is_running()) one.server.start();
     }
+    wait();
+    if (options_.replicas < 2) return;  // no replica can follow another one
+    for (int shard = 0; shard < shards(); ++shard) make_all_follow(*this, shard);
     wait();
 }
 
@@ -115,6 +119,7 @@ void valkey_cluster::failover(int shard, failover_mode mode) {
         },
         std::chrono::seconds{60});
     wait_ok();
+    if (options_.replicas > 1) make_all_follow(*this, shard);
 }
 
 void valkey_cluster::move_slot(std::uint16_t slot, valkey_server& to) {
