@@ -371,6 +371,11 @@ struct config {
 
     /// Receives events: connections, redirects, changes of the topology and more. See observer.hpp.
     std::shared_ptr<observer> watcher = {};
+
+    /// The seeds are nodes of a cluster: `client` and `async_client` then work as `cluster` and `async_cluster`, which
+    /// do not need this option. For a program whose URL decides between a single server and a cluster.
+    /// URL: cluster=yes|no
+    bool cluster = false;
 };
 
 /// Parses a URL of the form `valkey://[user:password@]host[:port][,host[:port]...][/database][?option=value&...]`.
@@ -384,7 +389,7 @@ struct config {
 /// docs/reference/options.md lists.
 ///
 /// Returns `invalid_url` if it does not understand a part of the URL or does not know an option. The error says which
-/// part, but does not quote it, since it may belong to a password.
+/// part, but quotes nothing that may belong to a password.
 ///
 /// Example: `parse_url("valkey://127.0.0.1:7000,127.0.0.1:7001?command_timeout=2s")`
 result<config> parse_url(std::string_view url);

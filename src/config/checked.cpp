@@ -18,6 +18,10 @@ namespace {
 
 // Settings that only some kinds of clients support.
 void check_layout(const config& settings, layout servers) {
+    if (settings.cluster && (servers != layout::cluster || !settings.service.empty())) {
+        refuse(
+            "config::cluster cannot be combined with sentinels: leave out cluster=yes, or name nodes of the cluster");
+    }
     if (servers == layout::cluster) {
         if (!settings.service.empty()) {
             refuse("config::service needs sentinels, which valkeyxx::cluster does not use: use valkeyxx::client");
@@ -26,8 +30,9 @@ void check_layout(const config& settings, layout servers) {
     }
     if (servers != layout::one_server) return;
     if (settings.seeds.size() > 1) {
-        refuse("config::seeds has " + std::to_string(settings.seeds.size()) +
-               " addresses, but a single server has one: use valkeyxx::cluster for a cluster");
+        refuse(
+            "config::seeds has " + std::to_string(settings.seeds.size()) +
+            " addresses, but a single server has one: use valkeyxx::cluster for a cluster, or cluster=yes in the URL");
     }
     if (settings.reads != read_from::primary && settings.replicas.empty()) {
         refuse(

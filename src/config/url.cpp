@@ -177,7 +177,8 @@ result<config> read_url(std::string_view url) {
     c.seeds = *std::move(seeds);
     c.tls.enabled = scheme->encrypted;
     c.database = -1;  // not set yet
-    if (auto taken = urls::take_options(c, parts->query); !taken) return taken.error();
+    const bool may_be_password = urls::cut_password(url).has_value();
+    if (auto taken = urls::take_options(c, parts->query, may_be_password); !taken) return taken.error();
     if (!sentinels && !c.service.empty()) {
         return urls::bad_url("a service needs the URL of its sentinels: valkey+sentinel://sentinel,sentinel/service");
     }

@@ -27,15 +27,29 @@ std::string_view meant_by(std::string_view name) {
     return nearest;
 }
 
-std::string unknown_option(std::string_view name, std::size_t position) {
+// Whether an option with this name or value may hold a password. What follows it may be the rest of that password.
+bool may_hold_password(std::string_view text) {
+    return lower(text).find("pass") != std::string::npos || text == "proxy" || text == "on_connect";
+}
+
+// Excludes text such as "password:secret", and characters that would be unsafe in a log.
+bool is_only_a_name(std::string_view name, bool has_value) {
+    constexpr std::size_t longest = 64;
+    const bool is_word = lower(name).find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_-.") == std::string::npos;
+    return is_word && !name.empty() && name.size() <= longest && (has_value || !may_hold_password(name));
+}
+
+std::string unknown_option(std::string_view name, std::size_t position, bool may_quote) {
     if (const auto why = why_without_counterpart(name); !why.empty()) {
         return "there is no option " + std::string{name} + ", leave it out: " + std::string{why};
     }
-    const auto unknown = "option " + std::to_string(position) + " of the URL is not known";
+    const auto which = may_quote ? '"' + std::string{name} + '"' : std::to_string(position);
+    const auto unknown = "option " + which + " of the URL is not known";
     if (const auto nearest = meant_by(name); !nearest.empty()) {
         return unknown + "; did you mean \"" + std::string{nearest} + "\"?";
     }
-    return unknown + " (in a password, write %26 for the &); docs/reference/options.md lists all options";
+    return unknown + (may_quote ? "" : " (in a password, write %26 for the &)") +
+           "; docs/reference/options.md lists all options";
 }
 
 // Characters that the value must have encoded. Some clients that have these options read a plus as a space.
@@ -68,7 +82,7 @@ std::optional<known_option> find(std::string_view name) {
 
 }  // namespace
 
-result<void> take_options(config& c, std::string_view query) {
+result<void> take_options(config& c, std::string_view query, bool may_be_password) {
     std::set<std::string_view> given;  // by the setting that they change
     std::string of_tls;
     std::size_t position = 0;
@@ -81,7 +95,10 @@ result<void> take_options(config& c, std::string_view query) {
         const auto name = decoded(item.substr(0, equals), "the name of option " + std::to_string(position));
         if (!name) return name.error();
         const auto known = find(*name);
-        if (!known) return bad_url(unknown_option(*name, position));
+        if (!known) {
+            return bad_url(
+                unknown_option(*name, position, !may_be_password && is_only_a_name(*name, equals < item.size())));
+        }
         if (!given.insert(known->sets).second) {
             return bad_url("option " + std::string{known->sets} + " is given more than once");
         }
@@ -92,6 +109,7 @@ result<void> take_options(config& c, std::string_view query) {
         if (!known->how.take(c, *value)) {
             return bad_url("option " + *name + " must be " + std::string{known->how.shape});
         }
+        may_be_password = may_be_password || may_hold_password(*name) || may_hold_password(*value);
         if (needs_tls(*name, *value)) of_tls = *name;
     }
     if (!of_tls.empty() && !c.tls.enabled) {

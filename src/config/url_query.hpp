@@ -9,6 +9,7 @@ namespace valkeyxx::urls {
 
 /// Applies "name=value&name=value". The error names only known options and shows no values: any other text may be part
 /// of a password that was not encoded.
-result<void> take_options(config& c, std::string_view query);
+/// @param may_be_password  the query may be the rest of a password with a question mark, so errors must not quote it
+result<void> take_options(config& c, std::string_view query, bool may_be_password);
 
 }  // namespace valkeyxx::urls

@@ -57,6 +57,7 @@ constinit const detail::server_kind whole_cluster{layout::cluster, make<cluster_
                                                   topology_exchange::connect};
 
 detail::server_kind kind_for(const config& settings) noexcept {
+    if (settings.cluster) return whole_cluster;
     return settings.service.empty() ? one_server : watched_service;
 }
 

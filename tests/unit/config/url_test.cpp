@@ -255,7 +255,7 @@ TEST(url, options_of_the_wrong_shape_are_refused) {
 TEST(url, an_unknown_option_is_refused_and_the_nearest_named) {
     const auto unknown = [](const std::string& name, const std::string& nearest) {
         EXPECT_EQ(refusal("valkey://h?" + name + "=1"),
-                  "option 1 of the URL is not known; did you mean \"" + nearest + "\"?");
+                  "option \"" + name + "\" of the URL is not known; did you mean \"" + nearest + "\"?");
     };
     unknown("command_timout", "command_timeout");
     unknown("conect_timeout", "connect_timeout");
@@ -266,13 +266,32 @@ TEST(url, an_unknown_option_is_refused_and_the_nearest_named) {
     unknown("sll", "ssl");
 }
 
-TEST(url, an_unknown_option_that_resembles_none_is_not_repeated) {
-    for (const std::string name : {"x", "S3cret", "policy", "ttl", "hush-hush"}) {
-        EXPECT_EQ(
-            refusal("valkey://h?protocol=2&" + name + "=1"),
-            "option 2 of the URL is not known (in a password, write %26 for the &); docs/reference/options.md lists "
-            "all options");
+TEST(url, an_unknown_option_is_named_where_it_cannot_be_part_of_a_password) {
+    for (const auto* url : {"valkey://h?policy=1", "valkey://h?policy", "valkey://h?protocol=2&policy=1",
+                            "valkey://user:secret@h?policy=1", "valkey://h?policy=1&password=secret"}) {
+        EXPECT_EQ(refusal(url),
+                  "option \"policy\" of the URL is not known; docs/reference/options.md lists all options");
     }
+}
+
+TEST(url, an_unknown_option_that_may_be_part_of_a_password_is_not_repeated) {
+    EXPECT_EQ(refusal("valkey://h?password=a&S3cret=1"),
+              "option 2 of the URL is not known (in a password, write %26 for the &); docs/reference/options.md lists "
+              "all options");
+    for (const auto* url : {"valkey://h?pass=a&protocol=2&S3cret", "valkeys://h?tls_key_password=a&S3cret=",
+                            "valkey+sentinel://h/s?sentinel_password=&S3cret", "valkey://user:123?S3cret=1@h",
+                            "valkey://user:123?S3cret#x@h", "valkey://user:a@b?S3cret&c@h",
+                            "valkey://h?password:S3cret=", "valkey://h?passwordS3cret", "valkey://h?password%3DS3cret",
+                            "valkey://h?on_connect=AUTH%20a&S3cret", "valkey://h?proxy=socks5://user:1&S3cret",
+                            "valkey://h?client_name=a;password=b&S3cret", "valkey://h?S3cret%1B=1"}) {
+        EXPECT_EQ(refusal(url).find("S3cret"), std::string::npos) << url;
+    }
+}
+
+TEST(url, says_whether_the_servers_are_a_cluster) {
+    EXPECT_TRUE(good("valkey://h?cluster=yes").cluster);
+    EXPECT_FALSE(good("valkey://h?cluster=no").cluster);
+    EXPECT_FALSE(good("valkey://h").cluster);
 }
 
 TEST(url, nothing_between_ampersands_is_nothing) {

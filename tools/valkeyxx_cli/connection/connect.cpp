@@ -17,6 +17,7 @@ any_client::any_client(config settings, std::optional<time_limit> limit)
 
 // Keys of several slots are refused before the client has contacted a server.
 bool any_client::is_one_server(const error& failure) {
+    if (settings_.cluster) return false;
     if (failure == errc::not_a_cluster) return true;
     if (failure != errc::cross_slot || !nodes_->topology()->shards().empty()) return false;
     try {

@@ -112,6 +112,7 @@ named_node find_named_node(cluster& nodes, const config& settings, const answer_
 client client_of_one(config settings) {
     settings.reads = read_from::primary;  // the other values need several nodes
     settings.replicas.clear();
+    settings.cluster = false;
     return client{std::move(settings)};
 }
 
