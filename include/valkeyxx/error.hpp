@@ -37,11 +37,11 @@ enum class errc {
     queue_full,             ///< too many unfinished commands (see config::max_in_flight) or queued messages
     client_closed,          ///< the client was closed before the call had finished
     partly_failed,          ///< a command for several nodes or slots failed on some of them: see error::causes()
-    transaction_conflict,   ///< a watched key was changed: the transaction did not run
+    transaction_conflict,   ///< a watched key or a version was changed: the transaction or update did not run
     access_denied,          ///< the ACL user may not run the command, or not on these keys or channels (NOPERM)
     authentication_failed,  ///< the server rejects the credentials, requires some, or does not let the user set up the
                             ///< connection (SELECT, READONLY)
-    cancelled,              ///< the caller cancelled the call (Asio cancellation); equals std::errc::operation_canceled
+    cancelled,              ///< cancelled through Asio or a cancel_scope; equals std::errc::operation_canceled
     lock_lost,              ///< the lock is not held any more: its lease has ended, and another client may hold it
     after_fork,             ///< the client belongs to the parent process: a forked child has to create its own
     out_of_memory,          ///< not enough memory for the call or its reply; equals std::errc::not_enough_memory

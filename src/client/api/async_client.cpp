@@ -140,7 +140,7 @@ void async_client::let_go::operator()(state* s) const noexcept {
 }
 
 void async_client::refuse_all(const pipeline& batch, pipeline_result& into) {
-    detail::refuse_moved_from(batch, into);
+    detail::refuse_all(batch, into, detail::moved_from());
 }
 
 [[gnu::noinline]] void async_client::run_in_lane(const encoded_command& c, const target* to, bool each,

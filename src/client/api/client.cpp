@@ -1,5 +1,6 @@
 #include <valkeyxx/client.hpp>
 
+#include <algorithm>
 #include <mutex>
 
 #include "base/later.hpp"
@@ -68,7 +69,7 @@ pipeline_result client::execute(const pipeline& batch) {
 
 void client::execute(const pipeline& batch, pipeline_result& into) {
     if (!state_) [[unlikely]]
-        return detail::refuse_moved_from(batch, into);
+        return detail::refuse_all(batch, into, detail::moved_from());
     clients::waiting_batch waiting{*state_->engine, state_->waiters, detail::batch::of(into)};
     std::unique_lock lock{state_->engine->mutex()};
     state_->start(lock, batch, into, waiting);
@@ -137,7 +138,11 @@ void detail::pause(client& c, std::chrono::microseconds time) {
         const std::lock_guard lock{engine.mutex()};
         engine.turns().start_pause(sleeper, until);
     }
-    sleeper.over.wait_until(until);
+    const bool in_scope = clients::innermost_scope != nullptr;
+    for (auto now = io::clock::now(); now < until && !clients::caller_cancelled(); now = io::clock::now()) {
+        const auto next = in_scope ? std::min(until, now + clients::waiter::check_interval) : until;
+        if (sleeper.over.wait_until(next) == io::event::news::done) break;
+    }
     const std::lock_guard lock{engine.mutex()};
     clients::turn_runner::cancel(sleeper);
 }

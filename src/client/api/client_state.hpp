@@ -9,12 +9,14 @@
 
 #include "base/brief_error.hpp"
 #include "client/api/calls/submit_command.hpp"
+#include "client/api/calls/thread_scopes.hpp"
 #include "client/api/calls/transaction_receiver.hpp"
 #include "client/api/calls/waiting_batch.hpp"
 #include "client/api/calls/waiting_request.hpp"
 #include "client/api/known_nodes.hpp"
 #include "client/discovery/server_kinds.hpp"
 #include "client/engine/engine.hpp"
+#include "client/engine/pipeline/result_writer.hpp"
 #include "client/engine/threads/leader_follower.hpp"
 #include "config/checked.hpp"
 #include "io/context.hpp"
@@ -81,13 +83,18 @@ struct client::state {
     // Runs one request to its end. `submit(engine, request)` sets its command, with the options `own`, and starts it.
     template <class Submit>
     [[gnu::always_inline]] void run(detail::receiver& r, const detail::call_options& own, Submit submit) {
-        if (waiters.takes_calls()) [[unlikely]] {
+        const bool in_scope = clients::innermost_scope != nullptr;
+        if (in_scope) [[unlikely]] {
+            if (this_thread_cancelled()) return r.fail(clients::cancelled_by_scope());
+        } else if (waiters.takes_calls()) [[unlikely]] {
             clients::waiting_request request{*engine, waiters, r, true};
             if (run_by_thread(request, own, submit)) return;
         }
         std::unique_lock lock{engine->mutex()};
         const auto now = arrive(lock);
         clients::waiting_request request{*engine, waiters, r};
+        if (in_scope) [[unlikely]]
+            clients::allow_cancelling(request);
         request.set_deadline(now + engine->settings().command_timeout);
         begin(request, submit);
         engine->flush_soon();
@@ -105,9 +112,10 @@ struct client::state {
 
     [[gnu::always_inline]] void wait(std::unique_lock<std::mutex>& lock, clients::waiting_request& request) {
         while (!waiters.wait_and_leave(lock, request, request.deadline())) {
+            const bool cancelled = clients::caller_cancelled();
             // A request that has waited for room gets more time if its command blocks.
-            if (io::clock::now() < request.deadline() && !engine->inherited()) continue;
-            engine->expire(request);
+            if (!cancelled && io::clock::now() < request.deadline() && !engine->inherited()) continue;
+            engine->give_up(request, cancelled ? clients::giving_up::cancelled : clients::giving_up::expired);
             engine->flush_soon();  // others may wait for its room
             return;
         }
@@ -153,6 +161,10 @@ struct client::state {
     // Starts a pipeline. `waiting` then waits for its end.
     void start(std::unique_lock<std::mutex>& lock, const pipeline& commands, pipeline_result& into,
                clients::waiting_batch& waiting, clients::caller* whose = nullptr) {
+        if (clients::caller_cancelled()) [[unlikely]] {
+            detail::refuse_all(commands, into, clients::cancelled_by_scope());
+            return waiting.batch_done();
+        }
         detail::batch& running = detail::batch::of(into);
         running.make_room(commands.size(), into);
         const auto deadline = arrive(lock) + engine->settings().command_timeout;

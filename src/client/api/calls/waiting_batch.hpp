@@ -3,6 +3,7 @@
 
 #include <mutex>
 
+#include "client/api/calls/thread_scopes.hpp"
 #include "client/engine/pipeline/batch.hpp"
 #include "client/engine/threads/leader_follower.hpp"
 
@@ -18,8 +19,13 @@ class waiting_batch final : public detail::batch::owner, public waiter {
 
     /// Returns when each command has its result. Requires the engine's lock.
     void wait(std::unique_lock<std::mutex>& lock) {
+        allow_cancelling(*this);
         while (!leader_follower_.wait(lock, *this, batch_.deadline())) {
-            batch_.expire(io::clock::now());
+            if (caller_cancelled() && !engine_.inherited()) {
+                batch_.cancel();
+            } else {
+                batch_.expire(io::clock::now());
+            }
             engine_.flush_soon();  // others may wait for its room
         }
     }

@@ -99,10 +99,11 @@ void look_around(clients::engine& engine, clients::leader_follower& others, std:
 
 using awaited = detail::subscriber_interest::kind;
 
-// Waits until `look` returns a result, or until the deadline. Requires an owner. If the client is closed, there is a
-// result, too.
+// Waits until `look` returns a result, or until the deadline. Requires an owner. If the client is closed or the call is
+// cancelled, there is a result, too.
 template <class Look>
-auto wait_for(clients::subscriber_queue& queue, awaited what, io::time_point deadline, Look look) {
+auto wait_for(clients::subscriber_queue& queue, awaited what, io::time_point deadline, Look look) -> decltype(look()) {
+    if (clients::caller_cancelled()) return clients::cancelled_by_scope();
     const auto engine = queue.owner();
     std::unique_lock lock{engine->mutex()};
     if (!queue.takes_turn()) {
@@ -112,7 +113,9 @@ auto wait_for(clients::subscriber_queue& queue, awaited what, io::time_point dea
     look_around(*engine, *queue.turns(), lock);
     auto found = look();
     for (; !found && io::clock::now() < deadline; found = look()) {
+        if (clients::caller_cancelled()) return clients::cancelled_by_scope();
         waiting_subscriber waiter{queue};
+        clients::allow_cancelling(waiter);
         queue.add(waiter, what);
         queue.turns()->wait(lock, waiter, deadline);
         queue.remove(waiter);

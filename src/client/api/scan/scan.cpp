@@ -20,7 +20,8 @@ class waiting_scan::running {
     result<bool> fill(bool one_step) {
         try {
             while (course_.must_ask()) {
-                run_round();
+                if (!clients::caller_cancelled()) run_round();
+                if (clients::caller_cancelled()) return course_.cancelled();
                 if (one_step && course_.must_ask()) return true;
             }
             return course_.outcome();
@@ -53,13 +54,15 @@ class waiting_scan::running {
     void run_round() {
         clients::engine& engine = *state_.engine;
         waiting_round waiting{course_.source(), round_, state_.waiters};
+        clients::allow_cancelling(waiting);
         {
             std::unique_lock lock{engine.mutex()};
             const auto deadline = state_.arrive(lock) + engine.settings().command_timeout;
             round_.start(engine, course_.source().next_round(engine.topology().current()), deadline, waiting, true);
             engine.flush_soon();
             if (!state_.waiters.wait(lock, waiting, deadline)) {
-                round_.expire();
+                round_.give_up(clients::caller_cancelled() ? clients::giving_up::cancelled
+                                                           : clients::giving_up::expired);
                 engine.flush_soon();  // others may wait for its room
             }
         }

@@ -34,7 +34,7 @@ class round final : private pause {
 
     /// Requires the engine's lock, like all functions below, and that the previous round has ended. If it throws
     /// std::bad_alloc, nothing has started.
-    /// @param own_clock  the owner checks the deadline and calls expire()
+    /// @param own_clock  the owner checks the deadline and calls give_up()
     void start(engine& e, routing::scan_round what, io::time_point deadline, owner& who, bool own_clock);
     /// The connection on which one of the requests is in flight; nullptr if there is none.
     [[nodiscard]] connection* awaited() noexcept;
@@ -42,7 +42,6 @@ class round final : private pause {
     [[nodiscard]] bool under_way() const noexcept { return !open_.over(); }
     /// Ends the requests without a result, or the pause.
     void give_up(giving_up why) noexcept;
-    void expire() noexcept { give_up(giving_up::expired); }
 
   private:
     class part;

@@ -42,9 +42,9 @@ void result_writer::store_tree(std::size_t base, reply_view reply) {
     }
 }
 
-void refuse_moved_from(const pipeline& batch, pipeline_result& into) {
+void refuse_all(const pipeline& batch, pipeline_result& into, const error& why) {
     result_writer results{into, batch.size()};
-    for (std::size_t i = 0; i < batch.size(); ++i) results.store(i, moved_from());
+    for (std::size_t i = 0; i < batch.size(); ++i) results.store(i, why);
 }
 
 }  // namespace valkeyxx::detail

@@ -87,7 +87,7 @@ class result_writer {
     pipeline_result* into_ = nullptr;
 };
 
-/// For a pipeline whose client was moved from: each command gets the error.
-void refuse_moved_from(const pipeline& batch, pipeline_result& into);
+/// Each command fails with this error.
+void refuse_all(const pipeline& batch, pipeline_result& into, const error& why);
 
 }  // namespace valkeyxx::detail

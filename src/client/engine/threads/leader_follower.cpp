@@ -16,19 +16,19 @@ bool leader_follower::wait_and_leave(std::unique_lock<std::mutex>& lock, waiter&
     while (!w.done_) {
         connection* const own = reads_directly && !overdue ? w.awaited() : nullptr;
         if (has_thread()) {
-            if (sleep(lock, w, deadline)) return true;
+            if (sleep(lock, w, w.next_check(deadline))) return true;
         } else if (driver_ != nullptr || (own != nullptr && own->is_read_directly())) {
             if (!std::exchange(met_others, true) && ++meetings_ >= many_meetings_) begin_thread();
-            if (sleep(lock, w, deadline)) return true;
+            if (sleep(lock, w, w.next_check(deadline))) return true;
         } else if (own != nullptr && sleepers_.empty() && engine_.quiet() && own->can_read_directly()) {
             reads_directly = own->read_directly(lock);
             if (!engine_.at_rest()) engine_.flush_soon();
         } else {
-            drive(lock, w, deadline);
+            drive(lock, w, w.next_check(deadline));
         }
         if (w.done_) break;
         const auto now = io::clock::now();
-        if (now >= deadline) break;
+        if (now >= deadline || (w.cancelled_ != nullptr && w.cancelled_())) break;
         overdue = engine_.has_due(now);
     }
     if (!met_others && sleepers_.empty()) meetings_ = 0;

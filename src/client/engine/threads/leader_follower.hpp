@@ -12,7 +12,9 @@
 // Everything here requires the engine's lock.
 #pragma once
 
+#include <algorithm>
 #include <atomic>
+#include <chrono>
 #include <condition_variable>
 #include <cstdint>
 #include <mutex>
@@ -39,13 +41,24 @@ class waiter : public boost::intrusive::list_base_hook<boost::intrusive::tag<asl
     [[nodiscard]] bool done() const noexcept { return done_; }
     /// A connection on which something that the thread waits for is in flight; nullptr if there is none.
     [[nodiscard]] virtual connection* awaited() noexcept = 0;
+    /// The thread asks this function every `check_interval` while it waits, and stops if it returns true. nullptr: it
+    /// waits until its deadline. Has no effect on leader_follower::leave_to_thread().
+    void leave_if(bool (*cancelled)() noexcept) noexcept { cancelled_ = cancelled; }
+
+    static constexpr std::chrono::milliseconds check_interval{20};
 
   protected:
     virtual ~waiter() = default;
 
   private:
     friend class leader_follower;
+
+    [[nodiscard]] io::time_point next_check(io::time_point deadline) const noexcept {
+        return cancelled_ == nullptr ? deadline : std::min(deadline, io::clock::now() + check_interval);
+    }
+
     io::event wake_;
+    bool (*cancelled_)() noexcept = nullptr;
     bool done_ = false;
     bool asleep_ = false;  // in `sleepers_`
     bool woken_ = false;
@@ -62,7 +75,7 @@ class leader_follower final : private completion {
     /// Requires end_thread().
     ~leader_follower() = default;
 
-    /// Returns true when `w` is finished, or false when the deadline has passed.
+    /// Returns true when `w` is finished, or false when the deadline has passed or the wait was cancelled.
     bool wait(std::unique_lock<std::mutex>& lock, waiter& w, io::time_point deadline) {
         const bool done = wait_and_leave(lock, w, deadline);
         if (!lock.owns_lock()) lock.lock();

@@ -1,0 +1,28 @@
+// What synchronous calls need to know about the cancel_scopes of their thread.
+#pragma once
+
+#include "base/brief_error.hpp"
+#include "client/engine/threads/leader_follower.hpp"
+
+#include <valkeyxx/cancel.hpp>
+
+namespace valkeyxx::clients {
+
+/// nullptr: nothing can cancel the calls of this thread.
+inline thread_local constinit const cancel_scope* innermost_scope = nullptr;
+
+[[nodiscard]] inline bool caller_cancelled() noexcept {
+    return innermost_scope != nullptr && this_thread_cancelled();
+}
+
+/// Lets a scope of this thread end the next wait of `w`.
+inline void allow_cancelling(waiter& w) noexcept {
+    w.leave_if(innermost_scope != nullptr ? this_thread_cancelled : nullptr);
+}
+
+/// For a call that has sent nothing.
+[[nodiscard]] inline error cancelled_by_scope() noexcept {
+    return base::brief_error(errc::cancelled, "cancelled by a cancel_scope of this thread");
+}
+
+}  // namespace valkeyxx::clients
