@@ -243,19 +243,33 @@ struct valkeyxx_asio_hpp_must_be_included<result<std::vector<node_result<R>>>, T
     }
 };
 
-template <class Token>
-struct valkeyxx_asio_hpp_must_be_included<pipeline_result, Token> {
-    template <class T>
-    static auto execute(async_client& client, pipeline batch, T&& token) {
-        return detail::start_operation<void(pipeline_result)>(
+/// execute() of several commands, with the outcome that a callback would get.
+template <class Outcome>
+struct send_batch {
+    template <class Sent, class T>
+    static auto execute(async_client& client, Sent batch, T&& token) {
+        return detail::start_operation<void(Outcome)>(
             client.context(),
-            [&client](auto handler, pipeline started) {
+            [&client](auto handler, Sent started) {
                 asio_handler<decltype(handler)> done{std::move(handler), client.context()};
-                client.execute(std::move(started), as_it_is<pipeline_result>(std::move(done)));
+                client.execute(std::move(started), as_it_is<Outcome>(std::move(done)));
             },
             std::forward<T>(token), std::move(batch));
     }
 };
+
+template <class Token>
+struct valkeyxx_asio_hpp_must_be_included<pipeline_result, Token> : send_batch<pipeline_result> {};
+template <class... R, class Token>
+struct valkeyxx_asio_hpp_must_be_included<several_commands<true, R...>, Token> : send_batch<std::tuple<result<R>...>> {
+};
+
+template <class Values, class Token>
+using send_for_values =
+    std::conditional_t<takes_result<Token, Values>, send_batch<result<Values>>, send_or_throw<Values>>;
+template <class... R, class Token>
+struct valkeyxx_asio_hpp_must_be_included<several_commands<false, R...>, Token>
+    : send_for_values<std::tuple<tuple_part<R>...>, Token> {};
 
 /// A call that is started by a function, which gets a listener for the result: the value or an exception.
 template <class T, class Token>

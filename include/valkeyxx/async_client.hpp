@@ -12,6 +12,7 @@
 #include <concepts>
 #include <memory>
 #include <string_view>
+#include <tuple>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -23,6 +24,7 @@
 #include <valkeyxx/detail/movable_state.hpp>
 #include <valkeyxx/detail/no_url.hpp>
 #include <valkeyxx/detail/receiver.hpp>
+#include <valkeyxx/detail/several_commands.hpp>
 #include <valkeyxx/detail/visit_call.hpp>
 #include <valkeyxx/pipeline.hpp>
 #include <valkeyxx/shard_map.hpp>
@@ -138,6 +140,36 @@ class async_client {
         } else {
             return detail::valkeyxx_asio_hpp_must_be_included<result<R>, std::decay_t<Handler>>::execute(
                 *this, std::move(c), std::forward<Handler>(handler), std::move(to));
+        }
+    }
+
+    /// Runs several commands as one pipeline. The last argument is the handler. It gets the replies as one tuple, or
+    /// the first error; the other commands still run. Example: `auto [name, visits] = co_await execute(get("name"),
+    /// incr("visits"), asio::use_awaitable)`
+    template <class A, class B, class Next, class... Rest>
+    auto execute(const command<A>& a, const command<B>& b, Next&& next, Rest&&... rest) {
+        return detail::execute_several<false>(
+            *this, std::forward_as_tuple(a, b, std::forward<Next>(next), std::forward<Rest>(rest)...),
+            std::index_sequence_for<A, B, Rest...>{});
+    }
+    /// The same, but the handler gets a tuple with the `result` of each command.
+    template <class A, class B, class Next, class... Rest>
+    auto try_execute(const command<A>& a, const command<B>& b, Next&& next, Rest&&... rest) {
+        return detail::execute_several<true>(
+            *this, std::forward_as_tuple(a, b, std::forward<Next>(next), std::forward<Rest>(rest)...),
+            std::index_sequence_for<A, B, Rest...>{});
+    }
+    /// What these two call. Internal.
+    template <bool Each, class... R, class Handler>
+    auto execute(detail::several_commands<Each, R...> all, Handler&& handler) {
+        using several = decltype(all);
+        using kept = std::decay_t<Handler>;
+        if constexpr (detail::callback<kept, typename several::outcome>) {
+            start_pipeline(std::move(all.batch),
+                           detail::several_callback<several, kept>{std::forward<Handler>(handler)});
+        } else {
+            return detail::valkeyxx_asio_hpp_must_be_included<several, kept>::execute(*this, std::move(all),
+                                                                                      std::forward<Handler>(handler));
         }
     }
 

@@ -31,6 +31,13 @@ auto co_execute(Client& client, command<R> c, target to) {
     return detail::awaiter<result<R>, true, Client, command<R>, target>{client, std::move(c), std::move(to)};
 }
 
+/// Runs several commands as one pipeline. `co_await` returns a tuple of their replies, or throws the first error.
+template <class Client, class A, class B, class... More>
+auto co_execute(Client& client, const command<A>& a, const command<B>& b, const command<More>&... more) {
+    using several = detail::several_commands<false, A, B, More...>;
+    return detail::awaiter<typename several::outcome, true, Client, several>{client, several{a, b, more...}};
+}
+
 /// `co_await` returns the `pipeline_result`, which has the errors of single commands.
 template <class Client>
 auto co_execute(Client& client, pipeline batch) {
@@ -52,6 +59,13 @@ auto co_try_execute(Client& client, command<R> c) {
 template <class Client, class R>
 auto co_try_execute(Client& client, command<R> c, target to) {
     return detail::awaiter<result<R>, false, Client, command<R>, target>{client, std::move(c), std::move(to)};
+}
+
+/// `co_await` returns a tuple with the `result` of each command.
+template <class Client, class A, class B, class... More>
+auto co_try_execute(Client& client, const command<A>& a, const command<B>& b, const command<More>&... more) {
+    using several = detail::several_commands<true, A, B, More...>;
+    return detail::awaiter<typename several::outcome, false, Client, several>{client, several{a, b, more...}};
 }
 
 template <class Client>
