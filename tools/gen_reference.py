@@ -29,7 +29,8 @@ INTRODUCTION = """\
 The functions of the namespace `valkeyxx::commands`, by group. [Commands and your types](../../guide/commands.md) shows
 how to run them, and how to run the [commands that have no function](../../../tools/commands_not_offered.txt).
 
-In the signatures, an `argument` is text or a number. `strings` is one of them, a braced list or any range;
+In the signatures, an `argument` is text, a number or [another type](../types.md).
+`strings` is a text, a number, a braced list or any range;
 `string_pairs` may also be a map. "Not repeated if its reply is lost" describes the
 [default](../guarantees.md), `repeat=at_most_once`."""
 

@@ -244,6 +244,8 @@ def read_template(code):
     for argument in arguments:
         if match := CONCEPT.fullmatch(argument):
             meaning[match[2]] = match[1]
+        elif argument.startswith("argument_type... "):
+            meaning[argument.split()[1]] = "argument"
         elif "=" in argument:
             choices.append(argument.removeprefix("class "))
     if code.startswith("requires"):

@@ -5,25 +5,67 @@
 //   person ada = cluster.execute(hmget("user:1", "name", "born", "city").as<person>());
 //   auto where = cluster.execute(raw<std::vector<point>>("GEOPOS", "k", "a", "b"));   // point { double x, y; }
 //
-// This header includes Boost.PFR, and no other header includes it. Only <valkeyxx/asio.hpp> includes Boost as well.
+// Replies of names and values, such as that of HGETALL, are refused: <valkeyxx/structures.hpp> reads these.
 #pragma once
 
 #include <cstddef>
 #include <string>
+#include <string_view>
+#include <tuple>
 #include <type_traits>
 #include <utility>
 
 #include <boost/pfr/core.hpp>
 
 #include <valkeyxx/convert.hpp>
+#include <valkeyxx/detail/reply_layout.hpp>
 
 namespace valkeyxx {
 
 namespace detail {
 
-/// An aggregate that can be created without arguments.
+/// An aggregate that can be created without arguments, and is not read in another way.
 template <class T>
-concept record = std::is_class_v<T> && std::is_aggregate_v<T> && std::is_default_constructible_v<T>;
+concept record = std::is_class_v<T> && std::is_aggregate_v<T> && std::is_default_constructible_v<T> && !has_codec<T> &&
+                 !is_read_by_name<T>;
+
+/// False if the type has a reply_to of its own.
+template <class T>
+concept uses_positions = requires { typename reply_to<T>::by_position; };
+
+template <class T>
+concept one_value = std::is_scalar_v<T> || std::is_convertible_v<T, std::string_view> || has_codec<T>;
+
+/// Whether a `T` is or contains a structure that reads an array of single values by position.
+/// @tparam Around  the types that contain this one; a structure may contain a list of itself
+template <class T, class... Around>
+consteval bool has_flat_record();
+
+template <class T, class... Around, class... Part>
+consteval bool has_flat_record(std::type_identity<std::tuple<Part...>> /*parts*/) {
+    return (uses_positions<T> && ... && one_value<without_optional<std::remove_cvref_t<Part>>>) ||
+           (has_flat_record<std::remove_cvref_t<Part>, T, Around...>() || ...);
+}
+
+template <class T, class... Around>
+consteval bool has_flat_record() {
+    if constexpr (!has_codec<T> && (!std::is_same_v<T, Around> && ...) && requires { typename reply_to<T>::parts; }) {
+        return has_flat_record<T, Around...>(std::type_identity<typename reply_to<T>::parts>{});
+    } else {
+        return false;
+    }
+}
+
+template <class T, class Usual>
+    requires(uses_positions<without_optional<T>> || has_flat_record<T>())
+struct reply_check<T, Usual> {
+    static constexpr bool whole = uses_positions<without_optional<T>>;
+    static_assert(
+        !whole || !requires { typename Usual::mapped_type; },
+        "this reply has names and values, which cannot be read by position: use BOOST_DESCRIBE_STRUCT, and "
+        "include <valkeyxx/structures.hpp>");
+    static void run(const encoded_command& sent) { refuse_names_and_values(sent, whole, has_flat_record<T>()); }
+};
 
 }  // namespace detail
 
@@ -32,11 +74,12 @@ concept record = std::is_class_v<T> && std::is_aggregate_v<T> && std::is_default
 /// element does not fit its field; the error says which.
 template <detail::record T>
 struct reply_to<T> {
+    using by_position = void;
     using parts = decltype(boost::pfr::structure_tie(std::declval<T&>()));  // references to the fields
 
     static result<T> from(reply_view v) {
         constexpr std::size_t fields = boost::pfr::tuple_size_v<T>;
-        if (!v.is_aggregate() || v.size() != fields) {
+        if (!v.is_aggregate() || v.kind() == value_kind::map || v.size() != fields) {
             return detail::shape_error("an array of " + std::to_string(fields), v);
         }
         T made{};

@@ -1,4 +1,4 @@
-// An argument of a command: text or a number.
+// An argument of a command: text, a number, bytes, or a type with a codec (codec.hpp).
 //
 //   set("visits", 42)                                 // stores "42"
 //   hset("user:1", "name", "ada", "height", 1.68)
@@ -8,10 +8,15 @@
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <string_view>
 #include <type_traits>
 
+#include <valkeyxx/detail/codec_hook.hpp>
+
 namespace valkeyxx {
+
+class argument;
 
 namespace detail {
 
@@ -22,17 +27,30 @@ concept plain_number = (std::integral<T> && sizeof(T) > 1 && sizeof(T) <= sizeof
                        std::same_as<T, float> || std::same_as<T, double>;
 
 template <class T>
-concept unclear_text = std::is_arithmetic_v<T> && !plain_number<T>;
+concept unclear_text = std::is_arithmetic_v<T> && !plain_number<T> && !std::same_as<T, bool> && !has_codec<T>;
+
+template <class T>
+concept plain_text = std::convertible_to<T, std::string_view> && !has_codec<std::remove_cvref_t<T>>;
+
+template <class T>
+concept class_or_enum = std::is_class_v<T> || std::is_enum_v<T>;
+
+/// Types that do not say how they are stored.
+template <class T>
+concept lacks_codec = class_or_enum<T> && !std::is_convertible_v<T&, std::string_view> &&
+                      !std::is_convertible_v<T, std::string_view> && !is_byte_span<T> && !has_codec<T> &&
+                      !std::is_base_of_v<argument, T> && !requires(T& object) { object.operator argument(); };
 
 }  // namespace detail
 
 /// Text, or a number that is sent as its decimal text. Floating-point numbers get the shortest text from which the same
-/// number can be read. Refers to the text, which has to outlive the call; commands copy it.
+/// number can be read. Refers to text and bytes, which have to outlive the call; commands copy them. Owns the string
+/// that a codec returns.
 class argument {
   public:
     /// An empty string.
     argument() noexcept = default;
-    template <std::convertible_to<std::string_view> Text>
+    template <detail::plain_text Text>
     argument(Text&& text) : argument{static_cast<std::string_view>(text)} {}  // NOLINT(bugprone-*): hides no copy
     argument(std::string_view text) noexcept : text_{text.data()}, size_{text.size()} {}
     template <detail::plain_number Number>
@@ -45,8 +63,24 @@ class argument {
             write(static_cast<std::uint64_t>(n));
         }
     }
+    /// "1" or "0".
+    template <std::same_as<bool> Bool>
+    argument(Bool on) noexcept : text_{on ? "1" : "0"}, size_{1} {}
+    template <class Span>
+        requires detail::is_byte_span<Span>
+    argument(Span bytes) noexcept : text_{reinterpret_cast<const char*>(bytes.data())}, size_{bytes.size()} {}
+    template <detail::has_codec T>
+    argument(const T& object) {
+        if constexpr (std::same_as<decltype(codec<T>::encode(object)), std::string_view>) {
+            *this = argument{codec<T>::encode(object)};
+        } else {
+            own(codec<T>::encode(object));
+        }
+    }
     template <detail::unclear_text T>
-    argument(T) = delete;  // bool: write on ? "1" : "0"; a character: std::string_view{&c, 1}; a small number: +n
+    argument(T) = delete;  // a character: std::string_view{&c, 1}; a small number: +n
+    template <detail::lacks_codec T>
+    argument(const T&) = delete;  // <valkeyxx/codec.hpp>: specialize codec<T>; for a time, write in_milliseconds{t}
 
     /// What a braced list makes a std::string_view from.
     argument(const char* text, std::size_t size) noexcept : text_{text}, size_{size} {}
@@ -55,11 +89,26 @@ class argument {
                  !std::is_array_v<Iterator>)
     argument(const Iterator& begin, const End& end) : argument{std::string_view(begin, end)} {}
 
-    /// Points into this object if it was created from a number.
+    argument(const argument& other) noexcept
+        : text_{other.text_}, size_{other.size_}, digits_{other.digits_}, owned_{other.owned_} {
+        if (owned_ != nullptr) share(owned_);
+    }
+    argument& operator=(const argument& other) noexcept;
+    ~argument() {
+        if (owned_ != nullptr) release(owned_);
+    }
+
+    /// Valid only as long as this object if owns_text().
     [[nodiscard]] std::string_view text() const noexcept { return {text_ != nullptr ? text_ : digits_.data(), size_}; }
     [[nodiscard]] bool is_number() const noexcept { return text_ == nullptr && size_ != 0; }
+    [[nodiscard]] bool owns_text() const noexcept { return is_number() || owned_ != nullptr; }
 
   private:
+    struct shared_text;
+
+    void own(std::string text);
+    static void share(shared_text* text) noexcept;
+    static void release(shared_text* text) noexcept;
     void write(std::int64_t n) noexcept;
     void write(std::uint64_t n) noexcept;
     void write(float n) noexcept;
@@ -69,6 +118,11 @@ class argument {
     const char* text_ = nullptr;  // nullptr: see digits_
     std::size_t size_ = 0;
     std::array<char, 24> digits_ = {};  // as long as the longest text of a double
+    shared_text* owned_ = nullptr;
 };
+
+/// A type that commands take as an argument.
+template <class T>
+concept argument_type = std::is_convertible_v<T, argument>;  // <valkeyxx/codec.hpp>: specialize codec<T>
 
 }  // namespace valkeyxx

@@ -23,6 +23,7 @@
 #include <valkeyxx/detail/own_text.hpp>
 #include <valkeyxx/detail/receiver.hpp>
 #include <valkeyxx/detail/reply_tuple.hpp>
+#include <valkeyxx/detail/several_commands.hpp>
 #include <valkeyxx/pipeline.hpp>
 #include <valkeyxx/shard_map.hpp>
 #include <valkeyxx/stats.hpp>
@@ -40,13 +41,14 @@ struct subscriber_options;
 namespace detail {
 class running_pipeline;
 class waiting_scan;
-/// Blocks the calling thread for this time, or until the client is closed.
+/// Blocks the calling thread for this time, or until the client is closed or the thread's calls are cancelled.
 void pause(client& c, std::chrono::microseconds time);
 }  // namespace detail
 
 /// A synchronous client for one server. With `config::service` it follows the primary of a service that sentinels
 /// monitor, over any number of failovers. It sends reads to that service's replicas, or to `config::replicas`, if
 /// `config::reads` says so. `cluster` derives from `client`, so a function that takes a `client&` works with both.
+/// With `config::cluster`, a `client` is itself a client for a cluster.
 ///
 /// Thread-safe: any number of threads can share a client. Ordinary commands share one connection to each node. The
 /// client connects on first use. The calling threads do its I/O, so nothing happens between calls; the next call
@@ -85,7 +87,7 @@ class client {
     }
     /// Runs a command that is given by its name and arguments, as `raw` does. Example: `execute("OBJECT", "HELP")`
     template <class R = value, std::convertible_to<std::string_view> Name, class... Words>
-        requires(std::convertible_to<const Words&, argument> && ...)
+        requires(argument_type<const Words&> && ...)
     R execute(const Name& name, const Words&... words) {  // without braces: execute("GET", "user:1")
         return try_execute<R>(name, words...).value();
     }
@@ -116,7 +118,7 @@ class client {
         return call.take();
     }
     template <class R = value, std::convertible_to<std::string_view> Name, class... Words>
-        requires(std::convertible_to<const Words&, argument> && ...)
+        requires(argument_type<const Words&> && ...)
     result<R> try_execute(const Name& name, const Words&... words) {
         return try_execute(raw<R>(name, words...));
     }
@@ -136,11 +138,8 @@ class client {
     template <class A, class B, class... More>
     std::tuple<result<A>, result<B>, result<More>...> try_execute(const command<A>& a, const command<B>& b,
                                                                   const command<More>&... more) {
-        (detail::require_own_text<A>(), detail::require_own_text<B>(), (detail::require_own_text<More>(), ...));
-        pipeline batch;
-        const std::tuple places{batch.add(a), batch.add(b), batch.add(more)...};
-        const pipeline_result done = execute(batch);
-        return std::apply([&](auto... place) { return std::tuple{done[place]...}; }, places);
+        using several = detail::several_commands<true, A, B, More...>;
+        return several::read(execute(several{a, b, more...}.batch));
     }
 
     /// Runs a command on several nodes and returns the result of each, in no particular order. Throws `exception` if

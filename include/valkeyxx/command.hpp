@@ -202,6 +202,16 @@ class encoded_command {
     detail::call_options options_;
 };
 
+namespace detail {
+/// Refuses a `T` that would misread the reply to a command. The decoder cannot do that: in RESP2, names and values look
+/// like any other array. aggregates.hpp and structures.hpp specialize it.
+/// @tparam Usual  the type of the command's reply
+template <class T, class Usual>
+struct reply_check {
+    static void run(const encoded_command& /*sent*/) noexcept {}
+};
+}  // namespace detail
+
 /// A command whose reply is decoded into an `R`; convert.hpp lists the possible types. A value. Thread-safe to read.
 template <class R>
 class command {
@@ -220,10 +230,12 @@ class command {
     /// The same command, with its reply decoded into a `T`.
     template <class T>
     [[nodiscard]] command<T> as() const& {
+        detail::reply_check<T, R>::run(encoded_);
         return command<T>{encoded_};
     }
     template <class T>
     [[nodiscard]] command<T> as() && {
+        detail::reply_check<T, R>::run(encoded_);
         return command<T>{std::move(encoded_)};
     }
 
@@ -366,23 +378,24 @@ template <class R>
     return command<R>{std::move(whole)};
 }
 
-/// Any command, given by its name and arguments. The reply is decoded into an `R`; `value` can hold any reply. Example:
-/// `raw<std::vector<std::string>>("KEYS", "user:*")`
+/// Any command, given by its name and arguments. The reply is decoded into an `R`; `value` can hold any reply. Throws
+/// `exception` with `invalid_argument` if there are no words.
+template <class R = value>
+[[nodiscard]] command<R> raw(std::span<const std::string_view> words) {
+    command<R> made{std::in_place, words};
+    detail::reply_check<R, value>::run(made.encoded());
+    return made;
+}
+
+/// The same with each word as an argument. Example: `raw<std::vector<std::string>>("KEYS", "user:*")`
 template <class R = value, std::convertible_to<std::string_view> Name, class... Words>
-    requires(std::convertible_to<const Words&, argument> && ...)
+    requires(argument_type<const Words&> && ...)
 [[nodiscard]] command<R> raw(const Name& name, const Words&... words) {
     const std::array<argument, sizeof...(Words)> rest{argument{words}...};
     std::array<std::string_view, 1 + sizeof...(Words)> all{std::string_view{name}};
     std::size_t next = 1;
     for (const argument& one : rest) all[next++] = one.text();
-    return command<R>{encoded_command{std::span<const std::string_view>{all}}};
-}
-
-/// The same for a number of words that is only known at run time. Throws `exception` with `invalid_argument` if there
-/// are none.
-template <class R = value>
-[[nodiscard]] command<R> raw(std::span<const std::string_view> words) {
-    return command<R>{encoded_command{words}};
+    return valkeyxx::raw<R>(std::span<const std::string_view>{all});
 }
 
 }  // namespace valkeyxx

@@ -1,4 +1,5 @@
-// Converts replies to C++ types. Specialize `reply_to<T>` for types of your own:
+// Converts replies to C++ types. For a type of your own that is stored as one string, see codec.hpp. For other
+// replies, specialize `reply_to<T>`:
 //
 //   template <> struct vk::reply_to<point> {
 //       static vk::result<point> from(vk::reply_view v) { ... }
@@ -21,6 +22,7 @@
 #include <utility>
 #include <vector>
 
+#include <valkeyxx/detail/codec_hook.hpp>
 #include <valkeyxx/value.hpp>
 
 namespace valkeyxx {
@@ -30,12 +32,6 @@ namespace valkeyxx {
 /// a result with a std::string_view among them does not compile where the text would be gone.
 template <class T>
 struct reply_to;
-
-/// Converts a reply. If it has the wrong type, the error names the expected and the actual one.
-template <class T>
-[[nodiscard]] result<T> decode(reply_view reply) {
-    return reply_to<T>::from(reply);
-}
 
 namespace detail {
 
@@ -52,7 +48,32 @@ inline bool has_text(reply_view v) noexcept {
     return !v.is_null() && !v.is_aggregate() && !v.is_error();
 }
 
+/// A container with a codec is read from a string only, since its elements need not be readable. The exception is a
+/// vector of numbers, which can also be read from an array.
+template <class T>
+concept reads_other_replies =
+    !has_codec<T> || !requires { typename T::value_type; } || std::is_same_v<T, std::vector<std::uint8_t>>;
+
 }  // namespace detail
+
+/// Converts a reply: a string with the type's `codec` if it has one, anything else with its `reply_to`. If the reply
+/// has the wrong type, the error names the expected and the actual one.
+template <class T>
+[[nodiscard]] result<T> decode(reply_view reply) {
+    if constexpr (detail::has_codec<T>) {
+        if (detail::has_text(reply)) return codec<T>::decode(reply.text());
+    }
+    if constexpr (detail::reads_other_replies<T> && requires { sizeof(reply_to<T>); }) {
+        return reply_to<T>::from(reply);
+    } else {
+        static_assert(
+            detail::has_codec<T>,
+            "no reply can be read as this type. For one string, specialize codec<T> with encode() and "
+            "decode(), or use in_milliseconds<T> (<valkeyxx/codec.hpp>). For a hash, use BOOST_DESCRIBE_STRUCT and "
+            "include <valkeyxx/structures.hpp>. For an array, include <valkeyxx/aggregates.hpp>");
+        return detail::shape_error("a string", reply);
+    }
+}
 
 template <>
 struct reply_to<value> {

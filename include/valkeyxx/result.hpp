@@ -84,7 +84,11 @@ class [[nodiscard]] result {
     T&& value() && { return check(), std::move(value_); }
 
     /// The value, or `fallback` if there is an error.
-    template <class U>
+    template <class U = T>
+    T value_or(U&& fallback) const& {
+        return has_value_ ? value_ : static_cast<T>(std::forward<U>(fallback));
+    }
+    template <class U = T>
     T value_or(U&& fallback) && {
         return has_value_ ? std::move(value_) : static_cast<T>(std::forward<U>(fallback));
     }

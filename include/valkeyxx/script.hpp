@@ -4,6 +4,7 @@
 //   auto n = cluster.execute(add_if_less.call<std::int64_t>({"hits"}, {"10"}));
 #pragma once
 
+#include <array>
 #include <string>
 #include <string_view>
 
@@ -35,6 +36,12 @@ class script {
     [[nodiscard]] command<R> call(const strings& keys = {}, const strings& args = {}) const {
         return command<R>{encoded(command_id::eval, keys, args)};
     }
+    /// With arguments as commands take them. Example: `call("user:1", "ada", 36, true)`
+    template <class R = value, argument_type... More>
+        requires detail::separate_arguments<More...>
+    [[nodiscard]] command<R> call(const script_keys& keys, const More&... args) const {
+        return call<R>(keys, strings{std::array{argument{args}...}});
+    }
 
     /// The same for a script that only reads: replicas can run it (see config::reads), and the client repeats it if its
     /// reply is lost. Errors: ERR if the script writes.
@@ -42,6 +49,12 @@ class script {
     template <class R = value>
     [[nodiscard]] command<R> call_ro(const strings& keys = {}, const strings& args = {}) const {
         return command<R>{encoded(command_id::eval_ro, keys, args)};
+    }
+    /// With arguments as commands take them. Example: `call_ro("user:1", "ada", 36, true)`
+    template <class R = value, argument_type... More>
+        requires detail::separate_arguments<More...>
+    [[nodiscard]] command<R> call_ro(const script_keys& keys, const More&... args) const {
+        return call_ro<R>(keys, strings{std::array{argument{args}...}});
     }
 
   private:

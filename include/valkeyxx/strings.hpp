@@ -36,13 +36,19 @@ concept range = requires(Range& r) {
 /// Types that convert to a string_view that stays valid while a range of them is read. Excludes ranges that create
 /// their strings on the fly.
 template <class T>
-concept lasting_text = std::convertible_to<T, std::string_view> &&
-                       (std::is_lvalue_reference_v<T> || std::same_as<std::remove_cvref_t<T>, std::string_view> ||
-                        std::is_pointer_v<std::remove_cvref_t<T>>);
+concept lasting_text =
+    plain_text<T> && (std::is_lvalue_reference_v<T> || std::same_as<std::remove_cvref_t<T>, std::string_view> ||
+                      std::is_pointer_v<std::remove_cvref_t<T>>);
 
 /// What a range of keys, members or values consists of.
 template <class T>
-concept list_element = lasting_text<T> || plain_number<std::remove_cvref_t<T>> || std::same_as<T, const argument&>;
+concept list_element =
+    lasting_text<T> || plain_number<std::remove_cvref_t<T>> || std::same_as<T, const argument&> ||
+    is_byte_span<std::remove_cvref_t<T>> || (std::is_lvalue_reference_v<T> && has_codec<std::remove_cvref_t<T>>);
+
+/// One value, which does not stand for a list by itself.
+template <class T>
+concept never_a_list = has_codec<T> || std::same_as<T, bool>;
 
 template <class T>
 concept pair_of_arguments = requires(const T& pair) {
@@ -50,19 +56,21 @@ concept pair_of_arguments = requires(const T& pair) {
     { pair.second } -> std::convertible_to<argument>;
 };
 
-/// The texts of arguments, in order. Keeps those of numbers itself.
+/// The texts of arguments, in order. Copies those that an argument owns.
 class text_list {
   public:
     void reserve(std::size_t count) { all_.reserve(count); }
     void add(std::string_view text) { all_.push_back(text); }
     void add(const argument& a);
     void add(std::initializer_list<std::pair<argument, argument>> list);
-    /// To be called once, when all are added.
-    [[nodiscard]] std::span<const std::string_view> finish();
+    /// Valid until the next add().
+    [[nodiscard]] std::span<const std::string_view> view() const noexcept;
 
   private:
+    void grow(std::size_t capacity);
+
     std::vector<std::string_view> all_;
-    std::string digits_;  // the texts of numbers, one after the other
+    std::string copies_;  // one after the other
 };
 
 }  // namespace detail
@@ -75,38 +83,39 @@ class strings {
     strings(std::initializer_list<std::string_view> list) {
         held_.reserve(list.size());
         for (std::string_view text : list) held_.add(text);
-        all_ = held_.finish();
+        all_ = held_.view();
     }
     /// Not mixed with texts: {buffer, 5} would be two elements, where it is one for a std::string_view.
     template <detail::plain_number Number>
     strings(std::initializer_list<Number> list) {
         held_.reserve(list.size());
         for (Number n : list) held_.add(argument{n});
-        all_ = held_.finish();
+        all_ = held_.view();
     }
     strings(std::span<const std::string_view> list) noexcept : all_{list} {}
     template <detail::range Range>
-        requires detail::list_element<detail::element_of<const Range>>
+        requires(detail::list_element<detail::element_of<const Range>> && !detail::has_codec<Range>)
     strings(const Range& range) {
         if constexpr (std::convertible_to<const Range&, std::span<const std::string_view>>) {
             all_ = range;
         } else {
             if constexpr (requires { std::size(range); }) held_.reserve(std::size(range));
             for (const auto& one : range) {
-                if constexpr (std::convertible_to<decltype(one), std::string_view>) {
+                if constexpr (detail::plain_text<decltype(one)>) {
                     held_.add(std::string_view{one});
                 } else {
                     held_.add(argument{one});
                 }
             }
-            all_ = held_.finish();
+            all_ = held_.view();
         }
     }
     template <std::convertible_to<argument> One>
-        requires(!detail::range<One> || !detail::list_element<detail::element_of<const One>>)
+        requires(!detail::never_a_list<One> &&
+                 (!detail::range<One> || !detail::list_element<detail::element_of<const One>>))
     strings(const One& one) {
         held_.add(argument{one});
-        all_ = held_.finish();
+        all_ = held_.view();
     }
     strings(const strings&) = delete;
     strings& operator=(const strings&) = delete;
@@ -120,12 +129,30 @@ class strings {
     std::span<const std::string_view> all_;
 };
 
+namespace detail {
+
+/// Arguments of a script that are no list already.
+template <class... Args>
+concept separate_arguments = sizeof...(Args) > 1 || (!std::is_convertible_v<const Args&, const strings&> || ...);
+
+}  // namespace detail
+
+/// The keys of a script whose arguments follow one by one. A number is refused, since it is probably meant as the count
+/// that EVAL takes.
+class script_keys : public strings {
+  public:
+    using strings::strings;
+    script_keys(const strings& keys) noexcept : strings{keys.view()} {}
+    template <detail::plain_number Number>
+    script_keys(const Number&) = delete;  // write the keys as a list, without their number: {"a", "b"}
+};
+
 /// The same for keys or fields with their values: a braced list of pairs, a map, or a vector of pairs.
 class string_pairs {
   public:
     string_pairs(std::initializer_list<std::pair<argument, argument>> list) {
         held_.add(list);
-        all_ = held_.finish();
+        all_ = held_.view();
     }
     template <detail::range Range>
         requires(std::is_lvalue_reference_v<detail::element_of<const Range>> &&
@@ -135,7 +162,7 @@ class string_pairs {
             held_.add(argument{key});
             held_.add(argument{value});
         }
-        all_ = held_.finish();
+        all_ = held_.view();
     }
     string_pairs(const string_pairs&) = delete;
     string_pairs& operator=(const string_pairs&) = delete;

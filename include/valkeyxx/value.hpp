@@ -77,8 +77,8 @@ class reply_view {
     [[nodiscard]] result<std::uint64_t> as_unsigned() const;
     /// The double or integer, or the string as a double. Accepts "inf", "-inf" and "nan". Error: `unexpected_reply`.
     [[nodiscard]] result<double> as_real() const;
-    /// The boolean; or true for an integer other than 0 and for the status "OK", and false for 0 and null. Error:
-    /// `unexpected_reply`.
+    /// The boolean; or true for an integer other than 0 and for the status "OK" and the string "1", and false for 0,
+    /// "0" and null. Error: `unexpected_reply`.
     [[nodiscard]] result<bool> as_boolean() const;
 
     /// The number of direct elements of an aggregate; a map counts keys and values separately. 0 for scalars.

@@ -1,12 +1,43 @@
 #include <valkeyxx/argument.hpp>
 
 #include <algorithm>
+#include <atomic>
 #include <charconv>
 #include <cmath>
+#include <utility>
 
 #include "resp/number.hpp"
 
 namespace valkeyxx {
+
+// Not a std::shared_ptr, whose code every program would compile for each argument.
+struct argument::shared_text {
+    std::string text;
+    std::atomic<std::size_t> owners = 1;
+};
+
+void argument::own(std::string text) {
+    owned_ = new shared_text{std::move(text)};
+    text_ = owned_->text.data();
+    size_ = owned_->text.size();
+}
+
+void argument::share(shared_text* text) noexcept {
+    ++text->owners;
+}
+
+void argument::release(shared_text* text) noexcept {
+    if (--text->owners == 0) delete text;
+}
+
+argument& argument::operator=(const argument& other) noexcept {
+    argument copy{other};
+    text_ = copy.text_;
+    size_ = copy.size_;
+    digits_ = copy.digits_;
+    std::swap(owned_, copy.owned_);
+    return *this;
+}
 
 void argument::take(std::string_view digits) noexcept {
     std::copy(digits.begin(), digits.end(), digits_.begin());

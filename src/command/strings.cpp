@@ -1,23 +1,31 @@
 #include <valkeyxx/strings.hpp>
 
-#include <array>
+#include <cstddef>
+#include <functional>
 
 namespace valkeyxx::detail {
-namespace {
-
-// Until finish(), the text of a number refers to this and only has the right size: digits_ may still move.
-constexpr std::array<char, sizeof(argument)> number_to_come{};
-
-}  // namespace
 
 void text_list::add(const argument& a) {
     const std::string_view text = a.text();
-    if (a.is_number()) {
-        digits_ += text;
-        all_.push_back({number_to_come.data(), text.size()});
-    } else {
-        all_.push_back(text);
+    if (!a.owns_text()) return add(text);
+    if (text.empty()) return add(std::string_view{""});
+    const std::size_t used = copies_.size();
+    if (text.size() > copies_.capacity() - used) grow(2 * used + text.size());
+    copies_ += text;
+    add(std::string_view{copies_}.substr(used));
+}
+
+// A string of this capacity is on the heap, so the swap does not move its characters.
+void text_list::grow(std::size_t capacity) {
+    std::string larger;
+    larger.reserve(capacity);
+    larger += copies_;
+    const char* const begin = copies_.data();
+    for (std::string_view& text : all_) {
+        const bool is_copy = !std::less{}(text.data(), begin) && std::less{}(text.data(), begin + copies_.size());
+        if (is_copy) text = {larger.data() + (text.data() - begin), text.size()};
     }
+    copies_.swap(larger);
 }
 
 void text_list::add(std::initializer_list<std::pair<argument, argument>> list) {
@@ -28,13 +36,7 @@ void text_list::add(std::initializer_list<std::pair<argument, argument>> list) {
     }
 }
 
-std::span<const std::string_view> text_list::finish() {
-    const char* next = digits_.data();
-    for (std::string_view& text : all_) {
-        if (text.data() != number_to_come.data()) continue;
-        text = {next, text.size()};
-        next += text.size();
-    }
+std::span<const std::string_view> text_list::view() const noexcept {
     return all_;
 }
 

@@ -92,6 +92,9 @@ result<bool> reply_view::as_boolean() const {
             break;
         case value_kind::simple_string:
             if (text() == "OK") return true;
+            [[fallthrough]];
+        case value_kind::bulk_string:
+            if (text() == "1" || text() == "0") return text() == "1";
             break;
         default:
             break;

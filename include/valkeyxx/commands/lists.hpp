@@ -47,7 +47,7 @@ struct popped_elements {
 /// list if it does not exist. Returns its new length. Not repeated if its reply is lost.
 /// Source: https://valkey.io/commands/lpush
 [[nodiscard]] command<std::int64_t> lpush(std::string_view key, const strings& elements);
-template <std::convertible_to<argument>... More>
+template <argument_type... More>
 [[nodiscard]] command<std::int64_t> lpush(std::string_view key, const argument& element, const More&... more) {
     return lpush(key, std::array{element, argument{more}...});
 }
@@ -56,7 +56,7 @@ template <std::convertible_to<argument>... More>
 /// repeated if its reply is lost.
 /// Source: https://valkey.io/commands/rpush
 [[nodiscard]] command<std::int64_t> rpush(std::string_view key, const strings& elements);
-template <std::convertible_to<argument>... More>
+template <argument_type... More>
 [[nodiscard]] command<std::int64_t> rpush(std::string_view key, const argument& element, const More&... more) {
     return rpush(key, std::array{element, argument{more}...});
 }
@@ -64,7 +64,7 @@ template <std::convertible_to<argument>... More>
 /// As lpush, but only if the list exists; otherwise returns 0.
 /// Source: https://valkey.io/commands/lpushx
 [[nodiscard]] command<std::int64_t> lpushx(std::string_view key, const strings& elements);
-template <std::convertible_to<argument>... More>
+template <argument_type... More>
 [[nodiscard]] command<std::int64_t> lpushx(std::string_view key, const argument& element, const More&... more) {
     return lpushx(key, std::array{element, argument{more}...});
 }
@@ -72,7 +72,7 @@ template <std::convertible_to<argument>... More>
 /// As rpush, but only if the list exists; otherwise returns 0.
 /// Source: https://valkey.io/commands/rpushx
 [[nodiscard]] command<std::int64_t> rpushx(std::string_view key, const strings& elements);
-template <std::convertible_to<argument>... More>
+template <argument_type... More>
 [[nodiscard]] command<std::int64_t> rpushx(std::string_view key, const argument& element, const More&... more) {
     return rpushx(key, std::array{element, argument{more}...});
 }

@@ -6,6 +6,7 @@
 // All commands that run a script or function return its errors, and BUSY while another one runs for too long.
 #pragma once
 
+#include <array>
 #include <chrono>
 #include <concepts>
 #include <cstdint>
@@ -36,6 +37,11 @@ template <class R = value>
 [[nodiscard]] command<R> eval(std::string_view script, const strings& keys = {}, const strings& args = {}) {
     return command<R>{valkeyxx::detail::script_call(command_id::eval, script, keys, args)};
 }
+template <class R = value, argument_type... More>
+    requires valkeyxx::detail::separate_arguments<More...>
+[[nodiscard]] command<R> eval(std::string_view script, const script_keys& keys, const More&... args) {
+    return eval<R>(script, keys, strings{std::array{argument{args}...}});
+}
 
 /// As eval, for a script that only reads: replicas can run it, and it is repeated if its reply is lost. Errors: ERR if
 /// the script writes.
@@ -43,6 +49,11 @@ template <class R = value>
 template <class R = value>
 [[nodiscard]] command<R> eval_ro(std::string_view script, const strings& keys = {}, const strings& args = {}) {
     return command<R>{valkeyxx::detail::script_call(command_id::eval_ro, script, keys, args)};
+}
+template <class R = value, argument_type... More>
+    requires valkeyxx::detail::separate_arguments<More...>
+[[nodiscard]] command<R> eval_ro(std::string_view script, const script_keys& keys, const More&... args) {
+    return eval_ro<R>(script, keys, strings{std::array{argument{args}...}});
 }
 
 /// As eval, for a script that the server has cached, given by its SHA1 digest in hexadecimal. Errors: NOSCRIPT if the
@@ -52,12 +63,22 @@ template <class R = value>
 [[nodiscard]] command<R> evalsha(std::string_view sha1, const strings& keys = {}, const strings& args = {}) {
     return command<R>{valkeyxx::detail::script_call(command_id::evalsha, sha1, keys, args)};
 }
+template <class R = value, argument_type... More>
+    requires valkeyxx::detail::separate_arguments<More...>
+[[nodiscard]] command<R> evalsha(std::string_view sha1, const script_keys& keys, const More&... args) {
+    return evalsha<R>(sha1, keys, strings{std::array{argument{args}...}});
+}
 
 /// As evalsha, for a script that only reads: see eval_ro.
 /// Source: https://valkey.io/commands/evalsha_ro
 template <class R = value>
 [[nodiscard]] command<R> evalsha_ro(std::string_view sha1, const strings& keys = {}, const strings& args = {}) {
     return command<R>{valkeyxx::detail::script_call(command_id::evalsha_ro, sha1, keys, args)};
+}
+template <class R = value, argument_type... More>
+    requires valkeyxx::detail::separate_arguments<More...>
+[[nodiscard]] command<R> evalsha_ro(std::string_view sha1, const script_keys& keys, const More&... args) {
+    return evalsha_ro<R>(sha1, keys, strings{std::array{argument{args}...}});
 }
 
 /// Calls a function of a library and returns its result as an `R`. Not repeated if its reply is lost. Errors: ERR if
@@ -67,12 +88,22 @@ template <class R = value>
 [[nodiscard]] command<R> fcall(std::string_view function, const strings& keys = {}, const strings& args = {}) {
     return command<R>{valkeyxx::detail::script_call(command_id::fcall, function, keys, args)};
 }
+template <class R = value, argument_type... More>
+    requires valkeyxx::detail::separate_arguments<More...>
+[[nodiscard]] command<R> fcall(std::string_view function, const script_keys& keys, const More&... args) {
+    return fcall<R>(function, keys, strings{std::array{argument{args}...}});
+}
 
 /// As fcall, for a function with the flag `no-writes`: see eval_ro.
 /// Source: https://valkey.io/commands/fcall_ro
 template <class R = value>
 [[nodiscard]] command<R> fcall_ro(std::string_view function, const strings& keys = {}, const strings& args = {}) {
     return command<R>{valkeyxx::detail::script_call(command_id::fcall_ro, function, keys, args)};
+}
+template <class R = value, argument_type... More>
+    requires valkeyxx::detail::separate_arguments<More...>
+[[nodiscard]] command<R> fcall_ro(std::string_view function, const script_keys& keys, const More&... args) {
+    return fcall_ro<R>(function, keys, strings{std::array{argument{args}...}});
 }
 
 /// Caches a script on all nodes without running it, and returns its SHA1 digest for evalsha. Errors: ERR if it does not

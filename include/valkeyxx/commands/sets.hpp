@@ -26,7 +26,7 @@ namespace valkeyxx::commands {
 /// is lost, since the number would differ.
 /// Source: https://valkey.io/commands/sadd
 [[nodiscard]] command<std::int64_t> sadd(std::string_view key, const strings& members);
-template <std::convertible_to<argument>... More>
+template <argument_type... More>
 [[nodiscard]] command<std::int64_t> sadd(std::string_view key, const argument& member, const More&... more) {
     return sadd(key, std::array{member, argument{more}...});
 }
@@ -35,7 +35,7 @@ template <std::convertible_to<argument>... More>
 /// lost.
 /// Source: https://valkey.io/commands/srem
 [[nodiscard]] command<std::int64_t> srem(std::string_view key, const strings& members);
-template <std::convertible_to<argument>... More>
+template <argument_type... More>
 [[nodiscard]] command<std::int64_t> srem(std::string_view key, const argument& member, const More&... more) {
     return srem(key, std::array{member, argument{more}...});
 }
@@ -60,7 +60,7 @@ template <std::convertible_to<argument>... More>
 /// Returns for each of several members, in order, whether it is in the set.
 /// Source: https://valkey.io/commands/smismember
 [[nodiscard]] command<std::vector<bool>> smismember(std::string_view key, const strings& members);
-template <std::convertible_to<argument>... More>
+template <argument_type... More>
 [[nodiscard]] command<std::vector<bool>> smismember(std::string_view key, const argument& member, const More&... more) {
     return smismember(key, std::array{member, argument{more}...});
 }

@@ -173,7 +173,7 @@ void zincrby(std::string_view, double, Member) = delete;  // write the member as
 /// lost.
 /// Source: https://valkey.io/commands/zrem
 [[nodiscard]] command<std::int64_t> zrem(std::string_view key, const strings& members);
-template <std::convertible_to<argument>... More>
+template <argument_type... More>
 [[nodiscard]] command<std::int64_t> zrem(std::string_view key, const argument& member, const More&... more) {
     return zrem(key, std::array{member, argument{more}...});
 }
@@ -241,7 +241,7 @@ template <std::convertible_to<argument>... More>
 /// Returns the scores of several members in order; nullopt for each member that does not exist.
 /// Source: https://valkey.io/commands/zmscore
 [[nodiscard]] command<std::vector<std::optional<double>>> zmscore(std::string_view key, const strings& members);
-template <std::convertible_to<argument>... More>
+template <argument_type... More>
 [[nodiscard]] command<std::vector<std::optional<double>>> zmscore(std::string_view key, const argument& member,
                                                                   const More&... more) {
     return zmscore(key, std::array{member, argument{more}...});

@@ -25,7 +25,7 @@ template <class R, class... Around>
 consteval bool views_reply() {
     if constexpr (std::is_same_v<R, std::string_view>) {
         return true;
-    } else if constexpr (!std::disjunction_v<std::is_same<R, Around>...>) {
+    } else if constexpr (!has_codec<R> && !std::disjunction_v<std::is_same<R, Around>...>) {
         if constexpr (requires { typename reply_to<R>::parts; }) {
             return part_views_reply<typename reply_to<R>::parts, R, Around...>;
         } else if constexpr (requires { typename R::value_type; }) {  // a reply_to of the user that names no parts

@@ -89,12 +89,13 @@ template <class T>
 constexpr bool can_be_set = requires(T v) { set("k", v); };
 
 TEST(argument, is_no_type_whose_text_is_unclear) {
-    static_assert(can_be_set<int> && can_be_set<float> && can_be_set<const char*> && can_be_set<std::string>);
-    static_assert(!can_be_set<bool> && !can_be_set<char> && !can_be_set<char8_t> && !can_be_set<wchar_t>);
+    static_assert(can_be_set<bool> && can_be_set<int> && can_be_set<float> && can_be_set<const char*> &&
+                  can_be_set<std::string>);
+    static_assert(!can_be_set<char> && !can_be_set<char8_t> && !can_be_set<wchar_t>);
     static_assert(!can_be_set<signed char> && !can_be_set<unsigned char> && !can_be_set<long double>);
     static_assert(!can_be_set<int*> && !can_be_set<std::vector<int>> && !can_be_set<commands::set_if>);
     static_assert(!std::convertible_to<bool, strings> && !std::convertible_to<std::vector<bool>, strings>);
-    // Bytes are text that somebody forgot to convert.
+    // Bytes are one value.
     static_assert(!std::convertible_to<std::vector<std::uint8_t>, strings>);
     static_assert(!std::convertible_to<std::wstring, strings>);
 }
