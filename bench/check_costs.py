@@ -25,7 +25,7 @@ from servers import Servers
 
 ROOT = Path(__file__).resolve().parent.parent
 FILE = ROOT / "bench/costs.json"
-SCENARIOS = ("get16", "cached16", "pipe1000", "casync1024", "casync1024_within", "hgetall4")
+SCENARIOS = ("get16", "cached16", "pipe1000", "casync1024", "casync1024_within", "hgetall4", "hash8_struct")
 
 GROWTH = 1.03
 LEAST = {"instructions": 5.0, "allocations": 0.02, "system_calls": 0.02}  # growth that says nothing

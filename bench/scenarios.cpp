@@ -17,6 +17,8 @@ constexpr std::array table{
     scenario{"cached16", shape::sync, 1, false, false, 16, true},
     scenario{"cget16", shape::sync, 1, true, false, 16},
     scenario{"hgetall4", shape::sync, 1, false, false, 16, false, 0, "HGETALL of 4 fields"},
+    scenario{"hash8_map", shape::sync, 1, false, false, 16, false, 0, "HGETALL of 8 fields into a map"},
+    scenario{"hash8_struct", shape::sync, 1, false, false, 16, false, 0, "HGETALL of 8 fields into a structure"},
     scenario{"pipe100", shape::pipeline, 100, false, false, 16},
     scenario{"pipe1000", shape::pipeline, 1000, false, false, 16},
     scenario{"pipe1000_1k", shape::pipeline, 1000, false, false, 1024},

@@ -41,8 +41,8 @@ void run_script(vk::cluster& cluster) {
         "if now < tonumber(ARGV[1]) then redis.call('SET', KEYS[1], ARGV[1]) end\n"
         "return now"};
     cluster.execute(set("level", "3"));
-    std::cout << "it was " << cluster.execute(raise_to.call<std::int64_t>({"level"}, {"7"})) << ", and is "
-              << cluster.execute(raise_to.call<std::int64_t>({"level"}, {"5"})) << '\n';
+    std::cout << "it was " << cluster.execute(raise_to.call<std::int64_t>({"level"}, 7)) << ", and is "
+              << cluster.execute(raise_to.call<std::int64_t>({"level"}, 5)) << '\n';
 }
 
 void lock_out(vk::cluster& cluster) {

@@ -28,11 +28,6 @@ void configure(const std::string& url) {
     cluster.execute(set("motto", "festina lente"));
 }
 
-vk::client make_client(const std::string& url, bool is_cluster) {
-    if (is_cluster) return vk::cluster{url};
-    return vk::client{url};
-}
-
 void read_from_a_replica(vk::client& client) {
     const auto motto = client.execute(get("motto").read(vk::read_from::prefer_replica));
     std::cout << "the motto is " << motto.value_or("not there yet") << '\n';
@@ -76,8 +71,8 @@ int main(int argc, char** argv) {
     try {
         connect_at_the_start(argv[1]);
         configure(argv[1]);
-        vk::client client = make_client(argv[1], true);
-        read_from_a_replica(client);
+        vk::cluster cluster{argv[1]};
+        read_from_a_replica(cluster);
         reach_containers(argv[1]);
     } catch (const std::exception& failure) {
         std::cerr << failure.what() << '\n';

@@ -8,32 +8,48 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
+#include <thread>
 
-#include <valkeyxx/aggregates.hpp>
+#include <valkeyxx/cancel.hpp>
+#include <valkeyxx/structures.hpp>
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace vk = valkeyxx;
 using namespace vk::commands;
 using namespace std::chrono_literals;
 
-namespace {
+namespace shop {
 
 struct person {
     std::string name;
     int born = 0;
     std::optional<std::string> city;  // may be missing
 };
+BOOST_DESCRIBE_STRUCT(person, (), (name, born, city))
 
 enum class plan : std::uint8_t { basic, premium };
+BOOST_DESCRIBE_ENUM(plan, basic, premium)
 
-}  // namespace
+struct mail {
+    std::string user;
+    std::string domain;
+};
+
+}  // namespace shop
+
+using namespace shop;
 
 template <>
-struct vk::reply_to<plan> {
-    static vk::result<plan> from(vk::reply_view reply) {
-        if (reply.text() == "basic") return plan::basic;
-        if (reply.text() == "premium") return plan::premium;
-        return vk::error{vk::errc::unexpected_reply, "not a plan"};
+struct vk::codec<plan> : vk::enum_as_name<plan> {};  // needs BOOST_DESCRIBE_ENUM(plan, basic, premium)
+
+template <>
+struct vk::codec<mail> {
+    static std::string encode(const mail& m) { return m.user + '@' + m.domain; }
+    static vk::result<mail> decode(std::string_view text) {
+        const auto at = text.rfind('@');
+        if (at == std::string_view::npos) return vk::error{vk::errc::unexpected_reply, "a mail address needs an @"};
+        return mail{.user = std::string{text.substr(0, at)}, .domain = std::string{text.substr(at + 1)}};
     }
 };
 
@@ -50,18 +66,29 @@ void numbers(vk::cluster& cluster) {
 }
 
 void structures(vk::cluster& cluster) {
-    const person ada{.name = "Ada", .born = 1815, .city = std::nullopt};
-    cluster.execute(hset("person:1", "name", ada.name, "born", ada.born));
+    person ada{.name = "Ada", .born = 1815, .city = std::nullopt};
+    cluster.execute(vk::write_hash("person:1", ada, {.lifetime = 24h}));
+    const std::optional<person> found = cluster.execute(vk::read_hash<person>("person:1"));  // nullopt: no such key
+    if (found) std::cout << found->name << ", " << found->born << ", " << found->city.value_or("no city") << '\n';
 
-    // The fields are in the order of the members.
-    const person found = cluster.execute(hmget("person:1", "name", "born", "city").as<person>());
-    std::cout << found.name << ", " << found.born << ", " << found.city.value_or("no city") << '\n';
+    ada.city = "London";
+    cluster.execute(vk::write_hash<&person::city>("person:1", ada));
+    const auto [born, city] = cluster.execute(vk::read_fields<&person::born, &person::city>("person:1"));  // optionals
+    std::cout << born.value_or(0) << ", " << city.value_or("no city") << '\n';
+
+    const std::string id = cluster.execute(xadd("arrivals", vk::fields_of(ada)));
+    for (const stream_entry& entry : cluster.execute(xrange("arrivals", id))) {
+        const vk::result<person> who = vk::from_fields<person>(entry.fields);
+        std::cout << who.value().name << " has arrived\n";
+    }
 }
 
 void own_encoding(vk::cluster& cluster) {
-    cluster.execute(set("plan:1", "premium"));
-    const std::optional<plan> chosen = cluster.execute(get("plan:1").as<std::optional<plan>>());
-    std::cout << (chosen == plan::premium ? "premium" : "not premium") << '\n';
+    const mail address{.user = "ada", .domain = "example.com"};
+    cluster.execute(hset("account:1", "mail", address, "plan", plan::premium, "verified", true));
+    const std::optional<plan> chosen = cluster.execute(hget("account:1", "plan").as<std::optional<plan>>());
+    const mail contact = cluster.execute(hget("account:1", "mail").as<mail>());
+    std::cout << (chosen == plan::premium ? "premium" : "not premium") << " at " << contact.domain << '\n';
 }
 
 void several_keys(vk::cluster& cluster) {
@@ -79,6 +106,17 @@ void wait_for_a_job(vk::cluster& cluster) {
     if (const auto job = cluster.execute(blpop("chores", 30s))) {  // nullopt after 30 s without a job
         std::cout << "next: " << job->element << '\n';
     }
+}
+
+void stop_a_worker(vk::cluster& cluster) {
+    const vk::cancel_source stop;
+    std::thread worker{[&] {
+        const vk::cancel_scope scope{stop};  // or the std::stop_token of a std::jthread
+        const auto job = cluster.try_execute(blpop("chores", 0s));
+        if (!job && job.error() == vk::errc::cancelled) std::cout << "stopped\n";
+    }};
+    stop.cancel();  // from any thread, or from a signal handler
+    worker.join();
 }
 
 void list_keys(vk::cluster& cluster) {
@@ -109,6 +147,7 @@ int main(int argc, char** argv) {
         own_encoding(cluster);
         several_keys(cluster);
         wait_for_a_job(cluster);
+        stop_a_worker(cluster);
         list_keys(cluster);
         use_a_lock(cluster);
     } catch (const std::exception& failure) {

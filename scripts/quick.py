@@ -22,6 +22,7 @@ BUILD = ROOT / "build" / "release"
 EVERY_FACE = r"integration\.(cluster_sync|cluster_async|cluster_pipeline|client)_test"
 CONCERNS = [
     (r"src/(base|resp|command|commands)/|include/valkeyxx/commands/", r"integration\.commands$"),
+    (r"src/types/|include/valkeyxx/(codec|structures)", r"integration\.(round_trip|structures)_test"),
     (r"src/io/", EVERY_FACE + r"|integration\.(tls|connection_hostile)_test"),
     (r"src/telemetry/", r"integration\.(observability|observed_connections)_test"),
     (r"src/secrets/", r"integration\.(aws_iam|file_credentials)_test"),

@@ -24,6 +24,7 @@ test        ccache               command  ccache
 test,bench  pkgconf              command  pkg-config
 test        openssl              command  openssl
 test        libgtest-dev         header   gtest/gtest.h
+test        libzstd-dev          header   zstd.h
 test        libgmock-dev         header   gmock/gmock.h
 test,fuzz,compilers clang-16          command  clang++-16
 test,compilers libc++-16-dev     file     /usr/lib/llvm-*/include/c++/v1/version
@@ -45,7 +46,7 @@ package     dpkg-dev             command  dpkg-shlibdeps
 package     file                 command  file
 opentelemetry opentelemetry-cpp-dev  header  opentelemetry/version.h
 opentelemetry libgrpc++-dev          header  grpcpp/grpcpp.h
-opentelemetry libprotobuf-dev        header  google/protobuf/message.h
+test,opentelemetry libprotobuf-dev   header  google/protobuf/message.h
 opentelemetry protobuf-compiler-grpc command grpc_cpp_plugin
 '
 

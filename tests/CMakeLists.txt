@@ -108,6 +108,13 @@ foreach(module base config io resp command commands session topology telemetry c
   valkeyxx_tests(unit ${module} 600 TOGETHER)
 endforeach()
 valkeyxx_tests(unit routing 600)  # with random walks of some seconds each
+valkeyxx_tests(unit types 600 TOGETHER)
+if(TARGET valkeyxx_codec_libraries)
+  valkeyxx_tests(unit codecs 600 TOGETHER)
+endif()
+if(TARGET unit_codecs)
+  target_link_libraries(unit_codecs PRIVATE valkeyxx_codec_libraries)
+endif()
 valkeyxx_tests(unit chaos 600 TOGETHER)  # its model
 if(TARGET unit_chaos)
   target_sources(unit_chaos PRIVATE chaos/model.cpp)
@@ -127,7 +134,7 @@ if(NOT unit/hand_over IN_LIST VALKEYXX_TESTS_LEFT_OUT)
 endif()
 
 # Real servers, which the program starts and stops itself, in a private network namespace.
-foreach(group asio client cluster connection exactly_once pubsub replicas servers support topology)
+foreach(group asio calls client cluster connection exactly_once pubsub replicas servers support topology types)
   valkeyxx_tests(integration ${group} 600)
 endforeach()
 foreach(group sentinel testing tls)

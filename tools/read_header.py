@@ -244,14 +244,16 @@ def read_template(code):
     for argument in arguments:
         if match := CONCEPT.fullmatch(argument):
             meaning[match[2]] = match[1]
-        elif argument.startswith("argument_type... "):
-            meaning[argument.split()[1]] = "argument"
+        elif argument.startswith("detail::text_or_encoded "):
+            meaning[argument.split()[1]] = "std::string_view or Encoded"
         elif "=" in argument:
             choices.append(argument.removeprefix("class "))
     if code.startswith("requires"):
         condition, nodiscard, rest = code.partition("[[nodiscard]]")
         if match := re.fullmatch(r"requires std::convertible_to<const (\w+)&, (.*)> ?", condition):
             meaning[match[1]] = match[2]
+        elif match := re.match(r"requires (?:argument_types|further_members)<(\w+)\.\.\.>", condition):
+            meaning[match[1]] = "argument"
         code = nodiscard + rest if nodiscard else code[skip(code, code.index("(")):].strip()
     return meaning, f"<{', '.join(choices)}>" if choices else "", code
 

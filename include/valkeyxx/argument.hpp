@@ -33,6 +33,9 @@ template <class T>
 concept plain_text = std::convertible_to<T, std::string_view> && !has_codec<std::remove_cvref_t<T>>;
 
 template <class T>
+concept text_or_encoded = std::convertible_to<T, std::string_view> || has_codec<T> || is_byte_span<T>;
+
+template <class T>
 concept class_or_enum = std::is_class_v<T> || std::is_enum_v<T>;
 
 /// Types that do not say how they are stored.
@@ -80,7 +83,7 @@ class argument {
     template <detail::unclear_text T>
     argument(T) = delete;  // a character: std::string_view{&c, 1}; a small number: +n
     template <detail::lacks_codec T>
-    argument(const T&) = delete;  // <valkeyxx/codec.hpp>: specialize codec<T>; for a time, write in_milliseconds{t}
+    argument(const T&) = delete;  // codec.hpp: specialize codec<T> (encode, decode); a time: in_milliseconds{t}
 
     /// What a braced list makes a std::string_view from.
     argument(const char* text, std::size_t size) noexcept : text_{text}, size_{size} {}
@@ -121,8 +124,18 @@ class argument {
     shared_text* owned_ = nullptr;
 };
 
-/// A type that commands take as an argument.
+/// Bytes, or a type with a codec.
 template <class T>
-concept argument_type = std::is_convertible_v<T, argument>;  // <valkeyxx/codec.hpp>: specialize codec<T>
+concept encoded_type = detail::has_codec<T> || detail::is_byte_span<T>;
+
+// These take lists of types, since GCC then shows their comments in its messages.
+
+/// Types that commands take as arguments.
+template <class... T>
+concept argument_types = (std::is_convertible_v<const T&, argument> && ...);  // codec.hpp: specialize codec<T>
+
+/// The same for the further members or fields of a command. A bool there is probably meant as an option.
+template <class... T>
+concept further_members = argument_types<T...> && (!std::is_same_v<T, bool> && ...);  // a bool: write argument{on}
 
 }  // namespace valkeyxx

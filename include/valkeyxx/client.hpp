@@ -87,7 +87,7 @@ class client {
     }
     /// Runs a command that is given by its name and arguments, as `raw` does. Example: `execute("OBJECT", "HELP")`
     template <class R = value, std::convertible_to<std::string_view> Name, class... Words>
-        requires(argument_type<const Words&> && ...)
+        requires argument_types<Words...>
     R execute(const Name& name, const Words&... words) {  // without braces: execute("GET", "user:1")
         return try_execute<R>(name, words...).value();
     }
@@ -118,7 +118,7 @@ class client {
         return call.take();
     }
     template <class R = value, std::convertible_to<std::string_view> Name, class... Words>
-        requires(argument_type<const Words&> && ...)
+        requires argument_types<Words...>
     result<R> try_execute(const Name& name, const Words&... words) {
         return try_execute(raw<R>(name, words...));
     }

@@ -389,7 +389,7 @@ template <class R = value>
 
 /// The same with each word as an argument. Example: `raw<std::vector<std::string>>("KEYS", "user:*")`
 template <class R = value, std::convertible_to<std::string_view> Name, class... Words>
-    requires(argument_type<const Words&> && ...)
+    requires argument_types<Words...>
 [[nodiscard]] command<R> raw(const Name& name, const Words&... words) {
     const std::array<argument, sizeof...(Words)> rest{argument{words}...};
     std::array<std::string_view, 1 + sizeof...(Words)> all{std::string_view{name}};

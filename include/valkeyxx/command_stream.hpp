@@ -18,6 +18,7 @@
 #include <optional>
 #include <utility>
 
+#include <valkeyxx/cancel.hpp>
 #include <valkeyxx/client.hpp>
 
 namespace valkeyxx {
@@ -103,7 +104,8 @@ struct stream_chunk {
 /// Commands for the same slot take effect in order. As in a pipeline, each succeeds or fails separately. Both functions
 /// run on the calling thread and may use the client. The time that they take does not count towards
 /// `config::command_timeout`. If one throws, execute_stream() waits for the commands that have been sent, does not
-/// report them, and rethrows.
+/// report them, and rethrows. If a `cancel_scope` is cancelled before `next` has returned nullopt, it reports the
+/// commands that it has taken, and throws `exception` with `cancelled`.
 template <std::invocable Next, class Tell>
 std::size_t execute_stream(client& c, Next next, Tell tell, stream_options options = {}) {
     using reply = detail::streamed_reply<Next>;
@@ -113,7 +115,7 @@ std::size_t execute_stream(client& c, Next next, Tell tell, stream_options optio
     std::size_t number = 0;
     bool more = true;
     const auto start = [&](std::size_t i) {
-        if (chunks[i].fill(next, number, more, options))
+        if (!this_thread_cancelled() && chunks[i].fill(next, number, more, options))
             running[i].emplace(c, chunks[i].batch, chunks[i].done, sequence);
     };
     start(0);
@@ -121,6 +123,11 @@ std::size_t execute_stream(client& c, Next next, Tell tell, stream_options optio
         start(1 - now);
         running[now].reset();  // waits
         chunks[now].template tell_all<reply>(tell);
+    }
+    if (more) {
+        detail::throw_error(error{{.code = errc::cancelled,
+                                   .text = "the stream was cancelled after " + std::to_string(number) + " commands",
+                                   .executed = number == 0 ? executed::no : executed::unknown}});
     }
     return number;
 }

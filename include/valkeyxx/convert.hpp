@@ -125,7 +125,12 @@ struct reply_to<T> {
     static result<T> from(reply_view v) {
         auto n = v.as_real();
         if (!n) return std::move(n).error();
-        return static_cast<T>(*n);
+        const auto narrow = static_cast<T>(*n);
+        constexpr T largest = std::numeric_limits<T>::max();
+        if ((narrow > largest || narrow < -largest) && static_cast<double>(narrow) != *n) {
+            return detail::shape_error("a number in the range of the type asked for", v);
+        }
+        return narrow;
     }
 };
 

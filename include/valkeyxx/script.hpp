@@ -37,9 +37,9 @@ class script {
         return command<R>{encoded(command_id::eval, keys, args)};
     }
     /// With arguments as commands take them. Example: `call("user:1", "ada", 36, true)`
-    template <class R = value, argument_type... More>
-        requires detail::separate_arguments<More...>
-    [[nodiscard]] command<R> call(const script_keys& keys, const More&... args) const {
+    template <class R = value, class... More>
+        requires argument_types<More...> && detail::separate_arguments<More...>
+    [[nodiscard]] command<R> call(const strings& keys, const More&... args) const {
         return call<R>(keys, strings{std::array{argument{args}...}});
     }
 
@@ -51,9 +51,9 @@ class script {
         return command<R>{encoded(command_id::eval_ro, keys, args)};
     }
     /// With arguments as commands take them. Example: `call_ro("user:1", "ada", 36, true)`
-    template <class R = value, argument_type... More>
-        requires detail::separate_arguments<More...>
-    [[nodiscard]] command<R> call_ro(const script_keys& keys, const More&... args) const {
+    template <class R = value, class... More>
+        requires argument_types<More...> && detail::separate_arguments<More...>
+    [[nodiscard]] command<R> call_ro(const strings& keys, const More&... args) const {
         return call_ro<R>(keys, strings{std::array{argument{args}...}});
     }
 

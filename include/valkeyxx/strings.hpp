@@ -137,14 +137,15 @@ concept separate_arguments = sizeof...(Args) > 1 || (!std::is_convertible_v<cons
 
 }  // namespace detail
 
-/// The keys of a script whose arguments follow one by one. A number is refused, since it is probably meant as the count
-/// that EVAL takes.
+/// The keys of EVAL or FCALL before separate arguments. They must be a list: a single value there is probably meant as
+/// the number of keys, which these commands take.
 class script_keys : public strings {
   public:
     using strings::strings;
     script_keys(const strings& keys) noexcept : strings{keys.view()} {}
-    template <detail::plain_number Number>
-    script_keys(const Number&) = delete;  // write the keys as a list, without their number: {"a", "b"}
+    template <class One>
+        requires detail::plain_number<One> || detail::plain_text<const One&>
+    script_keys(const One&) = delete;  // write the keys as a list, without their number: {"a", "b"}
 };
 
 /// The same for keys or fields with their values: a braced list of pairs, a map, or a vector of pairs.
@@ -164,6 +165,9 @@ class string_pairs {
         }
         all_ = held_.view();
     }
+    template <class Structure>
+        requires(std::is_aggregate_v<Structure> && !detail::range<Structure>)
+    string_pairs(const Structure&) = delete;  // <valkeyxx/structures.hpp>: write fields_of(object), or use write_hash()
     string_pairs(const string_pairs&) = delete;
     string_pairs& operator=(const string_pairs&) = delete;
 

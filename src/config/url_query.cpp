@@ -27,9 +27,14 @@ std::string_view meant_by(std::string_view name) {
     return nearest;
 }
 
-// Whether an option with this name or value may hold a password. What follows it may be the rest of that password.
+// Whether an option with this name may hold a password. What follows it may be the rest of that password.
 bool may_hold_password(std::string_view text) {
     return lower(text).find("pass") != std::string::npos || text == "proxy" || text == "on_connect";
+}
+
+// "client_name=a;password=b" or "user=a:b"
+bool has_stray_password(std::string_view name, std::string_view value) {
+    return value.find_first_of(name.find("user") == std::string_view::npos ? "=" : "=:") != std::string_view::npos;
 }
 
 // Excludes text such as "password:secret", and characters that would be unsafe in a log.
@@ -109,7 +114,7 @@ result<void> take_options(config& c, std::string_view query, bool may_be_passwor
         if (!known->how.take(c, *value)) {
             return bad_url("option " + *name + " must be " + std::string{known->how.shape});
         }
-        may_be_password = may_be_password || may_hold_password(*name) || may_hold_password(*value);
+        may_be_password = may_be_password || may_hold_password(*name) || has_stray_password(*name, *value);
         if (needs_tls(*name, *value)) of_tls = *name;
     }
     if (!of_tls.empty() && !c.tls.enabled) {

@@ -12,10 +12,11 @@ bool is_one_of(std::string_view name, std::initializer_list<std::string_view> na
     return std::find(names.begin(), names.end(), name) != names.end();
 }
 
-// The reply is a map in RESP3.
+// In RESP2, names and values alternate in the reply itself.
 bool is_names_and_values(std::string_view name) noexcept {
-    return is_one_of(name, {"HGETALL", "CONFIG GET", "XINFO STREAM", "HELLO", "MEMORY STATS", "ACL GETUSER",
-                            "CLIENT TRACKINGINFO", "FUNCTION STATS", "COMMAND DOCS", "LATENCY HISTOGRAM"});
+    return is_one_of(name,
+                     {"HGETALL", "HRANDFIELD", "CONFIG GET", "XINFO STREAM", "HELLO", "MEMORY STATS", "ACL GETUSER",
+                      "CLIENT TRACKINGINFO", "FUNCTION STATS", "COMMAND DOCS", "LATENCY HISTOGRAM"});
 }
 
 // The innermost arrays of the reply are names and values.

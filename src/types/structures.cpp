@@ -77,6 +77,12 @@ result<hash_update> reply_to<hash_update>::from(reply_view v) {
     return hash_update{*stored};
 }
 
+error detail::entry_with_id() {
+    return error{
+        errc::unexpected_reply,
+        "expected names and values, got an ID with its fields: read a std::pair<std::string, T>, or use from_fields()"};
+}
+
 error detail::missing_field(std::string_view name) {
     return error{errc::unexpected_reply,
                  "field \"" + std::string{name} +

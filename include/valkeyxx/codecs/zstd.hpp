@@ -96,12 +96,14 @@ struct zstd_codec {
 /// One value that is stored with compression, as an argument, a reply or a member of a structure.
 template <storable T, zstd_options Options = zstd_options{}>
 struct compressed {
+    // No aggregate, which GCC 12 would destroy twice in a co_await expression.
+    compressed() = default;
+    compressed(T plain) : value(std::move(plain)) {}
+
     T value = {};
 
     friend bool operator==(const compressed&, const compressed&) = default;
 };
-template <class T>
-compressed(T) -> compressed<T>;
 
 template <class T, zstd_options Options>
 struct codec<compressed<T, Options>> : zstd_codec<detail::wrapper_codec<compressed<T, Options>>, Options> {};

@@ -250,6 +250,10 @@ struct restore_options {
 /// `expire_at` are set, or if `expiry` is 0.
 /// Source: https://valkey.io/commands/restore
 [[nodiscard]] command<void> restore(std::string_view key, std::string_view dumped, restore_options options = {});
+template <encoded_type Encoded>
+[[nodiscard]] command<void> restore(std::string_view key, const Encoded& dumped, restore_options options = {}) {
+    return restore(key, argument{dumped}.text(), options);
+}
 
 /// Options of MIGRATE.
 struct migrate_options {

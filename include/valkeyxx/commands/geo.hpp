@@ -57,7 +57,8 @@ void geoadd(std::string_view, double, double, std::string_view) = delete;  // wr
 /// Returns the positions of members as Geohash strings of 11 characters; nullopt for each member that does not exist.
 /// Source: https://valkey.io/commands/geohash
 [[nodiscard]] command<std::vector<std::optional<std::string>>> geohash(std::string_view key, const strings& members);
-template <argument_type... More>
+template <class... More>
+    requires further_members<More...>
 [[nodiscard]] command<std::vector<std::optional<std::string>>> geohash(std::string_view key, const argument& member,
                                                                        const More&... more) {
     return geohash(key, std::array{member, argument{more}...});
@@ -66,7 +67,8 @@ template <argument_type... More>
 /// Returns the positions of members; nullopt for each member that does not exist.
 /// Source: https://valkey.io/commands/geopos
 [[nodiscard]] command<std::vector<std::optional<geo_point>>> geopos(std::string_view key, const strings& members);
-template <argument_type... More>
+template <class... More>
+    requires further_members<More...>
 [[nodiscard]] command<std::vector<std::optional<geo_point>>> geopos(std::string_view key, const argument& member,
                                                                     const More&... more) {
     return geopos(key, std::array{member, argument{more}...});

@@ -30,8 +30,8 @@ namespace valkeyxx::commands {
 /// Sets fields of a hash: `hset(key, field, value, field, value, ...)`. Creates the hash if it does not exist. Returns
 /// how many fields were added. Not repeated if its reply is lost, since the number would differ.
 /// Source: https://valkey.io/commands/hset
-template <argument_type... More>
-    requires(sizeof...(More) % 2 == 0)
+template <class... More>
+    requires argument_types<More...> && (sizeof...(More) % 2 == 0)
 [[nodiscard]] command<std::int64_t> hset(std::string_view key, const argument& field, const argument& value,
                                          const More&... more) {
     const std::array<argument, sizeof...(More)> rest{argument{more}...};
@@ -64,7 +64,8 @@ template <argument_type... More>
 /// Returns the values of several fields in order; nullopt for each field that does not exist.
 /// Source: https://valkey.io/commands/hmget
 [[nodiscard]] command<std::vector<std::optional<std::string>>> hmget(std::string_view key, const strings& fields);
-template <argument_type... More>
+template <class... More>
+    requires further_members<More...>
 [[nodiscard]] command<std::vector<std::optional<std::string>>> hmget(std::string_view key, const argument& field,
                                                                      const More&... more) {
     return hmget(key, std::array{field, argument{more}...});
@@ -111,7 +112,8 @@ template <argument_type... More>
 /// Deletes fields and returns how many existed. Deletes the key with its last field. Not repeated if its reply is lost.
 /// Source: https://valkey.io/commands/hdel
 [[nodiscard]] command<std::int64_t> hdel(std::string_view key, const strings& fields);
-template <argument_type... More>
+template <class... More>
+    requires further_members<More...>
 [[nodiscard]] command<std::int64_t> hdel(std::string_view key, const argument& field, const More&... more) {
     return hdel(key, std::array{field, argument{more}...});
 }
@@ -169,7 +171,8 @@ enum class hexpired : std::int8_t {
 /// Source: https://valkey.io/commands/hpexpire
 [[nodiscard]] command<std::vector<hexpired>> hexpire(std::string_view key, std::chrono::milliseconds lifetime,
                                                      const strings& fields, expire_if condition = expire_if::always);
-template <argument_type... More>
+template <class... More>
+    requires further_members<More...>
 [[nodiscard]] command<std::vector<hexpired>> hexpire(std::string_view key, std::chrono::milliseconds lifetime,
                                                      const argument& field, const More&... more) {
     return hexpire(key, lifetime, std::array{field, argument{more}...});
@@ -181,7 +184,8 @@ template <argument_type... More>
                                                              expire_if condition = expire_if::always) {
     return hexpire(key, lifetime, fields.view(), condition);
 }
-template <argument_type... More>
+template <class... More>
+    requires further_members<More...>
 [[nodiscard]] command<std::vector<hexpired>> hpexpire(std::string_view key, std::chrono::milliseconds lifetime,
                                                       const argument& field, const More&... more) {
     return hexpire(key, lifetime, std::array{field, argument{more}...});
@@ -192,7 +196,8 @@ template <argument_type... More>
 /// Source: https://valkey.io/commands/hpexpireat
 [[nodiscard]] command<std::vector<hexpired>> hexpireat(std::string_view key, unix_time at, const strings& fields,
                                                        expire_if condition = expire_if::always);
-template <argument_type... More>
+template <class... More>
+    requires further_members<More...>
 [[nodiscard]] command<std::vector<hexpired>> hexpireat(std::string_view key, unix_time at, const argument& field,
                                                        const More&... more) {
     return hexpireat(key, at, std::array{field, argument{more}...});
@@ -204,7 +209,8 @@ template <argument_type... More>
                                                                expire_if condition = expire_if::always) {
     return hexpireat(key, at, fields.view(), condition);
 }
-template <argument_type... More>
+template <class... More>
+    requires further_members<More...>
 [[nodiscard]] command<std::vector<hexpired>> hpexpireat(std::string_view key, unix_time at, const argument& field,
                                                         const More&... more) {
     return hexpireat(key, at, std::array{field, argument{more}...});
@@ -221,7 +227,8 @@ enum class hpersisted : std::int8_t {
 /// Since Valkey 9.0.
 /// Source: https://valkey.io/commands/hpersist
 [[nodiscard]] command<std::vector<hpersisted>> hpersist(std::string_view key, const strings& fields);
-template <argument_type... More>
+template <class... More>
+    requires further_members<More...>
 [[nodiscard]] command<std::vector<hpersisted>> hpersist(std::string_view key, const argument& field,
                                                         const More&... more) {
     return hpersist(key, std::array{field, argument{more}...});
@@ -231,7 +238,8 @@ template <argument_type... More>
 /// Source: https://valkey.io/commands/httl
 [[nodiscard]] command<std::vector<time_to_live<std::chrono::seconds>>> httl(std::string_view key,
                                                                             const strings& fields);
-template <argument_type... More>
+template <class... More>
+    requires further_members<More...>
 [[nodiscard]] command<std::vector<time_to_live<std::chrono::seconds>>> httl(std::string_view key, const argument& field,
                                                                             const More&... more) {
     return httl(key, std::array{field, argument{more}...});
@@ -241,7 +249,8 @@ template <argument_type... More>
 /// Source: https://valkey.io/commands/hpttl
 [[nodiscard]] command<std::vector<time_to_live<std::chrono::milliseconds>>> hpttl(std::string_view key,
                                                                                   const strings& fields);
-template <argument_type... More>
+template <class... More>
+    requires further_members<More...>
 [[nodiscard]] command<std::vector<time_to_live<std::chrono::milliseconds>>> hpttl(std::string_view key,
                                                                                   const argument& field,
                                                                                   const More&... more) {
@@ -252,7 +261,8 @@ template <argument_type... More>
 /// Source: https://valkey.io/commands/hexpiretime
 [[nodiscard]] command<std::vector<end_of_life<std::chrono::sys_seconds>>> hexpiretime(std::string_view key,
                                                                                       const strings& fields);
-template <argument_type... More>
+template <class... More>
+    requires further_members<More...>
 [[nodiscard]] command<std::vector<end_of_life<std::chrono::sys_seconds>>> hexpiretime(std::string_view key,
                                                                                       const argument& field,
                                                                                       const More&... more) {
@@ -263,7 +273,8 @@ template <argument_type... More>
 /// Source: https://valkey.io/commands/hpexpiretime
 [[nodiscard]] command<std::vector<end_of_life<std::chrono::sys_time<std::chrono::milliseconds>>>> hpexpiretime(
     std::string_view key, const strings& fields);
-template <argument_type... More>
+template <class... More>
+    requires further_members<More...>
 [[nodiscard]] command<std::vector<end_of_life<std::chrono::sys_time<std::chrono::milliseconds>>>> hpexpiretime(
     std::string_view key, const argument& field, const More&... more) {
     return hpexpiretime(key, std::array{field, argument{more}...});
@@ -275,7 +286,8 @@ template <argument_type... More>
 [[nodiscard]] command<std::vector<std::optional<std::string>>> hgetex(std::string_view key,
                                                                       std::chrono::milliseconds expiry,
                                                                       const strings& fields);
-template <argument_type... More>
+template <class... More>
+    requires further_members<More...>
 [[nodiscard]] command<std::vector<std::optional<std::string>>> hgetex(std::string_view key,
                                                                       std::chrono::milliseconds expiry,
                                                                       const argument& field, const More&... more) {
@@ -286,7 +298,8 @@ template <argument_type... More>
 /// Source: https://valkey.io/commands/hgetex
 [[nodiscard]] command<std::vector<std::optional<std::string>>> hgetex(std::string_view key, unix_time expire_at,
                                                                       const strings& fields);
-template <argument_type... More>
+template <class... More>
+    requires further_members<More...>
 [[nodiscard]] command<std::vector<std::optional<std::string>>> hgetex(std::string_view key, unix_time expire_at,
                                                                       const argument& field, const More&... more) {
     return hgetex(key, expire_at, std::array{field, argument{more}...});
@@ -296,7 +309,8 @@ template <argument_type... More>
 /// Source: https://valkey.io/commands/hgetex
 [[nodiscard]] command<std::vector<std::optional<std::string>>> hgetex_persist(std::string_view key,
                                                                               const strings& fields);
-template <argument_type... More>
+template <class... More>
+    requires further_members<More...>
 [[nodiscard]] command<std::vector<std::optional<std::string>>> hgetex_persist(std::string_view key,
                                                                               const argument& field,
                                                                               const More&... more) {
@@ -328,7 +342,8 @@ struct hsetex_options {
 /// with its last field. Not repeated if its reply is lost. Since Valkey 9.1.
 /// Source: https://valkey.io/commands/hgetdel
 [[nodiscard]] command<std::vector<std::optional<std::string>>> hgetdel(std::string_view key, const strings& fields);
-template <argument_type... More>
+template <class... More>
+    requires further_members<More...>
 [[nodiscard]] command<std::vector<std::optional<std::string>>> hgetdel(std::string_view key, const argument& field,
                                                                        const More&... more) {
     return hgetdel(key, std::array{field, argument{more}...});

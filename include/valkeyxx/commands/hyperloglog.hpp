@@ -18,7 +18,8 @@ namespace valkeyxx::commands {
 /// estimate may have changed. Not repeated if its reply is lost.
 /// Source: https://valkey.io/commands/pfadd
 [[nodiscard]] command<bool> pfadd(std::string_view key, const strings& elements);
-template <argument_type... More>
+template <class... More>
+    requires further_members<More...>
 [[nodiscard]] command<bool> pfadd(std::string_view key, const argument& element, const More&... more) {
     return pfadd(key, std::array{element, argument{more}...});
 }

@@ -47,7 +47,8 @@ struct popped_elements {
 /// list if it does not exist. Returns its new length. Not repeated if its reply is lost.
 /// Source: https://valkey.io/commands/lpush
 [[nodiscard]] command<std::int64_t> lpush(std::string_view key, const strings& elements);
-template <argument_type... More>
+template <class... More>
+    requires further_members<More...>
 [[nodiscard]] command<std::int64_t> lpush(std::string_view key, const argument& element, const More&... more) {
     return lpush(key, std::array{element, argument{more}...});
 }
@@ -56,7 +57,8 @@ template <argument_type... More>
 /// repeated if its reply is lost.
 /// Source: https://valkey.io/commands/rpush
 [[nodiscard]] command<std::int64_t> rpush(std::string_view key, const strings& elements);
-template <argument_type... More>
+template <class... More>
+    requires further_members<More...>
 [[nodiscard]] command<std::int64_t> rpush(std::string_view key, const argument& element, const More&... more) {
     return rpush(key, std::array{element, argument{more}...});
 }
@@ -64,7 +66,8 @@ template <argument_type... More>
 /// As lpush, but only if the list exists; otherwise returns 0.
 /// Source: https://valkey.io/commands/lpushx
 [[nodiscard]] command<std::int64_t> lpushx(std::string_view key, const strings& elements);
-template <argument_type... More>
+template <class... More>
+    requires further_members<More...>
 [[nodiscard]] command<std::int64_t> lpushx(std::string_view key, const argument& element, const More&... more) {
     return lpushx(key, std::array{element, argument{more}...});
 }
@@ -72,7 +75,8 @@ template <argument_type... More>
 /// As rpush, but only if the list exists; otherwise returns 0.
 /// Source: https://valkey.io/commands/rpushx
 [[nodiscard]] command<std::int64_t> rpushx(std::string_view key, const strings& elements);
-template <argument_type... More>
+template <class... More>
+    requires further_members<More...>
 [[nodiscard]] command<std::int64_t> rpushx(std::string_view key, const argument& element, const More&... more) {
     return rpushx(key, std::array{element, argument{more}...});
 }
@@ -146,6 +150,11 @@ struct lpos_options {
 /// Returns the indexes of the first `count` matches, or of all with nullopt; empty if there are none.
 [[nodiscard]] command<std::vector<std::int64_t>> lpos(std::string_view key, std::string_view element,
                                                       std::optional<std::int64_t> count, lpos_options options = {});
+template <encoded_type Encoded>
+[[nodiscard]] command<std::vector<std::int64_t>> lpos(std::string_view key, const Encoded& element,
+                                                      std::optional<std::int64_t> count, lpos_options options = {}) {
+    return lpos(key, argument{element}.text(), count, options);
+}
 
 /// Inserts an element before or after the first element that equals `pivot`. Returns the new length; -1 if the pivot
 /// was not found, 0 if the key does not exist. Not repeated if its reply is lost.
@@ -157,6 +166,10 @@ struct lpos_options {
 /// @param count  the maximum number; if negative, -count of them, starting from the right end; 0: all
 /// Source: https://valkey.io/commands/lrem
 [[nodiscard]] command<std::int64_t> lrem(std::string_view key, std::int64_t count, std::string_view element);
+template <encoded_type Encoded>
+[[nodiscard]] command<std::int64_t> lrem(std::string_view key, std::int64_t count, const Encoded& element) {
+    return lrem(key, count, argument{element}.text());
+}
 
 /// Replaces the element at an index. 0 is the first element, -1 the last. Not repeated if its reply is lost, since the
 /// index may refer to another element by then. Errors: ERR if the key or the index does not exist.

@@ -37,8 +37,8 @@ template <class R = value>
 [[nodiscard]] command<R> eval(std::string_view script, const strings& keys = {}, const strings& args = {}) {
     return command<R>{valkeyxx::detail::script_call(command_id::eval, script, keys, args)};
 }
-template <class R = value, argument_type... More>
-    requires valkeyxx::detail::separate_arguments<More...>
+template <class R = value, class... More>
+    requires argument_types<More...> && valkeyxx::detail::separate_arguments<More...>
 [[nodiscard]] command<R> eval(std::string_view script, const script_keys& keys, const More&... args) {
     return eval<R>(script, keys, strings{std::array{argument{args}...}});
 }
@@ -50,8 +50,8 @@ template <class R = value>
 [[nodiscard]] command<R> eval_ro(std::string_view script, const strings& keys = {}, const strings& args = {}) {
     return command<R>{valkeyxx::detail::script_call(command_id::eval_ro, script, keys, args)};
 }
-template <class R = value, argument_type... More>
-    requires valkeyxx::detail::separate_arguments<More...>
+template <class R = value, class... More>
+    requires argument_types<More...> && valkeyxx::detail::separate_arguments<More...>
 [[nodiscard]] command<R> eval_ro(std::string_view script, const script_keys& keys, const More&... args) {
     return eval_ro<R>(script, keys, strings{std::array{argument{args}...}});
 }
@@ -63,8 +63,8 @@ template <class R = value>
 [[nodiscard]] command<R> evalsha(std::string_view sha1, const strings& keys = {}, const strings& args = {}) {
     return command<R>{valkeyxx::detail::script_call(command_id::evalsha, sha1, keys, args)};
 }
-template <class R = value, argument_type... More>
-    requires valkeyxx::detail::separate_arguments<More...>
+template <class R = value, class... More>
+    requires argument_types<More...> && valkeyxx::detail::separate_arguments<More...>
 [[nodiscard]] command<R> evalsha(std::string_view sha1, const script_keys& keys, const More&... args) {
     return evalsha<R>(sha1, keys, strings{std::array{argument{args}...}});
 }
@@ -75,8 +75,8 @@ template <class R = value>
 [[nodiscard]] command<R> evalsha_ro(std::string_view sha1, const strings& keys = {}, const strings& args = {}) {
     return command<R>{valkeyxx::detail::script_call(command_id::evalsha_ro, sha1, keys, args)};
 }
-template <class R = value, argument_type... More>
-    requires valkeyxx::detail::separate_arguments<More...>
+template <class R = value, class... More>
+    requires argument_types<More...> && valkeyxx::detail::separate_arguments<More...>
 [[nodiscard]] command<R> evalsha_ro(std::string_view sha1, const script_keys& keys, const More&... args) {
     return evalsha_ro<R>(sha1, keys, strings{std::array{argument{args}...}});
 }
@@ -88,8 +88,8 @@ template <class R = value>
 [[nodiscard]] command<R> fcall(std::string_view function, const strings& keys = {}, const strings& args = {}) {
     return command<R>{valkeyxx::detail::script_call(command_id::fcall, function, keys, args)};
 }
-template <class R = value, argument_type... More>
-    requires valkeyxx::detail::separate_arguments<More...>
+template <class R = value, class... More>
+    requires argument_types<More...> && valkeyxx::detail::separate_arguments<More...>
 [[nodiscard]] command<R> fcall(std::string_view function, const script_keys& keys, const More&... args) {
     return fcall<R>(function, keys, strings{std::array{argument{args}...}});
 }
@@ -100,8 +100,8 @@ template <class R = value>
 [[nodiscard]] command<R> fcall_ro(std::string_view function, const strings& keys = {}, const strings& args = {}) {
     return command<R>{valkeyxx::detail::script_call(command_id::fcall_ro, function, keys, args)};
 }
-template <class R = value, argument_type... More>
-    requires valkeyxx::detail::separate_arguments<More...>
+template <class R = value, class... More>
+    requires argument_types<More...> && valkeyxx::detail::separate_arguments<More...>
 [[nodiscard]] command<R> fcall_ro(std::string_view function, const script_keys& keys, const More&... args) {
     return fcall_ro<R>(function, keys, strings{std::array{argument{args}...}});
 }

@@ -26,7 +26,8 @@ namespace valkeyxx::commands {
 /// is lost, since the number would differ.
 /// Source: https://valkey.io/commands/sadd
 [[nodiscard]] command<std::int64_t> sadd(std::string_view key, const strings& members);
-template <argument_type... More>
+template <class... More>
+    requires further_members<More...>
 [[nodiscard]] command<std::int64_t> sadd(std::string_view key, const argument& member, const More&... more) {
     return sadd(key, std::array{member, argument{more}...});
 }
@@ -35,7 +36,8 @@ template <argument_type... More>
 /// lost.
 /// Source: https://valkey.io/commands/srem
 [[nodiscard]] command<std::int64_t> srem(std::string_view key, const strings& members);
-template <argument_type... More>
+template <class... More>
+    requires further_members<More...>
 [[nodiscard]] command<std::int64_t> srem(std::string_view key, const argument& member, const More&... more) {
     return srem(key, std::array{member, argument{more}...});
 }
@@ -60,7 +62,8 @@ template <argument_type... More>
 /// Returns for each of several members, in order, whether it is in the set.
 /// Source: https://valkey.io/commands/smismember
 [[nodiscard]] command<std::vector<bool>> smismember(std::string_view key, const strings& members);
-template <argument_type... More>
+template <class... More>
+    requires further_members<More...>
 [[nodiscard]] command<std::vector<bool>> smismember(std::string_view key, const argument& member, const More&... more) {
     return smismember(key, std::array{member, argument{more}...});
 }

@@ -139,10 +139,15 @@ struct ranked_score {
 /// The same for one member. Example: `zadd("k", 1.5, "ada", {.condition = zadd_if::greater})`
 [[nodiscard]] command<std::int64_t> zadd(std::string_view key, double score, std::string_view member,
                                          zadd_options options = {});
-template <std::convertible_to<std::string_view> Member>
+template <encoded_type Encoded>
+[[nodiscard]] command<std::int64_t> zadd(std::string_view key, double score, const Encoded& member,
+                                         zadd_options options = {}) {
+    return zadd(key, score, argument{member}.text(), options);
+}
+template <detail::text_or_encoded Member>
 [[nodiscard]] command<std::int64_t> zadd(std::string_view key, const Member& member, double score,
                                          zadd_options options = {}) {
-    return zadd(key, score, std::string_view{member}, options);
+    return zadd(key, score, argument{member}.text(), options);
 }
 template <detail::plain_number Member>
 void zadd(std::string_view, double, Member, zadd_options = {}) = delete;  // write the member as text
@@ -152,19 +157,28 @@ void zadd(std::string_view, double, Member, zadd_options = {}) = delete;  // wri
 /// Source: https://valkey.io/commands/zadd
 [[nodiscard]] command<std::optional<double>> zadd_incr(std::string_view key, double summand, std::string_view member,
                                                        zadd_if condition = zadd_if::always);
-template <std::convertible_to<std::string_view> Member>
+template <encoded_type Encoded>
+[[nodiscard]] command<std::optional<double>> zadd_incr(std::string_view key, double summand, const Encoded& member,
+                                                       zadd_if condition = zadd_if::always) {
+    return zadd_incr(key, summand, argument{member}.text(), condition);
+}
+template <detail::text_or_encoded Member>
 [[nodiscard]] command<std::optional<double>> zadd_incr(std::string_view key, const Member& member, double summand,
                                                        zadd_if condition = zadd_if::always) {
-    return zadd_incr(key, summand, std::string_view{member}, condition);
+    return zadd_incr(key, summand, argument{member}.text(), condition);
 }
 
 /// Increments the score of a member and returns the result. A member that does not exist counts as 0. Not repeated if
 /// its reply is lost.
 /// Source: https://valkey.io/commands/zincrby
 [[nodiscard]] command<double> zincrby(std::string_view key, double summand, std::string_view member);
-template <std::convertible_to<std::string_view> Member>
+template <encoded_type Encoded>
+[[nodiscard]] command<double> zincrby(std::string_view key, double summand, const Encoded& member) {
+    return zincrby(key, summand, argument{member}.text());
+}
+template <detail::text_or_encoded Member>
 [[nodiscard]] command<double> zincrby(std::string_view key, const Member& member, double summand) {
-    return zincrby(key, summand, std::string_view{member});
+    return zincrby(key, summand, argument{member}.text());
 }
 template <detail::plain_number Member>
 void zincrby(std::string_view, double, Member) = delete;  // write the member as text
@@ -173,7 +187,8 @@ void zincrby(std::string_view, double, Member) = delete;  // write the member as
 /// lost.
 /// Source: https://valkey.io/commands/zrem
 [[nodiscard]] command<std::int64_t> zrem(std::string_view key, const strings& members);
-template <argument_type... More>
+template <class... More>
+    requires further_members<More...>
 [[nodiscard]] command<std::int64_t> zrem(std::string_view key, const argument& member, const More&... more) {
     return zrem(key, std::array{member, argument{more}...});
 }
@@ -241,7 +256,8 @@ template <argument_type... More>
 /// Returns the scores of several members in order; nullopt for each member that does not exist.
 /// Source: https://valkey.io/commands/zmscore
 [[nodiscard]] command<std::vector<std::optional<double>>> zmscore(std::string_view key, const strings& members);
-template <argument_type... More>
+template <class... More>
+    requires further_members<More...>
 [[nodiscard]] command<std::vector<std::optional<double>>> zmscore(std::string_view key, const argument& member,
                                                                   const More&... more) {
     return zmscore(key, std::array{member, argument{more}...});

@@ -100,6 +100,10 @@ void set(std::string_view, const argument&, Number) = delete;  // write the time
 /// proto-max-bulk-len.
 /// Source: https://valkey.io/commands/setrange
 [[nodiscard]] command<std::int64_t> setrange(std::string_view key, std::int64_t offset, std::string_view text);
+template <encoded_type Encoded>
+[[nodiscard]] command<std::int64_t> setrange(std::string_view key, std::int64_t offset, const Encoded& text) {
+    return setrange(key, offset, argument{text}.text());
+}
 
 /// Returns the length of a value in bytes; 0 if the key does not exist. With a `using namespace`, a string literal also
 /// matches the strlen() of C, and the call does not compile: write `commands::strlen("k")`.

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <span>
 #include <string_view>
+#include <type_traits>
 #include <vector>
 
 namespace valkeyxx {
@@ -40,10 +41,9 @@ concept has_codec = requires(const T& object, std::string_view text) {
 
 template <class T>
 inline constexpr bool is_byte_span = false;
-template <std::size_t Extent>
-inline constexpr bool is_byte_span<std::span<const std::byte, Extent>> = true;
-template <std::size_t Extent>
-inline constexpr bool is_byte_span<std::span<std::byte, Extent>> = true;
+template <class Byte, std::size_t Extent>
+inline constexpr bool is_byte_span<std::span<Byte, Extent>> =
+    std::is_same_v<const Byte, const std::byte> || std::is_same_v<const Byte, const std::uint8_t>;
 
 }  // namespace detail
 }  // namespace valkeyxx

@@ -27,8 +27,7 @@ struct several_commands {
     }
 
     static outcome read(const pipeline_result& done) {
-        std::size_t next = 0;
-        std::tuple<result<R>...> results{done.get<R>(next++)...};  // a braced list keeps the order
+        auto results = each_of(done, std::index_sequence_for<R...>{});
         if constexpr (Each) {
             return results;
         } else {
@@ -40,6 +39,12 @@ struct several_commands {
     }
 
     pipeline batch;
+
+  private:
+    template <std::size_t... Index>
+    static std::tuple<result<R>...> each_of(const pipeline_result& done, std::index_sequence<Index...> /*all*/) {
+        return {done.get<R>(Index)...};
+    }
 };
 
 /// The callback of the pipeline.

@@ -18,6 +18,7 @@ namespace valkeyxx {
 
 namespace detail {
 
+error entry_with_id();
 error missing_field(std::string_view name);
 error in_field(std::string_view name, const error& why);
 
@@ -77,6 +78,7 @@ class structure_reader<T, boost::mp11::mp_list<Member...>> {
 template <class T>
 result<void> read_structure(reply_view reply, T& made) {
     if (!reply.is_aggregate() || reply.size() % 2 != 0) return shape_error("names and values", reply);
+    if (reply.kind() == value_kind::array && reply.size() == 2 && reply[1].is_aggregate()) return entry_with_id();
     structure_reader<T> reader;
     for (auto it = reply.begin(); it != reply.end(); ++it) {
         const reply_view name = *it;
@@ -183,17 +185,17 @@ struct reply_to<field_values<Members...>> {
         field_values<Members...> made;
         result<void> outcome;
         auto it = v.begin();
-        const auto read = [&](auto& into, std::string_view name) {
+        const std::array<std::string_view, sizeof...(Members)> names{detail::description<Members>::type::name...};
+        std::size_t next = 0;
+        const auto read = [&](auto& into) {
+            const std::string_view name = names[next++];
             const reply_view field = *it++;
             if (detail::has_text(field)) return detail::read_member(into, name, field.text(), outcome);
             if (!field.is_null()) outcome = detail::in_field(name, detail::shape_error("a string", field));
             return field.is_null();
         };
         typename field_values<Members...>::values& all = made;
-        if (!std::apply([&](auto&... into) { return (read(into, detail::description<Members>::type::name) && ...); },
-                        all)) {
-            return outcome.error();
-        }
+        if (!std::apply([&](auto&... into) { return (read(into) && ...); }, all)) return outcome.error();
         return made;
     }
 };

@@ -20,7 +20,8 @@ constexpr std::string_view secret = "Zq7xK";
 
 void check_refusal(const error& why) {
     require(why == errc::invalid_url, "a URL is refused with invalid_url");
-    require(!fuzz::contains(why.message(), secret), "an error does not quote the URL");
+    require(why.text().starts_with("option \"") || !fuzz::contains(why.message(), secret),
+            "an error quotes nothing of the URL but an unknown option");
     require(fuzz::is_one_line(why.message()), "an error has no control characters");
 }
 
@@ -64,12 +65,21 @@ void use_as_password(std::string_view password) {
     require(read && read->password == password, "any password can be percent-encoded");
 }
 
+void use_without_encoding(std::string_view start) {
+    const std::string password = std::string{start}.append(secret);
+    for (const std::string& url : {"valkey://user:" + password + "@host", "valkey://host?password=" + password}) {
+        const auto read = parse_url(url);
+        require(read || !fuzz::contains(read.error().message(), secret), "an error does not quote a password");
+    }
+}
+
 }  // namespace
 
 void run(std::string_view input) {
     read_servers(input);
     read_proxy(input);
     read_address(input);
+    use_without_encoding(input);
     if (const auto duration = cli::parse_duration(input)) require(duration->count() > 0, "a duration is positive");
     if (!input.empty()) use_as_password(input.substr(0, 16));
 }

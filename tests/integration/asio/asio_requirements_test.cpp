@@ -129,6 +129,7 @@ std::vector<operation> all_operations() {
     return {
         {"execute", [](all_objects& o, auto t) { return o.c.execute(get("k"), std::move(t)); }},
         {"try_execute", [](all_objects& o, auto t) { return o.c.try_execute(get("k"), std::move(t)); }},
+        {"execute_several", [](all_objects& o, auto t) { return o.c.execute(get("k"), get("l"), std::move(t)); }},
         {"execute_on", [](all_objects& o, auto t) { return o.c.execute(get("k"), on_primary(), std::move(t)); }},
         {"try_execute_on",
          [](all_objects& o, auto t) { return o.c.try_execute(get("k"), on_primary(), std::move(t)); }},

@@ -36,6 +36,17 @@ void expect_output(const std::string& example, const std::string& out,
     for (int i = 0; i < 2; ++i) EXPECT_EQ(run(example, {url}), expected) << example;
 }
 
+TEST(examples, repository) {
+    expect_output("repository", "user 1 exists\nAda, 10 points, version 2\n");
+}
+
+TEST(examples, whole_values) {
+    expect_output("whole_values",
+                  "2 items in {\"id\":7,\"items\":[\"tea\",\"cake\"]}\n"
+                  "1000 products in under 100 bytes\n"
+                  "opened at 946684800\n");
+}
+
 TEST(examples, first) {
     expect_output("00_first",
                   "user:1 is ada\n"
@@ -170,10 +181,13 @@ TEST(examples, your_types) {
     expect_output("your_types",
                   "score 42, tea 2.5\n"
                   "Ada, 1815, no city\n"
-                  "premium\n"
+                  "1815, London\n"
+                  "Ada has arrived\n"
+                  "premium at example.com\n"
                   "ada and nobody\n"
                   "ada, visit 1\n"
                   "next: wash\n"
+                  "stopped\n"
                   "person:1\n"
                   "writing the invoice\n");
 }
@@ -190,6 +204,7 @@ TEST(examples, commands) {
                   "year = 1843\n"
                   "sold = 7\n"
                   "next: wash\n"
+                  "stopped\n"
                   "next: cook\n"
                   "done: wash\n"
                   "done: cook\n"

@@ -267,8 +267,9 @@ TEST(url, an_unknown_option_is_refused_and_the_nearest_named) {
 }
 
 TEST(url, an_unknown_option_is_named_where_it_cannot_be_part_of_a_password) {
-    for (const auto* url : {"valkey://h?policy=1", "valkey://h?policy", "valkey://h?protocol=2&policy=1",
-                            "valkey://user:secret@h?policy=1", "valkey://h?policy=1&password=secret"}) {
+    for (const auto* url :
+         {"valkey://h?policy=1", "valkey://h?policy", "valkey://h?client_name=compass&policy=1",
+          "valkey://h?protocol=2&policy=1", "valkey://user:secret@h?policy=1", "valkey://h?policy=1&password=secret"}) {
         EXPECT_EQ(refusal(url),
                   "option \"policy\" of the URL is not known; docs/reference/options.md lists all options");
     }
@@ -278,12 +279,13 @@ TEST(url, an_unknown_option_that_may_be_part_of_a_password_is_not_repeated) {
     EXPECT_EQ(refusal("valkey://h?password=a&S3cret=1"),
               "option 2 of the URL is not known (in a password, write %26 for the &); docs/reference/options.md lists "
               "all options");
-    for (const auto* url : {"valkey://h?pass=a&protocol=2&S3cret", "valkeys://h?tls_key_password=a&S3cret=",
-                            "valkey+sentinel://h/s?sentinel_password=&S3cret", "valkey://user:123?S3cret=1@h",
-                            "valkey://user:123?S3cret#x@h", "valkey://user:a@b?S3cret&c@h",
-                            "valkey://h?password:S3cret=", "valkey://h?passwordS3cret", "valkey://h?password%3DS3cret",
-                            "valkey://h?on_connect=AUTH%20a&S3cret", "valkey://h?proxy=socks5://user:1&S3cret",
-                            "valkey://h?client_name=a;password=b&S3cret", "valkey://h?S3cret%1B=1"}) {
+    for (const auto* url : {"valkey://h?pass=a&protocol=2&S3cret",
+                            "valkeys://h?tls_key_password=a&S3cret=", "valkey+sentinel://h/s?sentinel_password=&S3cret",
+                            "valkey://user:123?S3cret=1@h", "valkey://user:123?S3cret#x@h",
+                            "valkey://user:a@b?S3cret&c@h", "valkey://h?password:S3cret=", "valkey://h?passwordS3cret",
+                            "valkey://h?password%3DS3cret", "valkey://h?on_connect=AUTH%20a&S3cret",
+                            "valkey://h?proxy=socks5://user:1&S3cret", "valkey://h?client_name=a;password=b&S3cret",
+                            "valkey://h?S3cret%1B=1", "valkey://h?username=bob:a&S3cret=1"}) {
         EXPECT_EQ(refusal(url).find("S3cret"), std::string::npos) << url;
     }
 }

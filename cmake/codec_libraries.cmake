@@ -1,0 +1,10 @@
+# valkeyxx_codec_libraries: what the tests and the example of include/valkeyxx/codecs/ link. The library needs none of it.
+find_package(PkgConfig QUIET)
+if(PkgConfig_FOUND)
+  pkg_check_modules(valkeyxx_codecs QUIET IMPORTED_TARGET libzstd nlohmann_json protobuf)
+endif()
+if(valkeyxx_codecs_FOUND)
+  add_library(valkeyxx_codec_libraries ALIAS PkgConfig::valkeyxx_codecs)
+else()
+  message(WARNING "zstd, nlohmann/json or protobuf is missing, so their codecs are not tested: run scripts/setup.sh test")
+endif()
