@@ -54,6 +54,11 @@ add_test(NAME structure.view_of_reply
 set_tests_properties(structure.view_of_reply PROPERTIES LABELS structure TIMEOUT 300
   PASS_REGULAR_EXPRESSION "static assertion failed: the reply is gone")
 
+valkeyxx_structure_test(unreadable_types ${CMAKE_CXX_COMPILER} -std=c++20 -fsyntax-only -I${PROJECT_SOURCE_DIR}/include
+  ${CMAKE_CURRENT_SOURCE_DIR}/unreadable_types.cpp)
+set_tests_properties(structure.unreadable_types PROPERTIES PASS_REGULAR_EXPRESSION
+  "no reply can be read as this type.*cannot be read by position.*has only values.*cannot be a field")
+
 # The code that docs/guide/coming-from.md compares. A file leaves out the half of the other library if that is not installed.
 file(GLOB coming_from CONFIGURE_DEPENDS coming_from/*.cpp)
 add_library(valkeyxx_coming_from OBJECT ${coming_from})

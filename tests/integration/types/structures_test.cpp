@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <future>
 #include <limits>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -20,9 +21,9 @@ namespace {
 using namespace std::chrono_literals;
 using namespace commands;
 using samples::account;
+using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::Pair;
-using ::testing::UnorderedElementsAre;
 
 command<hash_update> update(const account& changed) {
     return update_hash<&account::revision>("k", changed);
@@ -39,9 +40,9 @@ INSTANTIATE_TEST_SUITE_P(resp, structure, ::testing::Values(2, 3));
 TEST_P(structure, has_a_field_for_each_member) {
     EXPECT_EQ(c.execute(read_hash<account>("k")), std::nullopt);
     c.execute(write_hash("k", ada));
-    EXPECT_THAT(c.execute(hgetall("k")),
-                UnorderedElementsAre(Pair("revision", "0"), Pair("name", "Ada"), Pair("balance", "0"),
-                                     Pair("city", "London"), Pair("timeout", "30000")));
+    const auto fields = c.execute<std::map<std::string, std::string>>(hgetall("k"));
+    EXPECT_THAT(fields, ElementsAre(Pair("balance", "0"), Pair("city", "London"), Pair("name", "Ada"),
+                                    Pair("revision", "0"), Pair("timeout", "30000")));
 }
 
 TEST_P(structure, ignores_and_keeps_unknown_fields) {
