@@ -448,7 +448,7 @@ def render_table(version, newer, entries):
 constexpr std::string_view server_version = "{version}";
 constexpr std::string_view newer_server_version = "{newer}";
 
-constexpr listed_command entries[] = {{
+constexpr listed_command server_entries[] = {{
     {{}},  // command_id::raw
 """ + "".join(e.text for e in entries) + "};\n"
 

@@ -6,6 +6,8 @@
 #include <charconv>
 #include <optional>
 
+#include "command/module_table.hpp"
+
 namespace valkeyxx {
 
 namespace {
@@ -19,6 +21,49 @@ constexpr auto range = key_extent::range;
 constexpr auto counted = key_extent::counted;
 
 #include "command/table.gen.inc"
+
+static_assert(std::size(server_entries) == first_module_id, "name the last command_id in module_table.hpp");
+
+// "$8\r\nJSON.GET\r\n", with a zero at the end.
+constexpr auto module_heads = [] {
+    std::array<std::array<char, 24>, module_commands.size()> heads{};
+    for (std::size_t row = 0; row < heads.size(); ++row) {
+        const std::string_view name = module_commands[row].name;
+        char* out = heads[row].data();
+        *out++ = '$';
+        if (name.size() >= 10) *out++ = static_cast<char>('0' + name.size() / 10);
+        *out++ = static_cast<char>('0' + name.size() % 10);
+        for (const std::string_view part : std::array<std::string_view, 3>{"\r\n", name, "\r\n"}) {
+            out = std::copy(part.begin(), part.end(), out);
+        }
+    }
+    return heads;
+}();
+
+constexpr listed_command module_entry(std::size_t row) {
+    const module_command& command = module_commands[row];
+    listed_command entry{.id = static_cast<command_id>(first_module_id + row),
+                         .name = command.name,
+                         .head = module_heads[row].data(),
+                         .words = 1,
+                         .arity = command.arity,
+                         .repeat = command.repeat,
+                         .flags = command.flags};
+    if (!entry.has(flag::module)) {
+        entry.keys = {key_spec{at(1), command.keys, entry.has(flag::write) ? key::read_write : key::read_only}};
+    }
+    if (entry.id == module_id("JSON.SET")) entry.harmless.from = 4;  // NX and XX are not
+    if (entry.id == module_id("VRANDMEMBER")) entry.tips = command_tips::nondeterministic_output;
+    return entry;
+}
+
+constexpr auto entries = [] {
+    std::array<listed_command, first_module_id + module_commands.size()> all{};
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        all[i] = i < first_module_id ? server_entries[i] : module_entry(i - first_module_id);
+    }
+    return all;
+}();
 
 constexpr std::size_t entry_count = std::size(entries);
 
@@ -66,6 +111,7 @@ constexpr std::size_t place_of(std::uint32_t hash) {
 constexpr auto index = [] {
     std::array<std::uint16_t, index_size> places{};
     for (std::size_t i = 1; i < entry_count; ++i) {
+        if (entries[i].has(flag::module)) continue;
         std::size_t place = place_of(hash(second_word(entries[i]), hash(first_word(entries[i]))));
         while (places[place] != 0) place = (place + 1) % index_size;
         places[place] = static_cast<std::uint16_t>(i);
@@ -124,6 +170,11 @@ bool are_harmless(std::span<const std::string_view> rest, const harmless_options
     return true;
 }
 
+// With a filter or a recursive search, what a JSON path selects depends on the values that a write replaces.
+bool depends_on_values(std::string_view path) noexcept {
+    return path.find_first_of("?(") != std::string_view::npos || path.find("..") != std::string_view::npos;
+}
+
 }  // namespace
 
 bool same_word(std::string_view a, std::string_view b) noexcept {
@@ -131,7 +182,7 @@ bool same_word(std::string_view a, std::string_view b) noexcept {
            std::equal(a.begin(), a.end(), b.begin(), [](char x, char y) { return upper(x) == upper(y); });
 }
 
-constinit const listed_command* const detail::command_entries = entries;
+constinit const listed_command* const detail::command_entries = entries.data();
 
 const listed_command* find_command(std::string_view name, std::string_view first_arg) noexcept {
     constexpr std::size_t longest = longest_word();
@@ -144,7 +195,7 @@ const listed_command* find_command(std::string_view name, std::string_view first
 }
 
 std::span<const listed_command> command_table() noexcept {
-    return std::span{entries}.subspan(1);
+    return std::span{entries}.subspan(1, first_module_id - 1);
 }
 
 std::string_view table_version() noexcept {
@@ -200,6 +251,9 @@ repeatable repeat_class(const listed_command& command, std::span<const std::stri
     }
     const harmless_options& harmless = command.harmless;
     if (harmless.from == 0) return command.repeat;
+    if (command.id == module_id("JSON.SET") && first + args.size() > 2 && depends_on_values(args[2 - first])) {
+        return repeatable::accumulating;
+    }
     const bool has_time = harmless.time_at != 0 && harmless.time_at >= first && harmless.time_at < first + args.size();
     if (has_time && is_short(args[harmless.time_at - first], harmless.per_second)) return repeatable::checked;
     const auto options = args.subspan(std::min(std::max<std::size_t>(harmless.from, first) - first, args.size()));

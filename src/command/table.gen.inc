@@ -5,7 +5,7 @@
 constexpr std::string_view server_version = "8.0.1";
 constexpr std::string_view newer_server_version = "9.1.2";
 
-constexpr listed_command entries[] = {
+constexpr listed_command server_entries[] = {
     {},  // command_id::raw
     {.id = command_id::acl, .name = "ACL", .head = "$3\r\nACL\r\n", .since = "6.0.0", .words = 1, .arity = -2,
      .has_subcommands = true, .repeat = repeatable::never},

@@ -227,7 +227,7 @@ inline const listed_command& info_of(command_id id) noexcept {
     return detail::command_entries[static_cast<std::size_t>(id)];
 }
 
-/// Every command and subcommand, in the order of `command_id`, without `raw`.
+/// Every command and subcommand, in the order of `command_id`, without `raw` and those of module_table.hpp.
 std::span<const listed_command> command_table() noexcept;
 
 /// The Valkey version from which the table was taken, and the one from which later commands were added.

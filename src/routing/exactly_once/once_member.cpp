@@ -43,7 +43,7 @@ bool is_malformed(const once_member& command) noexcept {
 
 const char* once_obstacle(const once_member& command, bool one_server) {
     const listed_command& info = *command.facts->info;
-    if (info.id == command_id::raw || info.has(command_flags::module)) return "the client does not know the command";
+    if (info.id == command_id::raw) return "the client does not know the command";
     if (count_words(command.bytes).count > most_words) return "scripts cannot run commands with so many arguments";
     if (is_malformed(command)) return "it has the wrong number of arguments";
     const key_route route = command.facts->route;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "command/module_table.hpp"
 #include "resp/encoder.hpp"
 #include "routing/exactly_once/once_script.hpp"
 #include "routing/retry/needed_version.hpp"
@@ -73,7 +74,8 @@ shape shape_of(command_id id) noexcept {
         case command_id::geosearch:
             return shape::places;
         default:
-            return shape::carried;
+            // Modules differ in what they send in RESP3, so their replies stay those of RESP2.
+            return is_module_id(id) ? shape::same : shape::carried;
     }
 }
 

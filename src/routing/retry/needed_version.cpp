@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "command/module_table.hpp"
 #include "command/table.hpp"
 #include "resp/server_error.hpp"
 #include "routing/request_text.hpp"
@@ -130,6 +131,16 @@ std::string note_on_options(const listed_command& command, request_words words) 
     return command.id == command_id::bitcount && words.size() == 3 ? "a start without an end needs Valkey 8.0" : "";
 }
 
+std::string note_on(const std::vector<std::string_view>& words, bool is_unknown) {
+    if (const std::string_view needed = module_needed_for(words[0]); !needed.empty()) {
+        return is_unknown ? std::string{words[0]}.append(" needs ").append(needed) : std::string{};
+    }
+    const listed_command* const command = listed(words);
+    if (command == nullptr) return {};
+    const std::string note = is_unknown ? note_on_command(*command) : std::string{};
+    return note.empty() ? note_on_options(*command, words) : note;
+}
+
 // Scripts word it differently: "ERR Unknown Redis command called from script".
 bool calls_it_unknown(std::string_view error_text) noexcept {
     return error_text.starts_with("ERR ") && same_word(error_text.substr(4, 8), "unknown ") &&
@@ -152,10 +163,7 @@ error read_error_to(std::string_view request, std::string_view error_text) {
     error why = resp::read_server_error(error_text);
     if (request.empty() || !may_be_too_old(why)) return why;
     const std::vector<std::string_view> words = words_of(request);
-    const listed_command* const command = listed(words);
-    if (command == nullptr) return why;
-    std::string note = calls_it_unknown(why.text()) ? note_on_command(*command) : std::string{};
-    if (note.empty()) note = note_on_options(*command, words);
+    const std::string note = words.empty() ? std::string{} : note_on(words, calls_it_unknown(why.text()));
     return note.empty() ? why : error{why.which(), why.text() + " (" + note + ')'};
 }
 

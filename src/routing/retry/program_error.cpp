@@ -106,8 +106,8 @@ redirect read_error_of(const command_facts& facts, std::string_view error, retry
     const listed_command& info = *facts.info;
     redirect said = read_program_error(error, facts.route == key_route::slot ? facts.slot : slot_count,
                                        facts.repeatable || facts.retry_if_refused || info.has(command_flags::write));
-    const bool is_looked_up = info.id == command_id::raw && !info.name.empty();
-    if (said.kind == rejection::none && conditions && is_looked_up) said.kind = condition_before(info, error);
+    const bool has_flags = info.id == command_id::raw ? !info.name.empty() : info.has(command_flags::module);
+    if (said.kind == rejection::none && conditions && has_flags) said.kind = condition_before(info, error);
     return said;
 }
 

@@ -39,7 +39,7 @@ TEST_P(scripted, sends_each_kind_of_value) {
     server.expect("LRANGE", reply::array({"a", "b"}));
     server.expect(hgetall("k"), reply::map({{"name", "Ada"}}));
     server.expect(blpop("k", 60s), reply::array({"k", "job"}));
-    server.expect("JSON.GET", reply::error("WRONGTYPE no"));
+    server.expect("TS.GET", reply::error("WRONGTYPE no"));
 
     EXPECT_EQ(c.execute(hgetall("k")).at("name"), "Ada");
     EXPECT_EQ(c.execute(get("k")), binary);
@@ -50,7 +50,7 @@ TEST_P(scripted, sends_each_kind_of_value) {
     EXPECT_EQ(c.execute(zscore("k", "m")), 0.1);
     EXPECT_EQ(c.execute(lrange("k", 0, -1)), (command_words{"a", "b"}));
     EXPECT_TRUE(c.execute(blpop("k", 60s)));
-    EXPECT_EQ(c.try_execute(raw("JSON.GET", "k")).error().server_code(), "WRONGTYPE");
+    EXPECT_EQ(c.try_execute(raw("TS.GET", "k")).error().server_code(), "WRONGTYPE");
 }
 
 TEST_P(scripted, hides_what_clients_send_by_themselves) {

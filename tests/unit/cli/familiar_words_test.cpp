@@ -105,7 +105,7 @@ TEST_F(familiar_words, need_no_subcommand_before_a_command) {
     EXPECT_EQ(read({"SCAN", "0"}), (words{"exec", "SCAN", "0"}));
     EXPECT_EQ(read({"scan"}), (words{"scan"}));
     EXPECT_EQ(read({"GETT", "a"}), (words{"GETT", "a"}));
-    EXPECT_EQ(read({"-p", "1", "JSON.GET", "a"}), (words{"exec", "-p", "1", "JSON.GET", "a"}));
+    EXPECT_EQ(read({"-p", "1", "TS.GET", "a"}), (words{"exec", "-p", "1", "TS.GET", "a"}));
 }
 
 TEST_F(familiar_words, show_no_password_where_no_server_is_asked) {

@@ -143,7 +143,7 @@ TEST(command_value, moving_takes_the_heap_along_and_leaves_no_dangling_bytes) {
 
 TEST(command_value, that_was_moved_from_is_refused_whatever_it_is_marked_with) {
     auto source = raw("SET", "k", std::string(100, 'x'));
-    auto unlisted = raw("JSON.SET", "k", std::string(100, 'x'));
+    auto unlisted = raw("TS.ADD", "k", std::string(100, 'x'));
     const auto taken = std::move(source);
     const auto taken_too = std::move(unlisted);
     const auto how = [](const auto& c) { return c.encoded().facts().how; };
@@ -219,7 +219,7 @@ TEST(command_route, of_raw_words_comes_from_the_table) {
 }
 
 TEST(command_route, of_an_unknown_command_is_not_known_yet) {
-    const auto module = raw_of({"JSON.GET", "foo", "$.a"}).facts();
+    const auto module = raw_of({"TS.GET", "foo", "$.a"}).facts();
     EXPECT_EQ(module.route, key_route::unlisted);
     EXPECT_EQ(module.slot, key_slot("foo"));  // the guess, by which it waits until a server has told
     EXPECT_FALSE(module.repeatable);
@@ -263,8 +263,8 @@ TEST(command_name, is_the_servers_own_for_known_commands) {
 }
 
 TEST(command_name, of_an_unknown_command_is_as_it_was_given) {
-    EXPECT_EQ(raw_of({"JSON.GET", "secret"}).name(), "JSON.GET");
-    EXPECT_EQ(raw_of({"json.get"}).name(), "json.get");
+    EXPECT_EQ(raw_of({"TS.GET", "secret"}).name(), "TS.GET");
+    EXPECT_EQ(raw_of({"ts.get"}).name(), "ts.get");
     const std::string long_name(120, 'x');
     EXPECT_EQ(raw_of({long_name, "secret"}).name(), long_name);
     EXPECT_EQ(raw_of({"CLUSTER", "NONSENSE", "secret"}).name(), "CLUSTER");

@@ -116,7 +116,7 @@ TEST(keys_by_spec, shard_channels_have_slots) {
 }
 
 TEST(keys_by_spec, nothing_is_known_of_raw) {
-    EXPECT_EQ(keys_of(info_of(command_id::raw), {"JSON.GET", "k"}), "not_known");
+    EXPECT_EQ(keys_of(info_of(command_id::raw), {"TS.GET", "k"}), "not_known");
     EXPECT_EQ(keys_of(info_of(command_id::raw), {}), "not_known");
 }
 

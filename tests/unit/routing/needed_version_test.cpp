@@ -39,7 +39,7 @@ TEST(needed_version, is_named_for_a_newer_form_of_an_older_command) {
 
 TEST(needed_version, is_not_named_if_the_version_cannot_be_the_reason) {
     EXPECT_EQ(note({"GET", "k"}, "ERR unknown command 'GET'"), "");
-    EXPECT_EQ(note({"JSON.GET", "k"}, "ERR unknown command 'JSON.GET'"), "");
+    EXPECT_EQ(note({"TS.GET", "k"}, "ERR unknown command 'TS.GET'"), "");
     EXPECT_EQ(note({"SET", "IFEQ", "IFEQ", "EX"}, "ERR syntax error"), "");
     EXPECT_EQ(note({"LMPOP", "1", "k", "UP"}, "ERR syntax error"), "");
     EXPECT_EQ(note({"SET", "k", "v", "IFEQ", "w"}, "WRONGTYPE Operation against a key"), "");

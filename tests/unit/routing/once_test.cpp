@@ -146,7 +146,7 @@ TEST(once_request, obstacles) {
     EXPECT_EQ(obstacle(eval("return 1", {"k"}).encoded()), "none");
     EXPECT_EQ(obstacle(eval("#!lua flags=no-writes\nreturn 1", {"k"}).encoded()), "its script has flags (#!)");
     EXPECT_EQ(obstacle(fcall("f", {"k"}).encoded()), "scripts cannot run it");
-    EXPECT_EQ(obstacle(raw("JSON.SET", "k", "$", "1").encoded()), "the client does not know the command");
+    EXPECT_EQ(obstacle(raw("TS.ADD", "k", "$", "1").encoded()), "the client does not know the command");
     EXPECT_EQ(obstacle(raw("INCR", "k", "2").encoded()), "it has the wrong number of arguments");
     EXPECT_EQ(obstacle(raw("BITFIELD", "k", "GET", "i64", "0").encoded()),
               "scripts cannot return its integers exactly");
