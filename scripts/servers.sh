@@ -17,6 +17,7 @@ known=(
     'redis-6.2     scripts/conda_server.sh 6.2'
     'redis-7.2     scripts/conda_server.sh 7.2'
     'redis-8       scripts/conda_server.sh 8'
+    'kvrocks       scripts/conda_server.sh 2.14 kvrocks'
 )
 wanted=("$@")
 names=()
@@ -55,12 +56,14 @@ find_own_servers() {
 
 # test_server NAME FOLDER
 test_server() {
-    local file=$PWD/$logs/${1//\//-} summary
+    local file=$PWD/$logs/${1//\//-} summary setting=${2:+"VALKEY_BIN_DIR=$2"} tests=.
+    # Kvrocks is no supported server. It only stands in for the modules, whose commands it has.
+    [[ $1 != kvrocks ]] || setting=VALKEYXX_TEST_KVROCKS=$2/kvrocks tests='^integration\.modules$'
     printf '\n== %s\n' "$1"
     rm -f "$file.xml"
     # The summary reads from the report whether the tests have passed.
-    run "${in_memory[@]}" env ${2:+"VALKEY_BIN_DIR=$2"} VALKEYXX_TEST_LOGS="$VALKEYXX_TEST_LOGS/${1//\//-}" \
-        ctest --test-dir build/release -L integration -j "$((3 * jobs))" --output-on-failure --no-tests=error \
+    run "${in_memory[@]}" env ${setting:+"$setting"} VALKEYXX_TEST_LOGS="$VALKEYXX_TEST_LOGS/${1//\//-}" \
+        ctest --test-dir build/release -L integration -R "$tests" -j "$((3 * jobs))" --output-on-failure --no-tests=error \
         --output-junit "$file.xml" --test-output-size-passed 10000000 --test-output-size-failed 10000000 \
         >"$file.log" 2>&1 </dev/null || true
     if summary=$(python3 -B scripts/servers_summary.py "$file.xml"); then
@@ -73,7 +76,7 @@ test_server() {
 }
 
 # Every test is to use the one server that the summary names.
-unset VALKEY_BIN_DIR VALKEY_NEWER_BIN_DIR
+unset VALKEY_BIN_DIR VALKEY_NEWER_BIN_DIR VALKEYXX_TEST_KVROCKS
 
 find_own_servers
 set_up demo test

@@ -27,8 +27,8 @@ class Summary:
 
     def add(self, entry: str, succeeded: bool, output: str) -> None:
         """Adds one entry of CTest, which is a run of a program."""
-        if server := SERVER.search(output):
-            self.server = server[1]
+        if servers := SERVER.findall(output):
+            self.server = servers[-1]  # the tests of modules may start another one
         tests = TEST.findall(output)
         for name, said, result in tests:
             if result == "OK":

@@ -115,6 +115,7 @@ endif()
 if(TARGET unit_codecs)
   target_link_libraries(unit_codecs PRIVATE valkeyxx_codec_libraries)
 endif()
+valkeyxx_tests(unit modules 600 TOGETHER)  # src/commands/modules
 valkeyxx_tests(unit chaos 600 TOGETHER)  # its model
 if(TARGET unit_chaos)
   target_sources(unit_chaos PRIVATE chaos/model.cpp)
@@ -161,6 +162,11 @@ if(TARGET integration_servers)
   add_dependencies(integration_servers valkeyxx_sample_module)
 endif()
 valkeyxx_tests(integration commands 600 TOGETHER)  # hundreds of short tests on the same servers
+valkeyxx_tests(integration modules 600 TOGETHER)  # most need a server of `make servers`
+if(TARGET integration_modules AND VALKEYXX_BUILD_EXAMPLES)
+  target_compile_definitions(integration_modules PRIVATE VALKEYXX_EXAMPLES="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/examples")
+  add_dependencies(integration_modules example_modules example_similar_documents)
+endif()
 
 # These run the programs of tools/ and examples/; what those decide without servers is tested apart.
 if(TARGET valkeyxx_cli)

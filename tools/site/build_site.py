@@ -23,11 +23,11 @@ HERE = Path(__file__).resolve().parent
 HEADERS = "docs/reference/headers"
 # The navigation. What is in one of the folders and not named here follows in alphabetical order.
 SECTIONS = {
-    "Guide": ("docs/guide", "start commands types failures connecting pubsub-and-cache threads recipes testing "
-                            "operating coming-from performance"),
-    "Reference": ("docs/reference", "commands types options errors metrics guarantees exactly-once calls scans-and-locks "
-                                    "connections security pubsub caching threads asio testing cli installing servers "
-                                    "upgrading headers"),
+    "Guide": ("docs/guide", "start commands types modules failures connecting pubsub-and-cache threads recipes "
+                            "testing operating coming-from performance"),
+    "Reference": ("docs/reference", "commands types options errors metrics guarantees exactly-once calls "
+                                    "scans-and-locks connections security pubsub caching modules threads asio testing "
+                                    "cli installing servers upgrading headers"),
     "Internals": ("docs/internals", "architecture decisions benchmarks fuzzing"),
 }
 IMAGES = (".svg", ".png", ".jpg", ".gif")

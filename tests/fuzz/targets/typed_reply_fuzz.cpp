@@ -22,6 +22,8 @@
 #include "routing/fanout/gather.hpp"
 
 #include <valkeyxx/commands.hpp>
+#include <valkeyxx/modules/json.hpp>
+#include <valkeyxx/modules/search.hpp>
 #include <valkeyxx/outcome.hpp>
 #include <valkeyxx/print.hpp>
 #include <valkeyxx/sentinel_commands.hpp>
@@ -37,6 +39,11 @@ void decode_as(std::string_view input) {
     if (reply.view().is_error()) return;  // decoders never get one
     const result<T> decoded = decode<T>(reply);
     require(decoded || decoded.error() == errc::unexpected_reply, "a reply is refused with unexpected_reply");
+}
+
+void read_json_string(std::string_view input) {
+    const auto text = commands::json_unquote(input);
+    require(!text || text->size() + 2 <= input.size(), "a text is shorter than its JSON string");
 }
 
 // For replies that the library has put together.
@@ -140,6 +147,8 @@ constexpr reader readers[] = {
     {"geo_point", decode_as<commands::geo_point>},
     {"hexpired", decode_as<commands::hexpired>},
     {"hpersisted", decode_as<commands::hpersisted>},
+    {"json_matches", decode_as<commands::json_matches<std::string>>},
+    {"json_string", read_json_string},
     {"latency_event", decode_as<commands::latency_event>},
     {"latency_histogram_of", decode_as<commands::latency_histogram_of>},
     {"latency_sample", decode_as<commands::latency_sample>},
@@ -158,6 +167,8 @@ constexpr reader readers[] = {
     {"role_info", decode_as<commands::role_info>},
     {"scan_step", decode_as<commands::scan_step<std::pair<std::string, double>>>},
     {"scored_member", decode_as<std::optional<commands::scored_member>>},
+    {"search_keys", decode_as<search::found_keys>},
+    {"search_results", decode_as<search::results<std::string>>},
     {"sentinel_peer", decode_as<commands::sentinel_peer>},
     {"sentinel_primary", decode_as<commands::sentinel_primary>},
     {"sentinel_replica", decode_as<commands::sentinel_replica>},

@@ -1,0 +1,216 @@
+// Commands of the module valkey-json: documents that the server can read and change in parts.
+//
+//   cluster.execute(json_set("user:1", R"({"name":"Ada","visits":0})"));
+//   std::int64_t visits = cluster.execute(json_numincrby<std::int64_t>("user:1", "$.visits", 1)).at(0).value();
+//
+// Values are JSON text in both directions: a string has its quotation marks. A result type `T` is read from that text
+// as from a stored string. A path is a JSONPath that begins with `$`; others throw `exception` with `invalid_argument`.
+// Source: https://valkey.io/topics/valkey-json
+#pragma once
+
+#include <concepts>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include <valkeyxx/argument.hpp>
+#include <valkeyxx/command.hpp>
+#include <valkeyxx/commands/set_if.hpp>
+#include <valkeyxx/convert.hpp>
+#include <valkeyxx/strings.hpp>
+
+namespace valkeyxx::commands {
+
+/// JSON text, a number, a bool, or a type whose codec writes JSON. Refers to text, as `argument` does.
+class json_argument {
+  public:
+    template <class T>
+        requires(!std::same_as<T, json_argument> && std::convertible_to<const T&, argument>)
+    json_argument(const T& json) : json_{json} {
+        if constexpr (std::same_as<T, bool>) json_ = json ? "true" : "false";
+    }
+
+    [[nodiscard]] std::string_view text() const noexcept { return json_.text(); }
+
+  private:
+    argument json_;
+};
+
+/// One result for each value that a path selects. Empty if it selects none, or if a read finds no key.
+template <class T>
+struct json_matches : std::vector<T> {
+    using std::vector<T>::vector;
+};
+
+/// Lengths or positions; nullopt for a value that has the wrong type for the command.
+using json_counts = json_matches<std::optional<std::int64_t>>;
+
+/// A part of json_mset().
+struct json_update {
+    std::string key;
+    std::string path;
+    std::string json;
+};
+
+}  // namespace valkeyxx::commands
+
+namespace valkeyxx::detail {
+
+encoded_command json_get(std::string_view key, std::optional<std::string_view> path);
+encoded_command json_mget(const strings& keys, std::string_view path);
+encoded_command json_numincrby(std::string_view key, std::string_view path, const argument& by);
+encoded_command json_nummultby(std::string_view key, std::string_view path, const argument& by);
+encoded_command json_arrpop(std::string_view key, std::string_view path, std::int64_t index);
+
+/// The matches in a reply: the elements of an array, or those of the JSON array in a string, whose nodes go to `room`.
+result<reply_view> json_elements(reply_view reply, std::vector<resp::node>& room);
+
+/// Like decode(), but with JSON's words for null and booleans.
+template <class T>
+result<T> decode_json(reply_view v) {
+    if constexpr (requires { requires std::same_as<T, std::optional<typename T::value_type>>; }) {
+        if (v.is_null() || v.text() == "null") return T{};
+        auto inner = decode_json<typename T::value_type>(v);
+        if (!inner) return std::move(inner).error();
+        return T{*std::move(inner)};
+    } else {
+        if constexpr (std::same_as<T, bool>) {
+            if (v.text() == "true" || v.text() == "false") return v.text() == "true";
+        }
+        return decode<T>(v);
+    }
+}
+
+}  // namespace valkeyxx::detail
+
+template <class T>
+struct valkeyxx::reply_to<valkeyxx::commands::json_matches<T>> {
+    using parts = std::tuple<T>;
+    static result<commands::json_matches<T>> from(reply_view v) {
+        std::vector<resp::node> room;
+        const auto elements = detail::json_elements(v, room);
+        if (!elements) return elements.error();
+        commands::json_matches<T> matches;
+        for (const reply_view element : *elements) {
+            auto match = detail::decode_json<T>(element);
+            if (!match) return std::move(match).error();
+            matches.push_back(*std::move(match));
+        }
+        return matches;
+    }
+};
+
+namespace valkeyxx::commands {
+
+/// The JSON string for a text, with quotation marks and escapes. Throws `exception` with `invalid_argument` if the text
+/// is not UTF-8.
+[[nodiscard]] std::string json_quote(std::string_view text);
+
+/// The text of a JSON string. Error: `invalid_argument` for any other JSON.
+[[nodiscard]] result<std::string> json_unquote(std::string_view json);
+
+/// The path of a member whose name comes from a user: `json_member("$.likes", "a.b")` is `$.likes["a.b"]`. Throws
+/// `exception` with `invalid_argument` for characters that servers misread even there: control characters, backslashes,
+/// double quotation marks, `/` and `~`.
+[[nodiscard]] std::string json_member(std::string_view path, std::string_view name);
+
+/// Stores a whole document.
+[[nodiscard]] command<void> json_set(std::string_view key, const json_argument& json);
+
+/// Replaces the values at the path, or adds a member to an object. Returns false if nothing was set. Not repeated if
+/// its reply is lost and it has a condition, or a path with a filter or `..`.
+[[nodiscard]] command<bool> json_set(std::string_view key, std::string_view path, const json_argument& json,
+                                     set_if when = set_if::always);
+
+/// Sets values in several documents at once. Errors: `cross_slot` if the keys are in different slots.
+[[nodiscard]] command<void> json_mset(const std::vector<json_update>& updates);
+
+/// Returns the whole document; nullopt if the key does not exist.
+template <class T = std::string>
+[[nodiscard]] command<std::optional<T>> json_get(std::string_view key) {
+    return command<std::optional<T>>{detail::json_get(key, std::nullopt)};
+}
+
+/// Returns the values at the path.
+template <class T = std::string>
+[[nodiscard]] command<json_matches<T>> json_get(std::string_view key, std::string_view path) {
+    return command<json_matches<T>>{detail::json_get(key, path)};
+}
+
+/// Returns the values at the path for each key. Errors: `cross_slot` if the keys are in different slots.
+template <class T = std::string>
+[[nodiscard]] command<std::vector<json_matches<T>>> json_mget(const strings& keys, std::string_view path = "$") {
+    return command<std::vector<json_matches<T>>>{detail::json_mget(keys, path)};
+}
+
+/// Removes the values, and returns their number. `$` removes the key.
+[[nodiscard]] command<std::int64_t> json_del(std::string_view key, std::string_view path);
+
+/// Empties arrays and objects, and sets numbers to 0. Returns how many values have changed.
+[[nodiscard]] command<std::int64_t> json_clear(std::string_view key, std::string_view path);
+
+/// Returns "object", "array", "string", "integer", "number", "boolean" or "null" for each value.
+[[nodiscard]] command<json_matches<std::string>> json_type(std::string_view key, std::string_view path);
+
+/// Adds to numbers. Returns the new ones; nullopt for other values.
+template <class T = double>
+[[nodiscard]] command<json_matches<std::optional<T>>> json_numincrby(std::string_view key, std::string_view path,
+                                                                     const argument& by) {
+    return command<json_matches<std::optional<T>>>{detail::json_numincrby(key, path, by)};
+}
+
+/// Multiplies numbers. Returns the new ones; nullopt for other values.
+template <class T = double>
+[[nodiscard]] command<json_matches<std::optional<T>>> json_nummultby(std::string_view key, std::string_view path,
+                                                                     const argument& by) {
+    return command<json_matches<std::optional<T>>>{detail::json_nummultby(key, path, by)};
+}
+
+/// Negates booleans. Returns the new ones; nullopt for other values.
+[[nodiscard]] command<json_matches<std::optional<bool>>> json_toggle(std::string_view key, std::string_view path);
+
+/// Appends a JSON string (see json_quote()) to strings. Returns their new lengths.
+[[nodiscard]] command<json_counts> json_strappend(std::string_view key, std::string_view path,
+                                                  const json_argument& json);
+
+/// Returns the lengths of strings.
+[[nodiscard]] command<json_counts> json_strlen(std::string_view key, std::string_view path);
+
+/// Appends values to arrays. Returns their new lengths.
+[[nodiscard]] command<json_counts> json_arrappend(std::string_view key, std::string_view path,
+                                                  const std::vector<json_argument>& jsons);
+
+/// Inserts values before an index of arrays. Returns their new lengths.
+[[nodiscard]] command<json_counts> json_arrinsert(std::string_view key, std::string_view path, std::int64_t index,
+                                                  const std::vector<json_argument>& jsons);
+
+/// Returns the first index of a value in arrays; -1 where it is missing.
+[[nodiscard]] command<json_counts> json_arrindex(std::string_view key, std::string_view path,
+                                                 const json_argument& json);
+
+/// Returns the lengths of arrays.
+[[nodiscard]] command<json_counts> json_arrlen(std::string_view key, std::string_view path);
+
+/// Removes an element from arrays, by default the last. Returns it; nullopt if there is none, or if it is null.
+template <class T = std::string>
+[[nodiscard]] command<json_matches<std::optional<T>>> json_arrpop(std::string_view key, std::string_view path,
+                                                                  std::int64_t index = -1) {
+    return command<json_matches<std::optional<T>>>{detail::json_arrpop(key, path, index)};
+}
+
+/// Keeps only the elements from `first` to `last` of arrays. Returns their new lengths.
+[[nodiscard]] command<json_counts> json_arrtrim(std::string_view key, std::string_view path, std::int64_t first,
+                                                std::int64_t last);
+
+/// Returns the names of the members of objects. For other values, servers return nullopt or no names.
+[[nodiscard]] command<json_matches<std::optional<std::vector<std::string>>>> json_objkeys(std::string_view key,
+                                                                                          std::string_view path);
+
+/// Returns the numbers of members of objects.
+[[nodiscard]] command<json_counts> json_objlen(std::string_view key, std::string_view path);
+
+}  // namespace valkeyxx::commands

@@ -1,0 +1,115 @@
+// Commands of the module valkey-search: finds hashes and JSON documents by their words, tags, numbers and vectors.
+//
+//   auto found = cluster.execute(ft_search<film>("films", search::nearest("embedding", vector, 5)));
+//   for (const auto& hit : found.hits) std::cout << hit.key << ' ' << hit.document.title << '\n';
+//
+// Source: https://valkey.io/commands/ft.search
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include <valkeyxx/command.hpp>
+#include <valkeyxx/commands/sort_order.hpp>
+#include <valkeyxx/convert.hpp>
+#include <valkeyxx/modules/search_index.hpp>  // IWYU pragma: export
+#include <valkeyxx/modules/search_query.hpp>  // IWYU pragma: export
+
+namespace valkeyxx::search {
+
+struct options {
+    std::vector<std::string> fields{};  ///< to return; empty: all, or the whole JSON document
+    std::string sort_by{};              ///< a field; empty: the nearest first, or no particular order
+    commands::sort_order order = commands::sort_order::ascending;
+    std::int64_t offset = 0;              ///< hits to skip
+    std::optional<std::int64_t> limit{};  ///< hits to return; by default 10, or the count of nearest()
+    std::chrono::milliseconds timeout{};  ///< after which the server gives up; 0: its default
+};
+
+template <class Document>
+struct hit {
+    std::string key;
+    std::optional<double> distance;  ///< with nearest(), if the server tells; smaller is nearer
+    Document document;
+};
+
+template <class Document>
+struct results {
+    std::int64_t total = 0;  ///< all matches, also those outside of `offset` and `limit`
+    std::vector<hit<Document>> hits{};
+};
+
+struct found_keys {
+    std::int64_t total = 0;
+    std::vector<std::string> keys{};
+};
+
+}  // namespace valkeyxx::search
+
+namespace valkeyxx::detail {
+
+encoded_command ft_search(std::string_view index, const search::query& what, const search::options& how,
+                          bool only_keys);
+
+/// A document is its names and values. With `unwraps_json`, a whole JSON document is its text instead.
+result<search::results<reply_view>> search_hits(reply_view reply, bool unwraps_json);
+
+/// Says which hit could not be decoded.
+error error_in_hit(std::int64_t nth, const error& why);
+
+}  // namespace valkeyxx::detail
+
+namespace valkeyxx::commands {
+
+/// Returns the documents that match. A `Document` is read from the names and values of the fields, as a map or a
+/// described structure is. For a whole JSON document it is read from the JSON text, which a map has under `$`.
+template <class Document = std::map<std::string, std::string>>
+[[nodiscard]] command<search::results<Document>> ft_search(std::string_view index, const search::query& what,
+                                                           const search::options& how = {}) {
+    return command<search::results<Document>>{detail::ft_search(index, what, how, false)};
+}
+
+/// Returns only their keys. Ignores `options::fields`.
+[[nodiscard]] inline command<search::found_keys> ft_search_keys(std::string_view index, const search::query& what,
+                                                                const search::options& how = {}) {
+    return command<search::found_keys>{detail::ft_search(index, what, how, true)};
+}
+
+}  // namespace valkeyxx::commands
+
+namespace valkeyxx {
+
+template <class Document>
+struct reply_to<search::results<Document>> {
+    static_assert(
+        !requires { typename reply_to<Document>::by_position; },
+        "a document has names and values: use BOOST_DESCRIBE_STRUCT, and include <valkeyxx/structures.hpp>");
+    using parts = std::tuple<Document>;
+    static result<search::results<Document>> from(reply_view v) {
+        constexpr bool is_map = requires { typename Document::mapped_type; };
+        auto found = detail::search_hits(v, !is_map);
+        if (!found) return std::move(found).error();
+        search::results<Document> all{.total = found->total};
+        all.hits.reserve(found->hits.size());
+        for (search::hit<reply_view>& hit : found->hits) {
+            auto document = decode<Document>(hit.document);
+            if (!document) return detail::error_in_hit(std::ssize(all.hits) + 1, document.error());
+            all.hits.push_back({std::move(hit.key), hit.distance, *std::move(document)});
+        }
+        return all;
+    }
+};
+
+template <>
+struct reply_to<search::found_keys> {
+    static result<search::found_keys> from(reply_view v);
+};
+
+}  // namespace valkeyxx

@@ -1,0 +1,117 @@
+// Search on a real server.
+#include <gtest/gtest.h>
+
+#include <set>
+
+#include "module_servers.hpp"
+
+#include <valkeyxx/modules/json.hpp>
+#include <valkeyxx/modules/search.hpp>
+#include <valkeyxx/structures.hpp>
+
+namespace valkeyxx::testing::search_test {
+namespace {
+
+struct film {
+    int year = 0;
+    std::optional<std::string> genre;
+};
+BOOST_DESCRIBE_STRUCT(film, (), (year, genre))
+
+using namespace commands;
+using keys = std::set<std::string>;
+
+struct searches : module_test {
+    void SetUp() override { VALKEYXX_NEEDS_COMMAND("FT._LIST"); }
+    void TearDown() override {
+        if (has_command("FT._LIST") && !c.execute(ft_list()).empty()) c.execute(ft_dropindex("films"));
+    }
+
+    void add_films() {
+        c.execute(ft_create("films", {.prefixes = {"f"}}, {search::tag_field{"genre"}, search::numeric_field{"year"}}));
+        c.execute(hset("f1", "genre", "horror,space", "year", 1979));
+        c.execute(hset("f2", "genre", "space", "year", 1968));
+        c.execute(hset("f3", "genre", "comedy", "year", 1959));
+    }
+
+    keys found(const search::query& what) {
+        keys all;
+        for (const auto& hit : c.execute(ft_search("films", what)).hits) all.insert(hit.key);
+        return all;
+    }
+
+    template <class Number>
+    void find_nearest(search::vector_type type) {
+        const search::vector_field place{
+            .name = "place", .dimensions = 2, .distance = search::metric::euclidean, .type = type};
+        c.execute(ft_create("films", {.prefixes = {"f"}}, {place}));
+        for (int i = 0; i < 15; ++i) {
+            const std::array<Number, 2> vector{static_cast<Number>(i), 1};
+            c.execute(hset("f" + std::to_string(i), "place", search::vector_bytes(vector)));
+        }
+        const auto hits =
+            c.execute(ft_search("films", search::nearest("place", std::array<Number, 2>{3.25, 1}, 12))).hits;
+        ASSERT_EQ(hits.size(), 12U);
+        EXPECT_EQ(hits[0].key + hits[1].key + hits[2].key, "f3f4f2");
+        EXPECT_EQ(hits[0].distance.has_value(), !on_kvrocks());
+    }
+};
+INSTANTIATE_TEST_SUITE_P(resp, searches, ::testing::Values(2, 3));
+
+TEST_P(searches, an_index_exists_until_it_is_dropped) {
+    add_films();
+    EXPECT_EQ(c.execute(ft_list()), std::vector<std::string>{"films"});
+    EXPECT_EQ(c.execute(ft_info("films")).name, "films");
+    EXPECT_EQ(c.execute(raw("FT.SEARCH", "films", "@genre:{comedy}"))[1].text(), "f3");
+    c.execute(ft_dropindex("films"));
+    EXPECT_EQ(c.try_execute(ft_search("films", {})).error(), errc::server_error);
+}
+
+TEST_P(searches, filters_combine) {
+    add_films();
+    const auto space = search::tag("genre", "Space");
+    EXPECT_EQ(found({}), (keys{"f1", "f2", "f3"}));
+    EXPECT_EQ(found(search::tag("genre", {"horror", "comedy"})), (keys{"f1", "f3"}));
+    EXPECT_EQ(found(search::between("year", 1959, 1968)), (keys{"f2", "f3"}));
+    EXPECT_EQ(found(space && (search::above("year", 1968) || search::below("year", 1968))), keys{"f1"});
+    EXPECT_EQ(found(!space && search::at_most("year", 1e9)), keys{"f3"});
+    EXPECT_EQ(found(search::tag("genre", "")), keys{});
+}
+
+TEST_P(searches, hits_are_sorted_paged_and_read_by_name) {
+    add_films();
+    const search::options page{.fields = {"year"}, .sort_by = "year", .order = sort_order::descending, .offset = 2};
+    const auto hits = c.execute(ft_search<film>("films", {}, page)).hits;
+    ASSERT_EQ(hits.size(), 1U);
+    EXPECT_EQ(hits[0].document.year, 1959);
+    EXPECT_EQ(hits[0].document.genre, std::nullopt);
+}
+
+TEST_P(searches, a_tag_with_any_punctuation_finds_only_itself) {
+    add_films();
+    std::vector<std::string> tags{"x} | @genre:{space", "$vector", "a=>b", "a\\", "é"};
+    for (char sign = ' '; sign <= '~'; ++sign) {
+        if (sign != ',') tags.push_back(std::string{"space"} + sign + "comedy");
+    }
+    for (const std::string& tag : tags) {
+        c.execute(hset("f4", "genre", tag));
+        EXPECT_EQ(found(search::tag("genre", tag)), keys{"f4"}) << tag;
+    }
+}
+
+TEST_P(searches, the_nearest_vectors_come_first) {
+    if (on_kvrocks()) return find_nearest<double>(search::vector_type::float64);
+    find_nearest<float>(search::vector_type::float32);
+}
+
+TEST_P(searches, json_documents_are_indexed) {
+    VALKEYXX_NEEDS_COMMAND("JSON.SET");
+    c.execute(ft_create("films", {search::key_type::json, {"f"}},
+                        {search::numeric_field{"year", on_kvrocks() ? "year" : ""}}));
+    c.execute(json_set("f1", R"({"year":1979})"));
+    c.execute(json_set("f2", R"({"year":1968})"));
+    EXPECT_EQ(found(search::at_least("year", 1979)), keys{"f1"});
+}
+
+}  // namespace
+}  // namespace valkeyxx::testing::search_test
