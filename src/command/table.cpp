@@ -207,6 +207,7 @@ std::string_view newer_table_version() noexcept {
 }
 
 bool reads_only_its_keys(const listed_command& command) noexcept {
+    if (command.id == module_id("JSON.MGET")) return false;  // RedisJSON reports changes of its first key only
     // HTTL and HPTTL return the remaining time, which the tips do not show. TOUCH is sent for its effect.
     switch (command.id) {
         case command_id::httl:

@@ -40,7 +40,7 @@ class json_argument {
     argument json_;
 };
 
-/// One result for each value that a path selects. Empty if it selects none, or if a read finds no key.
+/// One result for each value that a path selects. Empty if it selects none. Most reads treat a missing key so, too.
 template <class T>
 struct json_matches : std::vector<T> {
     using std::vector<T>::vector;
@@ -121,7 +121,7 @@ namespace valkeyxx::commands {
 /// Stores a whole document.
 [[nodiscard]] command<void> json_set(std::string_view key, const json_argument& json);
 
-/// Replaces the values at the path, or adds a member to an object. Returns false if nothing was set. Not repeated if
+/// Replaces the values at the path, or adds a member to an object. Returns false if `when` is not met. Not repeated if
 /// its reply is lost and it has a condition, or a path with a filter or `..`.
 [[nodiscard]] command<bool> json_set(std::string_view key, std::string_view path, const json_argument& json,
                                      set_if when = set_if::always);
@@ -132,6 +132,7 @@ namespace valkeyxx::commands {
 /// Returns the whole document; nullopt if the key does not exist.
 template <class T = std::string>
 [[nodiscard]] command<std::optional<T>> json_get(std::string_view key) {
+    static_assert(!std::same_as<T, bool>, "for a document that is true or false, write json_get<bool>(key, \"$\")");
     return command<std::optional<T>>{detail::json_get(key, std::nullopt)};
 }
 

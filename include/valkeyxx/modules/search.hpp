@@ -26,11 +26,14 @@ namespace valkeyxx::search {
 
 struct options {
     std::vector<std::string> fields{};  ///< to return; empty: all, or the whole JSON document
-    std::string sort_by{};              ///< a field; empty: the nearest first, or no particular order
+    std::string sort_by{};              ///< a field, only for whole documents; empty: the nearest first, or no order
     commands::sort_order order = commands::sort_order::ascending;
     std::int64_t offset = 0;              ///< hits to skip
     std::optional<std::int64_t> limit{};  ///< hits to return; by default 10, or the count of nearest()
     std::chrono::milliseconds timeout{};  ///< after which the server gives up; 0: its default
+    /// Fail if a shard fails or the time is up. Otherwise valkey-search by default returns the hits that it has,
+    /// without saying so. Other servers refuse this option.
+    bool all_shards = false;
 };
 
 template <class Document>

@@ -20,7 +20,7 @@ namespace valkeyxx::search {
 /// A condition on the indexed fields of a document. Combine them with `&&`, `||` and `!`.
 class filter {
   public:
-    /// Matches all documents.
+    /// Matches all documents. valkey-search 1.2.1 accepts that only inside nearest().
     filter() = default;
     /// Takes the server's query syntax as it is. Never put a user's text into it.
     [[nodiscard]] static filter of_syntax(std::string_view syntax);

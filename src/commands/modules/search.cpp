@@ -62,6 +62,9 @@ encoded_command detail::ft_search(std::string_view index, const search::query& w
     if (how.offset < 0 || limit < 0 || how.timeout.count() < 0) {
         refuse("the offset, limit and timeout of a search must not be negative");
     }
+    if (!how.sort_by.empty() && (only_keys || !how.fields.empty())) {
+        refuse("valkey-search may ignore sort_by unless it returns whole documents: use ft_search() without `fields`");
+    }
     const std::string text = query_text(what);
     const std::string distance = std::string{before_distance}.append(what.vector_field).append(after_distance);
     arguments args{index, text};
@@ -80,6 +83,7 @@ encoded_command detail::ft_search(std::string_view index, const search::query& w
     }
     args << "LIMIT" << how.offset << limit;
     add_if_set(args, "TIMEOUT", how.timeout.count());
+    args.when(how.all_shards, "ALLSHARDS");
     if (by_vector) args << "PARAMS" << 2 << "vector" << what.vector << "DIALECT" << 2;
     return by_first(module_id("FT.SEARCH"), args).encoded();
 }

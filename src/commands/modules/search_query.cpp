@@ -35,8 +35,9 @@ std::vector<std::string> words_in(std::string_view text) {
     std::vector<std::string> all;
     bool in_word = false;
     for (const char c : text) {
-        if (is_word_character(c)) (in_word ? all.back() : all.emplace_back()) += c;
-        in_word = is_word_character(c);
+        const bool is_kept = is_word_character(c) || c == '`';  // which is no punctuation in valkey-search
+        if (is_kept) (in_word ? all.back() : all.emplace_back()) += c;
+        in_word = is_kept;
     }
     return all;
 }
@@ -61,7 +62,9 @@ filter text_filter(std::string_view field, std::vector<std::string> terms, bool 
     const std::string in = field.empty() ? std::string{} : selector(field);
     std::erase_if(terms, is_stop_word);
     if (terms.empty()) return contradiction(in + "x");
-    return filter::of_syntax(as_phrase ? in + '"' + joined(terms, " ") + '"' : in + joined(terms, ' ' + in));
+    if (!as_phrase) return filter::of_syntax(in + joined(terms, ' ' + in));
+    // If a phrase is the first of several conditions, valkey-search adds the others to it. So a word goes before it.
+    return filter::of_syntax(in + terms.front() + ' ' + in + '"' + joined(terms, " ") + '"');
 }
 
 std::string escaped_tag(std::string_view text) {
@@ -142,6 +145,7 @@ filter tag(std::string_view field, const strings& any_of) {
 }
 
 filter between(std::string_view field, double least, double most) {
+    if (least > most) return at_least(field, least) && at_most(field, most);  // servers refuse it as one range
     return range_filter(field, bound_text(least), bound_text(most));
 }
 
@@ -171,7 +175,9 @@ filter phrase(std::string_view field, std::string_view text) {
 
 filter prefix(std::string_view field, std::string_view text) {
     std::vector<std::string> terms = words_in(text);
-    if (!terms.empty()) terms.back() += '*';
+    // A stop word at the end may be complete, and is then in no index. The other words decide, if there are any.
+    if (!terms.empty() && (!is_stop_word(terms.back()) || std::ranges::all_of(terms, is_stop_word)))
+        terms.back() += '*';
     return text_filter(field, std::move(terms), false);
 }
 

@@ -25,7 +25,10 @@ std::string filter_literal(const argument& given) {
     const std::string text{given.text()};
     if (given.is_number()) {
         const double number = value::of_text(text).view().as_real().value();
-        if (!std::isfinite(number)) detail::refuse("a number in a vector filter must be finite");
+        if (std::isnan(number) || std::abs(number) >= 0x1p53) {
+            detail::refuse(
+                "a number in a vector filter must be below 2^53, or others would equal it: store large IDs as text");
+        }
         return detail::plain_decimal(number);
     }
     const char quote = text.find('"') == std::string::npos ? '"' : '\'';

@@ -80,11 +80,12 @@ TEST_P(searches, filters_combine) {
 
 TEST_P(searches, hits_are_sorted_paged_and_read_by_name) {
     add_films();
-    const search::options page{.fields = {"year"}, .sort_by = "year", .order = sort_order::descending, .offset = 2};
+    const search::options page{.sort_by = "year", .order = sort_order::descending, .offset = 2};
     const auto hits = c.execute(ft_search<film>("films", {}, page)).hits;
     ASSERT_EQ(hits.size(), 1U);
     EXPECT_EQ(hits[0].document.year, 1959);
-    EXPECT_EQ(hits[0].document.genre, std::nullopt);
+    const search::options only_year{.fields = {"year"}};
+    EXPECT_EQ(c.execute(ft_search("films", search::below("year", 1960), only_year)).hits.at(0).document.size(), 1U);
 }
 
 TEST_P(searches, a_tag_with_any_punctuation_finds_only_itself) {

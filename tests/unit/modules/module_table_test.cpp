@@ -57,6 +57,7 @@ TEST(module_table, only_reads_of_named_keys_can_be_cached) {
     EXPECT_EQ(facts(json_get("k").cached(ttl)).how, handling::cached);
     EXPECT_EQ(facts(bf_exists("k", 1).cached(ttl)).how, handling::cached);
     EXPECT_EQ(facts(bf_add("k", 1).cached(ttl)).how, handling::uncacheable);
+    EXPECT_EQ(facts(json_mget({"{a}1", "{a}2"}).cached(ttl)).how, handling::uncacheable);
     EXPECT_EQ(facts(vrandmember("k", 1).cached(ttl)).how, handling::uncacheable);
     EXPECT_EQ(facts(ft_search("i", {}).cached(ttl)).how, handling::uncacheable);
 }

@@ -28,13 +28,25 @@ TEST(search_wire, the_text_of_a_user_is_no_syntax) {
     EXPECT_EQ(tag("t", R"( a}|@b:{é =>$\ )").text(), R"((@t:{a\}\|\@b\:\{é\ \=\>\$\\}))");
     EXPECT_EQ(words("t", "The red)|-@x:%fox*").text(), "(@t:red @t:x @t:fox)");
     EXPECT_EQ(words("", "red=>[fox]").text(), "(red fox)");
-    EXPECT_EQ(phrase("t", R"(red" | "fox\)").text(), R"((@t:"red fox"))");
-    EXPECT_EQ(prefix("t", "*red the").text(), "(@t:red @t:the*)");
+    EXPECT_EQ(phrase("t", R"(red" | "fox\)").text(), R"((@t:red @t:"red fox"))");
+    EXPECT_EQ(prefix("t", "*red the").text(), "(@t:red)");
+    EXPECT_EQ(prefix("t", "in the").text(), "(@t:the*)");
+    EXPECT_EQ(prefix("t", "`red` fo").text(), "(@t:`red` @t:fo*)");
+}
+
+TEST(search_wire, sorts_only_whole_documents_and_can_demand_all_shards) {
+    const search::options sorted{.sort_by = "year"};
+    const search::options with_fields{.fields = {"genre"}, .sort_by = "year"};
+    const search::options complete{.all_shards = true};
+    VALKEYXX_EXPECT_REFUSED(ft_search_keys("i", {}, sorted));
+    VALKEYXX_EXPECT_REFUSED(ft_search("i", {}, with_fields));
+    EXPECT_EQ(sent(ft_search("i", {}, complete)), "FT.SEARCH i * LIMIT 0 10 ALLSHARDS");
 }
 
 TEST(search_wire, empty_input_matches_nothing) {
     EXPECT_EQ(tag("t", " ").text(), "((@t:{x}) (-(@t:{x})))");
     EXPECT_EQ(tag("t", std::vector<std::string>{}).text(), tag("t", "").text());
+    EXPECT_EQ(between("n", 2, 1).text(), "((@n:[2 +inf]) (@n:[-inf 1]))");
     EXPECT_EQ(prefix("t", "*").text(), "((@t:x) (-(@t:x)))");
 }
 
@@ -76,9 +88,8 @@ TEST(search_wire, indexes_have_the_documented_syntax) {
 
 TEST(search_wire, searches_have_the_documented_syntax) {
     EXPECT_EQ(sent(ft_search_keys("i", {})), "FT.SEARCH i * NOCONTENT LIMIT 0 10");
-    EXPECT_EQ(
-        sent(ft_search("i", tag("t", "a"), {{"a", "b"}, "n", sort_order::descending, 5, 2, std::chrono::seconds{1}})),
-        "FT.SEARCH i (@t:{a}) RETURN 2 a b SORTBY n DESC LIMIT 5 2 TIMEOUT 1000");
+    EXPECT_EQ(sent(ft_search("i", tag("t", "a"), {{}, "n", sort_order::descending, 5, 2, std::chrono::seconds{1}})),
+              "FT.SEARCH i (@t:{a}) SORTBY n DESC LIMIT 5 2 TIMEOUT 1000");
     query near = nearest("v", point, 20, tag("t", "a"));
     near.ef_runtime = 50;
     EXPECT_EQ(sent(ft_search("i", near, {.fields = {"a"}})),

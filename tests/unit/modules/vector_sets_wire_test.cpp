@@ -34,7 +34,7 @@ TEST(vector_sets_wire, commands_have_the_documented_syntax) {
 TEST(vector_sets_wire, values_of_a_filter_are_no_syntax) {
     EXPECT_EQ(vector_filter(".a in [?, ?] or .b < ?", {"it's?", "\" or 1", 1e9}).text(),
               R"(.a in ["it's?", '" or 1'] or .b < 1000000000)");
-    for (const argument& bad : std::array<argument, 4>{"a\\", "'\"", std::string_view{"\0", 1}, HUGE_VAL}) {
+    for (const argument& bad : std::array<argument, 5>{"a\\", "'\"", std::string_view{"\0", 1}, HUGE_VAL, 1LL << 53}) {
         VALKEYXX_EXPECT_REFUSED(vector_filter(".a == ?", {bad}));
     }
     VALKEYXX_EXPECT_REFUSED(vector_filter(".a == '?'", {"b"}));
