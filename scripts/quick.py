@@ -27,6 +27,8 @@ CONCERNS = [
     (r"src/secrets/", r"integration\.(aws_iam|file_credentials)_test"),
     (r"src/client/discovery/(sentinel|shared)",
      r"integration\.(sentinel_client|sentinel_following|support_sentinel)_test"),
+    (r"src/patterns/|include/valkeyxx/(patterns/|(asio/)?lock)",
+     r"integration\.(lock|rate_limiter|.*consumer|cache_aside)"),
     (r"src/client/pubsub/", r"integration\.(pubsub|pubsub_subscriber|pubsub_survival)_test"),
     (r"src/(session|topology|routing|config|client)/",
      EVERY_FACE + r"|integration\.(cluster_redirect|transaction|session)_test|simulation"),

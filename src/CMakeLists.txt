@@ -16,17 +16,20 @@ valkeyxx_module(client/engine     SEES client/connection)
 valkeyxx_module(client/discovery  SEES client/engine)
 valkeyxx_module(client/pubsub     SEES client/engine)
 valkeyxx_module(client/api        SEES client/discovery client/pubsub config)
+valkeyxx_module(patterns SEES routing io)  # and of the client, only its public interface
 
 # The longest first, so that none of them is compiled alone in the end.
 valkeyxx_part(engine    io client/connection client/engine)
 valkeyxx_part(api       client/pubsub client/api)
 valkeyxx_part(logic     base resp command session routing)
 valkeyxx_part(commands  commands telemetry)
+valkeyxx_part(patterns  patterns)
 valkeyxx_part(discovery client/discovery secrets)
 valkeyxx_part(setup     config topology)
 
-valkeyxx_optimized_for_size(valkeyxx_part_setup valkeyxx_part_discovery)
-valkeyxx_unoptimized_with_sanitizers(valkeyxx_part_engine valkeyxx_part_api valkeyxx_part_commands valkeyxx_part_discovery)
+valkeyxx_optimized_for_size(valkeyxx_part_setup valkeyxx_part_discovery valkeyxx_part_patterns)
+valkeyxx_unoptimized_with_sanitizers(valkeyxx_part_engine valkeyxx_part_api valkeyxx_part_commands valkeyxx_part_discovery
+  valkeyxx_part_patterns)
 # These have random tests, which the thread sanitizer does not run.
 valkeyxx_unoptimized_with_thread_sanitizer(valkeyxx_part_logic valkeyxx_part_setup)
 

@@ -213,6 +213,10 @@ class client {
     /// next calls. To wait for it, execute topology_refresh() instead. The client of a single server has nothing to ask
     /// for.
     void refresh_topology();
+    /// `config::command_timeout`.
+    [[nodiscard]] std::chrono::milliseconds command_timeout() const;
+    /// Fails with `client_closed` or `after_fork` if all calls do. Asks no server.
+    result<void> usable() const;
     [[nodiscard]] stats statistics() const;
     /// Statistics of each node that the client uses or has used.
     [[nodiscard]] std::vector<node_stats> node_statistics() const;

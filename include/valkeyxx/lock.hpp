@@ -1,21 +1,25 @@
 // A distributed lock: a key that only one client can set.
 //
-//   vk::lock lock{cluster, "reports", 30s};
+//   vk::lock lock{cluster, "reports", {.lease = 10s, .renew = true}};
 //   if (lock.acquire(5s)) {
-//       ...
-//       if (!lock.extend(30s)) return;      // it took too long: another client may have the lock
+//       while (lock.held() && has_work()) work();
 //   }                                       // released
 #pragma once
 
 #include <chrono>
 #include <concepts>
+#include <cstdint>
+#include <functional>
+#include <memory>
 #include <string>
 #include <utility>
 
 #include <valkeyxx/client.hpp>
-#include <valkeyxx/detail/lock_terms.hpp>
 
 namespace valkeyxx {
+
+class async_client;
+class cancel_source;
 
 struct lock_options {
     /// The time after which the server releases the lock if the owner neither releases nor extends it, for example
@@ -23,19 +27,62 @@ struct lock_options {
     std::chrono::milliseconds lease = std::chrono::seconds{30};
     /// The average time between two attempts of acquire().
     std::chrono::milliseconds retry_every{50};
+    /// Starts the lease again whenever a third of it has passed. Requires a lease. A `lock` uses a thread for that.
+    bool renew = false;
+    /// So many replicas (at most 30) must have the lock, and each extension, before it counts. If these are all
+    /// replicas of the shard, a failover does not give the lock to a second holder.
+    int confirmed_by = 0;
+    /// Each acquisition gets a fencing_number().
+    bool fencing = false;
+    /// release() publishes a message, and acquire() waits for such a message between its attempts.
+    bool wake_waiters = false;
+};
+
+/// The functions that `lock` and `async_lock` share. None of them asks the server.
+class basic_lock {
+  public:
+    /// True from a successful attempt until the lock is released or lost, or its lease may have ended by this process's
+    /// steady clock. Only another attempt makes it true again. Any thread may call it.
+    [[nodiscard]] bool held() const noexcept;
+    /// The value of the key while this object holds the lock. It may change when the lock is acquired again.
+    [[nodiscard]] const std::string& token() const noexcept;
+    /// The number of this object's last acquisition, which is greater than those of all earlier holders. Pass it to
+    /// what the lock protects, which must refuse a number below the highest that it has seen. Throws `exception` with
+    /// `invalid_argument` without `lock_options::fencing`, or before the first acquisition.
+    [[nodiscard]] std::int64_t fencing_number() const;
+
+    /// Calls `tell` once, with the reason, if this acquisition ends in another way than by release(); at once if it
+    /// has. From now on the lock counts as lost when a fifth of its lease is left, so that there is time to stop.
+    ///
+    /// `tell` runs on the lock's thread, on the event loop, or in the call that finds the loss. It must not throw.
+    /// Throws `exception` with `invalid_argument` if the lock was not acquired.
+    void on_loss(std::function<void(const error&)> tell);
+    /// The same, but cancels a source of <valkeyxx/cancel.hpp>.
+    void on_loss(const cancel_source& source);
+    /// The same for a std::stop_source. Example: `lock.on_loss(worker.get_stop_source())`
+    template <class StopSource>
+        requires requires(StopSource source) { source.request_stop(); }
+    void on_loss(StopSource source) {
+        on_loss([kept = std::move(source)](const error&) mutable { kept.request_stop(); });
+    }
+
+  protected:
+    basic_lock(client& c, std::string name, const lock_options& options);
+    basic_lock(async_client& c, std::string name, const lock_options& options);
+
+    struct state;
+    detail::movable_state<std::shared_ptr<state>> state_;
 };
 
 /// A lock with a limited lease. The owner is the object that has set the key `name` to its own random token.
 ///
-/// Release and extension compare the token on the server, so they never affect the lock of another owner. They use
-/// scripts; if the server does not run scripts, it has to support DELIFEQ (Valkey 9.0).
+/// Release and extension compare the token on the server, so they never affect the lock of another owner. Each call
+/// ends by its patience or by the lease. docs/reference/locks.md has these times, and what holds in a failover.
 ///
-/// A failover can lose the key if the new primary has not received it; then a second client can acquire the lock.
-/// Protect critical operations with an additional check of their data.
-///
-/// Not thread-safe: use one object per thread. Must not outlive its client.
-class lock {
+/// Only one thread may use it at a time. Must not outlive its client.
+class lock : public basic_lock {
   public:
+    /// Sends nothing. Throws `exception` with `invalid_argument` for invalid options.
     lock(client& c, std::string name, lock_options options = {});
     /// With this `lock_options::lease`. Example: `lock mine{client, "reports", 10s}`
     template <std::convertible_to<std::chrono::milliseconds> Duration>
@@ -43,40 +90,29 @@ class lock {
     lock(lock&&) noexcept = default;
     lock& operator=(lock&&) = delete;
     /// Releases the lock if it is held, or may be held because a call has failed. If the server cannot be reached, the
-    /// lock ends with its lease.
+    /// lock ends with its lease. Waits for a function of on_loss() that runs on the lock's thread.
     ~lock();
 
     /// Makes one attempt. Returns false if another owner has the lock. If it is held already, its lease starts again,
     /// but never becomes shorter. Throws `exception`.
     bool try_acquire();
-    /// Makes attempts until it has the lock or `patience` is over; the first one at once. Returns whether it has the
-    /// lock. Throws `exception`.
+    /// Makes attempts, also through an outage, until it has the lock or `patience` is over. The first one gets up to a
+    /// second in any case. Returns whether it has the lock. Throws `exception` if the last attempt has failed.
     bool acquire(std::chrono::milliseconds patience);
 
-    /// Releases the lock. Errors: `lock_lost` if its lease had ended; `invalid_argument` if it was not acquired. After
-    /// any other error, the lock may still exist on the server, and release() can be called again.
+    /// Releases the lock, also in a `cancel_scope` that is cancelled. Errors: `lock_lost` if its lease had ended;
+    /// `invalid_argument` if it was not acquired. After any other error, the lock may still exist on the server, and
+    /// release() can be called again.
     result<void> release();
-    /// Sets the lease to this time from now, at least 1 ms. Errors as release(); `invalid_argument` also for less than
-    /// 1 ms.
+    /// Sets the lease to this time from now, at least 1 ms; with `lock_options::renew`, only if that is later. Errors
+    /// as release(); `invalid_argument` also for less than 1 ms.
     result<void> extend(std::chrono::milliseconds lease);
     /// Adds this time to the rest of the lease. Errors as release(); `lock_lost` also if the lock has no limit.
     result<void> prolong(std::chrono::milliseconds more);
 
-    /// True from a successful attempt until release(). Does not ask the server.
-    [[nodiscard]] bool held() const noexcept { return hold_.held(); }
     /// Ask the server whether this object, or any owner, holds the lock. Throw `exception`.
     [[nodiscard]] bool owned();
     [[nodiscard]] bool locked();
-    /// The value of the key while this object holds the lock.
-    [[nodiscard]] const std::string& token() const noexcept { return terms_.token(); }
-
-  private:
-    [[nodiscard]] result<void> ask(detail::lock_change change, bool held);
-
-    client* client_;
-    detail::lock_terms terms_;
-    std::chrono::milliseconds retry_every_;
-    detail::lock_hold hold_;
 };
 
 }  // namespace valkeyxx

@@ -109,6 +109,7 @@ valkeyxx_include_test(setup io missing)
 valkeyxx_include_test(engine client/discovery missing)
 valkeyxx_include_test(engine client/pubsub missing)
 valkeyxx_include_test(discovery client/pubsub missing)
+valkeyxx_include_test(patterns client/engine missing)
 valkeyxx_include_test(commands resp found)
 valkeyxx_include_test(api resp found)
 

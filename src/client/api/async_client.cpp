@@ -13,6 +13,7 @@
 #include "client/api/lanes/lane_statistics.hpp"
 #include "client/api/lanes/pipeline_split.hpp"
 #include "client/api/lanes/split_call.hpp"
+#include "client/api/usability.hpp"
 #include "client/engine/pipeline/batch.hpp"
 #include "client/engine/pipeline/result_writer.hpp"
 
@@ -280,6 +281,14 @@ void async_client::disconnect() {
         const clients::engine::call_scope locked{*lane};
         lane->nodes().disconnect();
     }
+}
+
+std::chrono::milliseconds async_client::command_timeout() const {
+    return state_->engine->settings().command_timeout;
+}
+
+result<void> async_client::usable() const {
+    return state_ ? clients::usability_of(*state_->engine) : detail::moved_from();
 }
 
 void async_client::close() {

@@ -4,6 +4,7 @@
 
 #include "base/later.hpp"
 #include "client/api/client_state.hpp"
+#include "client/api/usability.hpp"
 #include "client/engine/pipeline/result_writer.hpp"
 #include "client/engine/turns/pause.hpp"
 #include "io/event.hpp"
@@ -118,6 +119,14 @@ void client::refresh_topology() {
 void client::disconnect() {
     const clients::engine::turn turn{*state_->engine};
     state_->engine->nodes().disconnect();
+}
+
+std::chrono::milliseconds client::command_timeout() const {
+    return state_->engine->settings().command_timeout;
+}
+
+result<void> client::usable() const {
+    return state_ ? clients::usability_of(*state_->engine) : detail::moved_from();
 }
 
 void client::close() {

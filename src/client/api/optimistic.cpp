@@ -4,7 +4,7 @@
 #include <cstdint>
 
 #include "base/later.hpp"
-#include "client/api/locking/jitter.hpp"
+#include "io/jitter.hpp"
 #include "routing/retry/backoff.hpp"
 #include "routing/retry/redirect.hpp"
 
@@ -54,14 +54,14 @@ bool optimistic_course::wait_out(result<pipeline_result>& done, const config& se
         return false;
     }
     const auto pause = routing::pause_after<microseconds>(
-        retries_, delay_, settings.retry_delay, settings.max_retry_delay, settings.pauses, clients::dice_of_thread());
+        retries_, delay_, settings.retry_delay, settings.max_retry_delay, settings.pauses, io::dice_of_thread());
     delay_ = std::min(pause, std::chrono::ceil<microseconds>(deadline_ - now));
     return true;
 }
 
 bool optimistic_course::use_try() {
     ++tried_;
-    delay_ = clients::jitter(0us, std::min(shortest * (std::int64_t{1} << std::min(tried_, 10)), longest));
+    delay_ = io::jitter(0us, std::min(shortest * (std::int64_t{1} << std::min(tried_, 10)), longest));
     return --left_ > 0;
 }
 

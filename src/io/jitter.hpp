@@ -7,7 +7,7 @@
 
 #include "base/random.hpp"
 
-namespace valkeyxx::clients {
+namespace valkeyxx::io {
 
 /// The random numbers of the calling thread.
 inline base::random& dice_of_thread() {
@@ -22,4 +22,4 @@ Duration jitter(Duration low, Duration high) {
         dice_of_thread().between(static_cast<std::uint64_t>(low.count()), static_cast<std::uint64_t>(high.count())))};
 }
 
-}  // namespace valkeyxx::clients
+}  // namespace valkeyxx::io

@@ -1,0 +1,74 @@
+#include "patterns/common/failures.hpp"
+
+#include <algorithm>
+#include <array>
+#include <new>
+#include <string>
+#include <string_view>
+
+#include "patterns/common/runner.hpp"
+#include "routing/retry/redirect.hpp"
+
+namespace valkeyxx::patterns {
+namespace {
+
+bool is_temporary_refusal(const error& why) {
+    // These come with the code ERR. A script gets the first three while its slot moves.
+    constexpr auto phrases =
+        std::to_array<std::string_view>({"non local key", "during rehashing of slot", "slot being trimmed",
+                                         "while the cluster is down", "max number of clients"});
+    return routing::may_confirm_later(why) || routing::read_condition(why.text()) != routing::rejection::none ||
+           std::ranges::any_of(phrases, [&](auto phrase) { return why.text().find(phrase) != std::string::npos; });
+}
+
+}  // namespace
+
+bool is_outage(const error& why) {
+    switch (why.which()) {
+        case errc::timed_out:
+        case errc::cannot_connect:
+        case errc::connection_lost:
+        case errc::too_many_redirects:
+        case errc::no_topology:
+        case errc::slot_not_served:
+        case errc::unknown_node:
+        case errc::queue_full:
+            return true;
+        case errc::server_error:
+            return is_temporary_refusal(why);
+        default:
+            return false;
+    }
+}
+
+error closed_error() {
+    return error{errc::client_closed, "the client was closed, or the object that made the call was destroyed"};
+}
+
+error closed_error(const error& ended) {
+    return closed_error().with(ended.command(), ended.node(), ended.attempts(), ended.executed());
+}
+
+error inherited_error() {
+    return error{{.code = errc::after_fork}};
+}
+
+error cancelled_error() {
+    return error{errc::cancelled, "the call was cancelled"};
+}
+
+error error_of(const std::exception_ptr& thrown) {
+    try {
+        std::rethrow_exception(thrown);
+    } catch (const exception& e) {
+        return e.error();
+    } catch (const std::bad_alloc&) {
+        return error{{.code = errc::out_of_memory}};
+    } catch (const std::exception& e) {
+        return error{errc::cancelled, std::string{"the call was ended by an exception: "} + e.what()};
+    } catch (...) {
+        return error{errc::cancelled, "the call was ended by an exception"};
+    }
+}
+
+}  // namespace valkeyxx::patterns

@@ -1,0 +1,34 @@
+#include "patterns/common/names.hpp"
+
+#include <sys/random.h>
+
+#include <array>
+#include <cerrno>
+#include <system_error>
+
+#include "routing/slot_tag.hpp"
+
+#include <valkeyxx/slot.hpp>
+
+namespace valkeyxx::patterns {
+
+std::string key_beside(std::string_view key, std::string_view suffix) {
+    const std::string name{key};
+    if (hash_tag(key).size() != key.size()) return (name + ':').append(suffix);
+    const bool can_be_tag = !key.empty() && key.find('}') == std::string_view::npos;
+    return ('{' + (can_be_tag ? name : routing::slot_tag(key_slot(key))) + "}:").append(suffix) + ':' + name;
+}
+
+std::string random_token() {
+    std::array<unsigned char, 16> bytes{};
+    if (::getentropy(bytes.data(), bytes.size()) != 0) {
+        throw std::system_error{errno, std::generic_category(), "cannot get random numbers from the system"};
+    }
+    constexpr std::string_view digits = "0123456789abcdef";
+    std::string token;
+    token.reserve(2 * bytes.size());
+    for (const unsigned byte : bytes) token.append({digits[byte >> 4U], digits[byte & 0xFU]});
+    return token;
+}
+
+}  // namespace valkeyxx::patterns

@@ -1,0 +1,124 @@
+// What the logic of a pattern needs of a client: to send, to wait, and to do two things at once.
+#pragma once
+
+#include <unistd.h>
+
+#include <chrono>
+#include <exception>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "base/later.hpp"
+#include "patterns/common/task.hpp"
+
+#include <valkeyxx/command.hpp>
+#include <valkeyxx/detail/after_fork.hpp>
+#include <valkeyxx/patterns/detail/operation.hpp>
+#include <valkeyxx/result.hpp>
+#include <valkeyxx/value.hpp>
+
+namespace valkeyxx {
+class async_client;
+class client;
+}  // namespace valkeyxx
+
+namespace valkeyxx::patterns {
+
+using detail::completion;
+using detail::event;
+using time_point = std::chrono::steady_clock::time_point;
+
+inline time_point now() noexcept {
+    return std::chrono::steady_clock::now();
+}
+
+/// Does not overflow.
+inline time_point after(std::chrono::milliseconds time) noexcept {
+    return base::later(now(), time);
+}
+
+/// A subscription whose messages only end a wait. Must not outlive its runner.
+class channel_watch {
+  public:
+    virtual ~channel_watch() = default;
+    /// As runner::wait(). Ends early if, since the last wait, a message has come or the subscription has begun.
+    virtual task<result<void>> wait(time_point until, event stop) = 0;
+};
+
+/// With a synchronous client its tasks block the thread, and obey its `cancel_scope`. With an asynchronous one they
+/// suspend, and continue on any thread of the client. Thread-safe.
+class runner {
+  public:
+    virtual ~runner() = default;
+
+    /// Fails with `cancelled` when `stop` is set.
+    template <class R>
+    task<result<R>> send(const command<R>& c, const event& stop) {
+        return decoded<R>(execute(c.template as<value>(), stop));
+    }
+    /// Sends a command that nothing but close() cancels, not even the thread's `cancel_scope`.
+    template <class R>
+    task<result<R>> clean_up(const command<R>& c) {
+        return decoded<R>(execute(c.template as<value>(), std::nullopt));
+    }
+
+    /// Succeeds at that time, or when `wake` is set. Errors: `cancelled` when `stop` is set; `client_closed`.
+    virtual task<result<void>> wait(time_point until, event stop, event wake) = 0;
+    task<result<void>> pause(std::chrono::milliseconds time, const event& stop) {
+        return wait(after(time), stop, event::never());
+    }
+    /// Waits for the event, whatever is cancelled or closed.
+    virtual task<> join(event done) = 0;
+
+    /// Runs a task beside the caller: on a new thread, or on the event loop. It must own what it uses. What it throws
+    /// is treated as an exception of a thread or of a callback.
+    virtual void spawn(task<> work) = 0;
+
+    /// Subscribes to a shard channel; if the server refuses that, to the ordinary channel of this name.
+    [[nodiscard]] virtual std::unique_ptr<channel_watch> subscribe(const std::string& channel) = 0;
+
+    /// Commands and waits, now and later, fail with `client_closed`, and the client is not used any more. Waits for the
+    /// threads of spawn(), except for the caller's. The public object calls this in its destructor.
+    virtual void close() noexcept = 0;
+
+    /// Whether this is a forked child of the process that made the runner. It has none of its threads.
+    [[nodiscard]] bool is_inherited() const noexcept { return detail::is_forked_child() && ::getpid() != process_; }
+
+  private:
+    virtual task<result<value>> execute(command<value> c, std::optional<event> stop) = 0;
+
+    template <class R>
+    static task<result<R>> decoded(task<result<value>> sending) {
+        const result<value> reply = co_await sending;
+        if (!reply) co_return reply.error();
+        co_return decode<R>(reply->view());
+    }
+
+    pid_t process_ = ::getpid();
+};
+
+[[nodiscard]] std::shared_ptr<runner> runner_for(client& c);
+[[nodiscard]] std::shared_ptr<runner> runner_for(async_client& c);
+
+/// The error of an `exception`; `out_of_memory`; or `cancelled` with the text of any other exception.
+[[nodiscard]] error error_of(const std::exception_ptr& thrown);
+
+/// For spawn(): runs a task and passes its outcome on.
+/// @param owner  is kept until then
+template <class T>
+task<> report([[maybe_unused]] std::shared_ptr<const void> owner, task<result<T>> work, completion<T> done) {
+    std::optional<result<T>> outcome;
+    std::exception_ptr thrown;
+    try {
+        auto returned = co_await work;
+        outcome.emplace(std::move(returned));
+    } catch (...) {
+        thrown = std::current_exception();
+    }
+    if (!outcome) outcome.emplace(error_of(thrown));
+    done(*std::move(outcome), thrown);
+}
+
+}  // namespace valkeyxx::patterns

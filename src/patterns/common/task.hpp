@@ -1,0 +1,102 @@
+// The coroutine type in which the patterns are written, once for all kinds of client.
+//
+// GCC 12 destroys some temporaries of a co_await expression twice, and miscompiles co_await in conditions. So write
+// `auto reply = co_await f(a, b);`, and give lambdas, braced lists and conditional expressions a name first.
+#pragma once
+
+#include <atomic>
+#include <cassert>
+#include <coroutine>
+#include <exception>
+#include <optional>
+#include <utility>
+
+namespace valkeyxx::patterns {
+
+/// Continues a coroutine when it has suspended and what it waits for has finished, in any order and on any threads. If
+/// that finishes at once, the coroutine does not suspend, so a loop does not fill the stack.
+class continuation {
+  public:
+    /// The result for await_suspend(), after the work was started.
+    [[nodiscard]] bool suspend(std::coroutine_handle<> waiting) noexcept {
+        waiting_ = waiting;
+        return !other_is_done_.exchange(true);
+    }
+    /// This object may be gone afterwards.
+    void finish() noexcept {
+        if (other_is_done_.exchange(true)) waiting_.resume();
+    }
+
+  private:
+    std::coroutine_handle<> waiting_;
+    std::atomic<bool> other_is_done_ = false;
+};
+
+template <class T>
+class task_value {
+  public:
+    void return_value(T returned) { value_.emplace(std::move(returned)); }
+    T take() { return *std::move(value_); }  // NOLINT(bugprone-unchecked-optional-access): the task has returned
+
+  private:
+    std::optional<T> value_;
+};
+
+template <>
+class task_value<void> {
+  public:
+    void return_void() noexcept {}
+    void take() noexcept {}
+};
+
+/// Starts when it is awaited, and passes its value or exception on.
+template <class T = void>
+class [[nodiscard]] task {
+  public:
+    struct promise_type : task_value<T> {
+        struct at_end : std::suspend_always {
+            void await_suspend(std::coroutine_handle<promise_type> self) noexcept { self.promise().next.finish(); }
+        };
+
+        task get_return_object() noexcept { return task{std::coroutine_handle<promise_type>::from_promise(*this)}; }
+        std::suspend_always initial_suspend() noexcept { return {}; }
+        at_end final_suspend() noexcept { return {}; }
+        void unhandled_exception() noexcept { thrown = std::current_exception(); }
+
+        promise_type() noexcept = default;  // an aggregate would be initialized with the coroutine's arguments
+
+        continuation next;
+        std::exception_ptr thrown;
+    };
+
+    task(task&& other) noexcept : frame_{std::exchange(other.frame_, {})} {}
+    task& operator=(task&&) = delete;
+    ~task() {
+        if (frame_) frame_.destroy();
+    }
+
+    /// Runs a task of a synchronous runner, which never suspends.
+    T get() && {
+        frame_.resume();
+        assert(frame_.done());
+        return await_resume();
+    }
+
+    [[nodiscard]] bool await_ready() const noexcept { return false; }
+    // Not inlined: Clang before 18 may keep its locals in the frame, which another thread may have destroyed.
+    [[gnu::noinline]] bool await_suspend(std::coroutine_handle<> waiting) noexcept {
+        frame_.resume();
+        return frame_.promise().next.suspend(waiting);
+    }
+    T await_resume() {
+        if (frame_.promise().thrown) std::rethrow_exception(frame_.promise().thrown);
+        return frame_.promise().take();
+    }
+
+  private:
+    explicit task(std::coroutine_handle<promise_type> frame) noexcept : frame_{frame} {}
+
+    std::coroutine_handle<promise_type> frame_;
+};
+
+}  // namespace valkeyxx::patterns

@@ -1,0 +1,105 @@
+#include "patterns/limiter/token_bucket.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/immortal.hpp"
+#include "patterns/common/failures.hpp"
+#include "patterns/common/names.hpp"
+
+#include <valkeyxx/script.hpp>
+
+namespace valkeyxx::patterns::limiting {
+namespace {
+
+using std::chrono::milliseconds;
+
+// Lua's numbers must keep fractions of a token, and times in microseconds.
+constexpr std::int64_t most_tokens = 1'000'000'000'000;
+constexpr milliseconds longest_time = std::chrono::hours{24 * 365 * 100};
+
+// All is in one key, so the script also runs while its slot moves. An allowed request always writes, since replicas
+// confirm only what is written. ZADD comes first: after any write, a server without memory refuses nothing.
+const script& take_script() {
+    static const base::immortal<script> text{R"(
+local key, id = KEYS[1], ARGV[5]
+local per_ms, burst, cost = ARGV[1] / ARGV[2], tonumber(ARGV[3]), tonumber(ARGV[4])
+local time = redis.call('TIME')
+local now = time[1] * 1000000 + time[2]
+local stored = redis.call('ZMSCORE', key, 'used', 'at', id)
+local at = -(stored[2] or 0)
+local used = math.max(0, -(stored[1] or 0) - math.max(0, now - at) / 1000 * per_ms)
+local repeated = tonumber(stored[3] or 0) > now
+local allowed = repeated or cost == 0 or used + cost <= burst
+local counts = allowed and not repeated and cost > 0
+if counts then used = used + cost end
+local function ms_for(tokens) return math.min(math.ceil(tokens / per_ms), 2^50) end
+if counts or repeated or at > now then
+  redis.call('ZADD', key, -used, 'used', -now, 'at')
+  if counts then redis.call('ZADD', key, now + ARGV[6] * 1000, id) end
+  redis.call('ZREMRANGEBYSCORE', key, 1, now)
+  redis.call('PEXPIRE', key, string.format('%.0f', math.max(ms_for(used), ARGV[6], redis.call('PTTL', key))))
+end
+return {allowed and 0 or ms_for(used + cost - burst), math.max(0, math.floor(burst - used)), ms_for(used)})"};
+    return *text;
+}
+
+}  // namespace
+
+token_bucket::token_bucket(std::string name, const rate_limiter_options& options)
+    : name_{std::move(name)}, options_{options} {
+    const auto require = [this](std::string_view option, std::int64_t given, std::int64_t least, std::int64_t most) {
+        if (given >= least && given <= most) return;
+        throw exception{refusal("needs " + std::string{option} + " from " + std::to_string(least) + " to " +
+                                std::to_string(most) + ", not " + std::to_string(given))};
+    };
+    require("`limit`", options.limit, 1, most_tokens);
+    require("`burst`", options.burst, 0, most_tokens);
+    require("`confirmed_by`", options.confirmed_by, 0, detail::call_options::most_replicas);
+    require("`period` in ms", options.period.count(), 1, longest_time.count());
+    require("`timeout` in ms", options.timeout.count(), 1, milliseconds{std::chrono::hours{1}}.count());
+    require("`remember_ids_for` in ms", options.remember_ids_for.count(), 0, longest_time.count());
+    if (options.burst == 0) options_.burst = options.limit;
+}
+
+result<command<token_bucket::reply>> token_bucket::take(std::string_view subject, const rate_request& request) const {
+    if (request.cost < 0 || request.cost > options_.burst) {
+        return refusal("can never allow a cost of " + std::to_string(request.cost) +
+                       ": it must be from 0 to the burst, " + std::to_string(options_.burst));
+    }
+    const std::string key = (name_ + ":limit:v1:").append(subject);
+    const bool is_named = !request.id.empty();
+    const std::string id = is_named ? ("id:" + std::to_string(request.cost) + ':').append(request.id)
+                                    : "call:" + random_token().substr(0, 16);
+    const milliseconds remembered =
+        std::max(2 * options_.timeout, is_named ? options_.remember_ids_for : milliseconds{0});
+    encoded_command call =
+        take_script()
+            .call({key}, options_.limit, options_.period.count(), options_.burst, request.cost, id, remembered.count())
+            .encoded();
+    call.allow_repeat();
+    return command<reply>{std::move(call)}
+        .within(options_.timeout)
+        .confirmed_by(request.cost == 0 ? 0 : options_.confirmed_by);
+}
+
+result<rate_decision> token_bucket::decide(const result<reply>& answer, outage_policy when_down) {
+    if (!answer) {
+        if (!is_outage(answer.error())) return answer.error();
+        const bool allowed = when_down == outage_policy::allow;
+        return rate_decision{
+            .allowed = allowed, .retry_after = milliseconds{allowed ? 0 : 1000}, .outage = answer.error()};
+    }
+    const reply& numbers = *answer;
+    if (numbers.size() != 3) return error{errc::unexpected_reply, "the rate limiter's script did not return 3 numbers"};
+    return rate_decision{.allowed = numbers[0] == 0,
+                         .remaining = numbers[1],
+                         .retry_after = milliseconds{numbers[0]},
+                         .reset_after = milliseconds{numbers[2]}};
+}
+
+error token_bucket::refusal(const std::string& why) const {
+    return error{errc::invalid_argument, "the rate limiter \"" + name_ + "\" " + why};
+}
+
+}  // namespace valkeyxx::patterns::limiting

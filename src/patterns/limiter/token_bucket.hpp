@@ -1,0 +1,34 @@
+// The command of a rate limiter, and the meaning of its reply. Its key is a stored format: see
+// docs/reference/rate-limiter.md.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <valkeyxx/command.hpp>
+#include <valkeyxx/patterns/rate_limiter.hpp>
+
+namespace valkeyxx::patterns::limiting {
+
+class token_bucket {
+  public:
+    using reply = std::vector<std::int64_t>;
+
+    /// Throws `exception` with `invalid_argument`.
+    token_bucket(std::string name, const rate_limiter_options& options);
+
+    /// A command that counts once, however often it runs.
+    [[nodiscard]] result<command<reply>> take(std::string_view subject, const rate_request& request) const;
+    [[nodiscard]] static result<rate_decision> decide(const result<reply>& answer, outage_policy when_down);
+    [[nodiscard]] outage_policy when_down() const noexcept { return options_.when_down; }
+
+  private:
+    [[nodiscard]] error refusal(const std::string& why) const;
+
+    std::string name_;
+    rate_limiter_options options_;
+};
+
+}  // namespace valkeyxx::patterns::limiting

@@ -1,0 +1,45 @@
+// The commands of a lock. Their keys and values are a stored format: see docs/reference/locks.md.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "patterns/lock/lock_times.hpp"
+
+#include <valkeyxx/command.hpp>
+#include <valkeyxx/lock.hpp>
+
+namespace valkeyxx::patterns::locking {
+
+/// What an owner can do to its key.
+enum class change : std::uint8_t {
+    renew,    ///< the lease starts now, unless it ends later anyway. Harmless if it arrives late
+    shorten,  ///< the lease starts now
+    prolong,  ///< adds to the rest of the lease
+    release,
+};
+
+struct lock_commands {
+    std::string key;
+    std::string token;
+    lock_options options;
+
+    /// Where a release is published.
+    [[nodiscard]] std::string channel() const;
+
+    /// Returns the previous owner. If that is `token`, change::renew must follow.
+    [[nodiscard]] command<std::optional<std::string>> set_if_free() const;
+    /// The same for servers before version 7.
+    [[nodiscard]] command<std::optional<std::string>> set_if_free_by_script() const;
+    /// Acquires a lock with confirmation or fencing. Returns 0 if it has another owner; else the fencing number, or 1.
+    [[nodiscard]] command<std::int64_t> claim() const;
+
+    /// Returns whether the key had the token.
+    [[nodiscard]] command<bool> by_script(change what, milliseconds time) const;
+    /// The same with DELIFEQ and SET IFEQ (since Valkey 9.0).
+    /// @param left  the reply to PTTL, for `renew` and `prolong`
+    [[nodiscard]] command<bool> without_script(change what, milliseconds time, milliseconds left) const;
+};
+
+}  // namespace valkeyxx::patterns::locking

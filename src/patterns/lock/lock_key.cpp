@@ -1,0 +1,102 @@
+#include "patterns/lock/lock_key.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "patterns/common/names.hpp"
+#include "routing/retry/not_offered.hpp"
+
+#include <valkeyxx/commands/generic.hpp>
+#include <valkeyxx/commands/strings.hpp>
+#include <valkeyxx/config.hpp>
+
+namespace valkeyxx::patterns::locking {
+
+lock_key::lock_key(std::shared_ptr<runner> run, std::string name, const lock_options& options,
+                   milliseconds command_timeout)
+    : run_{std::move(run)},
+      commands_{.key = std::move(name), .token = random_token(), .options = options},
+      command_timeout_{command_timeout} {}
+
+std::shared_ptr<lock_key> lock_key::with_new_token() const {
+    return std::make_shared<lock_key>(run_, commands_.key, commands_.options, command_timeout_);
+}
+
+template <class R>
+task<result<R>> lock_key::send(const command<R>& c, time_point deadline, const event& stop, bool cleans_up) {
+    const auto left = std::max(std::chrono::ceil<milliseconds>(deadline - now()), milliseconds{1});
+    const command<R> limited = left < command_timeout_ ? c.within(left) : c;
+    return cleans_up && !stop.can_be_set() ? run_->clean_up(limited) : run_->send(limited, stop);
+}
+
+task<result<std::int64_t>> lock_key::take(time_point deadline, event stop) {
+    const bool had_token = may_have_token_.exchange(true);
+    const bool is_plain = commands_.options.confirmed_by == 0 && !commands_.options.fencing;
+    auto taking = is_plain ? set_or_renew(deadline, stop) : send(commands_.claim(), deadline, stop);
+    auto number = co_await taking;
+    may_have_token_ = number ? *number != 0 : had_token || number.error().executed() != executed::no;
+    co_return number;
+}
+
+task<result<std::int64_t>> lock_key::set_or_renew(time_point deadline, event stop) {
+    for (;;) {
+        const auto set = sets_by_script_ ? commands_.set_if_free_by_script() : commands_.set_if_free();
+        const auto holder = co_await send(set, deadline, stop);
+        if (!holder) {
+            if (routing::is_syntax_error(holder.error()) && !sets_by_script_.exchange(true)) continue;
+            co_return holder.error();
+        }
+        if (*holder != commands_.token) co_return holder->has_value() ? 0 : 1;
+        const auto renewed = co_await apply(change::renew, commands_.options.lease, deadline, stop);
+        if (!renewed) {
+            const error& why = renewed.error();  // the key has the token, whatever became of this command
+            co_return why.with(why.command(), why.node(), why.attempts(), executed::unknown);
+        }
+        if (*renewed) co_return 1;
+    }
+}
+
+task<result<bool>> lock_key::apply(change what, milliseconds time, time_point deadline, event stop) {
+    const bool releases = what == change::release;
+    const bool endangers = releases || what == change::shorten;
+    const bool was_endangered = endangers && is_endangered_.exchange(true);
+    auto ours = co_await send(commands_.by_script(what, time), deadline, stop, releases);
+    if (!ours && routing::runs_no_scripts(ours.error())) {
+        auto plain = co_await apply_without_script(what, time, deadline, stop);
+        // If neither way is left, the first refusal says what is missing.
+        if (plain || !(routing::is_not_offered(plain.error()) || routing::is_syntax_error(plain.error())))
+            ours = std::move(plain);
+    }
+    if (endangers) is_endangered_ = was_endangered || (!ours && ours.error().may_have_run());
+    if (releases && ours) may_have_token_ = false;
+    co_return ours;
+}
+
+task<result<bool>> lock_key::apply_without_script(change what, milliseconds time, time_point deadline, event stop) {
+    milliseconds left{0};
+    if (what == change::renew || what == change::prolong) {
+        const auto question = commands::pttl(commands_.key).as<std::int64_t>().read(read_from::primary);
+        const auto answer = co_await send(question, deadline, stop);
+        if (!answer) co_return answer.error();
+        const bool has_no_limit = *answer == -1;
+        if (*answer <= 0 && !(has_no_limit && what == change::renew)) co_return false;
+        left = milliseconds{*answer};
+    }
+    auto ours = co_await send(commands_.without_script(what, time, left), deadline, stop, what == change::release);
+    co_return ours;
+}
+
+task<result<bool>> lock_key::has_token(time_point deadline, event stop) {
+    const auto question = commands::get(commands_.key).read(read_from::primary);
+    const auto holder = co_await send(question, deadline, stop);
+    if (!holder) co_return holder.error();
+    co_return *holder == commands_.token;
+}
+
+task<result<bool>> lock_key::exists(time_point deadline, event stop) {
+    const auto question = commands::exists(commands_.key).as<bool>().read(read_from::primary);
+    auto found = co_await send(question, deadline, stop);
+    co_return found;
+}
+
+}  // namespace valkeyxx::patterns::locking
