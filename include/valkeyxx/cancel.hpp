@@ -46,10 +46,10 @@ class [[nodiscard]] cancel_scope {
         enter();
     }
     /// For a std::stop_token or a similar type. stop_requested() is called while the client holds its lock.
-    template <std::copy_constructible Token>
+    template <class Token>
         requires requires(const Token& token) {
             { token.stop_requested() } -> std::convertible_to<bool>;
-        }
+        } && std::copy_constructible<Token>
     explicit cancel_scope(Token token) : cancelled_{[kept = std::move(token)] { return kept.stop_requested(); }} {
         enter();
     }
