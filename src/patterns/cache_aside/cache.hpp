@@ -1,0 +1,52 @@
+// The steps of get() and invalidate().
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "patterns/cache_aside/entry_commands.hpp"
+#include "patterns/cache_aside/shared_misses.hpp"
+#include "patterns/common/runner.hpp"
+
+namespace valkeyxx::patterns::caching {
+
+class cache {
+  public:
+    cache(std::shared_ptr<runner> run, cache_aside_options options);
+
+    [[nodiscard]] runner& tasks() const noexcept { return *run_; }
+    [[nodiscard]] cache_aside_stats statistics() const noexcept { return {calls_, loads_, errors_}; }
+
+    task<result<void>> get(detail::cache_query query, event stop);
+    task<result<void>> invalidate(std::string key, event stop);
+
+  private:
+    /// The state of one get(). Its tasks refer to it.
+    struct lookup {
+        const detail::cache_query& query;
+        const event& stop;
+        bool without_valkey = false;
+        std::optional<answer> stale = {};
+    };
+
+    task<answer> find(lookup& call);
+    /// For one caller of this process: waits for the loader in another one, or loads.
+    task<answer> lead(lookup& call);
+    task<answer> load(lookup& call);
+    task<answer> load_and_store(lookup& call, std::string loader, std::string epoch);
+    /// False if the call has to end with this error.
+    bool go_on_without_valkey(lookup& call, const error& why);
+    void tell(const error& why);
+
+    std::shared_ptr<runner> run_;
+    cache_aside_options options_;
+    shared_misses misses_;
+    std::atomic<std::uint64_t> calls_ = 0;
+    std::atomic<std::uint64_t> loads_ = 0;
+    std::atomic<std::uint64_t> errors_ = 0;
+};
+
+}  // namespace valkeyxx::patterns::caching

@@ -1,0 +1,44 @@
+#include <valkeyxx/patterns/detail/text_cache.hpp>
+
+#include "patterns/cache_aside/cache.hpp"
+
+#include <valkeyxx/async_client.hpp>
+
+namespace valkeyxx::detail {
+
+text_cache::text_cache(client& servers, cache_aside_options options)
+    : cache_{std::make_shared<patterns::caching::cache>(patterns::runner_for(servers), std::move(options))} {}
+
+text_cache::text_cache(async_client& servers, cache_aside_options options)
+    : loop_{&servers.context()},
+      cache_{std::make_shared<patterns::caching::cache>(patterns::runner_for(servers), std::move(options))} {}
+
+text_cache::~text_cache() {
+    cache_->tasks().close();
+}
+
+cache_aside_stats text_cache::statistics() const noexcept {
+    return cache_->statistics();
+}
+
+result<void> text_cache::get(cache_query query) {
+    return cache_->get(std::move(query), event::never()).get();
+}
+
+result<void> text_cache::invalidate(std::string_view key) {
+    return cache_->invalidate(std::string{key}, event::never()).get();
+}
+
+std::function<void(cache_query, event, completion<void>)> text_cache::getter() {
+    return [self = cache_](cache_query query, const event& stop, completion<void> done) {
+        self->tasks().spawn(patterns::report(self, self->get(std::move(query), stop), std::move(done)));
+    };
+}
+
+operation<void> text_cache::invalidating(std::string_view key) {
+    return [self = cache_, name = std::string{key}](const event& stop, completion<void> done) {
+        self->tasks().spawn(patterns::report(self, self->invalidate(name, stop), std::move(done)));
+    };
+}
+
+}  // namespace valkeyxx::detail

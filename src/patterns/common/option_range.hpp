@@ -1,0 +1,28 @@
+// Checks that an option is in its range. Each function throws `exception` with `invalid_argument` if not.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <string>
+
+#include <valkeyxx/error.hpp>
+
+namespace valkeyxx::patterns {
+
+inline void require_option(bool holds, const std::string& otherwise) {
+    if (!holds) throw exception{error{errc::invalid_argument, otherwise}};
+}
+
+inline void require_range(const std::string& name, std::int64_t number, std::int64_t least, std::int64_t most) {
+    require_option(number >= least && number <= most, name + " is " + std::to_string(number) + ", but must be from " +
+                                                          std::to_string(least) + " to " + std::to_string(most));
+}
+
+/// With the upper limit, sums of such times fit into a clock's nanoseconds and into the numbers of Lua.
+inline void require_time(const std::string& name, std::chrono::milliseconds time, int least_ms) {
+    require_option(time.count() >= least_ms && time <= std::chrono::years{10},
+                   name + " is " + std::to_string(time.count()) + " ms, but must be from " + std::to_string(least_ms) +
+                       " ms to 10 years");
+}
+
+}  // namespace valkeyxx::patterns

@@ -1,0 +1,80 @@
+// The entries that one consumer holds, how many more it may take, and what becomes of each. Without I/O.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include <valkeyxx/patterns/group_consumer.hpp>
+
+namespace valkeyxx::patterns::consuming {
+
+enum class job_state {
+    running,     ///< its lease is renewed
+    unleased,    ///< it runs, but has taken too long or belongs to another consumer
+    given_back,  ///< it has not run to its end, since the consumer stops
+    // The server has yet to learn of these.
+    done,
+    retry,
+    dead,
+};
+
+struct held_job {
+    job entry;
+    std::string digest = {};  ///< of its fields: after a failover, another entry can get the ID of a lost one
+    std::size_t stream = 0;
+    std::chrono::steady_clock::time_point taken_at = {};
+    job_state state = job_state::running;
+    std::string reason = {};  ///< why it is dead
+
+    [[nodiscard]] bool has_outcome() const noexcept { return state >= job_state::done; }
+};
+using held_jobs = std::vector<std::shared_ptr<held_job>>;
+
+/// Throws `exception` with `invalid_argument`.
+void check_consumer(std::vector<std::string> streams, const std::string& group, const consumer_options& options);
+
+/// The pause after this attempt has failed.
+[[nodiscard]] std::chrono::milliseconds pause_after(std::int64_t attempt, const consumer_options& options) noexcept;
+
+/// How many entries one script takes, which blocks the server.
+inline constexpr int largest_batch = 100;
+
+/// The limit for the next batch of a stream. It is 0 until its shard answers, so that it takes no room from others. It
+/// then grows in steps, or a batch of large entries could time out for ever.
+[[nodiscard]] int next_batch(int last, bool was_answered) noexcept;
+
+/// At most `concurrency` jobs run, and each stream has at most so many that are not settled. So a shard that takes no
+/// acknowledgements does not use up the room of other streams.
+class job_ledger {
+  public:
+    job_ledger(std::size_t streams, const consumer_options& options);
+
+    /// How many entries the stream may take now. If that is 0, it has to ask again after each change: streams get room
+    /// in the order in which they have asked. Otherwise admit() has to follow.
+    [[nodiscard]] int reserve(std::size_t stream, int most = largest_batch);
+    /// Returns those that are to run.
+    [[nodiscard]] held_jobs admit(int reserved, const held_jobs& taken);
+
+    void succeed(held_job& one) noexcept;
+    void fail(held_job& one, std::string reason);
+    void give_back(held_job& one) noexcept;
+    /// The server knows their outcomes.
+    void forget(const held_jobs& settled);
+
+    [[nodiscard]] const held_jobs& of(std::size_t stream) const { return held_[stream]; }
+
+  private:
+    void end(held_job& one, job_state how) noexcept;
+
+    int concurrency_;
+    int max_attempts_;
+    int free_;
+    std::vector<held_jobs> held_;
+    std::vector<std::size_t> asking_;
+};
+
+}  // namespace valkeyxx::patterns::consuming
