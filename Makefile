@@ -1,7 +1,7 @@
 # The short names for what people and CI do here; each recipe is one script.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo playground test check docs quick chaos repeat fuzz fleet package compilers servers boost opentelemetry bench bench-compile bench-isolation bench-replicas format tidy install-deps clean
+.PHONY: help demo playground test check docs quick chaos patterns repeat fuzz fleet package compilers servers boost opentelemetry bench bench-compile bench-isolation bench-replicas format tidy install-deps clean
 
 help: ## Show this list
 	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/  make \1\t\2/p' $(MAKEFILE_LIST) | expand -t 24
@@ -26,6 +26,9 @@ quick: ## Build what you changed and run the tests that would notice, in about t
 
 chaos: ## Break real servers for two minutes and check every reply; SECONDS=, SEED=
 	@scripts/chaos.sh "$(or $(SECONDS),120)" $(SEED)
+
+patterns: ## Run lock, limiter, consumer and cache under random faults for ten minutes; SECONDS=, ONLY="lock cache"
+	@scripts/patterns.sh "$(or $(SECONDS),600)" $(ONLY)
 
 repeat: ## Run the tests of the guide on testing 200 times, eight at a time on a busy machine; RUNS=
 	@scripts/repeat_guide_tests.sh "$(or $(RUNS),200)"
