@@ -61,6 +61,10 @@ TEST(examples, coroutine) {
                   "there is no job\n");
 }
 
+TEST(examples, cache_aside) {
+    expect_output("21_cache_aside", "tea costs 3\ntea costs 3\ntea costs 4\ntea costs 4\n2 queries\n");
+}
+
 TEST(examples, connecting) {
     expect_output("connecting",
                   "3 primaries\n"

@@ -10,7 +10,6 @@
 #include <array>
 #include <csignal>
 #include <fstream>
-#include <functional>
 #include <future>
 #include <iterator>
 #include <regex>
@@ -61,9 +60,7 @@ class recipes : public ::testing::Test {
     }
 
     /// Kills the primary of this key once it has got so many bytes of writes, and later brings it back as a replica.
-    /// `before_end` is called with the primary right before.
-    static std::string run_through_failover(const std::string& recipe, const std::string& key, std::size_t bytes,
-                                            const std::function<void(valkey_server&)>& before_end = {}) {
+    static std::string run_through_failover(const std::string& recipe, const std::string& key, std::size_t bytes) {
         valkey_server& victim = nodes().node_serving(key_slot(key));
         prepare_to_kill(victim);
         const std::size_t before = written_to(victim);
@@ -73,7 +70,6 @@ class recipes : public ::testing::Test {
             if (has_ended()) throw give_up{"it ended too early"};
             return written_to(victim) > before + bytes;
         });
-        if (before_end) before_end(victim);
         victim.kill9();
         EXPECT_FALSE(has_ended());
         nodes().wait_ok();
@@ -108,21 +104,6 @@ TEST_F(recipes, session_store_never_undoes_a_logout) {
     EXPECT_EQ(n[1], 0);
 }
 
-TEST_F(recipes, job_queue_loses_no_job) {
-    // Until the replica, which does not know this rule, takes over.
-    const auto refuse_workers = [](valkey_server& server) {
-        admin a = server.admin();
-        a({"ACL", "SETUSER", "default", "-xautoclaim"});
-        poll_until("a worker to get an error", [&] {
-            return a({"INFO", "errorstats"}).find("errorstat_NOPERM") != std::string::npos;
-        });
-    };
-    EXPECT_EQ(run_through_failover("job_queue", "jobs:mail", 20'000, refuse_workers),
-              "1000 of 1000 jobs are finished\n");
-    admin primary = nodes().node_serving(key_slot("jobs:mail")).admin();
-    EXPECT_EQ(primary({"XLEN", "jobs:mail"}), "0");
-}
-
 TEST_F(recipes, transfers_are_whole) {
     SKIP_WITHOUT("exactly-once transactions");
     const std::string out = run_through_failover("transfers", "{bank}", 200'000);
@@ -136,18 +117,23 @@ TEST_F(recipes, failover_example_counts_each_write_once) {
     EXPECT_EQ(run_through_failover("17_failover", "balance", 100'000), "balance: 50000\n");
 }
 
-TEST_F(recipes, rate_limiter_allows_one_more_burst_after_a_failover) {
-    const std::string out = run_through_failover("rate_limiter", "limit:ada", 5'000);
-    const auto n = numbers_in(out, "(\\d+) requests allowed and (\\d+) refused in ([\\d.]+) s");
-    EXPECT_GE(n[0], 300);
-    EXPECT_LE(n[0], 100 * n[2] + 2 * 20);
-}
-
-TEST_F(recipes, rate_limiter_keeps_the_limit) {
-    const auto n = numbers_in(run("rate_limiter"), "(\\d+) requests allowed and (\\d+) refused in ([\\d.]+) s");
-    EXPECT_GE(n[0], 300);
-    EXPECT_LE(n[0], 100 * n[2] + 20);
-    EXPECT_GT(n[1], 0);
+TEST_F(recipes, leader_election_example_replaces_a_leader_that_dies) {
+    const temp_dir folder;
+    const auto term_of = [&](const std::string& name) {
+        std::string out;
+        poll_until(name + " to lead", [&] {
+            std::ifstream file{folder.file(name)};
+            return std::getline(file, out).good();
+        });
+        return numbers_in(out + '\n', "leading in term (\\d+)")[0];
+    };
+    process first;
+    first.start({.argv = command_line("leader_election"), .output = folder.file("first")});
+    const double first_term = term_of("first");
+    process second;
+    second.start({.argv = command_line("leader_election"), .output = folder.file("second")});
+    first.kill();
+    EXPECT_GT(term_of("second"), first_term);
 }
 
 TEST_F(recipes, leaderboard_loses_no_score) {
@@ -168,25 +154,6 @@ TEST_F(recipes, leaderboard_loses_no_score) {
     expected += "player 7 has place " + std::to_string(seventh - scores.begin() + 1) + "\n";
 
     EXPECT_EQ(run_through_failover("leaderboard", "scores:2026", 50'000), expected);
-}
-
-TEST_F(recipes, cache_aside_asks_once_for_a_thousand_misses) {
-    EXPECT_EQ(run_through_failover("cache_aside", "product:9", 600), "1000 callers read 20 products with 20 queries\n");
-}
-
-TEST_F(recipes, cache_aside_asks_once_for_two_processes) {
-    auto other = std::async(std::launch::async, run, "cache_aside");
-    const std::string pattern = "1000 callers read 20 products with (\\d+) queries";
-    const double ours = numbers_in(run("cache_aside"), pattern)[0];
-    EXPECT_EQ(ours + numbers_in(other.get(), pattern)[0], 20);
-}
-
-TEST_F(recipes, cache_aside_stores_no_answer_after_an_error) {
-    admin primary = nodes().node_serving(key_slot("product:0")).admin();
-    primary({"HSET", "asking:{product:0}", "field", "value"});  // the lock needs another type
-    run("cache_aside");
-    EXPECT_EQ(primary({"EXISTS", "product:0"}), "0");
-    EXPECT_EQ(nodes().node_serving(key_slot("product:1")).admin()({"EXISTS", "product:1"}), "1");
 }
 
 TEST_F(recipes, chat_loses_no_message_without_a_gap) {
@@ -304,10 +271,30 @@ TEST_F(recipes, shutdown_example_finishes_its_commands_after_sigterm) {
     }
 }
 
+TEST_F(recipes, worker_example_ends_at_sigterm_while_its_primary_hangs) {
+    valkey_server& server = nodes().node_serving(key_slot("mail"));
+    admin primary = server.admin();
+    primary({"XADD", "mail", "1-1", "to", "ada"});
+    primary({"XADD", "mail", "1-2", "from", "ada"});
+    const temp_dir folder;
+    const std::string output = folder.file("output");
+    const auto has_printed = [&](const char* text) { return text_of(output).find(text) != std::string::npos; };
+    process worker;
+    worker.start({command_line("19_worker"), output, folder.path()});
+    poll_until("the second job to fail", [&] { return has_printed("the entry 1-2 has no field 'to'"); });
+
+    server.pause();
+    ::kill(worker.pid(), SIGTERM);
+    poll_until("the worker to end", [&] { return !worker.running(); });
+    server.resume();
+    EXPECT_EQ(worker.end_text(), "exit code 0");
+    EXPECT_TRUE(has_printed("sending to ada\n")) << text_of(output);
+}
+
 TEST_F(recipes, end_if_no_replica_can_confirm_their_writes) {
     valkey_cluster primaries{{.shards = 2, .replicas = 0}};
     primaries.wait();
-    for (const std::string recipe : {"session_store", "job_queue", "leaderboard"}) {
+    for (const std::string recipe : {"session_store", "leaderboard"}) {
         EXPECT_EQ(
             run_program({std::string{VALKEYXX_EXAMPLES "/"} + recipe, primaries.url()}),
             (program_result{.exit_code = 1,
@@ -317,8 +304,7 @@ TEST_F(recipes, end_if_no_replica_can_confirm_their_writes) {
 }
 
 TEST_F(recipes, say_how_to_call_them) {
-    for (const std::string recipe :
-         {"session_store", "job_queue", "rate_limiter", "leaderboard", "cache_aside", "chat"}) {
+    for (const std::string recipe : {"session_store", "leaderboard", "chat"}) {
         EXPECT_EQ(run_program({std::string{VALKEYXX_EXAMPLES "/"} + recipe}),
                   (program_result{.exit_code = 2, .out = "", .err = "usage: " + recipe + " URL\n"}));
     }
