@@ -48,7 +48,7 @@ target_compile_options(valkeyxx_all_faces PRIVATE ${VALKEYXX_TEST_OPTIONS})
 
 # Of every module: tests may include what they test.
 add_library(valkeyxx_internal_headers INTERFACE)
-target_link_libraries(valkeyxx_internal_headers INTERFACE valkeyxx_client_api valkeyxx_telemetry)
+target_link_libraries(valkeyxx_internal_headers INTERFACE valkeyxx_client_api valkeyxx_patterns valkeyxx_telemetry)
 
 option(VALKEYXX_TEST_STRUCTURE "Test what no build changes: layers, documents, headers, packaging" ON)
 set(VALKEYXX_TESTS_LEFT_OUT "" CACHE STRING "Folders of tests that a build could find nothing in, such as unit/commands")
@@ -104,7 +104,7 @@ endfunction()
 
 # The pure side: no server, no socket, no waiting. The folders are those of src/, one for programs that count what they
 # allocate, and one for valkeyxx::testing.
-foreach(module base config io resp command commands session topology telemetry client memory testing)
+foreach(module base config io resp command commands session topology telemetry client patterns memory testing)
   valkeyxx_tests(unit ${module} 600 TOGETHER)
 endforeach()
 valkeyxx_tests(unit routing 600)  # with random walks of some seconds each
@@ -130,7 +130,7 @@ endif()
 foreach(group asio client cluster connection exactly_once pubsub replicas servers support topology)
   valkeyxx_tests(integration ${group} 600)
 endforeach()
-foreach(group sentinel testing tls)
+foreach(group patterns sentinel testing tls)
   valkeyxx_tests(integration ${group} 600 COST 40)  # failovers of services, and many handshakes that time out
 endforeach()
 if(TARGET integration_client)
@@ -203,12 +203,15 @@ endif()
 if(NOT chaos IN_LIST VALKEYXX_TESTS_LEFT_OUT)
   add_subdirectory(chaos)
 endif()
+if(NOT patterns_faults IN_LIST VALKEYXX_TESTS_LEFT_OUT)
+  add_subdirectory(patterns_faults)
+endif()
 
 # All that the tests with the labels integration and chaos run. `make test` builds the rest while they wait for servers.
 get_property(programs DIRECTORY PROPERTY BUILDSYSTEM_TARGETS)
 list(FILTER programs INCLUDE REGEX "^integration_")
 add_custom_target(valkeyxx_server_tests)
-foreach(program IN LISTS programs ITEMS valkeyxx_chaos valkeyxx_demo)
+foreach(program IN LISTS programs ITEMS valkeyxx_chaos valkeyxx_patterns_faults valkeyxx_demo)
   if(TARGET ${program})
     add_dependencies(valkeyxx_server_tests ${program})
   endif()

@@ -10,15 +10,15 @@ import re
 import sys
 
 # Only these modules may touch the outside world: sockets, clocks, threads, TLS.
-OUTSIDE_MODULES = {"io", "client", "secrets", "telemetry"}
+OUTSIDE_MODULES = {"io", "client", "patterns", "secrets", "telemetry"}
 OUTSIDE_HEADER = re.compile(
     r"(sys|arpa|netinet|net|linux|openssl)/|(netdb|poll|unistd|fcntl|signal|pthread|time|spawn)\.h$|boost/asio"
     r"|(thread|mutex|shared_mutex|condition_variable|semaphore|latch|barrier|future|stop_token|csignal|ctime)$"
 )
 READS_CLOCK = re.compile(r"::now\s*\(")
 
-# The one public header that may bring Asio to the user, with the parts in its own folder.
-ASIO_FACE = re.compile(r"asio(\.hpp$|/)")
+# The one public header that may bring Asio to the user, with the parts in its own folder; and that of the patterns.
+ASIO_FACE = re.compile(r"asio(\.hpp$|/)|patterns/(asio\.hpp$|detail/asio_)")
 
 MODULE = re.compile(r"^\s*valkeyxx_module\(\s*([\w/]+)([^)]*)\)", re.M)
 INCLUDE = re.compile(r'\s*#\s*include\s*([<"])([^>"]+)[>"]')

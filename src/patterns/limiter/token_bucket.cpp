@@ -6,6 +6,7 @@
 #include "base/immortal.hpp"
 #include "patterns/common/failures.hpp"
 #include "patterns/common/names.hpp"
+#include "patterns/common/option_range.hpp"
 
 #include <valkeyxx/script.hpp>
 
@@ -14,9 +15,8 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// Lua's numbers must keep fractions of a token, and times in microseconds.
+// Lua's numbers must keep fractions of a token.
 constexpr std::int64_t most_tokens = 1'000'000'000'000;
-constexpr milliseconds longest_time = std::chrono::hours{24 * 365 * 100};
 
 // All is in one key, so the script also runs while its slot moves. An allowed request always writes, since replicas
 // confirm only what is written. ZADD comes first: after any write, a server without memory refuses nothing.
@@ -48,24 +48,20 @@ return {allowed and 0 or ms_for(used + cost - burst), math.max(0, math.floor(bur
 
 token_bucket::token_bucket(std::string name, const rate_limiter_options& options)
     : name_{std::move(name)}, options_{options} {
-    const auto require = [this](std::string_view option, std::int64_t given, std::int64_t least, std::int64_t most) {
-        if (given >= least && given <= most) return;
-        throw exception{refusal("needs " + std::string{option} + " from " + std::to_string(least) + " to " +
-                                std::to_string(most) + ", not " + std::to_string(given))};
-    };
-    require("`limit`", options.limit, 1, most_tokens);
-    require("`burst`", options.burst, 0, most_tokens);
-    require("`confirmed_by`", options.confirmed_by, 0, detail::call_options::most_replicas);
-    require("`period` in ms", options.period.count(), 1, longest_time.count());
-    require("`timeout` in ms", options.timeout.count(), 1, milliseconds{std::chrono::hours{1}}.count());
-    require("`remember_ids_for` in ms", options.remember_ids_for.count(), 0, longest_time.count());
+    require_range("rate_limiter_options::limit", options.limit, 1, most_tokens);
+    require_range("rate_limiter_options::burst", options.burst, 0, most_tokens);
+    require_range("rate_limiter_options::confirmed_by", options.confirmed_by, 0, detail::call_options::most_replicas);
+    require_time("rate_limiter_options::period", options.period, 1);
+    require_time("rate_limiter_options::timeout", options.timeout, 1);
+    require_time("rate_limiter_options::remember_ids_for", options.remember_ids_for, 0);
     if (options.burst == 0) options_.burst = options.limit;
 }
 
 result<command<token_bucket::reply>> token_bucket::take(std::string_view subject, const rate_request& request) const {
     if (request.cost < 0 || request.cost > options_.burst) {
-        return refusal("can never allow a cost of " + std::to_string(request.cost) +
-                       ": it must be from 0 to the burst, " + std::to_string(options_.burst));
+        return error{errc::invalid_argument, "the rate limiter \"" + name_ + "\" can never allow a cost of " +
+                                                 std::to_string(request.cost) + ": it must be from 0 to the burst, " +
+                                                 std::to_string(options_.burst)};
     }
     const std::string key = (name_ + ":limit:v1:").append(subject);
     const bool is_named = !request.id.empty();
@@ -96,10 +92,6 @@ result<rate_decision> token_bucket::decide(const result<reply>& answer, outage_p
                          .remaining = numbers[1],
                          .retry_after = milliseconds{numbers[0]},
                          .reset_after = milliseconds{numbers[2]}};
-}
-
-error token_bucket::refusal(const std::string& why) const {
-    return error{errc::invalid_argument, "the rate limiter \"" + name_ + "\" " + why};
 }
 
 }  // namespace valkeyxx::patterns::limiting

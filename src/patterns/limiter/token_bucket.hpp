@@ -25,8 +25,6 @@ class token_bucket {
     [[nodiscard]] outage_policy when_down() const noexcept { return options_.when_down; }
 
   private:
-    [[nodiscard]] error refusal(const std::string& why) const;
-
     std::string name_;
     rate_limiter_options options_;
 };

@@ -5,6 +5,7 @@
 
 #include "io/jitter.hpp"
 #include "patterns/common/failures.hpp"
+#include "patterns/common/option_range.hpp"
 
 namespace valkeyxx::patterns::locking {
 
@@ -16,10 +17,7 @@ lock_owner::lock_owner(std::shared_ptr<runner> run, std::string name, const lock
       token_{key_->terms().token} {
     if (options.lease < no_lease) throw exception{refusal("has a negative lease: give at least 1 ms, or 0 for none")};
     if (options.renew && options.lease == no_lease) throw exception{refusal("has no lease to renew: set `lease`")};
-    if (options.confirmed_by < 0 || options.confirmed_by > detail::call_options::most_replicas) {
-        throw exception{
-            refusal("cannot be confirmed by " + std::to_string(options.confirmed_by) + " replicas: give 0 to 30")};
-    }
+    require_range("lock_options::confirmed_by", options.confirmed_by, 0, detail::call_options::most_replicas);
 }
 
 task<result<bool>> lock_owner::try_acquire(event stop) {

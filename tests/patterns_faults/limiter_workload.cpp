@@ -1,0 +1,97 @@
+// In no period does a confirmed rate limiter allow more than its bound.
+#include <algorithm>
+#include <cstdint>
+#include <thread>
+
+#include <boost/asio/use_awaitable.hpp>
+
+#include "patterns_faults/workload.hpp"
+
+#include <valkeyxx/patterns/asio.hpp>
+#include <valkeyxx/patterns/rate_limiter.hpp>
+
+namespace valkeyxx::patterns_faults {
+namespace limiter_load {
+namespace {
+
+using namespace std::chrono_literals;
+
+// The bucket does not fill up during a failover, which would hide what that has lost.
+constexpr std::int64_t per_second = 20;
+constexpr std::int64_t burst = 200;
+constexpr auto pace = 40ms;
+
+rate_limiter_options options_of(const worker& self) {
+    return {.limit = per_second, .burst = burst, .confirmed_by = self.replicas};
+}
+
+struct call {
+    rate_request request{.cost = 1 + random_below(3)};
+    std::int64_t began = now_us();
+
+    void ended(worker& self, const rate_decision& decision) const {
+        const char* const refusal = decision.outage ? "down" : "refused";
+        self.log.record(decision ? "allowed" : refusal, {began, now_us(), request.cost});
+    }
+};
+
+void synchronous(worker& self, client& servers) {
+    const rate_limiter limiter{servers, "api", options_of(self)};
+    while (!self.stop.cancelled()) {
+        const call one;
+        one.ended(self, limiter.take("ada", one.request));
+        std::this_thread::sleep_for(pace);
+    }
+}
+
+boost::asio::awaitable<void> coroutine(worker& self, async_client& servers) {
+    const async_rate_limiter limiter{servers, "api", options_of(self)};
+    while (!self.stop.cancelled()) {
+        const call one;
+        const rate_decision decision = co_await limiter.take("ada", one.request, boost::asio::use_awaitable);
+        one.ended(self, decision);
+        co_await rest(pace);
+    }
+}
+
+// For each period from the start of one call to the end of another, counts the calls that lie within it.
+std::string check(const history& all) {
+    struct grant {
+        std::int64_t began, ended, cost;
+    };
+    std::vector<grant> grants;
+    for (const event& e : all) {
+        if (e.what == "allowed") grants.push_back({e.numbers.at(0), e.numbers.at(1), e.numbers.at(2)});
+    }
+    std::ranges::sort(grants, {}, &grant::ended);
+    for (const grant& first : grants) {
+        std::int64_t tokens = 0;
+        for (const grant& last : grants) {
+            if (last.began < first.began) continue;
+            tokens += last.cost;
+            const std::int64_t length = last.ended - first.began;
+            if ((tokens - burst) * 1'000'000 > per_second * length) {
+                throw std::runtime_error{std::to_string(tokens) + " tokens were allowed in " + std::to_string(length) +
+                                         " us"};
+            }
+        }
+    }
+    const auto refused = std::ranges::count(all, "refused", &event::what);
+    if (refused == 0) throw std::runtime_error{"the load never reached the limit"};
+    return std::to_string(grants.size()) + " requests allowed within the bound, " + std::to_string(refused) +
+           " refused, " + std::to_string(std::ranges::count(all, "down", &event::what)) + " in outages";
+}
+
+}  // namespace
+}  // namespace limiter_load
+
+workload limiter_workload() {
+    return {.name = "limiter",
+            .keys = {"api:limit:v1:ada"},
+            .progress = "allowed",
+            .synchronous = limiter_load::synchronous,
+            .coroutine = limiter_load::coroutine,
+            .check = limiter_load::check};
+}
+
+}  // namespace valkeyxx::patterns_faults
