@@ -72,7 +72,7 @@ class job_log {
 
 void with_threads(worker& self, client& servers) {
     const cancel_source ended;
-    const auto producer = std::async(std::launch::async, [&] {
+    auto producer = std::async(std::launch::async, [&] {
         for (auto number = first_number(self); !ended.cancelled(); ++number) {
             if (servers.try_execute(add(self, number))) self.log.record("added", {number});
             std::this_thread::sleep_for(100ms);  // the pace of the load
@@ -85,6 +85,7 @@ void with_threads(worker& self, client& servers) {
         log.end(one);
     });
     ended.cancel();
+    producer.get();
     outcome.value();
 }
 

@@ -15,11 +15,13 @@
 #include "support/features.hpp"
 
 namespace valkeyxx::testing::user_functions_test {
+namespace {
 // Can neither be copied nor be created without a value.
 struct note {
     explicit note(std::string_view from) : text{std::make_unique<std::string>(from)} {}
     std::unique_ptr<std::string> text;
 };
+}  // namespace
 }  // namespace valkeyxx::testing::user_functions_test
 
 template <>
