@@ -2,6 +2,7 @@
 //
 // The source is the clock: a value is the time at which its load began. So it is outdated by each later invalidation.
 #include <algorithm>
+#include <future>
 #include <map>
 #include <thread>
 
@@ -10,6 +11,7 @@
 #include <valkeyxx/patterns/asio.hpp>
 #include <valkeyxx/patterns/cache_aside.hpp>
 #include <valkeyxx/script.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 #include "patterns_faults/workload.hpp"
 
@@ -56,8 +58,7 @@ struct turn {
     [[nodiscard]] bool gets() const { return choice >= 10; }
 };
 
-void with_threads(worker& self, client& servers) {
-    cache_aside<std::int64_t> cache{servers, options(self)};
+void call_in_turns(worker& self, client& servers, cache_aside<std::int64_t>& cache) {
     const auto load = [] {
         const std::int64_t read = now_us();
         std::this_thread::sleep_for(load_time());  // the query
@@ -72,8 +73,16 @@ void with_threads(worker& self, client& servers) {
         } else if (const auto stored = servers.try_execute(confirmed_read(self, t.key)).value_or(std::nullopt)) {
             self.log.record("stored", {t.key, t.began, *stored});
         }
-        std::this_thread::sleep_for(25ms);  // the pace of the load
+        std::this_thread::sleep_for(50ms);  // the pace of the load
     }
+}
+
+// Two callers, which share their loads.
+void with_threads(worker& self, client& servers) {
+    cache_aside<std::int64_t> cache{servers, options(self)};
+    auto second = std::async(std::launch::async, [&] { call_in_turns(self, servers, cache); });
+    call_in_turns(self, servers, cache);
+    second.get();
 }
 
 boost::asio::awaitable<std::int64_t> load_later() {
@@ -122,15 +131,17 @@ std::string check(const history& events) {
         if (one.what != "stored" && one.what != "got") continue;
         ++counts[one.what];
         if (one.what == "got" && one.numbers.at(2) < one.numbers.at(1)) ++counts["hits"];
-        if (outdated_for_us(one, invalidations) == 0) continue;
-        if (one.what == "stored") throw std::runtime_error{"a value is older than an invalidation: " + one.text()};
+        const std::chrono::microseconds outdated{outdated_for_us(one, invalidations)};
+        if (outdated == 0us) continue;
+        if (one.what == "stored" || outdated > testing::stretched(10s))
+            throw std::runtime_error{"a value is older than an invalidation: " + one.text()};
         ++counts["outdated"];  // from a client's cache, or from a primary that was replaced
     }
     std::string summary = std::to_string(counts["stored"]) + " stored values agree with " +
                           std::to_string(invalidations.size()) + " invalidations; " + std::to_string(counts["got"]) +
                           " gets, " + std::to_string(counts["hits"]) + " hits, " + std::to_string(counts["outdated"]) +
                           " outdated";
-    if (invalidations.empty() || counts["hits"] <= 4 * counts["outdated"]) {
+    if (invalidations.empty() || counts["hits"] == 0 || counts["outdated"] > 10 + counts["hits"] / 200) {
         throw std::runtime_error{"too few invalidations or current hits: " + summary};
     }
     return summary;

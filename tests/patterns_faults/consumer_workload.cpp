@@ -1,4 +1,5 @@
 // Every job that all replicas have confirmed is done or becomes a dead letter.
+#include <algorithm>
 #include <atomic>
 #include <future>
 #include <set>
@@ -127,6 +128,7 @@ number_set dead_letters(client& servers) {
 
 void await_all_jobs(journal& log, client& servers) {
     const number_set confirmed = numbers_of(log.read(), "added");
+    const std::int64_t began_us = now_us();
     number_set dead;
     const auto none_is_missing = [&] {
         dead = dead_letters(servers);
@@ -138,6 +140,12 @@ void await_all_jobs(journal& log, client& servers) {
         return true;
     };
     testing::poll_until("each confirmed job to be done or a dead letter", none_is_missing, 60s);
+    const auto has_drained = [&] {
+        const std::chrono::microseconds passed{now_us() - began_us};
+        const auto lags = group_consumer{servers, streams(), "workers"}.lag();
+        return std::all_of(lags.begin(), lags.end(), [&](const stream_lag& one) { return one.oldest < passed; });
+    };
+    testing::poll_until("all entries from the time of the faults to be acknowledged", has_drained, 60s);
     for (const auto number : confirmed) log.record(dead.contains(number) ? "found_dead" : "found_done", {number});
 }
 
@@ -154,6 +162,7 @@ std::string check(const history& events) {
                           std::to_string(runs - numbers_of(events, "done").size()) + " repeats), " +
                           std::to_string(failing) + " that always fail and " + std::to_string(healthy.size()) +
                           " others are dead letters";
+    if (runs > 40 + numbers_of(events, "done").size() * 6 / 5) throw std::runtime_error{"too many repeats: " + summary};
     // A healthy job needs three faults in a row to become one.
     if (done == 0 || healthy.size() > 2 + done / 50) throw std::runtime_error{"too few are done: " + summary};
     return summary;

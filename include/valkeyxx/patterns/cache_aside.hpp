@@ -73,6 +73,13 @@ class async_cache_aside {
             texts_.loop(), getting(key, detail::any_function<std::optional<T>>(texts_.loop(), std::move(load))),
             std::forward<Handler>(handler));
     }
+    /// The same, but a completion token gets the `result`, with an error in place of the loader's exception.
+    template <class Load, class Handler>
+    auto try_get(std::string_view key, Load load, Handler&& handler) {
+        auto start = getting(key, detail::any_function<std::optional<T>>(texts_.loop(), std::move(load)));
+        return detail::start_pattern<std::optional<T>, false>(texts_.loop(), std::move(start),
+                                                              std::forward<Handler>(handler));
+    }
 
     /// As cache_aside::invalidate().
     template <class Handler>

@@ -37,9 +37,14 @@ struct job {
     std::string id = {};
     std::vector<std::pair<std::string, std::string>> fields = {};
     std::int64_t attempt = 1;  ///< counted over all consumers of the group
-    /// Cancelled when the consumer stops, when `job_timeout` has passed, or when another consumer has taken the entry
-    /// over. A long job may look at it and fail early. Nothing else ends the function.
+    /// Cancelled when the consumer stops, when `job_timeout` has passed, or when the lease is lost or was not renewed
+    /// in time. A long job may then give up, by an exception or an error. A plain return means that it is done.
     cancel_source interrupt = {};
+
+    /// Throws `exception` with `cancelled` if `interrupt` is cancelled, so that the job runs again.
+    void throw_if_interrupted() const {
+        if (interrupt.cancelled()) detail::throw_error(error{errc::cancelled, "the job was interrupted"});
+    }
 
     /// The first field of this name. Errors: `invalid_argument` if there is none; those of the conversion.
     template <storable T = std::string>
@@ -82,7 +87,8 @@ struct consumer_options {
 /// How far a group is behind in one stream.
 struct stream_lag {
     std::string stream;
-    /// Entries that no consumer has taken yet. From 100 on, this is the server's count, or nullopt if it has none.
+    /// Entries that no consumer has taken yet. Beyond 100 or a megabyte, this is the server's count, or nullopt if it
+    /// has none.
     std::optional<std::int64_t> waiting;
     std::int64_t pending = 0;  ///< entries that run, wait for a retry, or belong to a dead consumer
     std::int64_t dead = 0;     ///< the length of the dead-letter stream
@@ -151,6 +157,12 @@ class async_group_consumer {
         return detail::start_pattern<void>(loop_, running(detail::any_function<void, job>(loop_, std::move(work))),
                                            std::forward<Handler>(handler));
     }
+    /// The same, but a completion token gets the `result<void>`.
+    template <class Work, class Handler>
+    auto try_run(Work work, Handler&& handler) {
+        auto start = running(detail::any_function<void, job>(loop_, std::move(work)));
+        return detail::start_pattern<void, false>(loop_, std::move(start), std::forward<Handler>(handler));
+    }
 
     /// As group_consumer::stop().
     void stop() noexcept;
@@ -159,6 +171,12 @@ class async_group_consumer {
     template <class Handler>
     auto lag(Handler&& handler) {
         return detail::start_pattern<std::vector<stream_lag>>(loop_, asking_for_lag(), std::forward<Handler>(handler));
+    }
+    /// The same, but a completion token gets the `result`.
+    template <class Handler>
+    auto try_lag(Handler&& handler) {
+        return detail::start_pattern<std::vector<stream_lag>, false>(loop_, asking_for_lag(),
+                                                                     std::forward<Handler>(handler));
     }
 
   private:

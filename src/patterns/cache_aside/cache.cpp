@@ -48,7 +48,7 @@ task<result<void>> cache::get(detail::cache_query query, event stop) {
         tell(error{delivered.error().which(),
                    "a cached value cannot be decoded, and is loaded again: " + delivered.error().text()});
         call.stale.reset();
-        const auto removed = co_await run_->send(remove_entry(query.key, 0, options_.timeout), stop);
+        const auto removed = co_await run_->send(discard_value(query.key, **found.outcome.returned, options_), stop);
         if (!removed && !go_on_without_valkey(call, removed.error())) co_return removed;
     }
 }

@@ -54,12 +54,20 @@ return 1
 )lua";
 
 constexpr auto release_lua = R"lua(
-if field('loader') == ARGV[1] then redis.call('HDEL', key, 'loader', 'loader_until') end
+if field('loader') ~= ARGV[1] then return end
+local pause_until = math.min(now + 1000, tonumber(field('usable_until')) or 0)
+redis.call('HDEL', key, 'loader', 'loader_until')
+if pause_until > now then redis.call('HSET', key, 'loader_until', pause_until) end
+)lua";
+
+constexpr auto discard_lua = R"lua(
+if field('value') == ARGV[1] then redis.call('DEL', key) end
 )lua";
 
 // Replicas may still have a key that the primary has removed, and they only confirm a script that writes.
 constexpr auto remove_lua = R"lua(
-if kind == 'none' and ARGV[1] ~= '0' then redis.call('HSET', key, 'format', format) end
+if redis.call('DEL', key) == 1 or ARGV[1] == '0' then return end
+redis.call('HSET', key, 'format', format)
 redis.call('DEL', key)
 )lua";
 
@@ -122,6 +130,11 @@ command<bool> store_entry(const std::string& key, const std::string& epoch, cons
 command<void> release_load(const std::string& key, const std::string& loader, const cache_aside_options& options) {
     static const base::immortal<script> code{entry_script(release_lua)};
     return (*code).call<void>({key}, {loader}).repeatable().within(options.timeout);
+}
+
+command<void> discard_value(const std::string& key, const std::string& text, const cache_aside_options& options) {
+    static const base::immortal<script> code{entry_script(discard_lua)};
+    return (*code).call<void>({key}, {text}).repeatable().within(options.timeout);
 }
 
 command<void> remove_entry(const std::string& key, int confirmed_by, std::chrono::milliseconds timeout) {

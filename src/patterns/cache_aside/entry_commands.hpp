@@ -40,9 +40,12 @@ using claim_reply = std::tuple<int, cached_text, std::optional<std::string>>;
 /// Stores the value and returns true, unless the epoch has ended.
 [[nodiscard]] command<bool> store_entry(const std::string& key, const std::string& epoch, const cached_text& text,
                                         std::chrono::milliseconds fresh_for, const cache_aside_options& options);
-/// Lets another caller load at once.
+/// Lets another caller load: at once, or after a pause if a stale value serves the callers meanwhile.
 [[nodiscard]] command<void> release_load(const std::string& key, const std::string& loader,
                                          const cache_aside_options& options);
+/// Removes the entry if it still has this value.
+[[nodiscard]] command<void> discard_value(const std::string& key, const std::string& text,
+                                          const cache_aside_options& options);
 /// Removes the value and ends the epoch.
 [[nodiscard]] command<void> remove_entry(const std::string& key, int confirmed_by, std::chrono::milliseconds timeout);
 

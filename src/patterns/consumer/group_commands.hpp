@@ -17,8 +17,8 @@
 
 namespace valkeyxx::patterns::consuming {
 
-/// IDs of entries, each with what has gone wrong with it.
-using entry_problems = std::vector<std::pair<std::string, std::string>>;
+/// IDs of entries, each with what has gone wrong with it, and whether another consumer may run it.
+using entry_problems = std::vector<std::tuple<std::string, std::string, bool>>;
 
 struct take_reply {
     held_jobs taken;  ///< without their stream and time
@@ -40,13 +40,13 @@ class group_commands {
 
     /// Creates the group if necessary, and takes up to `count` entries.
     /// @param check  first takes pending entries that are free and not `held`, and removes consumers that are gone
-    [[nodiscard]] command<take_reply> take(int count, bool check, const held_jobs& held) const;
+    [[nodiscard]] command<take_reply> take(int count, bool check, bool one_suspect, const held_jobs& held) const;
     /// Blocks until there is a later entry. Takes nothing, so it needs no room, and a lost reply does no harm.
     [[nodiscard]] command<void> await_entry(const std::string& after_id, std::chrono::milliseconds time) const;
     /// Renews the leases of running jobs, and records the outcomes of others. Safe to repeat.
     [[nodiscard]] command<entry_problems> update(const held_jobs& jobs) const;
     /// Frees all entries of the consumer without counting their attempts, and removes it.
-    [[nodiscard]] command<void> leave() const;
+    [[nodiscard]] command<entry_problems> leave() const;
 
     [[nodiscard]] command<lag_reply> lag() const;
     [[nodiscard]] command<std::int64_t> count_dead() const;

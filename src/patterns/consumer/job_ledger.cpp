@@ -40,6 +40,8 @@ int next_batch(int last, bool was_answered) noexcept {
 job_ledger::job_ledger(std::size_t streams, const consumer_options& options)
     : concurrency_{options.concurrency},
       max_attempts_{options.max_attempts},
+      lease_{options.lease},
+      job_timeout_{options.job_timeout},
       free_{options.concurrency},
       held_(streams) {}
 
@@ -62,6 +64,8 @@ held_jobs job_ledger::admit(int reserved, const held_jobs& taken) {
             return old->entry.id == one->entry.id && old->digest == one->digest;
         };
         if (std::any_of(held.begin(), held.end(), is_same)) continue;  // a failover has lost its first delivery
+        // Two streams have taken one at the same time. The next check finds this one again, as after a lost reply.
+        if (one->is_suspect && std::exchange(runs_a_suspect_, true)) continue;
         held.push_back(one);
         if (one->entry.attempt <= max_attempts_) {
             to_run.push_back(one);
@@ -90,6 +94,49 @@ void job_ledger::give_back(held_job& one) noexcept {
 void job_ledger::end(held_job& one, job_state how) noexcept {
     one.state = how;
     ++free_;
+    if (one.is_suspect) runs_a_suspect_ = false;
+}
+
+held_jobs job_ledger::postpone_dead(std::size_t stream) {
+    held_jobs dead = held_[stream];
+    std::erase_if(dead, [](const auto& one) { return one->state != job_state::dead; });
+    for (const auto& one : dead) one->state = job_state::postponed;
+    return dead;
+}
+
+void job_ledger::renew(const held_jobs& jobs, std::chrono::steady_clock::time_point sent) noexcept {
+    for (const auto& one : jobs) one->leased_at = sent;
+}
+
+void job_ledger::end_lease(std::size_t stream, const std::string& id, bool is_lost) noexcept {
+    for (const auto& one : held_[stream]) {
+        if (one->entry.id != id || one->state != job_state::running) continue;
+        one->state = job_state::unleased;
+        if (is_lost) one->entry.interrupt.cancel();
+    }
+}
+
+job_ledger::late_jobs job_ledger::interrupt_late(std::chrono::steady_clock::time_point time) {
+    late_jobs late{{}, time + lease_ / 3};  // also for jobs that come later
+    const auto has_passed = [&](std::chrono::steady_clock::time_point limit) {
+        if (limit > time) late.next_look = std::min(late.next_look, limit);
+        return limit <= time;
+    };
+    const bool is_limited = job_timeout_.count() > 0;
+    if (is_limited) late.next_look = std::min(late.next_look, time + job_timeout_);
+    for (const held_jobs& of_stream : held_) {
+        for (const auto& one : of_stream) {
+            if (one->state != job_state::running) continue;
+            if (is_limited && has_passed(one->taken_at + job_timeout_)) {
+                one->state = job_state::unleased;
+                late.interrupted.emplace_back(one, "takes longer than job_timeout");
+            } else if (!one->entry.interrupt.cancelled() && has_passed(one->leased_at + lease_)) {
+                late.interrupted.emplace_back(one, "was not renewed within its lease, and may run twice");
+            }
+        }
+    }
+    for (const auto& [one, what] : late.interrupted) one->entry.interrupt.cancel();
+    return late;
 }
 
 void job_ledger::forget(const held_jobs& settled) {

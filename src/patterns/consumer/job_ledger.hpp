@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <valkeyxx/patterns/group_consumer.hpp>
@@ -13,13 +14,14 @@
 namespace valkeyxx::patterns::consuming {
 
 enum class job_state {
-    running,     ///< its lease is renewed
-    unleased,    ///< it runs, but has taken too long or belongs to another consumer
-    given_back,  ///< it has not run to its end, since the consumer stops
+    running,   ///< its lease is renewed
+    unleased,  ///< it runs, but has taken too long or belongs to another consumer
     // The server has yet to learn of these.
+    given_back,  ///< its attempt does not count
     done,
     retry,
     dead,
+    postponed,  ///< dead, but its dead letter cannot be written now
 };
 
 struct held_job {
@@ -27,10 +29,12 @@ struct held_job {
     std::string digest = {};  ///< of its fields: after a failover, another entry can get the ID of a lost one
     std::size_t stream = 0;
     std::chrono::steady_clock::time_point taken_at = {};
+    std::chrono::steady_clock::time_point leased_at = {};  ///< when the command for its lease was sent
+    bool is_suspect = false;                               ///< its last consumer has died, perhaps of it
     job_state state = job_state::running;
     std::string reason = {};  ///< why it is dead
 
-    [[nodiscard]] bool has_outcome() const noexcept { return state >= job_state::done; }
+    [[nodiscard]] bool has_outcome() const noexcept { return state >= job_state::given_back; }
 };
 using held_jobs = std::vector<std::shared_ptr<held_job>>;
 
@@ -62,9 +66,24 @@ class job_ledger {
     void succeed(held_job& one) noexcept;
     void fail(held_job& one, std::string reason);
     void give_back(held_job& one) noexcept;
+    /// Returns the dead jobs of the stream, which are then `postponed`.
+    held_jobs postpone_dead(std::size_t stream);
     /// The server knows their outcomes.
     void forget(const held_jobs& settled);
 
+    static void renew(const held_jobs& jobs, std::chrono::steady_clock::time_point sent) noexcept;
+    /// @param is_lost  another consumer may run it, so it is interrupted
+    void end_lease(std::size_t stream, const std::string& id, bool is_lost) noexcept;
+
+    struct late_jobs {
+        std::vector<std::pair<std::shared_ptr<held_job>, const char*>> interrupted;  ///< each with the reason
+        std::chrono::steady_clock::time_point next_look;
+    };
+    /// Interrupts the jobs that take too long, and those whose lease may have ended.
+    [[nodiscard]] late_jobs interrupt_late(std::chrono::steady_clock::time_point time);
+
+    /// Only one runs at a time, or an entry that crashes the process would use up the attempts of the others.
+    [[nodiscard]] bool runs_a_suspect() const noexcept { return runs_a_suspect_; }
     [[nodiscard]] const held_jobs& of(std::size_t stream) const { return held_[stream]; }
 
   private:
@@ -72,6 +91,9 @@ class job_ledger {
 
     int concurrency_;
     int max_attempts_;
+    std::chrono::milliseconds lease_;
+    std::chrono::milliseconds job_timeout_;
+    bool runs_a_suspect_ = false;
     int free_;
     std::vector<held_jobs> held_;
     std::vector<std::size_t> asking_;

@@ -150,6 +150,8 @@ TEST_P(caching_aside, stale_value_serves_while_one_caller_loads_and_if_that_fail
     EXPECT_EQ(refresh.get().value(), 1);
     EXPECT_EQ(errors(), "the database is down\n");
 
+    EXPECT_TRUE(db.execute(hexists("k", "loader_until")));  // the source gets a pause
+    end_time("loader_until");
     end_time("usable_until");
     EXPECT_EQ(cache.try_get(held_load(broken)).error().text(), "the database is down");
     EXPECT_EQ(one_process{*this}.get(2), 2);  // without a wait for the lease
@@ -202,6 +204,8 @@ TEST_P(caching_aside, loads_and_invalidates_while_memory_is_full) {
     EXPECT_EQ(cache.try_get([&] { return servers.fill_memory("k"), loaded{1}; }).value(), 1);
     EXPECT_EQ(cache.get(2), 2);
     EXPECT_TRUE(cache.invalidate());
+    options.confirmed_by = 1;
+    EXPECT_TRUE(one_process{*this}.invalidate());  // of a key that is missing
     await_error("OOM");
 }
 

@@ -24,6 +24,21 @@ TEST_P(consumer_outage, stop_does_not_wait_for_a_primary_that_hangs) {
     await_error("did not answer within stop_timeout");
 }
 
+TEST_P(consumer_outage, job_is_interrupted_by_its_own_clock_if_no_renewal_is_answered) {
+    options.lease = 200ms;
+    options.stop_timeout = 10ms;
+    add();
+    const running_consumer consumer{*this, options, hold_and([&](const job& one) {
+                                        EXPECT_THROW(one.throw_if_interrupted(), exception);
+                                        return fail(one);
+                                    })};
+    held.await_entry();
+    servers.hang_primary("jobs");
+    await_error("was not renewed within its lease");
+    held.release();
+    await_error("no such user");
+}
+
 TEST_P(consumer_outage, other_streams_go_on_while_a_shard_hangs) {
     options.timeout = stretched(500ms);
     add("a");

@@ -173,12 +173,74 @@ TEST_P(consuming, job_that_was_taken_over_is_interrupted_and_left_to_its_new_own
         const running_consumer consumer{*this, options, hold_and(fail_when_interrupted)};
         held.await_entry();
         db.execute(xclaim_justid("jobs", "g", "valkeyxx:1:3600000::other", 0ms, id));
-        held.release();
         await_error("was taken over");
+        held.release();
         await_error("no such user");
     }
     EXPECT_EQ(pending().at(0).consumer, "valkeyxx:1:3600000::other");
     EXPECT_TRUE(dead_letters().empty());
+}
+
+TEST_P(consuming, job_that_another_consumer_has_finished_is_interrupted) {
+    options.lease = 300ms;
+    const std::string id = add();
+    const running_consumer consumer{*this, options, hold_and(fail_when_interrupted)};
+    held.await_entry();
+    db.execute(xack("jobs", "g", id));
+    await_error("is not pending any more");
+    held.release();
+    await_error("no such user");
+}
+
+TEST_P(consuming, entries_that_may_have_crashed_their_consumers_run_one_at_a_time) {
+    options.concurrency = 8;
+    options.max_attempts = 2;
+    for (int i = 0; i < 4; ++i) add_for_dead_consumer();
+    const running_consumer consumer{*this, options, hold_and(succeed)};
+    held.await_entry();
+    add();
+    held.await_entry(2);
+    poll_until("further checks", [&] { return pending().at(4).idle > 50ms; });
+    EXPECT_EQ(held.entered(), 2);
+    held.release();
+    await_all_finished();
+    EXPECT_EQ(held.entered(), 5);
+}
+
+TEST_P(consuming, job_that_gives_up_does_not_wait_for_the_other_jobs) {
+    options.concurrency = 2;
+    const std::string id = add();
+    add();
+    running_consumer consumer{*this, options, [&](const job& one) {
+                                  return one.id == id ? fail_when_interrupted(one) : hold_and(succeed)(one);
+                              }};
+    held.await_entry();
+    consumer.stop();
+    poll_until("it to be free", [&] { return pending().at(0).consumer == "valkeyxx:1:0:retry"; });
+    held.release();
+}
+
+TEST_P(consuming, large_entries_are_counted_and_taken_in_parts) {
+    options.concurrency = 8;
+    const std::string large(600'000, 'x');
+    for (int i = 0; i < 8; ++i) db.execute(xadd("jobs", {{"n", large}}));
+    EXPECT_EQ(lag().waiting, 8);
+    const running_consumer consumer{*this, options, hold_and(succeed)};
+    held.await_entry(8);
+    held.release();
+}
+
+TEST_P(consuming, renewal_does_not_drop_a_trimmed_entry_in_silence) {
+    options.lease = 30ms;
+    const std::string id = add();
+    const running_consumer consumer{*this, options, hold_and(succeed)};
+    held.await_entry();
+    db.execute(xtrim("jobs", {.max_length = 0}));
+    const auto commands = servers.executed_commands();
+    const auto is_reported = [&] { return errors().find("deleted or trimmed") != std::string::npos; };
+    poll_until("renewals", [&] { return is_reported() || servers.executed_commands() > commands + 2; });
+    EXPECT_TRUE(is_reported() || pending().at(0).id == id);  // Redis 6.2 keeps it
+    held.release();
 }
 
 TEST_P(consuming, job_that_hangs_loses_its_lease_after_job_timeout) {

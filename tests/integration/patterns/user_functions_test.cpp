@@ -137,6 +137,45 @@ TEST_F(user_functions, documented_rights_suffice_and_missing_ones_are_reported) 
     db.execute(raw("ACL", "DELUSER", "app"));
 }
 
+TEST_F(user_functions, neither_a_forbidden_dead_letter_nor_a_throwing_on_error_ends_the_acknowledgements) {
+    client narrow = restricted(server, {"+@stream", "+exists", "resetkeys", "~mail"});
+    db.execute(xadd("mail", {{"from", "ada"}}));
+    once.concurrency = 2;
+    once.on_error = [](const error& why) {
+        if (why == errc::access_denied) throw exception{why};
+    };
+    held_call first;
+    first.release();
+    const auto ended = group_consumer{narrow, "mail", "g", once}.try_run([&](const job& one) {
+        one.id == id ? first.enter() : first.await_entry();
+        one.field("to").value();
+        poll_until("the stop", [&] { return one.interrupt.cancelled(); });
+    });
+    EXPECT_NE(ended.error().text().find("'{mail}:dead:v1:mail' cannot be written"), std::string::npos);
+    const decltype(pending_summary::consumers) postponed{{"valkeyxx:1:30000:retry", 1}};
+    EXPECT_EQ(db.execute(xpending("mail", "g")).consumers, postponed);
+    db.execute(raw("ACL", "DELUSER", "app"));
+}
+
+TEST_F(user_functions, tokens_get_results_from_the_try_functions) {
+    async_cache_aside<int> numbers{async_db, waiting};
+    EXPECT_FALSE(numbers
+                     .try_get(
+                         "mail", [] { return 1; }, asio::use_future)
+                     .get());
+    async_group_consumer consumer{async_db, "mail", "g", once};
+    EXPECT_TRUE(consumer.try_run([&](const job&) { consumer.stop(); }, asio::use_future).get());
+    EXPECT_EQ(consumer.try_lag(asio::use_future).get().value().at(0).pending, 0);
+}
+
+TEST_F(user_functions, cache_does_not_wait_for_a_dead_server_if_its_client_fails_fast) {
+    client failing{server.url("when_down=fail")};
+    failing.connect();
+    server.kill_primary("k");
+    cache_aside<int> numbers{failing, {.timeout = 1h}};
+    for (int i = 0; i < 20; ++i) EXPECT_EQ(numbers.get("k", [i] { return i; }), i);
+}
+
 TEST_F(user_functions, exceptions_of_loader_and_codec_reach_the_caller) {
     cache_aside<note> notes{db, waiting};
     EXPECT_THROW(notes.get("k", []() -> note { throw std::range_error{"no"}; }), std::range_error);

@@ -60,6 +60,29 @@ TEST(job_ledger, batches_grow_from_nothing_after_a_failure) {
     EXPECT_EQ((job_ledger{1, {.concurrency = 9}}.reserve(0, 2)), 2);
 }
 
+TEST(job_ledger, one_suspect_runs_at_a_time_over_all_streams) {
+    job_ledger ledger{2, {.concurrency = 4}};
+    const held_jobs one = entry_of(0);
+    const held_jobs another = entry_of(1);
+    one[0]->is_suspect = another[0]->is_suspect = true;
+    EXPECT_EQ(ledger.admit(ledger.reserve(0), one), one);
+    EXPECT_TRUE(ledger.admit(ledger.reserve(1), another).empty());
+    ledger.succeed(*one[0]);
+    EXPECT_EQ(ledger.admit(ledger.reserve(1), another), another);
+}
+
+TEST(job_ledger, job_is_interrupted_once_a_lease_after_its_last_renewal) {
+    using at = std::chrono::steady_clock::time_point;
+    job_ledger ledger{1, {.lease = 30s}};
+    const held_jobs running = ledger.admit(ledger.reserve(0), entry_of(0));
+    job_ledger::renew(running, at{10s});
+    EXPECT_EQ(ledger.interrupt_late(at{39s}).next_look, at{40s});
+    EXPECT_FALSE(running[0]->entry.interrupt.cancelled());
+    EXPECT_EQ(ledger.interrupt_late(at{40s}).interrupted.size(), 1U);
+    EXPECT_TRUE(ledger.interrupt_late(at{41s}).interrupted.empty());
+    EXPECT_EQ(running[0]->state, job_state::running);  // a late renewal can still keep it
+}
+
 TEST(job_ledger, pauses_double_up_to_their_limit) {
     constexpr auto last = std::numeric_limits<std::int64_t>::max();
     EXPECT_EQ(pause_after(1, {}), 1s);

@@ -1,0 +1,42 @@
+// How far the run of a consumer has come, and what errors do to it. Shared by its tasks; thread-safe.
+#pragma once
+
+#include <memory>
+#include <mutex>
+#include <string>
+#include <utility>
+
+#include "patterns/common/runner.hpp"
+
+#include <valkeyxx/patterns/group_consumer.hpp>
+
+namespace valkeyxx::patterns::consuming {
+
+class run_state {
+  public:
+    run_state(std::shared_ptr<runner> run, consumer_options given) : tasks{std::move(run)}, options{std::move(given)} {}
+
+    void stop() const noexcept;
+    /// Stops the run, which ends with the first such error.
+    void fail(const error& why);
+    [[nodiscard]] result<void> outcome();
+
+    /// Calls `on_error`. What that throws fails the run.
+    void tell(const error& why);
+    void tell_of_entry(const std::string& stream, const std::string& id, errc code, const std::string& what);
+    /// Tells of an outage, or fails the run for another error, and pauses. False if the task has to end.
+    task<bool> recover(error why, event until);
+
+    const std::shared_ptr<runner> tasks;
+    const consumer_options options;
+    // The stages of a stop.
+    const event stopping;
+    const event jobs_ended;
+    const event out_of_time;
+
+  private:
+    std::mutex mutex_;
+    result<void> outcome_;
+};
+
+}  // namespace valkeyxx::patterns::consuming
