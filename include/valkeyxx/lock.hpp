@@ -51,7 +51,7 @@ class basic_lock {
     /// `invalid_argument` without `lock_options::fencing`, or before the first acquisition.
     [[nodiscard]] std::int64_t fencing_number() const;
 
-    /// Calls `tell` once, with the reason, if this acquisition ends in another way than by release(); at once if it
+    /// Calls `tell` once, with the reason, if this acquisition ends before release() or the destructor; at once if it
     /// has. From now on the lock counts as lost when a fifth of its lease is left, so that there is time to stop.
     ///
     /// `tell` runs on the lock's thread, on the event loop, or in the call that finds the loss. It must not throw.
@@ -79,7 +79,7 @@ class basic_lock {
 /// Release and extension compare the token on the server, so they never affect the lock of another owner. Each call
 /// ends by its patience or by the lease. docs/reference/locks.md has these times, and what holds in a failover.
 ///
-/// Only one thread may use it at a time. Must not outlive its client.
+/// Only one thread may use it at a time. Its client must not be moved or destroyed while it exists.
 class lock : public basic_lock {
   public:
     /// Sends nothing. Throws `exception` with `invalid_argument` for invalid options.

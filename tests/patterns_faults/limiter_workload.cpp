@@ -1,6 +1,7 @@
 // In no period does a confirmed rate limiter allow more than its bound.
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <thread>
 
 #include <boost/asio/use_awaitable.hpp>
@@ -16,9 +17,10 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// The bucket does not fill up during a failover, which would hide what that has lost.
-constexpr std::int64_t per_second = 20;
-constexpr std::int64_t burst = 200;
+// The bound is tight only from a full bucket on. So there is a new subject every half second, which is used for six.
+constexpr std::int64_t per_second = 1;
+constexpr std::int64_t burst = 6;
+constexpr auto name = "{api}";
 constexpr auto pace = 40ms;
 
 rate_limiter_options options_of(const worker& self) {
@@ -28,41 +30,40 @@ rate_limiter_options options_of(const worker& self) {
 struct call {
     rate_request request{.cost = 1 + random_below(3)};
     std::int64_t began = now_us();
+    std::int64_t number = began / 500'000 - random_below(12);
+    std::string subject = std::to_string(number);
 
     void ended(worker& self, const rate_decision& decision) const {
         const char* const refusal = decision.outage ? "down" : "refused";
-        self.log.record(decision ? "allowed" : refusal, {began, now_us(), request.cost});
+        self.log.record(decision ? "allowed" : refusal, {began, now_us(), request.cost, number});
     }
 };
 
 void synchronous(worker& self, client& servers) {
-    const rate_limiter limiter{servers, "api", options_of(self)};
+    const rate_limiter limiter{servers, name, options_of(self)};
     while (!self.stop.cancelled()) {
         const call one;
-        one.ended(self, limiter.take("ada", one.request));
+        one.ended(self, limiter.take(one.subject, one.request));
         std::this_thread::sleep_for(pace);
     }
 }
 
 boost::asio::awaitable<void> coroutine(worker& self, async_client& servers) {
-    const async_rate_limiter limiter{servers, "api", options_of(self)};
+    const async_rate_limiter limiter{servers, name, options_of(self)};
     while (!self.stop.cancelled()) {
         const call one;
-        const rate_decision decision = co_await limiter.take("ada", one.request, boost::asio::use_awaitable);
+        const rate_decision decision = co_await limiter.take(one.subject, one.request, boost::asio::use_awaitable);
         one.ended(self, decision);
         co_await rest(pace);
     }
 }
 
+struct grant {
+    std::int64_t began, ended, cost;
+};
+
 // For each period from the start of one call to the end of another, counts the calls that lie within it.
-std::string check(const history& all) {
-    struct grant {
-        std::int64_t began, ended, cost;
-    };
-    std::vector<grant> grants;
-    for (const event& e : all) {
-        if (e.what == "allowed") grants.push_back({e.numbers.at(0), e.numbers.at(1), e.numbers.at(2)});
-    }
+void check_subject(std::vector<grant> grants) {
     std::ranges::sort(grants, {}, &grant::ended);
     for (const grant& first : grants) {
         std::int64_t tokens = 0;
@@ -76,10 +77,20 @@ std::string check(const history& all) {
             }
         }
     }
+}
+
+std::string check(const history& all) {
+    std::map<std::int64_t, std::vector<grant>> subjects;
+    for (const event& e : all) {
+        if (e.what == "allowed")
+            subjects[e.numbers.at(3)].push_back({e.numbers.at(0), e.numbers.at(1), e.numbers.at(2)});
+    }
+    for (const auto& [number, grants] : subjects) check_subject(grants);
     const auto refused = std::ranges::count(all, "refused", &event::what);
     if (refused == 0) throw std::runtime_error{"the load never reached the limit"};
-    return std::to_string(grants.size()) + " requests allowed within the bound, " + std::to_string(refused) +
-           " refused, " + std::to_string(std::ranges::count(all, "down", &event::what)) + " in outages";
+    return std::to_string(std::ranges::count(all, "allowed", &event::what)) + " requests allowed within the bound, " +
+           std::to_string(refused) + " refused, " + std::to_string(std::ranges::count(all, "down", &event::what)) +
+           " in outages";
 }
 
 }  // namespace
@@ -87,7 +98,7 @@ std::string check(const history& all) {
 
 workload limiter_workload() {
     return {.name = "limiter",
-            .keys = {"api:limit:v1:ada"},
+            .keys = {limiter_load::name},
             .progress = "allowed",
             .synchronous = limiter_load::synchronous,
             .coroutine = limiter_load::coroutine,

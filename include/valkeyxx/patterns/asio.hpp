@@ -1,6 +1,6 @@
 // Asio's completion tokens for the asynchronous classes of this folder.
 //
-//   auto decision = co_await limiter.try_acquire("user:1", asio::use_awaitable);
+//   auto decision = co_await limiter.take("user:1", asio::use_awaitable);
 #pragma once
 
 #include <exception>

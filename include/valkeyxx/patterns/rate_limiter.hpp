@@ -71,7 +71,7 @@ struct limiter_state;
 /// A token bucket for each subject, such as a user or an address, on the server and by its clock. Limiters with the
 /// same name share their buckets. docs/reference/rate-limiter.md says what holds in a failover.
 ///
-/// Thread-safe. Must not outlive its client.
+/// Thread-safe. Its client must not be moved or destroyed while it exists.
 class rate_limiter {
   public:
     /// Sends nothing. Throws `exception` with `invalid_argument` for invalid options.

@@ -140,6 +140,7 @@ class blocking_runner final : public runner {
     task<result<value>> execute(command<value> c, std::optional<event> stop) override { co_return call(c, stop); }
 
     result<value> call(const command<value>& c, const std::optional<event>& stop) {
+        if (is_inherited()) return inherited_error();
         if (closed_.is_set()) return closed_error();
         std::optional<cancel_shield> shield;
         if (!stop) shield.emplace();

@@ -7,17 +7,20 @@
 #include <string_view>
 
 #include "patterns/common/runner.hpp"
-#include "routing/retry/redirect.hpp"
 
 namespace valkeyxx::patterns {
 namespace {
 
 bool is_temporary_refusal(const error& why) {
+    // The code need not begin the text: an error of WAIT comes after "the write has run, but ...".
+    constexpr auto codes =
+        std::to_array<std::string_view>({"ASK", "BUSY", "CLUSTERDOWN", "LOADING", "MASTERDOWN", "MISCONF", "MOVED",
+                                         "NOREPLICAS", "OOM", "READONLY", "REDIRECT", "TRYAGAIN", "UNBLOCKED"});
     // These come with the code ERR. A script gets the first three while its slot moves.
-    constexpr auto phrases =
-        std::to_array<std::string_view>({"non local key", "during rehashing of slot", "slot being trimmed",
-                                         "while the cluster is down", "max number of clients"});
-    return routing::may_confirm_later(why) || routing::read_condition(why.text()) != routing::rejection::none ||
+    constexpr auto phrases = std::to_array<std::string_view>(
+        {"non local key", "during rehashing of slot", "slot being trimmed", "while the cluster is down",
+         "max number of clients", "WAIT cannot be used with replica"});
+    return std::ranges::find(codes, why.server_code()) != codes.end() ||
            std::ranges::any_of(phrases, [&](auto phrase) { return why.text().find(phrase) != std::string::npos; });
 }
 

@@ -1,4 +1,5 @@
 // The runner for asynchronous clients. Its tasks continue in their callbacks, and in handlers of their event loop.
+#include <algorithm>
 #include <mutex>
 
 #include <boost/smart_ptr/intrusive_ptr.hpp>
@@ -13,6 +14,9 @@
 
 namespace valkeyxx::patterns::looping {
 namespace {
+
+// Nothing ends a timer when the client is closed.
+constexpr std::chrono::milliseconds check_interval{200};
 
 // Awaits work that has been started, and that calls finish().
 struct arrival : continuation {
@@ -155,21 +159,10 @@ class loop_runner final : public runner, public std::enable_shared_from_this<loo
     explicit loop_runner(async_client& c) : client_{&c} {}
 
     task<result<void>> wait(time_point until, event stop, event wake) override {
-        arrival due;
-        std::optional<io::timer> timer;
-        const interruption early;
-        const auto on_stop = early.upon(stop);
-        const auto on_wake = early.upon(wake);
-        const auto on_close = early.upon(closed_);
-        const bool started = with_loop([&](io::context& loop) {
-            io::timer& set = timer.emplace(loop.get_executor(), until);
-            resumer::give_to(*this, due, [&](resumer handler) { set.async_wait(std::move(handler)); });
-            early.started([&set] { set.cancel(); });
-        });
-        if (started) co_await due;
-        if (!started || closed_.is_set()) co_return closed_error();
-        if (stop.is_set()) co_return cancelled_error();
-        co_return result<void>{};
+        for (;;) {
+            auto waited = co_await run_timer(std::min(until, after(check_interval)), stop, wake);
+            if (!waited || wake.is_set() || now() >= until) co_return waited;
+        }
     }
 
     task<> join(event done) override {
@@ -217,6 +210,25 @@ class loop_runner final : public runner, public std::enable_shared_from_this<loo
         loop_runner* owner_;
         continuation next_;
     };
+
+    task<result<void>> run_timer(time_point until, event stop, event wake) {
+        arrival due;
+        std::optional<io::timer> timer;
+        const interruption early;
+        const auto on_stop = early.upon(stop);
+        const auto on_wake = early.upon(wake);
+        const auto on_close = early.upon(closed_);
+        with_loop([&](io::context& loop) {
+            if (!client_->usable()) return;
+            io::timer& set = timer.emplace(loop.get_executor(), until);
+            resumer::give_to(*this, due, [&](resumer handler) { set.async_wait(std::move(handler)); });
+            early.started([&set] { set.cancel(); });
+        });
+        if (timer) co_await due;
+        if (!timer || closed_.is_set()) co_return closed_error();
+        if (stop.is_set()) co_return cancelled_error();
+        co_return result<void>{};
+    }
 
     static detached run(std::shared_ptr<loop_runner> self, task<> work) {
         co_await to_loop{*self};

@@ -6,8 +6,9 @@
 namespace valkeyxx::patterns::locking {
 namespace {
 
-error lost_error(const lock_key& key, std::string_view reason) noexcept try {
-    return error{errc::lock_lost, "the lock \"" + key.terms().key + "\" is not held any more: " + std::string{reason}};
+error lost_error(const lock_key& key, std::string_view reason, const std::optional<error>& cause = {}) noexcept try {
+    return error{errc::lock_lost, "the lock \"" + key.terms().key + "\" is not held any more: " + std::string{reason} +
+                                      (cause ? ": " + cause->message() : "")};
 } catch (const std::bad_alloc&) {
     return error{{.code = errc::lock_lost}};
 }
@@ -48,7 +49,7 @@ task<result<void>> holding::apply(change what, milliseconds time, time_point dea
     std::unique_lock guard{mutex_};
     last_failure_.reset();
     if (!ours) last_failure_ = ours.error();
-    if (!ours && what == change::shorten && ours.error().may_have_run()) term_.may_be_shortened_to(time);
+    term_.may_be_shortened_to(key_->late_lease());
     if (ours && what == change::shorten) co_return result<void>{};  // even if it is so short that it is over
     if (!is_running()) {
         guard.unlock();
@@ -121,22 +122,22 @@ task<> holding::renew_until_end() {
     lose_by_time();
 }
 
-std::string holding::expiry_reason() const {
-    if (last_failure_) return "its lease could not be extended in time: " + last_failure_->message();
-    return now() < term_.end() ? "its lease is about to end" : "its lease has ended";
-}
-
-error holding::lose_by_time() {
+error holding::lose_by_time() noexcept {
     std::unique_lock guard{mutex_};
-    const std::string reason = expiry_reason();
-    guard.unlock();
-    return lose(reason);
+    if (last_failure_)
+        return end_with(lost_error(*key_, "its lease could not be extended in time", last_failure_), guard);
+    return end_with(lost_error(*key_, now() < term_.end() ? "its lease is about to end" : "its lease has ended"),
+                    guard);
 }
 
 error holding::lose(std::string_view reason) noexcept {
     std::unique_lock guard{mutex_};
-    error why = loss_.value_or(lost_error(*key_, reason));
-    if (!is_released_) loss_ = why;
+    return end_with(lost_error(*key_, reason), guard);
+}
+
+error holding::end_with(const error& reason, std::unique_lock<std::mutex>& guard) noexcept {
+    error why = loss_.value_or(reason);
+    if (!was_held_to_release_) loss_ = why;
     const auto listeners = std::exchange(listeners_, {});
     guard.unlock();
     ended_.set();
@@ -144,20 +145,18 @@ error holding::lose(std::string_view reason) noexcept {
     return why;
 }
 
-bool holding::release() noexcept {
+std::optional<error> holding::release() noexcept {
     std::unique_lock guard{mutex_};
     if (!is_released_) was_held_to_release_ = is_running();
     is_released_ = true;
-    const bool was_held = was_held_to_release_;
+    if (!was_held_to_release_) {
+        guard.unlock();
+        return lose_by_time();  // the keeper may not have noticed it yet
+    }
     const auto dropped = std::exchange(listeners_, {});
     guard.unlock();
     ended_.set();
-    return was_held;
-}
-
-error holding::loss() const {
-    const std::lock_guard guard{mutex_};
-    return loss_.value_or(lost_error(*key_, expiry_reason()));
+    return std::nullopt;
 }
 
 }  // namespace valkeyxx::patterns::locking

@@ -37,11 +37,9 @@ class holding : public std::enable_shared_from_this<holding> {
     /// Ends it, and tells the listeners. Returns the `lock_lost` for the first reason.
     error lose(std::string_view reason) noexcept;
     error lose_key() { return lose("its lease has ended, or its key was removed or lost in a failover"); }
-    error lose_by_time();
-    /// Ends it without telling anybody. Returns whether it was held until the first call.
-    bool release() noexcept;
-    /// The `lock_lost` after release() has returned false.
-    [[nodiscard]] error loss() const;
+    error lose_by_time() noexcept;
+    /// Ends it. Returns the `lock_lost` if it was lost before the first call; only then are the listeners told.
+    std::optional<error> release() noexcept;
 
   private:
     static task<> run_keeper(std::shared_ptr<holding> self);
@@ -49,8 +47,8 @@ class holding : public std::enable_shared_from_this<holding> {
     // These require the mutex.
     [[nodiscard]] time_point limit() const noexcept { return warns_ ? term_.warn_at() : term_.end(); }
     [[nodiscard]] bool is_running() const noexcept { return !is_released_ && !loss_ && now() < limit(); }
-    [[nodiscard]] std::string expiry_reason() const;
-    // Unlocks the mutex.
+    // These unlock it.
+    error end_with(const error& reason, std::unique_lock<std::mutex>& guard) noexcept;
     void wake_keeper(std::unique_lock<std::mutex>& guard);
 
     std::shared_ptr<runner> run_;

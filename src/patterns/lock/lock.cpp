@@ -23,6 +23,9 @@ struct basic_lock::state {
     state(const state&) = delete;
     ~state() { owner->close(); }
 
+    /// For calls that can find a loss: a function of on_loss() may destroy the lock.
+    [[nodiscard]] std::shared_ptr<lock_owner> kept() const noexcept { return owner; }
+
     std::shared_ptr<lock_owner> owner;  // asynchronous calls share it
 };
 
@@ -46,7 +49,7 @@ std::int64_t basic_lock::fencing_number() const {
 }
 
 void basic_lock::on_loss(std::function<void(const error&)> tell) {
-    state_->owner->on_loss(std::move(tell)).value();
+    state_->kept()->on_loss(std::move(tell)).value();
 }
 
 void basic_lock::on_loss(const cancel_source& source) {
@@ -65,27 +68,27 @@ lock::~lock() {
 }
 
 bool lock::try_acquire() {
-    return state_->owner->try_acquire(detail::event::never()).get().value();
+    return state_->kept()->try_acquire(detail::event::never()).get().value();
 }
 
 bool lock::acquire(std::chrono::milliseconds patience) {
-    return state_->owner->acquire(patience, detail::event::never()).get().value();
+    return state_->kept()->acquire(patience, detail::event::never()).get().value();
 }
 
 result<void> lock::release() {
-    return state_ ? state_->owner->release(detail::event::never()).get() : detail::moved_from();
+    return state_ ? state_->kept()->release(detail::event::never()).get() : detail::moved_from();
 }
 
 result<void> lock::extend(std::chrono::milliseconds lease) {
-    return state_ ? state_->owner->extend(lease, detail::event::never()).get() : detail::moved_from();
+    return state_ ? state_->kept()->extend(lease, detail::event::never()).get() : detail::moved_from();
 }
 
 result<void> lock::prolong(std::chrono::milliseconds more) {
-    return state_ ? state_->owner->prolong(more, detail::event::never()).get() : detail::moved_from();
+    return state_ ? state_->kept()->prolong(more, detail::event::never()).get() : detail::moved_from();
 }
 
 bool lock::owned() {
-    return state_->owner->owned(detail::event::never()).get().value();
+    return state_->kept()->owned(detail::event::never()).get().value();
 }
 
 bool lock::locked() {

@@ -159,12 +159,9 @@ command<bool> lock_commands::by_script(change what, milliseconds time) const {
     return retried_if_refused(std::move(release)).confirmed_by(options.lease == no_lease ? replicas : 0);
 }
 
-command<bool> lock_commands::without_script(change what, milliseconds time, milliseconds left) const {
+command<bool> lock_commands::without_script(change what, milliseconds lease) const {
     if (what == change::release) return commands::delifeq(key, token).as<bool>();
-    if (what == change::prolong) time = std::min(time, longest_expiry) + left;
-    if (what == change::renew && time != no_lease) time = left < milliseconds{0} ? no_lease : std::max(time, left);
-    return safe_to_repeat(commands::set(key, token, with_lease({.if_equal = token}, time)))
-        .confirmed_by(options.confirmed_by);
+    return safe_to_repeat(commands::set(key, token, with_lease({.if_equal = token}, lease)));
 }
 
 }  // namespace valkeyxx::patterns::locking

@@ -25,6 +25,10 @@ struct lock_commands {
     std::string token;
     lock_options options;
 
+    /// Without scripts, a renewal takes two commands, and would undo an extension between them.
+    [[nodiscard]] bool needs_scripts() const noexcept {
+        return options.renew || options.confirmed_by > 0 || options.fencing;
+    }
     /// Where a release is published.
     [[nodiscard]] std::string channel() const;
 
@@ -32,14 +36,13 @@ struct lock_commands {
     [[nodiscard]] command<std::optional<std::string>> set_if_free() const;
     /// The same for servers before version 7.
     [[nodiscard]] command<std::optional<std::string>> set_if_free_by_script() const;
-    /// Acquires a lock with confirmation or fencing. Returns 0 if it has another owner; else the fencing number, or 1.
+    /// Acquires a lock that needs_scripts(). Returns 0 if it has another owner; else the fencing number, or 1.
     [[nodiscard]] command<std::int64_t> claim() const;
 
     /// Returns whether the key had the token.
     [[nodiscard]] command<bool> by_script(change what, milliseconds time) const;
-    /// The same with DELIFEQ and SET IFEQ (since Valkey 9.0).
-    /// @param left  the reply to PTTL, for `renew` and `prolong`
-    [[nodiscard]] command<bool> without_script(change what, milliseconds time, milliseconds left) const;
+    /// The same with DELIFEQ or SET IFEQ (since Valkey 9.0), which can only replace the lease.
+    [[nodiscard]] command<bool> without_script(change what, milliseconds lease) const;
 };
 
 }  // namespace valkeyxx::patterns::locking

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "patterns/common/failures.hpp"
 #include "patterns/common/names.hpp"
 #include "routing/retry/not_offered.hpp"
 
@@ -19,7 +20,9 @@ lock_key::lock_key(std::shared_ptr<runner> run, std::string name, const lock_opt
       command_timeout_{command_timeout} {}
 
 std::shared_ptr<lock_key> lock_key::with_new_token() const {
-    return std::make_shared<lock_key>(run_, commands_.key, commands_.options, command_timeout_);
+    auto next = std::make_shared<lock_key>(run_, commands_.key, commands_.options, command_timeout_);
+    next->sets_by_script_ = sets_by_script_.load();
+    return next;
 }
 
 template <class R>
@@ -31,8 +34,7 @@ task<result<R>> lock_key::send(const command<R>& c, time_point deadline, const e
 
 task<result<std::int64_t>> lock_key::take(time_point deadline, event stop) {
     const bool had_token = may_have_token_.exchange(true);
-    const bool is_plain = commands_.options.confirmed_by == 0 && !commands_.options.fencing;
-    auto taking = is_plain ? set_or_renew(deadline, stop) : send(commands_.claim(), deadline, stop);
+    auto taking = commands_.needs_scripts() ? send(commands_.claim(), deadline, stop) : set_or_renew(deadline, stop);
     auto number = co_await taking;
     may_have_token_ = number ? *number != 0 : had_token || number.error().executed() != executed::no;
     co_return number;
@@ -58,31 +60,45 @@ task<result<std::int64_t>> lock_key::set_or_renew(time_point deadline, event sto
 
 task<result<bool>> lock_key::apply(change what, milliseconds time, time_point deadline, event stop) {
     const bool releases = what == change::release;
-    const bool endangers = releases || what == change::shorten;
-    const bool was_endangered = endangers && is_endangered_.exchange(true);
-    auto ours = co_await send(commands_.by_script(what, time), deadline, stop, releases);
-    if (!ours && routing::runs_no_scripts(ours.error())) {
+    if (releases) has_released_ = true;
+    const auto c = commands_.by_script(what, time);
+    auto sending = what == change::shorten ? replace_lease(c, time, deadline, stop) : send(c, deadline, stop, releases);
+    auto ours = co_await sending;
+    if (!ours && !commands_.needs_scripts() && routing::runs_no_scripts(ours.error())) {
         auto plain = co_await apply_without_script(what, time, deadline, stop);
         // If neither way is left, the first refusal says what is missing.
         if (plain || !(routing::is_not_offered(plain.error()) || routing::is_syntax_error(plain.error())))
             ours = std::move(plain);
     }
-    if (endangers) is_endangered_ = was_endangered || (!ours && ours.error().may_have_run());
     if (releases && ours) may_have_token_ = false;
     co_return ours;
 }
 
 task<result<bool>> lock_key::apply_without_script(change what, milliseconds time, time_point deadline, event stop) {
-    milliseconds left{0};
     if (what == change::renew || what == change::prolong) {
         const auto question = commands::pttl(commands_.key).as<std::int64_t>().read(read_from::primary);
         const auto answer = co_await send(question, deadline, stop);
         if (!answer) co_return answer.error();
         const bool has_no_limit = *answer == -1;
         if (*answer <= 0 && !(has_no_limit && what == change::renew)) co_return false;
-        left = milliseconds{*answer};
+        const milliseconds left{*answer};
+        if (what == change::prolong) time = std::min(time, milliseconds::max() - left) + left;
+        if (what == change::renew && time != no_lease) time = has_no_limit ? no_lease : std::max(time, left);
     }
-    auto ours = co_await send(commands_.without_script(what, time, left), deadline, stop, what == change::release);
+    const auto c = commands_.without_script(what, time);
+    auto sending = what == change::release ? send(c, deadline, stop, true) : replace_lease(c, time, deadline, stop);
+    auto ours = co_await sending;
+    co_return ours;
+}
+
+// If such a command arrives late, it undoes a longer extension. So the client may repeat it only after that is noted.
+task<result<bool>> lock_key::replace_lease(command<bool> c, milliseconds lease, time_point deadline, event stop) {
+    const auto single = c.retry(retry_on::nothing);
+    auto ours = co_await send(single, deadline, stop);
+    if (ours) co_return ours;
+    const bool repeats = is_outage(ours.error()) && ours.error() != errc::timed_out;
+    if (repeats || ours.error().may_have_run()) late_lease_ = shorter(late_lease_, lease);
+    if (repeats) ours = co_await send(c, deadline, stop);
     co_return ours;
 }
 

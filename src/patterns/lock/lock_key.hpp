@@ -30,13 +30,16 @@ class lock_key {
 
     /// Whether a release makes sense.
     [[nodiscard]] bool may_have_token() const noexcept { return may_have_token_; }
-    /// Whether a command that ends or shortens the lock may still arrive. The token must not be used for a new
-    /// acquisition then.
-    [[nodiscard]] bool is_endangered() const noexcept { return is_endangered_; }
+    /// Whether a command that ends or shortens the lock may still arrive, so that a new acquisition needs a new token.
+    /// That holds after any release: the client may have repeated it, while its first attempt is on its way.
+    [[nodiscard]] bool is_endangered() const noexcept { return has_released_ || late_lease() != no_lease; }
+    /// The shortest lease that such a command sets; `no_lease` if there is none.
+    [[nodiscard]] milliseconds late_lease() const noexcept { return late_lease_; }
 
   private:
     task<result<std::int64_t>> set_or_renew(time_point deadline, event stop);
     task<result<bool>> apply_without_script(change what, milliseconds time, time_point deadline, event stop);
+    task<result<bool>> replace_lease(command<bool> c, milliseconds lease, time_point deadline, event stop);
     template <class R>
     task<result<R>> send(const command<R>& c, time_point deadline, const event& stop, bool cleans_up = false);
 
@@ -45,7 +48,8 @@ class lock_key {
     milliseconds command_timeout_;
     std::atomic<bool> sets_by_script_ = false;
     std::atomic<bool> may_have_token_ = false;
-    std::atomic<bool> is_endangered_ = false;
+    std::atomic<bool> has_released_ = false;
+    std::atomic<milliseconds> late_lease_ = no_lease;
 };
 
 }  // namespace valkeyxx::patterns::locking

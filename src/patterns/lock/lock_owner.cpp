@@ -25,22 +25,22 @@ task<result<bool>> lock_owner::try_acquire(event stop) {
 }
 
 task<result<bool>> lock_owner::acquire(milliseconds patience, event stop) {
-    const patience_term times{now(), patience};
+    patience_term times{now(), patience};
     std::unique_ptr<channel_watch> releases;
-    auto last = co_await attempt(times.deadline(now(), options_.lease, true), stop);
-    while ((last ? !*last : is_outage(last.error())) && now() < times.end()) {
+    for (;;) {
+        const time_point began = now();
+        auto outcome = co_await attempt(times.deadline(began, options_.lease), stop);
+        const bool is_final = outcome ? *outcome : !is_outage(outcome.error());
+        if (is_final || now() >= times.end()) co_return outcome;
+        if (outcome) times.answered_in(now() - began);
+
         // The start of the subscription ends a wait too, so a release before it is not missed.
         if (options_.wake_waiters && !releases) releases = run_->subscribe(key_->terms().channel());
         const time_point next = std::min(next_attempt(), times.end());
         auto waiting = releases ? releases->wait(next, stop) : run_->wait(next, stop, event::never());
         const auto waited = co_await waiting;
         if (!waited) co_return waited.error();
-
-        const bool is_brief = times.is_nearly_over(now());
-        auto outcome = co_await attempt(times.deadline(now(), options_.lease, false), stop);
-        if (outcome || !is_brief || outcome.error() != errc::timed_out) last = std::move(outcome);
     }
-    co_return last;
 }
 
 // Between half of `retry_every` and one and a half times as long, so that waiters do not retry together.
@@ -109,7 +109,8 @@ task<result<void>> lock_owner::remove_key(event stop) {
 
     const auto removed = co_await key_->apply(change::release, no_lease, deadline, stop);
     if (removed) set_current(nullptr);
-    if (held && !held->release()) co_return held->loss();
+    const auto loss = held ? held->release() : std::nullopt;
+    if (loss) co_return *loss;
     if (!removed) co_return removed.error();
     if (*removed) co_return result<void>{};
     if (held) co_return held->lose_key();

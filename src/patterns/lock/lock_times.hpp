@@ -17,6 +17,10 @@ inline constexpr milliseconds first_attempt_time{1000};
 /// What a command gets that starts near or after the end of the patience or the lease.
 inline constexpr milliseconds last_command_time{250};
 
+[[nodiscard]] inline milliseconds shorter(milliseconds a, milliseconds b) noexcept {
+    return a == no_lease || b == no_lease ? std::max(a, b) : std::min(a, b);
+}
+
 /// How long a holder may count on its key. A lease counts from the time at which its command was started.
 class lease_term {
   public:
@@ -55,9 +59,6 @@ class lease_term {
     static time_point end_of(time_point from, milliseconds lease) noexcept {
         return lease == no_lease ? time_point::max() : base::later(from, lease - lease / 100);
     }
-    static milliseconds shorter(milliseconds known, milliseconds lease) noexcept {
-        return known == no_lease ? lease : std::min(known, lease);
-    }
     [[nodiscard]] time_point before_end(milliseconds time) const noexcept {
         return end_ == time_point::max() ? end_ : end_ - time;
     }
@@ -79,18 +80,21 @@ class lease_term {
 class patience_term {
   public:
     patience_term(time_point start, milliseconds patience) noexcept
-        : end_{base::later(start, std::max(patience, milliseconds{0}))} {}
+        : start_{start}, end_{base::later(start, std::max(patience, milliseconds{0}))} {}
 
     [[nodiscard]] time_point end() const noexcept { return end_; }
-    [[nodiscard]] time_point deadline(time_point now, milliseconds lease, bool is_first) const noexcept {
-        return std::min(single_call_deadline(now, lease),
-                        std::max(end_, now + (is_first ? first_attempt_time : last_command_time)));
+    [[nodiscard]] time_point deadline(time_point now, milliseconds lease) const noexcept {
+        return std::min(single_call_deadline(now, lease), std::max({end_, start_ + first_attempt_time, now + least_}));
     }
-    /// Whether a further attempt has so little time that its timeout says nothing about the server.
-    [[nodiscard]] bool is_nearly_over(time_point now) const noexcept { return now + last_command_time >= end_; }
+    /// The last attempt must not fail only because the server is far away.
+    void answered_in(time_point::duration time) noexcept {
+        least_ = std::clamp(std::chrono::ceil<milliseconds>(2 * time), last_command_time, first_attempt_time);
+    }
 
   private:
+    time_point start_;
     time_point end_;
+    milliseconds least_ = last_command_time;
 };
 
 }  // namespace valkeyxx::patterns::locking

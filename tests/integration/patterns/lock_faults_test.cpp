@@ -180,6 +180,52 @@ TEST_P(locks, are_safe_from_their_own_release_that_arrives_late) {
     EXPECT_EQ(db.execute(get("l")), mine->token());
 }
 
+TEST_P(locks, count_on_no_more_than_a_shorter_lease_that_may_still_arrive) {
+    any_lock mine{this, {.lease = 1h}};
+    ASSERT_TRUE(mine.acquire());
+    servers.lose_next_reply("EVAL*");
+    ASSERT_TRUE(mine.extend(stretched(2s)));
+    ASSERT_TRUE(mine.extend(1h));
+    poll_until("the shorter lease to end", [&] { return !mine->held(); });
+}
+
+TEST_P(locks, signal_a_loss_that_their_release_finds_first) {
+    any_lock mine{this, {.lease = 100ms}};
+    for (int i = 0; i < 5; ++i) {
+        ASSERT_TRUE(mine.acquire());
+        auto loss = mine.loss();
+        while (mine->held()) {
+        }
+        EXPECT_EQ(failure_of(mine.release()), errc::lock_lost);
+        EXPECT_EQ(loss.get(), errc::lock_lost);
+    }
+}
+
+TEST_P(locks, signal_that_their_client_is_closed) {
+    any_lock mine{this, {.lease = 0ms}};
+    ASSERT_TRUE(mine.acquire());
+    auto loss = mine.loss();
+    db.close();
+    async_db.close();
+    EXPECT_EQ(loss.get(), errc::lock_lost);
+}
+
+TEST_P(locks, go_on_if_the_primary_becomes_a_replica_before_the_confirmation) {
+    const local_server successor;
+    any_lock mine{this, {.lease = 1h, .confirmed_by = 1}};
+    auto ended = std::async(std::launch::async, [&] { return thrown_by([&] { return mine.acquire(1h); }); });
+    client admin{url};
+    const auto waits = [&] {
+        return admin.execute<std::string>("INFO", "clients").find("blocked_clients:1") != std::string::npos;
+    };
+    poll_until("WAIT", waits);
+    admin.execute(raw("REPLICAOF", "127.0.0.1", successor.primary_of("l").port), raw("REPLICAOF", "NO", "ONE"));
+    EXPECT_NO_THROW(poll_until("the next attempt", waits));
+    db.close();
+    async_db.close();
+    EXPECT_EQ(ended.get(), errc::client_closed);
+}
+
 TEST_P(locks, have_fencing_numbers_that_grow_after_lost_data_and_with_a_clock_that_is_behind) {
     any_lock mine{this, {.lease = 1h, .fencing = true}};
     const auto next = [&] {
@@ -313,6 +359,14 @@ TEST_F(a_lock, is_lost_when_its_client_is_closed_and_can_be_destroyed_by_its_lis
     db.close();
     EXPECT_EQ(failure_of(db.usable()), errc::client_closed);
     poll_until("the listener", [&] { return destroyed.cancelled(); });
+}
+
+TEST_F(a_lock, can_be_destroyed_by_its_listener_in_the_call_that_finds_the_loss) {
+    auto mine = std::make_unique<lock>(db, "l", 1h);
+    ASSERT_TRUE(mine->try_acquire());
+    mine->on_loss([&mine](const error&) { mine.reset(); });
+    db.execute(del("l"));
+    EXPECT_EQ(thrown_by([&] { return mine->try_acquire(); }), errc::client_closed);
 }
 
 TEST_F(a_lock, wakes_nobody_but_works_without_the_right_to_channels) {

@@ -37,6 +37,9 @@ TEST(outages, are_the_errors_that_may_pass_by_themselves) {
                              "ERR Script attempted to access a non local key in a cluster node"}) {
         EXPECT_TRUE(is_outage(error{errc::server_error, text})) << text;
     }
+    const std::string unconfirmed = "the write has run, but no replica has confirmed it: ";
+    EXPECT_TRUE(is_outage(error{{.text = unconfirmed + "UNBLOCKED force unblock", .server_code = "UNBLOCKED"}}));
+    EXPECT_TRUE(is_outage(error{{.text = unconfirmed + "ERR WAIT cannot be used with replica instances"}}));
     EXPECT_TRUE(is_outage(error{errc::timed_out, ""}));
     EXPECT_FALSE(is_outage(error{errc::server_error, "WRONGTYPE Operation against a key"}));
     for (const errc code : {errc::access_denied, errc::authentication_failed, errc::cancelled, errc::client_closed}) {

@@ -63,19 +63,19 @@ TEST(lease_terms, never_outlast_the_key_whenever_lost_commands_arrive) {
 
 TEST(patience_terms, give_the_first_attempt_a_second) {
     for (const milliseconds patience : {milliseconds::min(), 0ms, 200ms}) {
-        EXPECT_EQ(patience_term(start, patience).deadline(start, 100ms, true), start + 1s);
+        EXPECT_EQ(patience_term(start, patience).deadline(start, 100ms), start + 1s);
     }
 }
 
 TEST(patience_terms, end_an_attempt_with_the_patience_or_the_lease) {
-    const patience_term term{start, 30s};
-    EXPECT_EQ(term.deadline(start, 10s, true), start + 10s);
-    EXPECT_EQ(term.deadline(start, no_lease, true), start + 30s);
-    EXPECT_EQ(term.deadline(start + 25s, 10s, false), start + 30s);
-    EXPECT_FALSE(term.is_nearly_over(start + 25s));
-    EXPECT_EQ(term.deadline(start + 30s, 10s, false), start + 30250ms);
-    EXPECT_TRUE(term.is_nearly_over(start + 30s));
-    EXPECT_EQ(patience_term(start, milliseconds::max()).deadline(start, no_lease, false), time_point::max());
+    patience_term term{start, 30s};
+    EXPECT_EQ(term.deadline(start, 10s), start + 10s);
+    EXPECT_EQ(term.deadline(start, no_lease), start + 30s);
+    EXPECT_EQ(term.deadline(start + 25s, 10s), start + 30s);
+    EXPECT_EQ(term.deadline(start + 30s, 10s), start + 30250ms);
+    term.answered_in(300ms);
+    EXPECT_EQ(term.deadline(start + 30s, 10s), start + 30600ms);
+    EXPECT_EQ(patience_term(start, milliseconds::max()).deadline(start, no_lease), time_point::max());
 }
 
 }  // namespace
