@@ -10,6 +10,7 @@
 #include <string>
 
 #include <valkeyxx/aggregates.hpp>
+#include <valkeyxx/patterns/rate_limiter.hpp>
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace vk = valkeyxx;
@@ -95,6 +96,13 @@ void use_a_lock(vk::cluster& cluster) {
     }
 }
 
+void limit_requests(vk::cluster& cluster) {
+    const vk::rate_limiter limiter{cluster, "api", {.limit = 100, .period = 1min, .burst = 20}};
+    const vk::rate_decision decision = limiter.take("ada");
+    if (decision.outage) std::cerr << *decision.outage << '\n';
+    if (!decision) std::cout << "try again in " << decision.retry_after.count() << " ms\n";
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -111,6 +119,7 @@ int main(int argc, char** argv) {
         wait_for_a_job(cluster);
         list_keys(cluster);
         use_a_lock(cluster);
+        limit_requests(cluster);
     } catch (const std::exception& failure) {
         std::cerr << failure.what() << '\n';
         return 1;

@@ -23,9 +23,10 @@ HERE = Path(__file__).resolve().parent
 HEADERS = "docs/reference/headers"
 # The navigation. What is in one of the folders and not named here follows in alphabetical order.
 SECTIONS = {
-    "Guide": ("docs/guide", "start commands failures connecting pubsub-and-cache threads recipes testing operating "
-                            "coming-from performance"),
+    "Guide": ("docs/guide", "start commands failures connecting pubsub-and-cache threads patterns recipes testing "
+                            "operating coming-from performance"),
     "Reference": ("docs/reference", "commands options errors metrics guarantees exactly-once calls scans-and-locks "
+                                    "locks rate-limiter stream-consumer cache-aside "
                                     "connections security pubsub caching threads asio testing cli installing servers "
                                     "upgrading headers"),
     "Internals": ("docs/internals", "architecture decisions benchmarks fuzzing"),
