@@ -12,6 +12,7 @@
 #include <thread>
 
 #include <valkeyxx/cancel.hpp>
+#include <valkeyxx/patterns/rate_limiter.hpp>
 #include <valkeyxx/structures.hpp>
 #include <valkeyxx/valkeyxx.hpp>
 
@@ -133,6 +134,13 @@ void use_a_lock(vk::cluster& cluster) {
     }
 }
 
+void limit_requests(vk::cluster& cluster) {
+    const vk::rate_limiter limiter{cluster, "api", {.limit = 100, .period = 1min, .burst = 20}};
+    const vk::rate_decision decision = limiter.take("ada");
+    if (decision.outage) std::cerr << *decision.outage << '\n';
+    if (!decision) std::cout << "try again in " << decision.retry_after.count() << " ms\n";
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -150,6 +158,7 @@ int main(int argc, char** argv) {
         stop_a_worker(cluster);
         list_keys(cluster);
         use_a_lock(cluster);
+        limit_requests(cluster);
     } catch (const std::exception& failure) {
         std::cerr << failure.what() << '\n';
         return 1;
