@@ -17,7 +17,7 @@
 namespace vk = valkeyxx;
 using namespace std::chrono_literals;
 
-namespace shop {
+namespace {
 
 struct user {
     std::string name;
@@ -58,7 +58,7 @@ class user_repository {
     vk::client& client_;
 };
 
-}  // namespace shop
+}  // namespace
 
 int main(int argc, char** argv) {
     if (argc != 2) {
@@ -71,10 +71,10 @@ int main(int argc, char** argv) {
         vk::cluster cluster{settings};
         cluster.execute(vk::commands::del("shop:user:1"));
 
-        shop::user_repository users{cluster};
+        user_repository users{cluster};
         users.store(1, {.name = "Ada"});
         if (!users.store(1, {.name = "Grace"})) std::cout << "user 1 exists\n";
-        users.update(1, [](shop::user& u) { u.points += 10; });
+        users.update(1, [](user& u) { u.points += 10; });
         if (const auto u = users.find(1))
             std::cout << u->name << ", " << u->points << " points, version " << u->version << '\n';
     } catch (const std::exception& failure) {

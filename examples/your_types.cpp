@@ -20,7 +20,7 @@ namespace vk = valkeyxx;
 using namespace vk::commands;
 using namespace std::chrono_literals;
 
-namespace shop {
+namespace {
 
 struct person {
     std::string name;
@@ -37,9 +37,7 @@ struct mail {
     std::string domain;
 };
 
-}  // namespace shop
-
-using namespace shop;
+}  // namespace
 
 template <>
 struct vk::codec<plan> : vk::enum_as_name<plan> {};  // needs BOOST_DESCRIBE_ENUM(plan, basic, premium)

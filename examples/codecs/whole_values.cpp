@@ -22,7 +22,7 @@ namespace vk = valkeyxx;
 using namespace vk::commands;
 using google::protobuf::Timestamp;
 
-namespace shop {
+namespace {
 
 struct order {
     int id = 0;
@@ -35,12 +35,12 @@ struct catalogue {
 };
 BOOST_DESCRIBE_STRUCT(catalogue, (), (products))
 
-}  // namespace shop
+}  // namespace
 
 template <>
-struct vk::codec<shop::order> : vk::nlohmann_json_codec<shop::order> {};
+struct vk::codec<order> : vk::nlohmann_json_codec<order> {};
 template <>
-struct vk::codec<shop::catalogue> : vk::zstd_codec<vk::boost_json_codec<shop::catalogue>> {};
+struct vk::codec<catalogue> : vk::zstd_codec<vk::boost_json_codec<catalogue>> {};
 template <>
 struct vk::codec<Timestamp> : vk::protobuf_codec<Timestamp> {};
 
@@ -52,12 +52,12 @@ int main(int argc, char** argv) {
     try {
         vk::cluster cluster{argv[1]};
 
-        cluster.execute(set("order:7", shop::order{.id = 7, .items = {"tea", "cake"}}));
-        const shop::order order = cluster.execute(get("order:7").as<shop::order>());
-        std::cout << order.items.size() << " items in " << cluster.execute<std::string>(get("order:7")) << '\n';
+        cluster.execute(set("order:7", order{.id = 7, .items = {"tea", "cake"}}));
+        const order found = cluster.execute(get("order:7").as<order>());
+        std::cout << found.items.size() << " items in " << cluster.execute<std::string>(get("order:7")) << '\n';
 
-        cluster.execute(set("catalogue", shop::catalogue{std::vector<std::string>(1000, "green tea")}));
-        std::cout << cluster.execute<shop::catalogue>(get("catalogue")).products.size() << " products in "
+        cluster.execute(set("catalogue", catalogue{std::vector<std::string>(1000, "green tea")}));
+        std::cout << cluster.execute<catalogue>(get("catalogue")).products.size() << " products in "
                   << (cluster.execute(vk::commands::strlen("catalogue")) < 100 ? "under" : "over") << " 100 bytes\n";
 
         Timestamp opened;

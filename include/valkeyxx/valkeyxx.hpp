@@ -1,5 +1,5 @@
-// All headers except <valkeyxx/asio.hpp>, those in asio/, <valkeyxx/aggregates.hpp>, <valkeyxx/command_stream.hpp> and
-// <valkeyxx/coroutine.hpp>.
+// The clients and the commands of the server. Asio, structures, codecs, modules, patterns and a few others have headers
+// of their own, which docs/reference/installing.md lists.
 #pragma once
 
 #include <valkeyxx/async_client.hpp>

@@ -17,15 +17,12 @@
 namespace valkeyxx::commands {
 
 /// Publishes a message to all subscribers of the channel and of matching patterns in the whole cluster. Returns how
-/// many of them are connected to the node. Not repeated if its reply is lost.
+/// many of them are connected to the node. Not repeated if its reply is lost. For a type with a codec, pass
+/// `to_stored(object)`.
 /// Source: https://valkey.io/commands/publish
 [[nodiscard]] inline command<std::int64_t> publish(std::string_view channel, std::string_view message) {
     return command<std::int64_t>{std::in_place, command_id::publish, std::array{channel, message},
                                  encoded_command::keys::none};
-}
-template <encoded_type Encoded>
-[[nodiscard]] command<std::int64_t> publish(std::string_view channel, const Encoded& message) {
-    return publish(channel, argument{message}.text());
 }
 
 /// Publishes a message to all subscribers of a shard channel, which belongs to a slot as a key does. Returns how many
@@ -34,10 +31,6 @@ template <encoded_type Encoded>
 [[nodiscard]] inline command<std::int64_t> spublish(std::string_view channel, std::string_view message) {
     return command<std::int64_t>{std::in_place, command_id::spublish, std::array{channel, message},
                                  encoded_command::keys::first};
-}
-template <encoded_type Encoded>
-[[nodiscard]] command<std::int64_t> spublish(std::string_view channel, const Encoded& message) {
-    return spublish(channel, argument{message}.text());
 }
 
 /// Returns the channels that match a glob pattern and have subscribers at the node.

@@ -211,9 +211,11 @@ template <auto First, auto... More>
 
 }  // namespace valkeyxx
 
+// NOLINTBEGIN(bugprone-std-namespace-modification): structured bindings need these specializations
 template <auto... Members>
 struct std::tuple_size<valkeyxx::field_values<Members...>> : std::integral_constant<std::size_t, sizeof...(Members)> {};
 
 template <std::size_t Index, auto... Members>
 struct std::tuple_element<Index, valkeyxx::field_values<Members...>>
     : std::tuple_element<Index, typename valkeyxx::field_values<Members...>::values> {};
+// NOLINTEND(bugprone-std-namespace-modification)

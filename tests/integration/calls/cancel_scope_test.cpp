@@ -163,7 +163,7 @@ TEST_F(cancelling, by_an_outer_scope_stops_at_a_shield) {
 
 #ifdef __cpp_lib_jthread
 TEST_F(cancelling, by_the_destructor_of_a_jthread) {
-    errc why{};
+    std::optional<errc> why;
     {
         const std::jthread worker{[&](const std::stop_token& token) {
             why = failure_of(token, [&] { c.execute(blpop("jobs", 0s)); }).which();

@@ -36,7 +36,7 @@ struct everything {
     std::vector<std::uint8_t> octets;
     std::vector<std::byte> bytes;
     plan named{};
-    priority numbered{};
+    priority numbered = priority::low;
     label own;
     chrono::nanoseconds nanos{};
     chrono::milliseconds millis{};

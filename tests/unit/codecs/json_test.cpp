@@ -16,6 +16,7 @@
 #include <valkeyxx/structures.hpp>
 
 namespace valkeyxx::json_test {
+namespace {
 
 struct order {
     std::uint64_t id = 0;
@@ -27,6 +28,7 @@ struct order {
 BOOST_DESCRIBE_STRUCT(order, (), (id, items, total))
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(order, id, items, total)
 
+}  // namespace
 }  // namespace valkeyxx::json_test
 
 template <>

@@ -54,10 +54,11 @@ TEST(zstd_codec, keeps_a_value_that_is_a_frame_itself) {
 
 TEST(zstd_codec, refuses_values_above_its_limit) {
     const std::string half = to_stored(limited{std::string(500, 'a')});
-    EXPECT_EQ(read(half + half), std::string(1000, 'a'));
+    const std::string all = half + half;
+    EXPECT_EQ(read(all), std::string(1000, 'a'));
     for (const auto& stored :
          {to_stored(compressed{std::string(1001, 'a')}), frame_without_size(std::string(1001, 'a')),
-          frame_without_size(std::string(10'000'000, 'a')), half + half + half}) {
+          frame_without_size(std::string(10'000'000, 'a')), all + half}) {
         EXPECT_THAT(read(stored), ::testing::HasSubstr("more than 1000 bytes"));
     }
     EXPECT_THROW(static_cast<void>(to_stored(limited{std::string(1001, 'a')})), exception);

@@ -86,6 +86,10 @@ TEST(url_characters, no_refusal_shows_a_password) {
                     const auto text = url.substr(0, from) + password + url.substr(from + size);
                     const auto c = parse_url(text);
                     if (c) continue;
+                    // Before all passwords of the query and after the last @, it is just the name of an option.
+                    const bool is_a_name =
+                        text.find('@', text.find('?')) == std::string::npos && text.find("password=") > from;
+                    if (is_a_name && c.error().text().starts_with("option \"")) continue;
                     ++refused;
                     ASSERT_EQ(c.error().message().find("S3cret"), std::string::npos)
                         << text << ": " << c.error().message();

@@ -109,6 +109,7 @@ const std::vector<other_value> other_values{
     {"blocking_check_interval", "9s", "9000 ms"},
     {"client_name", "app", "app"},
     {"command_timeout", "2s", "2000 ms"},
+    {"cluster", "yes", "1"},
     {"connect_timeout", "250ms", "250 ms"},
     {"dynamic_seeds", "no", "0"},
     {"exclusive_idle_timeout", "8s", "8000 ms"},
@@ -288,12 +289,6 @@ TEST(url, an_unknown_option_that_may_be_part_of_a_password_is_not_repeated) {
                             "valkey://h?S3cret%1B=1", "valkey://h?username=bob:a&S3cret=1"}) {
         EXPECT_EQ(refusal(url).find("S3cret"), std::string::npos) << url;
     }
-}
-
-TEST(url, says_whether_the_servers_are_a_cluster) {
-    EXPECT_TRUE(good("valkey://h?cluster=yes").cluster);
-    EXPECT_FALSE(good("valkey://h?cluster=no").cluster);
-    EXPECT_FALSE(good("valkey://h").cluster);
 }
 
 TEST(url, nothing_between_ampersands_is_nothing) {

@@ -97,10 +97,9 @@ TEST(codec, is_used_in_every_form_of_arguments) {
 
 TEST(codec, is_used_where_a_number_is_no_argument) {
     const auto all_with = [](const auto& v) {
-        return sent(publish("c", v)) + sent(spublish("c", v)) + sent(zadd("k", 1, v)) + sent(zadd("k", v, 1)) +
-               sent(zincrby("k", 1, v)) + sent(zincrby("k", v, 1)) + sent(zadd_incr("k", 1, v)) +
-               sent(zadd_incr("k", v, 1)) + sent(lrem("k", 0, v)) + sent(lpos("k", v, 2)) + sent(setrange("k", 0, v)) +
-               sent(restore("k", v));
+        return sent(zadd("k", 1, v)) + sent(zadd("k", v, 1)) + sent(zincrby("k", 1, v)) + sent(zincrby("k", v, 1)) +
+               sent(zadd_incr("k", 1, v)) + sent(zadd_incr("k", v, 1)) + sent(lrem("k", 0, v)) + sent(lpos("k", v, 2)) +
+               sent(setrange("k", 0, v)) + sent(restore("k", v));
     };
     const std::array<std::uint8_t, 2> bytes{'#', 'a'};
     EXPECT_EQ(all_with(label{"a"}), all_with("#a"));
