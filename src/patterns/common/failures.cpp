@@ -68,9 +68,9 @@ error error_of(const std::exception_ptr& thrown) {
     } catch (const std::bad_alloc&) {
         return error{{.code = errc::out_of_memory}};
     } catch (const std::exception& e) {
-        return error{errc::cancelled, std::string{"the call was ended by an exception: "} + e.what()};
+        return error{errc::invalid_argument, std::string{"the call was ended by an exception: "} + e.what()};
     } catch (...) {
-        return error{errc::cancelled, "the call was ended by an exception"};
+        return error{errc::invalid_argument, "the call was ended by an exception"};
     }
 }
 

@@ -102,7 +102,7 @@ class runner {
 [[nodiscard]] std::shared_ptr<runner> runner_for(client& c);
 [[nodiscard]] std::shared_ptr<runner> runner_for(async_client& c);
 
-/// The error of an `exception`; `out_of_memory`; or `cancelled` with the text of any other exception.
+/// The error of an `exception`; `out_of_memory`; or `invalid_argument` with the text of any other exception.
 [[nodiscard]] error error_of(const std::exception_ptr& thrown);
 
 /// For spawn(): runs a task and passes its outcome on.
