@@ -208,7 +208,6 @@ TEST(examples, commands) {
                   "year = 1843\n"
                   "sold = 7\n"
                   "next: wash\n"
-                  "stopped\n"
                   "next: cook\n"
                   "done: wash\n"
                   "done: cook\n"

@@ -173,7 +173,7 @@ TEST(cli_exec, reports_a_wrong_url) {
     expect_failure(cli({"exec", "--url", "valkey://127.0.0.1:x", "GET", "k"}), "the port of the host is not a number",
                    "");
     expect_failure(cli({"exec", "--url", "valkey://127.0.0.1?comand_timeout=1s", "GET", "k"}),
-                   " of the URL is not known", "did you mean \"command_timeout\"?");
+                   "option \"comand_timeout\" of the URL is not known", "did you mean \"command_timeout\"?");
 }
 
 TEST(cli_exec, warns_where_certificates_are_not_verified) {
