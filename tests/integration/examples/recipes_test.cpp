@@ -128,10 +128,10 @@ TEST_F(recipes, leader_election_example_replaces_a_leader_that_dies) {
         return numbers_in(out + '\n', "leading in term (\\d+)")[0];
     };
     process first;
-    first.start({.argv = command_line("leader_election"), .output = folder.file("first")});
+    first.start({command_line("leader_election"), folder.file("first"), folder.path()});
     const double first_term = term_of("first");
     process second;
-    second.start({.argv = command_line("leader_election"), .output = folder.file("second")});
+    second.start({command_line("leader_election"), folder.file("second"), folder.path()});
     first.kill();
     EXPECT_GT(term_of("second"), first_term);
 }
