@@ -63,8 +63,9 @@ filter text_filter(std::string_view field, std::vector<std::string> terms, bool 
     std::erase_if(terms, is_stop_word);
     if (terms.empty()) return contradiction(in + "x");
     if (!as_phrase) return filter::of_syntax(in + joined(terms, ' ' + in));
-    // If a phrase is the first of several conditions, valkey-search adds the others to it. So a word goes before it.
-    return filter::of_syntax(in + terms.front() + ' ' + in + '"' + joined(terms, " ") + '"');
+    // valkey-search adds later conditions to a phrase, even across parentheses. It does not add them to an OR.
+    const filter exact = filter::of_syntax(in + '"' + joined(terms, " ") + '"');
+    return filter::of_syntax(std::string{exact.text()}.append("|").append(exact.text()));
 }
 
 std::string escaped_tag(std::string_view text) {

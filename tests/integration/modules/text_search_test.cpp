@@ -39,6 +39,7 @@ TEST_P(text_search, finds_words_phrases_and_prefixes) {
     EXPECT_EQ(found(search::words("", "fox) | -(anger")), "2");
     EXPECT_EQ(found(search::phrase("plot", "red fox")), "1");
     EXPECT_EQ(found(search::phrase("plot", "fox in the snow")), "1");
+    EXPECT_EQ(found(search::phrase("plot", "fox snow") && search::words("plot", "red")), "1");
     EXPECT_EQ(found(search::prefix("plot", "sno")), "13");
     EXPECT_EQ(found(search::words("plot", "fox") && !search::words("plot", "snow")), "2");
     EXPECT_EQ(found(search::words("plot", "*")), "");

@@ -28,7 +28,7 @@ TEST(search_wire, the_text_of_a_user_is_no_syntax) {
     EXPECT_EQ(tag("t", R"( a}|@b:{é =>$\ )").text(), R"((@t:{a\}\|\@b\:\{é\ \=\>\$\\}))");
     EXPECT_EQ(words("t", "The red)|-@x:%fox*").text(), "(@t:red @t:x @t:fox)");
     EXPECT_EQ(words("", "red=>[fox]").text(), "(red fox)");
-    EXPECT_EQ(phrase("t", R"(red" | "fox\)").text(), R"((@t:red @t:"red fox"))");
+    EXPECT_EQ(phrase("t", R"(red" | "fox\)").text(), R"(((@t:"red fox")|(@t:"red fox")))");
     EXPECT_EQ(prefix("t", "*red the").text(), "(@t:red)");
     EXPECT_EQ(prefix("t", "in the").text(), "(@t:the*)");
     EXPECT_EQ(prefix("t", "`red` fo").text(), "(@t:`red` @t:fo*)");
