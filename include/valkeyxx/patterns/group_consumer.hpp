@@ -27,8 +27,8 @@ namespace valkeyxx {
 class async_client;
 class client;
 
-namespace patterns::consuming {
-class consumer;
+namespace detail {
+struct consumer_state;
 }
 
 /// An entry of a stream, as a consumer passes it to its function.
@@ -135,7 +135,7 @@ class group_consumer {
   private:
     result<void> run_with(detail::user_function<void, job> work);
 
-    std::shared_ptr<patterns::consuming::consumer> consumer_;
+    std::shared_ptr<detail::consumer_state> consumer_;
 };
 
 /// A `group_consumer` for an asynchronous client. A handler is a callback for a `result`, or, with
@@ -184,7 +184,7 @@ class async_group_consumer {
     detail::operation<std::vector<stream_lag>> asking_for_lag();
 
     boost::asio::io_context& loop_;
-    std::shared_ptr<patterns::consuming::consumer> consumer_;
+    std::shared_ptr<detail::consumer_state> consumer_;
 };
 
 }  // namespace valkeyxx

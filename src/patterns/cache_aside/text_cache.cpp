@@ -6,12 +6,17 @@
 
 namespace valkeyxx::detail {
 
+// A shared library would export the base class if the public header named it.
+struct cache_aside_state : patterns::caching::cache {
+    using cache::cache;
+};
+
 text_cache::text_cache(client& servers, cache_aside_options options)
-    : cache_{std::make_shared<patterns::caching::cache>(patterns::runner_for(servers), std::move(options))} {}
+    : cache_{std::make_shared<cache_aside_state>(patterns::runner_for(servers), std::move(options))} {}
 
 text_cache::text_cache(async_client& servers, cache_aside_options options)
     : loop_{&servers.context()},
-      cache_{std::make_shared<patterns::caching::cache>(patterns::runner_for(servers), std::move(options))} {}
+      cache_{std::make_shared<cache_aside_state>(patterns::runner_for(servers), std::move(options))} {}
 
 text_cache::~text_cache() {
     cache_->tasks().close();

@@ -7,14 +7,19 @@
 
 namespace valkeyxx {
 
+// A shared library would export the base class if the public header named it.
+struct detail::consumer_state : patterns::consuming::consumer {
+    using consumer::consumer;
+};
+
 std::string dead_letter_stream(std::string_view stream) {
     return patterns::key_beside(stream, "dead:v1");
 }
 
 group_consumer::group_consumer(client& servers, const strings& streams, const std::string& group,
                                consumer_options options)
-    : consumer_{std::make_shared<patterns::consuming::consumer>(patterns::runner_for(servers), streams, group,
-                                                                std::move(options))} {}
+    : consumer_{std::make_shared<detail::consumer_state>(patterns::runner_for(servers), streams, group,
+                                                         std::move(options))} {}
 
 group_consumer::~group_consumer() {
     consumer_->tasks().close();
@@ -36,8 +41,8 @@ result<std::vector<stream_lag>> group_consumer::try_lag() {
 async_group_consumer::async_group_consumer(async_client& servers, const strings& streams, const std::string& group,
                                            consumer_options options)
     : loop_{servers.context()},
-      consumer_{std::make_shared<patterns::consuming::consumer>(patterns::runner_for(servers), streams, group,
-                                                                std::move(options))} {}
+      consumer_{std::make_shared<detail::consumer_state>(patterns::runner_for(servers), streams, group,
+                                                         std::move(options))} {}
 
 async_group_consumer::~async_group_consumer() {
     consumer_->tasks().close();

@@ -17,12 +17,11 @@
 namespace valkeyxx {
 class async_client;
 class client;
-namespace patterns::caching {
-class cache;
-}
 }  // namespace valkeyxx
 
 namespace valkeyxx::detail {
+
+struct cache_aside_state;
 
 /// nullopt: the source has no such value.
 using cached_text = std::optional<std::string>;
@@ -79,7 +78,7 @@ class text_cache {
 
   private:
     boost::asio::io_context* loop_ = nullptr;
-    std::shared_ptr<patterns::caching::cache> cache_;
+    std::shared_ptr<cache_aside_state> cache_;
 };
 
 }  // namespace valkeyxx::detail
