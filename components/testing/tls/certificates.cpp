@@ -72,6 +72,11 @@ certificate_files make_certificate(const std::string& stem, const certificate_co
     return files;
 }
 
+std::string new_file_stem() {
+    static std::atomic<int> issued{0};
+    return std::to_string(++issued);
+}
+
 }  // namespace
 
 certificate_authority::certificate_authority(const std::string& name) {
@@ -83,12 +88,11 @@ certificate_authority::certificate_authority(const std::string& name, const cert
 }
 
 certificate_files certificate_authority::issue(const std::string& names, int days) {
-    return make_certificate(folder_.file(std::to_string(++issued_)), {"test", "subjectAltName", names, days}, this);
+    return make_certificate(folder_.file(new_file_stem()), {"test", "subjectAltName", names, days}, this);
 }
 
 certificate_files certificate_authority::issue_responder() {
-    return make_certificate(folder_.file(std::to_string(++issued_)),
-                            {"responder", "extendedKeyUsage", "OCSPSigning", 2}, this);
+    return make_certificate(folder_.file(new_file_stem()), {"responder", "extendedKeyUsage", "OCSPSigning", 2}, this);
 }
 
 arguments certificate_authority::server_arguments(std::uint16_t port, const certificate_files& own,

@@ -40,7 +40,6 @@ class certificate_authority {
 
   private:
     temp_dir folder_;
-    [[maybe_unused]] int issued_ = 0;  // not in a build without TLS
 };
 
 }  // namespace valkeyxx::testing
