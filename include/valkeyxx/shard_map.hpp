@@ -67,7 +67,7 @@ class shard_map {
     bool operator==(const shard_map& other) const { return shards_ == other.shards_; }
 
   private:
-    static constexpr std::uint16_t nobody = 0xFFFF;
+    static constexpr std::uint16_t no_shard = 0xFFFF;
 
     std::vector<shard_info> shards_;
     // For each slot, or empty. An array would take a quarter of the stack that musl gives a thread.

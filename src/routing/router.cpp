@@ -18,7 +18,7 @@ constexpr std::size_t most_nodes = 50'000;
 }  // namespace
 
 router::router(std::uint64_t seed, remap how) : remap_{std::move(how)}, random_{seed} {
-    shard_of_.fill(nobody);
+    shard_of_.fill(no_shard);
 }
 
 node_id router::intern(const endpoint& at) {
@@ -57,7 +57,7 @@ std::uint16_t router::shard_with_primary(node_id node) {
     if (nodes_[node].role == role::primary) return nodes_[node].shard;
     // There are many more shards than slots, so the nodes must be made up. The slot has no owner until the next
     // topology.
-    if (shards_.size() >= nobody) return nobody;
+    if (shards_.size() >= no_shard) return no_shard;
     if (nodes_[node].role == role::replica) std::erase(shards_[nodes_[node].shard].replicas, node);
     const auto index = add_shard(node);
     enlist(index);
@@ -109,12 +109,12 @@ bool router::take_over(const shard_map& map, std::uint32_t asked, node_id by) {
     const auto shards_before = shard_of_;
     const auto heads_before = std::exchange(heads_, {});
     const auto before = std::exchange(shards_, {});
-    std::vector<std::uint16_t> followed(nodes_.size(), nobody);  // the former shard of each replica
+    std::vector<std::uint16_t> followed(nodes_.size(), no_shard);  // the former shard of each replica
     for (std::size_t i = 0; i < nodes_.size(); ++i) {
         member& n = nodes_[i];
         if (n.role == role::replica) followed[i] = n.shard;
         n.role = role::none;
-        n.shard = nobody;
+        n.shard = no_shard;
     }
     const auto add = [this, by](const node_info& info) {
         const node_id id = by == no_node ? named(info.address) : named(info.address, by);
@@ -124,7 +124,7 @@ bool router::take_over(const shard_map& map, std::uint32_t asked, node_id by) {
         }
         return id;
     };
-    shard_of_.fill(nobody);
+    shard_of_.fill(no_shard);
     for (const shard_info& info : map.shards()) {
         const node_id primary = add(info.primary);
         if (primary == no_node) continue;
@@ -154,9 +154,9 @@ bool router::take_over(const shard_map& map, std::uint32_t asked, node_id by) {
     for (std::uint16_t slot = 0; slot < slot_count; ++slot) {
         const auto shard = shards_before[slot];
         const node_id head = primary(slot);
-        if (shard != nobody && head == heads_before[shard]) continue;
+        if (shard != no_shard && head == heads_before[shard]) continue;
         if (head != no_node) begin_term(head);
-        if (shard == nobody) continue;
+        if (shard == no_shard) continue;
         note_departure(slot, heads_before[shard]);
         if (head < followed.size() && followed[head] == shard) heirs[shard] = head;
     }
@@ -190,7 +190,7 @@ void router::note_departure(std::uint16_t slot, node_id from) {
 
 void router::give(std::uint16_t slot, node_id to) {
     const auto shard = shard_of_[slot];
-    if (shard != nobody) {
+    if (shard != no_shard) {
         if (heads_[shard] == to) return;
         if (nodes_[to].role == role::replica && nodes_[to].shard == shard) {
             promote(shard, to);
@@ -358,7 +358,7 @@ shard_map router::snapshot() const {
         for (node_id replica : shards_[i].replicas) infos[i].replicas.push_back(describe(replica));
     }
     for (std::uint16_t slot = 0; slot < slot_count; ++slot) {
-        if (shard_of_[slot] == nobody) continue;
+        if (shard_of_[slot] == no_shard) continue;
         auto& ranges = infos[shard_of_[slot]].slots;
         if (!ranges.empty() && ranges.back().last + 1 == slot) {
             ranges.back().last = slot;

@@ -99,7 +99,7 @@ class router {
     /// The primary that serves the slot; `no_node` if none is known. Requires slot < slot_count.
     [[nodiscard]] node_id primary(std::uint16_t slot) const noexcept {
         const auto index = shard_of_[slot];
-        return index == nobody ? no_node : heads_[index];
+        return index == no_shard ? no_node : heads_[index];
     }
     /// Begins to load what primary() needs for the slot: the table is too large to stay in the fastest cache. Reads
     /// nothing, so any thread may call it at any time.
@@ -176,7 +176,7 @@ class router {
     base::random& random() noexcept { return random_; }
 
   private:
-    static constexpr std::uint16_t nobody = 0xFFFF;
+    static constexpr std::uint16_t no_shard = 0xFFFF;
     enum class role : std::uint8_t { none, primary, replica };
 
     struct member {
@@ -186,9 +186,9 @@ class router {
         std::string zone = {};
         node_status status = {};
         node_reads reads = {};
-        std::uint16_t shard = nobody;  // of `role`
-        node_id successor = no_node;   // the node that has replaced it as the primary, after it has left
-        std::uint32_t departure = 0;   // its index in departures_, if it has an entry there
+        std::uint16_t shard = no_shard;  // of `role`
+        node_id successor = no_node;     // the node that has replaced it as the primary, after it has left
+        std::uint32_t departure = 0;     // its index in departures_, if it has an entry there
         enum role role = role::none;
     };
 

@@ -9,7 +9,7 @@ namespace valkeyxx {
 
 shard_map::shard_map() = default;
 
-shard_map::shard_map(std::vector<shard_info> shards) : shards_{std::move(shards)}, owner_(slot_count, nobody) {
+shard_map::shard_map(std::vector<shard_info> shards) : shards_{std::move(shards)}, owner_(slot_count, no_shard) {
     for (std::size_t i = 0; i < shards_.size(); ++i) {
         for (const slot_range& range : shards_[i].slots) {
             std::fill(owner_.begin() + range.first, owner_.begin() + range.last + 1, static_cast<std::uint16_t>(i));
@@ -19,7 +19,7 @@ shard_map::shard_map(std::vector<shard_info> shards) : shards_{std::move(shards)
 }
 
 const shard_info* shard_map::shard_of(std::uint16_t slot) const noexcept {
-    return owner_.empty() || owner_[slot] == nobody ? nullptr : &shards_[owner_[slot]];
+    return owner_.empty() || owner_[slot] == no_shard ? nullptr : &shards_[owner_[slot]];
 }
 
 namespace {
