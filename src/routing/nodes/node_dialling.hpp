@@ -32,6 +32,11 @@ class node_dialling {
     /// The last attempt has failed. Until one succeeds, one attempt at a time is enough.
     [[nodiscard]] bool failing() const noexcept { return failing_; }
     [[nodiscard]] bool too_early(time_point now) const noexcept { return now < not_before_; }
+    /// Whether a command may open one more connection. While attempts fail, only one is made at a time.
+    /// @param keeps_pause  false for a command that names this node
+    [[nodiscard]] bool may_dial(time_point now, bool keeps_pause) const noexcept {
+        return !failing_ || (!under_way() && !(keeps_pause && too_early(now)));
+    }
     /// In a long outage, the client's own questions and its subscriptions keep the pause, too.
     [[nodiscard]] bool pauses_all(time_point now) const noexcept { return failing_ && is_long_ && too_early(now); }
     /// Whether it has been down for long, and the client keeps trying it after each pause.

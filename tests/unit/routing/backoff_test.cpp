@@ -118,6 +118,19 @@ TEST_F(dialling, failure_is_remembered_until_the_node_answers) {
     EXPECT_FALSE(node.failing());
 }
 
+TEST_F(dialling, allows_one_attempt_at_a_time_while_attempts_fail) {
+    node.begin();
+    EXPECT_TRUE(node.may_dial(now, true));
+    node.end();
+    fail(now, now);
+    EXPECT_FALSE(node.may_dial(now, true));
+    EXPECT_TRUE(node.may_dial(now, false));
+    EXPECT_TRUE(node.may_dial(node.next_attempt(), true));
+    node.begin();
+    EXPECT_FALSE(node.may_dial(node.next_attempt(), true));
+    EXPECT_FALSE(node.may_dial(node.next_attempt(), false));
+}
+
 TEST_F(dialling, many_that_fail_together_count_once) {
     fail(now, now + 5ms);
     const auto first = pause(now + 5ms);

@@ -15,6 +15,10 @@ namespace {
 
 constexpr std::string_view unwatch_bytes = "*1\r\n$7\r\nUNWATCH\r\n";
 
+bool keeps_pause(const request& r) noexcept {
+    return r.route.pinned == routing::no_node;
+}
+
 }  // namespace
 
 exclusive_pool::node_pool& exclusive_pool::pool_of(routing::node_id node, bool reading) {
@@ -56,14 +60,12 @@ void exclusive_pool::send(request& r, routing::node_id node, bool reading, bool 
     node_pool& h = pool_of(node, reading);
     r.route.asking = asking;
     if (h.queue.empty()) drop_ended(h);
-    // This must come before take(), which reads the clock too. Otherwise the pause could end between the two, and the
-    // request would be queued although no connection is on its way.
-    const auto& dialling = engine_.dialling_of(node);
-    const bool too_early = !dialling.under_way() && !may_dial(r, node);
-    if (auto on = h.queue.empty() ? take(h, r, node, reading) : nullptr) {
+    // Both decisions use the same time. If the pause ended between them, nothing would serve the queued request.
+    const auto now = io::clock::now();
+    if (auto on = h.queue.empty() ? take(h, r, node, reading, now) : nullptr) {
         start(r, std::move(on), asking);
-    } else if (too_early) {
-        engine_.recovery().unsent(r, error{dialling.why()});
+    } else if (const auto& d = engine_.dialling_of(node); !d.under_way() && !d.may_dial(now, keeps_pause(r))) {
+        engine_.recovery().unsent(r, error{d.why()});
     } else {
         enqueue(h, r, node, reading);
         if (lease != nullptr) ++lease->queued;
@@ -114,7 +116,7 @@ void exclusive_pool::drop_ended(node_pool& h) {
 bool exclusive_pool::has_connection_for(const request& r, routing::node_id node, bool reading) {
     if (r.route.confirmation != nullptr && r.route.confirmation->lease_for(node).on) return true;
     node_pool& h = pool_of(node, reading);
-    return h.queue.empty() && (h.free() != nullptr || may_grow(h, r, node));
+    return h.queue.empty() && (h.free() != nullptr || may_grow(h, r, node, io::clock::now()));
 }
 
 bool exclusive_pool::is_free(const connection& c) {
@@ -136,24 +138,18 @@ exclusive_pool::member* exclusive_pool::node_pool::free() noexcept {
     return found == members.end() ? nullptr : &*found;
 }
 
-bool exclusive_pool::may_grow(const node_pool& h, const request& r, routing::node_id node) const {
-    return h.members.size() < engine_.settings().max_exclusive_connections && may_dial(r, node);
+bool exclusive_pool::may_grow(const node_pool& h, const request& r, routing::node_id node, io::time_point now) const {
+    return h.members.size() < engine_.settings().max_exclusive_connections &&
+           engine_.dialling_of(node).may_dial(now, keeps_pause(r));
 }
 
-// While a node does not answer, only one connection at a time is opened to it. The other requests wait for the result.
-bool exclusive_pool::may_dial(const request& r, routing::node_id node) const {
-    const auto& d = engine_.dialling_of(node);
-    if (!d.failing()) return true;
-    return !d.under_way() && (r.route.pinned != routing::no_node || !d.too_early(io::clock::now()));
-}
-
-std::shared_ptr<connection> exclusive_pool::take(node_pool& from, const request& r, routing::node_id node,
-                                                 bool reading) {
+std::shared_ptr<connection> exclusive_pool::take(node_pool& from, const request& r, routing::node_id node, bool reading,
+                                                 io::time_point now) {
     if (member* const free = from.free()) {
         free->taken = true;
         return free->on;
     }
-    if (!may_grow(from, r, node)) return nullptr;
+    if (!may_grow(from, r, node, now)) return nullptr;
     from.members.push_back({.on = engine_.nodes().new_exclusive(node, reading), .taken = true});
     if (node == held_ && !reading) from.members.back().on->park();
     return from.members.back().on;
@@ -285,7 +281,7 @@ void exclusive_pool::serve_queue(node_pool& h, routing::node_id node, bool readi
     for (bool served = true; served && !h.queue.empty();) {
         request& next = h.queue.front();
         engine_.proceed(next, [&] {
-            auto on = take(h, next, node, reading);
+            auto on = take(h, next, node, reading, io::clock::now());
             served = on != nullptr;
             if (!served) return;
             h.queue.pop_front();

@@ -90,9 +90,8 @@ class exclusive_pool final : public exclusive_events, private timed {
     [[nodiscard]] node_pool& pool_of(routing::node_id node, bool reading);
     [[nodiscard]] node_pool& pool_of(const connection& c) { return pool_of(c.node(), c.reading()); }
     [[nodiscard]] std::shared_ptr<connection> take(node_pool& from, const request& r, routing::node_id node,
-                                                   bool reading);
-    [[nodiscard]] bool may_dial(const request& r, routing::node_id node) const;
-    [[nodiscard]] bool may_grow(const node_pool& h, const request& r, routing::node_id node) const;
+                                                   bool reading, io::time_point now);
+    [[nodiscard]] bool may_grow(const node_pool& h, const request& r, routing::node_id node, io::time_point now) const;
     void send_back(node_pool& h, const error& why);
     void send_back_moved();
     static void drop_ended(node_pool& h);
