@@ -14,6 +14,7 @@
 
 #include <boost/asio/read.hpp>
 
+#include "io/system/gathered_pieces.hpp"
 #include "unit/io/connected_sockets.hpp"
 
 namespace valkeyxx::testing::system_test {
@@ -63,6 +64,18 @@ TEST(system_sockets, pieces_arrive_in_order_up_to_the_limit) {
     std::string got(system::most_pieces, '\0');
     boost::asio::read(link.peer(), boost::asio::buffer(got));
     EXPECT_EQ(got, "ab" + std::string(system::most_pieces - 2, 'c'));
+}
+
+TEST(system_sockets, no_piece_follows_one_that_the_limit_of_bytes_has_cut) {
+    const std::array<std::string_view, 3> pieces{"ab", "cde", "f"};
+    std::array<std::string_view, system::most_pieces> taken;
+    const auto view = [](const char* data, std::size_t size) { return std::string_view{data, size}; };
+    for (std::size_t most = 0; most <= 7; ++most) {
+        std::string bytes;
+        for (const auto piece : std::span{taken}.first(system::describe_pieces(pieces, most, taken, view)))
+            bytes += piece;
+        EXPECT_EQ(bytes, std::string_view{"abcdef"}.substr(0, most));
+    }
 }
 
 TEST(system_sockets, the_end_is_suspected_before_the_last_data_is_read_and_certain_after_it) {

@@ -9,6 +9,7 @@
 #include <cassert>
 #include <cstring>
 
+#include "io/system/gathered_pieces.hpp"
 #include "io/system/system.hpp"
 
 namespace valkeyxx::io::system {
@@ -75,13 +76,9 @@ void tune(int socket, const tcp_options& how) noexcept {
 
 transfer send_gathered(int socket, std::span<const std::string_view> pieces) noexcept {
     std::array<iovec, most_pieces> vectors;
-    std::size_t count = 0;
-    std::size_t room = largest_transfer;
-    for (const std::string_view piece : pieces.first(std::min(pieces.size(), vectors.size()))) {
-        const std::size_t size = std::min(piece.size(), room);
-        vectors[count++] = {.iov_base = const_cast<char*>(piece.data()), .iov_len = size};
-        room -= size;
-    }
+    const std::size_t count = describe_pieces(pieces, largest_transfer, vectors, [](char* data, std::size_t size) {
+        return iovec{.iov_base = data, .iov_len = size};
+    });
     msghdr message{};
     message.msg_iov = vectors.data();
     message.msg_iovlen = static_cast<decltype(message.msg_iovlen)>(count);

@@ -4,6 +4,7 @@
 
 #include <boost/system/error_code.hpp>
 
+#include "io/system/gathered_pieces.hpp"
 #include "io/system/portable/polling.hpp"
 #include "io/system/system.hpp"
 
@@ -112,13 +113,9 @@ void tune(int socket, const tcp_options& how) noexcept {
 
 transfer send_gathered(int socket, std::span<const std::string_view> pieces) noexcept {
     std::array<WSABUF, most_pieces> buffers;
-    DWORD count = 0;
-    std::size_t room = INT_MAX;
-    for (const std::string_view piece : pieces.first(std::min(pieces.size(), buffers.size()))) {
-        const std::size_t size = std::min(piece.size(), room);
-        buffers[count++] = {.len = static_cast<ULONG>(size), .buf = const_cast<char*>(piece.data())};
-        room -= size;
-    }
+    const auto count = static_cast<DWORD>(describe_pieces(pieces, INT_MAX, buffers, [](char* data, std::size_t size) {
+        return WSABUF{.len = static_cast<ULONG>(size), .buf = data};
+    }));
     DWORD sent = 0;
     if (::WSASend(handle_of(socket), buffers.data(), count, &sent, 0, nullptr, nullptr) != 0) return transfer_of(-1);
     return transfer_of(sent);
