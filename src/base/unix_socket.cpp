@@ -28,6 +28,10 @@ std::string why_not_connected(const std::string& path, std::error_code failure) 
     if (failure == std::errc::address_family_not_supported) {
         return "valkeyxx cannot use the Unix socket " + path + " on this system: name a host and a port";
     }
+    if (failure == std::errc::invalid_argument && path.size() > longest_bsd_socket_path) {
+        return "the path of the Unix socket has " + std::to_string(path.size()) +
+               " bytes, but the limit of this system is " + std::to_string(longest_bsd_socket_path) + ": " + path;
+    }
     return failure.message() + ": " + path;
 }
 

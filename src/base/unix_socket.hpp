@@ -9,6 +9,8 @@ namespace valkeyxx::base {
 
 /// The longest path that fits into sockaddr_un::sun_path, without the terminating zero.
 inline constexpr std::size_t longest_socket_path = 107;
+/// The same on macOS and the BSDs, where connect() refuses a longer one.
+inline constexpr std::size_t longest_bsd_socket_path = 103;
 
 /// Why the path cannot name a Unix socket; empty if it can.
 std::string problem_of_socket_path(const std::string& path);

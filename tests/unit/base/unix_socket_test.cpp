@@ -33,5 +33,13 @@ TEST(unix_socket, that_does_not_connect_has_a_cause_to_look_at) {
     EXPECT_NE(why(std::errc::too_many_files_open).find("/run/s"), std::string::npos);
 }
 
+TEST(unix_socket, that_is_too_long_only_for_the_bsds_is_told_their_limit) {
+    const auto refused = std::make_error_code(std::errc::invalid_argument);
+    const std::string path(longest_bsd_socket_path + 1, 's');
+    EXPECT_EQ(why_not_connected(path, refused),
+              "the path of the Unix socket has 104 bytes, but the limit of this system is 103: " + path);
+    EXPECT_EQ(why_not_connected("/run/s", refused), refused.message() + ": /run/s");
+}
+
 }  // namespace
 }  // namespace valkeyxx::base::unix_socket_test
