@@ -5,11 +5,11 @@
 #include <sys/socket.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <map>
 #include <memory>
 #include <utility>
+#include <vector>
 
 #include "testing/protocol/resp_text.hpp"
 #include "testing/system/native.hpp"
@@ -134,7 +134,7 @@ void fake_server::accept_waiting() {
 }
 
 void fake_server::read(connection& one) {
-    std::array<char, 65536> buffer;
+    std::vector<char> buffer(65536);  // not on the stack, of which musl would leave the handlers little
     const auto count = ::recv(one.fd.get(), buffer.data(), buffer.size(), 0);
     if (count < 0 && (errno == EAGAIN || errno == EINTR)) return;
     if (count <= 0) return one.fd.reset();  // like a real server: a client that has closed gets no more replies
