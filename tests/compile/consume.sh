@@ -61,6 +61,14 @@ program main.cpp "$work/pkg_config/consumer" "${flags[@]}"
 LD_LIBRARY_PATH=$(dirname "$pc") "$work/pkg_config/consumer"
 no_dead_weight "$work/pkg_config/consumer"
 
+echo "--- pkg-config, with a Boost that the compiler does not find by itself"
+boost=$("$compiler" -x c++ -M "${flags[@]}" - <<<'#include <boost/version.hpp>' | grep -o '[^ ]*/boost/version.hpp')
+mkdir -p "$work/own boost"
+ln -sfn "${boost%/version.hpp}" "$work/own boost/boost"
+cmake -S "$project" -B "$work/own_boost" -G Ninja -DCMAKE_CXX_COMPILER="$compiler" -DVALKEYXX_TLS=OFF \
+    -DVALKEYXX_BUILD_{TESTS,TOOLS,EXAMPLES}=OFF -DBoost_NO_BOOST_CMAKE=ON -DBoost_INCLUDE_DIR="$work/own boost"
+PKG_CONFIG_PATH=$work/own_boost pkg-config --cflags valkeyxx | xargs -n 1 | grep -xF -- "-I$work/own boost"
+
 echo "--- the tests of the guide, with valkeyxx::testing"
 cmake -S "$project/examples/testing" -B "$work/testing" -G Ninja -DCMAKE_CXX_COMPILER="$compiler" \
     -DCMAKE_CXX_COMPILER_LAUNCHER="${VALKEYXX_COMPILER_LAUNCHER-}" -DCMAKE_PREFIX_PATH="$work/installed" \
