@@ -59,6 +59,7 @@ platforms                g++-aarch64-linux-gnu  -                -             -
 platforms                qemu-user              qemu-user        qemu-aarch64  -             command  qemu-aarch64
 platforms                g++-mingw-w64-x86-64-posix -            -             -             command  x86_64-w64-mingw32-g++-posix
 platforms                wine64                 wine             wine          -             file     lib/wine/wine64 bin/wine64
+platforms                wine64-preloader       wine             wine          -             file     lib/wine/wine64-preloader bin/wine64-preloader
 platforms                wine                   wine             wine          -             command  wine
 platforms                llvm                   llvm             llvm          llvm          command  llvm-ar
 platforms                g++-11                 -                -             gcc@11        command  g++-11
