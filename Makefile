@@ -45,7 +45,7 @@ package: ## Build Debian packages of the library and the command-line program
 compilers: ## Build the library and examples with each compiler that is installed; ONLY="clang++-16 g++"
 	@scripts/compilers.sh $(ONLY)
 
-platforms: ## Build for POSIX, macOS, FreeBSD, ARM, musl, Windows and GCC 11, and run what can run here; ONLY="windows"
+platforms: ## Build for POSIX, macOS, FreeBSD, ARM, musl, Windows, GCC 11 and without TLS, and run what can run here; ONLY="windows"
 	@scripts/platforms.sh $(ONLY)
 
 servers: ## Run the integration tests on other versions of Valkey and on Redis; ONLY="redis valkey-9", SERVER_DIRS=

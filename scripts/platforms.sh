@@ -59,25 +59,26 @@ posix_tsan() {
     VALKEYXX_TEST_TIME_FACTOR=3 tests "$name: tests" "${fixed_addresses[@]}" ctest --test-dir "$work" -j "$((3 * jobs))"
 }
 
-# There is no OpenSSL to link. So the programs are built without TLS, and its code is compiled with this machine's
-# headers.
-only_compiled() {
-    step "$name: toolchain" zig_toolchain "$@"
-    configure_cross -O0 -DVALKEYXX_TLS=OFF -DVALKEYXX_BUILD_TESTS=OFF -DVALKEYXX_BUILD_EXAMPLES=OFF \
-        -DLIBEDIT_LIBRARY= -DVALKEYXX_LIBEDIT=OFF
+no_tls() {
+    configure_preset portable -DVALKEYXX_SYSTEM=linux
     build build valkeyxx_cli
-    mkdir -p "$work/tls"
-    cp -r /usr/include/openssl /usr/include/x86_64-linux-gnu/openssl "$work/tls"
-    # shellcheck disable=SC2046  # the names have no blanks
-    printf '#include "%s"\n' $(git grep -lE '<openssl/|<histedit|/openssl\.hpp' {src,components/testing,tools}/'*.cpp') \
-        >"$work/tls/all.cpp"
-    step "$name: TLS" "$work/bin/c++" -std=c++20 -Wall -Wextra -Werror -c -o "$work/tls/all.o" "$work/tls/all.cpp" \
-        -DVALKEYXX_HAS_LIBEDIT -I{.,include,src,components,components/testing/include,tools,"$work/modules/io"} \
-        -isystem "$work/tls" -isystem "$work/prefix/include"
+    unit_tests
 }
 
-macos() { only_compiled Darwin arm64 aarch64-macos; }
-freebsd() { only_compiled FreeBSD amd64 x86_64-freebsd; }
+# only_compiled SYSTEM PROCESSOR TARGET_OF_ZIG TARGET_OF_OPENSSL [OPTION OF OPENSSL...]
+only_compiled() {
+    step "$name: toolchain" zig_toolchain "${@:1:3}"
+    step "$name: OpenSSL" add_openssl_source "${@:4}" AR="$work/bin/ar" RANLIB="$work/bin/ranlib"
+    configure_cross -O0 -DVALKEYXX_BUILD_TESTS=OFF -DVALKEYXX_BUILD_EXAMPLES=OFF -DLIBEDIT_LIBRARY= -DVALKEYXX_LIBEDIT=OFF
+    build build valkeyxx_cli
+    # There is no libedit to link, so its user is compiled with this machine's header.
+    step "$name: libedit" "$work/bin/c++" -std=c++20 -Wall -Wextra -Werror -DVALKEYXX_HAS_LIBEDIT -I{include,src,tools} \
+        -isystem "$work/prefix/include" -c tools/valkeyxx_cli/prompt/libedit_editor.cpp -o "$work/libedit_editor.o"
+}
+
+# zig lacks the headers of CommonCrypto.
+macos() { only_compiled Darwin arm64 aarch64-macos darwin64-arm64-cc CPPFLAGS=-DOPENSSL_NO_APPLE_CRYPTO_RANDOM; }
+freebsd() { only_compiled FreeBSD amd64 x86_64-freebsd BSD-x86_64; }
 
 aarch64() {
     local triple=aarch64-linux-gnu
@@ -154,7 +155,7 @@ fi
 set_up demo test check platforms
 use_newer_server
 table=
-for name in posix posix-tsan macos freebsd aarch64 musl windows gcc-11; do
+for name in posix posix-tsan no-tls macos freebsd aarch64 musl windows gcc-11; do
     is_wanted "$name" "$@" || continue
     if run "$0" --one "$name"; then verdict=passed; else verdict=FAILED; fi
     table+=$(printf '\n%-12s %s' "$name" "$verdict")
