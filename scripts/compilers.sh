@@ -16,7 +16,7 @@ table=
 # Each compiler with its flags: "clang++-16", "clang++-16 -stdlib=libc++".
 compilers() {
     local name
-    for name in g++-{12..20} clang++-{16..30}; do
+    for name in g++-{11..20} clang++-{16..30}; do
         command -v "$name" >/dev/null || continue
         echo "$name"
         [[ $name != clang* ]] || ! has_libcxx "$name" || echo "$name -stdlib=libc++"
