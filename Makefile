@@ -7,76 +7,76 @@ help: ## Show this list
 	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/  make \1\t\2/p' $(MAKEFILE_LIST) | expand -t 24
 
 demo: ## Start a cluster, use it from C++, break it, and watch the client cope
-	@scripts/demo.sh
+	@scripts/test/demo.sh
 
 playground: ## Run a cluster on this machine until Ctrl-C, to try programs with; PORT=
-	@scripts/playground.sh $(PORT)
+	@scripts/servers/playground.sh $(PORT)
 
 test: ## Make the release build and run all its tests
-	@scripts/test.sh
+	@scripts/test/test.sh
 
 check: ## Everything CI runs: make test, format, linters, the site, compatibility, sanitizers
 	@.ci/run
 
 docs: ## Build the manual as a site in build/site, and check its links
-	@scripts/setup.sh docs && /usr/bin/python3 -B tools/site/build_site.py
+	@scripts/setup/setup.sh docs && /usr/bin/python3 -B scripts/generate/site/build_site.py
 
 quick: ## Build what you changed and run the tests that would notice, in about two minutes
-	@scripts/quick.sh
+	@scripts/test/quick.sh
 
 chaos: ## Break real servers for two minutes and check every reply; SECONDS=, SEED=
-	@scripts/chaos.sh "$(or $(SECONDS),120)" $(SEED)
+	@scripts/test/chaos.sh "$(or $(SECONDS),120)" $(SEED)
 
 patterns: ## Run lock, limiter, consumer and cache under random faults for ten minutes; SECONDS=, ONLY="lock cache"
-	@scripts/patterns.sh "$(or $(SECONDS),600)" $(ONLY)
+	@scripts/test/patterns.sh "$(or $(SECONDS),600)" $(ONLY)
 
 repeat: ## Run the tests of the guide on testing 200 times, eight at a time on a busy machine; RUNS=
-	@scripts/repeat_guide_tests.sh "$(or $(RUNS),200)"
+	@scripts/test/repeat_guide_tests.sh "$(or $(RUNS),200)"
 
 fuzz: ## Run each parser under libFuzzer with sanitizers for a minute; SECONDS=, ONLY="url proxy"
-	@scripts/fuzz.sh "$(or $(SECONDS),60)" $(ONLY)
+	@scripts/test/fuzz.sh "$(or $(SECONDS),60)" $(ONLY)
 
 fleet: ## Simulate 2,000 clients in five kinds of outage, check their load on the nodes, and draw it
-	@scripts/fleet.sh
+	@scripts/bench/fleet.sh
 
 package: ## Build Debian packages of the library and the command-line program
-	@scripts/package.sh
+	@scripts/release/package.sh
 
 compilers: ## Build the library and examples with each compiler that is installed; ONLY="clang++-16 g++"
-	@scripts/compilers.sh $(ONLY)
+	@scripts/test/compilers.sh $(ONLY)
 
 platforms: ## Build for POSIX, macOS, FreeBSD, ARM, musl, Windows, GCC 11 and without TLS, and run what can run here; ONLY="windows"
-	@scripts/platforms.sh $(ONLY)
+	@scripts/test/platforms.sh $(ONLY)
 
 servers: ## Run the integration tests on other versions of Valkey and on Redis; ONLY="redis valkey-9", SERVER_DIRS=
-	@scripts/servers.sh $(ONLY)
+	@scripts/servers/servers.sh $(ONLY)
 
 boost: ## Test Asio's requirements with the newest Boost of conda-forge, or with the one in BOOST=
-	@scripts/boost.sh $(BOOST)
+	@scripts/test/boost.sh $(BOOST)
 
 opentelemetry: ## Build and test the optional component for OpenTelemetry
-	@scripts/opentelemetry.sh
+	@scripts/test/opentelemetry.sh
 
 bench: ## Build and run the benchmarks; some of them by make bench ARGS="--only pipe*"
-	@scripts/bench.sh $(ARGS)
+	@scripts/bench/bench.sh $(ARGS)
 
 bench-compile: ## Measure what a small program with valkeyxx costs to compile
-	@scripts/setup.sh bench && bench/run_compile.py $(ARGS)
+	@scripts/setup/setup.sh bench && bench/run_compile.py $(ARGS)
 
 bench-isolation: ## Measure what healthy shards feel while another one hangs
-	@scripts/bench.sh isolation $(ARGS)
+	@scripts/bench/bench.sh isolation $(ARGS)
 
 bench-replicas: ## Measure how many reads replicas answer with read_own_writes, and the extra commands
-	@scripts/bench.sh replicas $(ARGS)
+	@scripts/bench/bench.sh replicas $(ARGS)
 
 format: ## Rewrite the C++ sources with clang-format
-	@scripts/format.sh
+	@scripts/check/format.sh
 
 tidy: ## Run clang-tidy on what changed
-	@scripts/tidy.sh
+	@scripts/check/tidy.sh
 
 install-deps: ## Install the Debian packages for all of the above
-	@scripts/setup.sh demo test check docs bench
+	@scripts/setup/setup.sh demo test check docs bench
 
 clean: ## Remove everything that was built
 	rm -rf build

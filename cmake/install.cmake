@@ -13,7 +13,7 @@ install(TARGETS ${VALKEYXX_EXPORTED} EXPORT valkeyxx
 install(DIRECTORY include/valkeyxx DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT dev FILES_MATCHING PATTERN "*.hpp")
 if(TARGET valkeyxx_cli)
   install(TARGETS valkeyxx_cli DESTINATION ${CMAKE_INSTALL_BINDIR} COMPONENT program OPTIONAL)
-  # scripts/package.sh writes them with tools/gen_cli_pages.py.
+  # scripts/release/package.sh writes them with scripts/generate/gen_cli_pages.py.
   install(FILES ${PROJECT_BINARY_DIR}/pages/valkeyxx.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1
     COMPONENT program OPTIONAL)
   install(FILES ${PROJECT_BINARY_DIR}/pages/valkeyxx.bash RENAME valkeyxx

@@ -1,7 +1,7 @@
 # The modules of src/, and how they are compiled.
 
 # Declares a folder of src/ as a module: valkeyxx_NAME gives its headers and those of the modules that it may see.
-# tools/check_layers.py reads the same declarations, and fails if a file includes others.
+# scripts/check/check_layers.py reads the same declarations, and fails if a file includes others.
 # Subfolders only group files by subject: they belong to the module, and may include each other.
 function(valkeyxx_module folder)
   cmake_parse_arguments(MODULE "" "" "SEES;LINKS" ${ARGN})
@@ -20,6 +20,14 @@ function(valkeyxx_module folder)
   add_library(valkeyxx_${name} INTERFACE)
   target_include_directories(valkeyxx_${name} INTERFACE ${root} ${PROJECT_SOURCE_DIR}/include)
   target_link_libraries(valkeyxx_${name} INTERFACE ${MODULE_LINKS} ${MODULE_SEES})
+endfunction()
+
+# Lets a target include "FOLDER/...", for a folder at the root of the project, without the other folders there.
+function(valkeyxx_headers_of target folder)
+  set(root ${PROJECT_BINARY_DIR}/modules/${folder})
+  file(MAKE_DIRECTORY ${root})
+  file(CREATE_LINK ${PROJECT_SOURCE_DIR}/${folder} ${root}/${folder} SYMBOLIC)
+  target_include_directories(${target} PUBLIC ${root})
 endfunction()
 
 # The OBJECT library valkeyxx_part_NAME, of these modules. A unity build compiles it as one file: reading the headers

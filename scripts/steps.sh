@@ -4,8 +4,8 @@
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
 logs=build/logs
 mkdir -p "$logs"
-# shellcheck source=prefixes.sh
-. scripts/prefixes.sh
+# shellcheck source=setup/prefixes.sh
+. scripts/setup/prefixes.sh
 use_prefixes
 jobs=${JOBS:-$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)}
 times=   # a file that lists how long each step took, if a script wants one
@@ -29,7 +29,7 @@ use_ccache
 
 # Installs what the profiles need, which may bring ccache.
 set_up() {
-    scripts/setup.sh "$@"
+    scripts/setup/setup.sh "$@"
     use_ccache
 }
 

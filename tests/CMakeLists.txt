@@ -218,7 +218,7 @@ if(TARGET integration_modules AND VALKEYXX_BUILD_EXAMPLES)
   add_dependencies(integration_modules example_modules example_similar_documents)
 endif()
 
-# These run the programs of tools/ and examples/; what those decide without servers is tested apart.
+# These run the programs of cli/, demo/ and examples/; what those decide without servers is tested apart.
 if(TARGET valkeyxx_cli)
   valkeyxx_tests(unit cli 600 TOGETHER)
   valkeyxx_tests(unit fuzz 600 TOGETHER)  # replays the corpus of the fuzzers
@@ -237,22 +237,23 @@ if(TARGET unit_cli)
           options/duration options/habits prompt/command_guide prompt/setting_commands prompt/syntax prompt/typed_line
           bench/bench_plot bench/bench_timeline output/amounts output/slots top/board top/model top/node_table top/membership
           top/slot_ledger top/text_line top/view system/${VALKEYXX_SYSTEM}/signals_and_output)
-    target_sources(unit_cli PRIVATE ${PROJECT_SOURCE_DIR}/tools/valkeyxx_cli/${part}.cpp)
+    target_sources(unit_cli PRIVATE ${PROJECT_SOURCE_DIR}/cli/${part}.cpp)
   endforeach()
-  set(cli ${PROJECT_SOURCE_DIR}/tools/valkeyxx_cli)
+  set(cli ${PROJECT_SOURCE_DIR}/cli)
   file(GLOB rules CONFIGURE_DEPENDS ${cli}/doctor/rules/*.cpp)
   target_sources(unit_cli PRIVATE ${rules} ${cli}/doctor/report.cpp ${cli}/connection/server_replies.cpp
     ${cli}/output/amounts.cpp)
-  target_include_directories(unit_cli PRIVATE ${PROJECT_SOURCE_DIR}/tools)
+  valkeyxx_headers_of(unit_cli cli)
 endif()
 if(TARGET unit_fuzz)
   include(fuzz/sources.cmake)
   target_sources(unit_fuzz PRIVATE ${fuzz_targets} ${fuzz_support})
-  target_include_directories(unit_fuzz PRIVATE ${PROJECT_SOURCE_DIR}/tests ${PROJECT_SOURCE_DIR}/tools)
+  target_include_directories(unit_fuzz PRIVATE ${PROJECT_SOURCE_DIR}/tests)
+  valkeyxx_headers_of(unit_fuzz cli)
   target_compile_definitions(unit_fuzz PRIVATE VALKEYXX_FUZZ_CORPUS="${PROJECT_SOURCE_DIR}/tests/fuzz/corpus")
 endif()
 if(TARGET integration_programs)
-  target_include_directories(integration_programs PRIVATE ${PROJECT_SOURCE_DIR}/tools)
+  valkeyxx_headers_of(integration_programs cli)
   target_compile_definitions(integration_programs PRIVATE VALKEYXX_CLI="$<TARGET_FILE:valkeyxx_cli>")
   target_compile_definitions(integration_programs PRIVATE
     $<$<BOOL:$<TARGET_PROPERTY:valkeyxx_cli,HAS_PLAIN_PROMPT>>:VALKEYXX_PLAIN_PROMPT>)

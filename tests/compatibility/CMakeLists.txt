@@ -1,4 +1,4 @@
-# Programs of released versions, built against today's library: scripts/check_compatibility.sh brings their sources.
+# Programs of released versions, built against today's library: scripts/release/check_compatibility.sh brings their sources.
 cmake_minimum_required(VERSION 3.25)
 project(valkeyxx_compatibility LANGUAGES CXX)
 

@@ -4,7 +4,8 @@
     interface.py record PROGRAM PAGE            prints the facts of a build as JSON: its `valkeyxx`, its page of options
     interface.py check PROGRAM PAGE RELEASED    compares them with those of a release; what is new is no complaint
 
-scripts/record_release.sh has recorded RELEASED from the released version itself. Both start a cluster of their own.
+scripts/release/record_release.sh has recorded RELEASED from the released version itself. Both start a cluster of
+their own.
 """
 from __future__ import annotations
 

@@ -3,44 +3,44 @@
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
 # What only asks a compiler starts with this and the compilation: it need not run again if nothing changed.
-set(unless_passed ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/verdicts.py)
+set(unless_passed ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/check/verdicts.py)
 
 function(valkeyxx_structure_test name)
   add_test(NAME structure.${name} COMMAND ${ARGN} COMMAND_EXPAND_LISTS)
   set_tests_properties(structure.${name} PROPERTIES LABELS structure TIMEOUT 300)
 endfunction()
 
-valkeyxx_structure_test(layers ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tools/check_layers.py ${PROJECT_SOURCE_DIR})
-valkeyxx_structure_test(layers_check_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tools/check_layers_test.py)
-valkeyxx_structure_test(docs ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tools/check_docs.py ${PROJECT_SOURCE_DIR})
-valkeyxx_structure_test(docs_check_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tools/check_docs_test.py)
-valkeyxx_structure_test(reference ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tools/gen_reference.py --check)
-valkeyxx_structure_test(configuration ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tools/gen_configuration.py --check)
-valkeyxx_structure_test(configuration_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tools/gen_configuration_test.py)
-valkeyxx_structure_test(reference_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tools/gen_reference_test.py)
-valkeyxx_structure_test(cli_pages_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tools/gen_cli_pages_test.py)
-valkeyxx_structure_test(dashboard ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tools/check_dashboard.py
+valkeyxx_structure_test(layers ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/check/check_layers.py ${PROJECT_SOURCE_DIR})
+valkeyxx_structure_test(layers_check_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/check/check_layers_test.py)
+valkeyxx_structure_test(docs ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/check/check_docs.py ${PROJECT_SOURCE_DIR})
+valkeyxx_structure_test(docs_check_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/check/check_docs_test.py)
+valkeyxx_structure_test(reference ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/generate/gen_reference.py --check)
+valkeyxx_structure_test(configuration ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/generate/gen_configuration.py --check)
+valkeyxx_structure_test(configuration_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/generate/gen_configuration_test.py)
+valkeyxx_structure_test(reference_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/generate/gen_reference_test.py)
+valkeyxx_structure_test(cli_pages_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/generate/gen_cli_pages_test.py)
+valkeyxx_structure_test(dashboard ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/check/check_dashboard.py
   ${PROJECT_SOURCE_DIR}/packaging/grafana/valkeyxx.json ${PROJECT_SOURCE_DIR}/docs/reference/metrics.md)
-valkeyxx_structure_test(dashboard_is_generated ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tools/gen_dashboard.py --check)
-valkeyxx_structure_test(dashboard_check_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tools/check_dashboard_test.py)
+valkeyxx_structure_test(dashboard_is_generated ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/generate/gen_dashboard.py --check)
+valkeyxx_structure_test(dashboard_check_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/check/check_dashboard_test.py)
 valkeyxx_structure_test(package_recipes ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/package_recipes_test.py)
 set_tests_properties(structure.package_recipes PROPERTIES TIMEOUT 300)  # it configures this project four times
-valkeyxx_structure_test(mutations ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/mutate.py --check)
+valkeyxx_structure_test(mutations ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/test/mutate.py --check)
 valkeyxx_structure_test(compatibility_check_works
   ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tests/compatibility/interface_test.py)
-valkeyxx_structure_test(commands ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tools/check_commands.py
+valkeyxx_structure_test(commands ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/check/check_commands.py
   ${PROJECT_SOURCE_DIR})
-valkeyxx_structure_test(command_table ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tools/gen_commands.py --check)
+valkeyxx_structure_test(command_table ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/generate/gen_commands.py --check)
 set_tests_properties(structure.command_table PROPERTIES SKIP_RETURN_CODE 77)
-valkeyxx_structure_test(commands_check_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tools/check_commands_test.py)
+valkeyxx_structure_test(commands_check_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/check/check_commands_test.py)
 
-valkeyxx_structure_test(verdicts_work ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/verdicts_test.py
+valkeyxx_structure_test(verdicts_work ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/check/verdicts_test.py
   ${CMAKE_CXX_COMPILER})
-valkeyxx_structure_test(run_tests_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/run_tests_test.py)
+valkeyxx_structure_test(run_tests_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/check/run_tests_test.py)
 valkeyxx_structure_test(servers_summary_works ${Python3_EXECUTABLE} -B
-  ${PROJECT_SOURCE_DIR}/scripts/servers_summary_test.py)
-valkeyxx_structure_test(quick_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/quick_test.py)
-valkeyxx_structure_test(setup_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/setup_test.py)
+  ${PROJECT_SOURCE_DIR}/scripts/servers/servers_summary_test.py)
+valkeyxx_structure_test(quick_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/test/quick_test.py)
+valkeyxx_structure_test(setup_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/setup/setup_test.py)
 
 # What the compiler says to guesses that cannot work.
 valkeyxx_structure_test(messages

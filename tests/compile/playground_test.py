@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs scripts/playground.sh as a new user does, and the first program of the documents on its cluster.
+"""Runs scripts/servers/playground.sh as a new user does, and the first program of the documents on its cluster.
 
     playground_test.py PROGRAM      PROGRAM: the built examples/00_first.cpp
 """
@@ -15,7 +15,7 @@ import sys
 import tempfile
 import unittest
 
-SCRIPT = pathlib.Path(__file__).resolve().parents[2] / "scripts/playground.sh"
+SCRIPT = pathlib.Path(__file__).resolve().parents[2] / "scripts/servers/playground.sh"
 PROGRAM = ""
 
 

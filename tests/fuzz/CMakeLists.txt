@@ -9,7 +9,8 @@ valkeyxx_compiled_together(valkeyxx_fuzz_commands 50)
 
 add_library(valkeyxx_fuzz_support STATIC ${fuzz_support})
 target_link_libraries(valkeyxx_fuzz_support PUBLIC valkeyxx_part_logic valkeyxx_part_setup valkeyxx_fuzz_commands)
-target_include_directories(valkeyxx_fuzz_support PUBLIC ${PROJECT_SOURCE_DIR}/tests ${PROJECT_SOURCE_DIR}/tools)
+target_include_directories(valkeyxx_fuzz_support PUBLIC ${PROJECT_SOURCE_DIR}/tests)
+valkeyxx_headers_of(valkeyxx_fuzz_support cli)
 valkeyxx_compiled_together(valkeyxx_fuzz_support 50)
 valkeyxx_warnings(valkeyxx_fuzz_support)
 

@@ -1,4 +1,5 @@
-// Switches one mutation on at run time. scripts/mutate.py includes this file in front of every file that it compiles.
+// Switches one mutation on at run time. scripts/test/mutate.py includes this file in front of every file that it
+// compiles.
 #pragma once
 
 #include <cstdlib>

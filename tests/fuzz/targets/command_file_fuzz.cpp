@@ -9,8 +9,8 @@
 #include "fuzz/target.hpp"
 #include "resp/encoder.hpp"
 
-#include "valkeyxx_cli/pipe/command_reader.hpp"
-#include "valkeyxx_cli/pipe/command_role.hpp"
+#include "cli/pipe/command_reader.hpp"
+#include "cli/pipe/command_role.hpp"
 
 namespace valkeyxx::command_file_fuzz {
 namespace {

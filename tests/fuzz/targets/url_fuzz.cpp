@@ -8,7 +8,7 @@
 
 #include <valkeyxx/config.hpp>
 
-#include "valkeyxx_cli/options/duration.hpp"
+#include "cli/options/duration.hpp"
 
 namespace valkeyxx::url_fuzz {
 namespace {

@@ -1,7 +1,7 @@
 // The histogram behind `valkeyxx bench`: percentiles of known values.
 #include <gtest/gtest.h>
 
-#include "valkeyxx_cli/bench/latency_histogram.hpp"
+#include "cli/bench/latency_histogram.hpp"
 
 namespace valkeyxx::cli::cli_histogram_test {
 

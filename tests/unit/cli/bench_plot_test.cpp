@@ -1,5 +1,5 @@
 // The timeline of a benchmark, and its picture.
-#include "valkeyxx_cli/bench/bench_plot.hpp"
+#include "cli/bench/bench_plot.hpp"
 
 #include <gtest/gtest.h>
 

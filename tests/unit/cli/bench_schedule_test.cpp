@@ -1,5 +1,5 @@
 // When the operations of a benchmark are due.
-#include "valkeyxx_cli/bench/bench_schedule.hpp"
+#include "cli/bench/bench_schedule.hpp"
 
 #include <gtest/gtest.h>
 

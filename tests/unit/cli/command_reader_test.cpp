@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "valkeyxx_cli/pipe/command_reader.hpp"
+#include "cli/pipe/command_reader.hpp"
 
 namespace valkeyxx::testing::command_reader_test {
 

@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "valkeyxx_cli/pipe/command_role.hpp"
-#include "valkeyxx_cli/scan/key_output.hpp"
-#include "valkeyxx_cli/scan/recent_keys.hpp"
+#include "cli/pipe/command_role.hpp"
+#include "cli/scan/key_output.hpp"
+#include "cli/scan/recent_keys.hpp"
 
 namespace valkeyxx::testing::command_role_test {
 

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <random>
 
-#include "valkeyxx_cli/doctor/report.hpp"
-#include "valkeyxx_cli/doctor/rules/rules.hpp"
+#include "cli/doctor/report.hpp"
+#include "cli/doctor/rules/rules.hpp"
 
 namespace valkeyxx::cli::health::doctor_rules_test {
 

@@ -1,11 +1,11 @@
 // Which expiries a later command outlives.
-#include "valkeyxx_cli/pipe/expiry_ledger.hpp"
+#include "cli/pipe/expiry_ledger.hpp"
 
 #include <gtest/gtest.h>
 
 #include <string>
 
-#include "valkeyxx_cli/common/split.hpp"
+#include "cli/common/split.hpp"
 
 namespace valkeyxx::testing::expiry_ledger_test {
 namespace {

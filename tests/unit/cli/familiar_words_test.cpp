@@ -8,8 +8,8 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
-#include "valkeyxx_cli/options/familiar_words.hpp"
-#include "valkeyxx_cli/output/csv.hpp"
+#include "cli/options/familiar_words.hpp"
+#include "cli/output/csv.hpp"
 
 #include "resp/decoder.hpp"
 

@@ -1,5 +1,5 @@
 // Which commands belong on the node in the URL.
-#include "valkeyxx_cli/connection/node_choice.hpp"
+#include "cli/connection/node_choice.hpp"
 
 #include <gtest/gtest.h>
 

@@ -8,11 +8,11 @@
 
 #include <valkeyxx/print.hpp>
 
-#include "valkeyxx_cli/output/show.hpp"
-#include "valkeyxx_cli/prompt/command_guide.hpp"
-#include "valkeyxx_cli/prompt/made_reply.hpp"
-#include "valkeyxx_cli/prompt/setting_commands.hpp"
-#include "valkeyxx_cli/prompt/typed_line.hpp"
+#include "cli/output/show.hpp"
+#include "cli/prompt/command_guide.hpp"
+#include "cli/prompt/made_reply.hpp"
+#include "cli/prompt/setting_commands.hpp"
+#include "cli/prompt/typed_line.hpp"
 
 namespace valkeyxx::testing::prompt_test {
 

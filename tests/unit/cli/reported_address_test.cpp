@@ -1,5 +1,5 @@
 // Where the program connects to a node that it only knows from the report of another one.
-#include "valkeyxx_cli/topology/reported_address.hpp"
+#include "cli/topology/reported_address.hpp"
 
 #include <gtest/gtest.h>
 

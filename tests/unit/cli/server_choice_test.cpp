@@ -6,8 +6,8 @@
 
 #include <CLI/Error.hpp>
 
+#include "cli/options/server_choice.hpp"
 #include "unit/config/url_reading.hpp"
-#include "valkeyxx_cli/options/server_choice.hpp"
 
 namespace valkeyxx::testing::server_choice_test {
 

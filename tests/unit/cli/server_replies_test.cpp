@@ -1,11 +1,11 @@
 // Reading and joining what nodes report.
-#include "valkeyxx_cli/connection/server_replies.hpp"
+#include "cli/connection/server_replies.hpp"
 
 #include <gtest/gtest.h>
 
 #include <array>
 
-#include "valkeyxx_cli/connection/survey_merge.hpp"
+#include "cli/connection/survey_merge.hpp"
 
 namespace valkeyxx::testing::server_replies_test {
 namespace {

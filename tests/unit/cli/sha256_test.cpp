@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "valkeyxx_cli/doctor/rules/sha256.hpp"
+#include "cli/doctor/rules/sha256.hpp"
 
 namespace valkeyxx::cli::health::sha256_test {
 namespace {

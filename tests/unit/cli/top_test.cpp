@@ -3,9 +3,9 @@
 
 #include <random>
 
-#include "valkeyxx_cli/output/amounts.hpp"
-#include "valkeyxx_cli/top/model.hpp"
-#include "valkeyxx_cli/top/view.hpp"
+#include "cli/output/amounts.hpp"
+#include "cli/top/model.hpp"
+#include "cli/top/view.hpp"
 
 namespace valkeyxx::cli::live::top_test {
 namespace {

@@ -1,0 +1,53 @@
+// The client for a URL: of a cluster, of a service that sentinels monitor, or of a single server.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <utility>
+
+#include <valkeyxx/client.hpp>
+#include <valkeyxx/cluster.hpp>
+
+#include "cli/connection/first_contact.hpp"
+#include "cli/connection/time_limit.hpp"
+
+namespace valkeyxx::cli {
+
+/// A URL with one host does not say whether it is a node of a cluster or a single server. The first use asks it, on a
+/// connection of which the observer learns only if it fails. All functions that connect throw `exception`.
+class any_client {
+  public:
+    /// Does not connect.
+    /// @param limit  of with(), if it runs a single command. Finding out what the server is, is part of it
+    explicit any_client(config settings, std::optional<time_limit> limit = std::nullopt);
+
+    /// Returns the result of `use(client&)`.
+    template <class Use>
+    decltype(auto) with(Use use) {
+        return use(get(limit_.value_or(time_limit{settings_.command_timeout})));
+    }
+    client& get(const time_limit& limit);
+    /// nullptr unless the URL names exactly one node of a cluster.
+    /// @param command  the name of the one that fails if the server cannot be used
+    const named_node* named(const time_limit& limit, const std::string& command = {});
+
+    /// nullptr if it is not a cluster, or has not been used yet.
+    [[nodiscard]] cluster* of_cluster() noexcept { return nodes_ ? &*nodes_ : nullptr; }
+    /// After the first use: the settings for more clients of the same kind, which reach the same nodes.
+    [[nodiscard]] const config& settings() const noexcept { return settings_; }
+    /// Returns the client. Do not use this object afterwards.
+    [[nodiscard]] client take() &&;
+
+  private:
+    config settings_;
+    std::optional<time_limit> limit_;
+    std::optional<named_node> named_{};
+    std::optional<node_link> unasked_{};  // to the only host, until it has answered
+    std::optional<cluster> nodes_{};
+    std::optional<client> server_{};
+};
+
+/// The same, connected. Throws `exception`.
+any_client connected(const config& settings);
+
+}  // namespace valkeyxx::cli

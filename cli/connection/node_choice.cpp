@@ -1,0 +1,67 @@
+#include "cli/connection/node_choice.hpp"
+
+#include <algorithm>
+#include <array>
+#include <string>
+
+#include "cli/common/same_word.hpp"
+
+namespace valkeyxx::cli {
+
+namespace {
+
+constexpr std::array<std::string_view, 20> of_one_node{
+    "ACL",       "BGREWRITEAOF", "BGSAVE", "CLIENT",   "CLUSTER", "COMMANDLOG", "CONFIG",
+    "DEBUG",     "FAILOVER",     "INFO",   "LASTSAVE", "LATENCY", "MEMORY",     "MODULE",
+    "REPLICAOF", "ROLE",         "SAVE",   "SHUTDOWN", "SLAVEOF", "SLOWLOG"};
+// Subcommands of these commands that have the same reply on every node.
+constexpr std::array<std::string_view, 4> of_all{"CAT", "GENPASS", "HELP", "KEYSLOT"};
+
+// Where the library sends commands without a target. A test compares these lists with its table.
+constexpr auto for_all_nodes = std::to_array<std::string_view>(
+    {"ACL DELUSER", "ACL SAVE", "ACL SETUSER", "COMMANDLOG GET", "COMMANDLOG LEN", "COMMANDLOG RESET",
+     "CONFIG RESETSTAT", "CONFIG REWRITE", "CONFIG SET", "LATENCY RESET", "SCRIPT FLUSH", "SCRIPT LOAD", "SLOWLOG GET",
+     "SLOWLOG LEN", "SLOWLOG RESET"});
+constexpr auto for_all_primaries =
+    std::to_array<std::string_view>({"CLUSTER SLOT-STATS", "DBSIZE", "FLUSHALL", "FLUSHDB", "FUNCTION DELETE",
+                                     "FUNCTION FLUSH", "FUNCTION KILL", "FUNCTION LOAD", "FUNCTION RESTORE", "KEYS",
+                                     "MEMORY PURGE", "PING", "SCRIPT EXISTS", "SCRIPT KILL", "WAIT", "WAITAOF"});
+
+bool is_in(std::span<const std::string_view> names, std::string_view word) noexcept {
+    return std::any_of(names.begin(), names.end(), [word](std::string_view name) { return same_word(name, word); });
+}
+
+}  // namespace
+
+bool concerns_one_node(std::span<const std::string_view> words) noexcept {
+    return is_in(of_one_node, words[0]) && !(words.size() > 1 && is_in(of_all, words[1]));
+}
+
+std::optional<target> implied_nodes(std::span<const std::string_view> words) {
+    constexpr std::size_t longest = 16;  // more than any subcommand above: the word may be a large value
+    const auto two = std::string{words[0]} + " " + std::string{words.size() > 1 ? words[1].substr(0, longest) : ""};
+    if (is_in(for_all_nodes, two)) return on_all_nodes();
+    if (is_in(for_all_primaries, words[0]) || is_in(for_all_primaries, two)) return on_all_primaries();
+    return std::nullopt;
+}
+
+bool may_need_primary(std::string_view name) noexcept {
+    return same_word(name, "EVAL") || same_word(name, "EVALSHA") || same_word(name, "FCALL") ||
+           same_word(name.substr(0, 3), "FT.");
+}
+
+bool tells_of_a_node(std::string_view name) noexcept {
+    return !same_word(name, "CONFIG") && !same_word(name, "LATENCY") && !same_word(name, "MEMORY") &&
+           !same_word(name, "SHUTDOWN");
+}
+
+bool may_end_a_node(std::string_view name) noexcept {
+    return same_word(name, "SHUTDOWN") || same_word(name, "DEBUG");
+}
+
+std::string check_endpoint(const std::string& text) {
+    const auto address = parse_endpoint(text);
+    return address && !address->host.empty() ? "" : "\"" + text + "\" is not a host with a port";
+}
+
+}  // namespace valkeyxx::cli

@@ -1,0 +1,88 @@
+// Finds all nodes of a cluster, a Sentinel service or a single server with its replicas, and asks them at the same
+// time.
+//
+//   survey servers{settings};
+//   for (const auto& node : servers.run({.of_servers = {{"SLOWLOG", "GET"}}}, 2s).nodes) ...
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "cli/connection/node_link.hpp"
+#include "cli/connection/server_replies.hpp"
+
+namespace valkeyxx::cli {
+
+enum class deployment_kind : std::uint8_t { single_server, service, cluster };
+
+struct survey_questions {
+    std::vector<question> of_servers{};
+    std::vector<question> of_sentinels{};
+    bool follows_replication = true;  ///< of a single server: also find the servers that its INFO names
+    bool limits_each_query = false;   ///< the time limit is for each query to a node, not for all of them together
+};
+
+/// What the server at one address has said.
+struct node_visit {
+    endpoint address{};
+    std::optional<error> failure{};          ///< why it has said nothing; all results then have this error
+    result<value> ping = value{};            ///< an error such as LOADING, BUSY or NOPERM does not end the visit
+    std::chrono::microseconds round_trip{};  ///< of a PING on an open connection
+    result<value> info = value{};            ///< the default sections of INFO
+    bool is_sentinel = false;
+    bool is_in_cluster = false;
+    std::string id{};                     ///< its own ID in a cluster; empty if it does not tell
+    std::vector<listed_node> view{};      ///< the nodes that it knows: from CLUSTER, SENTINEL or INFO
+    std::optional<error> view_refused{};  ///< the error of CLUSTER NODES in a cluster, or of SENTINEL
+    node_answers answers{};               ///< to the caller's questions
+};
+
+struct surveyed_node {
+    /// The address is the announced one. In a cluster, the flags are those that another node gives it; role, slots and
+    /// open slots are its own words if it has answered, without slots that a node with a higher epoch has taken.
+    listed_node listed{};
+    /// Why the announced address does not lead to it. `unknown_node`: another server answers there, or it has none.
+    std::optional<error> failure{};
+    /// nullopt: it was not reached. In spite of a `failure`, it may have been reached at an address in the URL.
+    std::optional<node_visit> visit{};
+    std::optional<std::size_t> shard{};  ///< in the order of slots; nullopt: without slots, or a sentinel
+};
+
+struct survey_result {
+    deployment_kind kind = deployment_kind::single_server;
+    std::vector<surveyed_node> nodes{};  ///< each once: by shard, primaries first; sentinels last
+};
+
+/// Keeps its connections between calls, and starts from the nodes that it has found if those of the URL are gone. Each
+/// node is asked on a thread that ends with the call. Not thread-safe.
+class survey {
+  public:
+    /// Does not connect.
+    explicit survey(config settings);
+
+    /// Throws `exception` if no server answers, or none tells its nodes.
+    /// @param limit  for each node, from the moment when it is found. One that hangs delays only the return
+    survey_result run(const survey_questions& questions, std::chrono::milliseconds limit);
+    /// The same visits, not joined, of every address that was tried: those of the URL first. Returns also if all fail.
+    std::vector<node_visit> visit_all(const survey_questions& questions, std::chrono::milliseconds limit);
+    /// Asks any addresses; those where run() has found sentinels, as sentinels. The results are in the same order.
+    std::vector<node_answers> ask(std::span<const endpoint> addresses, std::span<const question> questions,
+                                  std::chrono::milliseconds limit);
+
+  private:
+    class round;
+
+    node_link& link_to(const endpoint& address, bool is_sentinel);
+
+    config settings_;
+    std::map<endpoint, node_link> links_{};
+    std::vector<listed_node> reached_{};  // in the last run that succeeded
+    std::optional<deployment_kind> kind_{};
+};
+
+}  // namespace valkeyxx::cli

@@ -1,0 +1,104 @@
+#include "cli/doctor/doctor.hpp"
+
+#include <algorithm>
+#include <stdexcept>
+
+#include <CLI/Config.hpp>
+#include <CLI/Formatter.hpp>
+
+#include "cli/doctor/examine.hpp"
+#include "cli/doctor/report.hpp"
+#include "cli/doctor/rules/rules.hpp"
+#include "cli/output/show.hpp"
+#include "cli/sample/sampler.hpp"
+
+namespace valkeyxx::cli {
+
+namespace health {
+namespace {
+
+// A wrong URL or password says nothing about the health of the servers.
+void require_access(const examination& exam) {
+    for (const examined_node& node : exam.nodes) {
+        if (exam.kind == deployment_kind::service || !node.is_seed || !node.info.has("sentinel_masters")) continue;
+        const auto service = fields::of_list(node.info.text("master0")).text("name");
+        throw std::runtime_error{node.name() + " is a sentinel: name its service, as in valkey+sentinel://HOST:PORT/" +
+                                 (service.empty() ? "NAME" : service)};
+    }
+    const auto refuses = [](const examined_node& node) {
+        return node.state == contact::login_refused || (node.state == contact::answers && !node.was_late &&
+                                                        node.view.empty() && node.unanswered.contains(subject_of_info));
+    };
+    if (exam.nodes.empty() || !std::ranges::all_of(exam.nodes, refuses)) return;
+    const examined_node& first = exam.nodes.front();
+    throw std::runtime_error{"cannot examine " + first.name() + ": " +
+                             (first.problem.empty() ? first.unanswered.at(subject_of_info) : first.problem) +
+                             " (check the user and the password; if they are right, name another node too)"};
+}
+
+// Without INFO, the lack of findings means little.
+void require_info(const examination& exam) {
+    const auto has_told = [](const examined_node& node) {
+        return !node.is_sentinel && !node.unanswered.contains(subject_of_info);
+    };
+    if (std::ranges::any_of(exam.nodes, has_told)) return;
+    throw std::runtime_error{
+        "no server has answered INFO, so their health is unknown. The user needs +ping +info +time +config|get "
+        "+acl|list +slowlog|get +client|list"};
+}
+
+// One node that has no finding says little about its cluster.
+void require_view(const examination& exam) {
+    const auto knows_others = [](const examined_node& node) { return !node.view.empty(); };
+    if (exam.kind != deployment_kind::cluster || std::ranges::any_of(exam.nodes, knows_others)) return;
+    throw std::runtime_error{
+        "no node has told the members of its cluster, so their health is unknown. The user needs +cluster|nodes "
+        "+cluster|info, and CLUSTER must not be renamed"};
+}
+
+void sample_primaries(const config& settings, const layout& plan, const sampling::sample_plan& keys, diagnosis& found) {
+    std::vector<endpoint> primaries;
+    for (const shard& one : plan.shards) {
+        if (one.primary.is_down()) {
+            found.not_checked("keys", one.primary.name(), "it runs no commands");
+        } else if (one.has_keys) {
+            primaries.push_back(one.primary.node->address);
+        }
+    }
+    check_keys(sampling::sample_keys(settings, primaries, keys), found);
+}
+
+}  // namespace
+}  // namespace health
+
+doctor::doctor(CLI::App& program)
+    : app_{*program.add_subcommand("doctor", "Find what is wrong with the servers, and say what to do")} {
+    app_.footer(
+        "It only reads. Exit code: 0 no findings, 2 warnings, 3 critical findings, 1 it could not examine the "
+        "servers.\n"
+        "Example: valkeyxx doctor --url valkey://127.0.0.1:7000,127.0.0.1:7001");
+    connection_.add_cluster(app_, "Time limit for each round of questions, such as 500ms or 5s (default: 2s)");
+    app_.add_flag("--json", json_, "Print one line of JSON");
+    keys_.time = std::chrono::seconds{5};
+    sampling::add_options(app_, keys_, "5s");
+}
+
+int doctor::run() const {
+    auto settings = connection_.settings();
+    if (!connection_.has_deadline()) settings.command_timeout = std::chrono::seconds{2};
+    settings.connect_timeout = settings.command_timeout;
+    const auto exam = health::examine(settings, settings.command_timeout);
+    health::require_access(exam);
+    const auto plan = health::layout_of(exam);
+    auto found = health::diagnose(exam, plan);
+    if (keys_.big || keys_.hot) health::sample_primaries(settings, plan, keys_, found);
+    write_result(json_ ? health::report_json(plan, found) : health::report_text(plan, found));
+    if (found.worst() == health::severity::ok) {
+        health::require_info(exam);
+        health::require_view(exam);
+        return 0;
+    }
+    return found.worst() == health::severity::warning ? 2 : 3;
+}
+
+}  // namespace valkeyxx::cli

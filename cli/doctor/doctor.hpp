@@ -1,0 +1,27 @@
+// valkeyxx doctor: finds what is wrong with the servers, and says what to do.
+#pragma once
+
+#include <CLI/App.hpp>
+
+#include "cli/options/connection_options.hpp"
+#include "cli/sample/sample_options.hpp"
+
+namespace valkeyxx::cli {
+
+class doctor {
+  public:
+    /// Adds the subcommand to the program.
+    explicit doctor(CLI::App& program);
+
+    [[nodiscard]] bool chosen() const { return app_.parsed(); }
+    /// Returns 0 without findings, 2 for warnings and 3 for critical ones. Throws if it may not examine any node.
+    [[nodiscard]] int run() const;
+
+  private:
+    CLI::App& app_;
+    connection_options connection_;
+    sampling::sample_plan keys_{};
+    bool json_ = false;
+};
+
+}  // namespace valkeyxx::cli

@@ -1,0 +1,109 @@
+#include "cli/doctor/report.hpp"
+
+#include <algorithm>
+
+#include <nlohmann/json.hpp>
+
+#include <valkeyxx/print.hpp>
+
+#include "cli/common/split.hpp"
+#include "cli/output/text.hpp"
+
+namespace valkeyxx::cli::health {
+
+namespace {
+
+std::string level_name(severity level) {
+    if (level == severity::ok) return "ok";
+    return level == severity::warning ? "warning" : "critical";
+}
+
+std::string kind_name(const layout& plan) {
+    if (plan.kind == deployment_kind::single_server) return plan.shards.empty() ? "unknown" : "server";
+    return plan.kind == deployment_kind::cluster ? "cluster" : "sentinel";
+}
+
+std::size_t known_nodes(const layout& plan) {
+    return plan.shards.empty() ? plan.nodes.size() : plan.members().size();
+}
+
+std::size_t answering_nodes(const layout& plan) {
+    return static_cast<std::size_t>(std::ranges::count(plan.nodes, contact::answers, &examined_node::state));
+}
+
+std::string wrapped(std::string_view text) {
+    constexpr std::size_t width = 100;
+    std::string all;
+    std::string line = " ";
+    for (const auto word : parts_of(text, " ")) {
+        if (line.size() + word.size() >= width) all += std::exchange(line, "   ") + "\n";
+        line += " " + std::string{word};
+    }
+    return all + line + "\n";
+}
+
+std::string fact_lines(const std::string& start, const std::vector<evidence>& facts, std::size_t most) {
+    std::string text;
+    for (const evidence& fact : std::span{facts}.first(std::min(most, facts.size()))) {
+        text += start + to_line((fact.nodes.empty() ? "" : some_of(fact.nodes) + ": ") + fact.text) + "\n";
+    }
+    return facts.size() <= most
+               ? text
+               : text + start + "and " + std::to_string(facts.size() - most) + " more; --json has all\n";
+}
+
+std::string summary(const layout& plan, const diagnosis& found) {
+    const auto& all = found.findings();
+    const bool is_partial = std::ranges::any_of(plan.nodes, [](const auto* node) { return !node->unanswered.empty(); });
+    const auto critical = static_cast<std::size_t>(
+        std::ranges::count(all, severity::critical, [](const auto& f) { return f.second.level; }));
+    return std::to_string(answering_nodes(plan)) + " of " + counted(known_nodes(plan), "node") + " answered. " +
+           (all.empty() ? "No findings."
+                        : counted(all.size(), "finding") + ", " + std::to_string(critical) + " critical.") +
+           (is_partial ? " The check is incomplete: see \"Not checked\"." : "") + "\n";
+}
+
+}  // namespace
+
+std::string report_text(const layout& plan, const diagnosis& found) {
+    std::string text = summary(plan, found);
+    for (const auto& [what, one] : found.findings()) {
+        const description about = describe(what);
+        text += (one.level == severity::critical ? "\nCRITICAL " : "\nWARNING ") + std::string{about.title} + " [" +
+                std::string{about.name} + "]\n";
+        text += fact_lines("  ", one.facts, 6) + wrapped("What to do: " + std::string{about.advice});
+    }
+    if (!found.findings().empty())
+        text += "\nTo send a command to one node: valkeyxx exec --url URL --node HOST:PORT COMMAND\n";
+    if (!found.unchecked().empty()) text += "\nNot checked\n";
+    for (const auto& [subject, reasons] : found.unchecked()) text += fact_lines("  " + subject + ": ", reasons, 2);
+    return text;
+}
+
+std::string report_json(const layout& plan, const diagnosis& found) {
+    using json = nlohmann::ordered_json;
+    json findings = json::array();
+    for (const auto& [what, one] : found.findings()) {
+        json facts = json::array();
+        for (const evidence& fact : one.facts) facts.push_back({{"nodes", fact.nodes}, {"text", fact.text}});
+        const description about = describe(what);
+        findings.push_back({{"name", about.name},
+                            {"severity", level_name(one.level)},
+                            {"title", about.title},
+                            {"evidence", facts},
+                            {"advice", about.advice}});
+    }
+    json unchecked = json::array();
+    for (const auto& [subject, reasons] : found.unchecked()) {
+        for (const evidence& reason : reasons)
+            unchecked.push_back({{"subject", subject}, {"nodes", reason.nodes}, {"reason", reason.text}});
+    }
+    return json_line({{"severity", level_name(found.worst())},
+                      {"kind", kind_name(plan)},
+                      {"nodes", known_nodes(plan)},
+                      {"answered", answering_nodes(plan)},
+                      {"findings", findings},
+                      {"not_checked", unchecked}});
+}
+
+}  // namespace valkeyxx::cli::health

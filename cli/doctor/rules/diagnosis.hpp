@@ -1,0 +1,51 @@
+// What the rules have found, and what they could not check.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "cli/doctor/rules/illness.hpp"
+
+namespace valkeyxx::cli::health {
+
+enum class severity : std::uint8_t {
+    ok,
+    warning,   ///< commands work, but are slow or at risk
+    critical,  ///< commands fail now
+};
+
+/// One fact, and all nodes of which it is true.
+struct evidence {
+    std::vector<std::string> nodes{};  ///< addresses; none if it is about the whole deployment
+    std::string text{};
+    severity level = severity::ok;
+};
+
+struct finding {
+    severity level = severity::ok;
+    std::vector<evidence> facts{};  ///< the most severe first
+};
+
+class diagnosis {
+  public:
+    /// @param node  empty for the whole deployment
+    void add(illness what, severity level, const std::string& node, const std::string& fact);
+    void not_checked(const std::string& subject, const std::string& node, const std::string& reason);
+
+    [[nodiscard]] const std::map<illness, finding>& findings() const { return findings_; }
+    /// The reasons for each subject.
+    [[nodiscard]] const std::map<std::string, std::vector<evidence>>& unchecked() const { return unchecked_; }
+    [[nodiscard]] severity worst() const;
+
+  private:
+    std::map<illness, finding> findings_;
+    std::map<std::string, std::vector<evidence>> unchecked_;
+};
+
+inline severity critical_if(bool commands_fail) {
+    return commands_fail ? severity::critical : severity::warning;
+}
+
+}  // namespace valkeyxx::cli::health

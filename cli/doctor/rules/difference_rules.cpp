@@ -1,0 +1,156 @@
+// What should be the same on all nodes.
+#include <algorithm>
+#include <array>
+#include <functional>
+#include <set>
+
+#include "cli/common/split.hpp"
+#include "cli/doctor/rules/rules.hpp"
+
+namespace valkeyxx::cli::health {
+
+namespace {
+
+// Beginnings of names. Only these settings are ever printed: any other could be a secret.
+constexpr auto compared_settings = std::to_array<std::string_view>({"active",
+                                                                    "aof-",
+                                                                    "appendfsync",
+                                                                    "appendonly",
+                                                                    "auto-aof-",
+                                                                    "client-output-buffer-limit",
+                                                                    "client-query-buffer-limit",
+                                                                    "cluster-allow-",
+                                                                    "cluster-databases",
+                                                                    "cluster-migration-barrier",
+                                                                    "cluster-node-timeout",
+                                                                    "cluster-preferred-endpoint-type",
+                                                                    "cluster-replica-validity-factor",
+                                                                    "cluster-require-full-coverage",
+                                                                    "databases",
+                                                                    "hash-max-",
+                                                                    "hz",
+                                                                    "io-threads",
+                                                                    "lazyfree-",
+                                                                    "lfu-",
+                                                                    "list-",
+                                                                    "lua-time-limit",
+                                                                    "maxclients",
+                                                                    "maxmemory",
+                                                                    "min-replicas-",
+                                                                    "notify-keyspace-events",
+                                                                    "protected-mode",
+                                                                    "proto-max-bulk-len",
+                                                                    "repl-backlog-",
+                                                                    "repl-diskless-",
+                                                                    "repl-ping-replica-period",
+                                                                    "repl-timeout",
+                                                                    "replica-ignore-",
+                                                                    "replica-read-only",
+                                                                    "replica-serve-stale-data",
+                                                                    "save",
+                                                                    "set-max-",
+                                                                    "slowlog-",
+                                                                    "stop-writes-on-bgsave-error",
+                                                                    "stream-node-",
+                                                                    "tcp-keepalive",
+                                                                    "timeout",
+                                                                    "tls-auth-clients",
+                                                                    "tls-cluster",
+                                                                    "tls-replication",
+                                                                    "zset-max-"});
+
+bool is_compared(std::string_view name, deployment_kind kind) {
+    if (name.find('.') != std::string_view::npos) return false;  // of a module
+    // Where roles never change, it is usual that only some nodes save.
+    if (kind == deployment_kind::single_server && (name == "save" || name.starts_with("append"))) return false;
+    return std::ranges::any_of(compared_settings, [name](auto start) { return name.starts_with(start); });
+}
+
+using nodes_by_value = std::map<std::string, std::vector<std::string>>;
+using comparisons = std::map<std::string, nodes_by_value>;  // by subject
+using wording = std::function<std::string(const std::string& own, const std::string& usual)>;
+
+// Names the nodes that do not have the most common value.
+void report_unusual(const comparisons& all, illness what, const wording& words, diagnosis& found) {
+    for (const auto& [subject, values] : all) {
+        const auto usual = std::ranges::max_element(values, {}, [](const auto& v) { return v.second.size(); });
+        for (const auto& [own, nodes] : values) {
+            if (own == usual->first) continue;
+            const auto fact = subject + " " + words(own, usual->first) + " on " + some_of(usual->second);
+            for (const auto& node : nodes) found.add(what, severity::warning, node, fact);
+        }
+    }
+}
+
+std::string with_values(const std::string& own, const std::string& usual) {
+    return "is \"" + own + "\", but \"" + usual + "\"";
+}
+
+// The ACL rules of the first list that the second lacks, without the digests of passwords.
+std::string extra_rules(const std::string& rules, const std::string& others) {
+    const auto known = parts_of(others, " ");
+    std::vector<std::string> extra;
+    for (const auto rule : parts_of(rules, " ")) {
+        if (std::ranges::count(known, rule) == 0)
+            extra.emplace_back(rule.find_first_of("#><!") == 0 ? "a password" : rule);
+    }
+    return some_of(extra);
+}
+
+std::string without_passwords(const std::string& own, const std::string& usual) {
+    if (own.empty()) return "is missing, but exists";
+    if (usual.empty()) return "exists, but not";
+    const auto more = extra_rules(own, usual);
+    const auto fewer = extra_rules(usual, own);
+    if (more.empty()) return "lacks " + fewer + ", which it has";
+    return "has " + more + (fewer.empty() ? ", which it lacks" : " instead of " + fewer + " that it has");
+}
+
+// Versions write the same rights in different words, so only nodes of one version are compared.
+void compare_users(const std::vector<const examined_node*>& nodes, diagnosis& found) {
+    std::set<std::string> names;
+    for (const examined_node* node : nodes) {
+        for (const auto& [name, rules] : node->users) names.insert(name);
+    }
+    comparisons users;
+    for (const examined_node* node : nodes) {
+        for (const auto& name : names) {
+            std::string rules;
+            if (const auto user = node->users.find(name); user != node->users.end()) {
+                for (const auto& rule : user->second) rules += rule + " ";
+            }
+            users["the user " + name][rules].push_back(node->name());
+        }
+    }
+    report_unusual(users, illness::users_differ, without_passwords, found);
+}
+
+std::string version_of(const fields& info) {
+    return info.has("valkey_version") ? "Valkey " + info.text("valkey_version") : "Redis " + info.text("redis_version");
+}
+
+}  // namespace
+
+void check_differences(const layout& plan, diagnosis& found) {
+    comparisons settings;
+    comparisons versions;
+    std::map<std::string, std::vector<const examined_node*>> with_users;
+    for (const examined_node* node : plan.nodes) {
+        for (const auto& [name, text] : node->settings.starting_with("")) {
+            if (is_compared(name, plan.kind)) settings[name][text].push_back(node->name());
+        }
+        for (const char* name : {"quorum", "down-after-milliseconds", "failover-timeout", "parallel-syncs"}) {
+            if (node->watched.primary.has(name))
+                settings[name][node->watched.primary.text(name)].push_back(node->name());
+        }
+        if (!node->info.has("redis_version")) continue;
+        versions[node->is_sentinel ? "the sentinel" : "the server"][version_of(node->info)].push_back(node->name());
+        if (!node->users.empty()) with_users[version_of(node->info)].push_back(node);
+    }
+    report_unusual(settings, illness::settings_differ, with_values, found);
+    report_unusual(versions, illness::versions_differ, with_values, found);
+    if (with_users.size() > 1) found.not_checked("users", "", "they are not compared between versions");
+    for (const auto& [version, nodes] : with_users) compare_users(nodes, found);
+}
+
+}  // namespace valkeyxx::cli::health

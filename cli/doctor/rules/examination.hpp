@@ -1,0 +1,105 @@
+// All that was collected from the nodes: the input of the rules. Times are in seconds.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "cli/connection/survey.hpp"
+#include "cli/doctor/rules/fields.hpp"
+
+namespace valkeyxx::cli::health {
+
+enum class contact : std::uint8_t {
+    answers,
+    unreachable,
+    silent,
+    paused,  ///< it holds all commands back
+    busy,
+    loading,
+    full,
+    login_refused,
+    certificate_refused,
+};
+
+/// Without its arguments, which may be secrets.
+struct slow_command {
+    std::string name{};  ///< in lower case
+    std::string client{};
+    double seconds = 0;
+    double age = 0;
+};
+
+struct connected_client {
+    std::string id{};
+    std::string name{};
+    std::string address{};
+    std::string flags{};
+    std::string last_command{};
+    double bytes = 0;
+};
+
+/// What a sentinel says about the service.
+struct sentinel_report {
+    fields primary{};
+    bool is_unknown = false;  ///< it does not monitor this service
+    std::string no_quorum{};  ///< the error of SENTINEL CKQUORUM
+};
+
+/// What cannot be checked without INFO.
+inline constexpr const char* subject_of_info = "memory, saves, clients and replication";
+
+/// The server at one address. What it has not told is empty.
+struct examined_node {
+    endpoint address{};
+    bool is_seed = false;
+    bool is_sentinel = false;
+    contact state = contact::answers;
+    std::string problem{};  ///< the error that has led to `state`
+    bool was_late = false;  ///< it has missed the time limit of a look
+    std::string ping_error{};
+    bool holds_writes = false;
+
+    std::string id{};
+    std::vector<listed_node> view{};
+    fields cluster{};                            ///< CLUSTER INFO
+    std::set<std::string> callers{};             ///< IDs of the nodes that have connected to its cluster bus
+    std::map<std::string, double> open_pings{};  ///< by ID: how long it has waited for a PONG on the bus
+    std::map<std::uint16_t, std::uint64_t> stranded_keys{};  ///< how many it has in slots of other nodes
+    sentinel_report watched{};
+
+    fields info{};
+    fields earlier{};     ///< INFO at the first look, which ended for all nodes a second before the next began
+    double interval = 0;  ///< between both
+    fields settings{};    ///< contains passwords
+    std::map<std::string, std::set<std::string>> users{};  ///< their ACL rules, with digests of passwords
+    std::vector<slow_command> slow_log{};                  ///< the newest first
+    std::vector<connected_client> clients{};
+
+    std::optional<double> round_trip{};  ///< the best of several
+    double clock_ahead = 0;              ///< of this machine, beyond what the round trip can explain
+    std::optional<double> certificate_left{};
+    std::map<std::string, std::string> unanswered{};  ///< why a subject cannot be checked
+
+    [[nodiscard]] std::string name() const { return address.text(); }
+    [[nodiscard]] bool is_replica() const { return info.text("role") == "slave"; }
+    /// Of a counter in INFO between both looks; 0 if there was only one.
+    /// @param part  of a value such as "calls=1,usec=5"
+    [[nodiscard]] double growth(std::string_view field, std::string_view part = {}) const {
+        const auto in = [&](const fields& all) {
+            return part.empty() ? all.number(field) : fields::of_list(all.text(field)).number(part);
+        };
+        return interval > 0 ? std::max(0.0, in(info)-in(earlier)) : 0;
+    }
+};
+
+struct examination {
+    deployment_kind kind = deployment_kind::single_server;
+    std::vector<examined_node> nodes{};  ///< those of the URL first. A server may appear under several addresses
+};
+
+}  // namespace valkeyxx::cli::health

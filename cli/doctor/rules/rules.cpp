@@ -1,0 +1,21 @@
+#include "cli/doctor/rules/rules.hpp"
+
+namespace valkeyxx::cli::health {
+
+diagnosis diagnose(const examination& exam, const layout& plan) {
+    diagnosis found;
+    check_contact(exam, plan, found);
+    for (const examined_node* node : plan.nodes) {
+        check_resources(*node, found);
+        for (const auto& [subject, reason] : node->unanswered) found.not_checked(subject, node->name(), reason);
+    }
+    check_load(plan, found);
+    check_replication(plan, found);
+    if (plan.kind == deployment_kind::cluster) check_cluster(plan, found);
+    if (plan.kind == deployment_kind::service) check_sentinels(plan, found);
+    check_placement(plan, found);
+    check_differences(plan, found);
+    return found;
+}
+
+}  // namespace valkeyxx::cli::health

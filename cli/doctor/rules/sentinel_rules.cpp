@@ -1,0 +1,73 @@
+// Whether the sentinels see the service, agree on its primary, and could replace it.
+#include <algorithm>
+
+#include "cli/doctor/rules/rules.hpp"
+
+namespace valkeyxx::cli::health {
+
+namespace {
+
+void check_sight(const layout& plan, diagnosis& found) {
+    for (const member& who : plan.members()) {
+        if (who.node->state != contact::answers || who.node->watched.is_unknown) continue;
+        for (const auto& sentinel : who.lost_by) {
+            found.add(illness::sentinel_blind, severity::warning, sentinel,
+                      "cannot reach " + who.name() + ", which answers this program");
+        }
+    }
+    for (const member& sentinel : plan.sentinels) {
+        const fields& service = sentinel.node->watched.primary;
+        const auto running =
+            std::ranges::count_if(plan.sentinels, [](const member& one) { return !one.node->view.empty(); });
+        if (service.has("num-other-sentinels") &&
+            service.number("num-other-sentinels") + 1 < static_cast<double>(running)) {
+            found.add(illness::sentinel_blind, severity::warning, sentinel.name(),
+                      "knows " + service.text("num-other-sentinels") + " of the " + std::to_string(running - 1) +
+                          " other sentinels");
+        }
+    }
+}
+
+// CKQUORUM counts a dead sentinel until down-after-milliseconds have passed.
+void check_quorum(const layout& plan, const member& primary, diagnosis& found) {
+    const auto usable = static_cast<std::size_t>(std::ranges::count_if(plan.sentinels, [](const member& one) {
+        const bool only_hidden = one.node->state == contact::unreachable && one.is_heard();
+        return (!one.is_down() || only_hidden) && !one.node->watched.is_unknown;
+    }));
+    const severity level = critical_if(primary.is_down());
+    if (usable < plan.votes_needed()) {
+        found.add(illness::sentinel_quorum, level, "",
+                  std::to_string(usable) + " of " + counted(plan.sentinels.size(), "sentinel") +
+                      " can vote, and a failover needs " + std::to_string(plan.votes_needed()));
+        return;
+    }
+    for (const member& one : plan.sentinels) {
+        if (const auto& refusal = one.node->watched.no_quorum; !refusal.empty())
+            found.add(illness::sentinel_quorum, level, one.name(), refusal);
+    }
+}
+
+}  // namespace
+
+void check_sentinels(const layout& plan, diagnosis& found) {
+    for (const examined_node* node : plan.nodes) {
+        if (node->watched.is_unknown)
+            found.add(illness::sentinel_blind, critical_if(plan.shards.empty()), node->name(),
+                      "monitors no service of this name");
+        if (node->info.number("sentinel_tilt") > 0)
+            found.add(illness::sentinel_blind, severity::warning, node->name(), "is in TILT mode, and takes no action");
+    }
+    if (plan.shards.empty()) return;
+    const member& primary = plan.shards.front().primary;
+    check_sight(plan, found);
+    check_quorum(plan, primary, found);
+    for (const member& one : plan.sentinels) {
+        if (const listed_node* named = named_primary(*one.node);
+            named != nullptr && named->address != primary.address) {
+            found.add(illness::sentinels_disagree, severity::critical, one.name(),
+                      "names " + named->address.text() + ", while others name " + primary.name());
+        }
+    }
+}
+
+}  // namespace valkeyxx::cli::health

@@ -1,0 +1,265 @@
+#include "cli/exec/command_runner.hpp"
+
+#include <algorithm>
+#include <array>
+#include <stdexcept>
+#include <utility>
+#include <vector>
+
+#include <valkeyxx/observer.hpp>
+
+#include "cli/common/same_word.hpp"
+#include "cli/connection/node_choice.hpp"
+#include "cli/connection/roster.hpp"
+#include "cli/exec/delivery_watch.hpp"
+#include "cli/observation/observation.hpp"
+#include "cli/output/text.hpp"
+
+namespace valkeyxx::cli {
+
+namespace running {
+
+namespace {
+
+// One command on its way.
+struct call {
+    std::span<const std::string_view> words;
+    command<value> request;
+    time_limit limit;
+    bool may_block_longer;
+
+    [[nodiscard]] key_route route() const { return request.encoded().facts().route; }
+    [[nodiscard]] bool needs_node() const { return may_end_a_node(words[0]) || route() == key_route::named_node; }
+    [[nodiscard]] command<value> timed() const {
+        const bool may_block = request.encoded().facts().how == handling::blocks || route() == key_route::unlisted;
+        return may_block && may_block_longer ? request : command<value>{request}.within(limit.left());
+    }
+    // A server that does what SHUTDOWN requests closes the connection without a reply.
+    [[nodiscard]] bool has_shut_down(const result<value>& reply) const {
+        return !reply && same_word(words[0], "SHUTDOWN") && reply.error() == errc::connection_lost &&
+               reply.error().may_have_run();
+    }
+};
+
+bool is_redirect(const result<value>& reply) {
+    return !reply && (reply.error().server_code() == "MOVED" || reply.error().server_code() == "ASK");
+}
+
+config watched(config settings, std::shared_ptr<observer> watch) {
+    settings.watcher = both(settings.watcher, std::move(watch));
+    return settings;
+}
+
+// For a command that only the server knows. False also if it does not tell.
+bool has_keys(const call& c, client& server) {
+    std::vector<std::string_view> words{"COMMAND", "GETKEYS"};
+    words.insert(words.end(), c.words.begin(), c.words.end());
+    const auto keys = server.try_execute(raw(std::span{std::as_const(words)}).within(c.limit.left()));
+    return keys && keys->size() != 0;
+}
+
+}  // namespace
+
+}  // namespace running
+
+class command_runner::state {
+  public:
+    state(config settings, run_choices choices)
+        : choices_{std::move(choices)}, servers_{running::watched(std::move(settings), watch_)} {}
+
+    int run(std::span<const std::string_view> words) {
+        answered_by_.reset();
+        const call c = prepare(words);
+        if (choices_.to && !choices_.to->many()) return print(c, run_only_at(c, choices_.to->nodes().at(0)));
+        const named_node* const named = servers_.named(c.limit, c.request.encoded().name());
+        if (choices_.to) return run_each(c, *choices_.to, named);
+        if (named != nullptr && belongs_on(c, *named)) {
+            const auto reply = run_at(c, link_to(named->address));
+            if (!running::is_redirect(reply)) return print_from(c, *named, reply);
+        }
+        client& nodes = servers_.get(c.limit);
+        const config& settings = servers_.settings();
+        if (c.needs_node() && (settings.cluster || !settings.service.empty())) {
+            throw std::invalid_argument{std::string{words[0]} + " needs a node: use --node HOST:PORT"};
+        }
+        const auto group = implied_nodes(words);
+        if (group && has_several(*group)) return run_joined(c, nodes, *group);
+        return run_anywhere(c, nodes, named != nullptr);
+    }
+
+    [[nodiscard]] const std::optional<endpoint>& answered_by() const { return answered_by_; }
+    any_client& servers() { return servers_; }
+
+  private:
+    using call = running::call;
+
+    [[nodiscard]] call prepare(std::span<const std::string_view> words) const {
+        auto request = raw(words);
+        if (choices_.across_slots) request = across_slots(std::move(request));
+        // Such a command ends the connection. If it were repeated, a server that was restarted would end again.
+        if (may_end_a_node(words[0])) request = std::move(request).retry(retry_on::nothing);
+        return {.words = words,
+                .request = std::move(request),
+                .limit = time_limit{servers_.settings().command_timeout},
+                .may_block_longer = !servers_.settings().limit_blocking};
+    }
+
+    [[nodiscard]] bool has_several(const target& group) const {
+        const config& settings = servers_.settings();
+        const bool has_replicas = !settings.service.empty() || !settings.replicas.empty();
+        return settings.cluster || (has_replicas && group.to() != target::where::all_primaries);
+    }
+
+    bool belongs_on(const call& c, const named_node& named) {
+        if (c.needs_node()) return true;
+        if (c.route() == key_route::unlisted) return !running::has_keys(c, link_to(named.address).server());
+        // No client of the cluster finds its keys. For those of other nodes it redirects.
+        const bool has_key = c.route() == key_route::slot && c.request.encoded().facts().how != handling::names_slot;
+        if (c.route() != key_route::any) return has_key && named.has_slots && !named.listed;
+        if (named.is_busy && c.words.size() == 2 && same_word(c.words[1], "KILL")) return true;
+        if (implied_nodes(c.words))
+            return !named.listed && (concerns_one_node(c.words) || same_word(c.words[0], "PING"));
+        return !may_need_primary(c.words[0]) || (named.has_slots && servers_.settings().reads == read_from::primary);
+    }
+
+    // A runner has only one such address.
+    node_link& link_to(const endpoint& address, bool read_only = false) {
+        auto& link = links_.at(read_only ? 1 : 0);
+        if (link) return *link;
+        config settings = servers_.settings();
+        const bool is_sentinel = !settings.service.empty() && std::ranges::count(settings.seeds, address) != 0;
+        if (is_sentinel) settings = with_sentinel_access(std::move(settings));
+        if (read_only) settings.on_connect.push_back({"READONLY"});
+        return link.emplace(std::move(settings), address);
+    }
+
+    result<value> run_at(const call& c, node_link& link) {
+        auto reply = link.run(c.timed());
+        if (reply || is_error_reply(reply.error())) answered_by_ = link.address();
+        return reply;
+    }
+
+    // A replica answers reads only after READONLY, which other servers may refuse.
+    result<value> run_only_at(const call& c, const endpoint& address) {
+        auto reply = run_at(c, link_to(address));
+        if (reply || (reply.error().server_code() != "MOVED" && reply.error().server_code() != "REDIRECT"))
+            return reply;
+        auto read = run_at(c, link_to(address, true));
+        return read || read.error().executed() != executed::no ? read : reply;
+    }
+
+    int run_anywhere(const call& c, client& nodes, bool is_named) {
+        const bool is_unknown = servers_.settings().cluster && !is_named && c.route() == key_route::unlisted;
+        const bool names_node = tells_of_its_node(c) || (is_named && c.route() == key_route::any) ||
+                                (is_unknown && !running::has_keys(c, nodes));
+        watch_->take();
+        const auto reply = nodes.try_execute(c.timed());
+        const auto made = watch_->take();
+        answered_by_ = made.size() == 1 && !made.begin()->second ? std::optional{made.begin()->first} : std::nullopt;
+        print(c, reply);
+        if (names_node && servers_.settings().cluster && nodes.topology()->nodes().size() > 1) tell_node(c);
+        return 0;
+    }
+
+    // The library joins the replies.
+    int run_joined(const call& c, client& nodes, const target& group) {
+        const roster expected{nodes, servers_.settings(), group, c.limit};
+        if (const auto& wrong = expected.wrong_address()) {
+            throw exception{error{
+                errc::unknown_node,
+                c.request.encoded().name() + " was not sent: a node announces " + wrong->text() +
+                    ", where another server answers; use --all-primaries or --all-nodes, which check each address"}};
+        }
+        watch_->take();
+        const auto reply = nodes.try_execute(c.timed());
+        const auto made = watch_->take();
+        if (made.empty()) return print(c, reply);
+        const reach found = expected.compare(c.request.encoded().name(), made);
+        if (reply) print(c, reply);
+        // Health checks compare all output with PONG.
+        if (!found.is_complete() || !same_word(c.words[0], "PING")) std::ranges::for_each(found.sentences, complain);
+        if (!reply) throw exception{reply.error()};
+        return found.is_misdirected ? 1 : 0;
+    }
+
+    int run_each(const call& c, const target& group, const named_node* named) {
+        roster expected{servers_.get(c.limit), servers_.settings(), group, c.limit};
+        std::vector<node_result<value>> replies;
+        if (named != nullptr && expected.adopt(*named)) {
+            replies.push_back({.node = named->address, .reply = link_to(named->address).run(c.timed())});
+        }
+        try {
+            for (auto& one : servers_.get(c.limit).execute_each(c.timed(), expected.checked_target()))
+                replies.push_back(std::move(one));
+        } catch (const exception& failure) {
+            if (failure.error() != errc::unknown_node) throw;
+            if (replies.empty()) {  // clients know no node of the group: all may have failed
+                const reach none = expected.compare(c.request.encoded().name(), {});
+                if (!none.is_complete()) std::ranges::for_each(none.sentences, complain);
+                throw;
+            }
+        }
+        deliveries made;
+        for (const auto& [node, reply] : replies) {
+            note_delivery(made, node, reply || c.has_shut_down(reply) ? nullptr : &reply.error());
+        }
+        std::erase_if(replies, [&c](const auto& one) { return c.has_shut_down(one.reply); });
+        std::ranges::sort(replies, {}, &node_result<value>::node);
+        write_result(shown(replies, c.words, choices_.how));
+        bool has_failed = false;
+        for (const auto& [_, reply] : replies) {
+            has_failed = has_failed || !reply;
+            if (!reply && choices_.how != format::json) complain(reply.error().message());  // JSON includes the errors
+        }
+        const reach found = expected.compare(c.request.encoded().name(), made);
+        if (has_several(group)) std::ranges::for_each(found.sentences, complain);
+        return has_failed || found.is_misdirected ? 1 : 0;
+    }
+
+    int print(const call& c, const result<value>& reply) {
+        if (!c.has_shut_down(reply)) write_result(shown(reply.value(), c.words, choices_.how, choices_.delimiter));
+        return 0;
+    }
+
+    int print_from(const call& c, const named_node& named, const result<value>& reply) {
+        print(c, reply);
+        if (!named.has_peers) return 0;
+        if (implied_nodes(c.words) && concerns_one_node(c.words)) {
+            complain(c.request.encoded().name() + " reached only " + named.address.text() +
+                     ", which clients of its cluster do not use; for the other nodes too, use --all-nodes");
+        } else if (tells_of_its_node(c)) {
+            tell_node(c);
+        }
+        return 0;
+    }
+
+    static bool tells_of_its_node(const call& c) { return concerns_one_node(c.words) && tells_of_a_node(c.words[0]); }
+    void tell_node(const call& c) const {
+        if (!choices_.tells_node || !answered_by_) return;
+        complain(std::string{c.words[0]} + " was answered by " + answered_by_->text());
+    }
+
+    run_choices choices_;
+    std::shared_ptr<delivery_watch> watch_ = std::make_shared<delivery_watch>();
+    any_client servers_;
+    std::optional<endpoint> answered_by_;
+    std::array<std::optional<node_link>, 2> links_;  // without and with READONLY
+};
+
+command_runner::command_runner(config settings, run_choices choices)
+    : state_{std::make_unique<state>(std::move(settings), std::move(choices))} {}
+command_runner::~command_runner() = default;
+
+int command_runner::run(std::span<const std::string_view> command) {
+    return state_->run(command);
+}
+
+std::optional<endpoint> command_runner::answered_by() const {
+    return state_->answered_by();
+}
+
+any_client& command_runner::servers() {
+    return state_->servers();
+}
+
+}  // namespace valkeyxx::cli

@@ -1,0 +1,142 @@
+// The options of exec, and the commands that it refuses.
+#include "cli/exec/exec.hpp"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <stdexcept>
+#include <thread>
+#include <utility>
+
+#include <CLI/Config.hpp>
+#include <CLI/Formatter.hpp>
+
+#include "cli/common/pipe_input.hpp"
+#include "cli/common/same_word.hpp"
+#include "cli/options/duration.hpp"
+#include "cli/options/misplaced_url.hpp"
+#include "cli/output/text.hpp"
+
+namespace valkeyxx::cli {
+
+namespace {
+
+// These commands have several replies or none, so there is not one reply to print. With the subcommand to use.
+constexpr std::array<std::pair<std::string_view, std::string_view>, 6> without_one_reply{{
+    {"SUBSCRIBE", "pubsub sub"},
+    {"PSUBSCRIBE", "pubsub psub"},
+    {"SSUBSCRIBE", "pubsub ssub"},
+    {"MONITOR", "monitor"},
+    {"SYNC", "monitor"},
+    {"PSYNC", "monitor"},
+}};
+
+void check_words(const std::vector<std::string>& words) {
+    if (words.empty()) throw CLI::ValidationError{"a command is missing: exec [OPTIONS] CMD [ARG...]"};
+    if (words[0].find("://") != std::string::npos) throw CLI::ValidationError{"use --url for a URL"};
+    for (const auto& [name, instead] : without_one_reply) {
+        if (!same_word(words[0], name)) continue;
+        throw CLI::ValidationError{"exec cannot run " + words[0] +
+                                   ": it does not have exactly one reply; use valkeyxx " + std::string{instead}};
+    }
+}
+
+std::string whole_input(const std::string& path) {
+    pipe_input input{path};
+    std::string all;
+    std::array<char, 65'536> part{};
+    for (;;) {
+        const auto count = input.read(part);
+        if (!count) throw std::runtime_error{input.name() + " has no data yet and is in non-blocking mode"};
+        if (*count == 0) return all;
+        all.append(part.data(), *count);
+    }
+}
+
+// The first comma among the words separates keys from arguments.
+std::vector<std::string> eval_words(const std::string& file, std::vector<std::string> words) {
+    const auto comma = std::ranges::find(words, ",");
+    const auto keys = comma - words.begin();
+    if (comma != words.end()) words.erase(comma);
+    std::string script = whole_input(file);
+    if (script.starts_with("\xEF\xBB\xBF")) script.erase(0, 3);
+    if (script.empty()) throw CLI::ValidationError{"--eval: the script " + file + " is empty"};
+    words.insert(words.begin(), {"EVAL", script, std::to_string(keys)});
+    return words;
+}
+
+int run_and_report(command_runner& runner, std::span<const std::string_view> command) {
+    try {
+        return runner.run(command);
+    } catch (const std::invalid_argument& wrong) {
+        throw CLI::ValidationError{wrong.what()};
+    } catch (const exception& failure) {
+        const errc why = failure.error().which();
+        if (why == errc::invalid_argument && encoded_command{command}.facts().how == handling::binds) {
+            throw CLI::ValidationError{
+                "exec cannot run " + std::string{command[0]} +
+                ": it changes a connection, which ends with the command; use an option such as -n, -a or -3, or give "
+                "several commands at the prompt or as lines of stdin"};
+        }
+        // Another run would fail in the same way.
+        if (why == errc::invalid_argument || why == errc::cross_slot || why == errc::authentication_failed) throw;
+        complain(without_urls(failure.what()));
+        return 1;
+    }
+}
+
+}  // namespace
+
+exec::exec(CLI::App& program)
+    : app_{*program.add_subcommand("exec", "Run one command and print its reply: exec [OPTIONS] CMD [ARG...]")},
+      options_{app_, "Time limit for the whole call, such as 250ms or 5s (default: 5s)"} {
+    app_.prefix_command();  // everything after CMD belongs to the command, even if it looks like an option
+    app_.footer(
+        "Prints the reply like valkey-cli: formatted on a terminal, raw elsewhere. Options must come before CMD. With "
+        "several nodes, each reply follows the address of its node; with --json, all replies are in one object. If a "
+        "node fails, the exit code is 1.\n"
+        "Example: valkeyxx exec --url valkey://127.0.0.1:7000 SET user:1 ada");
+    auto* last = app_.add_flag("-x", last_from_stdin_, "Read the last argument of the command from stdin");
+    app_.add_option("-X", tag_from_stdin_, "Replace the argument TAG by what stdin contains")
+        ->type_name("TAG")
+        ->excludes(last);
+    app_.add_option("--eval", script_file_, "Run this Lua script; instead of CMD, give KEY... , ARG...")
+        ->type_name("FILE");
+    app_.add_option("-r", runs_, "Run the command N times; -1: until Ctrl-C")->type_name("N")->check(CLI::Number);
+    app_.add_option("-i", pause_, "Pause between the runs of -r, such as 0.5")
+        ->type_name("SECONDS")
+        ->check(CLI::Validator{check_seconds, "", "seconds"});
+}
+
+std::vector<std::string> exec::command_words() const {
+    auto line = app_.remaining();
+    // CLI11 passes on options that it does not know. No command of a server starts with a dash.
+    if (!line.empty() && line[0].starts_with('-')) throw CLI::ValidationError{"there is no option " + line[0]};
+    if (script_file_ == "-" && (last_from_stdin_ || !tag_from_stdin_.empty())) {
+        throw CLI::ValidationError{"stdin cannot have both the script and an argument: use --eval FILE"};
+    }
+    if (app_.count("--eval") != 0) line = eval_words(script_file_, std::move(line));
+    check_words(line);
+    if (last_from_stdin_) line.push_back(whole_input("-"));
+    if (!tag_from_stdin_.empty()) {
+        const auto place = std::find(line.begin(), line.end(), tag_from_stdin_);
+        if (place == line.end()) throw CLI::ValidationError{"-X: there is no argument " + tag_from_stdin_};
+        *place = whole_input("-");
+    }
+    return line;
+}
+
+int exec::run() const {
+    const auto line = command_words();
+    const std::vector<std::string_view> command(line.begin(), line.end());
+    const auto pause = parse_seconds(pause_).value_or(std::chrono::milliseconds{});
+    command_runner runner{options_.settings(), options_.choices()};
+    int exit_code = 0;
+    for (std::int64_t done = 0; done != runs_ && (exit_code == 0 || !options_.stops_at_error()); ++done) {
+        if (done != 0) std::this_thread::sleep_for(pause);
+        exit_code = std::max(exit_code, run_and_report(runner, command));
+    }
+    return exit_code;
+}
+
+}  // namespace valkeyxx::cli

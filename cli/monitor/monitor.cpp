@@ -1,0 +1,95 @@
+// Commands of other clients as lines.
+#include "cli/monitor/monitor.hpp"
+
+#include <chrono>
+#include <string_view>
+#include <utility>
+
+#include <CLI/Config.hpp>
+#include <CLI/Formatter.hpp>
+
+#include "cli/common/signal_wait.hpp"
+#include "cli/connection/node_choice.hpp"
+#include "cli/connection/time_limit.hpp"
+#include "cli/monitor/monitor_feeds.hpp"
+#include "cli/output/feed_text.hpp"
+#include "cli/output/show.hpp"
+#include "cli/output/text.hpp"
+
+namespace valkeyxx::cli {
+
+namespace {
+
+constexpr std::chrono::milliseconds signals_are_looked_for_every{100};
+constexpr std::chrono::milliseconds wait_at_one_of_several{5};
+constexpr std::size_t most_at_once = 65'536;  // bytes of output, before signals are looked for
+
+}  // namespace
+
+monitoring::monitoring(CLI::App& program)
+    : app_{*program.add_subcommand("monitor", "Print the commands that the servers run for all their clients")} {
+    connection_.add_cluster(app_, "Time limit for connecting, such as 250ms or 5s (default: 5s)");
+    auto* named = app_.add_option("--node", nodes_, "Only this node; can be given several times")
+                      ->type_name("HOST:PORT")
+                      ->expected(1)
+                      ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll)
+                      ->check(CLI::Validator{check_endpoint, "", "address"});
+    auto* primaries = app_.add_flag("--all-primaries", all_primaries_, "Only primaries")->excludes(named);
+    app_.add_flag("--all-replicas", all_replicas_, "Only replicas")->excludes(named)->excludes(primaries);
+    app_.add_flag("--json", json_, "Print commands and events as lines of JSON");
+    app_.add_option("--count", count_, "Exit after this many commands")->type_name("N")->check(CLI::PositiveNumber);
+    app_.footer(
+        "Prints one line for each command until Ctrl-C: the node, the time, the database, the client, and the command "
+        "with its arguments. MONITOR slows the servers down. Events, such as lost connections, go to stderr; with "
+        "--json, all go to stdout.\n"
+        "Example: valkeyxx monitor --url valkey://127.0.0.1:7000 --all-primaries");
+}
+
+target monitoring::chosen_target() const {
+    if (all_primaries_) return on_all_primaries();
+    if (all_replicas_) return on_all_replicas();
+    if (nodes_.empty()) return on_all_nodes();
+    std::vector<endpoint> named;
+    named.reserve(nodes_.size());
+    for (const std::string& node : nodes_) named.push_back(*parse_endpoint(node));
+    return on(std::move(named));
+}
+
+void monitoring::report_dropped(std::uint64_t count, std::string& lines) const {
+    if (json_) {
+        lines += R"({"event":"dropped","count":)" + std::to_string(count) + "}\n";
+    } else {
+        complain(std::to_string(count) + " commands are left out: they come faster than they can be printed");
+    }
+}
+
+int monitoring::run() const {
+    const auto settings = connection_.settings();
+    const time_limit limit{settings.command_timeout};
+    monitor_feeds feeds{settings, chosen_target(), limit};
+    signal_wait signals;  // until here, a signal ends the program at once
+    const int exit_code = feeds.start(limit) ? 0 : 1;
+    const std::size_t several = feeds.all().size();
+    const auto wait = several == 1 ? signals_are_looked_for_every : wait_at_one_of_several;
+    std::size_t left = count_;
+    std::vector<std::uint64_t> dropped_of(several);
+    std::size_t turn = 0;
+    do {
+        turn = (turn + 1) % several;
+        command_monitor& feed = feeds.all()[turn];
+        std::uint64_t& dropped = dropped_of[turn];
+        std::string lines;
+        for (auto c = feed.next(wait); c; c = feed.try_next()) {
+            lines += report_monitored(*c, json_);
+            if (c->is_command() && count_ != 0 && --left == 0) break;
+            if (lines.size() > most_at_once) break;
+        }
+        const auto all_dropped = feed.statistics().dropped;
+        if (all_dropped != dropped) report_dropped(all_dropped - std::exchange(dropped, all_dropped), lines);
+        write_result(lines);
+        if (count_ != 0 && left == 0) return exit_code;
+    } while (signals.wait(signal_wait::clock::now()) != signal_wait::reason::signal);
+    return exit_code;
+}
+
+}  // namespace valkeyxx::cli

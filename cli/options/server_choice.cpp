@@ -1,0 +1,99 @@
+#include "cli/options/server_choice.hpp"
+
+#include <charconv>
+#include <cstdint>
+#include <filesystem>
+#include <limits>
+#include <utility>
+
+#include <CLI/Error.hpp>
+
+namespace valkeyxx::cli {
+
+namespace {
+
+constexpr const char* local_server = "valkey://127.0.0.1:6379";
+
+int number_in(const std::string& text, int least, int most, const std::string& what) {
+    int number = -1;
+    const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), number);
+    if (failure != std::errc{} || end != text.data() + text.size() || number < least || number > most) {
+        throw CLI::ValidationError{what};
+    }
+    return number;
+}
+
+endpoint at_host(const std::string& host, const std::string& port) {
+    const bool v6 = host.find(':') != std::string::npos && !host.starts_with('[');
+    const auto read = parse_url("valkey://" + (v6 ? "[" + host + "]" : host));
+    if (!read || host.find_first_of("/?#@,") != std::string::npos) {
+        throw CLI::ValidationError{"-h: not a host name or address; use -p for a port and -u for a URL"};
+    }
+    const int number =
+        number_in(port, 1, std::numeric_limits<std::uint16_t>::max(), "-p: the port must be a number from 1 to 65535");
+    return {.host = read->seeds.front().host, .port = static_cast<std::uint16_t>(number)};
+}
+
+endpoint at_socket(const std::string& path) {
+    if (path.empty()) throw CLI::ValidationError{"-s: the path of the Unix socket is empty"};
+    return {.host = std::filesystem::absolute(path).lexically_normal(), .port = 0};
+}
+
+// A URL with a user but no password is an error, unless the password comes from elsewhere.
+config read_url(const std::string& url, bool has_password_elsewhere) {
+    auto read = parse_url(url);
+    const auto scheme = url.find("://");
+    if (read || !has_password_elsewhere || scheme == std::string::npos) return std::move(read).value();
+    const auto begin = scheme + 3;
+    const auto at = url.substr(0, url.find_first_of("/?#", begin)).rfind('@');
+    if (at == std::string::npos || at <= begin || url.find(':', begin) < at) return std::move(read).value();
+    auto settings = parse_url(url.substr(0, at) + ":any" + url.substr(at)).value();
+    settings.password.clear();
+    return settings;
+}
+
+bool has_password(const config& c) {
+    return !(c.password.empty() && c.sentinel_password.empty() && c.tls.private_key_password.empty());
+}
+
+void take_server(config& c, const server_words& said) {
+    if ((said.socket || said.host || said.port) && !c.replicas.empty()) {  // they belong to the server of the URL
+        c.replicas.clear();
+        c.reads = read_from::primary;
+    }
+    if (said.socket) {
+        c.seeds = {at_socket(*said.socket)};
+        c.service.clear();
+        c.tls.enabled = false;
+    } else if (said.host || said.port) {
+        c.seeds = {at_host(said.host.value_or("127.0.0.1"), said.port.value_or("6379"))};
+    }
+    if (said.database) {
+        c.database = number_in(*said.database, 0, std::numeric_limits<int>::max(),
+                               "-n: the database must be a number, such as 2");
+    }
+}
+
+}  // namespace
+
+chosen_servers choose_servers(const server_words& said, const surroundings& around) {
+    // If a server is named here, the environment, including its password, is about another one.
+    const bool named = said.host || said.port || said.socket;
+    const bool local = named || (around.url.empty() && (said.password || said.database));
+    const std::string url = said.url ? *said.url : local ? local_server : around.url;
+    if (url.empty()) throw CLI::ValidationError{"no server is given: use --url valkey://HOST:PORT or set VALKEY_URL"};
+    if (said.password && said.password->empty()) throw CLI::ValidationError{"-a: the password is empty"};
+
+    const bool elsewhere = said.password || said.password_follows || !around.password.empty();
+    chosen_servers all{.settings = read_url(url, elsewhere), .shows_password = false};
+    all.shows_password = said.password || (said.url && has_password(all.settings));
+    if (said.password) {
+        all.settings.password = *said.password;
+    } else if (all.settings.password.empty()) {
+        all.settings.password = around.password;
+    }
+    take_server(all.settings, said);
+    return all;
+}
+
+}  // namespace valkeyxx::cli

@@ -1,0 +1,59 @@
+#include "cli/output/text.hpp"
+
+#include <unistd.h>
+
+#include <climits>
+#include <iostream>
+
+#include <nlohmann/json.hpp>
+
+#include <valkeyxx/print.hpp>
+
+#include "cli/common/signal_wait.hpp"
+
+namespace valkeyxx::cli {
+
+namespace {
+
+// Converts the text to a reply, which the library can print.
+template <class Print>
+std::string printed(std::string_view text, Print print) {
+    const resp::node whole{
+        .at = 0, .size = static_cast<std::uint32_t>(text.size()), .span = 1, .kind = value_kind::bulk_string};
+    return print(reply_view{text.data(), &whole});
+}
+
+}  // namespace
+
+void write_error(std::string_view text) {
+    while (!text.empty()) {
+        wait_for_reader(STDERR_FILENO);
+        const auto part = text.substr(0, PIPE_BUF);  // a pipe that is ready takes this much at once
+        std::cerr << part << std::flush;
+        text.remove_prefix(part.size());
+    }
+}
+
+void complain(std::string_view sentence) {
+    write_error("valkeyxx: " + to_line(sentence) + "\n");
+}
+
+std::string result_text(std::string_view data) {
+    static const bool on_terminal = ::isatty(STDOUT_FILENO) != 0;
+    if (!on_terminal || (!data.starts_with('"') && to_line(data) == data)) return std::string{data};
+    return quoted_text(data);
+}
+
+std::string quoted_text(std::string_view data) {
+    return printed(data, [](reply_view r) { return to_cli_text(r); });
+}
+
+std::string json_text(std::string_view data) {
+    return printed(data, [](reply_view r) { return to_json(r); });
+}
+
+std::string json_line(const nlohmann::ordered_json& all) {
+    return all.dump(-1, ' ', true, nlohmann::ordered_json::error_handler_t::replace) + "\n";
+}
+
+}  // namespace valkeyxx::cli

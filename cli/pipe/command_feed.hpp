@@ -1,0 +1,92 @@
+// Provides the commands of an input to execute_stream while input is available: waiting for more must not delay the
+// replies.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include <valkeyxx/command.hpp>
+
+#include "cli/common/pipe_input.hpp"
+#include "cli/common/signal_wait.hpp"
+#include "cli/pipe/command_reader.hpp"
+#include "cli/pipe/command_role.hpp"
+#include "cli/pipe/expiry_guard.hpp"
+
+namespace valkeyxx::cli {
+
+class command_feed {
+  public:
+    /// A command that was passed on and has no outcome yet.
+    struct given {
+        std::uint64_t number;  ///< counts from 1
+        command_reader::position begin;
+        std::uint64_t end;  ///< offset in the input where it ends
+    };
+    /// A command that must wait until nothing is in flight: it affects the commands after it, or needs much memory.
+    struct held {
+        given at;
+        command_role role;
+        std::optional<int> database{};           ///< of SELECT
+        std::optional<command<void>> to_send{};  ///< if it is a plain command
+    };
+
+    /// All references must outlive this object.
+    /// @param ask  see command_reader
+    command_feed(pipe_input& input, signal_wait& signals, expiry_guard& expiries,
+                 std::function<command_reader::limits()> ask)
+        : input_{input}, signals_{signals}, expiries_{expiries}, reader_{{}, std::move(ask)} {}
+
+    /// nullopt: there is no command for now, call take_held() and then wait(). While commands are in flight, this
+    /// returns after about 100 ms, however slowly input arrives, so that their replies are read in time.
+    std::optional<command<void>> next();
+    /// Returns the command whose outcome is being reported. Outcomes are reported in order.
+    given take_first();
+    /// Returns the oldest command, which is kept for a transaction and was not sent.
+    given take_unsent();
+    /// The command that next() held back.
+    std::optional<held> take_held();
+    /// Waits for more input. Returns false if there will be none, or no more is wanted. Requires that nothing is in
+    /// flight.
+    bool wait();
+    /// Provides no further commands. `why` becomes the failure.
+    void stop(std::string why);
+
+    [[nodiscard]] const pipe_input& input() const noexcept { return input_; }
+    [[nodiscard]] bool interrupted() const noexcept { return interrupted_; }
+    /// Why a part of the input could not be passed on, as a sentence; empty if all of it was.
+    [[nodiscard]] const std::string& failure() const noexcept { return failure_; }
+    /// See command_reader.
+    [[nodiscard]] std::map<line_doubt, std::uint64_t> doubts() const { return reader_.doubts(); }
+    /// The offset in the input up to which all commands were passed on.
+    [[nodiscard]] std::uint64_t bytes() const noexcept { return reader_.end().byte; }
+    /// The command that was read last.
+    [[nodiscard]] given last() const noexcept { return {count_, reader_.begin(), reader_.end().byte}; }
+
+  private:
+    bool must_wait_its_turn() const;
+    bool refill();
+    bool read();
+    bool look_for_signals();
+
+    pipe_input& input_;
+    signal_wait& signals_;
+    expiry_guard& expiries_;
+    command_reader reader_;
+    std::span<const std::string_view> words_{};  // to send for the reader's last command
+    std::deque<given> under_way_{};
+    std::uint64_t count_ = 0;
+    std::optional<signal_wait::clock::time_point> filling_since_{};  // since the last outcome
+    bool holds_ = false;                                             // next() holds back the reader's last command
+    bool over_ = false;
+    bool interrupted_ = false;
+    std::string failure_{};
+};
+
+}  // namespace valkeyxx::cli

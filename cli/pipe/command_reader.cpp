@@ -1,0 +1,293 @@
+// Reads each byte once, even if a command arrives in many pieces.
+#include "cli/pipe/command_reader.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <cstdlib>
+#include <cstring>
+#include <new>
+#include <utility>
+
+namespace valkeyxx::cli {
+
+namespace {
+
+constexpr std::size_t least_room = 65'536;
+constexpr std::size_t usual_capacity = 2 * least_room;
+constexpr std::size_t longest_read = 16 * least_room;  // limits how much give_memory() has to copy
+constexpr std::size_t longest_number = 1 + 20 + 2;     // "$18446744073709551615\r\n"
+
+// The first bytes of a file that SAVE has written, and by default of an append-only file: "REDIS0011", "VALKEY080".
+bool is_snapshot(std::string_view text) noexcept {
+    const auto begin = text.substr(0, 9);
+    const auto version = begin.find_first_of("0123456789");
+    return begin.size() == 9 && (begin.starts_with("REDIS") || begin.starts_with("VALKEY")) &&
+           version == (begin[0] == 'R' ? 5 : 6) && begin.find_first_not_of("0123456789", version) == begin.npos;
+}
+
+// Whether the line end after "$3" is not CR LF.
+bool has_changed_end(std::string_view text) noexcept {
+    const auto digits = std::min(text.find_first_not_of("0123456789", 1), text.size());
+    const auto end = text.substr(digits, 2);
+    return digits > 1 && (end.starts_with('\n') || (end.size() == 2 && end[0] == '\r' && end[1] != '\n'));
+}
+
+}  // namespace
+
+std::span<char> command_reader::room() {
+    if (!make_room()) return {};
+    return wide_ ? wide_->room() : std::span{buffer_.get() + filled_, std::min(capacity_ - filled_, longest_read)};
+}
+
+// Pages that were not written to take no memory, and realloc() does not copy large buffers. So a command takes as much
+// memory as it has bytes.
+bool command_reader::make_room() {
+    const std::size_t kept = filled_ - from_;
+    std::size_t wanted = capacity_;
+    if (kept + least_room > capacity_) wanted = std::max(2 * capacity_, usual_capacity);
+    // The memory for a very long command is freed afterwards.
+    if (capacity_ > 8 * usual_capacity && kept + least_room <= usual_capacity) wanted = usual_capacity;
+    if (wanted == capacity_ && capacity_ - filled_ >= least_room) return true;
+
+    if (from_ != 0 && kept != 0) std::memmove(buffer_.get(), buffer_.get() + from_, kept);
+    at_ -= from_;
+    filled_ = kept;
+    from_ = 0;
+    if (wanted == capacity_) return true;
+    auto* const other = static_cast<char*>(std::realloc(buffer_.get(), wanted));
+    if (other == nullptr) {
+        wrong(end(), "there is not enough memory for this command; " + std::to_string(kept) + " bytes of it were read");
+        return false;
+    }
+    static_cast<void>(buffer_.release());  // realloc() has freed or reused it
+    buffer_.reset(other);
+    capacity_ = wanted;
+    return true;
+}
+
+request_memory command_reader::give_memory() {
+    const std::size_t kept = filled_ - from_;
+    const std::size_t wanted = std::max(usual_capacity, kept + least_room);
+    request_memory other{static_cast<char*>(std::malloc(wanted))};
+    if (!other) throw std::bad_alloc{};
+    if (kept != 0) std::memcpy(other.get(), buffer_.get() + from_, kept);
+    at_ -= from_;
+    filled_ = kept;
+    from_ = 0;
+    capacity_ = wanted;
+    return std::exchange(buffer_, std::move(other));
+}
+
+// Whether `n` exceeds a limit. If the server's limits differ from the defaults, they apply from here on.
+bool command_reader::exceeds(std::size_t n, std::size_t limits::*which) {
+    if (n <= limits_.*which) return false;
+    if (ask_) limits_ = std::exchange(ask_, nullptr)();
+    return n > limits_.*which;
+}
+
+void command_reader::add(std::size_t count) noexcept {
+    filled_ += wide_ ? wide_->decode(count, buffer_.get() + filled_) : count;
+}
+
+// Returns false if the first bytes have not all arrived.
+bool command_reader::read_start() {
+    if (started_) return true;
+    const std::string first{rest()};
+    if (first.size() < 4 && !ended_) return false;
+    started_ = true;
+    const auto [as, mark] = start_of(std::string_view{first}.substr(0, 4));
+    at_ = mark;
+    finish();
+    if (as == encoding::utf32)
+        wrong({}, "the input is UTF-32; convert it first, for example with iconv -f UTF-32 -t UTF-8");
+    if (as != encoding::utf16_little && as != encoding::utf16_big) return true;
+    wide_ = std::make_unique<utf16_input>(as == encoding::utf16_big);
+    filled_ = from_;
+    for (auto left = std::string_view{first}.substr(mark); !left.empty() && make_room();) {
+        const auto to = wide_->room();
+        const auto count = std::min(to.size(), left.size());
+        std::memcpy(to.data(), left.data(), count);
+        add(count);
+        left.remove_prefix(count);
+    }
+    return true;
+}
+
+// In concatenated files, lines may begin with byte-order marks. Returns false if there may be an incomplete one.
+bool command_reader::pass_marks() {
+    constexpr std::string_view mark = "\xef\xbb\xbf";
+    if (at_ != from_) return true;
+    while (rest().starts_with(mark)) at_ += mark.size();
+    finish();
+    return ended_ || rest().empty() || !mark.starts_with(rest());
+}
+
+bool command_reader::ends_in_a_character() const noexcept {
+    return wide_ && (wide_->broken() || (ended_ && wide_->has_rest()));
+}
+
+command_reader::status command_reader::next() {
+    words_.clear();
+    if (!broken_ && !read_start()) return status::more;
+    while (!broken_ && from_ != filled_) {
+        if (!pass_marks()) return status::more;
+        if (from_ == filled_) break;
+        begin_ = end();
+        const auto found = buffer_.get()[from_] == '*' ? read_array() : read_line();
+        if (found == status::more && !broken_) {
+            if (ends_in_a_character()) break;
+            if (ended_) wrong(begin_, "the input ends within this command");
+        }
+        if (broken_) break;
+        if (found == status::more || !words_.empty()) return found;
+        // An empty line, or a comment.
+    }
+    if (!broken_ && ends_in_a_character()) wrong(place(filled_), "this UTF-16 character is incomplete");
+    if (broken_) return status::malformed;
+    return ended_ ? status::end : status::more;
+}
+
+command_reader::status command_reader::read_array() {
+    if (!count_) {
+        count_ = read_number('*', &limits::words, "words");
+        if (!count_) return status::more;
+        if (*count_ == 0) wrong(begin_, "this command is empty");
+    }
+    while (!broken_ && pieces_.size() < *count_) {
+        if (!read_word()) return status::more;
+    }
+    if (broken_) return status::malformed;
+    doubts_.pass_array();
+    const char* const begin = buffer_.get() + from_;
+    for (const auto& [at, size] : pieces_) words_.emplace_back(begin + at, size);
+    line_ += static_cast<std::uint64_t>(std::count(begin, begin + (at_ - from_), '\n'));
+    finish();
+    count_.reset();
+    pieces_.clear();
+    return status::command;
+}
+
+// The number in a line such as "$3\r\n"; nullopt if the line is incomplete or invalid.
+std::optional<std::size_t> command_reader::read_number(char mark, std::size_t limits::*most, std::string_view of_what) {
+    const auto text = rest();
+    if (text.empty()) return std::nullopt;
+    if (text[0] != mark) return wrong(place(at_), std::string{"expected '"} + mark + "', found " + shown_byte(text[0]));
+    if (has_changed_end(text.substr(0, longest_number))) {
+        return wrong(place(at_), std::string{"expected CR LF after '"} + mark +
+                                     "' and its number: the line ends of this file were changed, which breaks RESP "
+                                     "arrays");
+    }
+    const auto line_end = text.substr(0, longest_number).find('\n');
+    if (line_end == std::string_view::npos && text.size() < longest_number) return std::nullopt;
+
+    std::size_t number = 0;
+    const char* const last = text.data() + std::min(line_end, text.size());
+    const auto [end, failure] = std::from_chars(text.data() + 1, last, number);
+    if (failure == std::errc::result_out_of_range || (failure == std::errc{} && exceeds(number, most))) {
+        return wrong(place(at_), std::string{text.substr(1, static_cast<std::size_t>(end - text.data()) - 1)}
+                                     .append(" ")
+                                     .append(of_what)
+                                     .append(" exceed the limit of ")
+                                     .append(std::to_string(limits_.*most))
+                                     .append(mark == '$' ? " (proto-max-bulk-len of the server)" : ""));
+    }
+    if (failure != std::errc{} || line_end == std::string_view::npos || last - end != 1 || *end != '\r') {
+        return wrong(place(at_), std::string{"expected a number and CR LF after '"} + mark + "'");
+    }
+    at_ += line_end + 1;
+    return number;
+}
+
+bool command_reader::read_word() {
+    if (!size_) {
+        size_ = read_number('$', &limits::word_bytes, "bytes");
+        if (!size_) return false;
+        if (exceeds(at_ - from_ + *size_ + 2, &limits::command_bytes)) {
+            wrong(begin_, "this command is longer than " + std::to_string(limits_.command_bytes) + " bytes");
+            return false;
+        }
+    }
+    const auto text = rest();
+    if (text.size() < *size_ + 2) return false;
+    if (text.substr(*size_, 2) != "\r\n") {
+        wrong(place(at_ + *size_), "expected CR LF after a word of " + std::to_string(*size_) +
+                                       " bytes: the file may have been edited or converted as text");
+        return false;
+    }
+    pieces_.emplace_back(at_ - from_, *size_);
+    at_ += *size_ + 2;
+    size_.reset();
+    return true;
+}
+
+command_reader::status command_reader::read_line() {
+    if (line_ == 1 && is_snapshot({buffer_.get() + from_, filled_ - from_})) {
+        wrong(
+            begin_,
+            "this is a snapshot (RDB), which has data instead of commands: to load it, start a server whose dbfilename "
+            "is this file");
+        return status::malformed;
+    }
+    std::size_t at = at_ - from_;
+    const auto line_end = line_end_.find({buffer_.get() + from_, filled_ - from_}, at, ended_);
+    at_ = from_ + at;
+    if (exceeds(at, &limits::command_bytes)) {
+        wrong(begin_, "this line is longer than " + std::to_string(limits_.command_bytes) + " bytes");
+        return status::malformed;
+    }
+    if (!line_end && (!ended_ || ends_in_a_character())) return status::more;
+    const auto size = size_in_input(from_, at_ + line_end.value_or(0));  // before it is unquoted in place
+    if (!line_end_.take_comment() && !split()) return status::malformed;
+    if (line_end) ++line_;
+    from_ = at_ += line_end.value_or(0);
+    done_ += size;
+    return status::command;
+}
+
+bool command_reader::split() {
+    doubts_.look_at({buffer_.get() + from_, at_ - from_}, line_);  // before it is unquoted in place
+    if (auto flaw = split_line(buffer_.get() + from_, buffer_.get() + at_, words_)) {
+        wrong(in_line(flaw->at), std::move(flaw->what));
+        return false;
+    }
+    for (std::size_t i = 0; i < words_.size(); ++i) {
+        const auto at = in_line(words_[i].data());
+        if (exceeds(words_[i].size(), &limits::word_bytes)) {
+            wrong(at, "this word is longer than " + std::to_string(limits_.word_bytes) + " bytes");
+            return false;
+        }
+        if (i == limits_.words) {
+            wrong(at, "this line has more than " + std::to_string(limits_.words) + " words");
+            return false;
+        }
+    }
+    return true;
+}
+
+void command_reader::finish() noexcept {
+    done_ += size_in_input(from_, at_);
+    from_ = at_;
+}
+
+std::uint64_t command_reader::size_in_input(std::size_t from, std::size_t to) const noexcept {
+    return wide_ ? utf16_size({buffer_.get() + from, to - from}) : to - from;
+}
+
+std::optional<std::size_t> command_reader::wrong(position at, std::string what) {
+    broken_ = true;
+    words_.clear();
+    flaw_ = {.at = at, .what = std::move(what)};
+    return std::nullopt;
+}
+
+command_reader::position command_reader::place(std::size_t at) const {
+    const auto lines = std::count(buffer_.get() + from_, buffer_.get() + at, '\n');
+    return {line_ + static_cast<std::uint64_t>(lines), done_ + size_in_input(from_, at)};
+}
+
+// While the line is unquoted in place, positions in UTF-16 are not known. The result is then the beginning of the line.
+command_reader::position command_reader::in_line(const char* at) const {
+    return {line_, done_ + (wide_ ? 0 : static_cast<std::uint64_t>(at - buffer_.get()) - from_)};
+}
+
+}  // namespace valkeyxx::cli

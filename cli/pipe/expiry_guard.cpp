@@ -1,0 +1,138 @@
+#include "cli/pipe/expiry_guard.hpp"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <chrono>
+
+#include "cli/common/pipe_input.hpp"
+#include "cli/common/same_word.hpp"
+#include "cli/pipe/command_reader.hpp"
+#include "cli/pipe/databases.hpp"
+
+namespace valkeyxx::cli {
+
+namespace guarding {
+namespace {
+
+constexpr std::chrono::hours postponed_for{24};  // not for ever: the run may stop before the later command
+constexpr std::chrono::seconds on_its_way{5};    // from reading a command until a server runs it
+
+std::chrono::milliseconds now() {
+    return std::chrono::floor<std::chrono::milliseconds>(std::chrono::system_clock::now().time_since_epoch());
+}
+
+bool is_append_only_file(const std::string& path) {
+    struct stat facts {};
+    return path.find(".aof", path.rfind('/') + 1) != std::string::npos && ::stat(path.c_str(), &facts) == 0 &&
+           S_ISREG(facts.st_mode);
+}
+
+}  // namespace
+}  // namespace guarding
+
+void expiry_guard::tally::add(const expiry_ledger::expiry& one) {
+    first = count++ == 0 ? one.command : std::min(first, one.command);
+}
+
+expiry_guard::expiry_guard(const std::string& path)
+    : postponed_until_{guarding::now() + guarding::postponed_for}, sent_{[this](const expiry_ledger::expiry& one) {
+          if (one.time < guarding::now() + guarding::on_its_way) too_early_.add(one);
+      }} {
+    if (guarding::is_append_only_file(path)) read_ahead(path);
+}
+
+// Stops at a flaw, which the run reports.
+void expiry_guard::read_ahead(const std::string& path) {
+    expiry_ledger ledger{[this](const expiry_ledger::expiry& one) { postpone(one); }};
+    pipe_input input{path};
+    command_reader reader;
+    const auto start = guarding::now();
+    for (std::uint64_t number = 0;;) {
+        const auto status = reader.next();
+        if (status == command_reader::status::command) {
+            ledger.add(++number, reader.words(), start);
+            continue;
+        }
+        if (status != command_reader::status::more) break;
+        const auto count = input.read(reader.room()).value_or(0);
+        if (count == 0) reader.end_input();
+        reader.add(count);
+    }
+    to_restore_ = std::move(ledger).remaining();
+    for (auto& database : to_restore_) {
+        std::erase_if(database.second, [start](const auto& key) {
+            return !key.second.is_needed || key.second.time > start + guarding::on_its_way;
+        });
+        for (const auto& key : database.second) postpone(key.second);
+    }
+}
+
+void expiry_guard::postpone(const expiry_ledger::expiry& one) {
+    if (postponed_.size() <= one.command) postponed_.resize(one.command + 1);
+    postponed_[one.command] = true;
+}
+
+// The key may have been replaced in a way that the ledger does not see, like a list that became empty. So only a key
+// that still has the postponed time is changed.
+void expiry_guard::restore_last_times(databases& to) {
+    constexpr std::int64_t tolerance_ms = 60'000;  // for the clock of the server
+    for (const auto& [database, keys] : to_restore_) {
+        bool works = !keys.empty() && to.select(database);  // after a failure, each key could take until its deadline
+        for (const auto& [key, last] : keys) {
+            if (works) {
+                const auto left = to.selected().try_execute(raw<std::int64_t>("PTTL", key), on_primary());
+                const auto expected = (postponed_until_ - guarding::now()).count();
+                if (left && (*left < expected - tolerance_ms || *left > expected + tolerance_ms)) continue;
+                works = left && to.selected().try_execute(raw<void>("PEXPIREAT", key, last.time.count()));
+            }
+            (works ? restored_ : not_restored_).add(last);
+        }
+    }
+}
+
+std::span<const std::string_view> expiry_guard::pass(std::uint64_t number, std::span<const std::string_view> words) {
+    const auto now = guarding::now();
+    if (const auto told = postponed_.empty() ? std::nullopt : expiry_in(words)) {
+        // The file has only commands whose condition was met. GT would now compare with a postponed time.
+        if (same_word(words[0], "PEXPIREAT") || same_word(words[0], "EXPIREAT")) words = words.first(3);
+        if (number < postponed_.size() && postponed_[number]) {
+            later_time_ = std::to_string(postponed_until_.count() / (told->in_seconds ? 1000 : 1));
+            changed_.assign(words.begin(), words.end());
+            changed_[told->place] = later_time_;
+            words = changed_;
+        }
+    }
+    sent_.add(number, words, now);
+    return words;
+}
+
+std::vector<std::string> expiry_guard::warnings() const {
+    const auto now = guarding::now();
+    tally used;
+    tally expired = restored_;
+    sent_.visit_remaining([&](const expiry_ledger::expiry& one) {
+        if (one.time <= now) (one.is_needed ? used : expired).add(one);
+    });
+    std::vector<std::string> all;
+    const auto warn = [&all](const tally& of, const std::string& what) {
+        if (of.count == 0) return;
+        const auto others = of.count == 1 ? "" : " and of " + std::to_string(of.count - 1) + " more";
+        all.push_back("warning: the expiry time of command " + std::to_string(of.first) + others + " has passed" +
+                      what);
+    };
+    const std::string exact = "; for an exact copy, start a server with the file";
+    warn(too_early_,
+         ", but later commands extend it or need the key: such keys may be lost; to keep them, give the input as a "
+         "file whose name ends in .aof");
+    warn(not_restored_, ", but could not be set after the run: such keys live for 24 hours");
+    warn(used, ", but later commands use the key: they may have created it again, without an expiry" + exact);
+    warn(expired, ", so such keys are gone; if a later file extends them, join both into one .aof file and load that");
+    if (const auto& other = sent_.earliest_other(); other && other->time <= now) {
+        warn({.count = 1, .first = other->command},
+             ", and perhaps others: hash fields or keys are lost if later commands extend them" + exact);
+    }
+    return all;
+}
+
+}  // namespace valkeyxx::cli

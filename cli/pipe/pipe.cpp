@@ -1,0 +1,91 @@
+#include "cli/pipe/pipe.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <string>
+
+#include <CLI/Config.hpp>
+#include <CLI/Formatter.hpp>
+
+#include "cli/connection/roster.hpp"
+#include "cli/output/show.hpp"
+#include "cli/output/text.hpp"
+#include "cli/pipe/command_feed.hpp"
+#include "cli/pipe/databases.hpp"
+#include "cli/pipe/pipe_report.hpp"
+#include "cli/pipe/pipe_run.hpp"
+#include "cli/pipe/server_limits.hpp"
+
+namespace valkeyxx::cli {
+
+namespace {
+
+// Two chunks are in flight, and all their commands may be for one shard. With a single shard, the limit is higher than
+// this.
+std::size_t longest_chunk(const config& settings) {
+    const auto of_shard =
+        settings.max_in_flight_per_shard == 0 ? settings.max_in_flight / 2 : settings.max_in_flight_per_shard;
+    return std::max<std::size_t>(std::min(of_shard, settings.max_in_flight) / 2, 1);
+}
+
+void tell_end(const command_feed& feed, std::uint64_t commands, std::uint64_t bytes) {
+    for (const auto& [doubt, line] : feed.doubts()) {
+        // If no command has run, this one may explain why. The others are about lines that were sent.
+        if (commands != 0 || doubt == line_doubt::typographic) complain(sentence_of(doubt, line));
+    }
+    if (!feed.failure().empty()) complain(feed.failure());
+    if (feed.interrupted() || !feed.failure().empty()) {
+        complain((feed.interrupted() ? "interrupted; " : "") + std::string{"only the first "} + std::to_string(bytes) +
+                 " bytes of the input were sent");
+    }
+}
+
+}  // namespace
+
+pipe::pipe(CLI::App& program)
+    : app_{*program.add_subcommand("pipe", "Run the commands of a file or pipe: pipe [OPTIONS] [FILE]")} {
+    app_.footer(
+        "The input contains commands as lines, quoted as for valkey-cli (SET \"two words\" \"\\x00\"), or as RESP "
+        "arrays (*3\\r\\n$3\\r\\nSET...), as in the append-only file of a server. Lines that start with # are "
+        "comments. Commands for the same slot run in order. SELECT, MULTI, EXEC and DISCARD work as on a server; other "
+        "commands that change the connection (SUBSCRIBE) are refused. An error does not stop the run; the first ten "
+        "are printed on stderr. Commands that may have run although their reply was lost are counted separately and "
+        "not repeated. The exit code is 0 only if no command failed and all input was read.\n"
+        "Example: valkeyxx pipe --url valkey://127.0.0.1:7000 commands.txt");
+    connection_.add_cluster(app_, "Time limit for each command, such as 250ms or 5s (default: 5s)");
+    app_.add_option("FILE", file_, "File with the commands; stdin if it is missing or -");
+    app_.add_option("--chunk", chunk_, "Commands per batch; up to two batches are in flight")
+        ->type_name("N")
+        ->capture_default_str()
+        ->check(CLI::Range{1, 20'000});
+    app_.add_flag("--force", force_, "Run the input even if it does not start with a command of the server");
+    app_.add_flag("--json", json_, "Print the result as one line of JSON");
+    app_.add_flag("--progress", progress_, "Show progress on stderr, even if it is not a terminal");
+}
+
+int pipe::run() const {
+    auto settings = connection_.settings();
+    settings.limit_blocking = true;  // signals are noticed only between commands
+    pipe_input input{file_};
+    databases to{settings};
+    expiry_guard expiries{file_};
+    signal_wait signals;  // until here, a signal ends the program at once
+    command_feed feed{input, signals, expiries, [&to] { return limits_of(to.selected()); }};
+    const bool on_terminal = input.is_terminal();  // a user at a terminal sees errors at once
+    pipe_report report{progress_ || (::isatty(STDERR_FILENO) != 0 && !on_terminal), input.size()};
+    pipe_run all{to, feed, report, std::min(chunk_, longest_chunk(settings)), force_ || on_terminal};
+    all.run();
+    report.end();
+    if (!feed.interrupted() && !all.for_all_nodes().empty()) {
+        tell_unreached(to.selected(), to.settings(), on_all_nodes(), all.for_all_nodes(),
+                       time_limit{settings.command_timeout});
+    }
+    if (!feed.interrupted()) expiries.restore_last_times(to);
+    std::ranges::for_each(expiries.warnings(), complain);
+    tell_end(feed, report.tally().commands, all.bytes());
+    write_result(json_ ? report.tally().to_json() : report.tally().to_text());
+    return report.tally().errors == 0 && feed.failure().empty() && !feed.interrupted() ? 0 : 1;
+}
+
+}  // namespace valkeyxx::cli

@@ -1,0 +1,243 @@
+#include "cli/pipe/pipe_run.hpp"
+
+#include <algorithm>
+#include <new>
+#include <set>
+#include <stdexcept>
+#include <utility>
+
+#include <valkeyxx/command_stream.hpp>
+#include <valkeyxx/session.hpp>
+#include <valkeyxx/transaction.hpp>
+
+#include "cli/common/split.hpp"
+#include "cli/connection/node_choice.hpp"
+#include "cli/connection/node_link.hpp"
+#include "cli/topology/reported_address.hpp"
+
+#include "cli/pipe/known_command.hpp"
+
+namespace valkeyxx::cli {
+
+namespace {
+
+constexpr int nowhere = -1;
+
+error refused(std::string why) {
+    return error{errc::invalid_argument, std::move(why)};
+}
+
+}  // namespace
+
+void pipe_run::run() {
+    try {
+        for (;;) {
+            stream();
+            if (auto one = feed_.take_held()) {
+                take_turn(*std::move(one));
+            } else if (!feed_.wait()) {
+                return;
+            }
+        }
+    } catch (const std::bad_alloc&) {
+        const auto last = feed_.last();
+        throw std::runtime_error("there is not enough memory for the command in line " +
+                                 std::to_string(last.begin.line) + " of " + feed_.input().name() + ", which has " +
+                                 std::to_string(last.end - last.begin.byte) + " bytes");
+    }
+}
+
+// Runs commands that need nothing but their order.
+void pipe_run::stream() {
+    if (missing_since_) {
+        while (feed_.next()) report_.add(feed_.take_first(), *missing_database());
+        return;
+    }
+    const auto tell = [this](std::size_t, const result<void>& outcome) { report_.add(feed_.take_first(), outcome); };
+    execute_stream(to_.selected(), [this] { return next(); }, tell, {.chunk = chunk_});
+}
+
+std::optional<command<void>> pipe_run::next() {
+    auto one = feed_.next();
+    if (one && one->encoded().facts().route == key_route::any) {
+        auto name = one->encoded().name();
+        const auto words = parts_of(name, " ");
+        const auto group = words.empty() ? std::nullopt : implied_nodes(words);
+        if (group && group->to() == target::where::all_nodes) for_all_nodes_ = std::move(name);
+    }
+    if (!one || accepts(*one)) return one;
+    feed_.take_first();
+    return std::nullopt;
+}
+
+// Without this check, text, tables or parts of other files would be run as commands, since some of their words are
+// commands. Stops the run if the input does not begin with a command of the server.
+bool pipe_run::accepts(const command<void>& last) {
+    if (std::exchange(trusts_, true) || begins_with_a_command(last)) return true;
+    const auto first = feed_.last();
+    left_at_ = first.begin.byte;
+    feed_.stop(no_command_sentence(feed_.input().name(), first.begin.line, last.encoded().name()));
+    return false;
+}
+
+bool pipe_run::begins_with_a_command(const command<void>& first) {
+    if (first.encoded().facts().route != key_route::unlisted) return true;
+    return ask_arity(to_.selected(), first.encoded().name()).has_value();
+}
+
+void pipe_run::take_turn(command_feed::held one) {
+    if (one.to_send && !accepts(*one.to_send)) return;
+    trusts_ = true;
+    switch (one.role) {
+        case command_role::plain:
+            if (missing_since_) return report_.add(one.at, *missing_database());
+            return report_.add(one.at, to_.selected().try_execute(*one.to_send));
+        case command_role::select:
+            return select(one);
+        case command_role::multi:
+            return read_transaction(one.at);
+        case command_role::exec:
+            return report_.add(one.at, refused("EXEC without MULTI"));
+        case command_role::discard:
+            return report_.add(one.at, refused("DISCARD without MULTI"));
+    }
+}
+
+// If SELECT fails, the commands after it must not run in another database.
+void pipe_run::select(const command_feed::held& one) {
+    const auto done = one.database ? to_.select(*one.database) : refused("SELECT: not the number of a database");
+    missing_since_ = done ? std::nullopt : std::optional{one.at.begin.line};
+    report_.add(one.at, done);
+}
+
+std::optional<error> pipe_run::missing_database() const {
+    if (!missing_since_) return std::nullopt;
+    return refused("not sent, because the SELECT in line " + std::to_string(*missing_since_) + " failed");
+}
+
+error pipe_run::no_database() const {
+    return missing_database().value_or(refused("SELECT: not the number of a database"));
+}
+
+void pipe_run::read_transaction(const command_feed::given& multi) {
+    std::vector<queued> all;
+    int database = missing_since_ ? nowhere : to_.number();
+    for (;;) {
+        if (auto c = feed_.next()) {
+            all.push_back({feed_.take_unsent(), *std::move(c), database});
+        } else if (auto one = feed_.take_held()) {
+            if (one->role == command_role::exec) return end_transaction(multi, one->at, std::move(all), database);
+            if (one->role == command_role::discard) {
+                report_.add(multi, {});
+                for (const auto& each : all) report_.add(each.at, {});
+                return report_.add(one->at, {});
+            }
+            if (one->role == command_role::select) database = one->database.value_or(nowhere);
+            // A nested MULTI is refused together with the transaction.
+            if (one->role == command_role::multi) one->to_send = raw<void>("MULTI");
+            all.push_back({one->at, std::move(one->to_send), database});
+        } else if (!feed_.wait()) {
+            left_at_ = multi.begin.byte;
+            if (feed_.interrupted() || !feed_.failure().empty()) return;
+            return feed_.stop(feed_.input().name() + ": line " + std::to_string(multi.begin.line) +
+                              ": the transaction that starts here has no EXEC");
+        }
+    }
+}
+
+void pipe_run::end_transaction(const command_feed::given& multi, const command_feed::given& exec,
+                               std::vector<queued> all, int last_database) {
+    std::vector<result<void>> outcomes;
+    const auto done = run_together(all, outcomes);
+    report_.add(multi, done);
+    for (std::size_t i = 0; i < all.size(); ++i) report_.add(all[i].at, done ? outcomes[i] : result<void>{});
+    // The commands after the transaction are for the database that it selected last.
+    const auto selected = last_database == nowhere ? result<void>{no_database()} : to_.select(last_database);
+    report_.add(exec, done ? selected : result<void>{});
+    missing_since_ = selected ? std::nullopt : std::optional{missing_since_.value_or(multi.begin.line)};
+}
+
+result<void> pipe_run::run_together(const std::vector<queued>& all, std::vector<result<void>>& outcomes) {
+    outcomes.assign(all.size(), {});
+    const auto is_sent = [](const queued& each) { return each.to_send.has_value(); };
+    const auto first = std::find_if(all.begin(), all.end(), is_sent);
+    if (first == all.end()) return {};
+    const auto is_lost = [&](const queued& each) { return is_sent(each) && each.database == nowhere; };
+    if (std::any_of(first, all.end(), is_lost)) return no_database();
+    const auto elsewhere = [&](const queued& each) { return is_sent(each) && each.database != first->database; };
+    if (std::any_of(first, all.end(), elsewhere)) return run_in_several_databases(all);
+    if (auto selected = to_.select(first->database); !selected) return selected;
+    transaction t;
+    try {
+        for (const auto& each : all) {
+            if (each.to_send) t.add(*each.to_send);
+        }
+    } catch (const exception& failure) {
+        return failure.error();
+    }
+    const auto done = to_.selected().try_execute(t);
+    if (!done) return done.error();
+    std::size_t place = 0;
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        if (all[i].to_send) outcomes[i] = done->get<void>(place++);
+    }
+    return {};
+}
+
+// A session of a cluster client would stay at the node that answers its first SELECT, whatever the slot.
+result<void> pipe_run::run_in_several_databases(const std::vector<queued>& all) {
+    client& nodes = to_.selected();
+    if (!to_.settings().cluster) return run_as_written(nodes, all);
+    std::set<std::uint16_t> slots;
+    for (const auto& each : all) {
+        const auto facts = each.to_send ? each.to_send->encoded().facts() : command_facts{};
+        if (facts.route == key_route::slot) slots.insert(facts.slot);
+    }
+    if (slots.size() > 1) return error{errc::cross_slot, "the keys of the transaction hash to different slots"};
+    const auto known = nodes.topology();
+    const shard_info* const shard = known->shard_of(slots.empty() ? 0 : *slots.begin());
+    if (shard == nullptr) return error{errc::slot_not_served, "no node serves the slot of the transaction"};
+    endpoint address = shard->primary.address;
+    for (int redirects = 3;; --redirects) {
+        auto done = run_as_written(node_link{to_.settings(), address}.server(), all);
+        if (done) return done;
+        const error why = in_words_of_server(done.error());
+        const auto to = parse_endpoint(why.text().substr(why.text().rfind(' ') + 1));
+        // An error without a node is an element of the reply to EXEC: the transaction has run.
+        if (why.server_code() != "MOVED" || why.node().empty() || !to || redirects == 0) return why;
+        address =
+            reached_at({.host = to->host.empty() ? address.host : to->host, .port = to->port}, address.host, false);
+    }
+}
+
+// Runs the transaction as written, on a connection of its own. If a SELECT in a transaction fails, the server runs the
+// commands after it in the previous database. So each database is selected before the transaction, too.
+result<void> pipe_run::run_as_written(client& server, const std::vector<queued>& all) {
+    session alone = server.new_session();
+    const auto choose = [&alone](int number) { return alone.try_execute(raw<void>("SELECT", std::to_string(number))); };
+    std::set<int> wanted;
+    for (const auto& each : all) {
+        if (each.to_send) wanted.insert(each.database);
+    }
+    for (const int number : wanted) {
+        if (auto chosen = choose(number); !chosen) return chosen;
+    }
+    if (auto begun = alone.try_execute(raw<void>("MULTI")); !begun) return begun;
+    int database = *wanted.rbegin();
+    for (const auto& each : all) {
+        if (!each.to_send) continue;
+        if (std::exchange(database, each.database) != each.database) {
+            // If this fails, the server discards the transaction when the connection closes.
+            if (auto chosen = choose(each.database); !chosen) return chosen;
+        }
+        if (auto taken = alone.try_execute(*each.to_send); !taken) return taken;
+    }
+    const auto replies = alone.try_execute(raw("EXEC"));
+    if (!replies) return replies.error();
+    for (const reply_view each : reply_view{*replies}) {
+        if (each.is_error()) return error{errc::server_error, std::string{each.text()}};
+    }
+    return {};
+}
+
+}  // namespace valkeyxx::cli

@@ -1,0 +1,65 @@
+// Runs the commands of a file in the databases that it selects, and those between MULTI and EXEC as a transaction.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <valkeyxx/command.hpp>
+
+#include "cli/pipe/command_feed.hpp"
+#include "cli/pipe/databases.hpp"
+#include "cli/pipe/pipe_report.hpp"
+
+namespace valkeyxx::cli {
+
+class pipe_run {
+  public:
+    /// All references must outlive this object.
+    /// @param chunk  how many commands are sent together
+    /// @param trust  run the input even if it does not begin with a command
+    pipe_run(databases& to, command_feed& from, pipe_report& report, std::size_t chunk, bool trust)
+        : to_{to}, feed_{from}, report_{report}, chunk_{chunk}, trusts_{trust} {}
+
+    /// Runs until the input ends or cannot be continued. The feed then has the reason.
+    void run();
+    /// The offset in the input up to which all commands have an outcome.
+    [[nodiscard]] std::uint64_t bytes() const noexcept { return left_at_.value_or(feed_.bytes()); }
+    /// The name of the last command that was for all nodes, such as CONFIG SET; empty if there was none.
+    [[nodiscard]] const std::string& for_all_nodes() const noexcept { return for_all_nodes_; }
+
+  private:
+    struct queued {
+        command_feed::given at;
+        std::optional<command<void>> to_send;  // nullopt: it was a SELECT
+        int database;
+    };
+
+    std::optional<command<void>> next();
+    bool accepts(const command<void>& last);
+    bool begins_with_a_command(const command<void>& first);
+    void stream();
+    void take_turn(command_feed::held one);
+    void select(const command_feed::held& one);
+    void read_transaction(const command_feed::given& multi);
+    void end_transaction(const command_feed::given& multi, const command_feed::given& exec, std::vector<queued> all,
+                         int last_database);
+    result<void> run_together(const std::vector<queued>& all, std::vector<result<void>>& outcomes);
+    result<void> run_in_several_databases(const std::vector<queued>& all);
+    static result<void> run_as_written(client& server, const std::vector<queued>& all);
+    [[nodiscard]] std::optional<error> missing_database() const;
+    [[nodiscard]] error no_database() const;
+
+    databases& to_;
+    command_feed& feed_;
+    pipe_report& report_;
+    std::size_t chunk_;
+    bool trusts_;
+    std::string for_all_nodes_{};
+    std::optional<std::uint64_t> missing_since_{};  // the line of a SELECT that failed
+    std::optional<std::uint64_t> left_at_{};        // offset of the first command that was read but not sent
+};
+
+}  // namespace valkeyxx::cli

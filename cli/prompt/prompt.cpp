@@ -1,0 +1,45 @@
+#include "cli/prompt/prompt.hpp"
+
+#include <unistd.h>
+
+#include <CLI/Config.hpp>
+#include <CLI/Formatter.hpp>
+
+#include "cli/output/text.hpp"
+#include "cli/prompt/input_loops.hpp"
+
+namespace valkeyxx::cli {
+
+prompt::prompt(CLI::App& program)
+    : app_{*program.add_subcommand("prompt", "Run the commands that you type, or the lines of stdin; the default")},
+      options_{app_, "Time limit for each command, such as 250ms or 5s (default: 5s)"} {
+    app_.add_flag("--force", force_, "Run stdin even if it does not start with a command of the server");
+    app_.footer(
+        "On a terminal, type HELP to see what the prompt offers. Its history is in ~/.valkeyxx_history, or in the file "
+        "that VALKEYXX_HISTFILE names. Without a terminal, the command line must name the server, and the exit code is "
+        "1 "
+        "if a command fails.\n"
+        "Example: valkeyxx -h 127.0.0.1 -p 7000");
+}
+
+int prompt::run() const {
+    const bool on_terminal = ::isatty(STDIN_FILENO) != 0;
+    if (!on_terminal && !options_.names_server()) {
+        throw CLI::ValidationError{
+            "to run the lines of stdin, name the server with -h, -p, -s or --url, or use valkeyxx pipe"};
+    }
+    run_choices choices = options_.choices();
+    choices.tells_node = !on_terminal;
+    prompting::conversation talk{options_.settings(), choices};
+    bool has_worked = true;
+    if (on_terminal) {
+        prompting::run_terminal(talk);
+    } else {
+        has_worked = prompting::run_stdin(talk, {.is_forced = force_, .stops_at_error = options_.stops_at_error()}) &&
+                     !talk.is_in_transaction();
+    }
+    if (talk.is_in_transaction()) complain("MULTI without EXEC: the commands after it have not run");
+    return has_worked ? 0 : 1;
+}
+
+}  // namespace valkeyxx::cli

@@ -1,0 +1,99 @@
+#include "cli/prompt/typed_transaction.hpp"
+
+#include <stdexcept>
+#include <utility>
+#include <vector>
+
+#include "cli/connection/node_choice.hpp"
+#include "cli/pipe/known_command.hpp"
+#include "cli/prompt/made_reply.hpp"
+#include "cli/prompt/setting_commands.hpp"
+
+namespace valkeyxx::cli::prompting {
+
+value typed_transaction::watch(const std::shared_ptr<server_access>& servers, word_span words) {
+    const auto request = raw(words);
+    check_slot(*servers, request.encoded().facts());
+    if (!session_) {
+        session_.emplace(servers->routed().new_session());
+        watching_ = servers;
+    }
+    return session_->execute(request);
+}
+
+void typed_transaction::queue(server_access& servers, word_span words) {
+    const auto request = raw(words);
+    if (same_word(words[0], "SELECT") && !servers.is_cluster()) {
+        database_ = changed_settings({}, words).database;
+        servers.routed().new_session().execute(request);  // if it failed in EXEC, the rest would use the old database
+        typed_.push_back(request);
+        return;
+    }
+    if (servers.is_cluster() && implied_nodes(words) && !same_word(words[0], "PING")) {
+        throw std::invalid_argument{
+            request.encoded().name() +
+            " is for several nodes, but a transaction runs on one: run it by itself, or use --node"};
+    }
+    if (changes_settings(words)) {
+        throw std::invalid_argument{request.encoded().name() +
+                                    " cannot be part of a transaction here: run it before MULTI"};
+    }
+    check_slot(servers, request.encoded().facts());
+    check_arity(servers, words);
+    queued_.add(request);
+    typed_.push_back(request);
+}
+
+// A server reports these two mistakes at once, too.
+void typed_transaction::check_arity(server_access& servers, word_span words) {
+    const std::string name{words[0]};
+    if (!arities_.contains(name))
+        arities_.emplace(name, ask_arity(has_keys_ ? servers.routed() : servers.named(), name));
+    const auto arity = arities_.at(name);
+    if (!arity) throw std::invalid_argument{"ERR unknown command '" + name + "'"};
+    const auto count = std::ssize(words);
+    if (*arity > 0 ? count != *arity : count + *arity < 0) {
+        throw std::invalid_argument{"ERR wrong number of arguments for '" + name + "' command"};
+    }
+}
+
+void typed_transaction::check_slot(server_access& servers, const command_facts& facts) {
+    has_keys_ = has_keys_ || (facts.route != key_route::any && facts.route != key_route::named_node);
+    if (!servers.is_cluster()) return;
+    const bool has_slot = facts.route == key_route::slot;
+    if (facts.route == key_route::cross_slot || (has_slot && slot_.value_or(facts.slot) != facts.slot)) {
+        throw std::invalid_argument{
+            "CROSSSLOT all keys of a transaction must be in one slot: give them the same hash tag, as in {user1}:name"};
+    }
+    if (has_slot) slot_ = facts.slot;
+}
+
+value typed_transaction::execute(server_access& servers) {
+    if (is_spoiled_) throw std::invalid_argument{"EXECABORT Transaction discarded because of previous errors."};
+    if (database_) return execute_as_typed(servers);
+    const auto done = session_ ? session_->try_execute(queued_)
+                               : (has_keys_ ? servers.routed() : servers.named()).try_execute(queued_);
+    if (!done && done.error() == errc::transaction_conflict) return {};
+    if (!done && session_ && done.error() == errc::connection_lost && !done.error().may_have_run()) {
+        throw std::invalid_argument{
+            "EXECABORT the connection of WATCH was lost, and nothing has run: begin again with WATCH"};
+    }
+    const pipeline_result& results = done.value();
+    std::vector<value> replies;
+    replies.reserve(results.size());
+    for (std::size_t i = 0; i < results.size(); ++i) {
+        replies.push_back(results.failed(i) ? scalar_reply(value_kind::error, results.failure(i).text())
+                                            : value{results.reply(i)});
+    }
+    return array_reply(replies);
+}
+
+// The library's transactions have one database. A session never goes on after a lost connection.
+value typed_transaction::execute_as_typed(server_access& servers) {
+    session own = session_ ? std::move(*session_) : servers.routed().new_session();
+    own.execute(raw("MULTI"));
+    for (const command<value>& one : typed_) own.execute(one);
+    return own.execute(raw("EXEC"));
+}
+
+}  // namespace valkeyxx::cli::prompting

@@ -1,0 +1,72 @@
+#include "cli/scan/key_output.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "cli/output/show.hpp"
+#include "cli/output/text.hpp"
+
+namespace valkeyxx::cli {
+
+std::string key_output::prefix_of(const std::string& key) const {
+    const auto end = key.find(separator_);
+    return end == std::string::npos ? std::string{} : key.substr(0, end);
+}
+
+void key_output::add(const std::vector<std::string>& keys) {
+    std::string lines;
+    for (const auto& key : keys) {
+        if (repeated_ && !known_.add(key)) continue;
+        ++count_;
+        if (kind_ == kind::count) continue;
+        if (kind_ == kind::count_by_prefix) {
+            ++prefixes_[prefix_of(key)];
+        } else {
+            lines += (json_ ? json_text(key) : result_text(key)) + "\n";
+        }
+    }
+    write_result(lines);
+}
+
+void key_output::started(std::size_t n) {
+    if (std::exchange(starts_, n) == n || !repeated_) return;
+    known_ = recent_keys{};
+    count_ = 0;
+    prefixes_.clear();
+}
+
+// The largest count comes first.
+std::vector<std::pair<std::string, std::uint64_t>> key_output::by_size() const {
+    std::vector<std::pair<std::string, std::uint64_t>> all{prefixes_.begin(), prefixes_.end()};
+    std::stable_sort(all.begin(), all.end(), [](const auto& a, const auto& b) { return a.second > b.second; });
+    return all;
+}
+
+void key_output::end() const {
+    if (kind_ == kind::keys) return;
+    const std::string total = std::to_string(count_);
+    std::string out;
+    if (json_) {
+        for (const auto& [prefix, keys] : by_size()) {
+            out += (out.empty() ? "" : ",") + json_text(prefix) + ":" + std::to_string(keys);
+        }
+        out = kind_ == kind::count ? "" : ",\"by_prefix\":{" + out + "}";
+        write_result("{\"keys\":" + total + out + "}\n");
+        return;
+    }
+    if (kind_ == kind::count) {
+        write_result(total + "\n");
+        return;
+    }
+    const auto line = [&](std::uint64_t keys, const std::string& name) {
+        const std::string number = std::to_string(keys);
+        const std::size_t width = std::max(total.size(), number.size());
+        return std::string(width - number.size(), ' ') + number + "  " + name + "\n";
+    };
+    for (const auto& [prefix, keys] : by_size()) {
+        out += line(keys, prefix.empty() ? "(none)" : result_text(prefix + separator_));
+    }
+    write_result(out + line(count_, "in all"));
+}
+
+}  // namespace valkeyxx::cli

@@ -1,0 +1,204 @@
+#include "cli/sentinel/sentinel.hpp"
+
+#include <algorithm>
+#include <condition_variable>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <CLI/Config.hpp>
+#include <CLI/Formatter.hpp>
+#include <nlohmann/json.hpp>
+
+#include <valkeyxx/observer.hpp>
+#include <valkeyxx/print.hpp>
+#include <valkeyxx/sentinel.hpp>
+
+#include "cli/common/signal_wait.hpp"
+#include "cli/connection/time_limit.hpp"
+#include "cli/observation/observation.hpp"
+#include "cli/output/show.hpp"
+#include "cli/output/text.hpp"
+
+namespace valkeyxx::cli {
+
+namespace {
+
+using namespace std::chrono_literals;
+using clock = std::chrono::steady_clock;
+
+constexpr auto longest_failover = 60s;
+
+// One line: "primary 10.0.0.1:6379, replicas 10.0.0.2:6379 10.0.0.3:6379".
+std::string line_of(const shard_map& map, bool json) {
+    if (map.shards().empty()) return {};
+    const shard_info& shard = map.shards().front();
+    std::vector<std::string> replicas;
+    for (const auto& r : shard.replicas) replicas.push_back(r.address.text());
+    if (json) {
+        return json_line({{"primary", shard.primary.address.text()}, {"replicas", replicas}});
+    }
+    std::string line = "primary " + shard.primary.address.text() + ", ";
+    line += replicas.empty() ? "no replicas" : "replicas";
+    for (const auto& r : replicas) line += " " + r;
+    return to_line(line) + "\n";
+}
+
+// Collects what the main thread prints. If the client's thread waited for a reader, the client could not be closed.
+class service_news final : public observer {
+  public:
+    service_news(signal_wait& printer, bool json) : printer_{printer}, json_{json} {}
+
+    void topology_changed(const shard_map& now) override {
+        const std::lock_guard lock{mutex_};
+        auto line = line_of(now, json_);
+        if (line == std::exchange(last_line_, line)) return;
+        lines_ += line;
+        printer_.wake();
+    }
+    /// @param problem  why the primary does not answer; empty: it does
+    void primary_asked(const std::string& problem) {
+        const std::lock_guard lock{mutex_};
+        const bool is_new = problem != std::exchange(last_problem_, problem);
+        if (is_new && !problem.empty()) problem_ = problem;
+    }
+
+    /// What is new since the last call.
+    std::string take_lines() {
+        const std::lock_guard lock{mutex_};
+        return std::exchange(lines_, {});
+    }
+    std::string take_problem() {
+        const std::lock_guard lock{mutex_};
+        return std::exchange(problem_, {});
+    }
+
+  private:
+    signal_wait& printer_;
+    const bool json_;
+    std::mutex mutex_;
+    std::string last_line_;
+    std::string lines_;
+    std::string last_problem_;
+    std::string problem_;
+};
+
+// Waits until another node than `old` is the primary.
+class heir_watch final : public observer {
+  public:
+    explicit heir_watch(std::string old) : old_{std::move(old)} {}
+
+    void topology_changed(const shard_map& now) override {
+        if (now.shards().empty()) return;
+        const std::lock_guard lock{mutex_};
+        now_ = now.shards().front().primary.address.text();
+        changed_.notify_one();
+    }
+    /// Returns the new primary; empty if there was none by then.
+    std::string wait(clock::time_point until) {
+        std::unique_lock lock{mutex_};
+        const bool there = changed_.wait_until(lock, until, [this] { return !now_.empty() && now_ != old_; });
+        return there ? now_ : std::string{};
+    }
+
+  private:
+    const std::string old_;
+    std::mutex mutex_;
+    std::condition_variable changed_;
+    std::string now_;
+};
+
+}  // namespace
+
+sentinel::sentinel(CLI::App& program)
+    : app_{*program.add_subcommand("sentinel", "Query the sentinels of a service, or start a failover")} {
+    app_.require_subcommand(1);
+    app_.footer("Example: valkeyxx sentinel --url valkey+sentinel://127.0.0.1:26379/mymaster primary");
+    connection_.add_cluster(app_, "Time limit for the whole call, such as 250ms or 5s (default: 5s; failover: 60s)");
+    app_.add_flag("--json", json_, "Print each result as one line of JSON");
+    primary_ = app_.add_subcommand("primary", "Print the address of the primary as HOST:PORT");
+    replicas_ = app_.add_subcommand("replicas", "Print the addresses of the replicas that are up, one per line");
+    watch_ = app_.add_subcommand("watch", "Print primary and replicas after each change, until Ctrl-C");
+    failover_ = app_.add_subcommand("failover", "Start a failover, and print the address of the new primary");
+    for (auto* one : {primary_, replicas_, watch_, failover_}) {
+        connection_.add_host(*one);
+        one->fallthrough();
+    }
+}
+
+config sentinel::settings() const {
+    auto settings = connection_.settings();
+    if (settings.service.empty()) {
+        throw CLI::ValidationError{"no service is given: use --url valkey+sentinel://HOST:PORT/SERVICE"};
+    }
+    return settings;
+}
+
+int sentinel::run() const {
+    if (primary_->parsed()) return primary();
+    if (replicas_->parsed()) return replicas();
+    return watch_->parsed() ? watch() : failover();
+}
+
+int sentinel::primary() const {
+    const valkeyxx::sentinel sentinels{settings()};
+    const auto at = sentinels.find_primary().text();
+    write_result(json_ ? json_line({{"primary", at}}) : to_line(at) + "\n");
+    return 0;
+}
+
+int sentinel::replicas() const {
+    valkeyxx::sentinel sentinels{settings()};
+    auto found = sentinels.find_replicas();
+    std::sort(found.begin(), found.end());
+    std::string lines;
+    auto list = nlohmann::ordered_json::array();
+    for (const auto& at : found) {
+        lines += to_line(at.text()) + "\n";
+        list.push_back(at.text());
+    }
+    write_result(json_ ? json_line({{"replicas", list}}) : lines);
+    return 0;
+}
+
+int sentinel::watch() const {
+    auto how = settings();                  // may ask for the password, which a signal ends
+    how.reads = read_from::prefer_replica;  // makes the client follow the replicas, too
+    signal_wait signals;
+    const auto news = std::make_shared<service_news>(signals, json_);
+    how.watcher = both(how.watcher, news);
+    async_client client{how};
+    for (;;) {
+        // A command each second finds changes that were not announced, and reports what is wrong.
+        client.try_execute(raw("ECHO", "there"), on_primary(), [news](const result<value>& r) {
+            news->primary_asked(r ? std::string{} : r.error().message());
+        });
+        if (signals.wait(signal_wait::clock::now() + 1s) == signal_wait::reason::signal) break;
+        write_result(news->take_lines());
+        if (const auto problem = news->take_problem(); !problem.empty()) complain(problem);
+    }
+    client.close();
+    return 0;
+}
+
+int sentinel::failover() const {
+    auto how = settings();
+    const time_limit limit{connection_.has_deadline() ? how.command_timeout : longest_failover};
+    valkeyxx::sentinel sentinels{how};
+    const auto old = sentinels.find_primary().text();
+    const auto heir = std::make_shared<heir_watch>(old);
+    how.watcher = both(how.watcher, heir);
+    async_client follower{how};  // learns of the new primary on a thread of its own
+    follower.try_execute(raw("ECHO", "there"), [](const result<value>& /*whatever it says*/) {});
+    auto start = commands::sentinel_failover(how.service);
+    if (connection_.has_deadline()) start = std::move(start).within(limit.left());
+    sentinels.execute(start);
+    const auto now = heir->wait(limit.end());
+    if (now.empty()) throw std::runtime_error{"no other node has replaced the primary " + old + " in time"};
+    write_result(json_ ? json_line({{"primary", now}, {"was", old}}) : to_line(now) + "\n");
+    return 0;
+}
+
+}  // namespace valkeyxx::cli

@@ -1,0 +1,41 @@
+// valkeyxx sentinel: queries the sentinels of a service, and starts failovers.
+#pragma once
+
+#include <CLI/App.hpp>
+
+#include <valkeyxx/config.hpp>
+
+#include "cli/options/connection_options.hpp"
+
+namespace valkeyxx::cli {
+
+class sentinel {
+  public:
+    /// Adds the subcommand to the program.
+    explicit sentinel(CLI::App& program);
+    sentinel(const sentinel&) = delete;  // CLI11 keeps pointers to the members
+    sentinel& operator=(const sentinel&) = delete;
+
+    /// Whether the user has chosen this subcommand.
+    [[nodiscard]] bool chosen() const { return app_.parsed(); }
+    /// Runs the chosen command, writes its result to stdout, and returns the exit code. Throws CLI::ParseError for
+    /// wrong options, valkeyxx::exception and std::system_error for other failures.
+    [[nodiscard]] int run() const;
+
+  private:
+    [[nodiscard]] config settings() const;
+    [[nodiscard]] int primary() const;
+    [[nodiscard]] int replicas() const;
+    [[nodiscard]] int watch() const;
+    [[nodiscard]] int failover() const;
+
+    CLI::App& app_;
+    connection_options connection_;
+    CLI::App* primary_ = nullptr;
+    CLI::App* replicas_ = nullptr;
+    CLI::App* watch_ = nullptr;
+    CLI::App* failover_ = nullptr;
+    bool json_ = false;
+};
+
+}  // namespace valkeyxx::cli
