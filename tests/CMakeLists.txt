@@ -130,7 +130,7 @@ function(valkeyxx_tests kind folder timeout)
 endfunction()
 
 # No server is needed. The folders are those of src/, and one for programs that count what they allocate.
-foreach(module base config io resp command commands session topology telemetry client patterns memory)
+foreach(module base config io resp command_core commands protocol topology telemetry client patterns memory)
   valkeyxx_tests(unit ${module} 600 TOGETHER)
 endforeach()
 valkeyxx_tests(unit routing 600)  # with random walks of some seconds each

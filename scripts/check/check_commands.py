@@ -37,7 +37,7 @@ def id_of(name):
 def read_ids(root):
     """The commands to be looked for, in order."""
     ids = ENUMERATOR.findall(ENUM.search((root / "include/valkeyxx/command_id.hpp").read_text())[1])
-    holders = set(HOLDS_SUBCOMMANDS.findall((root / "src/command/table.gen.inc").read_text()))
+    holders = set(HOLDS_SUBCOMMANDS.findall((root / "src/command_core/table.gen.inc").read_text()))
     return [i for i in ids if i != "raw"], holders | {f"{holder}_help" for holder in holders}
 
 

@@ -38,10 +38,10 @@ TEST = 'TEST_P(commands, works) { run(get("k")); run(commands::client_id()); run
 LIST = "# A comment\n\nCLIENT NO-EVICT: because of the others\n"
 FILES = {
     "include/valkeyxx/command_id.hpp": IDS,
-    "src/command/table.gen.inc": TABLE,
+    "src/command_core/table.gen.inc": TABLE,
     "include/valkeyxx/commands/some.hpp": HEADER,
     "src/commands/some.cpp": SOURCE,
-    "src/command/command.cpp": "",
+    "src/command_core/command.cpp": "",
     "tests/integration/commands/commands_some_test.cpp": TEST,
     "scripts/check/commands_not_offered.txt": LIST,
 }
@@ -52,7 +52,7 @@ def wrong(**changed):
     """What the check says of a project with these files changed."""
     names = {"header": "include/valkeyxx/commands/some.hpp", "source": "src/commands/some.cpp",
              "test": "tests/integration/commands/commands_some_test.cpp", "list": "scripts/check/commands_not_offered.txt",
-             "other": "src/command/command.cpp"}
+             "other": "src/command_core/command.cpp"}
     with tempfile.TemporaryDirectory() as folder:
         root = pathlib.Path(folder)
         for name, content in {**FILES, **{names[key]: text for key, text in changed.items()}}.items():

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes the command table of src/command from what running servers say of their own commands.
+"""Writes the command table of src/command_core from what running servers say of their own commands.
 
     scripts/generate/gen_commands.py                          starts a throw-away server, rewrites the generated files
     scripts/generate/gen_commands.py --address 127.0.0.1:6379 asks that server instead

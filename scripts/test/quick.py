@@ -21,7 +21,7 @@ BUILD = ROOT / "build" / "release"
 # Tests by pattern, for each beginning of a path; the first one that fits counts. All unit tests together take seconds.
 EVERY_FACE = r"integration\.(cluster_sync|cluster_async|cluster_pipeline|client)_test"
 CONCERNS = [
-    (r"src/(base|resp|command|commands)/|include/valkeyxx/commands/", r"integration\.commands$"),
+    (r"src/(base|resp|command_core|commands)/|include/valkeyxx/commands/", r"integration\.commands$"),
     (r"src/types/|include/valkeyxx/(codec|structures)", r"integration\.(round_trip|structures)_test"),
     (r"src/io/", EVERY_FACE + r"|integration\.(tls|connection_hostile)_test"),
     (r"src/telemetry/", r"integration\.(observability|observed_connections)_test"),
@@ -31,7 +31,7 @@ CONCERNS = [
     (r"src/patterns/|include/valkeyxx/(patterns/|(asio/)?lock)",
      r"integration\.(lock|rate_limiter|.*consumer|cache_aside)"),
     (r"src/client/pubsub/", r"integration\.(pubsub|pubsub_subscriber|pubsub_survival)_test"),
-    (r"src/(session|topology|routing|config|client)/",
+    (r"src/(protocol|topology|routing|config|client)/",
      EVERY_FACE + r"|integration\.(cluster_redirect|transaction|session)_test|simulation"),
     (r"include/valkeyxx/(asio|detail/(handler_|listener))", EVERY_FACE + r"|integration\.asio_"),
     (r"include/", EVERY_FACE),

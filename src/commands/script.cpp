@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "command/digest.hpp"
+#include "command_core/digest.hpp"
 
 #include <valkeyxx/commands/scripting.hpp>
 #include <valkeyxx/detail/movable_state.hpp>

@@ -3,8 +3,8 @@
 #include <cstddef>
 #include <utility>
 
-#include "command/digest.hpp"
-#include "command/script_request.hpp"
+#include "command_core/digest.hpp"
+#include "command_core/script_request.hpp"
 #include "routing/request_text.hpp"
 
 namespace valkeyxx::routing {

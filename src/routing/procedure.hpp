@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 
 #include <valkeyxx/command.hpp>
 

@@ -2,7 +2,7 @@
 
 #include <cstdint>
 
-#include "command/keys.hpp"
+#include "command_core/keys.hpp"
 
 namespace valkeyxx::routing {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/immortal.hpp"
-#include "command/longest_expiry.hpp"
+#include "command_core/longest_expiry.hpp"
 
 #include <valkeyxx/script.hpp>
 

@@ -2,7 +2,7 @@
 
 #include <map>
 
-#include "command/digest.hpp"
+#include "command_core/digest.hpp"
 #include "once.hpp"
 #include "refusals.hpp"
 #include "replies.hpp"

@@ -212,7 +212,7 @@ void connection::track_plain() noexcept {
 
 io::time_point connection::track_overdue(io::time_point now) noexcept {
     for (auto position = mux_.front(); position != next(); ++position) {
-        if (mux_.kind_at(position) != sessions::entry_kind::plain) continue;
+        if (mux_.kind_at(position) != protocol::entry_kind::plain) continue;
         const auto deadline = mux_.owner_at(position)->deadline();
         if (deadline > now) return deadline;
         track_plain();  // all, or each later deadline would have to pass over those that were given up
@@ -234,7 +234,7 @@ bool connection::write_can_wait() const noexcept {
 
 void connection::tell(std::string_view bytes) {
     out_.reserve(1);
-    out_.add_own(bytes, sessions::entry_kind::question);
+    out_.add_own(bytes, protocol::entry_kind::question);
     mark();
 }
 
@@ -244,7 +244,7 @@ void connection::say(std::string_view bytes) {
         return;
     }
     out_.reserve(1);
-    out_.add_own(bytes, sessions::entry_kind::listener);
+    out_.add_own(bytes, protocol::entry_kind::listener);
     mark();
 }
 
@@ -352,7 +352,7 @@ void connection::became_ready() {
     context_.tally(node_).refusal_of(sends_readonly()) = {};
     ++context_.counters().connects;
     if (context_.has_waiters()) socket_.allow_blocking();
-    const sessions::handshake& done = handshake_.accept(record_.ready_at());
+    const protocol::handshake& done = handshake_.accept(record_.ready_at());
     record_.tell_ready();
     if (wants_tracking()) tracking_.begin(done);
     handshake_.finish();
@@ -443,12 +443,12 @@ void connection::fail(const error& why, ended_by whom) noexcept {
     casualties all{mux_.size() + queue_.places()};
     while (!mux_.empty()) {
         const auto entry = mux_.match();
-        const bool is_request = takes_room(entry.kind()) || entry.kind() == sessions::entry_kind::question;
+        const bool is_request = takes_room(entry.kind()) || entry.kind() == protocol::entry_kind::question;
         if (entry.owner != nullptr && is_request) {
             all.add({.who = entry.owner,
                      .sent = mux_.sent(entry),
                      .begun = mux_.begun(entry, entry.owner->bytes().size())});
-        } else if (entry.owner != nullptr && entry.kind() == sessions::entry_kind::multi) {
+        } else if (entry.owner != nullptr && entry.kind() == protocol::entry_kind::multi) {
             all.add({entry.owner, false});
         }
     }

@@ -44,10 +44,10 @@
 #include "client/connection/shard_limit.hpp"
 #include "client/connection/transport/connection_socket.hpp"
 #include "client/connection/transport/connector.hpp"
+#include "protocol/latency_sample.hpp"
+#include "protocol/liveness.hpp"
+#include "protocol/multiplexer.hpp"
 #include "routing/apart/apart_rule.hpp"
-#include "session/latency_sample.hpp"
-#include "session/liveness.hpp"
-#include "session/multiplexer.hpp"
 
 #include <valkeyxx/credentials.hpp>
 
@@ -136,18 +136,18 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard, gnu::always_inline]] bool add_plain(request& r) noexcept {
         const std::size_t size = r.bytes().size();
         if (mux_.is_full() || !out_.try_copy(r.bytes())) return false;
-        mux_.add_in_room(&r, size, sessions::entry_kind::plain);
+        mux_.add_in_room(&r, size, protocol::entry_kind::plain);
         limit_.enter(size);
         mark();
         return true;
     }
     /// For many of them. Nothing else may use the connection until close_sink().
-    [[nodiscard]] plain_sink open_sink(sessions::entry_kind kind) noexcept {
+    [[nodiscard]] plain_sink open_sink(protocol::entry_kind kind) noexcept {
         mark();
         return {mux_.begin_fill(kind), out_.free()};
     }
     /// Returns what was added.
-    sessions::multiplexer<request>::amount close_sink(const plain_sink& sink) noexcept {
+    protocol::multiplexer<request>::amount close_sink(const plain_sink& sink) noexcept {
         const auto added = mux_.end_fill(sink.entries());
         out_.commit(added.bytes);
         limit_.enter(added.bytes);
@@ -214,7 +214,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     void measure_latency() noexcept { latency_.want(); }
     /// The same, in place of a measurement in progress.
     void measure_latency_again() noexcept { latency_.restart(); }
-    /// Whether the node is so busy that what is queued may wait for more: see sessions::write_delay.
+    /// Whether the node is so busy that what is queued may wait for more: see protocol::write_delay.
     [[nodiscard]] bool write_can_wait() const noexcept;
     /// Instead of flush_marked(). The connection returns to the flush_queue with its next command or reply.
     void delay_write() noexcept {
@@ -229,7 +229,7 @@ class connection final : public std::enable_shared_from_this<connection>,
         return state_ == state::ready && out_.empty() && socket_.can_read_directly();
     }
     [[nodiscard]] bool is_read_directly() const noexcept { return socket_.is_read_directly(); }
-    using doubt_by = sessions::liveness::doubt_by;
+    using doubt_by = protocol::liveness::doubt_by;
     /// The connection is closed unless a sign of life follows within config::connect_timeout. Otherwise the client
     /// would use a connection forever whose peer hangs or is gone.
     /// @param from  when that time begins; may be in the future
@@ -256,7 +256,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] bool has_queued_for_other_node() const noexcept;
     /// The server does not know the script of this request: it has lost all that were sent before the request.
     void forget_scripts_before(const request& r) noexcept { writer_.forget_scripts_before(r); }
-    /// The error to report for this call of a script: see sessions::known_scripts::explain().
+    /// The error to report for this call of a script: see protocol::known_scripts::explain().
     [[nodiscard]] std::string_view explain_script_error(const request& r, std::string_view error) {
         return writer_.explain_script_error(r, error);
     }
@@ -323,7 +323,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     void resume();
     [[nodiscard]] bool paused() const noexcept { return socket_.paused(); }
     [[nodiscard]] int protocol() const noexcept { return handshake_.protocol(); }
-    [[nodiscard]] sessions::server_version server() const noexcept { return handshake_.server(); }
+    [[nodiscard]] protocol::server_version server() const noexcept { return handshake_.server(); }
 
     // --- for its parts ---
 
@@ -449,8 +449,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     bool held_ = false;
     bool spent_ = false;
 
-    sessions::multiplexer<request> mux_;
-    sessions::latency_sample latency_;
+    protocol::multiplexer<request> mux_;
+    protocol::latency_sample latency_;
     shard_limit limit_;
     request_queue queue_;
     reply_reader in_;

@@ -47,7 +47,7 @@ connection_context::connection_context(io::context& loop, config settings, detai
       servers_{servers},
       drive_{how},
       has_waiters_{how == drive::by_waiters},
-      connect_commands_{sessions::encode_connect_commands(config_.on_connect)},
+      connect_commands_{protocol::encode_connect_commands(config_.on_connect)},
       router_{seed != 0 ? seed : fresh_seed(this),
               // Without discovery, all addresses are from the user.
               servers == detail::layout::one_server || servers == detail::layout::sentinels ? nullptr

@@ -25,10 +25,10 @@
 #include "io/clock.hpp"
 #include "io/forward.hpp"
 #include "io/tls.hpp"
+#include "protocol/address_memory.hpp"
+#include "protocol/connect_command.hpp"
+#include "protocol/greeting_memory.hpp"
 #include "routing/router.hpp"
-#include "session/address_memory.hpp"
-#include "session/connect_command.hpp"
-#include "session/greeting_memory.hpp"
 
 #include <valkeyxx/config.hpp>
 #include <valkeyxx/detail/layout.hpp>
@@ -67,8 +67,8 @@ struct node_tally {
 
 /// What all connection attempts to a node share.
 struct node_connect_state {
-    sessions::address_memory<io::address> addresses;
-    sessions::greeting_memory words;
+    protocol::address_memory<io::address> addresses;
+    protocol::greeting_memory words;
 };
 
 class connection_context : public std::enable_shared_from_this<connection_context> {
@@ -133,7 +133,7 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     /// The client-side cache; nullptr: not enabled.
     [[nodiscard]] reply_cache* cache() const noexcept { return cache_.get(); }
     /// The commands of config::on_connect.
-    [[nodiscard]] std::span<const sessions::connect_command> connect_commands() const noexcept {
+    [[nodiscard]] std::span<const protocol::connect_command> connect_commands() const noexcept {
         return connect_commands_;
     }
     /// The TLS settings of connections to the node; nullptr: no TLS.
@@ -254,7 +254,7 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     detail::layout servers_;
     drive drive_;
     const bool has_waiters_;
-    std::vector<sessions::connect_command> connect_commands_;
+    std::vector<protocol::connect_command> connect_commands_;
     std::optional<io::tls_context> tls_;
     std::optional<io::tls_context> sentinel_tls_;
     routing::router router_;

@@ -152,68 +152,68 @@ inline void connection::take(reply_view reply) {
     const auto position = mux_.front();
     const auto entry = mux_.match();
     switch (entry.kind()) {
-        case sessions::entry_kind::cached:
+        case protocol::entry_kind::cached:
             tracking_.cached_reply(reply);
             [[fallthrough]];
-        case sessions::entry_kind::question:
-        case sessions::entry_kind::request:
+        case protocol::entry_kind::question:
+        case protocol::entry_kind::request:
             answer(entry.owner, reply);
             return;
-        case sessions::entry_kind::last_id:
+        case protocol::entry_kind::last_id:
             writer_.blocking().last_id_reply(reply);
             return;
-        case sessions::entry_kind::blocking:
+        case protocol::entry_kind::blocking:
             blocking_reply(entry.owner, reply);
             return;
-        case sessions::entry_kind::plain_part:
-        case sessions::entry_kind::plain:
+        case protocol::entry_kind::plain_part:
+        case protocol::entry_kind::plain:
             context_.request_listener().track(*entry.owner, *this, position);
             answer(entry.owner, reply);
             return;
-        case sessions::entry_kind::large:
+        case protocol::entry_kind::large:
             if (!mux_.sent(entry)) out_.give_back();
             answer(entry.owner, reply);
             return;
-        case sessions::entry_kind::part:
+        case protocol::entry_kind::part:
             writer_.transactions().part_reply(entry.owner, reply);
             return;
-        case sessions::entry_kind::multi:
+        case protocol::entry_kind::multi:
             writer_.transactions().multi_reply(entry.owner, reply);
             return;
-        case sessions::entry_kind::exec: {
+        case protocol::entry_kind::exec: {
             const auto before = generation();
             answer(entry.owner, reply);
             if (before == generation()) writer_.transactions().exec_reply(reply);
             return;
         }
-        case sessions::entry_kind::sign:
+        case protocol::entry_kind::sign:
             record_.answered_first();
             unpark(parked_by::question);
             return;
-        case sessions::entry_kind::asking:
+        case protocol::entry_kind::asking:
             return;  // if ASKING was refused, so is the command after it
-        case sessions::entry_kind::handshake:
+        case protocol::entry_kind::handshake:
             if (handshake_.handshake_reply(reply)) became_ready();
             return;
-        case sessions::entry_kind::auth:
+        case protocol::entry_kind::auth:
             handshake_.auth_reply(reply);
             return;
-        case sessions::entry_kind::hello:  // the reply to AUTH has arrived before it
+        case protocol::entry_kind::hello:  // the reply to AUTH has arrived before it
             return;
-        case sessions::entry_kind::listener:
+        case protocol::entry_kind::listener:
             // The listener had no memory to go on, and has left before the end of its command. After an error, only it
             // knows whether another reply follows.
             if (reply.is_error()) {
                 fail(base::brief_error(errc::connection_lost, "closed, since replies cannot be told apart any more"));
             }
             return;
-        case sessions::entry_kind::caching:
+        case protocol::entry_kind::caching:
             tracking_.caching_reply(reply);
             return;
-        case sessions::entry_kind::expiry:
+        case protocol::entry_kind::expiry:
             tracking_.expiry_reply(reply);
             return;
-        case sessions::entry_kind::withdrawn:
+        case protocol::entry_kind::withdrawn:
             fail(error{errc::protocol_error, "the server sent a reply to a command before it got the command"});
             return;
     }
@@ -312,8 +312,8 @@ bool connection::parse() noexcept try {
 bool connection::begin_text() {
     if (mux_.empty() || has_listener()) return true;
     const auto kind = mux_.front_kind();
-    const bool is_single = kind == sessions::entry_kind::request || kind == sessions::entry_kind::large ||
-                           kind == sessions::entry_kind::plain;
+    const bool is_single = kind == protocol::entry_kind::request || kind == protocol::entry_kind::large ||
+                           kind == protocol::entry_kind::plain;
     if (!is_single) return true;
     try {
         in_.begin_text();
@@ -352,9 +352,9 @@ void connection::take_text() {
     const auto position = mux_.front();
     const auto entry = mux_.match();
     request* const whose = entry.owner;
-    if (entry.kind() == sessions::entry_kind::plain) {
+    if (entry.kind() == protocol::entry_kind::plain) {
         context_.request_listener().track(*whose, *this, position);
-    } else if (entry.kind() == sessions::entry_kind::large && !mux_.sent(entry)) {
+    } else if (entry.kind() == protocol::entry_kind::large && !mux_.sent(entry)) {
         out_.give_back();
     }
     if (whose == nullptr) return;  // given up meanwhile
@@ -379,7 +379,7 @@ void connection::unreadable(const error& why, const error& whole, bool is_reply)
     if (is_reply && !mux_.empty() && !in_.skips()) {
         // In a transaction, this may be one of the earlier replies. The reply to EXEC will not arrive any more.
         auto entry = mux_.match();
-        while (entry.kind() == sessions::entry_kind::part) entry = mux_.match();
+        while (entry.kind() == protocol::entry_kind::part) entry = mux_.match();
         if (entry.owner != nullptr) context_.request_listener().unreadable(*entry.owner, why);
     }
     fail(whole);
@@ -392,7 +392,7 @@ bool connection::get_past_reply() {
         track_plain();
         const bool is_push = in_.push_has_begun();
         const bool is_of_request =
-            !mux_.empty() && (takes_room(mux_.front_kind()) || mux_.front_kind() == sessions::entry_kind::question);
+            !mux_.empty() && (takes_room(mux_.front_kind()) || mux_.front_kind() == protocol::entry_kind::question);
         if (!in_.decoder().above_limits() || has_listener() || !(is_push || is_of_request)) return false;
         const request* const whose = is_push ? nullptr : mux_.owner_at(mux_.front());
         if (whose != nullptr && whose->wants(demand::for_group) && in_.lift_limits()) return true;
@@ -410,7 +410,7 @@ bool connection::get_past_reply() {
 
 void connection::refuse_reply() {
     const auto entry = mux_.match();
-    if (entry.kind() == sessions::entry_kind::large && !mux_.sent(entry)) out_.give_back();
+    if (entry.kind() == protocol::entry_kind::large && !mux_.sent(entry)) out_.give_back();
     if (entry.owner != nullptr) {
         limit_.leave(entry.owner->bytes().size());
         context_.request_listener().unreadable(*entry.owner, error{errc::protocol_error,
@@ -418,7 +418,7 @@ void connection::refuse_reply() {
                                                                    "(config::max_reply_bytes, max_reply_values): " +
                                                                        in_.decoder().problem()});
     }
-    if (entry.kind() == sessions::entry_kind::exec)
+    if (entry.kind() == protocol::entry_kind::exec)
         writer_.transactions().exec_reply({});  // EXEC has run: its errors are short
 }
 

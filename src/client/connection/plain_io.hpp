@@ -8,9 +8,9 @@
 #include <string_view>
 
 #include "client/connection/request.hpp"
+#include "protocol/multiplexer.hpp"
 #include "resp/decoder.hpp"
 #include "routing/node_id.hpp"
-#include "session/multiplexer.hpp"
 
 #include <valkeyxx/detail/copy_bytes.hpp>
 
@@ -21,7 +21,7 @@ class plain_sink {
   public:
     /// Has no room.
     plain_sink() = default;
-    plain_sink(sessions::multiplexer<request>::filler entries, std::span<char> out) noexcept
+    plain_sink(protocol::multiplexer<request>::filler entries, std::span<char> out) noexcept
         : entries_{entries}, out_{out.data()}, end_{out_ + (out.size() - std::min(out.size(), detail::padded_size))} {}
 
     /// False: there is no room for it. There is never room for a request that should not be copied.
@@ -34,10 +34,10 @@ class plain_sink {
         detail::copy_padded(to, bytes, true);
         return true;
     }
-    [[nodiscard]] const sessions::multiplexer<request>::filler& entries() const noexcept { return entries_; }
+    [[nodiscard]] const protocol::multiplexer<request>::filler& entries() const noexcept { return entries_; }
 
   private:
-    sessions::multiplexer<request>::filler entries_;
+    protocol::multiplexer<request>::filler entries_;
     char* out_ = nullptr;
     char* end_ = nullptr;
 };
@@ -47,7 +47,7 @@ struct unread_replies {
     std::string_view bytes;
     const resp::decoder& decoder;
     /// The entries that get the next replies, as far as they follow each other in memory. The first is the request's.
-    std::span<const sessions::multiplexer<request>::entry> due;
+    std::span<const protocol::multiplexer<request>::entry> due;
     routing::node_id from;
     const connection& on;
 

@@ -13,7 +13,7 @@ class push_listener {
     virtual void on_ready(int protocol) noexcept = 0;
     /// The connection was lost, or could not be made.
     virtual void on_lost(const error& why) noexcept = 0;
-    /// There was a sign of life: see sessions::liveness. If it was a message, on_push() follows.
+    /// There was a sign of life: see protocol::liveness. If it was a message, on_push() follows.
     virtual void on_life() noexcept = 0;
     /// Whether a reply is a push message in the form of RESP2, which has no type of its own for them.
     [[nodiscard]] virtual bool is_push(reply_view reply) const noexcept = 0;

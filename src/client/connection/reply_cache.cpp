@@ -28,7 +28,7 @@ reply_cache::reply_cache(const config& settings, detail::layout servers)
       slots_move_{servers == detail::layout::cluster},
       has_lanes_{settings.lanes > 1} {
     if (!keep_) {
-        own_ = std::make_unique<sessions::client_cache>(settings.cache, slots_move_);
+        own_ = std::make_unique<protocol::client_cache>(settings.cache, slots_move_);
         cache_ = own_.get();
         if (settings.cache.check_interval.count() != 0) readers_ = std::make_unique<cache_readers>();
         return;
@@ -40,7 +40,7 @@ reply_cache::reply_cache(const config& settings, detail::layout servers)
     const std::lock_guard lock{all.mutex};
     std::string description = description_of(settings, servers);
     if (!all.cache) {
-        all.cache = std::make_unique<sessions::client_cache>(all.limits, slots_move_);
+        all.cache = std::make_unique<protocol::client_cache>(all.limits, slots_move_);
         all.servers = std::move(description);
     } else if (all.servers != description) {
         throw exception{
@@ -79,7 +79,7 @@ bool reply_cache::has_nodes(std::set<std::string> names) {
     }
     cache_options limits = shared_->limits;
     if (has_lanes_) limits.max_entry_bytes = 0;  // caches nothing: lanes would not see each other's writes
-    own_ = std::make_unique<sessions::client_cache>(limits, slots_move_);
+    own_ = std::make_unique<protocol::client_cache>(limits, slots_move_);
     leave_shared();
     cache_ = own_.get();
     shared_ = nullptr;

@@ -15,9 +15,9 @@
 #include <string_view>
 
 #include "client/connection/cache_readers.hpp"
+#include "protocol/client_cache.hpp"
 #include "routing/caching/cache_rules.hpp"
 #include "routing/node_id.hpp"
-#include "session/client_cache.hpp"
 
 #include <valkeyxx/config.hpp>
 #include <valkeyxx/detail/layout.hpp>
@@ -30,7 +30,7 @@ struct shared_replies {
 
     cache_options limits;
     std::mutex mutex;
-    std::unique_ptr<sessions::client_cache> cache;  // made for the first client
+    std::unique_ptr<protocol::client_cache> cache;  // made for the first client
     std::string servers;                            // the servers, database and user, which all clients have in common
     std::set<std::string> nodes;       // of their cluster or service, as one of them has last seen it; empty: unknown
     std::uint32_t joined = 0;          // clients so far
@@ -55,8 +55,8 @@ class reply_cache {
     }
 
   public:
-    using time_point = sessions::client_cache::time_point;
-    using ticket = sessions::client_cache::ticket;
+    using time_point = protocol::client_cache::time_point;
+    using ticket = protocol::client_cache::ticket;
 
     /// Throws `exception` if the shared cache belongs to other servers, or to the parent of this process. Whether
     /// clients with several nodes have the same ones is not known before their topologies: see has_nodes().
@@ -181,22 +181,22 @@ class reply_cache {
     [[nodiscard]] cache_stats statistics() const;
 
   private:
-    [[nodiscard]] static hit hit_of(const std::optional<sessions::client_cache::hit>& found) noexcept {
+    [[nodiscard]] static hit hit_of(const std::optional<protocol::client_cache::hit>& found) noexcept {
         if (!found) return {};
         if (!found->ask) return {.reply = found->reply};
         return {.reply = found->reply, .key = found->key, .ask = static_cast<routing::node_id>(found->from)};
     }
     hit find_shared(std::string_view request, std::chrono::milliseconds ttl, time_point now);
     void leave_shared() noexcept;
-    [[nodiscard]] sessions::client_cache::source source_of(routing::node_id node) const noexcept {
-        return sessions::client_cache::source{client_} << 32U | node;
+    [[nodiscard]] protocol::client_cache::source source_of(routing::node_id node) const noexcept {
+        return protocol::client_cache::source{client_} << 32U | node;
     }
 
     routing::cache_rules rules_;
     std::shared_ptr<shared_cache> keep_;  // while we use it
     shared_replies* shared_ = nullptr;    // nullptr: the cache is ours
-    std::unique_ptr<sessions::client_cache> own_;
-    sessions::client_cache* cache_ = nullptr;
+    std::unique_ptr<protocol::client_cache> own_;
+    protocol::client_cache* cache_ = nullptr;
     std::unique_ptr<cache_readers> readers_;  // with a check_interval, unless the cache is shared
     std::uint32_t client_ = 0;                // its number among those that share
     bool slots_move_;

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <utility>
 
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 #include "routing/procedure.hpp"
 #include "routing/request_text.hpp"
 

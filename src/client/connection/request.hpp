@@ -23,7 +23,7 @@
 #include "base/flag_set.hpp"
 #include "client/connection/retired.hpp"
 #include "client/connection/timer_queue.hpp"
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 #include "routing/blocking/blocking_call.hpp"
 #include "routing/reads/key_reach.hpp"
 #include "routing/reads/read_reason.hpp"

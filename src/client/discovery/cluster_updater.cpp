@@ -5,7 +5,7 @@
 #include "client/discovery/topology_exchange.hpp"
 #include "client/engine/engine.hpp"
 #include "client/engine/requests/internal_query.hpp"
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 #include "routing/retry/not_offered.hpp"
 #include "topology/cluster_reply.hpp"
 

@@ -3,7 +3,7 @@
 #include <new>
 
 #include "client/engine/engine.hpp"
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 #include "routing/reads/reader_ranking.hpp"
 
 namespace valkeyxx::clients {

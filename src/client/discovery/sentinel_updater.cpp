@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "client/engine/engine.hpp"
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 #include "topology/node_facts.hpp"
 #include "topology/refresh_policy.hpp"
 #include "topology/sentinel_event.hpp"

@@ -7,7 +7,7 @@
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
 #include "client/pubsub/monitor_hub.hpp"
-#include "session/monitor_line.hpp"
+#include "protocol/monitor_line.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -90,13 +90,13 @@ void monitor_link::on_lost(const error& why) noexcept {
 }
 
 bool monitor_link::is_push(reply_view reply) const noexcept {
-    return live() && reply.kind() == value_kind::simple_string && sessions::is_monitor_line(reply.text());
+    return live() && reply.kind() == value_kind::simple_string && protocol::is_monitor_line(reply.text());
 }
 
 bool monitor_link::on_push(reply_view reply) {
     if (reply.kind() == value_kind::push) return false;
     if (connection_->server().omits_monitor_escapes()) {
-        hub_.line(*this, sessions::with_monitor_escapes(reply.text()));
+        hub_.line(*this, protocol::with_monitor_escapes(reply.text()));
     } else {
         hub_.line(*this, reply.text());
     }
@@ -137,12 +137,12 @@ void monitor_link::on_due(io::time_point now) {
             break;
     }
     switch (life_.look(now, !connection_->paused())) {
-        case sessions::heartbeat::finding::well:
+        case protocol::heartbeat::finding::well:
             break;
-        case sessions::heartbeat::finding::ask:
+        case protocol::heartbeat::finding::ask:
             say(hub_.ping());
             break;
-        case sessions::heartbeat::finding::gone:
+        case protocol::heartbeat::finding::gone:
             connection_->fail(base::brief_error(errc::connection_lost, "the node has stopped answering"));
             return;
     }

@@ -8,8 +8,8 @@
 
 #include "client/connection/connection.hpp"
 #include "client/connection/timer_queue.hpp"
+#include "protocol/heartbeat.hpp"
 #include "routing/retry/backoff.hpp"
-#include "session/heartbeat.hpp"
 
 namespace valkeyxx::clients {
 
@@ -55,7 +55,7 @@ class monitor_link final : private push_listener, private timed {
     bool asked_ = false;                  // the next reply is that to MONITOR; the others are those to PING
     std::deque<io::time_point> said_at_;  // of the commands without a reply
     io::time_point sure_{};
-    sessions::heartbeat life_;
+    protocol::heartbeat life_;
     routing::backoff delays_;
     std::shared_ptr<connection> connection_;
 };

@@ -23,8 +23,8 @@
 #include "client/pubsub/message_queue.hpp"
 #include "client/pubsub/message_source.hpp"
 #include "client/pubsub/subscriber_waiters.hpp"
+#include "protocol/consumer_patience.hpp"
 #include "routing/pubsub/subscriptions.hpp"
-#include "session/consumer_patience.hpp"
 
 #include <valkeyxx/detail/subscriber_wait.hpp>
 #include <valkeyxx/message.hpp>
@@ -214,7 +214,7 @@ class subscriber_queue final : public completion, public std::enable_shared_from
     bool behind_ = false;  // messages have been dropped since the queue was last empty
     bool holds_ = false;
     bool reads_again_ = false;  // see takes_turn()
-    sessions::consumer_patience patience_;
+    protocol::consumer_patience patience_;
     std::optional<error> ended_;
     bool told_end_ = false;
     std::map<item_id, error> refused_;

@@ -450,7 +450,7 @@ void subscription_hub::message(const subscription_link& by, channel_kind kind, s
     audience& to = audiences_[item];
     if (goes.may_be_echo) {
         const bool one_channel = kind != channel_kind::pattern;
-        const auto print = sessions::echo_filter::print_of(one_channel ? std::string_view{} : channel, payload);
+        const auto print = protocol::echo_filter::print_of(one_channel ? std::string_view{} : channel, payload);
         if (is_echo(to, kind, by, print)) return;
     }
     const std::string_view pattern = kind == channel_kind::pattern ? name : std::string_view{};

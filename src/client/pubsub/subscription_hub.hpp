@@ -16,8 +16,8 @@
 #include "client/pubsub/subscriber_queue.hpp"
 #include "client/pubsub/subscription_hubs.hpp"
 #include "client/pubsub/subscription_link.hpp"
+#include "protocol/echo_filter.hpp"
 #include "routing/pubsub/subscriptions.hpp"
-#include "session/echo_filter.hpp"
 
 namespace valkeyxx::clients {
 
@@ -105,7 +105,7 @@ class subscription_hub final : public message_source, private timed {
         std::vector<member> members = {};
         std::vector<leaver> leaving = {};  // these wait for the confirmation of the unsubscription
         std::optional<routing::subscriptions::notice> refusal = {};  // the last one, until the subscription is live
-        sessions::echo_filter echoes = {};
+        protocol::echo_filter echoes = {};
         std::uint32_t map = 0;  // number of the topology from which the shard in `echoes` was taken
     };
 

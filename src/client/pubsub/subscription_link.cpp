@@ -132,12 +132,12 @@ void subscription_link::schedule() {
 
 void subscription_link::on_due(io::time_point now) {
     switch (life_.look(now, !connection_->paused())) {
-        case sessions::heartbeat::finding::well:
+        case protocol::heartbeat::finding::well:
             break;
-        case sessions::heartbeat::finding::ask:
+        case protocol::heartbeat::finding::ask:
             ping();
             break;
-        case sessions::heartbeat::finding::gone:
+        case protocol::heartbeat::finding::gone:
             // The server may be busy with a command. The connection then decides itself: see liveness_check.
             if (shared_ && connection_->backlog() != 0) {
                 life_.excuse(now);

@@ -8,7 +8,7 @@
 
 #include "client/connection/connection.hpp"
 #include "client/connection/timer_queue.hpp"
-#include "session/heartbeat.hpp"
+#include "protocol/heartbeat.hpp"
 
 #include <valkeyxx/message.hpp>
 
@@ -65,7 +65,7 @@ class subscription_link final : private push_listener, private timed {
     bool silent_ = false;  // the link was closed because no data arrived
     state state_ = state::closed;
     std::size_t due_ = 0;  // replies to commands of say() and ping()
-    sessions::heartbeat life_;
+    protocol::heartbeat life_;
     std::shared_ptr<connection> connection_;
     std::string bytes_;
 };

@@ -1,7 +1,7 @@
 // Encodes FT.SEARCH, and finds the hits in its reply.
 #include <valkeyxx/modules/search.hpp>
 
-#include "command/module_table.hpp"
+#include "command_core/module_table.hpp"
 #include "commands/arguments.hpp"
 #include "commands/modules/syntax.hpp"
 #include "resp/field.hpp"

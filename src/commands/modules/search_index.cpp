@@ -3,7 +3,7 @@
 
 #include <forward_list>
 
-#include "command/module_table.hpp"
+#include "command_core/module_table.hpp"
 #include "commands/arguments.hpp"
 #include "commands/fields.hpp"
 #include "commands/modules/syntax.hpp"

@@ -8,7 +8,7 @@
 #include <limits>
 #include <vector>
 
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 #include "commands/arguments.hpp"
 #include "commands/modules/syntax.hpp"
 

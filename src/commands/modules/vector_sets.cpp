@@ -5,7 +5,7 @@
 #include <cmath>
 #include <utility>
 
-#include "command/module_table.hpp"
+#include "command_core/module_table.hpp"
 #include "commands/arguments.hpp"
 #include "commands/fields.hpp"
 #include "commands/modules/syntax.hpp"

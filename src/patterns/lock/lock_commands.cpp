@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/immortal.hpp"
-#include "command/longest_expiry.hpp"
+#include "command_core/longest_expiry.hpp"
 #include "patterns/common/names.hpp"
 
 #include <valkeyxx/commands/strings.hpp>

@@ -1,6 +1,6 @@
 #include "routing/apart/apart_rule.hpp"
 
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 
 namespace valkeyxx::routing {
 namespace {

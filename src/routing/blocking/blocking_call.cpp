@@ -4,8 +4,8 @@
 #include <array>
 #include <iterator>
 
-#include "command/blocking.hpp"
-#include "command/keys.hpp"
+#include "command_core/blocking.hpp"
+#include "command_core/keys.hpp"
 #include "resp/encoder.hpp"
 #include "routing/request_text.hpp"
 #include "routing/retry/redirect.hpp"

@@ -19,7 +19,7 @@
 #include <string_view>
 #include <vector>
 
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 
 #include <valkeyxx/value.hpp>
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "command/keys.hpp"
+#include "command_core/keys.hpp"
 #include "routing/request_text.hpp"
 
 #include <valkeyxx/error.hpp>

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 
 #include <valkeyxx/cache.hpp>
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <unordered_map>
 
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 #include "routing/retry/order_key.hpp"
 #include "routing/retry/repeat_rule.hpp"
 

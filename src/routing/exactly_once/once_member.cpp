@@ -2,8 +2,8 @@
 
 #include <charconv>
 
-#include "command/keys.hpp"
-#include "command/table.hpp"
+#include "command_core/keys.hpp"
+#include "command_core/table.hpp"
 #include "routing/replication/replication.hpp"
 #include "routing/request_text.hpp"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "command/module_table.hpp"
+#include "command_core/module_table.hpp"
 #include "resp/encoder.hpp"
 #include "routing/exactly_once/once_script.hpp"
 #include "routing/retry/needed_version.hpp"

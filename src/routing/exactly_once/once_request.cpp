@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "command/keys.hpp"
-#include "command/table.hpp"
+#include "command_core/keys.hpp"
+#include "command_core/table.hpp"
 #include "resp/encoder.hpp"
 #include "routing/exactly_once/once_replies.hpp"
 #include "routing/request_text.hpp"

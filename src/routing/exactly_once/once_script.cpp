@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "base/immortal.hpp"
-#include "command/digest.hpp"
-#include "command/table.hpp"
+#include "command_core/digest.hpp"
+#include "command_core/table.hpp"
 
 namespace valkeyxx::routing {
 namespace {

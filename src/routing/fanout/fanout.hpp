@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 
 #include <valkeyxx/command.hpp>
 

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 #include "routing/fanout/fanout.hpp"
 #include "routing/fanout/join_rule.hpp"
 #include "routing/fanout/reply_builder.hpp"

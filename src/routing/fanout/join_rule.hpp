@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 
 namespace valkeyxx::routing {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "command/slot_arguments.hpp"
+#include "command_core/slot_arguments.hpp"
 #include "resp/encoder.hpp"
 #include "routing/request_text.hpp"
 

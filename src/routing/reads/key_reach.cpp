@@ -1,6 +1,6 @@
 #include "routing/reads/key_reach.hpp"
 
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 #include "routing/replication/replication.hpp"
 #include "routing/retry/program_error.hpp"
 

@@ -1,7 +1,7 @@
 // Which commands replicas get, and which commands ask about that.
 #pragma once
 
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 #include "routing/exactly_once/once_script.hpp"
 #include "routing/retry/program_error.hpp"
 #include "routing/retry/repeat_rule.hpp"

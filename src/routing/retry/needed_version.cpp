@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "command/module_table.hpp"
-#include "command/table.hpp"
+#include "command_core/module_table.hpp"
+#include "command_core/table.hpp"
 #include "resp/server_error.hpp"
 #include "routing/request_text.hpp"
 #include "routing/retry/not_offered.hpp"

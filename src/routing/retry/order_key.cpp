@@ -1,6 +1,6 @@
 #include "routing/retry/order_key.hpp"
 
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 #include "routing/retry/program_error.hpp"
 
 namespace valkeyxx::routing {

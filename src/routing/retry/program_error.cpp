@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 
 #include <valkeyxx/slot.hpp>
 

@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 
 namespace valkeyxx::routing {
 namespace {

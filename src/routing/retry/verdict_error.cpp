@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "command/keys.hpp"
+#include "command_core/keys.hpp"
 #include "routing/request_text.hpp"
 
 #include <valkeyxx/print.hpp>

@@ -9,11 +9,11 @@
 #include <string_view>
 #include <vector>
 
-#include "command/described.hpp"
-#include "command/keys.hpp"
+#include "command_core/described.hpp"
+#include "command_core/keys.hpp"
 #include "fuzz/reply_notation.hpp"
 #include "fuzz/target.hpp"
-#include "session/handshake.hpp"
+#include "protocol/handshake.hpp"
 #include "topology/node_facts.hpp"
 
 namespace valkeyxx::info_fuzz {
@@ -58,12 +58,12 @@ void read_description(reply_view entry) {
 }
 
 void shake_hands(unsigned choice, const std::vector<value>& replies) {
-    using status = sessions::handshake::status;
+    using status = protocol::handshake::status;
     constexpr std::string_view password = "pa55word-of-user";
     constexpr std::array<std::string_view, 1> channels{"+switch-master"};
-    const std::array<sessions::connect_command, 1> own{{{.name = "PING", .bytes = "*1\r\n$4\r\nPING\r\n"}}};
+    const std::array<protocol::connect_command, 1> own{{{.name = "PING", .bytes = "*1\r\n$4\r\nPING\r\n"}}};
     const auto is_set = [choice](unsigned bit) { return (choice >> bit & 1U) != 0; };
-    sessions::handshake_settings settings;
+    protocol::handshake_settings settings;
     settings.resp3 = !is_set(0);
     if (is_set(1)) settings.password = password;
     if (is_set(2)) settings.client_name = "name";
@@ -74,7 +74,7 @@ void shake_hands(unsigned choice, const std::vector<value>& replies) {
     if (is_set(6)) settings.channels = channels;
     if (is_set(7)) settings.commands = own;
 
-    sessions::handshake handshake{settings};
+    protocol::handshake handshake{settings};
     int due = handshake.start().replies;
     for (const value& reply : replies) {
         require(due > 0, "an unfinished handshake waits for a reply");

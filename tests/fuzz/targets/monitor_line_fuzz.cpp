@@ -7,8 +7,8 @@
 
 #include "fuzz/reply_notation.hpp"
 #include "fuzz/target.hpp"
+#include "protocol/monitor_line.hpp"
 #include "routing/pubsub/subscription_push.hpp"
-#include "session/monitor_line.hpp"
 
 namespace valkeyxx::monitor_line_fuzz {
 namespace {
@@ -41,11 +41,11 @@ std::string line_of(const std::vector<std::string>& words, bool omits_escapes) {
 
 void read_back(const std::vector<std::string>& words) {
     monitored_command again;
-    sessions::read_monitor_line(line_of(words, false), again);
+    protocol::read_monitor_line(line_of(words, false), again);
     require(again.words == words && again.database == 3 && again.client == "[::1]:60866",
             "a command is read as the server has written it");
     const std::string ambiguous = line_of(words, true);
-    sessions::read_monitor_line(sessions::with_monitor_escapes(ambiguous), again);
+    protocol::read_monitor_line(protocol::with_monitor_escapes(ambiguous), again);
     require(line_of(again.words, true) == ambiguous, "a line without escapes is read as a command that has this line");
 }
 
@@ -68,7 +68,7 @@ void run(std::string_view input) {
         return;
     }
     monitored_command command;
-    sessions::read_monitor_line(input, command);
+    protocol::read_monitor_line(input, command);
     require(!command.words.empty(), "a command has a word");
     if (command.words.front() == input) {
         require(command.words.size() == 1 && command.client.empty() && command.database == 0,

@@ -6,13 +6,13 @@
 #include <string_view>
 
 #include "fuzz/target.hpp"
-#include "session/proxy_dialogue.hpp"
+#include "protocol/proxy_dialogue.hpp"
 
 namespace valkeyxx::proxy_fuzz {
 namespace {
 
 using fuzz::require;
-using step = sessions::proxy_dialogue::step;
+using step = protocol::proxy_dialogue::step;
 
 constexpr std::string_view password = "pa55word-of-proxy";
 
@@ -27,7 +27,7 @@ struct transcript {
 
 // Reads and writes at most `piece` bytes at a time.
 transcript talk(const proxy_server& proxy, const endpoint& server, std::string_view answers, std::size_t piece) {
-    const auto dialogue = sessions::proxy_dialogue::begin(proxy, server, {});
+    const auto dialogue = protocol::proxy_dialogue::begin(proxy, server, {});
     transcript all;
     for (;;) {
         all.end = dialogue->next();

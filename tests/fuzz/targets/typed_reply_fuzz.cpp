@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 #include "fuzz/reply_notation.hpp"
 #include "fuzz/target.hpp"
 #include "routing/blocking/blocking_call.hpp"

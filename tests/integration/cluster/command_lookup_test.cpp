@@ -10,8 +10,8 @@
 
 #include <boost/asio/use_future.hpp>
 
-#include "command/described.hpp"
-#include "command/keys.hpp"
+#include "command_core/described.hpp"
+#include "command_core/keys.hpp"
 #include "integration/fixtures/clients/all_faces.hpp"
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/fakes/fake_node.hpp"

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 #include "integration/fixtures/servers/table_server.hpp"
 #include "support/features.hpp"
 

@@ -13,8 +13,8 @@
 #include <string>
 #include <vector>
 
-#include "command/keys.hpp"
-#include "command/table.hpp"
+#include "command_core/keys.hpp"
+#include "command_core/table.hpp"
 #include "integration/fixtures/servers/table_server.hpp"
 #include "support/environment.hpp"
 #include "support/features.hpp"

@@ -15,7 +15,7 @@
 #include <utility>
 #include <vector>
 
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 #include "integration/exactly_once/once_samples.hpp"
 #include "integration/fixtures/clients/client_world.hpp"
 #include "routing/slot_tag.hpp"

@@ -1,7 +1,7 @@
 // Commands of modules in a cluster: routing, lost replies, exactly_once() and cached().
 #include <gtest/gtest.h>
 
-#include "command/module_table.hpp"
+#include "command_core/module_table.hpp"
 #include "module_servers.hpp"
 
 #include <valkeyxx/modules/bloom.hpp>

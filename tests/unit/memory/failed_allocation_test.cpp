@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
+#include "protocol/client_cache.hpp"
 #include "routing/pubsub/subscriptions.hpp"
 #include "routing/router.hpp"
-#include "session/client_cache.hpp"
 #include "unit/memory/allocations.hpp"
 
 #include <valkeyxx/commands.hpp>
@@ -159,10 +159,10 @@ TEST(failed_allocation, leaves_a_subscription_that_is_tried_again) {
 TEST(failed_allocation, leaves_the_cache_without_the_reply) {
     const std::string request = "GET " + long_text;
     const std::vector<std::string_view> keys{long_text, request};
-    const sessions::client_cache::time_point now{1h};
+    const protocol::client_cache::time_point now{1h};
     for (std::size_t n = 0;; ++n) {
-        sessions::client_cache cache{{.enabled = true}, false};
-        const sessions::client_cache::question question{.request = request, .keys = keys, .ttl = 1min, .by = 1};
+        protocol::client_cache cache{{.enabled = true}, false};
+        const protocol::client_cache::question question{.request = request, .keys = keys, .ttl = 1min, .by = 1};
         const bool failed = with_failure(n, [&] { cache.begin(question, now); });
         if (failed) {
             EXPECT_FALSE(cache.knows(key_slot(long_text))) << n;

@@ -1,7 +1,7 @@
 // What the client concludes from the table for commands of modules.
 #include <gtest/gtest.h>
 
-#include "command/module_table.hpp"
+#include "command_core/module_table.hpp"
 #include "routing/exactly_once/once_member.hpp"
 #include "routing/exactly_once/once_replies.hpp"
 #include "routing/reads/key_reach.hpp"

@@ -7,8 +7,8 @@
 #include <set>
 #include <vector>
 
+#include "protocol/address_memory.hpp"
 #include "routing/nodes/node_dialling.hpp"
-#include "session/address_memory.hpp"
 
 namespace valkeyxx::routing::backoff_test {
 namespace {
@@ -161,7 +161,7 @@ TEST_F(dialling, waits_for_nothing_after_a_useful_connection_that_nobody_used) {
     EXPECT_LE(pause(now), 31ms) << "the first of new delays";
 }
 
-using memory = sessions::address_memory<char>;
+using memory = protocol::address_memory<char>;
 using order = std::vector<char>;
 
 TEST(address_memory, keeps_the_order_that_it_is_given) {
@@ -212,9 +212,9 @@ TEST(address_memory, forgets_what_worked_once_it_fails) {
 }
 
 TEST(address_share, is_fair_and_not_too_short) {
-    EXPECT_EQ(sessions::address_share<backoff::duration>(1s, 0), 1s);
-    EXPECT_EQ(sessions::address_share<backoff::duration>(1s, 1), 500ms);
-    EXPECT_EQ(sessions::address_share<backoff::duration>(1s, 9), 250ms);
+    EXPECT_EQ(protocol::address_share<backoff::duration>(1s, 0), 1s);
+    EXPECT_EQ(protocol::address_share<backoff::duration>(1s, 1), 500ms);
+    EXPECT_EQ(protocol::address_share<backoff::duration>(1s, 9), 250ms);
 }
 
 }  // namespace

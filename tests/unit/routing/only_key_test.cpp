@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "command/keys.hpp"
-#include "command/table.hpp"
+#include "command_core/keys.hpp"
+#include "command_core/table.hpp"
 #include "routing/request_text.hpp"
 
 namespace valkeyxx::routing::only_key_test {

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "base/brief_error.hpp"
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 #include "routing/fanout/gather.hpp"
 #include "routing/fanout/joined_error.hpp"
 #include "routing/retry/order_key.hpp"

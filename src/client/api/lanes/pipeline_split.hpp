@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "client/engine/pipeline/result_writer.hpp"
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 #include "routing/fanout/fanout.hpp"
 #include "routing/lane_rule.hpp"
 

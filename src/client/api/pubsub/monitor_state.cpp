@@ -4,8 +4,8 @@
 
 #include "client/pubsub/monitor_hub.hpp"
 #include "client/pubsub/subscription_hubs.hpp"
+#include "protocol/monitor_line.hpp"
 #include "routing/pubsub/monitored_nodes.hpp"
-#include "session/monitor_line.hpp"
 
 namespace valkeyxx {
 
@@ -49,7 +49,7 @@ monitor_event event_of(message_kind what) noexcept {
 monitored_command detail::read_monitored(message received) {
     monitored_command c{.what = event_of(received.what), .node = std::move(received.node)};
     if (c.is_command()) {
-        sessions::read_monitor_line(received.payload, c);
+        protocol::read_monitor_line(received.payload, c);
     } else {
         c.reason = std::move(received.payload);
         c.from = received.from;

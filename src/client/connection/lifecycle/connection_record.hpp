@@ -9,13 +9,13 @@
 #include "client/connection/sending/send_buffer.hpp"
 #include "client/connection/transport/connection_socket.hpp"
 #include "client/connection/transport/connector.hpp"
-#include "session/multiplexer.hpp"
+#include "protocol/multiplexer.hpp"
 
 namespace valkeyxx::clients {
 
 class connection_record {
   public:
-    connection_record(connection& owner, connection_context& context, const sessions::multiplexer<request>& mux,
+    connection_record(connection& owner, connection_context& context, const protocol::multiplexer<request>& mux,
                       const send_buffer& out) noexcept
         : owner_{owner}, context_{context}, mux_{mux}, out_{out} {}
 
@@ -56,7 +56,7 @@ class connection_record {
 
     connection& owner_;
     connection_context& context_;
-    const sessions::multiplexer<request>& mux_;
+    const protocol::multiplexer<request>& mux_;
     const send_buffer& out_;
     io::time_point ready_at_{};
     std::uint64_t first_request_ = 0;  // the position of the first one on this stream

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "client/connection/connection.hpp"
-#include "session/second_auth.hpp"
+#include "protocol/second_auth.hpp"
 #include "topology/sentinel_event.hpp"
 
 namespace valkeyxx::clients {
@@ -18,11 +18,11 @@ namespace {
 constexpr std::chrono::seconds first_incomplete{1};
 constexpr std::chrono::seconds longest_incomplete{60};
 
-sessions::handshake_settings handshake_without_secrets(const connection_context& e, routing::node_id node,
+protocol::handshake_settings handshake_without_secrets(const connection_context& e, routing::node_id node,
                                                        bool reading) {
     const config& c = e.settings();
     if (e.is_sentinel(node)) {
-        sessions::handshake_settings sentinel{
+        protocol::handshake_settings sentinel{
             .client_name = c.client_name, .framework = c.framework, .resp3 = c.protocol != 2};
         if (e.layout() != detail::layout::sentinels && c.sentinel_events)
             sentinel.channels = topology::sentinel_channels;
@@ -86,11 +86,11 @@ void handshaker::authorize(const result<credentials>& answer) {
     }
 }
 
-void handshaker::send(const sessions::handshake::round& round) {
+void handshaker::send(const protocol::handshake::round& round) {
     assert(round.replies > 0 || round.bytes.empty());
     // Which byte belongs to which reply matters only for requests.
     for (int i = 0; i < round.replies; ++i) {
-        out_.add_own(i == 0 ? round.bytes : std::string_view{}, sessions::entry_kind::handshake);
+        out_.add_own(i == 0 ? round.bytes : std::string_view{}, protocol::entry_kind::handshake);
     }
     out_.flush();
 }
@@ -100,13 +100,13 @@ bool handshaker::handshake_reply(reply_view reply) {
     const auto status = handshake_->on_reply(reply);
     if (handshake_->skipped_one()) mux_.match();
     switch (status) {
-        case sessions::handshake::status::more:
+        case protocol::handshake::status::more:
             if (const auto round = handshake_->pending()) send(*round);
             break;
-        case sessions::handshake::status::done:
+        case protocol::handshake::status::done:
             stage_ = stage::none;
             return true;
-        case sessions::handshake::status::failed:
+        case protocol::handshake::status::failed:
             owner_.fail(refusal(handshake_->failure()));
             break;
     }
@@ -126,7 +126,7 @@ error handshaker::refusal(const error& why) const {
                   .server_code = std::string{why.server_code()}}};
 }
 
-const sessions::handshake& handshaker::accept(io::time_point now) {
+const protocol::handshake& handshaker::accept(io::time_point now) {
     protocol_ = handshake_->protocol();
     server_ = handshake_->server();
     client_id_ = handshake_->client_id();
@@ -167,20 +167,20 @@ void handshaker::say_auth(const credentials& with) {
     if (with.username.empty() && with.password.empty()) return;
     // In RESP2, a connection with subscriptions accepts few other commands.
     if (protocol_ == 2 && owner_.has_listener()) return;
-    const std::string bytes = sessions::second_auth(with);
-    out_.add_own(bytes, sessions::entry_kind::auth);
-    out_.add_own({}, sessions::entry_kind::hello);
+    const std::string bytes = protocol::second_auth(with);
+    out_.add_own(bytes, protocol::entry_kind::auth);
+    out_.add_own({}, protocol::entry_kind::hello);
     owner_.mark();
 }
 
 void handshaker::auth_reply(reply_view reply) {
-    if (!sessions::answers_auth(reply)) {
+    if (!protocol::answers_auth(reply)) {
         mux_.match();  // that was the reply to HELLO
         context_.authentication().failed(
             owner_, error{errc::authentication_failed, "the server refuses the credentials: it did not reply to AUTH"});
         return;
     }
-    if (!reply.is_error() || sessions::needs_no_password(reply.text())) {
+    if (!reply.is_error() || protocol::needs_no_password(reply.text())) {
         context_.authentication().accepted();
         return;
     }

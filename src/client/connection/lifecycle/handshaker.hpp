@@ -1,5 +1,5 @@
 // Performs the handshake of a connection, with credentials from the configuration or from a credential_source, and
-// keeps its result. Authenticates again when the credentials change. sessions::handshake decides what to send.
+// keeps its result. Authenticates again when the credentials change. protocol::handshake decides what to send.
 #pragma once
 
 #include <cstdint>
@@ -9,8 +9,8 @@
 #include "client/connection/sending/send_buffer.hpp"
 #include "client/connection/sending/transaction_writer.hpp"
 #include "client/connection/transport/connection_socket.hpp"
-#include "session/handshake.hpp"
-#include "session/multiplexer.hpp"
+#include "protocol/handshake.hpp"
+#include "protocol/multiplexer.hpp"
 
 #include <valkeyxx/credentials.hpp>
 
@@ -18,7 +18,7 @@ namespace valkeyxx::clients {
 
 class handshaker {
   public:
-    handshaker(connection& owner, connection_context& context, sessions::multiplexer<request>& mux,
+    handshaker(connection& owner, connection_context& context, protocol::multiplexer<request>& mux,
                connection_socket& socket, send_buffer& out, transaction_writer& transactions) noexcept
         : owner_{owner}, context_{context}, mux_{mux}, socket_{socket}, out_{out}, transactions_{transactions} {}
 
@@ -34,13 +34,13 @@ class handshaker {
     [[nodiscard]] bool handshake_reply(reply_view reply);
     /// Keeps the result. The returned handshake exists until finish().
     /// @param now  when the connection became ready
-    const sessions::handshake& accept(io::time_point now);
+    const protocol::handshake& accept(io::time_point now);
     void finish();
 
     // --- its result ---
 
     [[nodiscard]] int protocol() const noexcept { return protocol_; }
-    [[nodiscard]] sessions::server_version server() const noexcept { return server_; }
+    [[nodiscard]] protocol::server_version server() const noexcept { return server_; }
     [[nodiscard]] std::int64_t client_id() const noexcept { return client_id_; }
     /// Whether the channels of a sentinel were subscribed.
     [[nodiscard]] bool subscribed() const noexcept { return subscribed_; }
@@ -63,22 +63,22 @@ class handshaker {
     enum class stage : std::uint8_t { none, authorizing, handshaking };
 
     void shake_hands(const credentials& with);
-    void send(const sessions::handshake::round& round);
+    void send(const protocol::handshake::round& round);
     [[nodiscard]] error refusal(const error& why) const;
     void say_auth(const credentials& with);
 
     connection& owner_;
     connection_context& context_;
-    sessions::multiplexer<request>& mux_;
+    protocol::multiplexer<request>& mux_;
     connection_socket& socket_;
     send_buffer& out_;
     transaction_writer& transactions_;
-    std::optional<sessions::handshake> handshake_;
+    std::optional<protocol::handshake> handshake_;
     std::optional<credentials> newer_;    // new credentials, for use after the session
     io::clock::duration repeat_after_{};  // grows while the handshakes stay incomplete
     io::time_point repeat_at_{};
     std::int64_t client_id_ = 0;
-    sessions::server_version server_;
+    protocol::server_version server_;
     int protocol_ = 0;
     stage stage_ = stage::none;
     bool subscribed_ = false;

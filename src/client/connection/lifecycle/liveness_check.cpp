@@ -21,7 +21,7 @@ void liveness_check::ask_first() {
     asks_first_ = !owner_.ready();
     if (asks_first_) return;
     out_.reserve(1);
-    out_.add_own(ping_bytes, sessions::entry_kind::sign);
+    out_.add_own(ping_bytes, protocol::entry_kind::sign);
     queue_.park(parked_by::question);
     owner_.mark();
     life_.asked(io::clock::now());
@@ -45,12 +45,12 @@ void liveness_check::on_due(io::time_point now) {
 }
 
 bool liveness_check::finds_silence() noexcept {
-    return life_.look(mux_.front(), true) == sessions::liveness::finding::silent;
+    return life_.look(mux_.front(), true) == protocol::liveness::finding::silent;
 }
 
 void liveness_check::look_for_life(io::time_point now) {
     const auto found = life_.look(mux_.front(), !owner_.paused());
-    if (found == sessions::liveness::finding::recovered) {
+    if (found == protocol::liveness::finding::recovered) {
         context_.report().tell(&observer::recovered, owner_.at());
         context_.node_listener().recovered(owner_);
     }
@@ -65,7 +65,7 @@ void liveness_check::look_for_life(io::time_point now) {
     }
     context_.timers().add(timer_, now + context_.settings().suspect_after);
     look_at_queue(now);
-    const bool is_silent = found == sessions::liveness::finding::silent;
+    const bool is_silent = found == protocol::liveness::finding::silent;
     if (!is_silent && !owner_.has_listener() && handshake_.may_get_more()) queue_.park(parked_by::greeting);
     if (!is_silent && (owner_.paused() || !life_.trickles())) return;
     const bool replaceable = others_can_answer();
@@ -106,7 +106,7 @@ bool liveness_check::others_can_answer() const noexcept {
     if (!owner_.reading()) return false;
     for (std::size_t i = 0; i != mux_.size(); ++i) {
         const auto& entry = mux_.at_front(i);  // its owner is tracked: plain requests go to primaries
-        const bool is_of_user = entry.owner != nullptr && entry.kind() != sessions::entry_kind::question;
+        const bool is_of_user = entry.owner != nullptr && entry.kind() != protocol::entry_kind::question;
         if (is_of_user && !context_.request_listener().may_go_elsewhere(*entry.owner)) return false;
     }
     return true;

@@ -1,5 +1,5 @@
 // Checks whether the node of a ready connection still answers, and closes an idle connection that is not needed.
-// sessions::liveness decides; this class performs the decisions.
+// protocol::liveness decides; this class performs the decisions.
 #pragma once
 
 #include <cstddef>
@@ -9,9 +9,9 @@
 #include "client/connection/sending/request_queue.hpp"
 #include "client/connection/sending/send_buffer.hpp"
 #include "client/connection/timer_queue.hpp"
-#include "session/liveness.hpp"
-#include "session/multiplexer.hpp"
-#include "session/queue_forecast.hpp"
+#include "protocol/liveness.hpp"
+#include "protocol/multiplexer.hpp"
+#include "protocol/queue_forecast.hpp"
 
 namespace valkeyxx::clients {
 
@@ -19,7 +19,7 @@ class liveness_check {
   public:
     /// @param timer  that of the connection
     liveness_check(connection& owner, connection_context& context, timed& timer,
-                   const sessions::multiplexer<request>& mux, send_buffer& out, request_queue& queue,
+                   const protocol::multiplexer<request>& mux, send_buffer& out, request_queue& queue,
                    const handshaker& handshake) noexcept
         : owner_{owner}, context_{context}, timer_{timer}, mux_{mux}, out_{out}, queue_{queue}, handshake_{handshake} {}
 
@@ -33,10 +33,10 @@ class liveness_check {
     /// For exclusive connections: whether there was no sign of life since the last call.
     [[nodiscard]] bool finds_silence() noexcept;
 
-    // See sessions::liveness.
+    // See protocol::liveness.
     void heard() noexcept { life_.heard(); }
     bool heard_part(std::size_t bytes) noexcept { return life_.heard_part(bytes); }
-    void doubt(sessions::liveness::doubt_by whom, io::time_point from) noexcept { life_.doubt(whom, from); }
+    void doubt(protocol::liveness::doubt_by whom, io::time_point from) noexcept { life_.doubt(whom, from); }
     void reassure() noexcept { life_.reassure(); }
     [[nodiscard]] bool suspected() const noexcept { return life_.suspected(); }
 
@@ -62,12 +62,12 @@ class liveness_check {
     connection& owner_;
     connection_context& context_;
     timed& timer_;
-    const sessions::multiplexer<request>& mux_;
+    const protocol::multiplexer<request>& mux_;
     send_buffer& out_;
     request_queue& queue_;
     const handshaker& handshake_;
-    sessions::liveness life_;
-    sessions::queue_forecast forecast_;
+    protocol::liveness life_;
+    protocol::queue_forecast forecast_;
     bool asks_first_ = false;  // PING before the first command of the next stream
 };
 

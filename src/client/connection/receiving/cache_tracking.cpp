@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "client/connection/connection.hpp"
-#include "command/keys.hpp"
+#include "command_core/keys.hpp"
 #include "resp/encoder.hpp"
 #include "resp/server_error.hpp"
 #include "routing/request_text.hpp"
@@ -29,7 +29,7 @@ std::string question_of(std::string_view verb, std::string_view key) {
 
 }  // namespace
 
-void cache_tracking::begin(const sessions::handshake& done) {
+void cache_tracking::begin(const protocol::handshake& done) {
     assert(!active());
     if (done.tracking()) {
         reads_ = std::make_unique<std::deque<kept_read>>();
@@ -46,7 +46,7 @@ void cache_tracking::end(const error& why) {
 // Caches the reply only if the node certainly serves the slot, which is not so during a migration.
 void cache_tracking::write(request& r, bool asking) {
     auto& cache = *context_.cache();
-    sessions::client_cache::ticket ticket = 0;
+    protocol::client_cache::ticket ticket = 0;
     std::vector<std::string_view> keys;
     const auto now = io::clock::now();
     if (!active()) {
@@ -77,9 +77,9 @@ void cache_tracking::write(request& r, bool asking) {
         throw;
     }
     // From here on nothing throws: all of this is written, or nothing.
-    out_.add_own(caching_bytes, sessions::entry_kind::caching);
-    r.wire.position = out_.add(r, r.bytes(), sessions::entry_kind::cached);
-    for (const std::string& question : questions) out_.add_own(question, sessions::entry_kind::expiry);
+    out_.add_own(caching_bytes, protocol::entry_kind::caching);
+    r.wire.position = out_.add(r, r.bytes(), protocol::entry_kind::cached);
+    for (const std::string& question : questions) out_.add_own(question, protocol::entry_kind::expiry);
 }
 
 // EXISTS does not count as an access to the key, and is refused if the node does not serve the slot.
@@ -88,7 +88,7 @@ void cache_tracking::probe(std::string_view key) {
     const std::string question = question_of("EXISTS", key);
     out_.reserve(1, question.size());
     reads_->push_back({0, io::clock::now(), key_slot(key), 1});
-    out_.add_own(question, sessions::entry_kind::expiry);
+    out_.add_own(question, protocol::entry_kind::expiry);
     owner_.mark();
 }
 

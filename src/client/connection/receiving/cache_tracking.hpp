@@ -16,8 +16,8 @@
 #include "client/connection/connection_context.hpp"
 #include "client/connection/request.hpp"
 #include "client/connection/sending/send_buffer.hpp"
-#include "session/client_cache.hpp"
-#include "session/handshake.hpp"
+#include "protocol/client_cache.hpp"
+#include "protocol/handshake.hpp"
 
 namespace valkeyxx::clients {
 
@@ -27,7 +27,7 @@ class cache_tracking {
         : owner_{owner}, context_{context}, out_{out} {}
 
     /// After a handshake that has asked for tracking.
-    void begin(const sessions::handshake& done);
+    void begin(const protocol::handshake& done);
     /// Whether the server tracks keys for this connection and sends invalidations.
     [[nodiscard]] bool active() const noexcept { return reads_ != nullptr; }
 
@@ -47,7 +47,7 @@ class cache_tracking {
   private:
     // A read whose reply is being cached, or a probe. It has not got all replies yet.
     struct kept_read {
-        sessions::client_cache::ticket ticket;  // 0: a probe, or the reply is not to be cached any more
+        protocol::client_cache::ticket ticket;  // 0: a probe, or the reply is not to be cached any more
         io::time_point asked;
         std::uint16_t slot;
         std::size_t replies_due;  // of the kind `expiry`

@@ -25,7 +25,7 @@ bool push_dispatcher::take(reply_view reply) {
             return true;
         }
     }
-    if (mux_.empty() || mux_.front_kind() != sessions::entry_kind::listener) return false;
+    if (mux_.empty() || mux_.front_kind() != protocol::entry_kind::listener) return false;
     const auto generation = owner_.generation();
     if (listener_->on_reply(reply) && generation == owner_.generation()) mux_.match();
     return true;

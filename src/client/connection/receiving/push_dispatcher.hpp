@@ -3,14 +3,14 @@
 
 #include "client/connection/push_listener.hpp"
 #include "client/connection/request.hpp"
-#include "session/multiplexer.hpp"
+#include "protocol/multiplexer.hpp"
 
 namespace valkeyxx::clients {
 
 /// The listener stays when the connection ends.
 class push_dispatcher {
   public:
-    push_dispatcher(connection& owner, sessions::multiplexer<request>& mux) noexcept : owner_{owner}, mux_{mux} {}
+    push_dispatcher(connection& owner, protocol::multiplexer<request>& mux) noexcept : owner_{owner}, mux_{mux} {}
 
     /// See connection::set_listener().
     void set_listener(push_listener* who, bool dedicated) noexcept {
@@ -37,7 +37,7 @@ class push_dispatcher {
 
   private:
     connection& owner_;
-    sessions::multiplexer<request>& mux_;
+    protocol::multiplexer<request>& mux_;
     push_listener* listener_ = nullptr;
     bool dedicated_ = false;
     bool life_untold_ = false;  // data has arrived, and the listener was not notified

@@ -17,14 +17,14 @@ void blocking_writer::write(request& r, bool asking) {
     if (r.wire.blocking) {
         const auto next = r.wire.blocking->send(now);
         for (const std::string& question : next.questions) {
-            out_.add_own(question, sessions::entry_kind::last_id);
-            if (asking) out_.add_own(request_writer::asking_bytes, sessions::entry_kind::asking);
+            out_.add_own(question, protocol::entry_kind::last_id);
+            if (asking) out_.add_own(request_writer::asking_bytes, protocol::entry_kind::asking);
         }
-        r.wire.position = out_.add(r, next.command, sessions::entry_kind::blocking);
+        r.wire.position = out_.add(r, next.command, protocol::entry_kind::blocking);
         if (r.wire.blocking->must_not_be_sent_again()) r.route.attempt.reads_from_now();
         blocks_for = next.blocks_for;
     } else {
-        r.wire.position = out_.add(r, r.bytes(), sessions::entry_kind::blocking);
+        r.wire.position = out_.add(r, r.bytes(), protocol::entry_kind::blocking);
     }
     if (settings.blocking_check_interval.count() == 0) return;
     reply_due_ = blocks_for ? now + *blocks_for + settings.suspect_after : io::time_point::max();
@@ -34,7 +34,7 @@ void blocking_writer::write(request& r, bool asking) {
 
 request* blocking_writer::in_flight() const noexcept {
     for (std::size_t i = 0; i != mux_.size(); ++i) {
-        if (mux_.at_front(i).kind() == sessions::entry_kind::blocking) return mux_.at_front(i).owner;
+        if (mux_.at_front(i).kind() == protocol::entry_kind::blocking) return mux_.at_front(i).owner;
     }
     return nullptr;
 }

@@ -8,7 +8,7 @@
 #include "client/connection/request.hpp"
 #include "client/connection/sending/send_buffer.hpp"
 #include "client/connection/timer_queue.hpp"
-#include "session/multiplexer.hpp"
+#include "protocol/multiplexer.hpp"
 
 namespace valkeyxx::clients {
 
@@ -19,7 +19,7 @@ class blocking_writer {
   public:
     /// @param timer  that of the connection
     blocking_writer(connection& owner, connection_context& context, timed& timer,
-                    const sessions::multiplexer<request>& mux, send_buffer& out) noexcept
+                    const protocol::multiplexer<request>& mux, send_buffer& out) noexcept
         : owner_{owner}, context_{context}, timer_{timer}, mux_{mux}, out_{out} {}
 
     /// @param asking  ASKING has been written, and each further command needs another one
@@ -35,7 +35,7 @@ class blocking_writer {
     connection& owner_;
     connection_context& context_;
     timed& timer_;
-    const sessions::multiplexer<request>& mux_;
+    const protocol::multiplexer<request>& mux_;
     send_buffer& out_;
     io::time_point reply_due_{};  // max(): the command has no limit
     std::optional<io::time_point> overdue_since_;

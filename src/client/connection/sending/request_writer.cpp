@@ -5,7 +5,7 @@
 #include <string>
 
 #include "client/connection/connection.hpp"
-#include "command/script_request.hpp"
+#include "command_core/script_request.hpp"
 #include "routing/exactly_once/once_dialogue.hpp"
 #include "routing/exactly_once/outcome_request.hpp"
 
@@ -14,7 +14,7 @@ namespace valkeyxx::clients {
 // ASKING, MULTI and the commands that belong to them are written together, so nothing can come between them. A server
 // remembers ASKING until the end of the transaction that follows it.
 void request_writer::write(request& r, bool asking) {
-    if (asking) out_.add_own(asking_bytes, sessions::entry_kind::asking);
+    if (asking) out_.add_own(asking_bytes, protocol::entry_kind::asking);
     if (r.facts().how == handling::blocks && r.room.counted) {
         blocking_.write(r, asking);
     } else if (r.facts().how == handling::script) {
@@ -32,7 +32,7 @@ void request_writer::write(request& r, bool asking) {
         tracking_.write(r, asking);
     } else {
         r.wire.position =
-            out_.add(r, r.bytes(), r.room.counted ? sessions::entry_kind::request : sessions::entry_kind::question);
+            out_.add(r, r.bytes(), r.room.counted ? protocol::entry_kind::request : protocol::entry_kind::question);
         if (!r.room.counted) record_.count_without_effect();
     }
 }
@@ -100,7 +100,7 @@ bool request_writer::abandon(request& r) noexcept {
 bool request_writer::withdraw(request& r) noexcept {
     const std::uint64_t position = r.wire.position;
     // An exclusive connection has one command at a time. For a cached read, the cache expects certain replies.
-    if (owner_.exclusive() || mux_.kind_at(position) == sessions::entry_kind::cached) return false;
+    if (owner_.exclusive() || mux_.kind_at(position) == protocol::entry_kind::cached) return false;
     // Later requests rely on the script being known to the server.
     const auto whole_script = r.bytes().size() - script_request::digest_size;
     if (r.facts().how == handling::script && mux_.unsent(position) >= whole_script) return false;
@@ -108,7 +108,7 @@ bool request_writer::withdraw(request& r) noexcept {
     // Other requests wait until the transaction has ended.
     if (transactions_.is_in_first() && r.facts().how == handling::transaction) return false;
     auto first = position - (r.wire.transaction ? r.wire.transaction->before : 0);
-    if (first > mux_.front() && mux_.kind_at(first - 1) == sessions::entry_kind::asking) --first;
+    if (first > mux_.front() && mux_.kind_at(first - 1) == protocol::entry_kind::asking) --first;
     if (!out_.withdraw(first, position)) return false;
     if (!r.room.counted) record_.uncount_without_effect();
     if (out_.has_many_gaps()) {

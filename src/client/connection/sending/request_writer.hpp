@@ -13,8 +13,8 @@
 #include "client/connection/sending/send_buffer.hpp"
 #include "client/connection/sending/transaction_writer.hpp"
 #include "client/connection/timer_queue.hpp"
-#include "session/known_scripts.hpp"
-#include "session/multiplexer.hpp"
+#include "protocol/known_scripts.hpp"
+#include "protocol/multiplexer.hpp"
 
 namespace valkeyxx::clients {
 
@@ -23,7 +23,7 @@ class request_writer {
     static constexpr std::string_view asking_bytes = "*1\r\n$6\r\nASKING\r\n";
 
     /// @param timer  that of the connection
-    request_writer(connection& owner, connection_context& context, timed& timer, sessions::multiplexer<request>& mux,
+    request_writer(connection& owner, connection_context& context, timed& timer, protocol::multiplexer<request>& mux,
                    send_buffer& out, request_queue& queue, connection_record& record, cache_tracking& tracking) noexcept
         : owner_{owner},
           mux_{mux},
@@ -45,7 +45,7 @@ class request_writer {
 
     /// The server does not know the script of this request: it has lost all that were sent before the request.
     void forget_scripts_before(const request& r) noexcept;
-    /// See sessions::known_scripts::explain().
+    /// See protocol::known_scripts::explain().
     [[nodiscard]] std::string_view explain_script_error(const request& r, std::string_view error);
 
     // These also take the replies to what they have written.
@@ -65,14 +65,14 @@ class request_writer {
     bool withdraw(request& r) noexcept;
 
     connection& owner_;
-    sessions::multiplexer<request>& mux_;
+    protocol::multiplexer<request>& mux_;
     send_buffer& out_;
     connection_record& record_;
     cache_tracking& tracking_;
     std::string_view once_prefix_;
     transaction_writer transactions_;
     blocking_writer blocking_;
-    sessions::known_scripts scripts_;
+    protocol::known_scripts scripts_;
     bool refuses_eval_ro_ = false;  // in RESP2, where the version of the server is unknown
 };
 

@@ -10,7 +10,7 @@
 
 namespace valkeyxx::clients {
 
-send_buffer::send_buffer(connection& owner, connection_context& context, sessions::multiplexer<request>& mux,
+send_buffer::send_buffer(connection& owner, connection_context& context, protocol::multiplexer<request>& mux,
                          connection_socket& socket, shard_limit& limit) noexcept
     : owner_{owner},
       context_{context},
@@ -24,18 +24,18 @@ void send_buffer::reserve(std::size_t entries, std::size_t bytes) {
     bytes_.prepare(bytes);
 }
 
-std::uint64_t send_buffer::add(request& r, std::string_view bytes, sessions::entry_kind kind) {
+std::uint64_t send_buffer::add(request& r, std::string_view bytes, protocol::entry_kind kind) {
     bytes_.append(bytes);
     return mux_.add(&r, bytes.size(), kind);
 }
 
-std::uint64_t send_buffer::add_part(request& r, std::string_view bytes, sessions::entry_kind kind) {
+std::uint64_t send_buffer::add_part(request& r, std::string_view bytes, protocol::entry_kind kind) {
     const auto position = add(r, bytes, kind);
     ++not_requests_;
     return position;
 }
 
-void send_buffer::add_own(std::string_view bytes, sessions::entry_kind kind) {
+void send_buffer::add_own(std::string_view bytes, protocol::entry_kind kind) {
     bytes_.append(bytes);
     mux_.add(nullptr, bytes.size(), kind);
     ++not_requests_;
@@ -52,11 +52,11 @@ std::uint64_t send_buffer::add_large(request& r) {
         // In one step, since each would copy the places of the earlier ones.
         if (bytes_.room() < bytes.size()) bytes_.prepare(kept_capacity - bytes_.size());
         borrowed_.append(bytes_, bytes);
-        return mux_.add(&r, bytes.size(), sessions::entry_kind::large);
+        return mux_.add(&r, bytes.size(), protocol::entry_kind::large);
     }
     if (!is_lent || writing_ || !bytes_.empty()) return add(r, bytes);
     assert(!lends_);
-    const auto position = mux_.add(&r, bytes.size(), sessions::entry_kind::large);
+    const auto position = mux_.add(&r, bytes.size(), protocol::entry_kind::large);
     lent_ = bytes;
     lends_ = writing_ = true;
     socket_.suspend_blocking();  // a thread has to run the event loop, which writes the rest
@@ -135,7 +135,7 @@ bool send_buffer::may_write_at_once() const noexcept {
 // Requires may_write_at_once(), or that there are borrowed parts. flush() handles what is left, and errors.
 void send_buffer::write_at_once() noexcept {
     assert(!bytes_.empty() && !lends_);
-    sessions::borrowed_parts::pieces pieces;
+    protocol::borrowed_parts::pieces pieces;
     io::stream& stream = socket_.stream();
     const io::transfer done =
         borrowed_.empty() ? stream.write(bytes_.view()) : stream.write_gathered(borrowed_.gather(bytes_, pieces));
@@ -212,7 +212,7 @@ bool send_buffer::withdraw(std::uint64_t first, std::uint64_t last) noexcept {
 
 // Gaps may take at most a quarter of the memory, so closing them costs no more than making them.
 bool send_buffer::has_many_gaps() const noexcept {
-    constexpr std::size_t entry_size = sizeof(sessions::multiplexer<request>::entry);
+    constexpr std::size_t entry_size = sizeof(protocol::multiplexer<request>::entry);
     const auto useless = mux_.gap_bytes() + entry_size * mux_.withdrawn();
     return 4 * useless >= bytes_.size() + entry_size * mux_.size();
 }

@@ -27,15 +27,15 @@
 #include "client/connection/request.hpp"
 #include "client/connection/shard_limit.hpp"
 #include "client/connection/transport/connection_socket.hpp"
-#include "session/borrowed_parts.hpp"
-#include "session/multiplexer.hpp"
-#include "session/write_delay.hpp"
+#include "protocol/borrowed_parts.hpp"
+#include "protocol/multiplexer.hpp"
+#include "protocol/write_delay.hpp"
 
 namespace valkeyxx::clients {
 
 class send_buffer {
   public:
-    send_buffer(connection& owner, connection_context& context, sessions::multiplexer<request>& mux,
+    send_buffer(connection& owner, connection_context& context, protocol::multiplexer<request>& mux,
                 connection_socket& socket, shard_limit& limit) noexcept;
 
     [[nodiscard]] std::size_t size() const noexcept { return lent_.size() + bytes_.size(); }
@@ -49,11 +49,11 @@ class send_buffer {
     /// Reserves memory for so many more entries and bytes.
     void reserve(std::size_t entries, std::size_t bytes = 0);
     /// Adds a copy of the bytes, and the entry that gets the result of the request.
-    std::uint64_t add(request& r, std::string_view bytes, sessions::entry_kind kind = sessions::entry_kind::request);
+    std::uint64_t add(request& r, std::string_view bytes, protocol::entry_kind kind = protocol::entry_kind::request);
     /// The same for a reply that comes before the result.
-    std::uint64_t add_part(request& r, std::string_view bytes, sessions::entry_kind kind);
+    std::uint64_t add_part(request& r, std::string_view bytes, protocol::entry_kind kind);
     /// Adds a command of the connection itself, which the node's tally does not count.
-    void add_own(std::string_view bytes, sessions::entry_kind kind);
+    void add_own(std::string_view bytes, protocol::entry_kind kind);
     /// Adds a request for which try_copy() has failed: it is long, or larger than the free space.
     std::uint64_t add_large(request& r);
 
@@ -77,9 +77,9 @@ class send_buffer {
     /// Why nothing more can be written, if flush() has not handled that yet. The socket reports it only once.
     [[nodiscard]] std::error_code unwritable() const noexcept { return unwritable_; }
 
-    /// Whether the node is so busy that the bytes may wait for more: see sessions::write_delay.
+    /// Whether the node is so busy that the bytes may wait for more: see protocol::write_delay.
     [[nodiscard]] bool can_wait() const noexcept {
-        static_assert(sessions::write_delay::full_write <= longest_copied,
+        static_assert(protocol::write_delay::full_write <= longest_copied,
                       "requests that are not copied must not wait");
         return delay_.waits(mux_.unwritten(), mux_.unanswered());
     }
@@ -110,7 +110,7 @@ class send_buffer {
     void reset() noexcept;
 
   private:
-    static constexpr std::size_t longest_copied = sessions::borrowed_parts::longest_copied;
+    static constexpr std::size_t longest_copied = protocol::borrowed_parts::longest_copied;
     static constexpr std::size_t kept_capacity = 262144;  // bytes; an idle connection releases a larger buffer
 
     void time_write() noexcept;
@@ -126,7 +126,7 @@ class send_buffer {
 
     connection& owner_;
     connection_context& context_;
-    sessions::multiplexer<request>& mux_;
+    protocol::multiplexer<request>& mux_;
     connection_socket& socket_;
     shard_limit& limit_;
     base::bytes bytes_;
@@ -136,13 +136,13 @@ class send_buffer {
     std::error_code unwritable_;
     std::size_t abandoned_ = 0;       // in `bytes_`, of commands that were given up; at most its size
     std::uint64_t not_requests_ = 0;  // entries of the multiplexer that are no requests: handshakes, ASKING and others
-    sessions::write_delay delay_;
+    protocol::write_delay delay_;
     const bool may_delay_;               // otherwise writes are not timed
     bool delayed_ = false;               // delay() has left data in `bytes_`
     bool writing_ = false;               // waiting until the socket is writable
     bool lends_ = false;                 // a large request is being sent from `lent_`
     bool waits_for_lent_ = false;        // until the socket accepts more of it
-    sessions::borrowed_parts borrowed_;  // of `bytes_`, until the next write
+    protocol::borrowed_parts borrowed_;  // of `bytes_`, until the next write
 };
 
 }  // namespace valkeyxx::clients

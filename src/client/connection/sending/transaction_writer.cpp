@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "client/connection/connection.hpp"
-#include "session/exec_reply.hpp"
+#include "protocol/exec_reply.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -27,14 +27,14 @@ void transaction_writer::write(request& r) {
         return;
     }
     out_.reserve(parts.replies + 1);
-    out_.add_part(r, r.bytes(), sessions::entry_kind::part);  // for MULTI; only the last entry needs the exact bytes
+    out_.add_part(r, r.bytes(), protocol::entry_kind::part);  // for MULTI; only the last entry needs the exact bytes
     parts.before = parts.replies;
-    for (std::uint32_t i = 1; i < parts.replies; ++i) out_.add_part(r, {}, sessions::entry_kind::part);
+    for (std::uint32_t i = 1; i < parts.replies; ++i) out_.add_part(r, {}, protocol::entry_kind::part);
     r.wire.position = out_.add(r, {});
 }
 
 void transaction_writer::begin_first(request& r) {
-    r.wire.position = out_.add_part(r, multi_bytes, sessions::entry_kind::multi);
+    r.wire.position = out_.add_part(r, multi_bytes, protocol::entry_kind::multi);
     r.wire.transaction->before = 0;
     state_ = state::begun;
     queue_.park(parked_by::transaction);
@@ -80,9 +80,9 @@ void transaction_writer::multi_reply(request* whose, reply_view reply) {
     state_ = state::running;
     parts.before = parts.replies - 1;
     for (std::uint32_t i = 0; i < parts.before; ++i) {
-        out_.add_part(r, i == 0 ? rest : std::string_view{}, sessions::entry_kind::part);
+        out_.add_part(r, i == 0 ? rest : std::string_view{}, protocol::entry_kind::part);
     }
-    r.wire.position = out_.add(r, parts.before == 0 ? rest : std::string_view{}, sessions::entry_kind::exec);
+    r.wire.position = out_.add(r, parts.before == 0 ? rest : std::string_view{}, protocol::entry_kind::exec);
     out_.flush();
 }
 
@@ -93,13 +93,13 @@ void transaction_writer::give_up_first(reply_view multi) {
         return;
     }
     out_.reserve(1);
-    out_.add_own(discard_bytes, sessions::entry_kind::exec);
+    out_.add_own(discard_bytes, protocol::entry_kind::exec);
     out_.flush();
 }
 
 void transaction_writer::exec_reply(reply_view reply) {
     const bool given_up = state_ == state::begun;
-    if (sessions::leaves_transaction_open(reply)) {
+    if (protocol::leaves_transaction_open(reply)) {
         const std::string refused = given_up ? "DISCARD" : "EXEC";
         owner_.fail(error{errc::connection_lost, "the server has accepted MULTI, but refuses " + refused});
     } else {

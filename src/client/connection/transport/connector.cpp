@@ -115,7 +115,7 @@ void connector::connected() {
     }
     if (through_proxy()) {
         const endpoint& at = owner_.at();
-        proxy_ = sessions::proxy_dialogue::begin(context_.settings().proxy, at, io::stream::numeric_bytes(at.host));
+        proxy_ = protocol::proxy_dialogue::begin(context_.settings().proxy, at, io::stream::numeric_bytes(at.host));
         talk_to_proxy();
     } else {
         connected_to_node();
@@ -127,7 +127,7 @@ std::string connector::named_proxy() const {
 }
 
 void connector::talk_to_proxy() {
-    using step = sessions::proxy_dialogue::step;
+    using step = protocol::proxy_dialogue::step;
     io::stream& stream = socket_.stream();
     const auto again = socket_.handler([this](boost::system::error_code) { talk_to_proxy(); });
     const auto ended = [this](std::error_code why) {

@@ -1,5 +1,5 @@
 // Connects a socket to its node: looks up the host, tries its addresses, asks the proxy and agrees on TLS.
-// sessions::connect_sequence and sessions::proxy_dialogue decide; this class performs the decisions.
+// protocol::connect_sequence and protocol::proxy_dialogue decide; this class performs the decisions.
 //
 // An attempt leads to connection::greet() or connection::fail(). Its time limit also holds for the handshake.
 #pragma once
@@ -13,14 +13,14 @@
 #include "client/connection/timer_queue.hpp"
 #include "client/connection/transport/connection_socket.hpp"
 #include "io/address.hpp"
-#include "session/connect_sequence.hpp"
-#include "session/proxy_dialogue.hpp"
+#include "protocol/connect_sequence.hpp"
+#include "protocol/proxy_dialogue.hpp"
 
 namespace valkeyxx::clients {
 
 class connector {
   public:
-    using finding = sessions::connect_sequence<io::address>::finding;
+    using finding = protocol::connect_sequence<io::address>::finding;
 
     /// @param timer  that of the connection
     connector(connection& owner, connection_context& context, timed& timer, connection_socket& socket) noexcept
@@ -64,9 +64,9 @@ class connector {
     connection_context& context_;
     timed& timer_;
     connection_socket& socket_;
-    sessions::connect_sequence<io::address> sequence_;
+    protocol::connect_sequence<io::address> sequence_;
     endpoint peer_;
-    std::unique_ptr<sessions::proxy_dialogue> proxy_;  // until the proxy has connected to the node
+    std::unique_ptr<protocol::proxy_dialogue> proxy_;  // until the proxy has connected to the node
     std::uint64_t tries_ = 0;                          // counts addresses: handlers of earlier ones are ignored
     bool encrypting_ = false;                          // the TLS handshake is in progress
 };

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "client/engine/engine.hpp"
-#include "command/keys.hpp"
+#include "command_core/keys.hpp"
 #include "routing/caching/slot_status.hpp"
 #include "routing/fanout/fanout.hpp"
 #include "routing/request_text.hpp"

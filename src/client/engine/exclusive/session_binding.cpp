@@ -1,6 +1,6 @@
 #include "client/engine/exclusive/session_binding.hpp"
 
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 
 namespace valkeyxx::clients {
 

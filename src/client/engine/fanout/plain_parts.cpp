@@ -49,7 +49,7 @@ std::span<scatter_part> plain_parts::write(std::span<scatter_part> rest) const n
     if (!first.route.demands.empty() || !detail::is_plain(first.facts(), {})) return rest;
     if (first.has_caller() && first.order.caller->once != 0) return rest;
     const std::string_view last = rest.back().bytes();
-    const plain_writer::run all{.kind = sessions::entry_kind::plain_part,
+    const plain_writer::run all{.kind = protocol::entry_kind::plain_part,
                                 .commands = rest.size(),
                                 .bytes = static_cast<std::size_t>(last.data() - first.bytes().data()) + last.size()};
     return engine_.writer().write(cursor{rest}, all).rest();
@@ -73,7 +73,7 @@ request::taken plain_parts::take_replies(const unread_replies& offered) const no
     resp::decoder::short_reply reply;
     request::taken done;
     for (const auto& entry : offered.due) {
-        if (entry.kind() != sessions::entry_kind::plain_part || !is_among(own, entry.owner)) break;
+        if (entry.kind() != protocol::entry_kind::plain_part || !is_among(own, entry.owner)) break;
         const std::size_t size = offered.decoder.parse_short(rest, reply);
         if (size == 0) break;
         auto& answered = static_cast<scatter_part&>(*entry.owner);

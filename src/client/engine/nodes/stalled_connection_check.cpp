@@ -9,7 +9,7 @@
 
 #include "client/engine/engine.hpp"
 #include "client/engine/requests/internal_query.hpp"
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 #include "routing/retry/redirect.hpp"
 #include "topology/node_facts.hpp"
 

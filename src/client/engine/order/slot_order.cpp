@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 #include "routing/retry/repeat_rule.hpp"
 
 #include <valkeyxx/slot.hpp>

@@ -75,7 +75,7 @@ std::size_t batch::write_plain(std::size_t first) noexcept {
     } catch (const std::bad_alloc&) {
         return first;
     }
-    const clients::plain_writer::run rest{.kind = sessions::entry_kind::plain_part,
+    const clients::plain_writer::run rest{.kind = protocol::entry_kind::plain_part,
                                           .commands = size_ - first,
                                           .bytes = commands_->bytes_.size() - commands_->entries_[first].at,
                                           .tells = this};
@@ -112,7 +112,7 @@ clients::request::taken batch::take_replies(const clients::unread_replies& offer
     auto next = due.begin();
     std::string_view rest = offered.bytes;
     std::size_t offset = out_.appended();
-    for (; next != due.end() && next->kind() == sessions::entry_kind::plain_part; ++next) {
+    for (; next != due.end() && next->kind() == protocol::entry_kind::plain_part; ++next) {
         if (!clients::is_among(own, next->owner)) break;  // it belongs to the next pipeline, or to a split command
         const std::size_t index = index_in(own, static_cast<const part*>(next->owner));
         resp::node reply;

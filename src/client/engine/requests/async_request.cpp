@@ -66,7 +66,7 @@ auto async_request::take_replies(const unread_replies& offered) noexcept -> take
     const std::size_t offset = among->text.size();
     auto next = due.begin();
     std::size_t size = 0;
-    for (; next != due.end() && next->kind() == sessions::entry_kind::plain; ++next) {
+    for (; next != due.end() && next->kind() == protocol::entry_kind::plain; ++next) {
         if (due.end() - next > looks_ahead)
             prefetch_call(next[looks_ahead].owner, -std::ptrdiff_t{sizeof(async_result)});
         resp::node reply;

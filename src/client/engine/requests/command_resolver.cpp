@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "client/engine/engine.hpp"
-#include "command/keys.hpp"
+#include "command_core/keys.hpp"
 #include "routing/request_text.hpp"
 
 namespace valkeyxx::clients {

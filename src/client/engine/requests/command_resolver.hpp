@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "client/engine/requests/internal_query.hpp"
-#include "command/described.hpp"
+#include "command_core/described.hpp"
 
 namespace valkeyxx::clients {
 

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "client/connection/request.hpp"
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 
 #include <valkeyxx/result.hpp>
 

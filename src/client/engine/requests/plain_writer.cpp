@@ -41,7 +41,7 @@ struct request_cursor {
 plain_writer::plain_writer(engine& e) noexcept : engine_{e}, router_{e.router()}, features_{e.features()} {}
 
 std::size_t plain_writer::write(std::span<request* const> requests) noexcept {
-    run all{.kind = sessions::entry_kind::plain, .commands = requests.size(), .bytes = 0};
+    run all{.kind = protocol::entry_kind::plain, .commands = requests.size(), .bytes = 0};
     for (const request* const r : requests) {
         all.bytes += r->bytes().size();
         router_.prefetch(r->facts().slot);

@@ -27,7 +27,7 @@ class plain_writer final : private timed {
     };
     /// The commands that are to be written. The limits must have room for all of them.
     struct run {
-        sessions::entry_kind kind;
+        protocol::entry_kind kind;
         std::size_t commands;
         std::size_t bytes;
         listener* tells = nullptr;

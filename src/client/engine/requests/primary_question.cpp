@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "client/engine/engine.hpp"
-#include "command/table.hpp"
+#include "command_core/table.hpp"
 #include "resp/encoder.hpp"
 #include "routing/request_text.hpp"
 #include "routing/retry/program_error.hpp"

@@ -4,9 +4,9 @@
 #include <new>
 
 #include "client/engine/pipeline/result_writer.hpp"
-#include "command/script_request.hpp"
-#include "command/table.hpp"
-#include "command/without_keys.hpp"
+#include "command_core/script_request.hpp"
+#include "command_core/table.hpp"
+#include "command_core/without_keys.hpp"
 #include "routing/fanout/fanout.hpp"
 #include "routing/request_text.hpp"
 #include "routing/retry/needed_version.hpp"

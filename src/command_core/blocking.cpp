@@ -1,0 +1,61 @@
+#include "command_core/blocking.hpp"
+
+#include <cmath>
+
+#include "command_core/keys.hpp"
+#include "resp/number.hpp"
+
+namespace valkeyxx {
+namespace {
+
+using milliseconds = std::chrono::milliseconds;
+
+constexpr double longest_ms = 1e12;  // about 30 years; longer times count as unlimited
+
+std::optional<milliseconds> from_number(std::string_view text, double in_ms) noexcept {
+    const auto number = resp::parse_real(text);
+    if (!number || !(*number >= 0)) return std::nullopt;
+    if (*number == 0 || *number * in_ms > longest_ms) return milliseconds::max();
+    return milliseconds{static_cast<milliseconds::rep>(std::ceil(*number * in_ms))};
+}
+
+}  // namespace
+
+std::size_t blocking_time_at(const listed_command& command, std::span<const std::string_view> words) noexcept {
+    switch (command.id) {
+        case command_id::blpop:
+        case command_id::brpop:
+        case command_id::blmove:
+        case command_id::brpoplpush:
+        case command_id::bzpopmin:
+        case command_id::bzpopmax:
+            return words.size() - 1;
+        case command_id::blmpop:
+        case command_id::bzmpop:
+            return 1;
+        case command_id::xread:
+        case command_id::xreadgroup: {
+            const stream_words found = find_stream_words(words);
+            return found.first_key != 0 ? found.time_to_block : 0;  // the server refuses the command without STREAMS
+        }
+        default:
+            return 0;
+    }
+}
+
+std::optional<milliseconds> blocking_time(const listed_command& command,
+                                          std::span<const std::string_view> words) noexcept {
+    if (command.how != handling::blocks || !command.takes(words.size())) return std::nullopt;
+    const std::size_t at = blocking_time_at(command, words);
+    const bool reads_streams = command.id == command_id::xread || command.id == command_id::xreadgroup;
+    if (at != 0) return from_number(words[at], reads_streams ? 1 : 1000);
+    return reads_streams ? std::nullopt : std::optional{milliseconds::max()};
+}
+
+handling handling_of(const listed_command& command, std::span<const std::string_view> words) noexcept {
+    const bool waits_not = command.how == handling::blocks && !blocking_time(command, words);
+    const bool only_tells = command.id == command_id::hello && words.size() == 1;
+    return waits_not || only_tells ? handling::ordinary : command.how;
+}
+
+}  // namespace valkeyxx

@@ -1,0 +1,111 @@
+// One attempt to connect to a host: tries its addresses in turn, each for a share of the time.
+//
+// A synchronous client only runs during calls, and TLS and the handshake may need several of them. So the time in which
+// nobody calls look() does not count, except while the system connects to an address, for which it needs no client.
+//
+//   connect_sequence<address> c;
+//   c.begin(now, {.whole = 2s, .suspicious = 200ms});
+//   c.set_addresses(found);
+//   while (const auto* to = c.next(now)) { ... }     // the next one after a failure
+//   c.look(now)                                      // at c.due(): what is to be done
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "protocol/address_memory.hpp"
+
+namespace valkeyxx::protocol {
+
+template <class Address>
+class connect_sequence {
+  public:
+    using time_point = std::chrono::steady_clock::time_point;
+    using duration = std::chrono::steady_clock::duration;
+
+    struct limits {
+        duration whole;       ///< until the connection is ready
+        duration suspicious;  ///< after this time, the attempt counts as slow
+    };
+
+    void begin(time_point now, limits l) noexcept {
+        began_ = now;
+        end_ = now + l.whole;
+        slow_at_ = now + l.suspicious;
+        next_at_ = never;
+        between_looks_ = l.whole / 8;
+        look_at_ = now + between_looks_;
+        dialling_ = false;
+        left_.clear();
+        trying_.reset();
+    }
+    void set_addresses(std::vector<Address> in_order) {
+        left_ = std::move(in_order);
+        std::reverse(left_.begin(), left_.end());
+    }
+
+    /// Returns the next address to try. nullptr: there is none, and trying() keeps returning the last one.
+    const Address* next(time_point now) {
+        if (left_.empty()) return nullptr;
+        leave_out_pause(now);
+        dialling_ = true;
+        trying_ = std::move(left_.back());
+        left_.pop_back();
+        next_at_ = left_.empty() ? never : now + address_share(end_ - now, left_.size());
+        return &*trying_;
+    }
+    /// An address has accepted the connection: TLS and the handshake get the rest of the time.
+    void connected() noexcept {
+        next_at_ = never;
+        dialling_ = false;
+    }
+    /// The attempt is over.
+    void end() noexcept { trying_.reset(); }
+
+    /// The address that was tried last, or that the connection uses.
+    [[nodiscard]] const std::optional<Address>& trying() const noexcept { return trying_; }
+    [[nodiscard]] time_point began() const noexcept { return began_; }
+
+    /// When to call look() next.
+    [[nodiscard]] time_point due() const noexcept { return std::min({end_, slow_at_, next_at_, look_at_}); }
+    struct finding {
+        bool timed_out = false;     ///< the whole attempt must be given up
+        bool slow = false;          ///< others should no longer wait for it; reported once
+        bool next_address = false;  ///< the time for this address is over
+    };
+    finding look(time_point now) noexcept {
+        if (!dialling_) leave_out_pause(now);
+        look_at_ = now + between_looks_;
+        if (now >= end_) return {.timed_out = true};
+        const finding found{.slow = now >= slow_at_, .next_address = now >= next_at_};
+        if (found.slow) slow_at_ = never;
+        if (found.next_address) next_at_ = never;
+        return found;
+    }
+
+  private:
+    static constexpr time_point never = time_point::max();
+
+    // Each call uses up some of the time, however late it is, so the attempt ends in any case.
+    void leave_out_pause(time_point now) noexcept {
+        const auto pause = std::max(now - due(), duration::zero());
+        end_ += pause;
+        if (slow_at_ != never) slow_at_ += pause;
+        look_at_ = now + between_looks_;
+    }
+
+    std::vector<Address> left_;  // addresses to try, the next one last
+    std::optional<Address> trying_;
+    time_point began_{};
+    time_point end_{};
+    time_point slow_at_ = never;
+    time_point next_at_ = never;
+    time_point look_at_ = never;  // often enough to notice pauses
+    duration between_looks_{};
+    bool dialling_ = false;  // the system is connecting to `trying_`
+};
+
+}  // namespace valkeyxx::protocol

@@ -1,0 +1,324 @@
+#include "protocol/handshake.hpp"
+
+#include <algorithm>
+#include <array>
+#include <initializer_list>
+#include <span>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "resp/encoder.hpp"
+#include "resp/field.hpp"
+#include "resp/server_error.hpp"
+
+#include <valkeyxx/version.hpp>
+
+namespace valkeyxx::protocol {
+namespace {
+
+void append(handshake::round& round, std::initializer_list<std::string_view> words) {
+    resp::append_command(round.bytes, std::span{words.begin(), words.size()});
+    ++round.replies;
+}
+
+bool starts_with_any(std::string_view text, std::initializer_list<std::string_view> prefixes) {
+    for (std::string_view prefix : prefixes) {
+        if (text.starts_with(prefix)) return true;
+    }
+    return false;
+}
+
+// Whether a role in the reply to HELLO or ROLE is that of a replica.
+bool is_replica(std::string_view role) {
+    return role == "slave" || role == "replica";
+}
+
+// The server refuses the connection: wrong credentials, a forbidden host, or too many clients.
+bool turns_away(std::string_view refusal) {
+    return resp::code_of(refusal) == errc::authentication_failed ||
+           starts_with_any(refusal, {"DENIED ", "ERR max number of clients"});
+}
+
+// Errors of Valkey and Redis that do not repeat arguments. Whole sentences, since a proxy may add to them.
+bool is_fixed_sentence(std::string_view refusal) {
+    constexpr std::array<std::string_view, 5> sentences{
+        "WRONGPASS invalid username-password pair",
+        "WRONGPASS invalid username-password pair or user is disabled.",
+        "NOAUTH Authentication required.",
+        "ERR max number of clients reached",
+        "ERR max number of clients + cluster connections reached",
+    };
+    return std::find(sentences.begin(), sentences.end(), refusal) != sentences.end();
+}
+
+// The configured client name is not valid.
+bool is_bad_name(std::string_view refusal) {
+    return refusal.starts_with("ERR Client names ");
+}
+
+// The server is busy, loads its data or cannot save. It may accept the command later.
+bool is_busy(std::string_view refusal) {
+    return starts_with_any(refusal, {"BUSY ", "LOADING ", "MISCONF "});
+}
+
+}  // namespace
+
+bool needs_no_password(std::string_view refusal) noexcept {
+    return refusal.starts_with("ERR AUTH <password> called without any password configured") ||
+           refusal.starts_with("ERR Client sent AUTH, but no password is set");
+}
+
+void append_auth(std::string& bytes, std::string_view username, std::string_view password) {
+    std::vector<std::string_view> words{"AUTH"};
+    if (!username.empty()) words.push_back(username);
+    words.push_back(password);
+    resp::append_command(bytes, words);
+}
+
+handshake::round handshake::start() {
+    if (!settings_.resp3 || settings_.words == greeting::older) return resp2_round();
+    round r;
+    std::vector<std::string_view> hello{"HELLO", "3"};
+    if (has_credentials()) {
+        // A string_view from the start: the common type of a literal and a string would be a temporary string.
+        const std::string_view user{settings_.username};
+        hello.insert(hello.end(), {"AUTH", user.empty() ? "default" : user, settings_.password});
+    }
+    if (!settings_.client_name.empty()) hello.insert(hello.end(), {"SETNAME", settings_.client_name});
+    resp::append_command(r.bytes, hello);
+    ++r.replies;
+    expected_.push_back(expect::hello);
+    say_who(r);
+    ask_favours(r);
+    want_redirect(r);
+    want_tracking(r);
+    say_where(r, expect::said_again);
+    return r;
+}
+
+// Shown in CLIENT LIST. Optional: servers before 7.2 do not support it.
+void handshake::say_who(round& r) {
+    if (settings_.words != greeting::all) return;
+    const std::string name = settings_.framework.empty() ? "valkeyxx" : "valkeyxx(" + settings_.framework + ")";
+    append(r, {"CLIENT", "SETINFO", "LIB-NAME", name});
+    append(r, {"CLIENT", "SETINFO", "LIB-VER", version});
+    expected_.insert(expected_.end(), 2, expect::optional);
+}
+
+// Optional: servers may not support these commands, and users may lack the permission. They apply to the connection,
+// whatever its protocol.
+void handshake::ask_favours(round& r) {
+    if (settings_.words != greeting::all) return;
+    if (settings_.no_evict) {
+        append(r, {"CLIENT", "NO-EVICT", "on"});
+        expected_.push_back(expect::optional);
+    }
+    if (settings_.no_touch) {
+        append(r, {"CLIENT", "NO-TOUCH", "on"});
+        expected_.push_back(expect::optional);
+    }
+}
+
+// Optional: older servers do not support it.
+void handshake::want_redirect(round& r) {
+    if (!settings_.wants_redirect || fell_back_ || settings_.words != greeting::all) return;
+    append(r, {"CLIENT", "CAPA", "redirect"});
+    expected_.push_back(expect::optional);
+    if (expected_.front() == expect::hello || settings_.must_be_primary) return;  // both report the role
+    append(r, {"ROLE"});
+    expected_.push_back(expect::told_role);
+}
+
+// Optional: older servers do not support it, and users may lack the permission.
+void handshake::want_tracking(round& r) {
+    if (!settings_.wants_tracking || settings_.words != greeting::all) return;
+    append(r, {"CLIENT", "TRACKING", "ON", "OPTIN"});
+    expected_.push_back(expect::tracking);
+}
+
+// It was requested before the version was known. Even without tracked keys, FLUSHDB would cause an invalidation.
+void handshake::stop_tracking() {
+    tracking_ = false;
+    not_tracking_ = "caching needs Valkey, or Redis 7.0.5: older servers write invalidations into other replies";
+    round r;
+    append(r, {"CLIENT", "TRACKING", "OFF"});
+    expected_.push_back(expect::ok);
+    pending_ = std::move(r);
+}
+
+// Selects the database, and enables reads from a replica.
+void handshake::say_where(round& r, expect reply) {
+    if (settings_.database != 0) {
+        append(r, {"SELECT", std::to_string(settings_.database)});
+        expected_.push_back(reply);
+    }
+    if (settings_.readonly) {
+        append(r, {"READONLY"});
+        expected_.push_back(reply);
+    }
+    if (settings_.must_be_primary) {
+        append(r, {"ROLE"});
+        expected_.push_back(expect::role);
+    }
+}
+
+bool handshake::has_to_listen() const noexcept {
+    return protocol_ == 3 && !settings_.channels.empty() && !asked_to_listen_;
+}
+
+// SUBSCRIBE is confirmed with pushes, but refused with a reply. So HELLO follows, which every user may run and whose
+// reply has another type: the first reply shows whether SUBSCRIBE was refused.
+void handshake::listen() {
+    asked_to_listen_ = true;
+    std::vector<std::string_view> words{"SUBSCRIBE"};
+    words.insert(words.end(), settings_.channels.begin(), settings_.channels.end());
+    round r;
+    resp::append_command(r.bytes, words);
+    ++r.replies;
+    append(r, {"HELLO"});
+    expected_.push_back(expect::subscribe);
+    expected_.push_back(expect::listened);
+    pending_ = std::move(r);
+}
+
+handshake::round handshake::resp2_round() {
+    round r;
+    if (has_credentials()) {
+        append_auth(r.bytes, settings_.username, settings_.password);
+        ++r.replies;
+        expected_.push_back(expect::auth);
+    }
+    if (!settings_.client_name.empty()) {
+        append(r, {"CLIENT", "SETNAME", settings_.client_name});
+        expected_.push_back(expect::named);
+    }
+    say_where(r, expect::ok);
+    if (r.replies == 0) {  // a reply is needed, to know that the server is ready
+        append(r, {"PING"});
+        expected_.push_back(expect::alive);
+    }
+    if (!fell_back_) say_who(r);  // otherwise it was sent with HELLO
+    ask_favours(r);               // again after a fallback: before AUTH they were refused
+    want_redirect(r);
+    return r;
+}
+
+// Servers without HELLO reply with various errors. The handshake in RESP2 shows whether anything else is wrong.
+handshake::status handshake::on_hello(reply_view reply) {
+    if (!reply.is_error()) {
+        protocol_ = 3;
+        client_id_ = resp::field(reply, "id").as_integer().value_or(0);  // https://valkey.io/commands/hello
+        server_ = server_version{resp::field(reply, "version").text()};
+        at_replica_ = is_replica(resp::field(reply, "role").text());
+        if (settings_.words != greeting::all) {
+            not_tracking_ = "not requested, since the server has closed connections during the full handshake";
+        }
+        return status::more;
+    }
+    if (turns_away(reply.text()) || is_busy(reply.text()) || is_bad_name(reply.text())) return refused(reply.text());
+    fell_back_ = true;
+    pending_ = resp2_round();
+    return status::more;
+}
+
+handshake::status handshake::on_reply(reply_view reply) {
+    const expect expected = expected_.front();
+    expected_.pop_front();
+    skipped_one_ = false;
+    switch (expected) {
+        case expect::hello:
+            if (on_hello(reply) == status::failed) return status::failed;
+            break;
+        case expect::auth:
+            if (reply.is_error() && !(settings_.username.empty() && needs_no_password(reply.text()))) {
+                return refused(reply.text());
+            }
+            break;
+        case expect::ok:
+            if (reply.is_error()) return refused(reply.text());
+            break;
+        case expect::said_again:
+            if (reply.is_error() && !fell_back_) return refused(reply.text());
+            break;
+        case expect::named:
+            if (reply.is_error() && (turns_away(reply.text()) || is_bad_name(reply.text()))) {
+                return refused(reply.text());
+            }
+            break;
+        case expect::alive:
+            if (reply.is_error() && turns_away(reply.text())) return refused(reply.text());
+            break;
+        case expect::optional:
+            incomplete_ = incomplete_ || (reply.is_error() && is_busy(reply.text()));
+            break;
+        case expect::tracking:
+            tracking_ = !reply.is_error() && protocol_ == 3;
+            if (reply.is_error() && protocol_ == 3) not_tracking_ = reply.text();
+            incomplete_ = incomplete_ || (reply.is_error() && is_busy(reply.text()));
+            break;
+        case expect::command:
+            if (const auto& command = settings_.commands[ran_++]; reply.is_error()) {
+                return command_refused(command, reply.text());
+            }
+            break;
+        case expect::role:
+            if (reply.is_aggregate() && !reply.empty() && is_replica(reply[0].text())) {
+                failure_ = error{errc::cannot_connect, "the node is a replica, not the primary"};
+                return status::failed;
+            }
+            break;
+        case expect::told_role:
+            at_replica_ = reply.is_aggregate() && !reply.empty() && is_replica(reply[0].text());
+            break;
+        case expect::subscribe:
+            if (reply.is_error()) break;
+            listening_ = skipped_one_ = true;
+            expected_.pop_front();
+            break;
+        case expect::listened:
+            break;
+    }
+    if (expected_.empty() && tracking_ && server_.misplaces_invalidations()) stop_tracking();
+    if (expected_.empty() && !settings_.commands.empty() && !std::exchange(sent_commands_, true)) run_commands();
+    if (expected_.empty() && has_to_listen()) listen();
+    return expected_.empty() ? status::done : status::more;
+}
+
+void handshake::run_commands() {
+    round r;
+    for (const connect_command& command : settings_.commands) {
+        r.bytes += command.bytes;
+        ++r.replies;
+        expected_.push_back(expect::command);
+    }
+    pending_ = std::move(r);
+}
+
+handshake::status handshake::command_refused(const connect_command& command, std::string_view by_server) {
+    refused(by_server);
+    failure_ = error{{.code = failure_->which(),
+                      .text = command.name + " (of config::on_connect): " + failure_->text(),
+                      .server_code = std::string{failure_->server_code()}}};
+    return status::failed;
+}
+
+// The arguments include the password, and a proxy may repeat it in an error text of its own. Hiding only the password
+// would reveal it to readers who know the text.
+handshake::status handshake::refused(std::string_view by_server) {
+    std::string text = resp::without_arguments(by_server);
+    const std::string& secret = settings_.password;
+    if (!secret.empty() && !is_fixed_sentence(by_server) && text.find(secret) != std::string::npos) {
+        const std::string_view code = by_server.substr(0, by_server.find(' '));
+        text = code.find(secret) == code.npos ? std::string{code} + " (the rest" : "(the server's answer";
+        text += " is not shown, since the password is in it)";
+    }
+    failure_ = error{resp::code_of(by_server), std::move(text)};
+    return status::failed;
+}
+
+std::optional<handshake::round> handshake::pending() {
+    return std::exchange(pending_, std::nullopt);
+}
+
+}  // namespace valkeyxx::protocol

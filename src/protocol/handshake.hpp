@@ -1,0 +1,152 @@
+// The handshake of a connection: protocol, password, names. Falls back to RESP2 if the server requires it.
+//
+//   handshake h{settings};
+//   send(h.start().bytes);
+//   ... on each reply: if (h.on_reply(view) == handshake::status::more) if (auto r = h.pending()) send(r->bytes);
+//
+// Only what the configuration asks for must succeed: credentials, database and its own commands. The rest may fail,
+// because of the server, a proxy or missing permissions, or because the server is loading, busy or cannot save.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "protocol/connect_command.hpp"
+#include "protocol/greeting_memory.hpp"
+#include "protocol/server_version.hpp"
+
+#include <valkeyxx/error.hpp>
+#include <valkeyxx/value.hpp>
+
+namespace valkeyxx::protocol {
+
+/// What the handshake sends.
+struct handshake_settings {
+    std::string username = {};     ///< empty: the server's default user
+    std::string password = {};     ///< empty, and no user: no authentication
+    std::string client_name = {};  ///< for CLIENT LIST; empty: none
+    std::string framework = {};    ///< that uses this library; empty: none
+    int database = 0;              ///< sent with SELECT, unless it is 0
+    bool resp3 = true;             ///< ask for RESP3 first
+    bool readonly = false;         ///< send READONLY, so that a replica answers reads
+    /// Send CLIENT CAPA redirect, so that a replica redirects commands to its primary (Valkey 8).
+    bool wants_redirect = false;
+    /// Refuse a node whose ROLE is not that of a primary. If the user may not run ROLE, the node counts as a primary.
+    bool must_be_primary = false;
+    /// Make the server track the keys that CLIENT CACHING selects, if it supports RESP3: see tracking().
+    bool wants_tracking = false;
+    bool no_evict = false;  ///< send CLIENT NO-EVICT on
+    bool no_touch = false;  ///< send CLIENT NO-TOUCH on
+    /// Subscribe to these channels, if the user may and the server supports RESP3: in RESP2, messages could be mistaken
+    /// for replies.
+    std::span<const std::string_view> channels = {};
+    /// Commands at the end of the handshake, which must succeed.
+    std::span<const connect_command> commands = {};
+    greeting words = greeting::all;
+};
+
+/// AUTH with user and password, or for the default user with the password alone.
+void append_auth(std::string& bytes, std::string_view username, std::string_view password);
+/// Whether AUTH was refused because the server has no password. Such a server accepts every user.
+bool needs_no_password(std::string_view refusal) noexcept;
+
+class handshake {
+  public:
+    enum class status : std::uint8_t { more, done, failed };
+
+    explicit handshake(const handshake_settings& settings) : settings_{settings} {}
+
+    /// The bytes to send now, and the number of replies to them. Each round is sent in one write.
+    struct round {
+        std::string bytes;
+        int replies = 0;
+    };
+    round start();
+
+    /// Processes the next reply of the round. `more`: expect another reply, or, if `pending()` returns a round, send
+    /// that.
+    status on_reply(reply_view reply);
+    /// The round to send after `on_reply` returned `more`, if there is one. Returned once.
+    std::optional<round> pending();
+
+    /// 2 or 3, once done.
+    [[nodiscard]] int protocol() const noexcept { return protocol_; }
+    /// Whether the last reply belonged to the request after the expected one, which gets no reply.
+    [[nodiscard]] bool skipped_one() const noexcept { return skipped_one_; }
+    [[nodiscard]] greeting words() const noexcept { return settings_.words; }
+    /// Whether the channels are subscribed, once done.
+    [[nodiscard]] bool listening() const noexcept { return listening_; }
+    /// The server was too busy to accept an optional command: another connection may get more.
+    [[nodiscard]] bool incomplete() const noexcept { return incomplete_; }
+    /// The ID of the connection, from the reply to HELLO; 0: unknown, as in RESP2.
+    [[nodiscard]] std::int64_t client_id() const noexcept { return client_id_; }
+    /// From the reply to HELLO; unknown in RESP2.
+    [[nodiscard]] server_version server() const noexcept { return server_; }
+    /// Whether the server has reported that it is a replica, once done. Known if `wants_redirect` is set.
+    [[nodiscard]] bool at_replica() const noexcept { return at_replica_; }
+    /// Whether the server tracks keys, once done.
+    [[nodiscard]] bool tracking() const noexcept { return tracking_; }
+    /// Why the server does not track keys, if the settings want it to.
+    [[nodiscard]] const std::string& why_not_tracking() const noexcept { return not_tracking_; }
+    /// Why the handshake failed: the server's error, or `cannot_connect` if the node is a replica and must not be.
+    [[nodiscard]] const error& failure() const { return *failure_; }
+
+  private:
+    enum class expect : std::uint8_t {
+        hello,
+        auth,
+        ok,
+        said_again,  ///< ok; an error is ignored if the command is sent again in RESP2
+        named,
+        alive,  ///< anything but a refusal of the connection
+        optional,
+        role,
+        told_role,  ///< the role, or an error
+        tracking,
+        command,    ///< of the configuration
+        subscribe,  ///< an error; no reply if it was accepted
+        listened,
+    };
+    status on_hello(reply_view reply);
+    // A user may need no password (nopass), but must be named.
+    [[nodiscard]] bool has_credentials() const noexcept {
+        return !settings_.username.empty() || !settings_.password.empty();
+    }
+    void say_where(round& r, expect reply);
+    [[nodiscard]] bool has_to_listen() const noexcept;
+    void listen();
+    void say_who(round& r);
+    void ask_favours(round& r);
+    void want_redirect(round& r);
+    void want_tracking(round& r);
+    void stop_tracking();
+
+    round resp2_round();
+    void run_commands();
+    status refused(std::string_view by_server);
+    status command_refused(const connect_command& command, std::string_view by_server);
+
+    handshake_settings settings_;
+    std::deque<expect> expected_;  // one for each reply still to come
+    std::optional<round> pending_;
+    std::optional<error> failure_;
+    int protocol_ = 2;
+    std::int64_t client_id_ = 0;
+    server_version server_;
+    bool fell_back_ = false;
+    bool asked_to_listen_ = false;
+    bool listening_ = false;
+    bool skipped_one_ = false;
+    bool incomplete_ = false;
+    bool tracking_ = false;
+    bool sent_commands_ = false;
+    std::size_t ran_ = 0;  // of the commands
+    bool at_replica_ = false;
+    std::string not_tracking_ = "RESP2 does not support invalidation messages";
+};
+
+}  // namespace valkeyxx::protocol
