@@ -11,8 +11,8 @@ else()
   string(APPEND VALKEYXX_UNUSED_SOURCES "|/src/io/tls/|/signature_v4\\.cpp$")
 endif()
 
-# Arrows point down only. Without sockets, clocks and threads: base <- resp <- command_core <- {commands, protocol, topology <-
-# routing}, base <- config. With them: base <- io <- secrets, and the client, which sees both sides.
+# Arrows point down only. Without sockets, clocks and threads: base <- resp <- command_core <- {commands, protocol,
+# topology <- routing <- features}, base <- config. With them: base <- io <- secrets, and the client, which sees both sides.
 valkeyxx_module(base)
 valkeyxx_module(resp         SEES base)
 valkeyxx_module(command_core SEES resp)
@@ -21,11 +21,12 @@ valkeyxx_module(types        SEES command_core LINKS Boost::headers)
 valkeyxx_module(protocol     SEES command_core LINKS Boost::headers)
 valkeyxx_module(topology     SEES command_core)
 valkeyxx_module(routing      SEES topology)
+valkeyxx_module(features     SEES routing)
 valkeyxx_module(config       SEES base)
 valkeyxx_module(telemetry    SEES topology)
 valkeyxx_module(io           SEES base LINKS Boost::headers Threads::Threads ${openssl} ${VALKEYXX_SYSTEM_LIBRARIES})
 valkeyxx_module(secrets      SEES io)
-valkeyxx_module(client/connection SEES routing protocol io)
+valkeyxx_module(client/connection SEES features protocol io)
 valkeyxx_module(client/engine     SEES client/connection)
 valkeyxx_module(client/discovery  SEES client/engine)
 valkeyxx_module(client/pubsub     SEES client/engine)
@@ -40,7 +41,7 @@ target_include_directories(valkeyxx_io INTERFACE ${chosen})
 # The longest first, so that none of them is compiled alone in the end.
 valkeyxx_part(engine    io client/connection client/engine)
 valkeyxx_part(api       client/pubsub client/api)
-valkeyxx_part(logic     base resp command_core protocol routing)
+valkeyxx_part(logic     base resp command_core protocol routing features)
 valkeyxx_part(commands  commands telemetry types)
 valkeyxx_part(patterns  patterns)
 valkeyxx_part(discovery client/discovery secrets)

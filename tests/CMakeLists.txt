@@ -133,7 +133,9 @@ endfunction()
 foreach(module base config io resp command_core commands protocol topology telemetry client patterns memory)
   valkeyxx_tests(unit ${module} 600 TOGETHER)
 endforeach()
-valkeyxx_tests(unit routing 600)  # with random walks of some seconds each
+foreach(module routing features)
+  valkeyxx_tests(unit ${module} 600)  # with random walks of some seconds each
+endforeach()
 valkeyxx_tests(unit types 600 TOGETHER)
 if(TARGET valkeyxx_codec_libraries)
   valkeyxx_tests(unit codecs 600 TOGETHER)

@@ -24,7 +24,7 @@ import time
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 ID_FILE = os.path.join(ROOT, "include", "valkeyxx", "command_id.hpp")
-TABLE_FILE = os.path.join(ROOT, "src", "command", "table.gen.inc")
+TABLE_FILE = os.path.join(ROOT, "src", "command_core", "table.gen.inc")
 SKIPPED = 77
 
 # ---------------------------------------------------------------------------------------------------------------------

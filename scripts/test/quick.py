@@ -31,7 +31,7 @@ CONCERNS = [
     (r"src/patterns/|include/valkeyxx/(patterns/|(asio/)?lock)",
      r"integration\.(lock|rate_limiter|.*consumer|cache_aside)"),
     (r"src/client/pubsub/", r"integration\.(pubsub|pubsub_subscriber|pubsub_survival)_test"),
-    (r"src/(protocol|topology|routing|config|client)/",
+    (r"src/(protocol|topology|routing|features|config|client)/",
      EVERY_FACE + r"|integration\.(cluster_redirect|transaction|session)_test|simulation"),
     (r"include/valkeyxx/(asio|detail/(handler_|listener))", EVERY_FACE + r"|integration\.asio_"),
     (r"include/", EVERY_FACE),

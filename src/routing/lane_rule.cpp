@@ -1,7 +1,7 @@
 #include "routing/lane_rule.hpp"
 
-#include "routing/exactly_once/once_member.hpp"
 #include "routing/fanout/fanout.hpp"
+#include "routing/retry/repeat_rule.hpp"
 
 namespace valkeyxx::routing {
 

@@ -7,9 +7,9 @@
 #include <set>
 #include <string>
 
+#include "features/exactly_once/once_script.hpp"
 #include "refusals.hpp"
 #include "replies.hpp"
-#include "routing/exactly_once/once_script.hpp"
 #include "scripts.hpp"
 #include "server.hpp"
 #include "world.hpp"
@@ -48,7 +48,7 @@ class script_run {
             refuse(*why + std::string{suffix});
         } else if (!answered_from_record() && may_run() && in_order()) {
             if (!may_record()) probe();
-            if (routing::is_script(form())) {
+            if (features::is_script(form())) {
                 run_program();
             } else {
                 run_commands();
@@ -58,7 +58,7 @@ class script_run {
 
   private:
     [[nodiscard]] std::string_view argument(std::size_t n) const { return c_.word(at_ + n - 1); }
-    [[nodiscard]] routing::once_form form() const { return static_cast<routing::once_form>(argument(5).front()); }
+    [[nodiscard]] features::once_form form() const { return static_cast<features::once_form>(argument(5).front()); }
     [[nodiscard]] std::string_view number() const { return argument(1).substr(0, number_size); }
     // The number that the record of an earlier request must have; empty: there is none.
     [[nodiscard]] std::string_view earlier() const { return argument(1).substr(number_size); }
@@ -156,8 +156,8 @@ class script_run {
     }
 
     void run_commands() {
-        const bool alone = form() == routing::once_form::one;
-        const bool all_or_nothing = form() == routing::once_form::transaction;
+        const bool alone = form() == features::once_form::one;
+        const bool all_or_nothing = form() == features::once_form::transaction;
         if (!alone && uses_a_key_twice() && is_moving()) return refuse("TRYAGAIN the slot is moving");
         if (all_or_nothing && !transaction_may_run()) return;
         const auto together = all_or_nothing ? c_.w.commands.run_together(c_.inner_numbers) : nullptr;
@@ -191,7 +191,7 @@ class script_run {
             full_ = why;
             probed_ = true;
         }
-        const bool waits_for_memory = code == "OOM" && form() != routing::once_form::several && !has_changed_;
+        const bool waits_for_memory = code == "OOM" && form() != features::once_form::several && !has_changed_;
         if (code == "READONLY" || code == "NOREPLICAS" || code == "MISCONF" || waits_for_memory) {
             refused_ = why;
         } else if (*why != no_such_keys && *why != not_in_scripts) {
@@ -293,7 +293,7 @@ bool is_script(std::string_view text) {
 
 void read_commands(call& c) {
     c.recorded = c.words.size() > 3 && c.word(0).starts_with("EVAL") && is_record(c.word(3));
-    const routing::once_script& script = routing::the_once_script();
+    const features::once_script& script = features::the_once_script();
     if (c.word(1) != script.digest && c.word(1) != script.text) return;
     const bool alone = c.word(first_argument(c) + 4) == "1";
     for (std::size_t at = first_argument(c) + (alone ? 5 : 6); at < c.words.size();) {

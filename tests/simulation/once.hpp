@@ -1,4 +1,4 @@
-// The client's script that runs commands once (routing/exactly_once/once_script.hpp), at a simulated node. Its record
+// The client's script that runs commands once (features/exactly_once/once_script.hpp), at a simulated node. Its record
 // is a key like any other: it is replicated, moves with its slot, expires, and is lost with what a failover loses.
 #pragma once
 

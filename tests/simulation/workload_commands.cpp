@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <array>
 
-#include "routing/exactly_once/once_member.hpp"
+#include "features/exactly_once/once_member.hpp"
 #include "scripts.hpp"
 #include "workload.hpp"
 
@@ -22,7 +22,7 @@ encoded_command workload::make(std::uint32_t caller, std::size_t key_number, std
         add_promises(made, r, how == touch::together);
     }
     if (r.what != operation::append && r.what != operation::incr && r.what != operation::del) return made;
-    const bool possible = routing::once_obstacle({made.bytes(), &made.facts()}, world_.settings.single) == nullptr;
+    const bool possible = features::once_obstacle({made.bytes(), &made.facts()}, world_.settings.single) == nullptr;
     const int marked = world_.settings.once_percent;
     if (world_.settings.client.repeat == repeat_policy::exactly_once) {
         r.exactly_once = possible || r.several_slots;  // then each part is

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "routing/exactly_once/once_member.hpp"
+#include "features/exactly_once/once_member.hpp"
 #include "workload.hpp"
 
 #include <valkeyxx/transaction.hpp>
@@ -23,7 +23,7 @@ void workload::start_transaction(std::uint32_t caller) {
     bool has_script = false;
     for (std::size_t i = 0; i < size; ++i) {
         const encoded_command each = make(caller, world_.random.one_of(choice), 0, touch::together);
-        has_script = has_script || routing::has_program(each.facts());
+        has_script = has_script || features::has_program(each.facts());
         commands.add(command<value>{each});
         world_.commands.of(static_cast<command_number>(first + i)).transaction = first;
     }

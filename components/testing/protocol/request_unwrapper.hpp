@@ -1,5 +1,5 @@
 // Finds the commands of the application in a request. The client sends scripts by their digest, and exactly-once writes
-// as arguments of a script, in the format that src/routing/exactly_once/once_script.hpp describes.
+// as arguments of a script, in the format that src/features/exactly_once/once_script.hpp describes.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 #include "client/connection/connection_context.hpp"
-#include "routing/exactly_once/once_dialogue.hpp"
+#include "features/exactly_once/once_dialogue.hpp"
 
 #include <algorithm>
 #include <exception>

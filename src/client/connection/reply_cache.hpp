@@ -15,8 +15,8 @@
 #include <string_view>
 
 #include "client/connection/cache_readers.hpp"
+#include "features/caching/cache_rules.hpp"
 #include "protocol/client_cache.hpp"
-#include "routing/caching/cache_rules.hpp"
 #include "routing/node_id.hpp"
 
 #include <valkeyxx/config.hpp>
@@ -192,7 +192,7 @@ class reply_cache {
         return protocol::client_cache::source{client_} << 32U | node;
     }
 
-    routing::cache_rules rules_;
+    features::cache_rules rules_;
     std::shared_ptr<shared_cache> keep_;  // while we use it
     shared_replies* shared_ = nullptr;    // nullptr: the cache is ours
     std::unique_ptr<protocol::client_cache> own_;

@@ -24,7 +24,7 @@
 #include "client/connection/retired.hpp"
 #include "client/connection/timer_queue.hpp"
 #include "command_core/table.hpp"
-#include "routing/blocking/blocking_call.hpp"
+#include "features/blocking/blocking_call.hpp"
 #include "routing/reads/key_reach.hpp"
 #include "routing/reads/read_reason.hpp"
 #include "routing/retry/attempt.hpp"
@@ -173,7 +173,7 @@ class request : public timed,
         connection* on = nullptr;
         std::uint64_t position = 0;  ///< in the multiplexer, or in the queue of a connection that is not ready
         std::unique_ptr<transaction_replies> transaction;
-        std::unique_ptr<routing::blocking_call> blocking;  ///< for a user's command that blocks, if the table knows it
+        std::unique_ptr<features::blocking_call> blocking;  ///< for a user's command that blocks, if the table knows it
     };
     /// Where it may go, and what has happened to it so far.
     struct route_state {
@@ -238,7 +238,7 @@ class request : public timed,
     /// The observer's value for what this request is part of: see started_command::whole.
     [[nodiscard]] virtual void* whole_started() noexcept { return nullptr; }
     /// For handling::once_script; otherwise nullptr.
-    [[nodiscard]] virtual routing::once_dialogue* dialogue() noexcept { return nullptr; }
+    [[nodiscard]] virtual features::once_dialogue* dialogue() noexcept { return nullptr; }
     /// For handling::once_script, before the bytes of its dialogue() are written: sets what depends on the node and its
     /// connection.
     /// @param protocol  2 or 3

@@ -9,9 +9,9 @@
 #include <utility>
 
 #include "client/engine/engine.hpp"
+#include "features/pubsub/monitored_nodes.hpp"
 #include "resp/encoder.hpp"
 #include "resp/server_error.hpp"
-#include "routing/pubsub/monitored_nodes.hpp"
 #include "topology/refresh_policy.hpp"
 
 namespace valkeyxx::clients {
@@ -141,14 +141,14 @@ void monitor_hub::watch_topology(io::time_point now) {
     if (engine_.one_shard()) return;
     const bool due = refresh_at_ && now >= *refresh_at_;
     if (!refresh_at_ || due) {
-        refresh_at_ = now + topology::refresh_gap(routing::subscriptions::refresh_every, engine_.router().random());
+        refresh_at_ = now + topology::refresh_gap(features::subscriptions::refresh_every, engine_.router().random());
     }
     engine_.timers().add(*this, *refresh_at_);
     if (due) engine_.topology().want(routing::no_node);
 }
 
 void monitor_hub::follow_map() {
-    const auto found = routing::find_monitored_nodes(engine_.router(), to_);
+    const auto found = features::find_monitored_nodes(engine_.router(), to_);
     want(whoever_is_missing);  // until note_missing(): the monitor is not ready in between
     for (const routing::node_id node : found.nodes) {
         if (links_.contains(node)) continue;

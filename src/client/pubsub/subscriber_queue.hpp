@@ -23,8 +23,8 @@
 #include "client/pubsub/message_queue.hpp"
 #include "client/pubsub/message_source.hpp"
 #include "client/pubsub/subscriber_waiters.hpp"
+#include "features/pubsub/subscriptions.hpp"
 #include "protocol/consumer_patience.hpp"
-#include "routing/pubsub/subscriptions.hpp"
 
 #include <valkeyxx/detail/subscriber_wait.hpp>
 #include <valkeyxx/message.hpp>
@@ -55,8 +55,8 @@ class handler_call {
 
 class subscriber_queue final : public completion, public std::enable_shared_from_this<subscriber_queue>, private timed {
   public:
-    using item_id = routing::subscriptions::item_id;
-    using scope = routing::subscriptions::scope;
+    using item_id = features::subscriptions::item_id;
+    using scope = features::subscriptions::scope;
     using wanted = std::map<std::pair<item_id, scope>, bool>;  // true: the subscription is live
     using interest = detail::subscriber_interest;
 

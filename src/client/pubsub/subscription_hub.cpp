@@ -15,8 +15,8 @@
 
 namespace valkeyxx::clients {
 
-using act = routing::subscriptions::step::act;
-using routing::subscriptions;
+using act = features::subscriptions::step::act;
+using features::subscriptions;
 
 namespace {
 
@@ -486,7 +486,7 @@ void subscription_hub::pushed(subscription_link& by, bool subscribed, channel_ki
 }
 
 bool subscription_hub::replied(subscription_link& by, std::optional<std::string_view> error_text) noexcept {
-    using verdict = routing::subscription_dialogue::verdict;
+    using verdict = features::subscription_dialogue::verdict;
     std::optional<verdict> v;
     attempt([&] {
         const auto tick = engine_.router().tick();

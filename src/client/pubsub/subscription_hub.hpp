@@ -1,4 +1,4 @@
-// Performs the decisions of routing::subscriptions for the subscribers of one client. They share its connections. If
+// Performs the decisions of features::subscriptions for the subscribers of one client. They share its connections. If
 // several of them want the same channel, the client subscribes once.
 //
 // Everything here requires the engine's lock.
@@ -16,8 +16,8 @@
 #include "client/pubsub/subscriber_queue.hpp"
 #include "client/pubsub/subscription_hubs.hpp"
 #include "client/pubsub/subscription_link.hpp"
+#include "features/pubsub/subscriptions.hpp"
 #include "protocol/echo_filter.hpp"
-#include "routing/pubsub/subscriptions.hpp"
 
 namespace valkeyxx::clients {
 
@@ -25,8 +25,8 @@ class engine;
 
 class subscription_hub final : public message_source, private timed {
   public:
-    using scope = routing::subscriptions::scope;
-    using item_id = routing::subscriptions::item_id;
+    using scope = features::subscriptions::scope;
+    using item_id = features::subscriptions::item_id;
 
     /// @param shared  messages arrive on the connections that commands use
     /// @param home    the node for channels without a slot; nullopt: any
@@ -104,7 +104,7 @@ class subscription_hub final : public message_source, private timed {
     struct audience {
         std::vector<member> members = {};
         std::vector<leaver> leaving = {};  // these wait for the confirmation of the unsubscription
-        std::optional<routing::subscriptions::notice> refusal = {};  // the last one, until the subscription is live
+        std::optional<features::subscriptions::notice> refusal = {};  // the last one, until the subscription is live
         protocol::echo_filter echoes = {};
         std::uint32_t map = 0;  // number of the topology from which the shard in `echoes` was taken
     };
@@ -123,12 +123,12 @@ class subscription_hub final : public message_source, private timed {
     void begin_anew_soon() noexcept;
     void begin_anew() noexcept;
     void settle_once();
-    [[nodiscard]] valkeyxx::message event_of(const routing::subscriptions::notice& n) const;
+    [[nodiscard]] valkeyxx::message event_of(const features::subscriptions::notice& n) const;
     [[nodiscard]] bool is_echo(audience& to, channel_kind kind, const subscription_link& by, std::uint64_t print);
-    void perform(const routing::subscriptions::step& s);
-    void tell(const routing::subscriptions::notice& n) noexcept;
-    void tell_member(member& m, const routing::subscriptions::notice& n) const noexcept;
-    void tell_watcher(const routing::subscriptions::notice& n) const;
+    void perform(const features::subscriptions::step& s);
+    void tell(const features::subscriptions::notice& n) noexcept;
+    void tell_member(member& m, const features::subscriptions::notice& n) const noexcept;
+    void tell_watcher(const features::subscriptions::notice& n) const;
     static void said_goodbye(audience& to, channel_kind kind, std::string_view name) noexcept;
     void step_out(subscriber_queue& f, item_id item, scope where) noexcept;
     static void tell_one(subscriber_queue& f, message_kind what, channel_kind kind, std::string_view name,
@@ -140,13 +140,13 @@ class subscription_hub final : public message_source, private timed {
     engine& engine_;
     bool shared_;
     std::optional<endpoint> named_home_;
-    routing::subscriptions subscriptions_;
+    features::subscriptions subscriptions_;
     std::unordered_map<routing::node_id, std::unique_ptr<subscription_link>> links_;
     std::vector<audience> audiences_;  // indexed by item
     std::vector<subscriber_queue*> subscribers_;
     std::vector<subscriber_queue*> failed_;
     std::optional<error> last_problem_;
-    item_id last_item_ = routing::subscriptions::no_item;  // the item of the last message
+    item_id last_item_ = features::subscriptions::no_item;  // the item of the last message
     std::uint32_t maps_ = 1;
     std::size_t pauses_ = 0;  // that have ended
     bool settling_ = false;

@@ -6,8 +6,8 @@
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
 #include "client/pubsub/subscription_hub.hpp"
+#include "features/pubsub/subscription_push.hpp"
 #include "resp/encoder.hpp"
-#include "routing/pubsub/subscription_push.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -175,8 +175,8 @@ bool subscription_link::is_push(reply_view reply) const noexcept {
 }
 
 bool subscription_link::on_push(reply_view reply) {
-    using meaning = routing::subscription_push::meaning;
-    const auto push = routing::read_subscription_push(reply);
+    using meaning = features::subscription_push::meaning;
+    const auto push = features::read_subscription_push(reply);
     if (push.what == meaning::other) {
         const bool for_cache = !reply.empty() && reply[0].text() == "invalidate";
         if (!for_cache) hub_.other_push(*this, reply);

@@ -2,12 +2,10 @@
 #pragma once
 
 #include "command_core/table.hpp"
-#include "routing/exactly_once/once_script.hpp"
 #include "routing/retry/program_error.hpp"
 #include "routing/retry/repeat_rule.hpp"
 
 #include <valkeyxx/command.hpp>
-#include <valkeyxx/value.hpp>
 
 namespace valkeyxx::routing {
 
@@ -24,12 +22,6 @@ inline bool is_replicated(const command_facts& command) noexcept {
 inline bool is_replicated_each_time(const command_facts& command) noexcept {
     const second_run again = second_run_of(command);
     return again == second_run::overwrites || again == second_run::skipped;
-}
-
-/// For the reply of a once_script: whether the server has found the commands done, and has refused to write their
-/// record again. WAIT after it counts for nothing.
-inline bool has_not_renewed(reply_view reply) noexcept {
-    return status_of(reply) == once_status::not_renewed;
 }
 
 /// WAIT and WAITAOF.

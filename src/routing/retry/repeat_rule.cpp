@@ -25,6 +25,10 @@ bool overwrites(command_id id) noexcept {
 
 }  // namespace
 
+bool harmful_twice(const command_facts& command) noexcept {
+    return !command.repeatable && !command.info->has(command_flags::readonly);
+}
+
 second_run second_run_of(const command_facts& command) noexcept {
     if (command.how == handling::once_script) return second_run::skipped;
     if (!command.repeatable) return second_run::shows;

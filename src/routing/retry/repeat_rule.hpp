@@ -21,6 +21,8 @@ enum class second_run : std::uint8_t {
     shows,       ///< data or reply differ (INCR, DEL)
 };
 second_run second_run_of(const command_facts& command) noexcept;
+/// Whether a second run of the command would do harm.
+bool harmful_twice(const command_facts& command) noexcept;
 
 /// Decides whether a sequence of commands may run again after all of them, or the first ones, have run.
 class repeat_rule {

@@ -5,10 +5,10 @@
 #include <string_view>
 #include <vector>
 
+#include "features/pubsub/subscription_push.hpp"
 #include "fuzz/reply_notation.hpp"
 #include "fuzz/target.hpp"
 #include "protocol/monitor_line.hpp"
-#include "routing/pubsub/subscription_push.hpp"
 
 namespace valkeyxx::monitor_line_fuzz {
 namespace {
@@ -50,8 +50,8 @@ void read_back(const std::vector<std::string>& words) {
 }
 
 void read_push(reply_view reply) {
-    using meaning = routing::subscription_push::meaning;
-    const auto push = routing::read_subscription_push(reply);
+    using meaning = features::subscription_push::meaning;
+    const auto push = features::read_subscription_push(reply);
     if (push.what == meaning::other || push.what == meaning::unclear) return;
     require(reply.size() >= 3 && push.name == reply[1].text(), "a push names its subscription");
     if (push.what != meaning::message) return;

@@ -3,9 +3,9 @@
 #include <string>
 #include <string_view>
 
+#include "features/exactly_once/once_script.hpp"
 #include "fuzz/target.hpp"
 #include "resp/server_error.hpp"
-#include "routing/exactly_once/once_script.hpp"
 #include "routing/nodes/refusal.hpp"
 #include "routing/own_machine.hpp"
 #include "routing/retry/needed_version.hpp"
@@ -39,7 +39,7 @@ void check_as_error(std::string_view text) {
     const error noted = routing::read_error_to("*2\r\n$10\r\nEXPIRETIME\r\n$1\r\nk\r\n", text);
     require(noted.which() == why.which() && noted.text().starts_with(why.text()), "a note on versions only adds text");
     require(!routing::passes_by_itself(why) || routing::may_answer_later(why), "what passes is answered later");
-    const auto clock = routing::read_clock_error(text).value_or(std::chrono::milliseconds{0});
+    const auto clock = features::read_clock_error(text).value_or(std::chrono::milliseconds{0});
     require(clock.count() >= 0 && clock < std::chrono::milliseconds::max() / 4, "times can be added and subtracted");
     // Any answer is allowed.
     static_cast<void>(routing::is_not_offered(why, "eval"));

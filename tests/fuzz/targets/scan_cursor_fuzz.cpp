@@ -7,17 +7,17 @@
 #include <string_view>
 #include <utility>
 
+#include "features/scan/element_scan.hpp"
+#include "features/scan/key_scan.hpp"
+#include "features/scan/scan_cursor.hpp"
 #include "fuzz/reply_notation.hpp"
 #include "fuzz/target.hpp"
-#include "routing/scan/element_scan.hpp"
-#include "routing/scan/key_scan.hpp"
-#include "routing/scan/scan_cursor.hpp"
 
 namespace valkeyxx::scan_cursor_fuzz {
 namespace {
 
+using features::scan_progress;
 using fuzz::require;
-using routing::scan_progress;
 
 constexpr std::uint32_t filter = 0xF;
 
@@ -31,15 +31,15 @@ std::string with_checksum(std::string_view body) {
 }
 
 void read_back(const scan_progress& progress) {
-    const std::string text = routing::to_cursor(progress, filter);
+    const std::string text = features::to_cursor(progress, filter);
     require(text.find_first_not_of("0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ.,-_~") ==
                 std::string::npos,
             "a cursor needs no quoting");
-    const auto again = routing::read_cursor(text, filter);
+    const auto again = features::read_cursor(text, filter);
     require(again && *again == progress, "a cursor is read as it was written");
-    require(routing::read_cursor(with_checksum(text.substr(0, text.rfind('.'))), filter).has_value(),
+    require(features::read_cursor(with_checksum(text.substr(0, text.rfind('.'))), filter).has_value(),
             "this target computes the checksum as the library does");
-    require(!routing::read_cursor(text, filter + 1), "a cursor is refused with other options");
+    require(!features::read_cursor(text, filter + 1), "a cursor is refused with other options");
 }
 
 std::shared_ptr<const shard_map> two_shards() {
@@ -51,7 +51,7 @@ std::shared_ptr<const shard_map> two_shards() {
 
 // Each request gets the next reply.
 void scan_keys(scan_progress from, std::span<const value> replies, bool one_server) {
-    routing::key_scan scan{{.unique = true, .one_server = one_server}, std::move(from)};
+    features::key_scan scan{{.unique = true, .one_server = one_server}, std::move(from)};
     for (int rounds = 0; rounds < 32 && !scan.finished(); ++rounds) {
         const std::size_t requests = scan.next_round(two_shards()).requests.size();
         if (requests > replies.size()) return;
@@ -65,12 +65,12 @@ void scan_keys(scan_progress from, std::span<const value> replies, bool one_serv
         replies = replies.subspan(requests);
         if (scan.end_round() || replies.empty()) break;
     }
-    const auto again = routing::read_cursor(routing::to_cursor(scan.progress(), filter), filter);
+    const auto again = features::read_cursor(features::to_cursor(scan.progress(), filter), filter);
     require(again && *again == scan.progress(), "a scan can be continued whatever servers have replied");
 }
 
 void scan_elements(std::span<const value> replies) {
-    routing::element_scan scan{{.command = command_id::sscan, .key = "k"}, [](reply_view) { return result<void>{}; }};
+    features::element_scan scan{{.command = command_id::sscan, .key = "k"}, [](reply_view) { return result<void>{}; }};
     for (const value& reply : replies) {
         if (scan.finished() || reply.view().is_error()) return;
         require(!scan.question().bytes().empty(), "an unfinished scan has a command");
@@ -82,8 +82,8 @@ void scan_elements(std::span<const value> replies) {
 
 void run(std::string_view input) {
     const auto body = fuzz::take_until(input, '\n');
-    static_cast<void>(routing::read_cursor(body, filter));  // any result is allowed
-    auto progress = routing::read_cursor(with_checksum(body), filter);
+    static_cast<void>(features::read_cursor(body, filter));  // any result is allowed
+    auto progress = features::read_cursor(with_checksum(body), filter);
     if (!progress) {
         require(progress.error() == errc::invalid_argument, "a cursor is refused with invalid_argument");
         return;

@@ -3,9 +3,9 @@
 #include <string_view>
 #include <vector>
 
+#include "features/scan/node_snapshot.hpp"
 #include "fuzz/reply_notation.hpp"
 #include "fuzz/target.hpp"
-#include "routing/scan/node_snapshot.hpp"
 #include "topology/cluster_reply.hpp"
 
 #include <valkeyxx/topology_change.hpp>
@@ -43,12 +43,12 @@ void compare_maps(const shard_map& before, const shard_map& now) {
 }
 
 void read_nodes(reply_view reply, bool from_replicas) {
-    routing::look_reader reader{false, from_replicas};
+    features::look_reader reader{false, from_replicas};
     if (const auto taken = reader.take(0, reply); !taken) {
         require(taken.error() == errc::unexpected_reply, "CLUSTER NODES is refused with unexpected_reply");
         return;
     }
-    const routing::node_snapshot look = std::move(reader).look();
+    const features::node_snapshot look = std::move(reader).look();
     require(look.self() != nullptr, "a node knows itself");
     const auto first = look.owned.next(0);
     require(first == slot_count || look.owner_of(first) != nullptr, "an owned slot has an owner");

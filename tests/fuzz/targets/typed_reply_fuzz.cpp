@@ -14,11 +14,11 @@
 #include <vector>
 
 #include "command_core/table.hpp"
+#include "features/blocking/blocking_call.hpp"
+#include "features/exactly_once/once_replies.hpp"
+#include "features/exactly_once/once_script.hpp"
 #include "fuzz/reply_notation.hpp"
 #include "fuzz/target.hpp"
-#include "routing/blocking/blocking_call.hpp"
-#include "routing/exactly_once/once_replies.hpp"
-#include "routing/exactly_once/once_script.hpp"
 #include "routing/fanout/gather.hpp"
 
 #include <valkeyxx/commands.hpp>
@@ -73,14 +73,14 @@ const listed_command* take_command(std::string_view& input) {
 void read_once_result(std::string_view input) {
     const listed_command* command = take_command(input);
     const value said = fuzz::read_reply(input);
-    if (command == nullptr || !routing::status_of(said)) return;
-    const reply_view reply = routing::reply_in(said);
+    if (command == nullptr || !features::status_of(said)) return;
+    const reply_view reply = features::reply_in(said);
     const std::array ids{command->id, command_id::hgetall};
     std::vector<resp::node> room;
     for (const bool several : {false, true}) {
-        check_made(routing::as_from_commands(std::span{ids}.first(several ? 2 : 1), several, reply, 3, room));
+        check_made(features::as_from_commands(std::span{ids}.first(several ? 2 : 1), several, reply, 3, room));
     }
-    const auto failure = routing::failure_in_group({}, reply, {.bytes = 100, .values = 10});
+    const auto failure = features::failure_in_group({}, reply, {.bytes = 100, .values = 10});
     require(failure || !reply.is_error(), "an error in a group is a failure");
 }
 
@@ -110,7 +110,7 @@ void join_replies(std::string_view input) {
 // The reply to the question for the last ID of a stream, before XREAD with `$` blocks.
 void read_last_id(std::string_view input) {
     const auto xread = raw("XREAD", "BLOCK", "0", "STREAMS", "s", "$");
-    routing::blocking_call call{info_of(command_id::xread), xread.encoded().bytes(), {}, std::chrono::seconds{3}};
+    features::blocking_call call{info_of(command_id::xread), xread.encoded().bytes(), {}, std::chrono::seconds{3}};
     require(call.send({}).questions.size() == 1, "the client asks for the ID");
     call.answered(fuzz::read_reply(input));
     require(!call.reads_from_ids() || call.send({}).questions.empty(), "the client asks no more once it has the ID");

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "features/pubsub/subscriptions.hpp"
 #include "protocol/client_cache.hpp"
-#include "routing/pubsub/subscriptions.hpp"
 #include "routing/router.hpp"
 #include "unit/memory/allocations.hpp"
 
@@ -22,7 +22,7 @@ namespace valkeyxx::testing::failed_allocation_test {
 namespace {
 
 using namespace std::chrono_literals;
-using routing::subscriptions;
+using features::subscriptions;
 
 const std::string long_text(100, 'x');
 
@@ -85,7 +85,7 @@ void serve(subscriptions& s, routing::router& routes, subscriptions::time_point 
             for (const auto item : step.items) {
                 EXPECT_TRUE(s.pushed(step.node, subscribe, step.kind, std::string{s.name(item)}));
             }
-            EXPECT_EQ(s.replied(step.node, std::nullopt, routes, now), routing::subscription_dialogue::verdict::over);
+            EXPECT_EQ(s.replied(step.node, std::nullopt, routes, now), features::subscription_dialogue::verdict::over);
         }
         static_cast<void>(s.take_notices());
     }

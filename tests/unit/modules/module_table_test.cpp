@@ -2,8 +2,8 @@
 #include <gtest/gtest.h>
 
 #include "command_core/module_table.hpp"
-#include "routing/exactly_once/once_member.hpp"
-#include "routing/exactly_once/once_replies.hpp"
+#include "features/exactly_once/once_member.hpp"
+#include "features/exactly_once/once_replies.hpp"
 #include "routing/reads/key_reach.hpp"
 #include "routing/retry/order_key.hpp"
 
@@ -64,11 +64,11 @@ TEST(module_table, only_reads_of_named_keys_can_be_cached) {
 
 TEST(module_table, only_writes_to_named_keys_can_take_effect_once) {
     const auto obstacle = [](const encoded_command& c) {
-        return routing::once_obstacle({c.bytes(), &c.facts()}, false);
+        return features::once_obstacle({c.bytes(), &c.facts()}, false);
     };
     EXPECT_EQ(obstacle(bf_add("k", 1).encoded()), nullptr);
     EXPECT_STREQ(obstacle(ft_dropindex("i").encoded()), "it has no key");
-    EXPECT_TRUE(routing::runs_with_resp2(module_id("JSON.ARRAPPEND"))) << "Lua ends an array at a null of RESP3";
+    EXPECT_TRUE(features::runs_with_resp2(module_id("JSON.ARRAPPEND"))) << "Lua ends an array at a null of RESP3";
 }
 
 TEST(module_table, a_search_depends_on_the_writes_to_all_keys) {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "command_core/table.hpp"
-#include "routing/caching/slot_status.hpp"
+#include "features/caching/slot_status.hpp"
 #include "support/wire.hpp"
 
 #include <valkeyxx/command.hpp>
@@ -446,8 +446,8 @@ TEST(cacheable, is_not_what_changes_without_notice) {
 }
 
 TEST(slot_status, of_a_node_is_told_by_its_refusals) {
-    using routing::slot_status;
-    const auto of = [](std::string_view wire) { return routing::slot_status_of(reply_from(wire)); };
+    using features::slot_status;
+    const auto of = [](std::string_view wire) { return features::slot_status_of(reply_from(wire)); };
     EXPECT_EQ(of(":0\r\n"), slot_status::serves);
     EXPECT_EQ(of("-NOPERM no\r\n"), slot_status::serves);
     EXPECT_EQ(of("-MOVED 1 a:1\r\n"), slot_status::slot_leaves);

@@ -4,8 +4,8 @@
 
 #include "client/pubsub/monitor_hub.hpp"
 #include "client/pubsub/subscription_hubs.hpp"
+#include "features/pubsub/monitored_nodes.hpp"
 #include "protocol/monitor_line.hpp"
-#include "routing/pubsub/monitored_nodes.hpp"
 
 namespace valkeyxx {
 
@@ -13,7 +13,7 @@ namespace clients {
 
 std::shared_ptr<subscriber_queue> new_monitor(engine& e, const target& nodes, const subscriber_options& options,
                                               leader_follower* turns) {
-    if (!routing::can_be_monitored(nodes)) {
+    if (!features::can_be_monitored(nodes)) {
         throw exception{error{errc::invalid_argument,
                               "a monitor needs a target that stays the same, such as on_all_nodes() or on(node)"}};
     }

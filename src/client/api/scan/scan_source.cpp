@@ -14,11 +14,11 @@ void check(bool good, const char* why) {
 
 class keys_source final : public scan_source {
   public:
-    keys_source(routing::scan_settings settings, routing::scan_progress from, std::uint32_t filter, scan_sink& into)
+    keys_source(features::scan_settings settings, features::scan_progress from, std::uint32_t filter, scan_sink& into)
         : scan_{std::move(settings), std::move(from)}, filter_{filter}, into_{into} {}
 
     [[nodiscard]] bool finished() const noexcept override { return scan_.finished(); }
-    routing::scan_round next_round(std::shared_ptr<const shard_map> map) override {
+    features::scan_round next_round(std::shared_ptr<const shard_map> map) override {
         before_ = scan_.progress();
         return scan_.next_round(std::move(map));
     }
@@ -43,22 +43,22 @@ class keys_source final : public scan_source {
     [[nodiscard]] std::size_t starts() const noexcept override { return scan_.starts(); }
 
   private:
-    routing::key_scan scan_;
-    routing::scan_progress before_;
+    features::key_scan scan_;
+    features::scan_progress before_;
     std::uint32_t filter_;
     scan_sink& into_;
 };
 
 class members_source final : public scan_source {
   public:
-    members_source(routing::element_settings settings, scan_sink& into)
+    members_source(features::element_settings settings, scan_sink& into)
         : scan_{std::move(settings), [&into](reply_view items) { return into.take(items); }} {}
 
     [[nodiscard]] bool finished() const noexcept override { return scan_.finished(); }
-    routing::scan_round next_round(std::shared_ptr<const shard_map> /*map*/) override {
-        routing::scan_round round;
-        std::optional<routing::scan_node> node;
-        if (auto at = scan_.node()) node = routing::scan_node{*std::move(at), false};
+    features::scan_round next_round(std::shared_ptr<const shard_map> /*map*/) override {
+        features::scan_round round;
+        std::optional<features::scan_node> node;
+        if (auto at = scan_.node()) node = features::scan_node{*std::move(at), false};
         round.requests.push_back({std::move(node), 0, scan_.question(), scan_.from_replicas()});
         return round;
     }
@@ -76,7 +76,7 @@ class members_source final : public scan_source {
     [[nodiscard]] std::size_t starts() const noexcept override { return 0; }
 
   private:
-    routing::element_scan scan_;
+    features::element_scan scan_;
     std::optional<error> failure_;
 };
 
@@ -85,9 +85,9 @@ class members_source final : public scan_source {
 scan_source_owner source_of(const key_scan_options& options, const config& settings, bool one_server, scan_sink& into) {
     check(options.count >= 1, "the count of a scan must be at least 1");
     check(options.parallel >= 1, "a scan must use at least 1 node at a time");
-    const auto filter = routing::filter_mark(options.match, options.type, one_server, settings.database);
-    routing::scan_progress from;
-    if (!options.cursor.empty() && options.cursor != "0") from = routing::read_cursor(options.cursor, filter).value();
+    const auto filter = features::filter_mark(options.match, options.type, one_server, settings.database);
+    features::scan_progress from;
+    if (!options.cursor.empty() && options.cursor != "0") from = features::read_cursor(options.cursor, filter).value();
     return scan_source_owner{new keys_source{{.match = std::string{options.match},
                                               .type = std::string{options.type},
                                               .count = options.count,

@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "client/engine/fanout/round.hpp"
-#include "routing/scan/element_scan.hpp"
-#include "routing/scan/key_scan.hpp"
+#include "features/scan/element_scan.hpp"
+#include "features/scan/key_scan.hpp"
 
 #include <valkeyxx/detail/scan_run.hpp>
 
@@ -21,7 +21,7 @@ class scan_source {
 
     [[nodiscard]] virtual bool finished() const noexcept = 0;
     /// Returns the next commands. Requires !finished().
-    virtual routing::scan_round next_round(std::shared_ptr<const shard_map> map) = 0;
+    virtual features::scan_round next_round(std::shared_ptr<const shard_map> map) = 0;
     virtual void on_reply(std::size_t request, reply_view reply, const endpoint& from) noexcept = 0;
     virtual void on_error(std::size_t request, error why) noexcept = 0;
     /// Passes the results of the round to the sink.

@@ -1,5 +1,5 @@
 // Writes a command that blocks to an exclusive connection, and notices when its reply is overdue: see
-// routing::blocking_call.
+// features::blocking_call.
 #pragma once
 
 #include <optional>

@@ -6,8 +6,8 @@
 
 #include "client/connection/connection.hpp"
 #include "command_core/script_request.hpp"
-#include "routing/exactly_once/once_dialogue.hpp"
-#include "routing/exactly_once/outcome_request.hpp"
+#include "features/exactly_once/once_dialogue.hpp"
+#include "features/exactly_once/outcome_request.hpp"
 
 namespace valkeyxx::clients {
 
@@ -23,7 +23,7 @@ void request_writer::write(request& r, bool asking) {
         write_once(r);
     } else if (r.facts().how == handling::once_record) {
         const bool has_eval_ro = !refuses_eval_ro_ && !owner_.server().lacks_eval_ro();
-        const std::string request = routing::outcome_request_with(once_prefix_, r.bytes(), has_eval_ro);
+        const std::string request = features::outcome_request_with(once_prefix_, r.bytes(), has_eval_ro);
         out_.append(request);
         r.wire.position = mux_.add(&r, request.size());
     } else if (r.facts().how == handling::transaction) {
@@ -69,13 +69,13 @@ void request_writer::write_script(request& r) {
 // The same for a script that runs commands once. The request contains its digest.
 void request_writer::write_once(request& r) {
     r.on_write(owner_.node(), owner_.protocol());
-    const routing::once_dialogue& dialogue = *r.dialogue();
-    const routing::once_script& script = dialogue.script();
+    const features::once_dialogue& dialogue = *r.dialogue();
+    const features::once_script& script = dialogue.script();
     const auto before = out_.size();
     if (scripts_.contains(script.digest)) {
         out_.append(dialogue.bytes());
     } else {
-        const auto whole = routing::with_script(dialogue.bytes(), script);
+        const auto whole = features::with_script(dialogue.bytes(), script);
         out_.append(whole.head);
         out_.append(whole.tail);
         scripts_.add(script.digest, mux_.next());

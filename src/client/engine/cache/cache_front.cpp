@@ -10,7 +10,7 @@
 
 #include "client/engine/engine.hpp"
 #include "command_core/keys.hpp"
-#include "routing/caching/slot_status.hpp"
+#include "features/caching/slot_status.hpp"
 #include "routing/fanout/fanout.hpp"
 #include "routing/request_text.hpp"
 
@@ -253,14 +253,14 @@ bool cache_front::may_keep(routing::node_id node, std::uint16_t slot) const noex
 }
 
 void cache_front::probed(const connection& c, std::uint16_t slot, io::time_point asked, reply_view reply) {
-    switch (routing::slot_status_of(reply)) {
-        case routing::slot_status::serves:
+    switch (features::slot_status_of(reply)) {
+        case features::slot_status::serves:
             break;
-        case routing::slot_status::slot_leaves:
+        case features::slot_status::slot_leaves:
             engine_.cache()->overwrite_slot(slot);
             engine_.topology().want(c.node());
             break;
-        case routing::slot_status::cut_off:
+        case features::slot_status::cut_off:
             engine_.cache()->flush(c.node());
             engine_.topology().want(routing::no_node);
             return;

@@ -9,7 +9,7 @@
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
 #include "client/engine/exactly_once/once_calls.hpp"
-#include "routing/exactly_once/once_replies.hpp"
+#include "features/exactly_once/once_replies.hpp"
 #include "routing/replication/replication.hpp"
 #include "routing/request_text.hpp"
 #include "routing/retry/needed_version.hpp"
@@ -38,7 +38,7 @@ class once_call::call final : public request {
   public:
     explicit call(once_call& of) : request{of.engine_, true}, of_{of} {}
 
-    routing::once_dialogue* dialogue() noexcept override { return &of_.dialogue_; }
+    features::once_dialogue* dialogue() noexcept override { return &of_.dialogue_; }
     void on_write(routing::node_id where, int protocol) noexcept override { of_.prepare(*this, where, protocol); }
     [[nodiscard]] std::span<request* const> stands_for() const noexcept override { return of_.observed_; }
     void on_reply(reply_view reply) noexcept override {
@@ -52,19 +52,20 @@ class once_call::call final : public request {
     once_call& of_;
 };
 
-once_call::once_call(engine& e, request& whole, routing::once_form how, std::span<const routing::once_member> commands,
-                     std::vector<request*> observed, const routing::once_name* name)
+once_call::once_call(engine& e, request& whole, features::once_form how,
+                     std::span<const features::once_member> commands, std::vector<request*> observed,
+                     const features::once_name* name)
     : engine_{e},
       whole_{whole},
       route_{whole.facts().route},
       has_record_{name == nullptr},
       reserved_{has_record_ ? e.once().records.take(whole.facts().slot)
-                            : routing::once_records::reservation{.number = 1}},
+                            : features::once_records::reservation{.number = 1}},
       dialogue_{dialogue_for(how, commands, name)},
       observed_{std::move(observed)},
       call_{std::make_unique<call>(*this)} {
     commands_.reserve(commands.size());
-    for (const routing::once_member& member : commands) commands_.push_back(member.facts->info->id);
+    for (const features::once_member& member : commands) commands_.push_back(member.facts->info->id);
     call& c = *call_;
     c.set_command(dialogue_.request().bytes(), whole.facts());
     c.facts().how = handling::once_script;
@@ -78,16 +79,17 @@ once_call::once_call(engine& e, request& whole, routing::once_form how, std::spa
     place_.sent = &dialogue_.request();
 }
 
-routing::once_dialogue once_call::dialogue_for(routing::once_form how, std::span<const routing::once_member> commands,
-                                               const routing::once_name* name) const {
+features::once_dialogue once_call::dialogue_for(features::once_form how,
+                                                std::span<const features::once_member> commands,
+                                                const features::once_name* name) const {
     const config& settings = engine_.settings();
-    const routing::once_record record{
-        .name = name != nullptr ? routing::named_record(settings.once_prefix, whole_.facts().slot, name->text)
+    const features::once_record record{
+        .name = name != nullptr ? features::named_record(settings.once_prefix, whole_.facts().slot, name->text)
                                 : engine_.once().records.name_of(reserved_),
         .number = reserved_.number,
         .kept_for = std::max({least_kept, 4 * left(whole_.deadline()), name != nullptr ? name->kept_for : 0ms})};
-    if (!routing::is_script(how)) {
-        const std::size_t most = routing::most_packed({settings.max_reply_bytes, settings.max_reply_values});
+    if (!features::is_script(how)) {
+        const std::size_t most = features::most_packed({settings.max_reply_bytes, settings.max_reply_values});
         return {{how, record, commands, most}, nullptr, record.kept_for, name != nullptr};
     }
     const auto script = engine_.once().script_with(routing::words_of(commands.front().bytes)[1]);
@@ -96,7 +98,7 @@ routing::once_dialogue once_call::dialogue_for(routing::once_form how, std::span
 }
 
 bool once_call::is_single() const noexcept {
-    return dialogue_.form() == routing::once_form::one || dialogue_.form() == routing::once_form::named;
+    return dialogue_.form() == features::once_form::one || dialogue_.form() == features::once_form::named;
 }
 
 once_call::~once_call() {
@@ -109,7 +111,7 @@ void once_call::start() {
     call_->set_deadline(whole_.deadline());
     engine_.order().once_calls().enter(place_);
     call_->set_command(dialogue_.request().bytes(), call_->facts());
-    if (routing::is_group(dialogue_.form())) engine_.once().uncounted += std::ssize(commands_) - 1;
+    if (features::is_group(dialogue_.form())) engine_.once().uncounted += std::ssize(commands_) - 1;
     call_->set_number(whole_.number());  // if it has to wait, it takes the place of the whole command
     engine_.submit(*call_);
 }
@@ -150,13 +152,13 @@ void once_call::prepare(const request& attempt, routing::node_id node, int proto
 }
 
 void once_call::replied(reply_view result) noexcept {
-    const auto status = routing::status_of(result);
+    const auto status = features::status_of(result);
     if (!status) {
         failed(base::brief_error(errc::unexpected_reply, "the script that runs it once has returned something else"));
         return;
     }
     answered_by_ = call_->answered_by();
-    if (status == routing::once_status::found || status == routing::once_status::not_renewed) {
+    if (status == features::once_status::found || status == features::once_status::not_renewed) {
         ++engine_.counters().found_done;
         engine_.report().tell(
             &observer::happened,
@@ -177,26 +179,26 @@ void once_call::replied(reply_view result) noexcept {
             return;
         }
     }
-    deliver(routing::reply_in(result));
+    deliver(features::reply_in(result));
 }
 
 int once_call::replicas_for(reply_view result) noexcept {
     replica_wait* const of_whole = call_->confirmation();
     if (of_whole != nullptr && of_whole->asks_replicas()) {  // the pipeline or split command waits for them
         of_whole->require(engine_.settings().min_replicas_acknowledging);
-        if (routing::has_not_renewed(result)) {
+        if (features::has_not_renewed(result)) {
             of_whole->cannot_confirm(answered_by_,
                                      base::brief_error(errc::server_error, "the server refuses writes now"));
         }
         return 0;
     }
-    const bool changed_nothing = routing::status_of(result) == routing::once_status::refused ||
-                                 (is_single() && routing::reply_in(result).is_error());
+    const bool changed_nothing = features::status_of(result) == features::once_status::refused ||
+                                 (is_single() && features::reply_in(result).is_error());
     return changed_nothing ? 0 : std::max(engine_.settings().min_replicas_acknowledging, whole_.own().replicas());
 }
 
 void once_call::repeated(reply_view result, routing::node_id by) {
-    reply_ = value{routing::reply_in(result)};
+    reply_ = value{features::reply_in(result)};
     answered_by_ = by;
     dialogue_.answered(by);
 }
@@ -204,13 +206,13 @@ void once_call::repeated(reply_view result, routing::node_id by) {
 // Without its record, the client cannot tell whether the server still has its effect.
 void once_call::confirmed(const error* why) noexcept {
     if (why == nullptr) return deliver(reply_);
-    const executed ran = routing::is_gone_error(why->text()) ? executed::unknown : executed::yes;
+    const executed ran = features::is_gone_error(why->text()) ? executed::unknown : executed::yes;
     failed(engine_.with_circumstances(*call_, *why, ran));
 }
 
 void once_call::deliver(reply_view reply) noexcept {
-    const bool is_script = routing::is_script(dialogue_.form());
-    if (has_record_ && routing::wire_size(reply) >= record_trimmer::least_bytes) trim_record();
+    const bool is_script = features::is_script(dialogue_.form());
+    if (has_record_ && features::wire_size(reply) >= record_trimmer::least_bytes) trim_record();
     std::vector<resp::node> room;
     try {
         if (reply.is_error()) {
@@ -218,7 +220,7 @@ void once_call::deliver(reply_view reply) noexcept {
             const error why = routing::read_error_to(whole_.bytes(), reply.text());
             return failed(engine_.with_circumstances(*call_, why, executed::yes));
         }
-        if (!is_script) reply = routing::as_from_commands(commands_, !is_single(), reply, dialogue_.protocol(), room);
+        if (!is_script) reply = features::as_from_commands(commands_, !is_single(), reply, dialogue_.protocol(), room);
     } catch (const std::bad_alloc&) {
         return failed(base::no_memory(executed::yes));
     }
@@ -231,15 +233,15 @@ void once_call::refused(error why) noexcept {
     const value& beside = dialogue_.beside_refusal();
     const bool by_server = !why.server_code().empty();
     try {
-        if (dialogue_.form() == routing::once_form::transaction && by_server) {
+        if (dialogue_.form() == features::once_form::transaction && by_server) {
             // If an error comes instead of the replies to a transaction, none of its commands has run.
             if (why.executed() == executed::yes) why = engine_.with_circumstances(*call_, why, executed::no);
             const auto nth = static_cast<std::size_t>(beside.view().as_integer().value_or(0));
             if (nth != 0 && nth <= commands_.size()) why = why.refusing(std::string{info_of(commands_[nth - 1]).name});
         } else if (beside.size() == commands_.size() && !why.may_have_run()) {
             std::vector<resp::node> room;
-            whole_.order.early_reply =
-                std::make_unique<value>(routing::as_from_commands(commands_, true, beside, dialogue_.protocol(), room));
+            whole_.order.early_reply = std::make_unique<value>(
+                features::as_from_commands(commands_, true, beside, dialogue_.protocol(), room));
         }
     } catch (const std::bad_alloc&) {
         // The error lacks the name, or the reads fail with the writes.

@@ -1,4 +1,4 @@
-// Requests that take effect once, however often they are sent. Each is sent as a call of routing::once_script, for
+// Requests that take effect once, however often they are sent. Each is sent as a call of features::once_script, for
 // which the server keeps a record.
 #pragma once
 
@@ -9,8 +9,8 @@
 #include "client/connection/request.hpp"
 #include "client/engine/exactly_once/replica_confirmation.hpp"
 #include "client/engine/order/once_order.hpp"
-#include "routing/exactly_once/once_dialogue.hpp"
-#include "routing/exactly_once/once_records.hpp"
+#include "features/exactly_once/once_dialogue.hpp"
+#include "features/exactly_once/once_records.hpp"
 
 namespace valkeyxx::clients {
 
@@ -21,8 +21,8 @@ class once_call final : public substitute, public replica_confirmation::owner {
     /// @param commands  in the slot of `whole`, unless its route is not key_route::slot; copied
     /// @param observed  the requests whose attempts the observer is told of
     /// @param name      of the record, as the user has chosen it; nullptr: the client chooses one
-    once_call(engine& e, request& whole, routing::once_form how, std::span<const routing::once_member> commands,
-              std::vector<request*> observed, const routing::once_name* name = nullptr);
+    once_call(engine& e, request& whole, features::once_form how, std::span<const features::once_member> commands,
+              std::vector<request*> observed, const features::once_name* name = nullptr);
     ~once_call() override;
 
     void start() override;
@@ -34,15 +34,15 @@ class once_call final : public substitute, public replica_confirmation::owner {
   private:
     class call;
 
-    [[nodiscard]] routing::once_dialogue dialogue_for(routing::once_form how,
-                                                      std::span<const routing::once_member> commands,
-                                                      const routing::once_name* name) const;
+    [[nodiscard]] features::once_dialogue dialogue_for(features::once_form how,
+                                                       std::span<const features::once_member> commands,
+                                                       const features::once_name* name) const;
     [[nodiscard]] bool is_single() const noexcept;
     void replied(reply_view result) noexcept;
     // How many replicas this call has to wait for.
     [[nodiscard]] int replicas_for(reply_view result) noexcept;
     void deliver(reply_view reply) noexcept;
-    routing::once_dialogue& dialogue() noexcept override { return dialogue_; }
+    features::once_dialogue& dialogue() noexcept override { return dialogue_; }
     void prepare(const request& attempt, routing::node_id node, int protocol) noexcept override;
     void repeated(reply_view result, routing::node_id by) override;
     void confirmed(const error* why) noexcept override;
@@ -58,8 +58,8 @@ class once_call final : public substitute, public replica_confirmation::owner {
     request& whole_;
     const key_route route_;  // of the whole request, before it had this substitute
     bool has_record_;
-    routing::once_records::reservation reserved_;
-    routing::once_dialogue dialogue_;
+    features::once_records::reservation reserved_;
+    features::once_dialogue dialogue_;
     std::vector<command_id> commands_;
     std::vector<request*> observed_;
     std::unique_ptr<call> call_;

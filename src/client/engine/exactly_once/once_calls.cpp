@@ -14,12 +14,12 @@ void once_calls::learn_clock(routing::node_id node, std::chrono::milliseconds ah
     ahead_[node] = ahead;
 }
 
-std::shared_ptr<const routing::once_script> once_calls::script_with(std::string_view program) {
+std::shared_ptr<const features::once_script> once_calls::script_with(std::string_view program) {
     constexpr std::size_t most = 500;
     const auto known = scripts_.find(program);
     if (known != scripts_.end()) return known->second;
     if (scripts_.size() == most) scripts_.clear();
-    return scripts_.emplace(program, std::make_shared<const routing::once_script>(routing::once_script_with(program)))
+    return scripts_.emplace(program, std::make_shared<const features::once_script>(features::once_script_with(program)))
         .first->second;
 }
 

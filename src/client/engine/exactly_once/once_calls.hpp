@@ -12,8 +12,8 @@
 #include "client/connection/request.hpp"
 #include "client/engine/exactly_once/eviction_check.hpp"
 #include "client/engine/exactly_once/record_trimmer.hpp"
-#include "routing/exactly_once/once_records.hpp"
-#include "routing/exactly_once/once_script.hpp"
+#include "features/exactly_once/once_records.hpp"
+#include "features/exactly_once/once_script.hpp"
 
 namespace valkeyxx::clients {
 
@@ -28,12 +28,12 @@ class once_calls {
     void learn_clock(routing::node_id node, std::chrono::milliseconds ahead);
 
     /// The script for a script of the user.
-    std::shared_ptr<const routing::once_script> script_with(std::string_view program);
+    std::shared_ptr<const features::once_script> script_with(std::string_view program);
 
     /// Tells the observer that the request runs at most once, if it is the first such one with its name.
     void tell_unsupported(const request& r, const char* why);
 
-    routing::once_records records;
+    features::once_records records;
     eviction_check eviction;
     record_trimmer trimmer;
     /// For stats::commands: the users' commands minus the requests that have been started for them.
@@ -41,9 +41,9 @@ class once_calls {
 
   private:
     engine& engine_;
-    std::vector<std::chrono::milliseconds> ahead_;                                             // by node
-    std::map<std::string, std::shared_ptr<const routing::once_script>, std::less<>> scripts_;  // by the user's
-    std::set<std::string> unsupported_;                                                        // names of commands
+    std::vector<std::chrono::milliseconds> ahead_;                                              // by node
+    std::map<std::string, std::shared_ptr<const features::once_script>, std::less<>> scripts_;  // by the user's
+    std::set<std::string> unsupported_;                                                         // names of commands
 };
 
 }  // namespace valkeyxx::clients

@@ -15,8 +15,8 @@
 namespace valkeyxx::clients {
 namespace {
 
-using routing::once_form;
-using routing::once_member;
+using features::once_form;
+using features::once_member;
 
 // The commands between MULTI and EXEC.
 struct transaction_parts {
@@ -42,14 +42,14 @@ struct transaction_parts {
 const char* obstacle_in(const engine& e, const request& transaction, std::span<const once_member> commands) {
     if (commands.empty() || (transaction.facts().route != key_route::slot && !e.one_shard())) return "it has no key";
     for (const once_member& c : commands) {
-        if (routing::has_program(*c.facts)) return "it contains a script, which no other script can run";
-        if (const char* const why = routing::once_obstacle(c, e.one_shard())) return why;
+        if (features::has_program(*c.facts)) return "it contains a script, which no other script can run";
+        if (const char* const why = features::once_obstacle(c, e.one_shard())) return why;
     }
     return nullptr;
 }
 
 void substitute_once(engine& e, request& r, once_form how, std::span<const once_member> commands,
-                     std::vector<request*> observed, const routing::once_name* name = nullptr) {
+                     std::vector<request*> observed, const features::once_name* name = nullptr) {
     r.route.substitute = std::make_unique<once_call>(e, r, how, commands, std::move(observed), name);
     r.facts().route = key_route::any;  // the substitute has a route of its own
 }
@@ -68,12 +68,12 @@ const char* substitute_transaction(engine& e, request& r) {
 }
 
 const char* substitute_command(engine& e, request& r, bool named) {
-    const once_member command{named ? routing::without_once_name(r.bytes()) : r.bytes(), &r.facts()};
-    const auto name = named ? routing::read_once_name(r.bytes()) : routing::once_name{};
+    const once_member command{named ? features::without_once_name(r.bytes()) : r.bytes(), &r.facts()};
+    const auto name = named ? features::read_once_name(r.bytes()) : features::once_name{};
     // All commands without a name would share one record, and only the first would run.
     if (named && name.text.empty()) return "its name is empty";
-    if (const char* const why = routing::once_obstacle(command, e.one_shard())) return why;
-    const auto form = routing::has_program(r.facts()) ? once_form::script : named ? once_form::named : once_form::one;
+    if (const char* const why = features::once_obstacle(command, e.one_shard())) return why;
+    const auto form = features::has_program(r.facts()) ? once_form::script : named ? once_form::named : once_form::one;
     substitute_once(e, r, form, std::array{command}, observed_in(e, r), named ? &name : nullptr);
     return nullptr;
 }
@@ -81,8 +81,8 @@ const char* substitute_command(engine& e, request& r, bool named) {
 // Not for a command that the server will refuse, or whose parts take effect once.
 bool deserves_warning(const engine& e, const request& r) noexcept {
     if (r.facts().route == key_route::cross_slot && !e.one_shard()) return false;
-    if (r.facts().how != handling::transaction && routing::is_malformed({r.bytes(), &r.facts()})) return false;
-    return routing::has_effect_twice(r.facts());
+    if (r.facts().how != handling::transaction && features::is_malformed({r.bytes(), &r.facts()})) return false;
+    return features::has_effect_twice(r.facts());
 }
 
 }  // namespace

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "client/connection/request.hpp"
-#include "routing/exactly_once/once_member.hpp"
+#include "features/exactly_once/once_member.hpp"
 
 namespace valkeyxx::clients {
 
@@ -15,7 +15,7 @@ namespace valkeyxx::clients {
 /// Starts commands of one slot that take effect once, together. `r` has demand::for_group, and gets the array of
 /// their replies.
 /// @param observed  the requests of the commands, if the observer is told of their attempts
-void submit_together(engine& e, request& r, std::span<const routing::once_member> commands,
+void submit_together(engine& e, request& r, std::span<const features::once_member> commands,
                      std::vector<request*> observed) noexcept;
 
 }  // namespace valkeyxx::clients

@@ -10,7 +10,7 @@ namespace valkeyxx::clients {
 record_trimmer::record_trimmer(engine& e) : engine_{e} {}
 record_trimmer::~record_trimmer() = default;
 
-void record_trimmer::trim(const routing::once_request& ended, routing::node_id at) noexcept {
+void record_trimmer::trim(const features::once_request& ended, routing::node_id at) noexcept {
     while (!sent_.empty() && sent_.front()->idle()) sent_.pop_front();
     try {
         sent_.push_back(std::make_unique<internal_query>(

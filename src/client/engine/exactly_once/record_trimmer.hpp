@@ -6,7 +6,7 @@
 #include <deque>
 #include <memory>
 
-#include "routing/exactly_once/once_request.hpp"
+#include "features/exactly_once/once_request.hpp"
 #include "routing/router.hpp"
 
 namespace valkeyxx::clients {
@@ -24,7 +24,7 @@ class record_trimmer {
 
     /// Nobody waits for the result. If it fails, the record expires as usual.
     /// @param ended  will not be sent again
-    void trim(const routing::once_request& ended, routing::node_id at) noexcept;
+    void trim(const features::once_request& ended, routing::node_id at) noexcept;
 
   private:
     engine& engine_;

@@ -5,7 +5,7 @@
 
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
-#include "routing/exactly_once/once_script.hpp"
+#include "features/exactly_once/once_script.hpp"
 #include "routing/replication/replication.hpp"
 
 namespace valkeyxx::clients {
@@ -25,7 +25,7 @@ class replica_confirmation::step final : public request {
         confirm_by(of_.wait_);
         of_.engine_.submit(*this);
     }
-    routing::once_dialogue* dialogue() noexcept override { return &of_.owner_.dialogue(); }
+    features::once_dialogue* dialogue() noexcept override { return &of_.owner_.dialogue(); }
     void on_write(routing::node_id where, int protocol) noexcept override {
         of_.owner_.prepare(*this, where, protocol);
     }
@@ -96,7 +96,7 @@ void replica_confirmation::postpone(io::time_point deadline) noexcept {
 
 void replica_confirmation::repeated(const result<reply_view>& answer) noexcept {
     if (!answer) {
-        if (routing::is_order_error(answer.error().text())) {  // a failover has lost the one before it, too
+        if (features::is_order_error(answer.error().text())) {  // a failover has lost the one before it, too
             start_later();
         } else {
             end(&answer.error());
@@ -104,7 +104,7 @@ void replica_confirmation::repeated(const result<reply_view>& answer) noexcept {
         return;
     }
     try {
-        if (routing::has_not_renewed(*answer) || routing::status_of(*answer) == routing::once_status::refused) {
+        if (features::has_not_renewed(*answer) || features::status_of(*answer) == features::once_status::refused) {
             start_later();
             return;
         }

@@ -11,7 +11,7 @@
 
 #include "client/connection/request.hpp"
 #include "client/engine/replication/replica_wait.hpp"
-#include "routing/exactly_once/once_dialogue.hpp"
+#include "features/exactly_once/once_dialogue.hpp"
 
 #include <valkeyxx/result.hpp>
 
@@ -21,7 +21,7 @@ class replica_confirmation final : private replica_wait::owner {
   public:
     class owner {
       public:
-        [[nodiscard]] virtual routing::once_dialogue& dialogue() noexcept = 0;
+        [[nodiscard]] virtual features::once_dialogue& dialogue() noexcept = 0;
         /// The request, before it is written: see request::on_write().
         virtual void prepare(const request& attempt, routing::node_id node, int protocol) noexcept = 0;
         /// Its result, perhaps of another run than before.

@@ -29,7 +29,7 @@ class round::part final : public request {
 round::round() = default;
 round::~round() = default;
 
-void round::start(engine& e, routing::scan_round what, io::time_point deadline, owner& who, bool own_clock) {
+void round::start(engine& e, features::scan_round what, io::time_point deadline, owner& who, bool own_clock) {
     engine_ = &e;
     owner_ = &who;
     parts_.clear();
@@ -55,7 +55,7 @@ void round::start(engine& e, routing::scan_round what, io::time_point deadline, 
 }
 
 void round::start_part(std::size_t index, io::time_point deadline) {
-    const routing::scan_request& r = what_.requests[index];
+    const features::scan_request& r = what_.requests[index];
     part& p = *parts_[index];
     command_facts facts = r.command.facts();
     if (!r.node) {

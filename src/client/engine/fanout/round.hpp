@@ -9,7 +9,7 @@
 #include "client/engine/engine.hpp"
 #include "client/engine/fanout/open_parts.hpp"
 #include "client/engine/turns/pause.hpp"
-#include "routing/scan/key_scan.hpp"
+#include "features/scan/key_scan.hpp"
 
 namespace valkeyxx::clients {
 
@@ -35,7 +35,7 @@ class round final : private pause {
     /// Requires the engine's lock, like all functions below, and that the previous round has ended. If it throws
     /// std::bad_alloc, nothing has started.
     /// @param own_clock  the owner checks the deadline and calls give_up()
-    void start(engine& e, routing::scan_round what, io::time_point deadline, owner& who, bool own_clock);
+    void start(engine& e, features::scan_round what, io::time_point deadline, owner& who, bool own_clock);
     /// The connection on which one of the requests is in flight; nullptr if there is none.
     [[nodiscard]] connection* awaited() noexcept;
     /// Whether a request has no result yet, or the pause is not over.
@@ -52,7 +52,7 @@ class round final : private pause {
 
     engine* engine_ = nullptr;
     owner* owner_ = nullptr;
-    routing::scan_round what_;
+    features::scan_round what_;
     std::vector<std::unique_ptr<part>> parts_;
     open_parts open_;
 };

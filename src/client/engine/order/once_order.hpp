@@ -14,7 +14,7 @@
 #include <unordered_map>
 
 #include "client/connection/request.hpp"
-#include "routing/exactly_once/once_request.hpp"
+#include "features/exactly_once/once_request.hpp"
 
 namespace valkeyxx::clients {
 
@@ -24,7 +24,7 @@ class once_order {
     struct place {
         const request* call = nullptr;
         const request* whole = nullptr;  ///< in whose place the call is sent
-        routing::once_request* sent = nullptr;
+        features::once_request* sent = nullptr;
         bool answered = false;  ///< it has a reply, but replicas still have to confirm it
 
         [[nodiscard]] bool entered() const noexcept { return whose_ != nullptr; }

@@ -78,23 +78,23 @@ bool batch::may_need_groups() const noexcept {
 
 void batch::start_groups() noexcept {
     try {
-        std::vector<routing::once_member> all;
+        std::vector<features::once_member> all;
         all.reserve(size_);
         for (std::size_t i = 0; i < size_; ++i) {
             const auto& entry = commands_->entries_[i];
             all.push_back(
-                routing::member_of_pipeline(parts_[i].bytes(), entry.facts, entry.options, entry.target != 0));
+                features::member_of_pipeline(parts_[i].bytes(), entry.facts, entry.options, entry.target != 0));
         }
-        const auto which = engine_->runs_once() ? routing::once_scope::harmful : routing::once_scope::marked;
-        groups_ = routing::group_once(all, which, engine_->one_shard());
+        const auto which = engine_->runs_once() ? features::once_scope::harmful : features::once_scope::marked;
+        groups_ = features::group_once(all, which, engine_->one_shard());
     } catch (const std::bad_alloc&) {
         groups_.clear();  // then each command is sent by itself
     }
-    for (const routing::once_group& one : groups_) {
+    for (const features::once_group& one : groups_) {
         for (const auto index : one.commands) parts_[index].join(one);
     }
     for (std::size_t i = 0; i < size_; ++i) {
-        const routing::once_group* const in = parts_[i].group();
+        const features::once_group* const in = parts_[i].group();
         if (in == nullptr) {
             repeats_plainly_ = repeats_plainly_ || (engine_->runs_once() && commands_->entries_[i].facts.repeatable);
             submit(i);

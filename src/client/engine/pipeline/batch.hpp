@@ -11,7 +11,7 @@
 #include "client/engine/fanout/open_parts.hpp"
 #include "client/engine/pipeline/result_writer.hpp"
 #include "client/engine/replication/replica_wait.hpp"
-#include "routing/exactly_once/once_groups.hpp"
+#include "features/exactly_once/once_groups.hpp"
 
 #include <valkeyxx/pipeline.hpp>
 
@@ -123,7 +123,7 @@ class batch final : private clients::timed,
     std::size_t size_ = 0;
     std::size_t first_open_ = 0;  // all commands before this one have a result
     clients::open_parts open_;
-    std::vector<routing::once_group> groups_;
+    std::vector<features::once_group> groups_;
     std::unique_ptr<clients::replica_wait> confirmation_;  // nullptr: it uses the shared connections
     enum class stage : std::uint8_t { last, before_replicas, replicas };
     stage stage_ = stage::last;

@@ -67,14 +67,14 @@ class batch::part final : public clients::request {
     }
     [[nodiscard]] void* whole_started() noexcept override { return of_->started(); }
     /// The first command of a group is sent for all of them.
-    void join(const routing::once_group& group) noexcept { group_ = &group; }
-    [[nodiscard]] const routing::once_group* group() const noexcept { return group_; }
+    void join(const features::once_group& group) noexcept { group_ = &group; }
+    [[nodiscard]] const features::once_group* group() const noexcept { return group_; }
     [[nodiscard]] bool under_way() const noexcept { return where() != place::nowhere; }
 
   private:
     batch* of_ = nullptr;
     std::size_t index_ = 0;
-    const routing::once_group* group_ = nullptr;
+    const features::once_group* group_ = nullptr;
 };
 
 }  // namespace valkeyxx::detail

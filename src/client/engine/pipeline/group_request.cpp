@@ -7,7 +7,7 @@
 #include "base/brief_error.hpp"
 #include "client/engine/exactly_once/once_choice.hpp"
 #include "client/engine/pipeline/batch_part.hpp"
-#include "routing/exactly_once/once_replies.hpp"
+#include "features/exactly_once/once_replies.hpp"
 
 namespace valkeyxx::detail {
 
@@ -35,7 +35,7 @@ void batch::group_request::submit() noexcept {
     if (group_.spans_slots) sent.facts().route = key_route::cross_slot;
     const bool has_options = of_.commands_->entries_[group_.commands.front()].options.for_this_call();
     if (has_options && !of_.adopt_options(group_.commands.front())) return;
-    std::vector<routing::once_member> members;
+    std::vector<features::once_member> members;
     std::vector<clients::request*> observed;
     try {
         members.reserve(group_.commands.size());
@@ -84,8 +84,8 @@ batch::part& batch::group_request::restore(std::size_t index) noexcept {
 void batch::group_request::store(std::size_t index, reply_view reply) noexcept {
     clients::engine& e = *of_.engine_;
     try {
-        const auto why = routing::failure_in_group(of_.parts_[index].bytes(), reply,
-                                                   {e.settings().max_reply_bytes, e.settings().max_reply_values});
+        const auto why = features::failure_in_group(of_.parts_[index].bytes(), reply,
+                                                    {e.settings().max_reply_bytes, e.settings().max_reply_values});
         if (why && *why == errc::protocol_error) return store(index, *why, executed::unknown);  // as for any command
         if (why) {
             // After a refusal, the group may have lost its node.

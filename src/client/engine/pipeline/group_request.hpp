@@ -10,7 +10,7 @@ namespace valkeyxx::detail {
 
 class batch::group_request {
   public:
-    group_request(batch& of, const routing::once_group& group) noexcept : of_{of}, group_{group} {}
+    group_request(batch& of, const features::once_group& group) noexcept : of_{of}, group_{group} {}
 
     void submit() noexcept;
     /// @param replies  an array with one for each command
@@ -26,7 +26,7 @@ class batch::group_request {
     void store(std::size_t index, const error& why, executed ran) noexcept;
 
     batch& of_;
-    const routing::once_group& group_;
+    const features::once_group& group_;
 };
 
 }  // namespace valkeyxx::detail

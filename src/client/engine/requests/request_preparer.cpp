@@ -16,8 +16,8 @@
 #include "client/engine/topology/refresh_call.hpp"
 #include "command_core/blocking.hpp"
 #include "command_core/without_keys.hpp"
-#include "routing/caching/cache_rules.hpp"
-#include "routing/exactly_once/outcome_request.hpp"
+#include "features/caching/cache_rules.hpp"
+#include "features/exactly_once/outcome_request.hpp"
 #include "routing/fanout/fanout.hpp"
 #include "routing/replication/replication.hpp"
 #include "routing/request_text.hpp"
@@ -219,8 +219,8 @@ bool request_preparer::prepare_special(request& r) {
                                "at_most_stale() needs a choice of nodes, but its target or session is a replica: "
                                "leave the target out, or use on_replica()");
     }
-    if (r.facts().how == handling::transaction && engine_.settings().once_prefix != routing::usual_once_prefix &&
-        routing::asks_for_outcome(r.bytes())) {
+    if (r.facts().how == handling::transaction && engine_.settings().once_prefix != features::usual_once_prefix &&
+        features::asks_for_outcome(r.bytes())) {
         return refuse_argument(r, "with config::once_prefix, find_outcome() cannot be part of a transaction");
     }
     engine_.reads().begin_write(r);
@@ -269,8 +269,8 @@ void request_preparer::prepare_blocking(request& r, std::span<const std::string_
             ? now
             : std::min(now, r.deadline() - (own.has_limit() ? own.within() : engine_.settings().command_timeout));
     if (r.route.session == nullptr || !r.route.session->in_multi()) {  // where nothing blocks
-        r.wire.blocking = std::make_unique<routing::blocking_call>(*r.facts().info, r.bytes(), begun,
-                                                                   engine_.settings().blocking_check_interval);
+        r.wire.blocking = std::make_unique<features::blocking_call>(*r.facts().info, r.bytes(), begun,
+                                                                    engine_.settings().blocking_check_interval);
     }
     if (r.is_part() || engine_.settings().limit_blocking || own.has_limit()) return;
     const auto time = *blocking_time(*r.facts().info, words);

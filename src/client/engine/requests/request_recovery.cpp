@@ -9,8 +9,8 @@
 
 #include "client/engine/engine.hpp"
 #include "client/engine/exactly_once/once_calls.hpp"
+#include "features/exactly_once/once_dialogue.hpp"
 #include "resp/server_error.hpp"
-#include "routing/exactly_once/once_dialogue.hpp"
 #include "routing/request_text.hpp"
 #include "routing/retry/needed_version.hpp"
 #include "routing/retry/program_error.hpp"
@@ -123,9 +123,9 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
 
 bool request_recovery::must_start_over(request& r, std::string_view text) {
     const bool has_changed = r.dialogue()->refused(text);
-    if (const auto now = routing::read_clock_error(text)) {
+    if (const auto now = features::read_clock_error(text)) {
         engine_.once().learn_clock(r.route.attempt.at(), *now - io::unix_time());
-    } else if (!has_changed && (!routing::is_order_error(text) || r.order.caller == nullptr)) {
+    } else if (!has_changed && (!features::is_order_error(text) || r.order.caller == nullptr)) {
         return false;  // without a caller, it is part of a replica_confirmation, which decides itself
     }
     if (r.order.caller != nullptr) engine_.order().refused(r);

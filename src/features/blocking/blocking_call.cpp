@@ -1,0 +1,124 @@
+#include "features/blocking/blocking_call.hpp"
+
+#include <algorithm>
+#include <array>
+#include <iterator>
+
+#include "command_core/blocking.hpp"
+#include "command_core/keys.hpp"
+#include "resp/encoder.hpp"
+#include "routing/request_text.hpp"
+#include "routing/retry/redirect.hpp"
+
+namespace valkeyxx::features {
+namespace {
+
+// A command that is sent this soon after its call is sent as the user wrote it.
+constexpr std::chrono::milliseconds no_delay{10};
+
+template <class Words>
+std::string request_from(const Words& words) {
+    std::string bytes;
+    resp::append_command(bytes, words);
+    return bytes;
+}
+
+}  // namespace
+
+blocking_call::blocking_call(const listed_command& command, std::string_view request, time_point begun,
+                             milliseconds slice)
+    : words_{routing::words_of(request)},
+      time_at_{blocking_time_at(command, words_)},
+      in_seconds_{command.id != command_id::xread && command.id != command_id::xreadgroup},
+      whole_{blocking_time(command, words_).value_or(milliseconds::max())},
+      slice_{slice},
+      begun_{begun} {
+    if (command.id == command_id::xread) find_streams();
+}
+
+void blocking_call::find_streams() {
+    const std::size_t first_key = find_stream_words(words_).first_key;
+    const std::size_t count = (words_.size() - first_key) / 2;
+    if (first_key + 2 * count != words_.size()) return;  // the server refuses it
+    for (std::size_t key = first_key; key != first_key + count; ++key) {
+        if (words_[key + count] == "$") streams_.push_back({.key = key, .id = key + count});
+    }
+    if (!streams_.empty()) from_ = start::unknown;
+}
+
+std::vector<std::string_view> blocking_call::with_ids() const {
+    auto words = words_;
+    for (const stream& s : streams_) {
+        if (!s.last.empty()) words[s.id] = s.last;
+    }
+    return words;
+}
+
+// IDs that an earlier attempt has found are kept: entries may have been added since.
+auto blocking_call::ask_for_ids() -> attempt {
+    attempt first{.questions = {}, .command = {}, .blocks_for = milliseconds{0}};
+    for (const stream& s : streams_) {
+        first.questions.push_back(
+            request_from(std::array<std::string_view, 6>{"XREVRANGE", words_[s.key], "+", "-", "COUNT", "1"}));
+    }
+    auto words = with_ids();
+    const auto time = std::next(words.begin(), static_cast<std::ptrdiff_t>(time_at_));
+    words.erase(std::prev(time), std::next(time));
+    first.command = request_from(words);
+    next_answer_ = 0;
+    goes_on_from_ = time_point::min();
+    return first;
+}
+
+auto blocking_call::send(time_point now) -> attempt {
+    if (from_ == start::unknown) return ask_for_ids();
+    has_blocked_ = true;
+    goes_on_from_.reset();
+    milliseconds time = whole_;
+    const auto passed = std::chrono::floor<milliseconds>(now - begun_);
+    if (whole_ != milliseconds::max() && passed > no_delay) time = std::max(whole_ - passed, milliseconds{1});
+    if (time_at_ != 0 && slice_.count() != 0 && from_ != start::now && time > slice_ + slice_ / 4) {
+        time = slice_;
+        goes_on_from_ = now + slice_ - slice_ / 10;  // the clocks of client and server may run at different speeds
+    }
+    auto words = with_ids();
+    const bool as_written = time == whole_ && words[time_at_] != "0.001";  // see time_text()
+    const std::string text = as_written ? std::string{} : time_text(time);
+    if (!as_written) words[time_at_] = text;
+    return {.questions = {},
+            .command = request_from(words),
+            .blocks_for = time == milliseconds::max() ? std::nullopt : std::optional{time}};
+}
+
+std::string blocking_call::time_text(milliseconds time) const {
+    if (!in_seconds_) return std::to_string(time.count());
+    if (time.count() == 1) return "0.0011";  // some servers round 0.001 down to 0, which means for ever
+    const std::string seconds = std::to_string(time.count() / 1000);
+    const auto rest = time.count() % 1000;
+    return rest == 0 ? seconds : seconds + '.' + std::to_string(1000 + rest).substr(1);
+}
+
+void blocking_call::answered(reply_view reply) {
+    if (from_ != start::unknown || next_answer_ == streams_.size()) return;
+    stream& s = streams_[next_answer_++];
+    if (!s.last.empty()) return;
+    if (reply.is_error() && routing::read_redirect(reply.text()).kind != routing::rejection::none)
+        return;  // XREAD gets the same
+    const bool is_list = reply.kind() == value_kind::array;
+    if (is_list && reply.empty()) {
+        s.last = "0-0";
+    } else if (is_list && reply[0].kind() == value_kind::array && !reply[0].empty()) {
+        s.last = reply[0][0].text();
+    }
+    if (s.last.empty()) {
+        from_ = start::now;
+    } else if (std::none_of(streams_.begin(), streams_.end(), [](const stream& each) { return each.last.empty(); })) {
+        from_ = start::ids;
+    }
+}
+
+bool blocking_call::goes_on(time_point now) const noexcept {
+    return goes_on_from_ && now >= *goes_on_from_;
+}
+
+}  // namespace valkeyxx::features

@@ -1,0 +1,82 @@
+// What is sent for a command that blocks (BLPOP, XREAD BLOCK), each time that it is sent.
+//
+// A silent connection proves nothing while the server may block. So the server gets at most one slice of the time, and
+// the command is sent again after each null reply, until its time is over: see decision 029.
+//
+// XREAD with `$` would miss entries between two attempts. Its first attempt therefore does not block, and asks for the
+// last ID of each such stream. All later attempts read from these IDs.
+//
+//   blocking_call call{info, request, now, 3s};
+//   const auto next = call.send(now);   // write next.questions, then next.command
+//   if (reply.is_null() && call.goes_on(later)) ...  // send it again
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "command_core/table.hpp"
+
+#include <valkeyxx/value.hpp>
+
+namespace valkeyxx::features {
+
+class blocking_call {
+  public:
+    using time_point = std::chrono::steady_clock::time_point;
+    using milliseconds = std::chrono::milliseconds;
+
+    /// @param request  must outlive this object. Requires that blocking_time() has a value for it
+    /// @param begun    when its time began
+    /// @param slice    0: the server gets all of the time
+    blocking_call(const listed_command& command, std::string_view request, time_point begun, milliseconds slice);
+
+    struct attempt {
+        std::vector<std::string> questions;  ///< to send before the command; their replies are for answered()
+        std::string command;
+        std::optional<milliseconds> blocks_for;  ///< nullopt: without limit
+    };
+    [[nodiscard]] attempt send(time_point now);
+    /// The reply to the next question of the last attempt.
+    void answered(reply_view reply);
+    /// Whether a null reply only means that the last attempt is over. If it comes early, somebody has ended the call
+    /// (CLIENT UNBLOCK).
+    [[nodiscard]] bool goes_on(time_point now) const noexcept;
+
+    /// Whether each `$` has been replaced with an ID, so that the command is safe to repeat.
+    [[nodiscard]] bool reads_from_ids() const noexcept { return from_ == start::ids; }
+    /// Whether the last attempt blocks with `$`, since the server does not tell the IDs. Another would miss entries.
+    [[nodiscard]] bool must_not_be_sent_again() const noexcept { return from_ == start::now && has_blocked_; }
+
+  private:
+    // Where XREAD reads from.
+    enum class start : std::uint8_t { as_given, unknown, ids, now };
+    struct stream {
+        std::size_t key;  // positions in words_
+        std::size_t id;
+        std::string last = {};  // empty: not known yet
+    };
+
+    void find_streams();
+    [[nodiscard]] attempt ask_for_ids();
+    [[nodiscard]] std::vector<std::string_view> with_ids() const;
+    [[nodiscard]] std::string time_text(milliseconds time) const;
+
+    std::vector<std::string_view> words_;
+    std::size_t time_at_;  // position in words_; 0: unknown
+    bool in_seconds_;
+    milliseconds whole_;  // max(): without limit
+    milliseconds slice_;
+    time_point begun_;
+    std::optional<time_point> goes_on_from_;  // a null reply from this time on does not end the call
+    std::vector<stream> streams_;             // those with `$`
+    std::size_t next_answer_ = 0;
+    start from_ = start::as_given;
+    bool has_blocked_ = false;
+};
+
+}  // namespace valkeyxx::features

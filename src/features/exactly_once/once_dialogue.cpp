@@ -1,0 +1,66 @@
+#include "features/exactly_once/once_dialogue.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace valkeyxx::features {
+namespace {
+
+std::string_view first_word(std::string_view text) noexcept {
+    return text.substr(0, text.find(' '));
+}
+
+}  // namespace
+
+once_dialogue::once_dialogue(once_request request, std::shared_ptr<const once_script> script,
+                             std::chrono::milliseconds kept_for, bool named) noexcept
+    : request_{std::move(request)}, script_{std::move(script)}, kept_for_{kept_for}, named_{named} {}
+
+void once_dialogue::may_have_run() noexcept {
+    if (open_) earliest_ = std::min(*open_, earliest_.value_or(*open_));
+}
+
+// An attempt runs no earlier than half of `kept_for_` before its `latest`.
+bool once_dialogue::may_have_expired(std::chrono::milliseconds at) const noexcept {
+    return earliest_ && at - *earliest_ > kept_for_ / 2;
+}
+
+void once_dialogue::begin_attempt(const attempt_terms& terms) noexcept {
+    if (terms.in_doubt) may_have_run();
+    open_ = terms.latest;
+    protocol_ = terms.protocol;
+    const bool only_looks = expired_ || may_have_expired(terms.latest) ||
+                            std::find(answered_.begin(), answered_.end(), terms.node) != answered_.end();
+    (keyless_ ? *keyless_ : request_).set_terms(terms.latest, only_looks ? 0 : terms.protocol, terms.in_order);
+}
+
+std::optional<std::string_view> once_dialogue::refusal_in(reply_view result) {
+    if (status_of(result) != once_status::refused) return std::nullopt;
+    const std::string_view error = result[1].text();
+    const reply_view reply = reply_in(result);
+    if (!is_script(form())) {
+        beside_refusal_ = value{reply};
+        return error;
+    }
+    // A script that has got by without writes needs no record, unless others will ask for it by its name.
+    if (reply.is_error() && first_word(reply.text()) == first_word(error)) return reply.text();
+    return named_ ? std::optional{error} : std::nullopt;
+}
+
+// A script needs the rights to read and to write each of its keys, while a command may need only one of them. And in a
+// group, one key that the user may not use must not stop the other commands.
+bool once_dialogue::refused(std::string_view error) {
+    open_.reset();
+    if (const auto now = read_clock_error(error)) expired_ = expired_ || may_have_expired(*now);
+    const bool denies_key = first_word(error) == "NOPERM" && error.find(" key") != std::string_view::npos;
+    if (!denies_key || keyless_ || is_script(form())) return false;
+    keyless_ = request_.without_keys();
+    return true;
+}
+
+void once_dialogue::answered(routing::node_id node) {
+    may_have_run();
+    if (std::find(answered_.begin(), answered_.end(), node) == answered_.end()) answered_.push_back(node);
+}
+
+}  // namespace valkeyxx::features

@@ -1,0 +1,71 @@
+// All attempts of one once_request: in which form the next one is sent, and whether the server may still run it.
+//
+// A server that has no record runs the request. That is wrong if it had one, and has lost it. So an attempt may only
+// look for its record
+//   - at a node that has answered it before, and
+//   - if an earlier attempt may have run, and the server's clock has gone on so far that its record may have expired.
+#pragma once
+
+#include <chrono>
+#include <memory>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "features/exactly_once/once_request.hpp"
+#include "routing/router.hpp"
+
+#include <valkeyxx/value.hpp>
+
+namespace valkeyxx::features {
+
+class once_dialogue {
+  public:
+    /// @param script  which the request calls; nullptr: the_once_script()
+    once_dialogue(once_request request, std::shared_ptr<const once_script> script, std::chrono::milliseconds kept_for,
+                  bool named) noexcept;
+
+    [[nodiscard]] once_request& request() noexcept { return request_; }
+    [[nodiscard]] once_form form() const noexcept { return request_.form(); }
+    [[nodiscard]] const once_script& script() const { return script_ ? *script_ : the_once_script(); }
+
+    struct attempt_terms {
+        routing::node_id node = routing::no_node;
+        std::chrono::milliseconds latest{};  ///< until when it may run, by the node's clock
+        int protocol = 2;
+        bool in_order = true;   ///< false: the request that it names has ended
+        bool in_doubt = false;  ///< an earlier attempt was sent, and has no reply
+    };
+    /// Prepares bytes() for the next attempt.
+    void begin_attempt(const attempt_terms& terms) noexcept;
+    [[nodiscard]] std::string_view bytes() const noexcept { return (keyless_ ? *keyless_ : request_).bytes(); }
+    /// Of the last attempt.
+    [[nodiscard]] int protocol() const noexcept { return protocol_; }
+
+    /// The error, if this result of the script says that the request has not run. It refers to the result.
+    [[nodiscard]] std::optional<std::string_view> refusal_in(reply_view result);
+    /// What came with the last such error: see once_status::refused. Null if there is nothing.
+    [[nodiscard]] const value& beside_refusal() const noexcept { return beside_refusal_; }
+    /// The attempt was refused. True: it has another form now, which the server may accept.
+    [[nodiscard]] bool refused(std::string_view error);
+    /// The attempt has its reply, and the request will be sent again.
+    void answered(routing::node_id node);
+
+  private:
+    void may_have_run() noexcept;
+    [[nodiscard]] bool may_have_expired(std::chrono::milliseconds at) const noexcept;
+
+    once_request request_;
+    std::optional<once_request> keyless_;
+    std::shared_ptr<const once_script> script_;
+    std::chrono::milliseconds kept_for_;
+    std::optional<std::chrono::milliseconds> open_;      // `latest` of the last attempt, unless that was refused
+    std::optional<std::chrono::milliseconds> earliest_;  // the lowest `latest` of those that may have run
+    std::vector<routing::node_id> answered_;
+    value beside_refusal_;
+    int protocol_ = 2;
+    bool named_;
+    bool expired_ = false;  // a server has shown a time at which the record may have expired
+};
+
+}  // namespace valkeyxx::features

@@ -1,0 +1,118 @@
+#include "features/exactly_once/once_groups.hpp"
+
+#include <algorithm>
+#include <unordered_map>
+
+#include "command_core/table.hpp"
+#include "routing/retry/order_key.hpp"
+#include "routing/retry/repeat_rule.hpp"
+
+#include <valkeyxx/config.hpp>
+
+namespace valkeyxx::features {
+namespace {
+
+// A script runs its commands without interruption. These limits keep that time, and its request, short.
+constexpr std::size_t most_commands = 1000;
+constexpr std::size_t most_bytes = 1'048'576;
+
+struct slot_groups {
+    std::vector<std::size_t> all;  // indexes of its groups
+    std::size_t bytes = 0;         // of the last one
+    bool open = false;             // whether the last one takes more commands, if it was begun in this stretch
+    std::uint32_t stretch = 0;     // in which it was begun
+    routing::repeat_rule plain;    // for the commands in its groups, if they were sent without a record
+    bool writes = false;           // one of those does
+    bool has_record = false;       // one of its commands takes effect once in any case
+
+    [[nodiscard]] bool are_needed(once_scope which) const noexcept {
+        return has_record || (which == once_scope::harmful && writes && !plain.may_repeat());
+    }
+};
+
+// How much a command matters for its group.
+int weight_of(const command_facts& c) noexcept {
+    return routing::harmful_twice(c) ? 2 : c.info->has(command_flags::readonly) ? 0 : 1;
+}
+
+bool can_join(const once_member& c, bool one_server) {
+    const handling how = c.facts->how;
+    return (how == handling::ordinary || how == handling::once || how == handling::blocks) &&
+           c.shares != once_member::sharing::never && !has_program(*c.facts) && once_obstacle(c, one_server) == nullptr;
+}
+
+// Whether the command takes effect once. If its connection is lost, the others of its slot can only be repeated if they
+// do so, too.
+bool runs_once(const once_member& c, once_scope which) noexcept {
+    return c.facts->how == handling::named_once ||
+           (routing::harmful_twice(*c.facts) && (which == once_scope::harmful || c.marked));
+}
+
+void add(once_group& group, std::uint32_t index, std::span<const once_member> all) {
+    const command_facts& added = *all[index].facts;
+    const command_facts& so_far = *all[group.harmful].facts;
+    group.commands.push_back(index);
+    group.spans_slots = group.spans_slots || added.route == key_route::cross_slot || added.slot != so_far.slot;
+    if (weight_of(added) > weight_of(so_far)) group.harmful = index;
+}
+
+}  // namespace
+
+once_member member_of_pipeline(std::string_view bytes, const command_facts& facts, detail::call_options options,
+                               bool has_target) noexcept {
+    using sharing = once_member::sharing;
+    static const command_facts elsewhere{.info = &info_of(command_id::raw)};
+    if (has_target || options.repeatable()) return {.bytes = bytes, .facts = &elsewhere};
+    const bool chooses_way =
+        options.apart() || options.bounded() || options.reads_or(read_from::primary) != read_from::primary;
+    return {.bytes = bytes,
+            .facts = &facts,
+            .shares = chooses_way               ? sharing::never
+                      : options.for_this_call() ? sharing::alone
+                                                : sharing::any,
+            .marked = options.once()};
+}
+
+std::vector<once_group> group_once(std::span<const once_member> all, once_scope which, bool one_server) {
+    const auto spans = [](const once_member& c) { return c.facts->route == key_route::cross_slot; };
+    const bool as_one_slot = one_server && std::any_of(all.begin(), all.end(), spans);
+    std::vector<once_group> groups;
+    std::unordered_map<routing::order_key, slot_groups> slots;
+    std::uint32_t stretch = 0;  // commands that are not for one slot divide the pipeline into stretches
+    for (std::uint32_t i = 0; i < all.size(); ++i) {
+        const once_member& c = all[i];
+        if (c.facts->route != key_route::slot && !(as_one_slot && spans(c))) {
+            ++stretch;
+            continue;
+        }
+        slot_groups& of_slot = slots[as_one_slot ? routing::every_slot : c.facts->slot];
+        if (!can_join(c, one_server)) {
+            of_slot.open = false;  // what comes after it in its slot must not run before it
+            of_slot.has_record = of_slot.has_record || (runs_once(c, which) && once_obstacle(c, one_server) == nullptr);
+            continue;
+        }
+        const bool shares = c.shares == once_member::sharing::any;
+        if (!of_slot.open || !shares || of_slot.stretch != stretch ||
+            groups[of_slot.all.back()].commands.size() == most_commands ||
+            of_slot.bytes + c.bytes.size() > most_bytes) {
+            of_slot.all.push_back(groups.size());
+            of_slot.bytes = 0;
+            of_slot.open = shares;
+            of_slot.stretch = stretch;
+            groups.push_back({.commands = {}, .harmful = i});
+        }
+        add(groups[of_slot.all.back()], i, all);
+        of_slot.bytes += c.bytes.size();
+        of_slot.plain.add(routing::second_run_of(*c.facts));
+        of_slot.writes = of_slot.writes || weight_of(*c.facts) != 0;
+        of_slot.has_record = of_slot.has_record || runs_once(c, which);
+    }
+    for (const auto& [slot, of_slot] : slots) {
+        if (of_slot.are_needed(which)) continue;
+        for (const std::size_t group : of_slot.all) groups[group].commands.clear();
+    }
+    std::erase_if(groups, [](const once_group& g) { return g.commands.empty(); });
+    return groups;
+}
+
+}  // namespace valkeyxx::features

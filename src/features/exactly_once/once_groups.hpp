@@ -1,0 +1,36 @@
+// Which commands of a pipeline take effect once together. If a reply is lost, commands that ran one after the other can
+// only be repeated together, or a read would see what came after it.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <vector>
+
+#include "features/exactly_once/once_member.hpp"
+
+namespace valkeyxx::features {
+
+struct once_group {
+    std::vector<std::uint32_t> commands;  ///< their indexes, ascending
+    /// The one that says most about the group: the first that must not run twice, else the first that writes, else the
+    /// first.
+    std::uint32_t harmful = 0;
+    bool spans_slots = false;  ///< only without cluster mode
+};
+
+/// A command of a pipeline, with its own options.
+once_member member_of_pipeline(std::string_view bytes, const command_facts& facts, detail::call_options options,
+                               bool has_target) noexcept;
+
+/// The slots whose commands are grouped.
+enum class once_scope : std::uint8_t {
+    marked,   ///< those with a command that the caller has marked
+    harmful,  ///< those with a write, if the client could not send their commands again otherwise: see repeat_rule.hpp
+};
+
+/// Groups the commands for each slot. Commands that cannot be in a group, and those for other slots, are left out.
+/// @param one_server  the server has no cluster mode. If a command has keys of several slots, all count as one slot
+std::vector<once_group> group_once(std::span<const once_member> all, once_scope which, bool one_server);
+
+}  // namespace valkeyxx::features

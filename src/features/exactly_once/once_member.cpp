@@ -1,0 +1,75 @@
+#include "features/exactly_once/once_member.hpp"
+
+#include <charconv>
+
+#include "command_core/keys.hpp"
+#include "command_core/table.hpp"
+#include "routing/replication/replication.hpp"
+#include "routing/request_text.hpp"
+
+namespace valkeyxx::features {
+namespace {
+
+constexpr std::size_t most_words = 7900;  // Lua passes at most 8000 arguments to a command
+
+bool may_block(const once_member& command) {
+    const listed_command& info = *command.facts->info;
+    if (info.id != command_id::xread && info.id != command_id::xreadgroup) return info.has(command_flags::blocking);
+    return find_stream_words(routing::words_of(command.bytes)).time_to_block != 0;
+}
+
+}  // namespace
+
+counted_words count_words(std::string_view command) noexcept {
+    counted_words c;
+    const auto [end, problem] = std::from_chars(command.data() + 1, command.data() + command.size(), c.count);
+    c.rest = command.substr(static_cast<std::size_t>(end - command.data()) + 2);
+    return c;
+}
+
+bool has_effect_twice(const command_facts& command) noexcept {
+    return routing::harmful_twice(command) &&
+           (routing::is_replicated(command) || command.info->id == command_id::publish ||
+            command.info->id == command_id::spublish);
+}
+
+bool is_malformed(const once_member& command) noexcept {
+    const listed_command& info = *command.facts->info;
+    return info.id != command_id::raw && !info.takes(count_words(command.bytes).count);
+}
+
+const char* once_obstacle(const once_member& command, bool one_server) {
+    const listed_command& info = *command.facts->info;
+    if (info.id == command_id::raw) return "the client does not know the command";
+    if (count_words(command.bytes).count > most_words) return "scripts cannot run commands with so many arguments";
+    if (is_malformed(command)) return "it has the wrong number of arguments";
+    const key_route route = command.facts->route;
+    if (route == key_route::cross_slot && !one_server) return "it has keys of several slots";
+    if ((route != key_route::slot && route != key_route::cross_slot) || info.keys.empty()) return "it has no key";
+    if (has_program(*command.facts)) {
+        const auto words = routing::words_of(command.bytes);
+        return words.size() > 1 && words[1].starts_with("#!") ? "its script has flags (#!)" : nullptr;
+    }
+    if (info.has(command_flags::noscript) || may_block(command)) return "scripts cannot run it";
+    if (info.id == command_id::bitfield || info.id == command_id::bitfield_ro)
+        return "scripts cannot return its integers exactly";
+    return nullptr;
+}
+
+once_name read_once_name(std::string_view command) {
+    for (std::size_t size = 0; (size = routing::request_size(command)) != command.size();) command.remove_prefix(size);
+    const auto words = routing::words_of(command);
+    std::int64_t kept_for = 0;
+    std::from_chars(words[1].data(), words[1].data() + words[1].size(), kept_for);
+    return {.text = words[0], .kept_for = std::chrono::milliseconds{kept_for}};
+}
+
+std::string_view without_once_name(std::string_view command) {
+    return command.substr(0, routing::request_size(command));
+}
+
+bool has_program(const command_facts& command) noexcept {
+    return command.info->id == command_id::eval;
+}
+
+}  // namespace valkeyxx::features

@@ -1,0 +1,59 @@
+// Which commands need a record, and which can have one.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <string_view>
+
+#include "routing/retry/repeat_rule.hpp"
+
+#include <valkeyxx/command.hpp>
+
+namespace valkeyxx::features {
+
+/// A command for a request that takes effect once.
+struct once_member {
+    /// With which commands of its pipeline it can share a request.
+    enum class sharing : std::uint8_t {
+        any,
+        alone,  ///< it has a deadline or a number of replicas of its own
+        never,  ///< it has options that only its own request can follow
+    };
+
+    std::string_view bytes;  ///< the encoded command
+    const command_facts* facts;
+    sharing shares = sharing::any;
+    bool marked = false;  ///< with exactly_once()
+};
+
+/// Whether the command is harmful_twice(), and changes data or reaches subscribers. Not so for commands that manage the
+/// server.
+bool has_effect_twice(const command_facts& command) noexcept;
+
+/// Why the command cannot be part of such a request; nullptr: it can.
+/// @param one_server  the server has no cluster mode
+const char* once_obstacle(const once_member& command, bool one_server);
+/// Whether the server refuses the command for the number of its words.
+bool is_malformed(const once_member& command) noexcept;
+
+/// A name for a command that the user has chosen. It follows the command in its bytes, in the form of another request.
+/// If the user has changed the name, several follow, and the last one counts.
+struct once_name {
+    std::string_view text;
+    std::chrono::milliseconds kept_for{};
+};
+once_name read_once_name(std::string_view command);
+/// The command without its names.
+std::string_view without_once_name(std::string_view command);
+
+/// Whether it is EVAL, which runs a script of the user.
+bool has_program(const command_facts& command) noexcept;
+
+/// The number of words of a command, and its bytes after that number.
+struct counted_words {
+    std::size_t count = 0;
+    std::string_view rest;
+};
+counted_words count_words(std::string_view command) noexcept;
+
+}  // namespace valkeyxx::features

@@ -1,0 +1,45 @@
+#include "features/exactly_once/once_records.hpp"
+
+#include <string_view>
+#include <utility>
+
+#include "routing/slot_tag.hpp"
+
+namespace valkeyxx::features {
+namespace {
+
+std::string in_slot(std::string_view prefix, std::uint16_t slot) {
+    return std::string{prefix} + '{' + routing::slot_tag(slot) + "}:";
+}
+
+}  // namespace
+
+once_records::once_records(std::uint64_t client, std::string prefix) : prefix_{std::move(prefix)} {
+    constexpr std::string_view digits = "0123456789abcdef";
+    for (int shift = 60; shift >= 0; shift -= 4) client_ += digits[(client >> shift) & 0xFU];
+}
+
+once_records::reservation once_records::take(std::uint16_t slot) {
+    slot_records& all = slots_[slot];
+    if (all.prefix.empty()) all.prefix = in_slot(prefix_, slot) + client_ + ':';
+    if (all.free.empty()) {
+        all.numbers.push_back(0);
+        // so that give_back() never allocates
+        if (all.free.capacity() < all.numbers.size()) all.free.reserve(2 * all.numbers.size());
+        return {
+            .slot = slot, .index = static_cast<std::uint32_t>(all.numbers.size() - 1), .number = ++all.numbers.back()};
+    }
+    const std::uint32_t index = all.free.back();
+    all.free.pop_back();
+    return {.slot = slot, .index = index, .number = ++all.numbers[index]};
+}
+
+std::string once_records::name_of(const reservation& r) const {
+    return slots_.at(r.slot).prefix + std::to_string(r.index);
+}
+
+std::string named_record(std::string_view prefix, std::uint16_t slot, std::string_view chosen) {
+    return in_slot(prefix, slot).append("name:").append(chosen);
+}
+
+}  // namespace valkeyxx::features

@@ -1,0 +1,51 @@
+// Which records a client uses for requests that take effect once. A record serves one request at a time. So there are
+// as many for a slot as requests were in progress at the same time, however many there are one after the other.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
+
+namespace valkeyxx::features {
+
+/// The default of config::once_prefix.
+inline constexpr std::string_view usual_once_prefix = "valkeyxx:once:";
+
+/// The key of a record whose name the user has chosen.
+std::string named_record(std::string_view prefix, std::uint16_t slot, std::string_view chosen);
+
+class once_records {
+  public:
+    /// @param client  distinguishes the records of this client from those of all others
+    /// @param prefix  config::once_prefix
+    once_records(std::uint64_t client, std::string prefix);
+
+    /// A record, while a request uses it.
+    struct reservation {
+        std::uint16_t slot = 0;
+        std::uint32_t index = 0;
+        std::uint64_t number = 0;  ///< of the request
+    };
+    /// A record for the next request, until give_back(). Throws std::bad_alloc.
+    reservation take(std::uint16_t slot);
+    /// Its request has ended. It does not matter whether the outcome is known: the next one has a higher number.
+    void give_back(const reservation& r) noexcept { slots_.find(r.slot)->second.free.push_back(r.index); }
+
+    /// The key of the record.
+    [[nodiscard]] std::string name_of(const reservation& r) const;
+
+  private:
+    struct slot_records {
+        std::string prefix;                  // of their names: it takes long to find a tag for a slot
+        std::vector<std::uint64_t> numbers;  // the last one of each record
+        std::vector<std::uint32_t> free;     // with room for all of them
+    };
+
+    std::string client_;
+    std::string prefix_;
+    std::unordered_map<std::uint16_t, slot_records> slots_;
+};
+
+}  // namespace valkeyxx::features

@@ -1,0 +1,312 @@
+#include "features/exactly_once/once_script.hpp"
+
+#include <charconv>
+#include <utility>
+
+#include "base/immortal.hpp"
+#include "command_core/digest.hpp"
+#include "command_core/table.hpp"
+
+namespace valkeyxx::features {
+namespace {
+
+constexpr std::string_view clock_error = "ONCECLOCK ";
+
+// A server refuses writes with READONLY, NOREPLICAS, MISCONF and OOM only before the first write of a script. So if it
+// refuses one, nothing has changed; and after one, it does not refuse the record.
+//
+// - Servers before version 7 refuse writes after TIME, except with replicate_commands().
+//   Their errors may lack a code, and end with a line end.
+// - A repeated request is a write, too, so that WAIT after it covers the first one. A replica refuses that, and so
+//   does not answer from a record that its new primary may lack.
+// - Whoever repeats a named command may want to keep its record for a shorter time. It then lives as long as before.
+//   Servers before version 7 cannot compare the times themselves (GT).
+// - probe() writes the record without its reply. It tells whether the server takes writes, has memory, and lets the
+//   user write the record. Servers before version 7 cannot be asked for that right.
+// - On a full server, keep() first makes a write that needs no memory. After that, the server accepts the record.
+// - A script of the user stands before this text and runs_users_script, and may end inside a long string. So "]]" must
+//   occur in neither.
+constexpr std::string_view beginning = R"(
+if redis.replicate_commands then redis.replicate_commands() end
+local latest, kept_for = tonumber(ARGV[2]), tonumber(ARGV[4])
+local time = redis.call('TIME')
+local now = time[1] * 1000 + time[2] / 1000
+if now > latest or latest > now + kept_for / 2 then
+  return {err = string.format('ONCECLOCK %.0f', now)}
+end
+local number, first_key, form = ARGV[1], 2, ARGV[5]
+local after = #number > 16 and string.sub(number, 17)
+if after then number, first_key = string.sub(number, 1, 16), 3 end
+local function error_in(reply)
+  if type(reply) ~= 'table' or not reply.err then return nil end
+  local text = string.gsub(reply.err, '^@user_script: %d+: %-?', '')
+  text = string.gsub(text, '^ERR ACL failure in script: ', 'NOPERM ')
+  text = string.gsub(text, '^The user executing the script ', 'NOPERM the user ')
+  text = string.gsub(text, '^ERR Script attempted to access a slot being trimmed.*', 'TRYAGAIN Slot is being trimmed')
+  if not redis.acl_check_cmd then
+    text = string.match(text, '^.*%S') or text
+    if not string.find(text, '^%u%u+ ') then text = 'ERR ' .. text end
+  end
+  return text, string.match(text, '^%S*')
+end
+local record = redis.call('GET', KEYS[1])
+local last = record and string.sub(record, 1, 16) or '0000000000000000'
+if last == number then
+  local renewed
+  if redis.acl_check_cmd then
+    renewed = redis.pcall('PEXPIRE', KEYS[1], ARGV[4], 'GT')
+    if renewed == 0 then renewed = redis.pcall('SET', KEYS[1], record, 'KEEPTTL') end
+  else
+    local left = redis.pcall('PTTL', KEYS[1])
+    renewed = redis.pcall('PEXPIRE', KEYS[1], type(left) == 'number' and math.max(left, kept_for) or ARGV[4])
+  end
+  local why, code = error_in(renewed)
+  if code == 'READONLY' then return {err = why} end
+  local reply, protocol = cmsgpack.unpack(string.sub(record, 17))
+  if protocol then redis.setresp(protocol) end
+  return {why and 2 or 1, reply}
+end
+if last > number then return {err = 'ERR a later request has used the record of this one'} end
+if ARGV[3] == '0' then
+  local why, code = error_in(redis.pcall('PEXPIRE', KEYS[1], ARGV[4]))
+  if code == 'READONLY' then return {err = why} end
+  return {err = 'ONCEGONE it is not run again: it may have run, and a flush, a restart or a jump of the ' ..
+    'server\'s clock has removed its record'}
+end
+if after and string.sub(redis.call('GET', KEYS[2]) or '0000000000000000', 1, 16) < after then
+  return {err = 'ONCEORDER an earlier request of the caller has not run'}
+end
+local probed, refused, full
+local function probe()
+  probed = true
+  local why, code = error_in(redis.pcall('SET', KEYS[1], last, 'PX', ARGV[4]))
+  if code == 'OOM' then full = why else refused = why end
+end
+local function keep(value)
+  local kept = redis.pcall('SET', KEYS[1], value, 'PX', ARGV[4])
+  if not kept.err then return nil end
+  redis.pcall('PEXPIRE', KEYS[1], ARGV[4])
+  return error_in(redis.pcall('SET', KEYS[1], value, 'PX', ARGV[4]))
+end
+if not redis.acl_check_cmd or not redis.acl_check_cmd('SET', KEYS[1], '', 'PX', ARGV[4]) then probe() end
+)";
+
+// - After a write, the server does not check its memory any more. So before a write that needs none, the script finds
+//   out whether the server is full, and then refuses the later commands that need memory itself.
+// - Lua's numbers have 53 bits: a larger counter is read again as a string. Without the right for HGET, the script
+//   subtracts the rounded number from the field, and adds it again.
+// - While a slot moves, a server does not let a script use a key that is missing. If an earlier command of the same
+//   request may have removed the key, or the server was not told the keys, the request waits until the slot has moved.
+//   Two keys that never exist show that.
+constexpr std::string_view runs_commands = R"(
+local protocol = '2'
+local function exact(at, rounded)
+  local name, key = string.lower(ARGV[at]), ARGV[at + 1]
+  if name == 'incr' or name == 'incrby' or name == 'decr' or name == 'decrby' then
+    local digits = redis.pcall('GET', key)
+    return type(digits) == 'string' and digits or rounded
+  end
+  if name ~= 'hincrby' then return math.min(rounded, 9223372036854774784) end
+  local field = ARGV[at + 2]
+  if redis.acl_check_cmd and redis.acl_check_cmd('HGET', key, field) then return redis.call('HGET', key, field) end
+  local sign, opposite = rounded < 0 and '-' or '', rounded < 0 and '' or '-'
+  local digits = string.format('%.0f', math.min(math.abs(rounded), 9223372036854774784))
+  local rest = redis.call('HINCRBY', key, field, opposite .. digits)
+  redis.call('HINCRBY', key, field, sign .. digits)
+  local low = tonumber(string.sub(digits, -9)) + (rounded < 0 and -rest or rest)
+  return string.format('%s%.0f%09.0f', sign, tonumber(string.sub(digits, 1, -10)) + math.floor(low / 1e9), low % 1e9)
+end
+local several = form ~= '1' and form ~= 'k'
+local at, all = several and 7 or 6, #ARGV
+local unsure = #KEYS < first_key
+if several then
+  local used = {}
+  for i = first_key, #KEYS do
+    unsure = used[KEYS[i]]
+    if unsure then break end
+    used[KEYS[i]] = true
+  end
+end
+if unsure then
+  local why = error_in(redis.pcall('EXISTS', KEYS[1] .. ':a', KEYS[1] .. ':b'))
+  if why then
+    local moving = string.find(why, 'non local key', 1, true) or string.find(why, 'undeclared keys', 1, true)
+    return {err = moving and 'TRYAGAIN the slot is moving' or why}
+  end
+end
+if form == 't' then
+  if not redis.acl_check_cmd then return {err = 'ERR exactly-once transactions need Valkey, or Redis 7.0'} end
+  if not probed then probe() end
+  local from, nth = at, 1
+  while from <= all do
+    local code = math.abs(ARGV[from])
+    local count = code % 10000
+    local effect = code - count
+    local why = effect ~= 10000 and refused or effect == 20000 and full
+    if not redis.acl_check_cmd(unpack(ARGV, from + 1, from + count)) then
+      why = error_in(redis.pcall(unpack(ARGV, from + 1, from + count)))
+    end
+    if why then return {3, why, nth} end
+    from, nth = from + count + 1, nth + 1
+  end
+end
+local replies, size, written = {}, 0, false
+while at <= all do
+  local code, wanted = tonumber(ARGV[at]), ARGV[3]
+  if code < 0 then code, wanted = -code, '2' end
+  local count = code % 10000
+  local effect = code - count
+  if not probed and (effect == 30000 or effect == 0 and at + count < all) then probe() end
+  local why = effect ~= 10000 and refused or effect == 20000 and full
+  local reply
+  if not why then
+    if wanted ~= protocol then
+      redis.setresp(tonumber(wanted))
+      protocol = wanted
+    end
+    reply = redis.pcall(unpack(ARGV, at + 1, at + count))
+    local kind = type(reply)
+    if kind == 'number' then
+      if reply > 9007199254740991 or reply < -9007199254740991 then reply = exact(at + 1, reply) end
+    elseif kind == 'table' and reply.err then
+      why, code = error_in(reply)
+      if code == 'OOM' then full, probed = why, true end
+      if code == 'READONLY' or code == 'NOREPLICAS' or code == 'MISCONF' then refused = why end
+    elseif kind == 'nil' then
+      reply = false
+    end
+  end
+  if why then
+    reply = {err = why}
+    if why == full and form ~= 'n' and not written then refused = why end
+  elseif effect ~= 10000 then
+    written = true
+  end
+  size = size + 1
+  replies[size] = reply
+  at = at + count + 1
+end
+if protocol ~= '2' then redis.setresp(2) end
+if not several then
+  replies = replies[1]
+  if refused or form == 'k' and not written and error_in(replies) then return refused and {err = refused} or replies end
+end
+local packed = cmsgpack.pack(replies)
+if several and form ~= 't' and #packed > tonumber(ARGV[6]) then
+  for i = 1, size do
+    if #cmsgpack.pack(replies[i]) > tonumber(ARGV[6]) then replies[i] = {err = 'ONCESIZE left out'} end
+  end
+  packed = cmsgpack.pack(replies)
+end
+refused = refused or keep(number .. packed)
+if not refused then return {0, replies} end
+if not several or form == 't' or string.sub(refused, 1, 9) == 'READONLY ' then return {err = refused} end
+return {3, refused, replies}
+)";
+
+// - Nothing is written before the script runs, so that the server can kill it, and checks its memory as usual.
+// - It may fail after it has changed something, so its errors are recorded. OOM is not, if the server also refuses the
+//   record: then the script has written nothing.
+// - It may have stopped replication, and chosen another database and RESP3. The reply of SET NX shows the protocol: nil
+//   in RESP3, else false.
+constexpr std::string_view runs_users_script = R"(
+if form == 'p' and not probed then probe() end
+if refused then return {err = refused} end
+local keys, arguments = {}, {}
+for i = first_key, #KEYS do keys[#keys + 1] = KEYS[i] end
+for i = 7, #ARGV do arguments[i - 6] = ARGV[i] end
+local ran, reply = xpcall(function() return program(keys, arguments) end, function(why) return why end)
+if not ran then
+  if type(reply) ~= 'table' then
+    reply = {err = redis.acl_check_cmd and 'ERR ' .. tostring(reply) or error_in({err = tostring(reply)})}
+  end
+  reply = {err = type(reply.err) == 'string' and reply.err or 'ERR unknown error'}
+end
+redis.set_repl(redis.REPL_ALL)
+if not redis.acl_check_cmd or redis.acl_check_cmd('SELECT', ARGV[6]) then redis.pcall('SELECT', ARGV[6]) end
+if form == 's' and type(reply) == 'table' and type(reply.err) == 'string' and string.find(reply.err, 'OOM ') then
+  probe()
+  if full then return {3, full, reply} end
+end
+local value = number .. cmsgpack.pack(reply)
+refused = keep(value)
+if refused then return {3, refused, reply} end
+if sets_protocol and redis.pcall('SET', KEYS[1], '', 'NX') == nil then keep(value .. cmsgpack.pack(3)) end
+return {0, reply}
+)";
+
+// PEXPIRE comes first, so that a full server accepts SET.
+constexpr std::string_view trims_record =
+    "if string.sub(redis.call('GET', KEYS[1]) or '', 1, 16) ~= ARGV[1] then return 0 end "
+    "redis.call('PEXPIRE', KEYS[1], ARGV[2]) redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[2]) return 1";
+
+bool mentions(std::string_view program, std::string_view word) noexcept {
+    for (std::size_t at = 0; at + word.size() <= program.size(); ++at) {
+        if (same_word(program.substr(at, word.size()), word)) return true;
+    }
+    return false;
+}
+
+once_script with_digest(std::string text) {
+    std::string digest = sha1_of(text);
+    return {.text = std::move(text), .digest = std::move(digest)};
+}
+
+}  // namespace
+
+std::optional<once_status> status_of(reply_view result) noexcept {
+    if (result.kind() != value_kind::array || result.empty()) return std::nullopt;
+    const std::string_view digit = result[0].text();
+    if (digit.size() != 1 || digit[0] < '0' || digit[0] > '3') return std::nullopt;
+    const auto status = static_cast<once_status>(digit[0]);
+    if (status == once_status::refused && result.size() < 2) return std::nullopt;
+    return status;
+}
+
+reply_view reply_in(reply_view result) noexcept {
+    const std::size_t at = status_of(result) == once_status::refused ? 2 : 1;
+    return at < result.size() ? result[at] : reply_view{};  // Lua cuts off a null at the end
+}
+
+const once_script& the_once_script() {
+    static const base::immortal<once_script> script{with_digest(std::string{beginning}.append(runs_commands))};
+    return *script;
+}
+
+// The program begins on the first line, so that errors name its own lines.
+once_script once_script_with(std::string_view program) {
+    std::string text = "local function program(KEYS, ARGV, ...) ";
+    text.append(program).append("\nend local sets_protocol = ").append(mentions(program, "setresp") ? "true" : "false");
+    once_script whole = with_digest(std::move(text.append(beginning).append(runs_users_script)));
+    whole.may_publish = mentions(program, "publish");
+    return whole;
+}
+
+std::string_view the_trimming_script() noexcept {
+    return trims_record;
+}
+
+bool is_order_error(std::string_view error) noexcept {
+    return error.starts_with("ONCEORDER ");
+}
+
+bool is_gone_error(std::string_view error) noexcept {
+    return error.starts_with("ONCEGONE ");
+}
+
+bool is_size_error(std::string_view error) noexcept {
+    return error.starts_with("ONCESIZE ");
+}
+
+std::optional<std::chrono::milliseconds> read_clock_error(std::string_view error) noexcept {
+    if (!error.starts_with(clock_error)) return std::nullopt;
+    error.remove_prefix(clock_error.size());
+    std::int64_t now = 0;
+    const auto [end, problem] = std::from_chars(error.data(), error.data() + error.size(), now);
+    // The greatest integer of Lua. Sums and differences of such times cannot overflow.
+    constexpr std::int64_t latest = std::int64_t{1} << 53U;
+    if (problem != std::errc{} || now < 0 || now > latest) return std::nullopt;
+    return std::chrono::milliseconds{now};
+}
+
+}  // namespace valkeyxx::features

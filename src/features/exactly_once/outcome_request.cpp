@@ -1,0 +1,56 @@
+#include "features/exactly_once/outcome_request.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "features/exactly_once/once_records.hpp"
+#include "resp/encoder.hpp"
+#include "routing/request_text.hpp"
+
+#include <valkeyxx/command_id.hpp>
+#include <valkeyxx/config.hpp>
+#include <valkeyxx/outcome.hpp>
+#include <valkeyxx/slot.hpp>
+
+namespace valkeyxx {
+namespace {
+
+// A record of 16 bytes has a number, but no reply yet.
+constexpr std::string_view reads_the_record = R"(
+local record = redis.call('GET', KEYS[1])
+if not record or #record <= 16 then return false end
+local reply, protocol = cmsgpack.unpack(string.sub(record, 17))
+if protocol then redis.setresp(protocol) end
+return {reply}
+)";
+
+}  // namespace
+
+encoded_command detail::outcome_request(std::string_view name, std::string_view key) {
+    const std::string record = features::named_record(features::usual_once_prefix, key_slot(key), name);
+    const std::array<std::string_view, 3> args{reads_the_record, "1", record};
+    encoded_command question{command_id::eval_ro, args, encoded_command::keys::by_table};
+    question.options().set_reads(read_from::primary);  // a replica may not know of the command yet
+    question.ask_for_record();
+    return question;
+}
+
+std::string features::outcome_request_with(std::string_view prefix, std::string_view request, bool has_eval_ro) {
+    auto words = routing::words_of(request);  // EVAL_RO script 1 record
+    const std::string record = std::string{prefix}.append(words[3].substr(usual_once_prefix.size()));
+    words[3] = record;
+    if (!has_eval_ro) words[0] = "EVAL";
+    std::string made;
+    resp::append_command(made, words);
+    return made;
+}
+
+bool features::asks_for_outcome(std::string_view transaction) {
+    const auto commands = routing::queued_in(transaction);
+    return std::any_of(commands.begin(), commands.end(), [](std::string_view command) {
+        const auto words = routing::words_of(command);
+        return words.size() > 1 && words[1] == reads_the_record;
+    });
+}
+
+}  // namespace valkeyxx

@@ -1,0 +1,572 @@
+#include "features/pubsub/subscriptions.hpp"
+
+#include <algorithm>
+#include <new>
+
+#include "routing/retry/backoff.hpp"
+#include "topology/refresh_policy.hpp"
+
+#include <valkeyxx/slot.hpp>
+
+namespace valkeyxx::features {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr auto first_redial = 10ms;
+constexpr auto longest_redial = 250ms;
+constexpr auto linger = 1000ms;  // an unused link is kept for this time, since the next subscription may need it
+constexpr auto first_retry = 10ms;
+constexpr auto longest_retry = 250ms;  // after temporary errors: CLUSTERDOWN, LOADING, no known owner
+constexpr auto first_plea = 250ms;
+constexpr auto longest_plea = 1000ms;  // after other refusals: the permission may be granted later
+// Nodes learn of a migration or of a new primary at different times. Messages may have been published at the new node
+// for a while before the old one ends its subscriptions or stops answering.
+constexpr auto news_may_be_old = 1000ms;
+constexpr auto longest_answer = 1000ms;  // a topology is as old as the request for it
+constexpr int moves_at_once = 4;         // after more redirects in a row, the client waits, since the nodes disagree
+
+// The entry of the node; nullptr: there is none.
+template <class Places>
+auto place_at(Places& all, routing::node_id node) noexcept -> decltype(all.data()) {
+    const auto found =
+        std::lower_bound(all.begin(), all.end(), node, [](const auto& p, routing::node_id n) { return p.node < n; });
+    return found == all.end() || found->node != node ? nullptr : &*found;
+}
+
+}  // namespace
+
+// --- the wanted subscriptions ----------------------------------------------------------------------------------------
+
+auto subscriptions::find(channel_kind kind, std::string_view name) const -> item_id {
+    const names& those = ids_[static_cast<std::size_t>(kind)];
+    const auto found = those.find(name);
+    return found == those.end() ? no_item : found->second;
+}
+
+// A user who names a node wants the notifications of that one, and may have a subscriber for each of the others.
+bool subscriptions::needs_all_primaries(channel_kind kind, std::string_view name) const noexcept {
+    if (one_server_ || named_home_ || kind == channel_kind::shard) return false;
+    return kind == channel_kind::pattern ? routing::asks_for_notifications(name)
+                                         : routing::is_notification_channel(name);
+}
+
+auto subscriptions::want(channel_kind kind, std::string_view name, scope where) -> item_id {
+    item_id id = find(kind, name);
+    if (id == no_item) {
+        const auto known = ids_[static_cast<std::size_t>(kind)].emplace(std::string{name}, no_item).first;
+        try {
+            item fresh{.name = std::string{name}, .kind = kind, .slot = key_slot(name), .used = true};
+            fresh.notifications = needs_all_primaries(kind, name);
+            if (free_.empty()) {
+                id = static_cast<item_id>(items_.size());
+                items_.push_back(std::move(fresh));
+            } else {
+                id = free_.back();
+                free_.pop_back();
+                fresh.marked = items_[id].marked;
+                items_[id] = std::move(fresh);
+            }
+        } catch (const std::bad_alloc&) {
+            ids_[static_cast<std::size_t>(kind)].erase(known);
+            throw;
+        }
+        known->second = id;
+    }
+    item& i = items_[id];
+    if (!i.wanted()) {
+        i.was_live = i.told_refusal = i.by_itself = false;
+        i.redirects = 0;
+        i.delay = {};
+        i.retry_at = {};
+    }
+    const bool widened = (where == scope::everywhere ? i.wanted_everywhere : i.wanted_once) == 0;
+    if (widened) i.nodes.clear();  // those that follow are new for this subscriber only
+    if (where == scope::everywhere && kind != channel_kind::shard) {
+        ++i.wanted_everywhere;
+    } else if (++i.wanted_once == 1 && kind != channel_kind::shard) {
+        ++at_home_;
+    }
+    ++wishes_;
+    mark(id);
+    return id;
+}
+
+void subscriptions::unwant(item_id id, scope where) noexcept {
+    item& i = items_[id];
+    if (where == scope::everywhere && i.kind != channel_kind::shard) {
+        --i.wanted_everywhere;
+    } else if (--i.wanted_once == 0 && i.kind != channel_kind::shard) {
+        --at_home_;
+    }
+    --wishes_;
+    mark(id);
+}
+
+void subscriptions::mark(item_id id) noexcept {
+    if (std::exchange(items_[id].marked, true)) return;
+    try {
+        marked_.push_back(id);
+    } catch (const std::bad_alloc&) {
+        items_[id].marked = false;
+        look_at_all_ = true;
+    }
+}
+
+void subscriptions::begin_anew() noexcept {
+    for (item& i : items_) {
+        for (const place& p : i.places) {
+            if (p.how == standing::confirmed) i.read_until = std::min(i.read_until, links_.at(p.node).sure);
+        }
+        i.places.clear();
+        i.retry_at = {};
+        i.marked = i.told_refusal = false;
+    }
+    for (auto& [node, l] : links_) {
+        l.is = link::state::closed;
+        l.lost = false;
+        l.retry_at = {};
+        l.places = 0;
+        l.waiting.clear();
+        l.said.clear();
+    }
+    marked_.clear();
+    retries_.clear();
+    to_say_.clear();
+    steps_.clear();
+    look_at_all_ = true;
+}
+
+void subscriptions::mark_waiting(link& l) {
+    for (const item_id id : std::exchange(l.waiting, {})) mark(id);
+}
+
+// --- events ----------------------------------------------------------------------------------------------------------
+
+void subscriptions::drop_place(item_id id, routing::node_id node) {
+    links_[node].places -= std::erase_if(items_[id].places, [=](const place& p) { return p.node == node; });
+    mark(id);
+}
+
+// The item is not live any more. If it was not live before, because it is wanted from several nodes and another one was
+// lost, its gap may begin earlier than known so far.
+// @param sure  all messages that its node sent before this time have been read
+void subscriptions::lose(item_id id, time_point sure) {
+    item& i = items_[id];
+    const time_point begin = std::max(sure - news_may_be_old, i.first_live);
+    const bool was_live = std::exchange(i.live, false);
+    i.lost_at = was_live ? begin : std::min(i.lost_at, begin);
+    if (was_live && i.wanted()) tell(message_kind::gap_began, id, routing::no_node);
+}
+
+void subscriptions::link_ready(routing::node_id node, time_point now) {
+    link& l = links_[node];
+    l.is = link::state::ready;
+    l.bad = false;
+    l.sure = l.unused_since = now;
+    mark_waiting(l);
+}
+
+void subscriptions::link_lost(routing::node_id node, bool alive, time_point now) {
+    link& l = links_[node];
+    l.is = link::state::closed;
+    l.said.clear();
+    ++l.failures;
+    l.bad = !alive || l.failures > 2;  // a node that accepts connections and closes them at once is no better
+    l.lost = true;
+    // After the loss of a working link, the client reconnects at once. Otherwise settle() chooses the time.
+    l.retry_at = alive && l.failures == 1 ? now : time_point::max();
+    mark_waiting(l);
+    if (l.places != 0) {
+        for (item_id id = 0; id < items_.size(); ++id) {
+            const place* const p = place_at(items_[id].places, node);
+            if (p == nullptr) continue;
+            const bool confirmed = p->how == standing::confirmed;
+            drop_place(id, node);
+            if (confirmed) lose(id, l.sure);
+        }
+    }
+    if (alive) return;
+    want_refresh_ = true;
+    steps_.push_back({.what = step::act::suspect, .node = node});
+}
+
+bool subscriptions::pushed(routing::node_id node, bool subscribed, channel_kind kind, std::string_view name) {
+    const item_id id = find(kind, name);
+    if (id == no_item) return !subscribed;
+    item& i = items_[id];
+    auto& said = links_[node].said;
+    if (subscribed) {
+        place* const p = place_at(i.places, node);
+        if (!said.subscribed(id) || p == nullptr) return false;
+        p->how = standing::confirmed;
+        i.redirects = 0;
+        i.delay = {};
+        i.told_refusal = i.by_itself = false;
+        mark(id);
+        return true;
+    }
+    said.unsubscribed(id);
+    const place* const p = place_at(i.places, node);
+    // The client has requested this, or the push concerns an older subscription than the one that was just sent.
+    if (p == nullptr || p->how != standing::confirmed) return true;
+    // The slot has moved, or the shard has failed over. The client subscribes at the known owner at once. If that is
+    // still this node, its reply names the new one.
+    drop_place(id, node);
+    i.dismissed = kind == channel_kind::shard;
+    lose(id, links_[node].sure);
+    want_refresh_ = true;
+    informed_ = node;
+    return true;
+}
+
+auto subscriptions::replied(routing::node_id node, std::optional<std::string_view> error, routing::router& routes,
+                            time_point now) -> subscription_dialogue::verdict {
+    const auto verdict = links_[node].said.replied(error);
+    switch (verdict) {
+        case subscription_dialogue::verdict::over:
+            finished(node);
+            break;
+        case subscription_dialogue::verdict::refused:
+            refused(node, *error, routes, now);
+            break;
+        case subscription_dialogue::verdict::broken:
+            break;
+    }
+    return verdict;
+}
+
+void subscriptions::finished(routing::node_id node) {
+    link& l = links_[node];
+    const auto done = l.said.finish();
+    l.failures = 0;
+    l.delay = {};
+    l.sure = done.at;
+    if (done.subscribe) return;
+    for (const item_id id : done.items) drop_place(id, node);
+}
+
+void subscriptions::refused(routing::node_id node, std::string_view why, routing::router& routes, time_point now) {
+    const auto& command = links_[node].said.oldest();
+    if (!command.subscribe) return;  // the slot has moved, or there was no subscription: it has ended in any case
+    const routing::redirect r = routing::read_redirect(why);
+    for (const item_id id : command.items) {
+        drop_place(id, node);
+        if (r.kind == routing::rejection::none && command.items.size() > 1) {
+            items_[id].by_itself = true;  // the others may be allowed
+        } else {
+            refused_one(id, node, r, why, routes, now);
+        }
+    }
+}
+
+void subscriptions::refused_one(item_id id, routing::node_id node, const routing::redirect& r, std::string_view why,
+                                routing::router& routes, time_point now) {
+    item& i = items_[id];
+    const bool moved = r.kind == routing::rejection::moved && !one_server_;
+    if (moved && redirected(id, node, r, routes)) return;
+    if (moved || (r.kind != routing::rejection::none && r.kind != routing::rejection::moved)) {
+        want_refresh_ = true;
+        later(id, first_retry, longest_retry, routes, now);
+        return;
+    }
+    if (i.wanted() && !std::exchange(i.told_refusal, true)) tell(message_kind::refused, id, node, std::string{why});
+    later(id, first_plea, longest_plea, routes, now);
+}
+
+// Whether the redirect leads to another node that can be used at once.
+bool subscriptions::redirected(item_id id, routing::node_id node, const routing::redirect& r, routing::router& routes) {
+    if (!r.target || ++items_[id].redirects > moves_at_once) return false;
+    const routing::node_id to = routes.named(*r.target, node);
+    if (to == routing::no_node || to == node) return false;
+    if (routes.primary(r.slot) != to) {
+        routes.moved(r.slot, to);
+        look_at_all_ = want_refresh_ = true;
+        informed_ = to;
+    }
+    return true;
+}
+
+void subscriptions::later(item_id id, duration first, duration longest, routing::router& routes, time_point now) {
+    item& i = items_[id];
+    i.redirects = 0;
+    i.delay = routing::decorrelated(i.delay, first, longest, routes.random());
+    i.retry_at = now + i.delay;
+    retries_.emplace(i.retry_at, id);
+}
+
+// --- decisions -------------------------------------------------------------------------------------------------------
+
+void subscriptions::settle(routing::router& routes, time_point now) {
+    watch_topology(routes, now);
+    const auto mark_all = [this] {
+        if (!std::exchange(look_at_all_, false)) return;
+        for (item_id id = 0; id < items_.size(); ++id) mark(id);
+    };
+    mark_all();
+    while (!retries_.empty() && retries_.begin()->first <= now) {
+        mark(retries_.begin()->second);
+        retries_.erase(retries_.begin());
+    }
+    for (auto& [node, l] : links_) {
+        if (std::exchange(l.lost, false)) pace(l, routes.random(), now);
+        if (l.is == link::state::closed && l.retry_at <= now) mark_waiting(l);
+    }
+    choose_home(routes);
+    mark_all();  // in case there was no memory to mark a single item
+    for (const item_id id : std::exchange(marked_, {})) look_at(id, routes, now);
+    for (auto& [what, items] : std::exchange(to_say_, {})) {
+        links_[what.node].said.said(what.subscribe, items, now);
+        steps_.push_back({.what = what.subscribe ? step::act::subscribe : step::act::unsubscribe,
+                          .node = what.node,
+                          .kind = what.kind,
+                          .items = std::move(items)});
+    }
+    close_unused(now);
+    if (std::exchange(want_refresh_, false)) {
+        refresh_at_ = now + topology::refresh_gap(refresh_every, routes.random());
+        steps_.push_back({.what = step::act::refresh, .node = std::exchange(informed_, routing::no_node)});
+    }
+}
+
+void subscriptions::watch_topology(routing::router& routes, time_point now) {
+    maps_before_ = maps_;
+    if (std::exchange(adoptions_, routes.adoptions()) != routes.adoptions()) {
+        maps_.add(now, routes.told_by());
+        look_at_all_ = true;
+        refresh_at_ = now + topology::refresh_gap(refresh_every, routes.random());
+    }
+    if (watches_topology() && now >= refresh_at_) want_refresh_ = true;
+}
+
+void subscriptions::pace(link& l, base::random& dice, time_point now) noexcept {
+    if (l.is != link::state::closed || l.retry_at != time_point::max()) return;
+    l.delay = routing::decorrelated<duration>(l.delay, first_redial, longest_redial, dice);
+    l.retry_at = now + l.delay;
+}
+
+bool subscriptions::is_bad(routing::node_id node) const {
+    const auto found = links_.find(node);
+    return found != links_.end() && found->second.bad;
+}
+
+void subscriptions::choose_home(routing::router& routes) {
+    if (at_home_ == 0) {
+        home_ = routing::no_node;
+        return;
+    }
+    if (!named_home_ && home_ != routing::no_node && may_be_home(home_, routes) && !is_bad(home_)) return;
+    const routing::node_id better = named_home_ ? routes.member_at(*named_home_) : best_home(routes);
+    if (better == home_) return;
+    home_ = better;
+    for (item_id id = 0; id < items_.size(); ++id) {
+        if (items_[id].used && items_[id].kind != channel_kind::shard) mark(id);
+    }
+}
+
+// The nodes of a cluster forward published messages to all others. Without a cluster, a primary forwards them only to
+// its replicas. One that was replaced gets no more messages, although it still answers.
+bool subscriptions::may_be_home(routing::node_id node, const routing::router& routes) const {
+    return one_server_ ? routes.is_primary(node) : routes.serves(node);
+}
+
+// Any node will do. But PUBLISH returns the number of subscribers at the node that it was sent to. So this prefers the
+// default node, which gets PUBLISH, and this client's subscribers are counted.
+routing::node_id subscriptions::best_home(routing::router& routes) const {
+    const auto good = [this](routing::node_id n) { return n != routing::no_node && !is_bad(n); };
+    if (one_server_) return routes.primary(0);
+    if (const routing::node_id together = routes.default_node(); good(together)) return together;
+    const auto members = routes.members();
+    const auto found = std::find_if(members.begin(), members.end(), good);
+    if (found != members.end()) return *found;
+    // No node can be reached: chooses the one that can be tried soonest.
+    const auto soonest = std::min_element(
+        members.begin(), members.end(),
+        [this](routing::node_id a, routing::node_id b) { return links_.at(a).retry_at < links_.at(b).retry_at; });
+    return soonest == members.end() ? routing::no_node : *soonest;
+}
+
+std::vector<routing::node_id> subscriptions::targets(const item& i, const routing::router& routes) const {
+    std::vector<routing::node_id> where;
+    if (i.wanted_everywhere != 0 || (i.notifications && i.wanted())) where = routes.primaries();
+    if (i.wanted_once != 0) {
+        const routing::node_id one = i.kind == channel_kind::shard ? routes.primary(i.slot) : home_;
+        if (one != routing::no_node && std::find(where.begin(), where.end(), one) == where.end()) where.push_back(one);
+    }
+    return where;
+}
+
+void subscriptions::look_at(item_id id, routing::router& routes, time_point now) {
+    item& i = items_[id];
+    i.marked = false;
+    if (!i.used) return;
+    const auto where = targets(i, routes);
+    for (place& p : i.places) p.wanted = false;
+    for (const routing::node_id node : where) {
+        if (place* const p = place_at(i.places, node)) p->wanted = true;
+    }
+    for (place& p : i.places) {
+        if (p.how == standing::confirmed && !p.wanted) leave(id, p);
+    }
+    if (i.wanted() && i.retry_at <= now) {
+        for (const routing::node_id node : where) {
+            if (place_at(i.places, node) == nullptr) ask(id, node, now);
+        }
+        if (where.empty()) {
+            want_refresh_ = true;
+            later(id, first_retry, longest_retry, routes, now);
+        }
+    }
+    update(id, where, routes, now);
+    if (!i.wanted() && i.places.empty()) forget(id);
+}
+
+void subscriptions::leave(item_id id, place& p) {
+    p.how = standing::leaving;
+    say(id, p.node, false);
+}
+
+void subscriptions::ask(item_id id, routing::node_id node, time_point now) {
+    link& l = links_[node];
+    if (l.is == link::state::ready) {
+        auto& places = items_[id].places;
+        const auto next = std::find_if(places.begin(), places.end(), [=](const place& p) { return p.node > node; });
+        places.insert(next, {.node = node, .how = standing::asked});
+        ++l.places;
+        say(id, node, true);
+        return;
+    }
+    l.waiting.insert(id);
+    if (l.is == link::state::opening || now < l.retry_at) return;
+    l.is = link::state::opening;
+    steps_.push_back({.what = step::act::open, .node = node});
+}
+
+void subscriptions::say(item_id id, routing::node_id node, bool subscribe) {
+    const item& i = items_[id];
+    to_say_[{.node = node,
+             .subscribe = subscribe,
+             .kind = i.kind,
+             .slot = i.kind == channel_kind::shard ? i.slot : std::uint16_t{0},
+             .by_itself = subscribe && i.by_itself ? id : no_item}]
+        .push_back(id);
+}
+
+// If the item is wanted from a node from which it was not wanted before: when the client had the last topology without
+// this change. The new node may have had messages for it since then.
+auto subscriptions::known_before_move(item& i, const std::vector<routing::node_id>& where, bool live,
+                                      const routing::router& routes) const -> std::optional<time_point> {
+    if (where.empty()) return std::nullopt;
+    const auto is_in = [](const std::vector<routing::node_id>& all, routing::node_id node) {
+        return std::find(all.begin(), all.end(), node) != all.end();
+    };
+    const bool moved =
+        !i.nodes.empty() && i.nodes != where &&
+        std::any_of(where.begin(), where.end(), [&](routing::node_id node) { return !is_in(i.nodes, node); });
+    std::optional<time_point> known;
+    // A primary ends the subscription to a shard channel as soon as it gives the slot away. But one that was replaced
+    // may have been cut off, and have learned of it late.
+    const bool told_late = moved && !(i.dismissed && routes.is_primary(i.nodes.front()));
+    if (told_late && one_server_) {
+        known = routes.confirmed_at();
+    } else if (told_late) {
+        known = maps_before_.last();
+        for (const routing::node_id node : i.nodes) {
+            if (!is_in(where, node)) known = std::min(*known, maps_before_.last_except_by(node));
+        }
+    }
+    if (live || i.kind != channel_kind::shard) {
+        i.nodes = where;
+        i.dismissed = false;
+    }
+    return known;
+}
+
+void subscriptions::update(item_id id, const std::vector<routing::node_id>& where, const routing::router& routes,
+                           time_point now) {
+    item& i = items_[id];
+    const bool live =
+        i.wanted() && !where.empty() && std::all_of(where.begin(), where.end(), [&](routing::node_id node) {
+            const place* const p = place_at(i.places, node);
+            return p != nullptr && p->how == standing::confirmed;
+        });
+    const auto known = known_before_move(i, where, live, routes);
+    const time_point read_until = std::exchange(i.read_until, time_point::max());
+    if (!live || known) {
+        time_point sure = std::min({now, read_until, known ? *known - longest_answer : now});
+        for (const place& p : i.places) sure = std::min(sure, links_[p.node].sure);
+        if (i.live || known || read_until != time_point::max()) lose(id, sure);
+    }
+    if (live && !std::exchange(i.live, true)) {
+        const bool again = std::exchange(i.was_live, true);
+        if (!again) i.first_live = now;
+        tell(again ? message_kind::gap : message_kind::subscribed, id, where.front());
+        notices_.back().to = now;
+    }
+}
+
+void subscriptions::forget(item_id id) {
+    item& i = items_[id];
+    tell(message_kind::unsubscribed, id, routing::no_node);
+    ids_[static_cast<std::size_t>(i.kind)].erase(i.name);
+    i = {};
+    free_.push_back(id);
+}
+
+void subscriptions::close_unused(time_point now) {
+    for (auto& [node, l] : links_) {
+        if (l.is != link::state::ready) continue;
+        if (l.places != 0 || !l.said.empty()) {
+            l.unused_since = now;
+        } else if (now - l.unused_since >= linger) {
+            l.is = link::state::closed;
+            l.failures = 0;
+            l.delay = {};
+            l.retry_at = {};
+            steps_.push_back({.what = step::act::close, .node = node});
+        }
+    }
+}
+
+auto subscriptions::due() const -> std::optional<time_point> {
+    std::optional<time_point> soonest;
+    const auto note = [&](time_point t) { soonest = soonest ? std::min(*soonest, t) : t; };
+    if (look_at_all_) note({});
+    if (!retries_.empty()) note(retries_.begin()->first);
+    if (watches_topology()) note(refresh_at_);
+    for (const auto& [node, l] : links_) {
+        if (l.is == link::state::closed && !l.waiting.empty()) note(l.retry_at);
+        if (l.is == link::state::ready && l.places == 0 && l.said.empty()) note(l.unused_since + linger);
+    }
+    return soonest;
+}
+
+// --- the current state -----------------------------------------------------------------------------------------------
+
+bool subscriptions::takes(item_id id, routing::node_id node) const noexcept {
+    const item& i = items_[id];
+    const place* const p = i.wanted() ? place_at(i.places, node) : nullptr;
+    return p != nullptr && p->how == standing::confirmed;
+}
+
+bool subscriptions::waits_for_link() const noexcept {
+    return std::any_of(links_.begin(), links_.end(), [this](const auto& known) {
+        const link& l = known.second;
+        return l.is == link::state::closed &&
+               std::any_of(l.waiting.begin(), l.waiting.end(), [this](item_id id) { return items_[id].wanted(); });
+    });
+}
+
+void subscriptions::tell(message_kind what, item_id id, routing::node_id node, std::string text) {
+    const item& i = items_[id];
+    notices_.push_back({.what = what,
+                        .item = id,
+                        .kind = i.kind,
+                        .name = i.name,
+                        .node = node,
+                        .from = i.lost_at,
+                        .to = {},
+                        .text = std::move(text)});
+}
+
+}  // namespace valkeyxx::features

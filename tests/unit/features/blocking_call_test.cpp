@@ -1,0 +1,140 @@
+// What is sent for a command that blocks, at first and each time again.
+#include "features/blocking/blocking_call.hpp"
+
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <initializer_list>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/random.hpp"
+#include "routing/request_text.hpp"
+#include "support/wire.hpp"
+
+namespace valkeyxx::features::blocking_call_test {
+namespace {
+
+using namespace std::chrono_literals;
+using testing::array;
+using testing::bulk;
+using testing::reply_from;
+using testing::request;
+
+constexpr blocking_call::time_point start{1h};
+
+struct sliced {
+    explicit sliced(std::initializer_list<std::string_view> words, std::chrono::milliseconds slice = 3s)
+        : bytes{request(words)}, call{*routing::listed(routing::words_of(bytes)), bytes, start, slice} {}
+
+    std::string bytes;
+    blocking_call call;
+};
+
+value last_entry(std::string_view id) {
+    return reply_from(array({array({bulk(id), array({bulk("f"), bulk("v")})})}));
+}
+
+TEST(blocking_call, that_is_short_is_sent_as_it_was_written) {
+    sliced pop{{"BLPOP", "k", "1.50"}};
+    EXPECT_EQ(pop.call.send(start + 1ms).command, pop.bytes);
+    EXPECT_FALSE(pop.call.goes_on(start + 2s));
+}
+
+TEST(blocking_call, of_one_millisecond_is_not_left_for_the_server_to_round_to_zero) {
+    EXPECT_EQ((sliced{{"BLPOP", "k", "0.001"}}.call.send(start).command), request({"BLPOP", "k", "0.0011"}));
+}
+
+TEST(blocking_call, is_sent_again_with_the_time_that_is_left) {
+    sliced pop{{"BLPOP", "k", "2"}};
+    EXPECT_EQ(pop.call.send(start + 950ms).command, request({"BLPOP", "k", "1.050"}));
+    EXPECT_EQ(pop.call.send(start + 1s).command, request({"BLPOP", "k", "1"}));
+    EXPECT_EQ(pop.call.send(start + 2s).command, request({"BLPOP", "k", "0.0011"})) << "0 would be for ever";
+    sliced read{{"XREAD", "BLOCK", "2000", "STREAMS", "k", "0"}};
+    EXPECT_EQ(read.call.send(start + 9s).command, request({"XREAD", "BLOCK", "1", "STREAMS", "k", "0"}));
+}
+
+TEST(blocking_call, has_its_time_at_the_place_of_its_command) {
+    EXPECT_EQ((sliced{{"BLMPOP", "0", "1", "k", "LEFT"}}.call.send(start).command),
+              request({"BLMPOP", "3", "1", "k", "LEFT"}));
+    EXPECT_EQ((sliced{{"BLMOVE", "a", "0", "LEFT", "LEFT", "60"}}.call.send(start).command),
+              request({"BLMOVE", "a", "0", "LEFT", "LEFT", "3"}));
+    EXPECT_EQ(
+        (sliced{{"XREADGROUP", "GROUP", "BLOCK", "0", "block", "0", "STREAMS", "k", ">"}}.call.send(start).command),
+        request({"XREADGROUP", "GROUP", "BLOCK", "0", "block", "3000", "STREAMS", "k", ">"}));
+}
+
+TEST(blocking_call, goes_on_after_its_slice_but_not_if_somebody_has_ended_it) {
+    sliced pop{{"BLPOP", "k", "0"}};
+    EXPECT_EQ(pop.call.send(start).blocks_for, 3s);
+    EXPECT_FALSE(pop.call.goes_on(start + 1s));
+    EXPECT_TRUE(pop.call.goes_on(start + 3s));
+}
+
+TEST(blocking_call, without_slices_gets_all_of_its_time) {
+    sliced pop{{"BLPOP", "k", "0"}, 0s};
+    const auto next = pop.call.send(start + 1h);
+    EXPECT_EQ(next.command, pop.bytes);
+    EXPECT_EQ(next.blocks_for, std::nullopt);
+    EXPECT_FALSE(pop.call.goes_on(start + 2h));
+}
+
+TEST(blocking_call, ends_at_its_time_however_late_each_reply_is) {
+    base::random dice{40};
+    for (int run = 0; run < 1000; ++run) {
+        const std::chrono::milliseconds whole{1 + dice.below(20'000)};
+        const std::string time = std::to_string(whole.count());
+        sliced read{{"XREAD", "BLOCK", time, "STREAMS", "k", "0"}, std::chrono::milliseconds{50 + dice.below(4000)}};
+        auto now = start;
+        do {
+            const auto blocks_for = read.call.send(now).blocks_for.value_or(0ms);
+            ASSERT_GE(blocks_for, 1ms);
+            now += blocks_for + std::chrono::milliseconds{dice.below(100)};
+        } while (read.call.goes_on(now));
+        EXPECT_GE(now - start, whole);
+        EXPECT_LE(now - start, whole + 200ms);
+    }
+}
+
+TEST(read_from_now, continues_from_the_last_id_of_each_stream) {
+    sliced read{{"XREAD", "BLOCK", "0", "STREAMS", "a", "$", "c", "$", "5-0", "$"}};
+    const auto first = read.call.send(start);
+    EXPECT_EQ(first.questions, (std::vector{request({"XREVRANGE", "a", "+", "-", "COUNT", "1"}),
+                                            request({"XREVRANGE", "c", "+", "-", "COUNT", "1"})}));
+    EXPECT_EQ(first.command, request({"XREAD", "STREAMS", "a", "$", "c", "$", "5-0", "$"}));
+    read.call.answered(last_entry("7-1"));
+    EXPECT_FALSE(read.call.reads_from_ids());
+    read.call.answered(reply_from(array({})));
+    EXPECT_TRUE(read.call.reads_from_ids());
+    EXPECT_TRUE(read.call.goes_on(start));
+    EXPECT_EQ(read.call.send(start).command,
+              request({"XREAD", "BLOCK", "3000", "STREAMS", "a", "$", "c", "7-1", "5-0", "0-0"}));
+}
+
+TEST(read_from_now, asks_again_after_a_redirect_but_keeps_what_it_knows) {
+    sliced read{{"XREAD", "BLOCK", "0", "STREAMS", "a", "b", "$", "$"}};
+    static_cast<void>(read.call.send(start));
+    read.call.answered(last_entry("1-1"));
+    read.call.answered(reply_from("-ASK 1 10.0.0.1:7000\r\n"));
+    EXPECT_EQ(read.call.send(start).command, request({"XREAD", "STREAMS", "a", "b", "1-1", "$"}));
+    read.call.answered(last_entry("2-1"));
+    read.call.answered(last_entry("3-1"));
+    EXPECT_EQ(read.call.send(start).command, request({"XREAD", "BLOCK", "3000", "STREAMS", "a", "b", "1-1", "3-1"}));
+}
+
+TEST(read_from_now, blocks_once_if_the_server_does_not_tell_the_id) {
+    for (const std::string_view answer : {"-NOPERM no\r\n", "+OK\r\n", "*1\r\n:1\r\n"}) {
+        sliced read{{"XREAD", "BLOCK", "0", "STREAMS", "a", "$"}};
+        static_cast<void>(read.call.send(start));
+        read.call.answered(reply_from(answer));
+        EXPECT_FALSE(read.call.must_not_be_sent_again());
+        EXPECT_EQ(read.call.send(start).command, read.bytes);
+        EXPECT_TRUE(read.call.must_not_be_sent_again());
+        EXPECT_FALSE(read.call.goes_on(start + 1h));
+    }
+}
+
+}  // namespace
+}  // namespace valkeyxx::features::blocking_call_test

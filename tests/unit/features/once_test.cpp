@@ -1,0 +1,353 @@
+// Commands that take effect once: their request, their records, and which of a pipeline go together.
+#include "features/exactly_once/once_dialogue.hpp"
+#include "features/exactly_once/once_groups.hpp"
+#include "features/exactly_once/once_records.hpp"
+#include "features/exactly_once/once_request.hpp"
+#include "features/exactly_once/once_script.hpp"
+
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "routing/request_text.hpp"
+
+#include <valkeyxx/slot.hpp>
+#include <valkeyxx/valkeyxx.hpp>
+
+namespace valkeyxx::features::once_test {
+namespace {
+
+using namespace std::chrono_literals;
+using namespace commands;
+using words = std::vector<std::string_view>;
+
+once_member member(const encoded_command& c) {
+    return member_of_pipeline(c.bytes(), c.facts(), c.options(), false);
+}
+
+TEST(once_request, contains_the_keys_and_the_commands) {
+    const auto first = incr("{a}1").encoded();
+    const auto second = raw("MSET", "{a}2", "x\r\n", "{a}3", "").encoded();
+    const std::vector<once_member> both{member(first), member(second)};
+    once_request r{once_form::several, {.name = "record", .number = 12, .kept_for = 1min}, both, 500};
+    r.set_terms(1700000000123ms, 3);
+    const words expected{"EVALSHA",
+                         the_once_script().digest,
+                         "4",
+                         "record",
+                         "{a}1",
+                         "{a}2",
+                         "{a}3",
+                         "0000000000000012",
+                         "0001700000000123",
+                         "3",
+                         "60000",
+                         "n",
+                         "500",
+                         "20002",
+                         "INCR",
+                         "{a}1",
+                         "20005",
+                         "MSET",
+                         "{a}2",
+                         "x\r\n",
+                         "{a}3",
+                         ""};
+    EXPECT_EQ(routing::words_of(r.bytes()), expected);
+    r.set_terms(5ms, 2);
+    EXPECT_EQ(routing::words_of(r.bytes())[8], "0000000000000005");
+    EXPECT_EQ(routing::words_of(r.bytes())[9], "2");
+
+    const auto whole = with_script(r.bytes(), the_once_script());
+    const std::string all = whole.head + std::string{whole.tail};
+    EXPECT_EQ(routing::request_size(all), all.size());
+    auto changed = expected;
+    changed[0] = "EVAL";
+    changed[1] = the_once_script().text;
+    changed[8] = "0000000000000005";
+    changed[9] = "2";
+    EXPECT_EQ(routing::words_of(all), changed);
+}
+
+TEST(once_request, names_the_request_before_it) {
+    const auto command = incr("{a}1").encoded();
+    const std::vector<once_member> one{member(command)};
+    once_request first{once_form::one, {.name = "record 1", .number = 12, .kept_for = 1min}, one};
+    once_request second{once_form::one, {.name = "r2", .number = 3, .kept_for = 1min}, one};
+    once_request third{once_form::one, {.name = "third", .number = 45, .kept_for = 1min}, one};
+    second.run_after(first);
+    third.run_after(second);
+    second.set_terms(1700000000123ms, 3);
+    const auto found = routing::words_of(second.bytes());
+    const words expected{"EVALSHA",
+                         the_once_script().digest,
+                         "3",
+                         "r2",
+                         "record 1",
+                         "{a}1",
+                         "00000000000000030000000000000012",
+                         "0001700000000123",
+                         "3",
+                         "60000",
+                         "1",
+                         "20002",
+                         "INCR",
+                         "{a}1"};
+    EXPECT_EQ(found, expected);
+    EXPECT_EQ(routing::request_size(second.bytes()), second.bytes().size());
+    EXPECT_EQ(routing::words_of(third.bytes())[4], "r2");
+    EXPECT_EQ(routing::words_of(third.bytes())[6], "00000000000000450000000000000003");
+
+    const std::size_t size = second.bytes().size();
+    second.set_terms(1ms, 2, false);  // the first request has ended
+    EXPECT_EQ(routing::words_of(second.bytes())[6], "00000000000000030000000000000000");
+    EXPECT_EQ(second.bytes().size(), size);
+}
+
+TEST(once_request, name_of_the_user_follows_the_command) {
+    const auto c = decrby("stock", 2).exactly_once("order 1\r\n", 24h).encoded();
+    EXPECT_EQ(without_once_name(c.bytes()), decrby("stock", 2).encoded().bytes());
+    EXPECT_EQ(read_once_name(c.bytes()).text, "order 1\r\n");
+    EXPECT_EQ(read_once_name(c.bytes()).kept_for, 24h);
+}
+
+TEST(once_request, name_is_kept_for_a_time_that_servers_accept) {
+    const auto c = incr("orders").exactly_once("order 1", std::chrono::milliseconds::max()).encoded();
+    const std::chrono::milliseconds kept_for = read_once_name(c.bytes()).kept_for;
+    EXPECT_GT(kept_for, 24h * 365);
+    EXPECT_LT(kept_for, std::chrono::milliseconds::max() / 2);  // it is added to the time since 1970
+}
+
+TEST(once_request, last_name_of_the_user_counts) {
+    const auto c = decrby("stock", 2).exactly_once("order 1", 24h).exactly_once("order 2", 1h).encoded();
+    EXPECT_EQ(without_once_name(c.bytes()), decrby("stock", 2).encoded().bytes());
+    EXPECT_EQ(read_once_name(c.bytes()).text, "order 2");
+    EXPECT_EQ(read_once_name(c.bytes()).kept_for, 1h);
+}
+
+TEST(once_request, obstacles) {
+    const auto obstacle = [](const encoded_command& c) {
+        const char* const why = once_obstacle(member(c), false);
+        return std::string{why != nullptr ? why : "none"};
+    };
+    EXPECT_EQ(obstacle(incr("k").encoded()), "none");
+    EXPECT_EQ(obstacle(del("{k}1", "{k}2").encoded()), "none");
+    EXPECT_EQ(obstacle(raw("XADD", "k", "*", "f", "v").encoded()), "none");
+    EXPECT_EQ(obstacle(del("a", "b").encoded()), "it has keys of several slots");
+    EXPECT_EQ(once_obstacle(member(del("a", "b").encoded()), true), nullptr);
+    EXPECT_EQ(obstacle(raw("XREADGROUP", "GROUP", "BLOCK", "c", "STREAMS", "k", ">").encoded()), "none");
+    EXPECT_EQ(obstacle(raw("XREADGROUP", "GROUP", "g", "c", "BLOCK", "0", "STREAMS", "k", ">").encoded()),
+              "scripts cannot run it");
+    EXPECT_EQ(obstacle(publish("c", "m").encoded()), "it has no key");
+    EXPECT_EQ(obstacle(blpop("k", 1s).encoded()), "scripts cannot run it");
+    EXPECT_EQ(obstacle(eval("return 1", {"k"}).encoded()), "none");
+    EXPECT_EQ(obstacle(eval("#!lua flags=no-writes\nreturn 1", {"k"}).encoded()), "its script has flags (#!)");
+    EXPECT_EQ(obstacle(fcall("f", {"k"}).encoded()), "scripts cannot run it");
+    EXPECT_EQ(obstacle(raw("TS.ADD", "k", "$", "1").encoded()), "the client does not know the command");
+    EXPECT_EQ(obstacle(raw("INCR", "k", "2").encoded()), "it has the wrong number of arguments");
+    EXPECT_EQ(obstacle(raw("BITFIELD", "k", "GET", "i64", "0").encoded()),
+              "scripts cannot return its integers exactly");
+    EXPECT_EQ(obstacle(raw("BITFIELD_RO", "k", "GET", "i64", "0").encoded()),
+              "scripts cannot return its integers exactly");
+    std::vector<std::string_view> many(8000, "x");
+    many[0] = "RPUSH";
+    EXPECT_EQ(obstacle(encoded_command{many}), "scripts cannot run commands with so many arguments");
+}
+
+TEST(once_request, without_keys_has_only_the_records) {
+    const auto command = raw("RPOPLPUSH", "{a}1", "{a}2").encoded();
+    const std::vector<once_member> one{member(command)};
+    const once_request first{once_form::one, {.name = "r1", .number = 12, .kept_for = 1min}, one};
+    once_request second{once_form::one, {.name = "r2", .number = 3, .kept_for = 1min}, one};
+    second.run_after(first);
+    once_request keyless = second.without_keys();
+    keyless.set_terms(5ms, 3, false);
+    second.set_terms(5ms, 3, false);
+    words expected = routing::words_of(second.bytes());
+    expected[2] = "2";
+    expected.erase(expected.begin() + 5, expected.begin() + 7);
+    EXPECT_EQ(routing::words_of(keyless.bytes()), expected);
+    EXPECT_EQ(routing::request_size(keyless.bytes()), keyless.bytes().size());
+
+    const std::string trimming = second.trimming();
+    EXPECT_EQ(routing::words_of(trimming),
+              (words{"EVAL", the_trimming_script(), "1", "r2", "0000000000000003", "60000"}));
+}
+
+struct once_attempts : ::testing::Test {
+    // Whether the server may run this attempt if it has no record.
+    bool may_run(routing::node_id node, std::chrono::milliseconds latest, bool in_doubt) {
+        dialogue.begin_attempt({.node = node, .latest = latest, .protocol = 3, .in_doubt = in_doubt});
+        const words all = routing::words_of(dialogue.bytes());
+        return all[all.size() - 6] == "3";
+    }
+
+    const encoded_command command = incr("k").encoded();
+    once_dialogue dialogue{
+        {once_form::one, {.name = "r", .number = 1, .kept_for = 10min}, std::vector{member(command)}},
+        nullptr,
+        10min,
+        false};
+};
+
+TEST_F(once_attempts, node_that_has_answered_does_not_run_it_again) {
+    EXPECT_TRUE(may_run(1, 1h, false));
+    dialogue.answered(1);
+    EXPECT_FALSE(may_run(1, 1h, false));
+    EXPECT_TRUE(may_run(2, 1h, false));
+}
+
+TEST_F(once_attempts, after_a_lost_reply_it_does_not_run_if_the_clock_has_jumped) {
+    EXPECT_TRUE(may_run(1, 1h, false));
+    EXPECT_TRUE(may_run(1, 1h, true));
+    EXPECT_FALSE(dialogue.refused("ONCECLOCK 7200000"));
+    EXPECT_FALSE(may_run(1, 2h, true));
+    EXPECT_FALSE(may_run(1, 1h, true));  // the clock has been set back, but the record is gone
+}
+
+TEST_F(once_attempts, clock_may_differ_by_any_time_while_it_has_not_run) {
+    EXPECT_TRUE(may_run(1, 1h, false));
+    EXPECT_FALSE(dialogue.refused("ONCECLOCK 7200000"));
+    EXPECT_TRUE(may_run(1, 2h, false));
+    EXPECT_TRUE(may_run(1, 2h, true));
+}
+
+TEST_F(once_attempts, denied_key_is_left_out_once) {
+    EXPECT_FALSE(dialogue.refused("NOPERM User app has no permissions to run the 'evalsha' command"));
+    EXPECT_TRUE(dialogue.refused("NOPERM No permissions to access a key"));
+    EXPECT_EQ(routing::words_of(dialogue.bytes())[2], "1");
+    EXPECT_FALSE(dialogue.refused("NOPERM No permissions to access a key"));
+}
+
+TEST(once_script, its_clock_error_tells_the_time) {
+    EXPECT_EQ(read_clock_error("ONCECLOCK 1700000000123"), 1700000000123ms);
+    EXPECT_FALSE(read_clock_error("ONCECLOCK "));
+    EXPECT_FALSE(read_clock_error("ONCECLOCK -9223372036854775808"));
+    EXPECT_FALSE(read_clock_error("ONCECLOCK 9223372036854775807"));
+    EXPECT_FALSE(read_clock_error("ERR unknown command"));
+}
+
+TEST(once_records, record_serves_one_request_at_a_time_and_its_numbers_grow) {
+    once_records records{0x0123'4567'89ab'cdefU, "app:"};
+    const auto a = records.take(7);
+    const auto b = records.take(7);
+    const auto elsewhere = records.take(8);
+    EXPECT_EQ(a.number, 1U);
+    EXPECT_EQ(b.number, 1U);
+    EXPECT_EQ((std::set{records.name_of(a), records.name_of(b), records.name_of(elsewhere)}).size(), 3U);
+    EXPECT_EQ(key_slot(records.name_of(a)), 7);
+    EXPECT_EQ(key_slot(records.name_of(elsewhere)), 8);
+    EXPECT_EQ(key_slot(named_record("app}:", 9, "any {name} }{")), 9);
+    EXPECT_TRUE(records.name_of(a).starts_with("app:{"));
+    const std::string name = records.name_of(b);
+    records.give_back(b);
+    const auto next = records.take(7);
+    EXPECT_EQ(records.name_of(next), name);
+    EXPECT_EQ(next.number, 2U);
+}
+
+std::vector<std::vector<std::uint32_t>> grouped(const std::vector<encoded_command>& commands, once_scope which,
+                                                bool one_server = false) {
+    std::vector<once_member> all;
+    for (const auto& c : commands) all.push_back(member(c));
+    std::vector<std::vector<std::uint32_t>> found;
+    for (const auto& group : group_once(all, which, one_server)) found.push_back(group.commands);
+    return found;
+}
+
+TEST(once_groups, slot_with_a_harmful_command_goes_together) {
+    const std::vector<encoded_command> commands{get("a").encoded(), get("b").encoded(), incr("a").encoded(),
+                                                set("b", "1").encoded(), get("a").encoded()};
+    using groups = std::vector<std::vector<std::uint32_t>>;
+    EXPECT_EQ(grouped(commands, once_scope::harmful), (groups{{0, 2, 4}, {1, 3}}));
+    EXPECT_EQ(grouped(commands, once_scope::marked), groups{});
+}
+
+TEST(once_groups, commands_that_can_be_repeated_as_they_are_need_no_record) {
+    using groups = std::vector<std::vector<std::uint32_t>>;
+    const auto read = get("a").encoded();
+    const auto write = set("a", "1").encoded();
+    EXPECT_EQ(grouped({read, read, read}, once_scope::harmful), groups{});
+    EXPECT_EQ(grouped({write, read, read}, once_scope::harmful), groups{});
+    EXPECT_EQ(grouped({write, expire("a", 1min).encoded()}, once_scope::harmful), (groups{{0, 1}}));
+}
+
+TEST(once_groups, command_with_keys_of_several_slots_joins_all_on_one_server) {
+    using groups = std::vector<std::vector<std::uint32_t>>;
+    const std::vector<encoded_command> commands{incr("a").encoded(), raw("RPOPLPUSH", "a", "b").encoded(),
+                                                get("b").encoded()};
+    EXPECT_EQ(grouped(commands, once_scope::harmful, true), (groups{{0, 1, 2}}));
+    EXPECT_EQ(grouped(commands, once_scope::harmful, false), (groups{{0}}));
+}
+
+TEST(once_groups, command_that_cannot_join_keeps_its_place) {
+    using groups = std::vector<std::vector<std::uint32_t>>;
+    const std::vector<encoded_command> commands{incr("a").encoded(),     eval("return 1", {"a"}).encoded(),
+                                                incr("a").encoded(),     get("a").encoded(),
+                                                del("a", "b").encoded(), incr("a").encoded()};
+    EXPECT_EQ(grouped(commands, once_scope::harmful), (groups{{0}, {2, 3}, {5}}));
+}
+
+TEST(once_groups, only_marked_slots_if_the_client_does_not_ask_for_more) {
+    using groups = std::vector<std::vector<std::uint32_t>>;
+    const std::vector<encoded_command> commands{incr("a").exactly_once().encoded(), incr("b").encoded(),
+                                                get("a").encoded()};
+    EXPECT_EQ(grouped(commands, once_scope::marked), (groups{{0, 2}}));
+}
+
+TEST(once_groups, command_that_takes_effect_once_by_itself_needs_others_to_do_so) {
+    using groups = std::vector<std::vector<std::uint32_t>>;
+    const groups around{{0}, {2}};
+    const auto beside = [](const encoded_command& c, once_scope which) {
+        return grouped({get("a").encoded(), c, set("a", "1").encoded(), get("b").encoded()}, which);
+    };
+    EXPECT_EQ(beside(eval("return 1", {"a"}).encoded(), once_scope::harmful), around);
+    EXPECT_EQ(beside(script{"return 1"}.call({"a"}).encoded(), once_scope::harmful), around);
+    EXPECT_EQ(beside(eval("return 1", {"a"}).exactly_once().encoded(), once_scope::marked), around);
+    for (const auto which : {once_scope::marked, once_scope::harmful}) {
+        EXPECT_EQ(beside(incr("a").exactly_once("name", 1h).encoded(), which), around);
+        EXPECT_EQ(beside(set("a", "2").exactly_once("name", 1h).encoded(), which), around);
+    }
+    // These run at most once, or may be repeated.
+    EXPECT_EQ(beside(eval("#!lua\nreturn 1", {"a"}).exactly_once().encoded(), once_scope::marked), groups{});
+    EXPECT_EQ(beside(fcall("f", {"a"}).exactly_once().encoded(), once_scope::marked), groups{});
+    EXPECT_EQ(beside(script{"return 1"}.call_ro({"a"}).exactly_once().encoded(), once_scope::marked), groups{});
+    EXPECT_EQ(beside(eval("return 1", {"a"}).encoded(), once_scope::marked), groups{});
+}
+
+TEST(once_groups, write_speaks_for_its_group) {
+    const auto speaker = [](const std::vector<encoded_command>& commands) {
+        std::vector<once_member> all;
+        for (const auto& c : commands) all.push_back(member(c));
+        return group_once(all, once_scope::harmful, false).at(0).harmful;
+    };
+    const auto read = get("a").encoded();
+    const auto write = set("a", "1").encoded();
+    const auto harmful = incr("a").encoded();
+    EXPECT_EQ(speaker({read, write, write}), 1U);
+    EXPECT_EQ(speaker({read, write, harmful, harmful}), 2U);
+}
+
+TEST(once_groups, commands_without_a_slot_are_cheap_among_those_for_many_slots) {
+    std::vector<encoded_command> commands;
+    for (int i = 0; i < 200'000; ++i) {
+        commands.push_back(incr(std::to_string(i)).encoded());
+        commands.push_back(publish("news", "x").encoded());
+    }
+    EXPECT_EQ(grouped(commands, once_scope::harmful).size(), 200'000U);
+}
+
+TEST(once_groups, long_ones_are_split) {
+    const std::vector<encoded_command> commands(2500, incr("a").encoded());
+    const auto found = grouped(commands, once_scope::harmful);
+    ASSERT_EQ(found.size(), 3U);
+    EXPECT_EQ(found[0].size(), 1000U);
+    EXPECT_EQ(found[2].front(), 2000U);
+    EXPECT_EQ(found[2].back(), 2499U);
+}
+
+}  // namespace
+}  // namespace valkeyxx::features::once_test
