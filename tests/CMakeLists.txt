@@ -72,7 +72,8 @@ if(NOT VALKEYXX_TLS)
 endif()
 
 option(VALKEYXX_TEST_STRUCTURE "Test what no build changes: layers, documents, headers, packaging" ON)
-set(VALKEYXX_TESTS_LEFT_OUT "" CACHE STRING "Folders of tests that a build could find nothing in, such as unit/commands")
+set(VALKEYXX_TESTS_LEFT_OUT "" CACHE STRING
+  "Tests that a build could find nothing in: folders, such as unit/commands, or how the paths of files begin")
 
 add_custom_target(valkeyxx_unit_tests)
 
@@ -95,6 +96,9 @@ function(valkeyxx_tests kind folder timeout)
   set(name ${kind}_${folder})
   file(GLOB sources CONFIGURE_DEPENDS ${kind}/${folder}/*.cpp)
   list(FILTER sources EXCLUDE REGEX "${files_left_out}")
+  foreach(beginning IN LISTS VALKEYXX_TESTS_LEFT_OUT)
+    list(FILTER sources EXCLUDE REGEX "/tests/${beginning}[^/]*$")
+  endforeach()
   add_executable(${name} ${sources})
   target_link_libraries(${name} PRIVATE
     valkeyxx_${kind}_main valkeyxx_all_faces valkeyxx_internal_headers)
@@ -152,10 +156,10 @@ endif()
 # The hand-over between threads, as it is, in a world where they run one at a time and in every order. The headers of that
 # world stand in for those of src/ with the same names.
 if(NOT unit/hand_over IN_LIST VALKEYXX_TESTS_LEFT_OUT AND LINUX AND NOT CMAKE_CROSSCOMPILING)
-  add_executable(unit_hand_over model/hand_over_test.cpp model/schedule.cpp
+  add_executable(unit_hand_over hand_over/hand_over_test.cpp hand_over/schedule.cpp
     ${PROJECT_SOURCE_DIR}/src/client/engine/threads/leader_follower.cpp
     ${PROJECT_SOURCE_DIR}/src/client/engine/threads/leader_follower_thread.cpp)
-  target_include_directories(unit_hand_over PRIVATE model ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/include)
+  target_include_directories(unit_hand_over PRIVATE hand_over ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/include)
   target_link_libraries(unit_hand_over PRIVATE GTest::gtest_main Boost::headers Threads::Threads)
   valkeyxx_warnings(unit_hand_over)
   add_dependencies(valkeyxx_unit_tests unit_hand_over)
@@ -187,7 +191,7 @@ endif()
 valkeyxx_tests(unit testing 600 TOGETHER)
 
 # Real servers, which the program starts and stops itself, in a private network namespace.
-foreach(group asio calls client cluster connection exactly_once pubsub replicas servers support topology types)
+foreach(group asio cache calls client cluster connection exactly_once pubsub replicas servers topology types)
   valkeyxx_tests(integration ${group} 600)
 endforeach()
 foreach(group patterns sentinel testing tls)
@@ -224,7 +228,7 @@ endif()
 if(TARGET valkeyxx_cli)
   valkeyxx_tests(unit cli 600 TOGETHER)
   valkeyxx_tests(unit fuzz 600 TOGETHER)  # replays the corpus of the fuzzers
-  valkeyxx_tests(integration programs 600 COST 50)  # a program with a sanitizer takes a fifth of a second to start
+  valkeyxx_tests(integration cli 600 COST 50)  # a program with a sanitizer takes a fifth of a second to start
   # Of which a fifth goes into a search for leaks, though the system takes back what a program leaves.
   get_property(tests DIRECTORY PROPERTY TESTS)
   list(FILTER tests INCLUDE REGEX "^integration\\.cli_")
@@ -254,13 +258,13 @@ if(TARGET unit_fuzz)
   valkeyxx_headers_of(unit_fuzz cli)
   target_compile_definitions(unit_fuzz PRIVATE VALKEYXX_FUZZ_CORPUS="${PROJECT_SOURCE_DIR}/tests/fuzz/corpus")
 endif()
-if(TARGET integration_programs)
-  valkeyxx_headers_of(integration_programs cli)
-  target_compile_definitions(integration_programs PRIVATE VALKEYXX_CLI="$<TARGET_FILE:valkeyxx_cli>")
-  target_compile_definitions(integration_programs PRIVATE
+if(TARGET integration_cli)
+  valkeyxx_headers_of(integration_cli cli)
+  target_compile_definitions(integration_cli PRIVATE VALKEYXX_CLI="$<TARGET_FILE:valkeyxx_cli>")
+  target_compile_definitions(integration_cli PRIVATE
     $<$<BOOL:$<TARGET_PROPERTY:valkeyxx_cli,HAS_PLAIN_PROMPT>>:VALKEYXX_PLAIN_PROMPT>)
-  target_link_libraries(integration_programs PRIVATE GTest::gmock)
-  add_dependencies(integration_programs valkeyxx_cli)
+  target_link_libraries(integration_cli PRIVATE GTest::gmock)
+  add_dependencies(integration_cli valkeyxx_cli)
 endif()
 if(VALKEYXX_BUILD_EXAMPLES)
   valkeyxx_tests(integration examples 600 COST 50)  # the recipes run through seven failovers

@@ -35,7 +35,7 @@ struct repetition {
     std::string_view closing;
 };
 
-// Each was seen in a reply of a server. tests/integration/programs/cli_secrets_test.cpp requests them again.
+// Each was seen in a reply of a server. tests/integration/cli/cli_secrets_test.cpp requests them again.
 constexpr std::array repetitions{
     repetition{"ACL SETUSER modifier '"sv, "': "sv},  // a password, in the worst case
     repetition{"in acl selector starting at '"sv, "'"sv},
