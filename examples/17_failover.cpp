@@ -21,7 +21,7 @@ int main(int argc, char** argv) {
     try {
         vk::config settings = vk::parse_url(argv[1]).value();
         settings.repeat = vk::repeat_policy::exactly_once;  // a write whose reply is lost is sent again, and runs once
-        settings.min_replicas_acknowledging = 1;            // it succeeds only when a replica has it
+        settings.min_replicas_acknowledging = 1;            // such a write waits for a replica; a plain SET does not
         settings.command_timeout = 60s;                     // enough for a failover, and for a replica to return
         vk::cluster cluster{settings};
 
@@ -30,7 +30,7 @@ int main(int argc, char** argv) {
         for (int i = 0; i < 10'000; ++i) {
             balance = cluster.execute(incrby("balance", 5));  // the primary may die at any moment
         }
-        std::cout << "balance: " << balance << '\n';  // 50000: no write is lost, and none counts twice
+        std::cout << "balance: " << balance << '\n';  // 50000: no increment is lost or counts twice
     } catch (const std::exception& failure) {
         std::cerr << failure.what() << '\n';
         return 1;
