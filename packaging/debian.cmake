@@ -1,6 +1,6 @@
 # Debian packages of a build with VALKEYXX_SHARED_TOO, for cpack: the shared library, the archive, and the command-line
 # program, which needs no other package of ours.
-# scripts/release/package.sh calls it: version=0.3.0 built=FOLDER cpack -G DEB --config packaging/debian.cmake
+# scripts/release/package.sh calls it: version=0.4.0 built=FOLDER cpack -G DEB --config packaging/debian.cmake
 set(version $ENV{version})
 string(REGEX MATCH "^[0-9]+\\.[0-9]+" abi "${version}")  # before 1.0 every minor version may change the ABI
 set(library libvalkeyxx${abi})
