@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "integration/fixtures/clients/cache_world.hpp"
+#include "integration/fixtures/servers/replicated_cluster.hpp"
 #include "support/features.hpp"
 #include "support/world.hpp"
 #include "testing/servers/cluster.hpp"
@@ -24,14 +25,8 @@ namespace {
 using namespace std::chrono_literals;
 using namespace commands;
 
-struct servers {
-    valkey_cluster nodes{{.shards = 3, .replicas = 1, .node_timeout = 1s}};
-    void wait() { nodes.wait(); }
-};
-const auto registered = use_world<servers>();
-
 valkey_cluster& nodes() {
-    return world<servers>().nodes;
+    return world<replicated_cluster>().nodes;
 }
 
 template <class Client>

@@ -16,6 +16,7 @@
 
 #include "integration/fixtures/clients/cache_world.hpp"
 #include "integration/fixtures/faults/kill.hpp"
+#include "integration/fixtures/servers/replicated_cluster.hpp"
 #include "support/features.hpp"
 #include "support/world.hpp"
 #include "testing/servers/cluster.hpp"
@@ -31,14 +32,8 @@ using namespace commands;
 
 using clock = std::chrono::steady_clock;
 
-struct servers {
-    valkey_cluster nodes{{.shards = 3, .replicas = 1, .node_timeout = 1s}};
-    void wait() { nodes.wait(); }
-};
-const auto registered = use_world<servers>();
-
 valkey_cluster& nodes() {
-    return world<servers>().nodes;
+    return world<replicated_cluster>().nodes;
 }
 
 int number_in(const std::optional<std::string>& value) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "integration/fixtures/processes/cli_program.hpp"
+#include "integration/fixtures/servers/one_server.hpp"
 #include "support/saved_text.hpp"
 #include "support/world.hpp"
 #include "testing/servers/server.hpp"
@@ -16,12 +17,6 @@
 namespace valkeyxx::testing::cli_saved_files_test {
 
 namespace {
-
-struct servers {
-    valkey_server single{};
-    void wait() { single.wait(); }
-};
-const auto registered = use_world<servers>();
 
 /// What is told of a way whose name has this in it, the first that fits; empty: it is loaded.
 using causes = std::vector<std::pair<std::string, std::string>>;
@@ -34,9 +29,9 @@ struct loaded {
 loaded load(const std::string& bytes) {
     const temp_dir folder;
     std::ofstream{folder.file("sample"), std::ios::binary} << bytes;
-    auto admin = world<servers>().single.admin();
+    auto admin = server().admin();
     admin({"FLUSHALL"});
-    auto program = cli({"pipe", "--url", url_of(world<servers>().single.port()), folder.file("sample")});
+    auto program = cli({"pipe", "--url", url_of(server().port()), folder.file("sample")});
     return {std::move(program), admin({"DEBUG", "DIGEST"})};
 }
 

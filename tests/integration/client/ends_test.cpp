@@ -28,6 +28,7 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/servers/one_server.hpp"
 #include "support/features.hpp"
 #include "support/program.hpp"
 #include "support/server_report.hpp"
@@ -50,14 +51,8 @@ using namespace commands;
 namespace asio = boost::asio;
 using text = std::optional<std::string>;
 
-struct servers {
-    valkey_server one;
-    void wait() { one.wait(); }
-};
-const auto registered = use_world<servers>();
-
 config settings() {
-    config c{.seeds = {{"127.0.0.1", world<servers>().one.port()}}};
+    config c{.seeds = {{"127.0.0.1", server().port()}}};
     c.command_timeout = stretched(10s);
     return c;
 }
@@ -468,7 +463,7 @@ TEST(a_synchronous_subscriber, that_goes_wakes_who_waits_for_its_messages) {
         auto waiting = std::async(std::launch::async, [from] { return thrown_by([from] { return from->next(); }); });
         // Only a thread that is in next() brings it to the server.
         poll_until("the subscription", [&] {
-            return world<servers>().one.admin().call({"PUBSUB", "NUMSUB", channel}).items.at(1).text == "1";
+            return server().admin().call({"PUBSUB", "NUMSUB", channel}).items.at(1).text == "1";
         });
         going.reset();
         EXPECT_EQ(waiting.get(), errc::client_closed);
@@ -610,7 +605,7 @@ TEST(a_synchronous_client, that_is_closed_ends_its_calls_at_once) {
         waiting.push_back(
             std::async(std::launch::async, [&c, list] { return c.try_execute(blpop({list}, 0s)).error().which(); }));
     }
-    wait_for_blocked(world<servers>().one, 3);
+    wait_for_blocked(server(), 3);
     const stopwatch since;
     c.close();
     for (auto& w : waiting) EXPECT_EQ(w.get(), errc::client_closed);

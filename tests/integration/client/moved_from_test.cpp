@@ -10,6 +10,7 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/servers/one_server.hpp"
 #include "support/thrown.hpp"
 #include "support/world.hpp"
 #include "testing/servers/server.hpp"
@@ -23,14 +24,8 @@ namespace {
 
 using namespace commands;
 
-struct servers {
-    valkey_server one;
-    void wait() { one.wait(); }
-};
-const auto registered = use_world<servers>();
-
 config settings() {
-    return {.seeds = {{"127.0.0.1", world<servers>().one.port()}}};
+    return {.seeds = {{"127.0.0.1", server().port()}}};
 }
 
 template <class Use>
@@ -111,7 +106,7 @@ TEST(what_was_moved_from, refuses_each_command_of_a_pipeline) {
 }
 
 TEST(what_was_moved_from, refuses_of_clients_for_sentinels) {
-    const config there{.seeds = {{"127.0.0.1", world<servers>().one.port()}}, .service = "orders"};
+    const config there{.seeds = {{"127.0.0.1", server().port()}}, .service = "orders"};
     sentinel s{there};
     async_sentinel a{there};
     const sentinel s_now{std::move(s)};

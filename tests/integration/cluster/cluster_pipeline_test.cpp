@@ -15,6 +15,7 @@
 #include "integration/fixtures/clients/all_faces.hpp"
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/faults/kill.hpp"
+#include "integration/fixtures/servers/replicated_cluster.hpp"
 #include "support/features.hpp"
 #include "support/thrown.hpp"
 #include "support/world.hpp"
@@ -30,15 +31,8 @@ using namespace std::chrono_literals;
 using namespace commands;
 namespace asio = boost::asio;
 
-struct servers {
-    valkey_cluster nodes{{.shards = 3, .replicas = 1, .node_timeout = 1s}};
-    void wait() { nodes.wait(); }
-};
-
-const auto registered = use_world<servers>();
-
 valkey_cluster& nodes() {
-    return world<servers>().nodes;
+    return world<replicated_cluster>().nodes;
 }
 
 class cluster_pipeline : public ::testing::TestWithParam<int> {

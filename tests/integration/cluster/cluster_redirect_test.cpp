@@ -14,6 +14,7 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/servers/replicated_cluster.hpp"
 #include "support/features.hpp"
 #include "support/world.hpp"
 #include "testing/servers/cluster.hpp"
@@ -27,15 +28,8 @@ using namespace std::chrono_literals;
 using namespace commands;
 namespace asio = boost::asio;
 
-struct servers {
-    valkey_cluster nodes{{.shards = 3, .replicas = 1, .node_timeout = 1s}};
-    void wait() { nodes.wait(); }
-};
-
-const auto registered = use_world<servers>();
-
 valkey_cluster& nodes() {
-    return world<servers>().nodes;
+    return world<replicated_cluster>().nodes;
 }
 
 class cluster_redirect : public ::testing::Test {

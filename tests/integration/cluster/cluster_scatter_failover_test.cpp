@@ -15,6 +15,7 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/faults/kill.hpp"
+#include "integration/fixtures/servers/replicated_cluster.hpp"
 #include "support/server_report.hpp"
 #include "support/world.hpp"
 #include "testing/servers/cluster.hpp"
@@ -27,15 +28,8 @@ namespace {
 using namespace std::chrono_literals;
 using namespace commands;
 
-struct servers {
-    valkey_cluster nodes{{.shards = 3, .replicas = 1, .node_timeout = 1s}};
-    void wait() { nodes.wait(); }
-};
-
-const auto registered = use_world<servers>();
-
 valkey_cluster& nodes() {
-    return world<servers>().nodes;
+    return world<replicated_cluster>().nodes;
 }
 
 class cluster_scatter_failover : public ::testing::Test {

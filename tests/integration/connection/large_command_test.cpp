@@ -15,6 +15,7 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/processes/in_child.hpp"
+#include "integration/fixtures/servers/one_server.hpp"
 #include "support/memory.hpp"
 #include "support/sanitizer.hpp"
 #include "support/thrown.hpp"
@@ -33,15 +34,8 @@ using boost::asio::use_future;
 
 constexpr std::size_t size = 40'000'000;  // more than all buffers in between take
 
-struct servers {
-    valkey_server one{};
-    void wait() { one.wait(); }
-};
-
-const auto registered = use_world<servers>();
-
 config settings(std::chrono::milliseconds patience = 20s) {
-    config c = config_to(world<servers>().one.port());
+    config c = config_to(server().port());
     c.command_timeout = stretched(patience);
     c.connect_timeout = stretched(5s);
     return c;
@@ -83,7 +77,7 @@ TEST(large_command, arrives_as_it_is_with_others_around_it) {
 }
 
 TEST(large_command, that_is_given_up_half_way_spoils_nothing) {
-    valkey_server& server = world<servers>().one;
+    valkey_server& server = testing::server();
     client waiting{settings(300ms)};
     async_client started{settings(300ms)};
     poll_until("both to be connected", [&] {
@@ -139,7 +133,7 @@ std::string medium(std::size_t i) {
 
 TEST(medium_commands, arrive_as_they_are_also_if_the_socket_accepts_only_a_part) {
     constexpr std::size_t many = 200;  // 19 MB
-    valkey_server& server = world<servers>().one;
+    valkey_server& server = testing::server();
     client waiting{settings()};
     async_client started{settings()};
     for (const bool paused : {false, true}) {

@@ -11,6 +11,7 @@
 #include <boost/asio/co_spawn.hpp>
 
 #include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/servers/replicated_cluster.hpp"
 #include "support/features.hpp"
 #include "support/world.hpp"
 #include "testing/servers/cluster.hpp"
@@ -25,18 +26,11 @@ using namespace std::chrono_literals;
 using namespace commands;
 namespace asio = boost::asio;
 
-struct servers {
-    valkey_cluster nodes{{.shards = 3, .replicas = 1, .node_timeout = 1s}};
-    void wait() { nodes.wait(); }
-};
-
-const auto registered = use_world<servers>();
-
 class shared_locks : public ::testing::Test {
   protected:
-    shared_locks() { world<servers>().nodes.flush_all(); }
+    shared_locks() { world<replicated_cluster>().nodes.flush_all(); }
 
-    config settings = config_for(world<servers>().nodes);
+    config settings = config_for(world<replicated_cluster>().nodes);
     cluster c{settings};
 };
 

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <system_error>
 
+#include "integration/fixtures/servers/one_server.hpp"
 #include "support/world.hpp"
 #include "testing/protocol/resp_text.hpp"
 #include "testing/proxy/fault_proxy.hpp"
@@ -20,13 +21,6 @@ namespace {
 using namespace std::chrono_literals;
 using clock = std::chrono::steady_clock;
 
-struct servers {
-    valkey_server server;
-    void wait() { server.wait(); }
-};
-
-const auto registered = use_world<servers>();
-
 std::error_code error_of(const std::function<void()>& action) {
     try {
         action();
@@ -41,7 +35,7 @@ std::error_code error_of_ping(admin& client) {
 }
 
 struct support_proxy : ::testing::Test {
-    fault_proxy proxy{world<servers>().server.port()};
+    fault_proxy proxy{server().port()};
     admin client{proxy.port()};
     const std::string long_text = std::string(200, 'x');
 };
