@@ -79,13 +79,6 @@ set_target_properties(valkeyxx_alloc_count PROPERTIES
   PREFIX "" LIBRARY_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
 add_dependencies(valkeyxx_bench valkeyxx_alloc_count)
 
-# Not a peer but a question to ourselves: which way of doing I/O. Only run_io.py runs it, from a folder of its own.
-valkeyxx_bench_program(valkeyxx_bench_io io_asio.cpp io_epoll.cpp io_stream.cpp)
-target_link_libraries(valkeyxx_bench_io PRIVATE valkeyxx valkeyxx_io)
-set_target_properties(valkeyxx_bench_io PROPERTIES
-  RUNTIME_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/io)
-add_dependencies(valkeyxx_bench_io valkeyxx_alloc_count)
-
 # What a hung shard does to the others. Only run_isolation.py runs it, from a folder of its own.
 add_executable(valkeyxx_bench_isolation isolation.cpp)
 target_link_libraries(valkeyxx_bench_isolation PRIVATE valkeyxx::valkeyxx)
@@ -111,7 +104,7 @@ endif()
 
 # No test runs these, so they are only built on request; `make check` does.
 add_custom_target(valkeyxx_bench_others)
-foreach(program valkeyxx_bench_io valkeyxx_bench_isolation valkeyxx_bench_pubsub valkeyxx_bench_replicas)
+foreach(program valkeyxx_bench_isolation valkeyxx_bench_pubsub valkeyxx_bench_replicas)
   if(TARGET ${program})
     set_target_properties(${program} PROPERTIES EXCLUDE_FROM_ALL ON)
     add_dependencies(valkeyxx_bench_others ${program})
