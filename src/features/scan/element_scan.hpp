@@ -36,8 +36,6 @@ class element_scan {
     element_scan(element_settings settings, sink use) : settings_{std::move(settings)}, use_{std::move(use)} {}
 
     [[nodiscard]] bool finished() const noexcept { return stage_ == stage::end; }
-    /// How often the scan has started again.
-    [[nodiscard]] int restarts() const noexcept { return restarts_; }
     /// Where it goes if no node is given: a replica that has the key, or its primary.
     [[nodiscard]] bool from_replicas() const noexcept { return settings_.from_replicas; }
     /// The node for the next command; nullopt: the node that has the key. Requires !finished().

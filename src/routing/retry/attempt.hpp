@@ -30,7 +30,7 @@ constexpr read_from with_replicas(read_from how) noexcept {
 
 enum class action : std::uint8_t {
     send,    ///< send the command to `node` (after ASKING, if `asking`), then report on_error() or on_lost()
-    wait,    ///< wait until `delay` has passed or the topology has changed, then report on_timer()
+    wait,    ///< wait until `delay` has passed or the topology has changed, then call start() again
     finish,  ///< the attempt has ended; `how` gives the reason
 };
 
@@ -172,8 +172,6 @@ class attempt {
     /// There is no connection, since the node refuses the credentials. The command has not run, and another attempt at
     /// this node would fail in the same way.
     step on_shut_out(router& routes, const retry_policy& policy);
-    /// The delay has passed, or there is a new topology.
-    step on_timer(router& routes, const retry_policy& policy) noexcept { return start(routes, policy); }
 
     /// The command has blocked for a slice of its time without a result. The next slice has all retries again.
     step next_slice(router& routes, const retry_policy& policy) noexcept {

@@ -49,7 +49,7 @@ class world {
                 now_ += s.delay;
                 if (now_ > deadline) return;  // the engine ends it
                 if (random_() % 300 == 0) routes_.adopt(map(), routes_.tick());
-                s = a.on_timer(routes_, policy_);
+                s = a.start(routes_, policy_);
                 continue;
             }
             const auto roll = random_() % 100;

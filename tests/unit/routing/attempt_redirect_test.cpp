@@ -42,7 +42,7 @@ TEST_F(attempt_test, moved_of_a_guessed_key_names_the_slot_from_then_on) {
     EXPECT_EQ(primary(866), "a:1");
     for (int i = 0; i < 3; ++i) {
         EXPECT_EQ(words(a.on_error("TRYAGAIN x", routes, policy)), "wait");
-        EXPECT_EQ(words(a.on_timer(routes, policy)), "send b:2");
+        EXPECT_EQ(words(a.start(routes, policy)), "send b:2");
     }
 
     attempt wrong{write};
@@ -115,7 +115,7 @@ TEST_F(attempt_test, nodes_that_send_it_round_and_round_end_it_after_max_redirec
         int redirects = 0;
         while (s.act != action::finish) {
             ASSERT_LE(redirects, 16);
-            s = s.act == action::wait ? a.on_timer(routes, policy)
+            s = s.act == action::wait ? a.start(routes, policy)
                                       : a.on_error(error[static_cast<std::size_t>(redirects++ % 2)], routes, policy);
         }
         EXPECT_EQ(words(s), "finish too_many_redirects refresh");

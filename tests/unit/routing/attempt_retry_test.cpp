@@ -33,7 +33,7 @@ TEST_F(attempt_test, after_a_wait_it_goes_where_the_map_then_says) {
     a.start(routes, policy);
     a.on_error("CLUSTERDOWN x", routes, policy);
     routes.adopt(shard_map{{{.primary = {"3", {"c", 3}}, .replicas = {}, .slots = {{0, 16383}}}}}, routes.tick());
-    EXPECT_EQ(words(a.on_timer(routes, policy)), "send c:3");
+    EXPECT_EQ(words(a.start(routes, policy)), "send c:3");
 }
 
 TEST_F(attempt_test, waits_are_at_most_three_times_the_last_the_first_three_times_the_first_delay) {
@@ -51,7 +51,7 @@ TEST_F(attempt_test, waits_are_at_most_three_times_the_last_the_first_three_time
             ASSERT_LE(delay, (i == 0 ? policy.first_delay : last) * 3);
             seen.insert(delay);
             last = delay;
-            a.on_timer(other, policy);
+            a.start(other, policy);
         }
     }
     EXPECT_GT(seen.size(), 3000U);  // jitter: hardly any two alike
@@ -115,7 +115,7 @@ TEST_F(attempt_test, script_that_must_start_over_again_does_so_after_a_pause) {
         const step again = a.start_over(routes, policy);
         EXPECT_EQ(words(again), "wait");
         EXPECT_TRUE(again.own_reason);
-        EXPECT_EQ(words(a.on_timer(routes, policy)), "send a:1");
+        EXPECT_EQ(words(a.start(routes, policy)), "send a:1");
     }
 }
 

@@ -43,7 +43,7 @@ struct attempt_story : ::testing::Test {
 
     step tell(attempt& a, std::string_view event) {
         if (event == "start") return a.start(routes, policy);
-        if (event == "timer") return a.on_timer(routes, policy);
+        if (event == "timer") return a.start(routes, policy);
         if (event == "lost unsent") return a.on_lost({.sent = false}, routes, policy);
         if (event == "shut out") return a.on_shut_out(routes, policy);
         if (event == "lost sent") return a.on_lost({.sent = true}, routes, policy);

@@ -180,7 +180,7 @@ TEST_F(attempt_test, reads_of_the_server_that_was_named_go_there_and_nowhere_els
     EXPECT_EQ(words(first.on_error(refusal, routes, policy)), "send a:1 reading");
     EXPECT_FALSE(first.may_go_elsewhere(routes, policy));
     EXPECT_EQ(words(first.on_lost({.sent = true}, routes, policy)), "wait refresh");
-    EXPECT_EQ(words(first.on_timer(routes, policy)), "send a:1 reading");
+    EXPECT_EQ(words(first.start(routes, policy)), "send a:1 reading");
     subject s = read;
     s.reads = true;
     EXPECT_EQ(play(s, {}), "send a:1 reading");
@@ -291,10 +291,10 @@ TEST_F(attempt_test, waits_for_the_topology_while_nobody_is_known_to_serve_it) {
     const step patient{.act = action::wait, .refresh = true, .delay = policy.max_delay};
     attempt uncovered{{.route = key_route::slot, .slot = 16383}};
     EXPECT_EQ(uncovered.start(routes, policy), patient);
-    EXPECT_EQ(uncovered.on_timer(routes, policy), patient);
+    EXPECT_EQ(uncovered.start(routes, policy), patient);
     EXPECT_EQ(uncovered.at(), no_node);
     routes.moved(16383, node({"c", 3}));
-    EXPECT_EQ(words(uncovered.on_timer(routes, policy)), "send c:3");
+    EXPECT_EQ(words(uncovered.start(routes, policy)), "send c:3");
     EXPECT_EQ(uncovered.sends(), 1);
 
     router empty{1};
