@@ -25,9 +25,9 @@
 #include "chaos/load.hpp"
 #include "chaos/membership.hpp"
 #include "chaos/replica_reader.hpp"
-#include "chaos/schedule.hpp"
 #include "chaos/surveyor.hpp"
 #include "support/private_network.hpp"
+#include "testing/random/rounds.hpp"
 
 namespace valkeyxx::chaos {
 namespace {
@@ -71,10 +71,11 @@ void inject_faults(const stage& on, const settings& s, const std::atomic<bool>& 
     const auto from = clock::now();
     const auto end = from + s.length;
     base::random random{on.seed};
-    schedule order{faults.size(), random.next()};
+    std::mt19937_64 for_order{random.next()};
+    testing::rounds<fault> order{faults};
     while (clock::now() < end && !failed) {
         std::this_thread::sleep_for(std::chrono::milliseconds{random.below(1500)});
-        const fault& next = faults[order.next()];
+        const fault next = order.next(for_order);
         if (next.needs != 0s && clock::now() + next.needs > end) continue;
         {
             const std::lock_guard lock{printing};

@@ -28,10 +28,7 @@ fault_schedule::fault_schedule(std::vector<fault_kind> kinds, std::uint64_t seed
     : kinds_{std::move(kinds)}, random_{seed} {}
 
 planned_fault fault_schedule::next() {
-    if (left_.empty()) left_ = kinds_;
-    std::swap(left_[random_() % left_.size()], left_.back());
-    const fault_kind kind = left_.back();
-    left_.pop_back();
+    const fault_kind kind = kinds_.next(random_);
     const bool is_outage = kind == fault_kind::hang_primary || kind == fault_kind::kill_primary;
     return {
         .kind = kind, .choice = random_(), .before = between(20, 200), .length = between(50, is_outage ? 3000 : 500)};

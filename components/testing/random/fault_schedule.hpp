@@ -6,6 +6,8 @@
 #include <random>
 #include <vector>
 
+#include "testing/random/rounds.hpp"
+
 #include <valkeyxx/testing/random_faults.hpp>
 
 namespace valkeyxx::testing {
@@ -33,8 +35,7 @@ class fault_schedule {
   private:
     std::chrono::milliseconds between(std::uint64_t least, std::uint64_t most);
 
-    std::vector<fault_kind> kinds_;
-    std::vector<fault_kind> left_;  // in this round
+    rounds<fault_kind> kinds_;
     std::mt19937_64 random_;
 };
 

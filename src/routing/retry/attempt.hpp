@@ -132,7 +132,7 @@ class attempt {
                        s.route == key_route::slot && s.pinned == no_node && !s.reads && !s.apart && !s.by_lease};
     }
 
-    /// The first step.
+    /// The first step, and the one after a wait.
     step start(router& routes, const retry_policy& policy) noexcept {
         so_far_.reading = so_far_.asking = so_far_.at_named = false;
         const node_id node = start_quickly(routes);
