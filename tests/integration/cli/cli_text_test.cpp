@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "integration/fixtures/fakes/view_node.hpp"
+#include "integration/fixtures/fakes/fake_node.hpp"
 #include "integration/fixtures/processes/cli_program.hpp"
 #include "support/world.hpp"
 #include "testing/servers/server.hpp"
@@ -68,12 +68,12 @@ TEST(cli_text, errors_are_one_line) {
 
 // A proxy, or a server that somebody has taken over, may tell anything of its cluster.
 TEST(cli_text, what_nodes_tell_of_each_other_is_too) {
-    view_node node;
+    fake_node node;
     const told_node odd{resp::bulk("\x1b]0;owned\x07\n127.0.0.1:1  primary  up"), 1};
     const told_node nameless{resp::null(), 2};
     const told_node wide{resp::bulk(std::string(10'000, 'w')), 3};
-    node.tell({slots_of(0, 99, {node.here()}), slots_of(100, 199, {odd}), slots_of(200, 299, {nameless}),
-               slots_of(300, 16383, {wide})});
+    node.list_slots({slots_of(0, 99, {node.here()}), slots_of(100, 199, {odd}), slots_of(200, 299, {nameless}),
+                     slots_of(300, 16383, {wide})});
     const auto shown = cli({"topology", "--deadline", "2s", "--url", url_of(static_cast<std::uint16_t>(node.port()))});
     EXPECT_EQ(shown.out.find('\x1b'), std::string::npos) << shown;
     EXPECT_EQ(shown.out.find("\n127.0.0.1:1 "), std::string::npos) << shown;

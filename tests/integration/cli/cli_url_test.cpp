@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "integration/fixtures/fakes/view_node.hpp"
+#include "integration/fixtures/fakes/fake_node.hpp"
 #include "integration/fixtures/processes/cli_program.hpp"
 #include "support/features.hpp"
 #include "support/world.hpp"
@@ -208,12 +208,12 @@ TEST(cli_exec_node_of_the_url, does_not_keep_a_command_from_all_others) {
 
 TEST(cli_exec_node_of_the_url, is_not_replaced_while_it_is_loading) {
     const std::string reason = "LOADING Valkey is loading the dataset in memory";
-    view_node named;
-    view_node other;
+    fake_node named;
+    fake_node other;
     const std::vector<std::string> slots{slots_of(0, 8191, {named.here()}), slots_of(8192, 16383, {other.here()})};
-    named.tell(slots);
-    other.tell(slots);
-    named.react([reason](const view_node::request& r) -> std::optional<answer> {
+    named.list_slots(slots);
+    other.list_slots(slots);
+    named.react([reason](const fake_node::request& r) -> std::optional<answer> {
         if (is_command(r, "SAVE")) return resp::error(reason);
         return std::nullopt;
     });

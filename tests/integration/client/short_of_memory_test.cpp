@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "integration/fixtures/fakes/view_node.hpp"
+#include "integration/fixtures/fakes/fake_node.hpp"
 #include "integration/fixtures/servers/described_write.hpp"
 #include "support/features.hpp"
 #include "support/program.hpp"
@@ -57,7 +57,7 @@ INSTANTIATE_TEST_SUITE_P(scenarios, short_of_memory,
                          [](const auto& scenario) { return std::string{scenario.param}; });
 
 // Has one value for all keys, and no subscribers.
-std::optional<answer> serve_one_value(const view_node::request& r) {
+std::optional<answer> serve_one_value(const fake_node::request& r) {
     if (is_command(r, "SET")) return resp::status("OK");
     if (is_command(r, "GET")) return resp::bulk("value");
     if (is_command(r, "SSUBSCRIBE")) return resp::error("NOPERM not this channel");
@@ -66,16 +66,16 @@ std::optional<answer> serve_one_value(const view_node::request& r) {
 
 // Each client meets a redirect: the node that it knows of has given everything away.
 TEST(short_of_memory_in_a_cluster, redirects_are_followed_afterwards) {
-    view_node now;
+    fake_node now;
     now.react(serve_one_value);
-    view_node before;
+    fake_node before;
     before.send_on_to("127.0.0.1:" + std::to_string(now.port()));
     expect_good("redirect", url_of(before.port()));
 }
 
 TEST(short_of_memory_in_a_cluster, commands_that_are_looked_up_end) {
-    view_node node;
-    node.react([](const view_node::request& r) -> std::optional<answer> {
+    fake_node node;
+    node.react([](const fake_node::request& r) -> std::optional<answer> {
         if (is_command(r, "COMMAND")) return describe_write(r);
         if (is_command(r, "GET")) return resp::bulk("value");
         return resp::status("OK");
@@ -110,7 +110,7 @@ TEST(short_of_memory_on_a_shared_connection, subscriptions_begin_anew_without_th
 }
 
 TEST(short_of_memory_in_a_cluster, commands_get_their_own_replies_after_a_refused_subscription) {
-    view_node node;
+    fake_node node;
     node.react(serve_one_value);
     expect_good("refused_shard_subscription", url_of(node.port()));
 }

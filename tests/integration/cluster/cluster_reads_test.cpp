@@ -13,7 +13,6 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/fakes/fake_node.hpp"
-#include "integration/fixtures/fakes/view_node.hpp"
 #include "integration/fixtures/replicas/reads_world.hpp"
 #include "support/features.hpp"
 #include "support/world.hpp"
@@ -353,9 +352,10 @@ TEST(cluster_reads_fake, readonly_comes_before_the_first_read_of_its_connection_
 }
 
 TEST(cluster_reads_fake, pipelines_with_the_same_result_share_nothing_else) {
-    view_node primary;
-    view_node replica;
-    for (view_node* each : {&primary, &replica}) each->tell({slots_of(0, 16383, {primary.here(), replica.here()})});
+    fake_node primary;
+    fake_node replica;
+    for (fake_node* each : {&primary, &replica})
+        each->list_slots({slots_of(0, 16383, {primary.here(), replica.here()})});
     config c{.seeds = {primary.at(), replica.at()}};
     c.reads = read_from::prefer_replica;
     cluster client{c};
@@ -371,10 +371,11 @@ TEST(cluster_reads_fake, pipelines_with_the_same_result_share_nothing_else) {
 }
 
 TEST(cluster_reads_fake, slow_read_that_is_for_one_replica_is_waited_for) {
-    view_node primary;
-    view_node replica;
-    for (view_node* each : {&primary, &replica}) each->tell({slots_of(0, 16383, {primary.here(), replica.here()})});
-    replica.react([](const view_node::request& r) -> std::optional<answer> {
+    fake_node primary;
+    fake_node replica;
+    for (fake_node* each : {&primary, &replica})
+        each->list_slots({slots_of(0, 16383, {primary.here(), replica.here()})});
+    replica.react([](const fake_node::request& r) -> std::optional<answer> {
         if (!is_command(r, "GET")) return std::nullopt;
         if (r[1] == "first") return resp::bulk("soon");
         return answer{resp::bulk("late")}.after(stretched(1800ms));
@@ -392,9 +393,9 @@ TEST(cluster_reads_fake, slow_read_that_is_for_one_replica_is_waited_for) {
 }
 
 TEST(cluster_reads_fake, replica_that_refuses_readonly_gets_writes_as_soon_as_it_is_promoted) {
-    view_node before;
-    view_node after;
-    for (view_node* each : {&before, &after}) each->tell({slots_of(0, 16383, {before.here(), after.here()})});
+    fake_node before;
+    fake_node after;
+    for (fake_node* each : {&before, &after}) each->list_slots({slots_of(0, 16383, {before.here(), after.here()})});
     after.refuse_readonly();
     config c = config_to(before.at().port);
     c.auto_refresh = false;  // else the client could have another connection to the replica, to ask for the topology
@@ -417,9 +418,10 @@ TEST(cluster_reads_fake, replica_that_refuses_readonly_gets_writes_as_soon_as_it
 }
 
 TEST(cluster_reads_fake, reads_from_a_replica_do_not_wait_behind_writes_that_wait_for_the_primary) {
-    view_node primary;
-    view_node replica;
-    for (view_node* each : {&primary, &replica}) each->tell({slots_of(0, 16383, {primary.here(), replica.here()})});
+    fake_node primary;
+    fake_node replica;
+    for (fake_node* each : {&primary, &replica})
+        each->list_slots({slots_of(0, 16383, {primary.here(), replica.here()})});
     config c{.seeds = {primary.at(), replica.at()}};
     c.command_timeout = stretched(60s);  // only the write needs some time
     c.reads = read_from::prefer_replica;

@@ -10,7 +10,7 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/clients/client_world.hpp"
-#include "integration/fixtures/fakes/view_node.hpp"
+#include "integration/fixtures/fakes/fake_node.hpp"
 #include "support/features.hpp"
 #include "support/world.hpp"
 #include "testing/proxy/fault_proxy.hpp"
@@ -46,7 +46,7 @@ valkey_cluster& nodes() {
 class topology_remap : public ::testing::Test {
   protected:
     topology_remap() {
-        for (view_node* each : {&a, &b}) {
+        for (fake_node* each : {&a, &b}) {
             const endpoint outside = each->at();
             inside_of[outside] = {"127.9.9.9", next_port()};
             settings.command_timeout = stretched(5s);
@@ -59,21 +59,21 @@ class topology_remap : public ::testing::Test {
             }
             return told;
         };
-        for (view_node* each : {&a, &b}) {
-            each->tell({slots_of(0, 8191, {told(a)}), slots_of(8192, 16383, {told(b)})});
+        for (fake_node* each : {&a, &b}) {
+            each->list_slots({slots_of(0, 8191, {told(a)}), slots_of(8192, 16383, {told(b)})});
         }
     }
 
-    endpoint inside(const view_node& node) const { return inside_of.at(node.at()); }
-    told_node told(const view_node& node) const { return {resp::bulk(inside(node).host), inside(node).port}; }
-    static std::string name(const view_node& node) { return std::to_string(node.port()); }
+    endpoint inside(const fake_node& node) const { return inside_of.at(node.at()); }
+    told_node told(const fake_node& node) const { return {resp::bulk(inside(node).host), inside(node).port}; }
+    static std::string name(const fake_node& node) { return std::to_string(node.port()); }
     std::string key(std::size_t slot) const { return keys[slot]; }
 
     static const std::vector<std::string> keys;
 
     std::map<endpoint, endpoint> inside_of;
-    view_node a;
-    view_node b;
+    fake_node a;
+    fake_node b;
     std::shared_ptr<recorder> seen = std::make_shared<recorder>();
     config settings;
 };
@@ -96,8 +96,8 @@ TEST_F(topology_remap, applies_to_moved_and_ask_with_and_without_a_host) {
     const std::string port = ":" + std::to_string(inside(b).port);
     for (const auto& [slot, reply] : std::vector<std::pair<std::size_t, std::string>>{
              {10, "MOVED 10 " + here}, {11, "MOVED 11 " + port}, {12, "ASK 12 " + here}, {13, "ASK 13 " + port}}) {
-        a.react([&, said = reply](const view_node::request&) -> std::optional<answer> { return resp::error(said); });
-        for (view_node* each : {&a, &b}) each->refuse_to_tell();
+        a.react([&, said = reply](const fake_node::request&) -> std::optional<answer> { return resp::error(said); });
+        for (fake_node* each : {&a, &b}) each->refuse_to_tell();
         EXPECT_EQ(client.execute(get(key(slot))), name(b)) << reply;
         ASSERT_FALSE(seen->redirects().empty());
         EXPECT_EQ(seen->redirects().back().to, b.at()) << reply;
@@ -120,7 +120,8 @@ TEST_F(topology_remap, host_that_is_not_told_is_the_one_the_cluster_knows_and_no
     settings.seeds = {inside(a)};
     settings.remap_seeds = true;
     for (const auto& nameless : {resp::nil(), resp::null(), resp::bulk("")}) {
-        a.tell({slots_of(0, 8191, {{nameless, inside(a).port}}), slots_of(8192, 16383, {{nameless, inside(b).port}})});
+        a.list_slots(
+            {slots_of(0, 8191, {{nameless, inside(a).port}}), slots_of(8192, 16383, {{nameless, inside(b).port}})});
         cluster client{settings};
         EXPECT_EQ(client.execute(get(key(1))), name(a));
         EXPECT_EQ(client.execute(get(key(9000))), name(b));
@@ -223,11 +224,11 @@ TEST(topology_address, ipv6_is_an_address_like_any) {
 }
 
 TEST(topology_address, replica_without_a_name_is_left_out_and_a_nameless_primary_leaves_a_hole) {
-    view_node a;
-    view_node b;
+    fake_node a;
+    fake_node b;
     const told_node stranger{resp::bulk("?"), b.port()};
-    for (view_node* each : {&a, &b}) {
-        each->tell({slots_of(0, 8191, {a.here(), stranger}), slots_of(8192, 16383, {stranger, b.here()})});
+    for (fake_node* each : {&a, &b}) {
+        each->list_slots({slots_of(0, 8191, {a.here(), stranger}), slots_of(8192, 16383, {stranger, b.here()})});
     }
     const auto keys = key_for_each_slot("k:");
     config c{.seeds = {a.at()}};
@@ -243,8 +244,8 @@ TEST(topology_address, replica_without_a_name_is_left_out_and_a_nameless_primary
 }
 
 TEST(topology_address, name_that_cannot_be_resolved_costs_its_own_slots_alone) {
-    view_node a;
-    a.tell({slots_of(0, 8191, {a.here()}), slots_of(8192, 16383, {{resp::bulk("no-such-host.invalid"), 7000}})});
+    fake_node a;
+    a.list_slots({slots_of(0, 8191, {a.here()}), slots_of(8192, 16383, {{resp::bulk("no-such-host.invalid"), 7000}})});
     const auto keys = key_for_each_slot("k:");
     config c{.seeds = {a.at()}};
     c.command_timeout = stretched(1s);
@@ -258,21 +259,21 @@ TEST(topology_address, name_that_cannot_be_resolved_costs_its_own_slots_alone) {
 }
 
 TEST(topology_address, metadata_of_any_shape_is_no_hindrance) {
-    view_node a;
+    fake_node a;
     for (const auto& metadata :
          {resp::array({}), resp::array({resp::bulk("hostname"), resp::bulk("a.test"), resp::bulk("ip"), resp::nil()}),
           resp::map({{resp::bulk("hostname"), resp::bulk("a.test")}, {resp::bulk("new"), resp::array({})}}),
           resp::nil(), resp::bulk("text"), resp::integer(7)}) {
-        a.tell({slots_of(0, 16383, {{resp::bulk("127.0.0.1"), a.port(), metadata}})});
+        a.list_slots({slots_of(0, 16383, {{resp::bulk("127.0.0.1"), a.port(), metadata}})});
         cluster client{config{.seeds = {a.at()}}};
         EXPECT_EQ(client.execute(get("k")), std::to_string(a.port())) << metadata;
     }
 }
 
 TEST(topology_address, one_node_under_several_names_is_reached_under_each) {
-    view_node a;
-    a.tell({slots_of(0, 8191, {{resp::bulk("127.0.0.1"), a.port()}}),
-            slots_of(8192, 16383, {{resp::bulk("localhost"), a.port()}})});
+    fake_node a;
+    a.list_slots({slots_of(0, 8191, {{resp::bulk("127.0.0.1"), a.port()}}),
+                  slots_of(8192, 16383, {{resp::bulk("localhost"), a.port()}})});
     const auto keys = key_for_each_slot("k:");
     cluster client{config{.seeds = {{"localhost", a.at().port}}}};
     EXPECT_EQ(client.execute(get(keys[0])), std::to_string(a.port()));

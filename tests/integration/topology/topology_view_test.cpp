@@ -21,7 +21,7 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/clients/client_world.hpp"
-#include "integration/fixtures/fakes/view_node.hpp"
+#include "integration/fixtures/fakes/fake_node.hpp"
 
 #include <valkeyxx/asio.hpp>
 
@@ -53,11 +53,11 @@ class topology_view : public ::testing::Test {
   protected:
     /// Both serve everything, each in its own view, with the other as its replica.
     topology_view() {
-        a.tell({slots_of(0, 16383, {a.here(), b.here()})});
-        b.tell({slots_of(0, 16383, {b.here(), a.here()})});
+        a.list_slots({slots_of(0, 16383, {a.here(), b.here()})});
+        b.list_slots({slots_of(0, 16383, {b.here(), a.here()})});
     }
 
-    config config_for(const std::vector<const view_node*>& seeds) {
+    config config_for(const std::vector<const fake_node*>& seeds) {
         config c;
         for (const auto* seed : seeds) c.seeds.push_back(seed->at());
         c.command_timeout = stretched(5s);
@@ -67,7 +67,7 @@ class topology_view : public ::testing::Test {
         return c;
     }
     /// A client that asks all the time, until the node has been asked `times` more. It has connections to both nodes.
-    void ask_until(const config& settings, const view_node& node, int times) {
+    void ask_until(const config& settings, const fake_node& node, int times) {
         config c = settings;
         c.refresh_every = 10ms;
         async_cluster client{c};
@@ -84,14 +84,14 @@ class topology_view : public ::testing::Test {
         EXPECT_GE(refreshes, 2U);
         EXPECT_LE(refreshes, questions == refreshes ? 2U : 3U);
     }
-    bool nobody_but(const view_node& node) const {
+    bool nobody_but(const fake_node& node) const {
         const auto all = seen->owners();
         return !all.empty() && std::all_of(all.begin(), all.end(), [&](const endpoint& o) { return o == node.at(); });
     }
 
     std::shared_ptr<owner_log> seen = std::make_shared<owner_log>();
-    view_node a;
-    view_node b;
+    fake_node a;
+    fake_node b;
 };
 
 TEST_F(topology_view, node_that_is_behind_never_wins_over_what_is_known) {
@@ -168,14 +168,14 @@ TEST_F(topology_view, cluster_that_was_set_up_anew_is_believed_though_its_epoch_
     client.execute(get("k"), asio::use_future).get();
     b.know("ok", 2);
     a.know("ok", 2);
-    a.tell({slots_of(0, 16383, {b.here()})});
-    b.tell({slots_of(0, 16383, {b.here()})});
+    a.list_slots({slots_of(0, 16383, {b.here()})});
+    b.list_slots({slots_of(0, 16383, {b.here()})});
     poll_until("the new cluster", [&] { return client.node_for("k") == b.at(); });
     EXPECT_EQ(client.execute(get("k"), asio::use_future).get(), std::to_string(b.port()));
 }
 
 TEST_F(topology_view, replica_that_calls_itself_a_primary_is_asked_who_serves_the_slots) {
-    b.tell({slots_of(0, 16383, {a.here(), b.here()})});
+    b.list_slots({slots_of(0, 16383, {a.here(), b.here()})});
     config c = config_for({&a});
     c.reads = read_from::prefer_replica;  // so the client asks each node for its role once a second
     c.suspect_after = c.connect_timeout;
@@ -187,19 +187,19 @@ TEST_F(topology_view, replica_that_calls_itself_a_primary_is_asked_who_serves_th
         return std::count_if(all.begin(), all.end(), [](const auto& r) { return is_command(r, "ROLE"); });
     };
     // It was taken out of the cluster, and the other one does not know this yet.
-    b.tell({});
+    b.list_slots({});
     b.call_itself_primary();
     // It is asked again only after the client has its answer.
     poll_until("two questions for its role", [&, before = roles()] { return roles() >= before + 2; });
     EXPECT_TRUE(nobody_but(a));
     // It has taken over, and the other one does not know this yet.
     b.know("ok", 2);
-    b.tell({slots_of(0, 16383, {b.here(), a.here()})});
+    b.list_slots({slots_of(0, 16383, {b.here(), a.here()})});
     poll_until("the client to follow", [&] { return client.node_for("k") == b.at(); });
 }
 
 TEST_F(topology_view, change_of_roles_is_followed_without_refreshes) {
-    a.tell({slots_of(0, 16383, {a.here(), b.here()})});
+    a.list_slots({slots_of(0, 16383, {a.here(), b.here()})});
     config c = config_for({&a});
     c.reads = read_from::prefer_replica;
     c.auto_refresh = false;
@@ -213,7 +213,7 @@ TEST_F(topology_view, change_of_roles_is_followed_without_refreshes) {
 TEST_F(topology_view, command_that_waits_for_a_connection_leaves_a_node_that_was_replaced) {
     fake_server silent{[](const auto&) { return answer::silence(); }};
     const told_node old{resp::bulk("127.0.0.1"), silent.port()};
-    b.tell({slots_of(0, 16383, {old, b.here()})});
+    b.list_slots({slots_of(0, 16383, {old, b.here()})});
     config c = config_for({&b});
     c.connect_timeout = stretched(30s);  // more than the command has
     async_cluster client{c};
@@ -224,7 +224,7 @@ TEST_F(topology_view, command_that_waits_for_a_connection_leaves_a_node_that_was
     auto replies = client.execute(std::move(several), asio::use_future);
     poll_until("the client to connect to the old primary", [&] { return silent.accepted() > 0; });
     b.know("ok", 2);
-    b.tell({slots_of(0, 16383, {b.here(), old})});  // it is a replica now
+    b.list_slots({slots_of(0, 16383, {b.here(), old})});  // it is a replica now
     client.refresh_topology();
     EXPECT_EQ(reply.get(), std::to_string(b.port()));
     const pipeline_result done = replies.get();
@@ -233,7 +233,7 @@ TEST_F(topology_view, command_that_waits_for_a_connection_leaves_a_node_that_was
 
 TEST_F(topology_view, node_that_does_not_answer_gets_company) {
     a.hang();
-    b.tell({slots_of(0, 16383, {b.here()})});
+    b.list_slots({slots_of(0, 16383, {b.here()})});
     for (int i = 0; i < 10; ++i) {
         config c = config_for({&a, &b});
         c.connect_timeout = stretched(30s);
@@ -245,8 +245,8 @@ TEST_F(topology_view, node_that_does_not_answer_gets_company) {
 
 TEST_F(topology_view, thousand_commands_that_are_sent_on_ask_once) {
     config c = config_for({&a});
-    a.tell({slots_of(0, 16383, {a.here()})});
-    b.tell({slots_of(0, 16383, {b.here()})});
+    a.list_slots({slots_of(0, 16383, {a.here()})});
+    b.list_slots({slots_of(0, 16383, {b.here()})});
     b.know("ok", 2);
     c.refresh_interval = stretched(300ms);
     c.suspect_after = 60s;  // that would be another reason to ask
@@ -264,7 +264,7 @@ TEST_F(topology_view, thousand_commands_that_are_sent_on_ask_once) {
         return ready.load();
     });
     EXPECT_EQ(a.asked() + b.asked(), 1);
-    a.tell({slots_of(0, 16383, {b.here()})});
+    a.list_slots({slots_of(0, 16383, {b.here()})});
     a.know("ok", 2);
     a.send_on_to("127.0.0.1:" + std::to_string(b.port()));
     std::atomic<int> open{1000};
@@ -296,14 +296,14 @@ TEST_F(topology_view, thousand_commands_that_are_sent_on_ask_once) {
 
 TEST_F(topology_view, many_threads_that_are_sent_on_ask_once) {
     config c = config_for({&a});
-    a.tell({slots_of(0, 16383, {a.here()})});
-    b.tell({slots_of(0, 16383, {b.here()})});
+    a.list_slots({slots_of(0, 16383, {a.here()})});
+    b.list_slots({slots_of(0, 16383, {b.here()})});
     b.know("ok", 2);
     c.refresh_interval = 100ms;
     c.suspect_after = 60s;  // that would be another reason to ask
     cluster client{c};
     client.execute(get("k"));
-    a.tell({slots_of(0, 16383, {b.here()})});
+    a.list_slots({slots_of(0, 16383, {b.here()})});
     a.know("ok", 2);
     a.send_on_to("127.0.0.1:" + std::to_string(b.port()));
     std::atomic<int> failures{0};
@@ -327,7 +327,7 @@ TEST_F(topology_view, many_threads_that_are_sent_on_ask_once) {
 }
 
 TEST_F(topology_view, moved_to_a_replica_makes_it_the_primary_of_its_whole_shard) {
-    view_node c;
+    fake_node c;
     const std::vector<std::string> view{slots_of(0, 8191, {a.here(), b.here()}), slots_of(8192, 16383, {c.here()})};
     for (auto* each : {&a, &b, &c}) each->tell(view);
     cluster client{config_for({&a})};
@@ -337,7 +337,7 @@ TEST_F(topology_view, moved_to_a_replica_makes_it_the_primary_of_its_whole_shard
         client.execute(get(keys[0]));
         return client.statistics().refreshes >= 2;
     });
-    for (auto* each : {&a, &b, &c}) each->answer_slots("-ERR not now\r\n");  // there is only the MOVED to go by
+    for (auto* each : {&a, &b, &c}) each->tell("-ERR not now\r\n");  // there is only the MOVED to go by
     a.send_on_to("127.0.0.1:" + std::to_string(b.port()));
     EXPECT_EQ(client.execute(get(keys[100])), std::to_string(b.port()));
     const auto now = client.topology();
@@ -356,10 +356,10 @@ TEST_F(topology_view, moved_to_a_replica_makes_it_the_primary_of_its_whole_shard
 }
 
 TEST_F(topology_view, lost_primary_is_replaced_by_what_the_others_say) {
-    b.answer_slots(resp::array({slots_of(0, 16383, {a.here(), b.here()})}));
+    b.tell(resp::array({slots_of(0, 16383, {a.here(), b.here()})}));
     cluster client{config_for({&a, &b})};
     client.execute(get("k"));
-    b.tell({slots_of(0, 16383, {b.here(), a.here()})});
+    b.list_slots({slots_of(0, 16383, {b.here(), a.here()})});
     b.know("ok", 2);
     a.server().refuse(true);
     a.server().reset_all();
@@ -371,9 +371,9 @@ TEST_F(topology_view, lost_primary_is_replaced_by_what_the_others_say) {
 }
 
 TEST_F(topology_view, cluster_that_is_down_is_asked_again_and_forgotten_when_another_one_serves) {
-    a.tell({slots_of(0, 16383, {a.here()})});
+    a.list_slots({slots_of(0, 16383, {a.here()})});
     std::atomic<bool> refused{false};
-    a.react([&](const view_node::request&) -> std::optional<answer> {
+    a.react([&](const fake_node::request&) -> std::optional<answer> {
         refused = true;
         return resp::error("CLUSTERDOWN The cluster is down. Use CLUSTER INFO for more information");
     });
@@ -381,8 +381,8 @@ TEST_F(topology_view, cluster_that_is_down_is_asked_again_and_forgotten_when_ano
     cluster client{config_for({&a})};
     auto call = std::async(std::launch::async, [&] { return client.execute(get("k")); });
     poll_until("the first refusal", [&] { return refused.load(); });
-    a.tell({slots_of(0, 16383, {b.here()})});
-    b.tell({slots_of(0, 16383, {b.here()})});
+    a.list_slots({slots_of(0, 16383, {b.here()})});
+    b.list_slots({slots_of(0, 16383, {b.here()})});
     for (auto* each : {&a, &b}) each->know("ok", 2);
     EXPECT_EQ(call.get(), std::to_string(b.port()));
     EXPECT_EQ(b.served(), 1);
@@ -391,8 +391,8 @@ TEST_F(topology_view, cluster_that_is_down_is_asked_again_and_forgotten_when_ano
 }
 
 TEST_F(topology_view, only_seeds_are_asked_if_told_so) {
-    b.answer_slots(resp::array({slots_of(0, 16383, {b.here(), a.here()})}));
-    a.answer_slots(resp::array({slots_of(0, 16383, {b.here(), a.here()})}));
+    b.tell(resp::array({slots_of(0, 16383, {b.here(), a.here()})}));
+    a.tell(resp::array({slots_of(0, 16383, {b.here(), a.here()})}));
     config c = config_for({&a});
     c.dynamic_seeds = false;
     ask_until(c, a, 20);
@@ -404,33 +404,33 @@ TEST_F(topology_view, only_seeds_are_asked_if_told_so) {
 
 TEST_F(topology_view, seeds_are_never_forgotten) {
     // The seed is no part of the cluster, as the name of a service is none. All that it named dies at once.
-    view_node seed;
-    seed.tell({slots_of(0, 16383, {a.here()})});
-    a.tell({slots_of(0, 16383, {a.here()})});
-    b.tell({slots_of(0, 16383, {b.here()})});
+    fake_node seed;
+    seed.list_slots({slots_of(0, 16383, {a.here()})});
+    a.list_slots({slots_of(0, 16383, {a.here()})});
+    b.list_slots({slots_of(0, 16383, {b.here()})});
     for (const bool dynamic : {true, false}) {
         config c = config_for({&seed});
         c.dynamic_seeds = dynamic;
         cluster client{c};
         EXPECT_EQ(client.execute(get("k")), std::to_string(a.port()));
-        seed.tell({slots_of(0, 16383, {b.here()})});
+        seed.list_slots({slots_of(0, 16383, {b.here()})});
         a.server().refuse(true);
         a.server().reset_all();
         EXPECT_EQ(client.execute(get("k")), std::to_string(b.port()));
         a.server().refuse(false);
-        seed.tell({slots_of(0, 16383, {a.here()})});
+        seed.list_slots({slots_of(0, 16383, {a.here()})});
     }
 }
 
 TEST_F(topology_view, read_that_a_replica_cannot_answer_is_retried_and_not_redirected) {
-    b.tell({slots_of(0, 16383, {a.here(), b.here()})});
+    b.list_slots({slots_of(0, 16383, {a.here(), b.here()})});
     a.call_itself_primary();
     config c = config_for({&a});
     c.reads = read_from::prefer_replica;
     cluster client{c};
     poll_until("a read from the replica", [&] { return client.execute(get("k")) == std::to_string(b.port()); });
     const auto before = client.statistics().retries;
-    b.react([](const view_node::request&) -> std::optional<answer> {
+    b.react([](const fake_node::request&) -> std::optional<answer> {
         return resp::error("LOADING Valkey is loading the dataset in memory");
     });
     EXPECT_EQ(client.execute(get("k")), std::to_string(a.port()));
@@ -439,17 +439,17 @@ TEST_F(topology_view, read_that_a_replica_cannot_answer_is_retried_and_not_redir
 }
 
 TEST_F(topology_view, refresh_without_a_reason_finds_new_replicas_and_shards) {
-    view_node c;
-    a.tell({slots_of(0, 16383, {a.here()})});
+    fake_node c;
+    a.list_slots({slots_of(0, 16383, {a.here()})});
     config settings = config_for({&a});
     settings.refresh_every = 20ms;
     async_cluster client{settings};
     client.execute(get("k"), asio::use_future).get();
-    a.tell({slots_of(0, 16383, {a.here(), b.here()})});
-    b.tell({slots_of(0, 16383, {a.here(), b.here()})});
+    a.list_slots({slots_of(0, 16383, {a.here(), b.here()})});
+    b.list_slots({slots_of(0, 16383, {a.here(), b.here()})});
     poll_until("the replica", [&] { return client.replicas().size() == 1; });
     for (auto* each : {&a, &b, &c}) {
-        each->tell({slots_of(0, 8191, {a.here(), b.here()}), slots_of(8192, 16383, {c.here()})});
+        each->list_slots({slots_of(0, 8191, {a.here(), b.here()}), slots_of(8192, 16383, {c.here()})});
         each->know("ok", 2);
     }
     poll_until("the shard", [&] { return client.primaries().size() == 2; });
@@ -467,7 +467,7 @@ TEST_F(topology_view, connection_to_a_node_that_has_left_is_closed) {
     client.execute(get("k"), asio::use_future).get();
     client.execute(raw("PING"), on(b.at()), asio::use_future).get();
     poll_until("the connection", [&] { return b.server().open_connections() == 1; });
-    a.tell({slots_of(0, 16383, {a.here()})});
+    a.list_slots({slots_of(0, 16383, {a.here()})});
     a.know("ok", 3);
     poll_until("its end", [&] { return b.server().open_connections() == 0; });
     EXPECT_EQ(client.try_execute(raw("PING"), on(b.at()), asio::use_future).get().error(), errc::unknown_node);
@@ -476,7 +476,7 @@ TEST_F(topology_view, connection_to_a_node_that_has_left_is_closed) {
 }
 
 TEST_F(topology_view, without_refresh_every_nobody_is_asked_for_nothing) {
-    a.tell({slots_of(0, 16383, {a.here()})});
+    a.list_slots({slots_of(0, 16383, {a.here()})});
     config c = config_for({&a});
     c.suspect_after = 60s;  // that would be a reason
     async_cluster client{c};
@@ -489,7 +489,7 @@ TEST_F(topology_view, without_refresh_every_nobody_is_asked_for_nothing) {
 }
 
 TEST_F(topology_view, command_for_a_slot_that_nobody_serves_does_not_disturb_other_lanes) {
-    a.tell({slots_of(100, 16383, {a.here()})});
+    a.list_slots({slots_of(100, 16383, {a.here()})});
     config c = config_for({&a});
     c.lanes = 2;
     c.refresh_interval = 0ms;  // the command asks for the next topology as soon as it sees that one does not help
@@ -505,23 +505,23 @@ TEST_F(topology_view, command_for_a_slot_that_nobody_serves_does_not_disturb_oth
 
 TEST_F(topology_view, refresh_that_is_demanded_during_another_one_asks_again) {
     const std::string before = resp::array({slots_of(0, 16383, {a.here()})});
-    a.answer_slots(before);
+    a.tell(before);
     config c = config_for({&a});
     c.auto_refresh = false;
     async_cluster client{c};
     client.execute(get("k"), asio::use_future).get();
-    a.answer_slots(answer{before}.after(300ms));
+    a.tell(answer{before}.after(300ms));
     const int asked = a.asked();
     client.refresh_topology();
     poll_until("the question", [&] { return a.asked() > asked; });
     a.know("ok", 2);
-    a.tell({slots_of(0, 16383, {b.here()})});
+    a.list_slots({slots_of(0, 16383, {b.here()})});
     client.refresh_topology();
     poll_until("the newer topology", [&] { return client.node_for("k") == b.at(); });
 }
 
 TEST_F(topology_view, refresh_that_fails_is_repeated_soon_however_seldom_the_others_are) {
-    a.tell({slots_of(0, 16383, {a.here()})});
+    a.list_slots({slots_of(0, 16383, {a.here()})});
     config c = config_for({&a});
     c.refresh_every = 1h;
     async_cluster client{c};
@@ -531,12 +531,12 @@ TEST_F(topology_view, refresh_that_fails_is_repeated_soon_however_seldom_the_oth
     client.refresh_topology();
     poll_until("the refusal", [&] { return a.asked() > asked; });
     a.know("ok", 2);
-    a.tell({slots_of(0, 16383, {b.here()})});
+    a.list_slots({slots_of(0, 16383, {b.here()})});
     poll_until("the newer topology", [&] { return client.node_for("k") == b.at(); });
 }
 
 TEST_F(topology_view, replicas_are_left_alone_once_an_idle_client_has_its_primary_again) {
-    b.tell({slots_of(0, 16383, {a.here(), b.here()})});
+    b.list_slots({slots_of(0, 16383, {a.here(), b.here()})});
     async_cluster client{config_for({&a})};
     client.execute(get("k"), asio::use_future).get();
     poll_until("the second opinion", [&] { return client.statistics().refreshes >= 2; });
@@ -553,7 +553,7 @@ TEST_F(topology_view, replicas_are_left_alone_once_an_idle_client_has_its_primar
 }
 
 TEST_F(topology_view, full_coverage_is_required_only_if_told_so) {
-    for (auto* each : {&a, &b}) each->tell({slots_of(0, 5459, {a.here()}), slots_of(5461, 16383, {a.here()})});
+    for (auto* each : {&a, &b}) each->list_slots({slots_of(0, 5459, {a.here()}), slots_of(5461, 16383, {a.here()})});
     const auto keys = key_for_each_slot("k:");
     config c = config_for({&a});
     c.command_timeout = stretched(2s);
@@ -573,19 +573,19 @@ TEST_F(topology_view, full_coverage_is_required_only_if_told_so) {
     EXPECT_EQ(refused.error(), errc::no_topology) << refused.error().message();
     EXPECT_NE(refused.error().message().find("16383 of the 16384 slots"), std::string::npos)
         << refused.error().message();
-    for (auto* each : {&a, &b}) each->tell({slots_of(0, 16383, {a.here()})});
+    for (auto* each : {&a, &b}) each->list_slots({slots_of(0, 16383, {a.here()})});
     EXPECT_EQ(client.execute(get(keys[5460])), std::to_string(a.port()));
     EXPECT_EQ(client.topology()->covered_slots(), 16384U);
 }
 
 TEST_F(topology_view, topology_with_a_hole_does_not_replace_a_full_one_that_is_required) {
-    a.tell({slots_of(0, 16383, {a.here()})});
+    a.list_slots({slots_of(0, 16383, {a.here()})});
     config c = config_for({&a});
     c.require_full_coverage = true;
     c.refresh_every = 10ms;
     async_cluster client{c};
     client.execute(get("k"), asio::use_future).get();
-    a.tell({slots_of(1, 16383, {a.here()})});
+    a.list_slots({slots_of(1, 16383, {a.here()})});
     a.know("ok", 2);
     poll_until("some refreshes", [&, goal = a.asked() + 3] { return a.asked() >= goal; });
     EXPECT_EQ(client.topology()->covered_slots(), 16384U);
