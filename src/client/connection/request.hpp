@@ -34,9 +34,9 @@
 #include <valkeyxx/slot.hpp>
 #include <valkeyxx/value.hpp>
 
-namespace valkeyxx::routing {
+namespace valkeyxx::features {
 class once_dialogue;
-}  // namespace valkeyxx::routing
+}  // namespace valkeyxx::features
 
 namespace valkeyxx::clients {
 
