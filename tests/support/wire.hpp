@@ -8,36 +8,23 @@
 #include <initializer_list>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "resp/decoder.hpp"
+#include "testing/protocol/resp_text.hpp"
 
 #include <valkeyxx/value.hpp>
 
 namespace valkeyxx::testing {
 
-inline std::string bulk(std::string_view text) {
-    return "$" + std::to_string(text.size()) + "\r\n" + std::string{text} + "\r\n";
-}
-
-inline std::string integer(std::int64_t n) {
-    return ":" + std::to_string(n) + "\r\n";
-}
-
-inline std::string null() {
-    return "$-1\r\n";
-}
-
-inline std::string array(std::initializer_list<std::string> items) {
-    std::string all = "*" + std::to_string(items.size()) + "\r\n";
-    for (const std::string& item : items) all += item;
-    return all;
-}
+using resp::array;
+using resp::bulk;
+using resp::integer;
+using resp::nil;
 
 /// The request that these words make on the wire.
 inline std::string request(std::initializer_list<std::string_view> words) {
-    std::string all = "*" + std::to_string(words.size()) + "\r\n";
-    for (const std::string_view word : words) all += bulk(word);
-    return all;
+    return resp::request(std::vector<std::string>(words.begin(), words.end()));
 }
 
 /// The one reply that `wire` holds, owning its bytes.

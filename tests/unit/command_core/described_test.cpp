@@ -15,7 +15,7 @@ namespace {
 
 using testing::bulk;
 using testing::integer;
-using testing::null;
+using testing::nil;
 using testing::reply_from;
 
 std::string array(const std::vector<std::string>& items) {
@@ -186,7 +186,7 @@ TEST(described, survives_what_makes_no_sense) {
     EXPECT_NE(read({.specs = {{.begin = {bulk("index")}}}}), nullptr);
     EXPECT_NE(read({.specs = {{.begin = {integer(1), array({})}}}}), nullptr);
     EXPECT_NE(described_command::read(
-                  reply_from(array({integer(1), bulk("x"), integer(2), null(), integer(0), integer(0), bulk("y"),
+                  reply_from(array({integer(1), bulk("x"), integer(2), nil(), integer(0), integer(0), bulk("y"),
                                     integer(3), array({bulk("no spec"), integer(5)}), "*-1\r\n"})),
                   "X"),
               nullptr);

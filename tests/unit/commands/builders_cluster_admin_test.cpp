@@ -11,7 +11,7 @@ namespace {
 using testing::array;
 using testing::bulk;
 using testing::integer;
-using testing::null;
+using testing::nil;
 using testing::reply_from;
 using nodes = std::vector<cluster_node>;
 using ranges = std::vector<slot_range>;
@@ -57,7 +57,7 @@ TEST(builders_cluster_admin, lines_that_make_no_sense_are_refused) {
 
 TEST(builders_cluster_admin, slots_may_have_nodes_without_an_address_or_metadata) {
     const auto all = decode<std::vector<cluster_slots_range>>(reply_from(
-        array({array({integer(0), integer(5), array({null(), integer(7000), bulk("aa")}),
+        array({array({integer(0), integer(5), array({nil(), integer(7000), bulk("aa")}),
                       array({bulk("h"), integer(7001), bulk("bb"), array({bulk("hostname"), bulk("b.test")})})})})));
     ASSERT_TRUE(all);
     ASSERT_EQ(all->size(), 1U);

@@ -35,7 +35,7 @@ TEST(bloom_wire, an_item_is_added_or_known_or_refused) {
 TEST(bloom_wire, the_description_is_read_by_name) {
     const auto fields = array({"+Capacity\r\n", integer(100), "+Size\r\n", integer(384), "+Number of filters\r\n",
                                integer(1), "+Number of items inserted\r\n", integer(2), "+Error rate\r\n", bulk("0.01"),
-                               "+Expansion rate\r\n", null()});
+                               "+Expansion rate\r\n", nil()});
     for (const std::string& reply : {fields, as_map(fields)}) {
         const bloom_info info = answered(bf_info("k"), reply).value();
         EXPECT_EQ(std::tuple(info.capacity, info.bytes, info.filters, info.items), std::tuple(100, 384, 1, 2));

@@ -59,7 +59,7 @@ TEST(json_wire, matches_in_json_text_are_decoded_one_by_one) {
 }
 
 TEST(json_wire, nulls_of_both_protocols_are_missing_keys_and_wrong_types) {
-    for (const std::string& nil : {null(), std::string{"_\r\n"}}) {
+    for (const std::string& nil : {nil(), std::string{"_\r\n"}}) {
         EXPECT_EQ(answered(json_get("k"), nil).value(), std::nullopt);
         EXPECT_FALSE(answered(json_set("k", "$", 1), nil).value());
         EXPECT_EQ(answered(json_arrlen("k", "$"), array({nil, integer(3)})).value(), (json_counts{std::nullopt, 3}));

@@ -101,7 +101,7 @@ TEST(search_wire, hits_are_read_from_arrays_and_maps) {
     const auto fields = array({bulk("__v_score"), bulk("0.25"), bulk("color"), bulk("blue")});
     const auto hit = as_map(array({bulk("id"), bulk("k"), bulk("extra_attributes"), as_map(fields)}));
     for (const std::string& reply :
-         {array({integer(7), bulk("expired"), null(), bulk("k"), fields}),
+         {array({integer(7), bulk("expired"), nil(), bulk("k"), fields}),
           as_map(array({bulk("results"), array({hit}), bulk("total_results"), integer(7)}))}) {
         const auto found = answered(ft_search("i", {}), reply).value();
         EXPECT_EQ(found.total, 7);
@@ -124,7 +124,7 @@ TEST(search_wire, a_whole_json_document_is_read_from_its_text) {
 TEST(search_wire, other_replies_are_errors) {
     const auto one = integer(1);
     for (const std::string& reply :
-         {null(), array({}), array({bulk("k")}), array({one, bulk("k")}), array({one, one, array({})}),
+         {nil(), array({}), array({bulk("k")}), array({one, bulk("k")}), array({one, one, array({})}),
           array({one, bulk("k"), bulk("l")}), array({one, bulk("k"), array({one})}),
           as_map(array({bulk("total_results"), one}))}) {
         EXPECT_EQ(answered(ft_search("i", {}), reply).error(), errc::unexpected_reply) << reply;

@@ -25,7 +25,7 @@ namespace {
 using namespace std::chrono_literals;
 using testing::bulk;
 using testing::integer;
-using testing::null;
+using testing::nil;
 using testing::reply_from;
 using time_point = client_cache::time_point;
 
@@ -246,7 +246,7 @@ class simulation {
         std::string wire = "-MOVED 1 x:1\r\n";
         if (served && r.what == word::get) {
             n.tracked.insert(k.name);
-            wire = k.now() == 0 ? null() : bulk(std::to_string(k.now()) + std::string(padding, ' '));
+            wire = k.now() == 0 ? nil() : bulk(std::to_string(k.now()) + std::string(padding, ' '));
         } else if (served && r.what == word::pttl) {
             const auto left = [&] {
                 return std::chrono::duration_cast<std::chrono::milliseconds>(*k.expires - now_).count();

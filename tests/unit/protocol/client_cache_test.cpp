@@ -20,7 +20,7 @@ using namespace std::chrono_literals;
 using testing::array;
 using testing::bulk;
 using testing::integer;
-using testing::null;
+using testing::nil;
 using testing::reply_from;
 
 class cache : public ::testing::Test {
@@ -257,11 +257,11 @@ TEST_F(cache, gives_each_reader_what_is_new_enough_for_it) {
 }
 
 TEST_F(cache, absence_and_what_nobody_knows_the_end_of_are_believed_for_the_silence_only) {
-    store("GET a", {"a"}, null(), {-2});
+    store("GET a", {"a"}, nil(), {-2});
     const auto t = ask("GET b", {"b"});
     kept.answered(t, reply_from(bulk("v")));
     kept.expires(t, reply_from("-NOPERM no\r\n"));
-    store("MGET {c}1 {c}2", {"{c}1", "{c}2"}, array({bulk("1"), null()}), {-1, -2});
+    store("MGET {c}1 {c}2", {"{c}1", "{c}2"}, array({bulk("1"), nil()}), {-1, -2});
     pass(999ms);
     EXPECT_EQ(find("GET a"), "null");
     EXPECT_EQ(find("GET b"), "v");
@@ -274,7 +274,7 @@ TEST_F(cache, absence_and_what_nobody_knows_the_end_of_are_believed_for_the_sile
     client_cache one_server{{.enabled = true}, false};  // which says when it comes about
     const std::vector<std::string_view> keys{"a"};
     const auto u = one_server.begin({.request = "GET a", .keys = keys, .ttl = 10s, .by = node}, now);
-    one_server.answered(u, reply_from(null()));
+    one_server.answered(u, reply_from(nil()));
     one_server.expires(u, reply_from(integer(-2)));
     one_server.confirmed(node, now + 9s);
     EXPECT_TRUE(one_server.find("GET a", 10s, now + 9s));

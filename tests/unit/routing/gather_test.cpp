@@ -21,7 +21,7 @@ using namespace std::string_literals;
 using testing::array;
 using testing::bulk;
 using testing::integer;
-using testing::null;
+using testing::nil;
 using testing::reply_from;
 
 // Added last to first, so that no rule passes for following the order of arrival.
@@ -300,11 +300,11 @@ TEST(gather, puts_the_values_of_mget_back_in_the_order_of_the_keys) {
     ASSERT_EQ(parts.fragments.size(), 3U);
     gather g = parts.gathered();
     g.add(2, reply_from(array({bulk("of c")})));
-    g.add(0, reply_from(array({null(), bulk("of {b}1")})));
+    g.add(0, reply_from(array({nil(), bulk("of {b}1")})));
     g.add(1, reply_from("*2\r\n$4\r\nof a\r\n_\r\n"));
     const auto joined = g.joined();
     ASSERT_TRUE(joined);
-    EXPECT_TRUE(*joined == reply_from(array({null(), bulk("of a"), bulk("of {b}1"), bulk("of c"), "_\r\n"})).view());
+    EXPECT_TRUE(*joined == reply_from(array({nil(), bulk("of a"), bulk("of {b}1"), bulk("of c"), "_\r\n"})).view());
 }
 
 TEST(gather, keeps_a_value_of_mget_whole_that_is_no_scalar) {
@@ -367,7 +367,7 @@ std::string answer(std::string_view request, const std::map<std::string, std::st
     std::string reply = "*" + std::to_string(words.size() - 1) + "\r\n";
     for (std::size_t i = 1; i < words.size(); ++i) {
         const auto found = data.find(words[i]);
-        reply += found != data.end() ? bulk(found->second) : resp3 ? "_\r\n"s : null();
+        reply += found != data.end() ? bulk(found->second) : resp3 ? "_\r\n"s : nil();
     }
     return reply;
 }

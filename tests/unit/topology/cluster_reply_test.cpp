@@ -14,7 +14,7 @@ namespace {
 using testing::array;
 using testing::bulk;
 using testing::integer;
-using testing::null;
+using testing::nil;
 using testing::reply_from;
 
 constexpr std::string_view asked = "10.9.9.9";
@@ -111,10 +111,10 @@ TEST(cluster_reply, the_id_tells_nodes_apart_and_the_address_where_there_is_no_i
 }
 
 TEST(cluster_reply, a_host_that_is_not_told_is_the_one_that_was_asked) {
-    EXPECT_EQ(primary_of(array({null(), integer(7000), bulk("a")})), (node_info{"a", {"10.9.9.9", 7000}}));
+    EXPECT_EQ(primary_of(array({nil(), integer(7000), bulk("a")})), (node_info{"a", {"10.9.9.9", 7000}}));
     EXPECT_EQ(primary_of(node("", 7000, "a")), (node_info{"a", {"10.9.9.9", 7000}}));
     const shard_map map = good(array({array(
-        {integer(0), integer(1), node("h", 1, "a"), array({null(), integer(2), bulk("b")}), node("", 3, "c")})}));
+        {integer(0), integer(1), node("h", 1, "a"), array({nil(), integer(2), bulk("b")}), node("", 3, "c")})}));
     EXPECT_EQ(map.shards()[0].replicas, (std::vector<node_info>{{"b", {"10.9.9.9", 2}}, {"c", {"10.9.9.9", 3}}}));
 }
 
@@ -134,7 +134,7 @@ TEST(cluster_reply, a_replica_that_cannot_be_reached_is_left_out) {
 
 TEST(cluster_reply, port_zero_is_nowhere) {
     EXPECT_TRUE(good(served_by(node("h", 0, "a"))).shards().empty());
-    EXPECT_TRUE(good(served_by(array({null(), integer(0), bulk("a")}))).shards().empty());
+    EXPECT_TRUE(good(served_by(array({nil(), integer(0), bulk("a")}))).shards().empty());
 }
 
 TEST(cluster_reply, ipv6_and_hostnames_are_taken_as_they_are) {
@@ -150,13 +150,13 @@ TEST(cluster_reply, metadata_and_whatever_newer_servers_add_is_ignored) {
     EXPECT_EQ(primary_of(with_metadata(array({}))), expected);
     EXPECT_EQ(primary_of(with_metadata(array({bulk("ip"), bulk("10.0.0.1")}))), expected);
     EXPECT_EQ(primary_of(with_metadata("%2\r\n+ip\r\n+10.0.0.1\r\n+availability-zone\r\n+z1\r\n")), expected);
-    EXPECT_EQ(primary_of(with_metadata(null())), expected);
-    EXPECT_EQ(primary_of(array({bulk("node-1"), integer(7000), bulk("a"), array({}), array({integer(1)}), null()})),
+    EXPECT_EQ(primary_of(with_metadata(nil())), expected);
+    EXPECT_EQ(primary_of(array({bulk("node-1"), integer(7000), bulk("a"), array({}), array({integer(1)}), nil()})),
               expected);
 }
 
 TEST(cluster_reply, a_strange_id_is_none) {
-    for (const std::string& id : {integer(7), null(), array({bulk("a")})}) {
+    for (const std::string& id : {integer(7), nil(), array({bulk("a")})}) {
         EXPECT_EQ(primary_of(array({bulk("h"), integer(1), id})), (node_info{"", {"h", 1}})) << id;
     }
 }
@@ -179,7 +179,7 @@ TEST(cluster_reply, anything_but_an_array_is_refused) {
 TEST(cluster_reply, short_or_misshapen_ranges_are_refused) {
     const std::string primary = node("h", 1, "a");
     for (const std::string& range :
-         {array({}), array({integer(0)}), array({integer(0), integer(1)}), integer(0), null(), bulk("0-1")}) {
+         {array({}), array({integer(0)}), array({integer(0), integer(1)}), integer(0), nil(), bulk("0-1")}) {
         EXPECT_EQ(problem(array({range})), "a range has fewer than three parts") << range;
     }
     for (const auto& [first, last] : {std::pair{integer(-1), integer(1)},
@@ -187,7 +187,7 @@ TEST(cluster_reply, short_or_misshapen_ranges_are_refused) {
                                       {integer(16384), integer(16384)},
                                       {integer(5), integer(4)},
                                       {bulk("x"), integer(1)},
-                                      {integer(0), null()},
+                                      {integer(0), nil()},
                                       {array({}), integer(1)},
                                       {integer(0), integer(9223372036854775807)},
                                       {bulk("99999999999999999999"), integer(1)}}) {
@@ -204,14 +204,14 @@ TEST(cluster_reply, misshapen_nodes_are_refused) {
         {array({}), list},
         {array({bulk("h")}), list},
         {bulk("h:1"), list},
-        {null(), list},
+        {nil(), list},
         {array({integer(1), integer(1)}), host},
         {array({array({}), integer(1)}), host},
         {array({"-ERR\r\n", integer(1)}), host},
         {array({bulk("h"), integer(-1)}), port},
         {array({bulk("h"), integer(65536)}), port},
         {array({bulk("h"), bulk("x")}), port},
-        {array({bulk("h"), null()}), port},
+        {array({bulk("h"), nil()}), port},
         {array({bulk("h"), array({})}), port},
     };
     for (const auto& [wire, what] : cases) {
@@ -262,7 +262,7 @@ TEST(cluster_reply, any_shape_is_read_or_refused) {
         std::string parts;
         const auto size = random() % 5;
         for (std::size_t i = 0; i < size; ++i) {
-            parts += any_of({bulk("h"), bulk("?"), bulk(""), null(), integer(0), integer(7000), integer(-1),
+            parts += any_of({bulk("h"), bulk("?"), bulk(""), nil(), integer(0), integer(7000), integer(-1),
                              array({integer(1)}), "-ERR\r\n", "#t\r\n", "%1\r\n+a\r\n+b\r\n"});
         }
         return "*" + std::to_string(size) + "\r\n" + parts;

@@ -15,7 +15,7 @@ namespace {
 using testing::array;
 using testing::bulk;
 using testing::integer;
-using testing::null;
+using testing::nil;
 using testing::reply_from;
 
 std::optional<cluster_facts> info(std::string_view text) {
@@ -173,7 +173,7 @@ TEST(node_facts, an_epoch_that_is_no_number_says_nothing) {
 
 TEST(node_facts, an_answer_of_another_kind_says_nothing) {
     for (const std::string& wire :
-         {null(), integer(1), array({}), array({bulk("cluster_state:ok\r\ncluster_current_epoch:1\r\n")}),
+         {nil(), integer(1), array({}), array({bulk("cluster_state:ok\r\ncluster_current_epoch:1\r\n")}),
           std::string{"-NOPERM this user has no permissions to run the 'cluster|info' command\r\n"},
           std::string{"_\r\n"}, std::string{"#t\r\n"}}) {
         const value reply = reply_from(wire);
@@ -280,7 +280,7 @@ TEST(node_facts, replication_info_without_a_known_role_says_nothing) {
 
 TEST(node_facts, a_role_of_another_shape_says_nothing) {
     EXPECT_FALSE(role(array({})));
-    EXPECT_FALSE(role(null()));
+    EXPECT_FALSE(role(nil()));
     EXPECT_FALSE(role(bulk("master")));
     EXPECT_FALSE(role(array({bulk("sentinel"), array({bulk("mymaster")})})));
     EXPECT_FALSE(role(array({integer(1), integer(2)})));

@@ -16,7 +16,7 @@ using namespace std::chrono_literals;
 using testing::array;
 using testing::bulk;
 using testing::integer;
-using testing::null;
+using testing::nil;
 using testing::reply_from;
 
 std::string flat(std::initializer_list<std::pair<std::string, std::string>> fields, char kind) {
@@ -106,7 +106,7 @@ TEST(sentinel_reply, that_makes_no_sense_is_refused) {
     EXPECT_FALSE(readable(sentinel_question::address, integer(1)));
     EXPECT_FALSE(readable(sentinel_question::state, array({bulk("ip")})));
     EXPECT_FALSE(readable(sentinel_question::state, flat({{"config-epoch", "many"}}, '*')));
-    EXPECT_FALSE(readable(sentinel_question::state, null()));
+    EXPECT_FALSE(readable(sentinel_question::state, nil()));
     EXPECT_FALSE(readable(sentinel_question::replicas, flat({{"ip", "x"}}, '*')));
     // What cannot be an address is left out, the rest is good.
     const auto report =
