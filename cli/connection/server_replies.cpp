@@ -168,7 +168,8 @@ listed_node read_sentinel_entry(reply_view entry, node_role role, const endpoint
     const auto text = [entry](std::string_view name) { return map_field(entry, name).text(); };
     listed_node node{.address = replies::address({.host = text("ip"), .port = replies::port(text("port"))}, by),
                      .role = role,
-                     .epoch = replies::number<std::int64_t>(text("config-epoch")).value_or(0)};
+                     .epoch = replies::number<std::int64_t>(text("config-epoch")).value_or(0),
+                     .run_id = std::string{text("runid")}};
     for (const auto flag : parts_of(text("flags"), ",")) node.flags.emplace_back(flag);
     return node;
 }

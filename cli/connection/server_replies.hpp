@@ -40,6 +40,7 @@ struct listed_node {
     std::vector<slot_range> slots{};
     std::vector<open_slot> open_slots{};   ///< a node lists only its own
     std::vector<std::string> shard_ids{};  ///< of all nodes of its shard, if CLUSTER SHARDS was read
+    std::string run_id{};                  ///< from sentinels
 
     [[nodiscard]] bool has_flag(std::string_view flag) const;
 };

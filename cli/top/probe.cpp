@@ -50,7 +50,6 @@ reading read_info(const endpoint& address, std::string_view info, moment at) {
     return {.address = address,
             .at = at,
             .state = condition_in(info, measured),
-            .in_cluster = info_number(info, "cluster_enabled") == 1,
             .run_id = std::string{info_field(info, "run_id")},
             .measured = measured,
             .commands = amount_in(info, "total_commands_processed"),
@@ -70,6 +69,18 @@ member member_for(const listed_node& node) {
             .slots = node.slots};
 }
 
+// The first node of a sentinel's view is the primary.
+void add_service(reading& to, const node_visit& seen) {
+    const member primary = member_for(seen.view.front());
+    const std::string id{seen.answers.replies.front().value().text()};
+    to.self = {.id = id, .address = to.address, .is = role::sentinel, .epoch = primary.epoch};
+    for (const listed_node& one : seen.view) {
+        member& added = to.others.emplace_back(member_for(one));
+        if (one.role == role::replica) added.primary_id = primary.id;
+        if (one.role == role::sentinel) added.id = one.run_id;
+    }
+}
+
 // The user lacks the right, or the server the command.
 bool is_withheld(const error& why) {
     return is_error_reply(why) && (why.which() == errc::access_denied || why.server_code() == "ERR");
@@ -84,36 +95,33 @@ condition condition_after(const error& why) {
 
 probe::probe(const config& settings, const endpoint& address, bool is_sentinel, bool needs_info)
     : settings_{settings},
-      is_sentinel_{is_sentinel},
+      kind_{is_sentinel ? visit_as::sentinel : visit_as::server},
       needs_info_{needs_info},
       link_{is_sentinel ? with_sentinel_access(settings) : settings, address} {}
 
 reading probe::read() {
     try {
-        // The round trip includes neither connecting, nor the time in which other threads parse their replies.
-        round_trip trip = ping();
-        if (!std::exchange(is_connected_, false) && trip.is_answered()) trip = ping();
-        if (!trip.is_answered()) throw exception{trip.reply.error()};
-        const auto told = link_.run(raw("INFO"));
-        const bool goes_without = !told && !needs_info_ && is_withheld(told.error());
-        const value info = goes_without ? value{} : told.value();
-        reading found = read_info(link_.address(), info.text(), moment::clock::now());
-        const auto hello = goes_without ? ask_hello(link_, time_limit{settings_.command_timeout}) : value{};
-        found.in_cluster = found.in_cluster || hello_says_cluster(hello);
-        found.measured.ping = std::chrono::duration<double>{trip.took}.count();
-        if (found.state == condition::up && !trip.reply && trip.reply.error().server_code() == "MISCONF") {
+        node_visit seen = visit();
+        if (kind_ == visit_as::server && says_cluster(seen)) {
+            kind_ = visit_as::member;
+            seen = visit();
+        }
+        if (kind_ == visit_as::member && !seen.is_in_cluster) kind_ = visit_as::server;
+
+        reading found = read_info(seen.address, seen.info ? seen.info->text() : "", moment::clock::now());
+        found.in_cluster = seen.is_in_cluster;
+        found.measured.ping = std::chrono::duration<double>{seen.round_trip}.count();
+        if (found.state == condition::up && !seen.ping && seen.ping.error().server_code() == "MISCONF") {
             found.state = condition::refuses;
-            found.reason = trip.reply.error().text();
+            found.reason = seen.ping.error().text();
         }
-        if (is_sentinel_) {
-            add_service(found);
-        } else if (found.in_cluster) {
-            add_cluster(found);
+        if (seen.is_sentinel) {
+            add_service(found, seen);
+        } else if (seen.is_in_cluster) {
+            add_cluster(found, std::move(seen));
         } else {
-            add_replication(found, info.text());
-            if (found.self && hello && map_field(*hello, "role").text() == "replica") found.self->is = role::replica;
+            add_replication(found, seen);
         }
-        is_connected_ = true;
         return found;
     } catch (const exception& failure) {
         return {
@@ -130,12 +138,24 @@ round_trip probe::ping() {
     return {moment::clock::now() - start, std::move(reply)};
 }
 
-void probe::add_cluster(reading& to) {
-    const value nodes = ask(raw("CLUSTER", "NODES"));
-    auto listed = read_cluster_nodes(nodes.text(), to.address);
-    use_addresses_for_clients(listed);
-    to.is_cluster_down = info_field(ask(raw("CLUSTER", "INFO")).text(), "cluster_state") == "fail";
-    for (const listed_node& one : listed) {
+node_visit probe::visit() {
+    survey_questions asked{.of_sentinels = {{"SENTINEL", "MYID"}}, .limits_each_query = true};
+    if (kind_ == visit_as::member) asked.of_servers = {{"CLUSTER", "INFO"}};
+    node_visit seen = visit_node(link_, kind_, settings_, asked, settings_.command_timeout);
+    if (!seen.info && (needs_info_ || !is_withheld(seen.info.error()))) throw exception{seen.info.error()};
+    if (seen.view_refused) throw exception{*seen.view_refused};
+    hello_ = seen.info || kind_ != visit_as::server ? value{} : ask_hello(link_, time_limit{settings_.command_timeout});
+    return seen;
+}
+
+bool probe::says_cluster(const node_visit& seen) const {
+    return seen.info ? info_number(seen.info->text(), "cluster_enabled") == 1 : hello_says_cluster(hello_);
+}
+
+void probe::add_cluster(reading& to, node_visit seen) {
+    use_addresses_for_clients(seen.view);
+    to.is_cluster_down = info_field(seen.answers.replies.front().value().text(), "cluster_state") == "fail";
+    for (const listed_node& one : seen.view) {
         if (one.has_flag("myself")) {
             to.self = member_for(one);
         } else if (!one.has_flag("handshake")) {
@@ -157,7 +177,7 @@ void probe::use_addresses_for_clients(std::vector<listed_node>& listed) {
     for (const listed_node& one : listed) announced += one.id + one.address.text() + one.hostname;
     if (announced != announced_) {
         const auto shards = link_.run(raw("CLUSTER", "SHARDS"));
-        const value slots = shards ? value{} : ask(raw("CLUSTER", "SLOTS"));
+        const value slots = shards ? value{} : link_.run(raw("CLUSTER", "SLOTS")).value();
         for_clients_ =
             read_cluster({.slots = slots, .shards = shards ? shards->view() : reply_view{}}, link_.address(), tls);
         if (shards) announced_ = std::move(announced);  // SLOTS omits nodes for a time
@@ -169,28 +189,13 @@ void probe::use_addresses_for_clients(std::vector<listed_node>& listed) {
     }
 }
 
-void probe::add_service(reading& to) {
-    const auto described = [&to](reply_view entry, role as) {
-        return member_for(read_sentinel_entry(entry, as, to.address));
-    };
-    const member primary = described(ask(raw("SENTINEL", "MASTER", settings_.service)), role::primary);
-    const value replicas = ask(raw("SENTINEL", "REPLICAS", settings_.service));
-    const value sentinels = ask(raw("SENTINEL", "SENTINELS", settings_.service));
-    const std::string id{ask(raw("SENTINEL", "MYID")).text()};
-    to.self = {.id = id, .address = to.address, .is = role::sentinel, .epoch = primary.epoch};
-    to.others = {primary};
-    for (const reply_view one : replicas.view())
-        to.others.emplace_back(described(one, role::replica)).primary_id = primary.id;
-    for (const reply_view one : sentinels.view())
-        to.others.emplace_back(described(one, role::sentinel)).id = map_field(one, "runid").text();
-}
-
-void probe::add_replication(reading& to, std::string_view info) const {
-    if (info_number(info, "sentinel_masters")) {
+void probe::add_replication(reading& to, const node_visit& seen) const {
+    if (seen.info && info_number(seen.info->text(), "sentinel_masters")) {
         throw std::runtime_error{"it is a sentinel. Use the URL valkey+sentinel://" + to.address.text() + "/SERVICE"};
     }
     to.self = member_for({.address = to.address});
-    for (const listed_node& one : read_replication(info, to.address)) {
+    if (hello_ && map_field(*hello_, "role").text() == "replica") to.self->is = role::replica;
+    for (const listed_node& one : seen.view) {
         to.others.push_back(member_for(one));
         if (one.role != role::primary) continue;
         to.self->is = role::replica;

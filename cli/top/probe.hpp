@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "cli/connection/node_link.hpp"
+#include "cli/connection/survey_visit.hpp"
 #include "cli/top/reading.hpp"
 
 namespace valkeyxx::cli::live {
@@ -29,17 +30,18 @@ class probe {
     void close() { link_.server().close(); }
 
   private:
-    value ask(const command<value>& question) { return link_.run(question).value(); }
-    void add_cluster(reading& to);
+    /// Throws `exception` if the node does not tell what a reading needs.
+    node_visit visit();
+    [[nodiscard]] bool says_cluster(const node_visit& seen) const;
+    void add_cluster(reading& to, node_visit seen);
     void use_addresses_for_clients(std::vector<listed_node>& listed);
-    void add_service(reading& to);
-    void add_replication(reading& to, std::string_view info) const;
+    void add_replication(reading& to, const node_visit& seen) const;
 
     const config& settings_;
-    bool is_sentinel_;
+    visit_as kind_;  // a server gets CLUSTER commands only after it has said that it is in a cluster
     bool needs_info_;
-    bool is_connected_ = false;
-    std::string announced_;  // the nodes for which `for_clients_` was asked
+    result<value> hello_ = value{};  // of the last visit, if it tells what INFO has withheld
+    std::string announced_;          // the nodes for which `for_clients_` was asked
     std::vector<listed_node> for_clients_;
     node_link link_;
 };
