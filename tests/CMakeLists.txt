@@ -237,33 +237,20 @@ if(TARGET valkeyxx_cli)
   valkeyxx_test_entry(integration.demo integration 600 valkeyxx_demo)
 endif()
 if(TARGET unit_cli)
-  foreach(part bench/bench_schedule common/signal_wait connection/node_choice options/familiar_words
-          options/server_choice output/csv output/show output/text pipe/command_line pipe/command_reader
-          pipe/command_role pipe/input_encoding pipe/line_doubt scan/key_output topology/reported_address
-          connection/survey_merge pipe/expiry_ledger
-          options/duration options/habits prompt/command_guide prompt/setting_commands prompt/syntax prompt/typed_line
-          bench/bench_plot bench/bench_timeline output/amounts output/slots top/board top/model top/node_table top/membership
-          top/slot_ledger top/text_line top/view system/${VALKEYXX_SYSTEM}/signals_and_output)
-    target_sources(unit_cli PRIVATE ${PROJECT_SOURCE_DIR}/cli/${part}.cpp)
-  endforeach()
-  set(cli ${PROJECT_SOURCE_DIR}/cli)
-  file(GLOB rules CONFIGURE_DEPENDS ${cli}/doctor/rules/*.cpp)
-  target_sources(unit_cli PRIVATE ${rules} ${cli}/doctor/report.cpp ${cli}/connection/server_replies.cpp
-    ${cli}/output/amounts.cpp)
-  valkeyxx_headers_of(unit_cli cli)
+  target_link_libraries(unit_cli PRIVATE valkeyxx_cli_code)
 endif()
 if(TARGET unit_fuzz)
-  include(fuzz/sources.cmake)
-  target_sources(unit_fuzz PRIVATE ${fuzz_targets} ${fuzz_support})
+  file(GLOB fuzz_targets CONFIGURE_DEPENDS fuzz/targets/*_fuzz.cpp)
+  target_sources(unit_fuzz PRIVATE ${fuzz_targets} fuzz/reply_notation.cpp)
   target_include_directories(unit_fuzz PRIVATE ${PROJECT_SOURCE_DIR}/tests)
-  valkeyxx_headers_of(unit_fuzz cli)
+  target_link_libraries(unit_fuzz PRIVATE valkeyxx_cli_code)
   target_compile_definitions(unit_fuzz PRIVATE VALKEYXX_FUZZ_CORPUS="${PROJECT_SOURCE_DIR}/tests/fuzz/corpus")
 endif()
 if(TARGET integration_cli)
   valkeyxx_headers_of(integration_cli cli)
   target_compile_definitions(integration_cli PRIVATE VALKEYXX_CLI="$<TARGET_FILE:valkeyxx_cli>")
   target_compile_definitions(integration_cli PRIVATE
-    $<$<BOOL:$<TARGET_PROPERTY:valkeyxx_cli,HAS_PLAIN_PROMPT>>:VALKEYXX_PLAIN_PROMPT>)
+    $<$<BOOL:$<TARGET_PROPERTY:valkeyxx_cli_code,HAS_PLAIN_PROMPT>>:VALKEYXX_PLAIN_PROMPT>)
   target_link_libraries(integration_cli PRIVATE GTest::gmock)
   add_dependencies(integration_cli valkeyxx_cli)
 endif()

@@ -1,5 +1,11 @@
 # One libFuzzer program for each targets/NAME_fuzz.cpp. Only for the preset "fuzz", which instruments the library.
-include(sources.cmake)
+file(GLOB fuzz_targets CONFIGURE_DEPENDS targets/*_fuzz.cpp)
+
+set(fuzz_support reply_notation.cpp)
+foreach(part options/duration pipe/command_line pipe/command_reader pipe/command_role pipe/input_encoding
+        pipe/line_doubt)
+  list(APPEND fuzz_support ${PROJECT_SOURCE_DIR}/cli/${part}.cpp)
+endforeach()
 
 # Only the modules without sockets, clocks and threads. The library compiles `commands` together with `telemetry`.
 file(GLOB commands CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/commands/*.cpp)
