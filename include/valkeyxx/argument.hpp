@@ -16,8 +16,6 @@
 
 namespace valkeyxx {
 
-class argument;
-
 namespace detail {
 
 /// Numbers with one obvious text. Types of one byte are none, since they are often meant as characters.
@@ -35,20 +33,14 @@ concept plain_text = std::convertible_to<T, std::string_view> && !has_codec<std:
 template <class T>
 concept text_or_encoded = std::convertible_to<T, std::string_view> || has_codec<T> || is_byte_span<T>;
 
-template <class T>
-concept class_or_enum = std::is_class_v<T> || std::is_enum_v<T>;
-
-/// Types that do not say how they are stored.
-template <class T>
-concept lacks_codec = class_or_enum<T> && !std::is_convertible_v<T&, std::string_view> &&
-                      !std::is_convertible_v<T, std::string_view> && !is_byte_span<T> && !has_codec<T> &&
-                      !std::is_base_of_v<argument, T> && !requires(T& object) { object.operator argument(); };
-
 }  // namespace detail
 
 /// Text, or a number that is sent as its decimal text. Floating-point numbers get the shortest text from which the same
 /// number can be read. Refers to text and bytes, which have to outlive the call; commands copy them. Owns the string
 /// that a codec returns.
+///
+/// For another type, specialize `codec<T>`; for a time, write `in_milliseconds{t}`. Such types have no deleted
+/// constructor, which would make calls of a program's overloads ambiguous.
 class argument {
   public:
     /// An empty string.
@@ -82,8 +74,6 @@ class argument {
     }
     template <detail::unclear_text T>
     argument(T) = delete;  // a character: std::string_view{&c, 1}; a small number: +n
-    template <detail::lacks_codec T>
-    argument(const T&) = delete;  // codec.hpp: specialize codec<T> (encode, decode); a time: in_milliseconds{t}
 
     /// What a braced list makes a std::string_view from.
     argument(const char* text, std::size_t size) noexcept : text_{text}, size_{size} {}

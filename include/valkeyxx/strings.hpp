@@ -165,9 +165,6 @@ class string_pairs {
         }
         all_ = held_.view();
     }
-    template <class Structure>
-        requires(std::is_aggregate_v<Structure> && !detail::range<Structure>)
-    string_pairs(const Structure&) = delete;  // <valkeyxx/structures.hpp>: write fields_of(object), or use write_hash()
     string_pairs(const string_pairs&) = delete;
     string_pairs& operator=(const string_pairs&) = delete;
 

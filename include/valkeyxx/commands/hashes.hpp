@@ -41,7 +41,7 @@ template <class... More>
     return command<std::int64_t>{std::in_place, command_id::hset, all, encoded_command::keys::first};
 }
 /// The same for a list or map of fields and values. Example: `hset("user:1", {{"name", "ada"}})`
-[[nodiscard]] command<std::int64_t> hset(std::string_view key, const string_pairs& fields);
+[[nodiscard]] command<std::int64_t> hset(std::string_view key, const string_pairs& fields);  // fields_of(object)
 
 /// Sets a field if it does not exist; otherwise returns false. Not repeated if its reply is lost.
 /// Source: https://valkey.io/commands/hsetnx

@@ -45,12 +45,13 @@ struct set_options {
 /// false if the condition is not met. Example: `set("k", "v", {.condition = set_if::does_not_exist, .expiry = 10s})`
 /// Source: https://valkey.io/commands/set
 [[nodiscard]] command<bool> set(std::string_view key, const argument& value, set_options options);
-[[nodiscard]] inline command<bool> set(std::string_view key, const argument& value) {
+[[nodiscard]] inline command<bool> set(std::string_view key, const argument& value) {  // or specialize codec<T>
     return command<bool>{std::in_place, command_id::set, std::array{key, value.text()}, encoded_command::keys::first};
 }
 /// The same with a time to live of at least 1 ms. Example: `set("k", "v", 10s)`
 template <std::convertible_to<std::chrono::milliseconds> Duration>
-[[nodiscard]] command<bool> set(std::string_view key, const argument& value, const Duration& expiry) {
+[[nodiscard]] command<bool> set(std::string_view key, const argument& value,  // a time: in_milliseconds{t}
+                                const Duration& expiry) {
     return set(key, value, set_options{.expiry = expiry});
 }
 template <detail::plain_number Number>
