@@ -5,7 +5,8 @@
 //   person ada = cluster.execute(hmget("user:1", "name", "born", "city").as<person>());
 //   auto where = cluster.execute(raw<std::vector<point>>("GEOPOS", "k", "a", "b"));   // point { double x, y; }
 //
-// Replies of names and values, such as that of HGETALL, are refused: <valkeyxx/structures.hpp> reads these.
+// Replies of names and values, such as that of HGETALL, are refused: <valkeyxx/structures.hpp> reads these. Only
+// a structure of one string and one number reads one name and its value.
 #pragma once
 
 #include <cstddef>
@@ -29,37 +30,59 @@ template <class T>
 concept record = std::is_class_v<T> && std::is_aggregate_v<T> && std::is_default_constructible_v<T> && !has_codec<T> &&
                  !is_read_by_name<T>;
 
-/// False if the type has a reply_to of its own.
 template <class T>
-concept uses_positions = requires { typename reply_to<T>::by_position; };
+concept one_text = std::is_same_v<T, std::string> || std::is_same_v<T, std::string_view>;
+
+/// A type with a reply_to of the program is none, since that may read an array.
+template <class T>
+concept one_value = std::is_arithmetic_v<T> || one_text<T> || read_by_codec<T>;
 
 template <class T>
-concept one_value = std::is_scalar_v<T> || std::is_convertible_v<T, std::string_view> || has_codec<T>;
+concept one_number = std::is_arithmetic_v<T> && !std::is_same_v<T, bool>;
 
-/// Whether a `T` is or contains a structure that reads an array of single values by position.
+template <class Member>
+using value_in = without_optional<std::remove_cvref_t<Member>>;
+
+/// Whether the members of a structure are one string and one number. They can hold one name and its value.
+template <class Parts>
+inline constexpr bool are_name_and_value = false;
+template <class A, class B>
+inline constexpr bool are_name_and_value<std::tuple<A, B>> =
+    (one_text<value_in<A>> && one_number<value_in<B>>) || (one_number<value_in<A>> && one_text<value_in<B>>);
+
+/// A structure that would get names in members that are meant for values.
+template <class T>
+concept misreads_names = uses_positions<T> && !are_name_and_value<typename reply_to<T>::parts>;
+
+/// Whether a `T` is or contains such a structure that reads an array of single values. What a reply_to of the program
+/// passes to its parts is not known, so these do not count.
 /// @tparam Around  the types that contain this one; a structure may contain a list of itself
 template <class T, class... Around>
 consteval bool has_flat_record();
 
 template <class T, class... Around, class... Part>
 consteval bool has_flat_record(std::type_identity<std::tuple<Part...>> /*parts*/) {
-    return (uses_positions<T> && ... && one_value<without_optional<std::remove_cvref_t<Part>>>) ||
+    return (misreads_names<T> && ... && one_value<value_in<Part>>) ||
            (has_flat_record<std::remove_cvref_t<Part>, T, Around...>() || ...);
 }
 
 template <class T, class... Around>
 consteval bool has_flat_record() {
-    if constexpr (!has_codec<T> && (!std::is_same_v<T, Around> && ...) && requires { typename reply_to<T>::parts; }) {
+    if constexpr (!has_codec<T> && (!std::is_same_v<T, Around> && ...) && read_by_library<T>) {
         return has_flat_record<T, Around...>(std::type_identity<typename reply_to<T>::parts>{});
     } else {
         return false;
     }
 }
 
+/// Whether such a structure gets the whole reply.
+template <class T>
+concept is_whole_record = misreads_names<without_optional<T>> && read_by_library<T>;
+
 template <class T, class Usual>
-    requires(uses_positions<without_optional<T>> || has_flat_record<T>())
+    requires(is_whole_record<T> || has_flat_record<T>())
 struct reply_check<T, Usual> {
-    static constexpr bool whole = uses_positions<without_optional<T>>;
+    static constexpr bool whole = is_whole_record<T>;
     static_assert(
         !whole || !requires { typename Usual::mapped_type; },
         "this reply has names and values, which cannot be read by position: use BOOST_DESCRIBE_STRUCT, and "
@@ -74,12 +97,14 @@ struct reply_check<T, Usual> {
 /// element does not fit its field; the error says which.
 template <detail::record T>
 struct reply_to<T> {
+    using built_in = T;
     using by_position = void;
     using parts = decltype(boost::pfr::structure_tie(std::declval<T&>()));  // references to the fields
 
     static result<T> from(reply_view v) {
         constexpr std::size_t fields = boost::pfr::tuple_size_v<T>;
-        if (!v.is_aggregate() || v.kind() == value_kind::map || v.size() != fields) {
+        const bool takes_map = detail::are_name_and_value<parts>;
+        if (!v.is_aggregate() || (!takes_map && v.kind() == value_kind::map) || v.size() != fields) {
             return detail::shape_error("an array of " + std::to_string(fields), v);
         }
         T made{};

@@ -57,7 +57,7 @@ template <storable T>
 /// The value for which this text was stored. Error: `unexpected_reply`, or that of the codec.
 template <storable T>
 [[nodiscard]] result<T> from_stored(std::string_view text) {
-    if constexpr (detail::has_codec<T>) {
+    if constexpr (detail::read_by_codec<T>) {
         return codec<T>::decode(text);
     } else if constexpr (detail::storable_time<T>) {
         return detail::time_from_text<T>(text);

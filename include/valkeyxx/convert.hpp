@@ -48,19 +48,36 @@ inline bool has_text(reply_view v) noexcept {
     return !v.is_null() && !v.is_aggregate() && !v.is_error();
 }
 
-/// A container with a codec is read from a string only, since its elements need not be readable. The exception is a
-/// vector of numbers, which can also be read from an array.
+/// Whether the library's reply_to reads this container or structure, and not one of the program.
 template <class T>
-concept reads_other_replies =
-    !has_codec<T> || !requires { typename T::value_type; } || std::is_same_v<T, std::vector<std::uint8_t>>;
+concept read_by_library = std::is_same_v<typename reply_to<T>::built_in, T>;
+
+/// Whether the reply_to of aggregates.hpp reads this structure.
+template <class T>
+concept uses_positions = read_by_library<T> && requires { typename reply_to<T>::by_position; };
+
+/// The types whose codec the program has not chosen.
+template <class T>
+concept byte_vector = std::is_same_v<T, std::vector<std::uint8_t>> || std::is_same_v<T, std::vector<std::byte>>;
+
+/// Whether the type's codec reads its strings. A reply_to of the program comes before a codec of the library.
+template <class T>
+concept read_by_codec = has_codec<T> && (!byte_vector<T> || read_by_library<T>);
+
+/// A container with a codec is read from a string only, since its elements need not be readable. The exception is a
+/// vector of bytes, which can also be read from an array of them.
+template <class T>
+concept reads_other_replies = !read_by_codec<T> || !requires { typename T::value_type; } ||
+                              (byte_vector<T> && requires { sizeof(reply_to<typename T::value_type>); });
 
 }  // namespace detail
 
-/// Converts a reply: a string with the type's `codec` if it has one, anything else with its `reply_to`. If the reply
-/// has the wrong type, the error names the expected and the actual one.
+/// Converts a reply: a string with the type's `codec` if it has one, anything else with its `reply_to`. If a program
+/// has its own `reply_to` for a vector of bytes, that reads strings, too. If the reply has the wrong type, the error
+/// names the expected and the actual one.
 template <class T>
 [[nodiscard]] result<T> decode(reply_view reply) {
-    if constexpr (detail::has_codec<T>) {
+    if constexpr (detail::read_by_codec<T>) {
         if (detail::has_text(reply)) return codec<T>::decode(reply.text());
     }
     if constexpr (detail::reads_other_replies<T> && requires { sizeof(reply_to<T>); }) {
@@ -142,6 +159,7 @@ struct reply_to<bool> {
 /// Null becomes nullopt.
 template <class T>
 struct reply_to<std::optional<T>> {
+    using built_in = std::optional<T>;
     using parts = std::tuple<T>;
     static result<std::optional<T>> from(reply_view v) {
         if (v.is_null()) return std::optional<T>{};
@@ -156,6 +174,7 @@ struct reply_to<std::optional<T>> {
 
 template <class T>
 struct reply_to<std::vector<T>> {
+    using built_in = std::vector<T>;
     using parts = std::tuple<T>;
     static result<std::vector<T>> from(reply_view v) {
         if (!v.is_aggregate()) return detail::shape_error("an array", v);
@@ -191,6 +210,7 @@ inline bool has_arrays(reply_view v) noexcept {
 /// From an array with two elements.
 template <class A, class B>
 struct reply_to<std::pair<A, B>> {
+    using built_in = std::pair<A, B>;
     using parts = std::tuple<A, B>;
     static result<std::pair<A, B>> from(reply_view v) {
         if (!v.is_aggregate() || v.size() != 2) return detail::shape_error("an array of two", v);
@@ -202,6 +222,7 @@ struct reply_to<std::pair<A, B>> {
 /// order.
 template <class A, class B>
 struct reply_to<std::vector<std::pair<A, B>>> {
+    using built_in = std::vector<std::pair<A, B>>;
     using parts = std::tuple<A, B>;
     static result<std::vector<std::pair<A, B>>> from(reply_view v) {
         if (!v.is_aggregate()) return detail::shape_error("an array of pairs", v);
@@ -222,6 +243,7 @@ struct reply_to<std::vector<std::pair<A, B>>> {
 /// From an array with one element for each type.
 template <class... T>
 struct reply_to<std::tuple<T...>> {
+    using built_in = std::tuple<T...>;
     using parts = std::tuple<T...>;
     static result<std::tuple<T...>> from(reply_view v) {
         if (!v.is_aggregate() || v.size() != sizeof...(T)) {
@@ -244,6 +266,7 @@ struct reply_to<std::tuple<T...>> {
 /// From an array with exactly `Count` elements.
 template <class T, std::size_t Count>
 struct reply_to<std::array<T, Count>> {
+    using built_in = std::array<T, Count>;
     using parts = std::tuple<T>;
     static result<std::array<T, Count>> from(reply_view v) {
         auto all = decode<std::vector<T>>(v);
@@ -273,12 +296,14 @@ result<Set> decode_set(reply_view v) {
 
 template <class T>
 struct reply_to<std::set<T>> {
+    using built_in = std::set<T>;
     using parts = std::tuple<T>;
     static result<std::set<T>> from(reply_view v) { return detail::decode_set<std::set<T>>(v); }
 };
 
 template <class T>
 struct reply_to<std::unordered_set<T>> {
+    using built_in = std::unordered_set<T>;
     using parts = std::tuple<T>;
     static result<std::unordered_set<T>> from(reply_view v) { return detail::decode_set<std::unordered_set<T>>(v); }
 };
@@ -308,6 +333,7 @@ result<Map> decode_map(reply_view v) {
 
 template <class K, class V>
 struct reply_to<std::unordered_map<K, V>> {
+    using built_in = std::unordered_map<K, V>;
     using parts = std::tuple<K, V>;
     static result<std::unordered_map<K, V>> from(reply_view v) {
         return detail::decode_map<std::unordered_map<K, V>>(v);
@@ -316,6 +342,7 @@ struct reply_to<std::unordered_map<K, V>> {
 
 template <class K, class V>
 struct reply_to<std::map<K, V>> {
+    using built_in = std::map<K, V>;
     using parts = std::tuple<K, V>;
     static result<std::map<K, V>> from(reply_view v) { return detail::decode_map<std::map<K, V>>(v); }
 };

@@ -34,6 +34,7 @@ template <class R = value>
 /// From an array with the reply.
 template <class R>
 struct reply_to<outcome<R>> {
+    using built_in = outcome<R>;
     using parts = std::tuple<R>;
     static result<outcome<R>> from(reply_view v) {
         if (!v.is_aggregate()) return detail::shape_error("an array with one reply", v);

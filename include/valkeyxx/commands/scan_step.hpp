@@ -48,6 +48,7 @@ result<std::uint64_t> decode_cursor(reply_view v);
 /// From an array of the cursor and the items.
 template <class Item>
 struct reply_to<commands::scan_step<Item>> {
+    using built_in = commands::scan_step<Item>;
     using parts = std::tuple<Item>;
     static result<commands::scan_step<Item>> from(reply_view v) {
         if (!v.is_aggregate() || v.size() != 2) return detail::shape_error("a cursor and an array", v);

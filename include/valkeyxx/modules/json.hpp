@@ -89,6 +89,7 @@ result<T> decode_json(reply_view v) {
 
 template <class T>
 struct valkeyxx::reply_to<valkeyxx::commands::json_matches<T>> {
+    using built_in = valkeyxx::commands::json_matches<T>;
     using parts = std::tuple<T>;
     static result<commands::json_matches<T>> from(reply_view v) {
         std::vector<resp::node> room;

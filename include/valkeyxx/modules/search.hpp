@@ -91,9 +91,9 @@ namespace valkeyxx {
 
 template <class Document>
 struct reply_to<search::results<Document>> {
-    static_assert(
-        !requires { typename reply_to<Document>::by_position; },
-        "a document has names and values: use BOOST_DESCRIBE_STRUCT, and include <valkeyxx/structures.hpp>");
+    static_assert(!detail::uses_positions<Document>,
+                  "a document has names and values: use BOOST_DESCRIBE_STRUCT, and include <valkeyxx/structures.hpp>");
+    using built_in = search::results<Document>;
     using parts = std::tuple<Document>;
     static result<search::results<Document>> from(reply_view v) {
         constexpr bool is_map = requires { typename Document::mapped_type; };

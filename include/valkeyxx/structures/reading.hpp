@@ -111,7 +111,7 @@ template <class T>
 concept uses_names = requires { typename reply_to<T>::by_name; };
 
 template <class T, class Usual>
-    requires has_fields<without_optional<T>> && uses_names<without_optional<T>>
+    requires has_fields<without_optional<T>> && uses_names<T>
 struct reply_check<T, Usual> {
     static_assert(!std::is_same_v<Usual, std::vector<std::optional<std::string>>> &&
                       !std::is_same_v<Usual, std::vector<std::string>>,
@@ -139,6 +139,8 @@ struct reply_to<T> {
 template <class T>
     requires detail::has_fields<T> && detail::uses_names<T>
 struct reply_to<std::optional<T>> {
+    using by_name = void;
+
     static result<std::optional<T>> from(reply_view v) {
         if (v.is_null() || (v.is_aggregate() && v.empty())) return std::optional<T>{};
         auto made = valkeyxx::decode<T>(v);

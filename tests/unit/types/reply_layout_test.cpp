@@ -55,6 +55,33 @@ TEST(by_position, is_refused_for_a_map) {
     EXPECT_TRUE(decode<flat>(reply_from("*2\r\n+first\r\n+basic\r\n")));
 }
 
+template <class First, class Second>
+struct two {
+    First first;
+    Second second;
+};
+
+TEST(by_position, reads_one_name_and_its_value_into_a_string_and_a_number) {
+    using reading = two<std::string, double>;
+    EXPECT_FALSE(is_refused<reading>("HGETALL", "k"));
+    EXPECT_FALSE(is_refused<std::optional<reading>>("CONFIG", "GET", "port"));
+    EXPECT_FALSE(is_refused<std::vector<entry<reading>>>("XRANGE", "k", "-", "+"));
+    EXPECT_FALSE((is_refused<two<int, std::string>>("HGETALL", "k")));
+    for (const auto* reply : {"*2\r\n+celsius\r\n+21.5\r\n", "%1\r\n+celsius\r\n+21.5\r\n"}) {
+        const reading read = decode<reading>(reply_from(reply)).value();
+        EXPECT_EQ(read.first, "celsius");
+        EXPECT_EQ(read.second, 21.5);
+    }
+    EXPECT_FALSE(decode<reading>(reply_from("%2\r\n+a\r\n:1\r\n+b\r\n:2\r\n")));
+    EXPECT_FALSE((decode<two<int, std::string>>(reply_from("%1\r\n+name\r\n+Ada\r\n"))));
+}
+
+TEST(by_position, is_refused_for_two_strings_or_two_numbers) {
+    EXPECT_TRUE((is_refused<two<std::string, std::string>>("HGETALL", "k")));
+    EXPECT_TRUE((is_refused<std::vector<entry<two<int, double>>>>("XRANGE", "k", "-", "+")));
+    EXPECT_FALSE((decode<two<std::string, std::string>>(reply_from("%1\r\n+a\r\n+b\r\n"))));
+}
+
 TEST(by_position, stays_for_values_and_for_arrays_around_names) {
     EXPECT_FALSE(is_refused<flat>("HMGET", "k", "a", "b"));
     EXPECT_FALSE(is_refused<std::vector<entry<samples::account>>>("XRANGE", "k", "-", "+"));
