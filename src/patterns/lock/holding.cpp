@@ -56,7 +56,7 @@ task<result<void>> holding::apply(change what, milliseconds time, time_point dea
         co_return lose_by_time();
     }
     if (!ours) co_return ours.error();
-    if (what == change::renew) term_.renewed(sent, time);
+    if (what == change::renew || what == change::extend) term_.renewed(sent, time);
     if (what == change::prolong) term_.prolonged(sent, from, time);
     co_return result<void>{};
 }

@@ -47,11 +47,17 @@ const script& extend_script() {
     return *text;
 }
 
-// ARGV[2]: the lease; 0: no limit.
+// ARGV[2]: the lease; 0: no limit. Since version 7, it needs no right to PTTL: the server can compare the times (GT).
 const script& renew_script() {
     static const base::immortal<script> text{
         "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end\n"
-        "local left, lease = redis.call('PTTL', KEYS[1]), tonumber(ARGV[2])\n"
+        "local lease = tonumber(ARGV[2])\n"
+        "if redis.acl_check_cmd and not redis.acl_check_cmd('PTTL', KEYS[1]) then\n"
+        "  if lease == 0 then return redis.call('SET', KEYS[1], ARGV[1]) end\n"
+        "  redis.call('PEXPIRE', KEYS[1], ARGV[2], 'GT')\n"
+        "  return 1\n"
+        "end\n"
+        "local left = redis.call('PTTL', KEYS[1])\n"
         "if left < 0 or (lease > 0 and left >= lease) then return 1 end\n"
         "if lease == 0 then return redis.call('SET', KEYS[1], ARGV[1]) end\n"
         "return redis.call('PEXPIRE', KEYS[1], lease)"};
@@ -144,6 +150,7 @@ command<bool> lock_commands::by_script(change what, milliseconds time) const {
     const int replicas = options.confirmed_by;
     switch (what) {
         case change::renew:
+        case change::extend:
             if (replicas == 0) return safe_to_repeat(renew_script().call<bool>({key}, {token, span}));
             return safe_to_repeat(claim_script().call<bool>({key}, {token, span, "0"})).confirmed_by(replicas);
         case change::shorten:

@@ -15,6 +15,7 @@ namespace valkeyxx::patterns::locking {
 /// What an owner can do to its key.
 enum class change : std::uint8_t {
     renew,    ///< the lease starts now, unless it ends later anyway. Harmless if it arrives late
+    extend,   ///< the same if the owner counts on no later end: if the rest cannot be read, it is replaced
     shorten,  ///< the lease starts now
     prolong,  ///< adds to the rest of the lease
     release,
@@ -32,7 +33,7 @@ struct lock_commands {
     /// Where a release is published.
     [[nodiscard]] std::string channel() const;
 
-    /// Returns the previous owner. If that is `token`, change::renew must follow.
+    /// Returns the previous owner. If that is `token`, change::extend must follow.
     [[nodiscard]] command<std::optional<std::string>> set_if_free() const;
     /// The same for servers before version 7.
     [[nodiscard]] command<std::optional<std::string>> set_if_free_by_script() const;

@@ -49,7 +49,7 @@ task<result<std::int64_t>> lock_key::set_or_renew(time_point deadline, event sto
             co_return holder.error();
         }
         if (*holder != commands_.token) co_return holder->has_value() ? 0 : 1;
-        const auto renewed = co_await apply(change::renew, commands_.options.lease, deadline, stop);
+        const auto renewed = co_await apply(change::extend, commands_.options.lease, deadline, stop);
         if (!renewed) {
             const error& why = renewed.error();  // the key has the token, whatever became of this command
             co_return why.with(why.command(), why.node(), why.attempts(), executed::unknown);
@@ -75,15 +75,19 @@ task<result<bool>> lock_key::apply(change what, milliseconds time, time_point de
 }
 
 task<result<bool>> lock_key::apply_without_script(change what, milliseconds time, time_point deadline, event stop) {
-    if (what == change::renew || what == change::prolong) {
+    const bool renews = what == change::renew || what == change::extend;
+    if (renews || what == change::prolong) {
         const auto question = commands::pttl(commands_.key).as<std::int64_t>().read(read_from::primary);
         const auto answer = co_await send(question, deadline, stop);
-        if (!answer) co_return answer.error();
-        const bool has_no_limit = *answer == -1;
-        if (*answer <= 0 && !(has_no_limit && what == change::renew)) co_return false;
-        const milliseconds left{*answer};
-        if (what == change::prolong) time = std::min(time, milliseconds::max() - left) + left;
-        if (what == change::renew && time != no_lease) time = has_no_limit ? no_lease : std::max(time, left);
+        if (answer) {
+            const bool has_no_limit = *answer == -1;
+            if (*answer <= 0 && !(has_no_limit && renews)) co_return false;
+            const milliseconds left{*answer};
+            if (what == change::prolong) time = std::min(time, milliseconds::max() - left) + left;
+            if (renews && time != no_lease) time = has_no_limit ? no_lease : std::max(time, left);
+        } else if (what != change::extend || !routing::is_not_offered(answer.error())) {
+            co_return answer.error();
+        }
     }
     const auto c = commands_.without_script(what, time);
     auto sending = what == change::release ? send(c, deadline, stop, true) : replace_lease(c, time, deadline, stop);

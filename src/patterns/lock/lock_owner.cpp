@@ -123,7 +123,7 @@ task<result<void>> lock_owner::extend(milliseconds lease, event stop) {
     if (!held) co_return held.error();
     // Beside a renewal, it would be unknown which of the two the server has run last.
     const change what =
-        !options_.renew && (*held)->term().is_shortened_by(now(), lease) ? change::shorten : change::renew;
+        !options_.renew && (*held)->term().is_shortened_by(now(), lease) ? change::shorten : change::extend;
     auto outcome = co_await (*held)->apply(what, lease, time_point::max(), stop);
     co_return outcome;
 }
