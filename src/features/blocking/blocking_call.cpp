@@ -23,6 +23,32 @@ std::string request_from(const Words& words) {
     return bytes;
 }
 
+// The ID of the first entry in a list; empty if the reply is something else.
+std::string_view first_id(reply_view entries) noexcept {
+    const bool has_entry = entries.kind() == value_kind::array && !entries.empty() &&
+                           entries[0].kind() == value_kind::array && !entries[0].empty();
+    return has_entry ? entries[0][0].text() : std::string_view{};
+}
+
+std::string_view last_id_by_xrevrange(reply_view reply) noexcept {
+    return reply.kind() == value_kind::array && reply.empty() ? "0-0" : first_id(reply);
+}
+
+// The question reads the stream twice: its last entry (+), and its first. If the newest entry was deleted, some servers
+// return no last one although there are others. Then the ID is unknown.
+std::string_view last_id_by_xread(reply_view reply) noexcept {
+    if (reply.is_null()) return "0-0";
+    if (reply.kind() == value_kind::map) return reply.size() == 4 ? first_id(reply[1]) : std::string_view{};
+    const bool has_both = reply.kind() == value_kind::array && reply.size() == 2 &&
+                          reply[0].kind() == value_kind::array && reply[0].size() == 2;
+    return has_both ? first_id(reply[0][1]) : std::string_view{};
+}
+
+// Whether the server does not know the command, or the user may not run it.
+bool is_refusal(reply_view reply) noexcept {
+    return reply.is_error() && (reply.text().starts_with("NOPERM") || reply.text().starts_with("ERR unknown command"));
+}
+
 }  // namespace
 
 blocking_call::blocking_call(const listed_command& command, std::string_view request, time_point begun,
@@ -57,9 +83,13 @@ std::vector<std::string_view> blocking_call::with_ids() const {
 // IDs that an earlier attempt has found are kept: entries may have been added since.
 auto blocking_call::ask_for_ids() -> attempt {
     attempt first{.questions = {}, .command = {}, .blocks_for = milliseconds{0}};
+    if (asks_ == question::xrevrange_refused) asks_ = question::xread;
     for (const stream& s : streams_) {
+        const std::string_view key = words_[s.key];
         first.questions.push_back(
-            request_from(std::array<std::string_view, 6>{"XREVRANGE", words_[s.key], "+", "-", "COUNT", "1"}));
+            asks_ == question::xread
+                ? request_from(std::array<std::string_view, 8>{"XREAD", "COUNT", "1", "STREAMS", key, key, "+", "0"})
+                : request_from(std::array<std::string_view, 6>{"XREVRANGE", key, "+", "-", "COUNT", "1"}));
     }
     auto words = with_ids();
     const auto time = std::next(words.begin(), static_cast<std::ptrdiff_t>(time_at_));
@@ -104,12 +134,11 @@ void blocking_call::answered(reply_view reply) {
     if (!s.last.empty()) return;
     if (reply.is_error() && routing::read_redirect(reply.text()).kind != routing::rejection::none)
         return;  // XREAD gets the same
-    const bool is_list = reply.kind() == value_kind::array;
-    if (is_list && reply.empty()) {
-        s.last = "0-0";
-    } else if (is_list && reply[0].kind() == value_kind::array && !reply[0].empty()) {
-        s.last = reply[0][0].text();
+    if (asks_ != question::xread && is_refusal(reply)) {
+        asks_ = question::xrevrange_refused;
+        return;
     }
+    s.last = asks_ == question::xread ? last_id_by_xread(reply) : last_id_by_xrevrange(reply);
     if (s.last.empty()) {
         from_ = start::now;
     } else if (std::none_of(streams_.begin(), streams_.end(), [](const stream& each) { return each.last.empty(); })) {

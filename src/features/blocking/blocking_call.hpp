@@ -4,7 +4,8 @@
 // the command is sent again after each null reply, until its time is over: see decision 029.
 //
 // XREAD with `$` would miss entries between two attempts. Its first attempt therefore does not block, and asks for the
-// last ID of each such stream. All later attempts read from these IDs.
+// last ID of each such stream. All later attempts read from these IDs. It asks with XREVRANGE; if the user may not run
+// that, a second attempt asks with XREAD itself.
 //
 //   blocking_call call{info, request, now, 3s};
 //   const auto next = call.send(now);   // write next.questions, then next.command
@@ -55,6 +56,8 @@ class blocking_call {
   private:
     // Where XREAD reads from.
     enum class start : std::uint8_t { as_given, unknown, ids, now };
+    // How the last IDs are asked for.
+    enum class question : std::uint8_t { xrevrange, xrevrange_refused, xread };
     struct stream {
         std::size_t key;  // positions in words_
         std::size_t id;
@@ -76,6 +79,7 @@ class blocking_call {
     std::vector<stream> streams_;             // those with `$`
     std::size_t next_answer_ = 0;
     start from_ = start::as_given;
+    question asks_ = question::xrevrange;
     bool has_blocked_ = false;
 };
 

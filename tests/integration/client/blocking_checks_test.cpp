@@ -11,6 +11,7 @@
 #include "integration/fixtures/faults/paused_node.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
 #include "integration/fixtures/servers/replicated_cluster.hpp"
+#include "support/features.hpp"
 #include "support/server_report.hpp"
 #include "testing/proxy/fault_proxy.hpp"
 
@@ -101,6 +102,24 @@ TEST_P(blocked_at_server, read_from_now_adds_nothing_to_the_transaction_of_a_ses
     EXPECT_EQ(own.execute(raw("EXEC")).view().size(), 1U);
 }
 
+TEST_P(blocked_at_server, read_from_now_without_xrevrange_returns_only_new_entries) {
+    server().admin()({"ACL", "SETUSER", "reader", "on", ">secret", "~*", "+xread"});
+    settings.username = "reader";
+    settings.password = "secret";
+    settings.blocking_check_interval = 1h;
+    for (const char* const key : {"full", "shortened"}) {
+        for (const char* const id : {"1-1", "2-1", "3-1"}) server().admin()({"XADD", key, id, "f", "v"});
+    }
+    server().admin()({"XDEL", "shortened", "3-1"});
+    async_client c{settings};
+    for (const char* const key : {"full", "shortened", "missing"}) {
+        auto read = c.try_execute(xread({{"quiet", "$"}, {key, "$"}}, {.block = 0s}), asio::use_future);
+        wait_for_blocked(server(), 1);
+        server().admin()({"XADD", key, "4-1", "f", "v"});
+        EXPECT_EQ(first_id(read.get()), "4-1") << key;
+    }
+}
+
 struct blocked_in_cluster : replicated_cluster_test {
     blocked_in_cluster() { settings.blocking_check_interval = 200ms; }
     ~blocked_in_cluster() override { nodes().heal(); }
@@ -129,9 +148,13 @@ TEST_P(blocked_in_cluster, read_from_now_misses_no_entry_while_its_slot_moves) {
     importing({"XADD", "s", "2-1", "f", "v"});
     nodes().finish_migration(slot, next);
     EXPECT_EQ(first_id(read.get()), "2-1");
-    const auto refused = blind.get();
-    ASSERT_FALSE(refused);
-    EXPECT_EQ(refused.error().server_code(), "MOVED") << refused.error();
+    const auto narrow = blind.get();
+    if (server_has("XREAD with the ID +")) {
+        EXPECT_EQ(first_id(narrow), "2-1");
+    } else {
+        ASSERT_FALSE(narrow);
+        EXPECT_EQ(narrow.error().server_code(), "MOVED") << narrow.error();
+    }
     nodes().move_slot(slot, home);
 }
 

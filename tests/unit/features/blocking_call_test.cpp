@@ -124,8 +124,33 @@ TEST(read_from_now, asks_again_after_a_redirect_but_keeps_what_it_knows) {
     EXPECT_EQ(read.call.send(start).command, request({"XREAD", "BLOCK", "3000", "STREAMS", "a", "b", "1-1", "3-1"}));
 }
 
+// The command that blocks after XREVRANGE was refused, and XREAD has given this answer.
+std::string command_after(const std::string& answer) {
+    sliced read{{"XREAD", "BLOCK", "0", "STREAMS", "a", "$"}};
+    static_cast<void>(read.call.send(start));
+    read.call.answered(reply_from("-NOPERM no\r\n"));
+    EXPECT_EQ(read.call.send(start).questions,
+              std::vector{request({"XREAD", "COUNT", "1", "STREAMS", "a", "a", "+", "0"})});
+    read.call.answered(reply_from(answer));
+    return read.call.send(start).command;
+}
+
+TEST(read_from_now, asks_with_xread_if_xrevrange_is_refused) {
+    const auto entries = [](std::string_view id) { return array({array({bulk(id), array({bulk("f"), bulk("v")})})}); };
+    const auto from = [](std::string_view id) { return request({"XREAD", "BLOCK", "3000", "STREAMS", "a", id}); };
+    const std::string first = array({bulk("a"), entries("1-1")});
+    EXPECT_EQ(command_after(array({array({bulk("a"), entries("9-1")}), first})), from("9-1"));
+    EXPECT_EQ(command_after("%2\r\n" + bulk("a") + entries("9-1") + bulk("a") + entries("1-1")), from("9-1"));
+    EXPECT_EQ(command_after("*-1\r\n"), from("0-0"));
+
+    const std::string as_written = request({"XREAD", "BLOCK", "0", "STREAMS", "a", "$"});
+    EXPECT_EQ(command_after(array({first})), as_written) << "the newest entry was deleted";
+    EXPECT_EQ(command_after("-ERR Invalid stream ID\r\n"), as_written);
+    EXPECT_EQ(command_after("-NOPERM no\r\n"), as_written);
+}
+
 TEST(read_from_now, blocks_once_if_the_server_does_not_tell_the_id) {
-    for (const std::string_view answer : {"-NOPERM no\r\n", "+OK\r\n", "*1\r\n:1\r\n"}) {
+    for (const std::string_view answer : {"-WRONGTYPE no\r\n", "+OK\r\n", "*1\r\n:1\r\n"}) {
         sliced read{{"XREAD", "BLOCK", "0", "STREAMS", "a", "$"}};
         static_cast<void>(read.call.send(start));
         read.call.answered(reply_from(answer));
