@@ -16,6 +16,14 @@ namespace {
 constexpr std::size_t most_commands = 1000;
 constexpr std::size_t most_bytes = 1'048'576;
 
+// Whether the command takes effect once. If its connection is lost, the others of its slot can only be repeated if they
+// do so, too.
+bool runs_once(const once_member& c, once_scope which) noexcept {
+    if (c.facts->how == handling::named_once) return true;
+    return routing::harmful_twice(*c.facts) && (which == once_scope::harmful || c.marked ||
+                                                (which == once_scope::required && !has_optional_record(*c.facts)));
+}
+
 struct slot_groups {
     std::vector<std::size_t> all;  // indexes of its groups
     std::size_t bytes = 0;         // of the last one
@@ -24,7 +32,13 @@ struct slot_groups {
     routing::repeat_rule plain;    // for the commands in its groups, if they were sent without a record
     bool writes = false;           // one of those does
     bool has_record = false;       // one of its commands takes effect once in any case
+    bool needs_record = false;     // and fails if the user has no right to that
 
+    void note(const once_member& c, once_scope which) noexcept {
+        if (!runs_once(c, which)) return;
+        has_record = true;
+        needs_record = needs_record || runs_once(c, once_scope::required);
+    }
     [[nodiscard]] bool are_needed(once_scope which) const noexcept {
         return has_record || (which == once_scope::harmful && writes && !plain.may_repeat());
     }
@@ -39,13 +53,6 @@ bool can_join(const once_member& c, bool one_server) {
     const handling how = c.facts->how;
     return (how == handling::ordinary || how == handling::once || how == handling::blocks) &&
            c.shares != once_member::sharing::never && !has_program(*c.facts) && once_obstacle(c, one_server) == nullptr;
-}
-
-// Whether the command takes effect once. If its connection is lost, the others of its slot can only be repeated if they
-// do so, too.
-bool runs_once(const once_member& c, once_scope which) noexcept {
-    return c.facts->how == handling::named_once ||
-           (routing::harmful_twice(*c.facts) && (which == once_scope::harmful || c.marked));
 }
 
 void add(once_group& group, std::uint32_t index, std::span<const once_member> all) {
@@ -88,7 +95,7 @@ std::vector<once_group> group_once(std::span<const once_member> all, once_scope 
         slot_groups& of_slot = slots[as_one_slot ? routing::every_slot : c.facts->slot];
         if (!can_join(c, one_server)) {
             of_slot.open = false;  // what comes after it in its slot must not run before it
-            of_slot.has_record = of_slot.has_record || (runs_once(c, which) && once_obstacle(c, one_server) == nullptr);
+            if (runs_once(c, which) && once_obstacle(c, one_server) == nullptr) of_slot.note(c, which);
             continue;
         }
         const bool shares = c.shares == once_member::sharing::any;
@@ -105,11 +112,14 @@ std::vector<once_group> group_once(std::span<const once_member> all, once_scope 
         of_slot.bytes += c.bytes.size();
         of_slot.plain.add(routing::second_run_of(*c.facts));
         of_slot.writes = of_slot.writes || weight_of(*c.facts) != 0;
-        of_slot.has_record = of_slot.has_record || runs_once(c, which);
+        of_slot.note(c, which);
     }
     for (const auto& [slot, of_slot] : slots) {
-        if (of_slot.are_needed(which)) continue;
-        for (const std::size_t group : of_slot.all) groups[group].commands.clear();
+        const bool are_needed = of_slot.are_needed(which);
+        for (const std::size_t group : of_slot.all) {
+            groups[group].is_optional = !of_slot.needs_record;
+            if (!are_needed) groups[group].commands.clear();
+        }
     }
     std::erase_if(groups, [](const once_group& g) { return g.commands.empty(); });
     return groups;

@@ -4,10 +4,13 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <vector>
 
 #include "features/exactly_once/once_member.hpp"
+
+#include <valkeyxx/error.hpp>
 
 namespace valkeyxx::features {
 
@@ -17,6 +20,9 @@ struct once_group {
     /// first.
     std::uint32_t harmful = 0;
     bool spans_slots = false;  ///< only without cluster mode
+    bool is_optional = false;  ///< it is not in once_scope::required
+    /// For its owner: why the server has refused the record of an optional group, whose commands have no result yet.
+    std::optional<error> refusal = {};
 };
 
 /// A command of a pipeline, with its own options.
@@ -25,8 +31,9 @@ once_member member_of_pipeline(std::string_view bytes, const command_facts& fact
 
 /// The slots whose commands are grouped.
 enum class once_scope : std::uint8_t {
-    marked,   ///< those with a command that the caller has marked
-    harmful,  ///< those with a write, if the client could not send their commands again otherwise: see repeat_rule.hpp
+    marked,    ///< those with a command that the caller has marked
+    required,  ///< also those with a write that must not run twice, unless it has_optional_record()
+    harmful,   ///< those with a write, if the client could not send their commands again otherwise: see repeat_rule.hpp
 };
 
 /// Groups the commands for each slot. Commands that cannot be in a group, and those for other slots, are left out.

@@ -3,6 +3,7 @@
 #include <charconv>
 
 #include "command_core/keys.hpp"
+#include "command_core/module_table.hpp"
 #include "command_core/table.hpp"
 #include "routing/replication/replication.hpp"
 #include "routing/request_text.hpp"
@@ -31,6 +32,11 @@ bool has_effect_twice(const command_facts& command) noexcept {
     return routing::harmful_twice(command) &&
            (routing::is_replicated(command) || command.info->id == command_id::publish ||
             command.info->id == command_id::spublish);
+}
+
+bool has_optional_record(const command_facts& command) noexcept {
+    return command.route == key_route::cross_slot || is_module_id(command.info->id) ||
+           command.info->has(command_flags::blocking);
 }
 
 bool is_malformed(const once_member& command) noexcept {

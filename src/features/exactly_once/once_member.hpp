@@ -30,6 +30,10 @@ struct once_member {
 /// server.
 bool has_effect_twice(const command_facts& command) noexcept;
 
+/// Whether `repeat=exactly_once` runs this write without a record if the user has no right to one. Programs that use
+/// only such writes have never needed these rights: those with keys of several slots, of modules, and XREADGROUP.
+bool has_optional_record(const command_facts& command) noexcept;
+
 /// Why the command cannot be part of such a request; nullptr: it can.
 /// @param one_server  the server has no cluster mode
 const char* once_obstacle(const once_member& command, bool one_server);

@@ -266,6 +266,21 @@ TEST(once_groups, slot_with_a_harmful_command_goes_together) {
     EXPECT_EQ(grouped(commands, once_scope::marked), groups{});
 }
 
+TEST(once_groups, are_optional_unless_a_write_needs_its_record) {
+    const auto is_optional = [](const std::vector<encoded_command>& commands) {
+        std::vector<once_member> all;
+        all.reserve(commands.size());
+        for (const auto& c : commands) all.push_back(member(c));
+        const bool optional = group_once(all, once_scope::harmful, true).at(0).is_optional;
+        EXPECT_EQ(group_once(all, once_scope::required, true).empty(), optional);
+        return optional;
+    };
+    EXPECT_TRUE(is_optional({set("a", "1").encoded(), expire("a", 1h).encoded()}));
+    EXPECT_TRUE(is_optional({raw("RPOPLPUSH", "a", "b").encoded()}));
+    EXPECT_TRUE(is_optional({raw("JSON.ARRAPPEND", "a", "$", "1").encoded()}));
+    EXPECT_FALSE(is_optional({raw("RPOPLPUSH", "a", "b").encoded(), incr("a").encoded()}));
+}
+
 TEST(once_groups, commands_that_can_be_repeated_as_they_are_need_no_record) {
     using groups = std::vector<std::vector<std::uint32_t>>;
     const auto read = get("a").encoded();

@@ -52,6 +52,29 @@ class once_call::call final : public request {
     once_call& of_;
 };
 
+class once_call::unrecorded final : public request {
+  public:
+    explicit unrecorded(once_call& of) : request{of.engine_, true}, of_{of} {
+        const request& whole = of.whole_;
+        set_command(whole.bytes(), whole.facts());
+        facts().route = of.route_;
+        stand_for(whole);
+        follow_up(whole.number());
+        set_deadline(whole.deadline());
+        if (facts().how == handling::transaction) set_inner_commands(whole.inner_commands());
+    }
+
+    [[nodiscard]] void* whole_started() noexcept override { return of_.whole_.started(); }
+    void on_reply(reply_view reply) noexcept override {
+        of_.end(nullptr);
+        of_.whole_.on_reply(reply);
+    }
+    void on_error(error why) noexcept override { of_.failed(std::move(why)); }
+
+  private:
+    once_call& of_;
+};
+
 once_call::once_call(engine& e, request& whole, features::once_form how,
                      std::span<const features::once_member> commands, std::vector<request*> observed,
                      const features::once_name* name)
@@ -121,25 +144,30 @@ void once_call::leave_order() noexcept {
     engine_.order().once_calls().leave(place_);
 }
 
+request& once_call::sent() const noexcept {
+    if (unrecorded_) return *unrecorded_;
+    return *call_;
+}
+
 void once_call::give_up(giving_up why) noexcept {
     if (confirmation_) {
         confirmation_->give_up(why);
     } else {
-        engine_.give_up(*call_, why);
+        engine_.give_up(sent(), why);
     }
 }
 
 void once_call::postpone(io::time_point deadline) noexcept {
-    call_->postpone(deadline);
+    sent().postpone(deadline);
     if (confirmation_) confirmation_->postpone(deadline);
 }
 
 bool once_call::unnoticed() const noexcept {
-    return !confirmation_ && is_unnoticed(*call_);
+    return !confirmation_ && is_unnoticed(sent());
 }
 
 connection* once_call::awaited() const noexcept {
-    return call_->in_flight_on();
+    return sent().in_flight_on();
 }
 
 void once_call::prepare(const request& attempt, routing::node_id node, int protocol) noexcept {
@@ -158,6 +186,7 @@ void once_call::replied(reply_view result) noexcept {
         return;
     }
     answered_by_ = call_->answered_by();
+    engine_.once().note_record();
     if (status == features::once_status::found || status == features::once_status::not_renewed) {
         ++engine_.counters().found_done;
         engine_.report().tell(
@@ -229,7 +258,23 @@ void once_call::deliver(reply_view reply) noexcept {
     whole_.on_reply(reply);
 }
 
+bool once_call::does_without_record(const error& why) noexcept {
+    const bool is_for_one_command = !dialogue_.beside_refusal().view().is_null();  // of a transaction
+    if (!is_optional_ || is_for_one_command || !engine_.once().note_refusal(whole_, why)) return false;
+    // Later commands of its pipeline may have run. And only a whole request can wait for replicas.
+    if (whole_.has_caller() || whole_.own().replicas() != 0) return false;
+    try {
+        unrecorded_ = std::make_unique<unrecorded>(*this);
+    } catch (const std::bad_alloc&) {
+        return false;  // it fails with the refusal
+    }
+    --engine_.once().uncounted;
+    engine_.submit(*unrecorded_);
+    return true;
+}
+
 void once_call::refused(error why) noexcept {
+    if (does_without_record(why)) return;
     const value& beside = dialogue_.beside_refusal();
     const bool by_server = !why.server_code().empty();
     try {
@@ -265,7 +310,7 @@ void once_call::failed(error why) noexcept {
 void once_call::end(const error* why) noexcept {
     leave_order();
     if (std::exchange(has_record_, false)) engine_.once().records.give_back(reserved_);
-    whole_.route.attempt = call_->route.attempt;
+    whole_.route.attempt = sent().route.attempt;
     whole_.facts().route = route_;  // again: the cache drops what the commands have changed
     whole_.move_to(request::place::nowhere);
     engine_.end_substitute(whole_, why);

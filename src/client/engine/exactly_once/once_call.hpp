@@ -25,6 +25,9 @@ class once_call final : public substitute, public replica_confirmation::owner {
               std::vector<request*> observed, const features::once_name* name = nullptr);
     ~once_call() override;
 
+    /// If the user has no right to the record, the command or transaction is sent as it is.
+    void make_record_optional() noexcept { is_optional_ = true; }
+
     void start() override;
     void give_up(giving_up why) noexcept override;
     void postpone(io::time_point deadline) noexcept override;
@@ -33,6 +36,7 @@ class once_call final : public substitute, public replica_confirmation::owner {
 
   private:
     class call;
+    class unrecorded;
 
     [[nodiscard]] features::once_dialogue dialogue_for(features::once_form how,
                                                        std::span<const features::once_member> commands,
@@ -48,6 +52,10 @@ class once_call final : public substitute, public replica_confirmation::owner {
     void confirmed(const error* why) noexcept override;
     /// The call has failed.
     void refused(error why) noexcept;
+    // True: the whole request has been sent without a record.
+    [[nodiscard]] bool does_without_record(const error& why) noexcept;
+    // The request that is sent.
+    [[nodiscard]] request& sent() const noexcept;
     void failed(error why) noexcept;
     void trim_record() noexcept;
     void leave_order() noexcept;
@@ -58,11 +66,13 @@ class once_call final : public substitute, public replica_confirmation::owner {
     request& whole_;
     const key_route route_;  // of the whole request, before it had this substitute
     bool has_record_;
+    bool is_optional_ = false;
     features::once_records::reservation reserved_;
     features::once_dialogue dialogue_;
     std::vector<command_id> commands_;
     std::vector<request*> observed_;
     std::unique_ptr<call> call_;
+    std::unique_ptr<unrecorded> unrecorded_;  // after the record was refused
     once_order::place place_;
     routing::node_id answered_by_ = routing::no_node;
     std::unique_ptr<replica_confirmation> confirmation_;  // while the client waits for replicas

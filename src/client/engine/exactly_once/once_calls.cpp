@@ -1,6 +1,9 @@
 #include "client/engine/exactly_once/once_calls.hpp"
 
+#include <new>
+
 #include "client/engine/engine.hpp"
+#include "routing/retry/not_offered.hpp"
 
 #include <valkeyxx/observer.hpp>
 
@@ -31,6 +34,16 @@ void once_calls::tell_unsupported(const request& r, const char* why) {
     const error reason{errc::invalid_argument, *name + " runs at most once, not exactly once: " + why};
     engine_.report().tell(&observer::happened,
                           {.name = "once_unsupported", .level = log_level::warning, .why = &reason});
+}
+
+bool once_calls::note_refusal(const request& r, const error& why) noexcept try {
+    if (why.may_have_run()) return false;
+    if (!routing::runs_no_scripts(why) && !why.text().starts_with("ERR ACL failure in script")) return false;
+    leaves_out_optional_ = true;
+    tell_unsupported(r, no_right);
+    return true;
+} catch (const std::bad_alloc&) {
+    return false;  // the request fails with the refusal
 }
 
 }  // namespace valkeyxx::clients

@@ -33,6 +33,15 @@ class once_calls {
     /// Tells the observer that the request runs at most once, if it is the first such one with its name.
     void tell_unsupported(const request& r, const char* why);
 
+    /// For the error of a request whose record is optional. True: it has not run, since the user has no right to
+    /// records. Optional ones are then left out, until a server keeps another record.
+    [[nodiscard]] bool note_refusal(const request& r, const error& why) noexcept;
+    void note_record() noexcept { leaves_out_optional_ = false; }
+    [[nodiscard]] bool leaves_out_optional() const noexcept { return leaves_out_optional_; }
+    /// The reason for tell_unsupported() in that case.
+    static constexpr const char* no_right =
+        "the server refuses its record: allow what docs/reference/exactly-once.md lists under Rights";
+
     features::once_records records;
     eviction_check eviction;
     record_trimmer trimmer;
@@ -44,6 +53,7 @@ class once_calls {
     std::vector<std::chrono::milliseconds> ahead_;                                              // by node
     std::map<std::string, std::shared_ptr<const features::once_script>, std::less<>> scripts_;  // by the user's
     std::set<std::string> unsupported_;                                                         // names of commands
+    bool leaves_out_optional_ = false;
 };
 
 }  // namespace valkeyxx::clients

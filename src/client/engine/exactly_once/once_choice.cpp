@@ -1,5 +1,6 @@
 #include "client/engine/exactly_once/once_choice.hpp"
 
+#include <algorithm>
 #include <array>
 #include <memory>
 #include <new>
@@ -48,10 +49,13 @@ const char* obstacle_in(const engine& e, const request& transaction, std::span<c
     return nullptr;
 }
 
-void substitute_once(engine& e, request& r, once_form how, std::span<const once_member> commands,
-                     std::vector<request*> observed, const features::once_name* name = nullptr) {
-    r.route.substitute = std::make_unique<once_call>(e, r, how, commands, std::move(observed), name);
+once_call& substitute_once(engine& e, request& r, once_form how, std::span<const once_member> commands,
+                           std::vector<request*> observed, const features::once_name* name = nullptr) {
+    auto call = std::make_unique<once_call>(e, r, how, commands, std::move(observed), name);
+    once_call& made = *call;
+    r.route.substitute = std::move(call);
     r.facts().route = key_route::any;  // the substitute has a route of its own
+    return made;
 }
 
 std::vector<request*> observed_in(const engine& e, request& r) {
@@ -59,22 +63,30 @@ std::vector<request*> observed_in(const engine& e, request& r) {
 }
 
 // Each returns why the request cannot take effect once; nullptr: it has its substitute.
-const char* substitute_transaction(engine& e, request& r) {
+const char* substitute_transaction(engine& e, request& r, bool asked_for) {
     const transaction_parts parts{r};
     const auto commands = parts.members();
     if (const char* const why = obstacle_in(e, r, commands)) return why;
-    substitute_once(e, r, once_form::transaction, commands, observed_in(e, r));
+    const auto is_optional = [](const once_member& c) { return features::has_optional_record(*c.facts); };
+    const bool optional = !asked_for && (r.facts().route != key_route::slot ||
+                                         std::any_of(commands.begin(), commands.end(), is_optional));
+    if (optional && e.once().leaves_out_optional()) return once_calls::no_right;
+    once_call& call = substitute_once(e, r, once_form::transaction, commands, observed_in(e, r));
+    if (optional) call.make_record_optional();
     return nullptr;
 }
 
-const char* substitute_command(engine& e, request& r, bool named) {
+const char* substitute_command(engine& e, request& r, bool named, bool asked_for) {
     const once_member command{named ? features::without_once_name(r.bytes()) : r.bytes(), &r.facts()};
     const auto name = named ? features::read_once_name(r.bytes()) : features::once_name{};
     // All commands without a name would share one record, and only the first would run.
     if (named && name.text.empty()) return "its name is empty";
     if (const char* const why = features::once_obstacle(command, e.one_shard())) return why;
     const auto form = features::has_program(r.facts()) ? once_form::script : named ? once_form::named : once_form::one;
-    substitute_once(e, r, form, std::array{command}, observed_in(e, r), named ? &name : nullptr);
+    const bool optional = !asked_for && features::has_optional_record(r.facts());
+    if (optional && e.once().leaves_out_optional()) return once_calls::no_right;
+    once_call& call = substitute_once(e, r, form, std::array{command}, observed_in(e, r), named ? &name : nullptr);
+    if (optional) call.make_record_optional();
     return nullptr;
 }
 
@@ -101,7 +113,8 @@ bool take_effect_once(engine& e, request& r) {
     } else if (r.route.substitute || r.wants(demand::own_target)) {
         why = "its target names the nodes";
     } else {
-        why = r.facts().how == handling::transaction ? substitute_transaction(e, r) : substitute_command(e, r, named);
+        why = r.facts().how == handling::transaction ? substitute_transaction(e, r, asked_for)
+                                                     : substitute_command(e, r, named, asked_for);
     }
     if (why == nullptr) return true;
     if (asked_for) return e.preparer().refuse_argument(r, std::string{"it cannot take effect exactly once: "} + why);

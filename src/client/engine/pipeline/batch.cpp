@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/brief_error.hpp"
+#include "client/engine/exactly_once/once_calls.hpp"
 #include "client/engine/pipeline/batch_part.hpp"
 #include "client/engine/pipeline/batch_report.hpp"
 #include "routing/replication/replication.hpp"
@@ -85,16 +86,18 @@ void batch::start_groups() noexcept {
             all.push_back(
                 features::member_of_pipeline(parts_[i].bytes(), entry.facts, entry.options, entry.target != 0));
         }
-        const auto which = engine_->runs_once() ? features::once_scope::harmful : features::once_scope::marked;
+        const auto which = !engine_->runs_once()                   ? features::once_scope::marked
+                           : engine_->once().leaves_out_optional() ? features::once_scope::required
+                                                                   : features::once_scope::harmful;
         groups_ = features::group_once(all, which, engine_->one_shard());
     } catch (const std::bad_alloc&) {
         groups_.clear();  // then each command is sent by itself
     }
-    for (const features::once_group& one : groups_) {
+    for (features::once_group& one : groups_) {
         for (const auto index : one.commands) parts_[index].join(one);
     }
     for (std::size_t i = 0; i < size_; ++i) {
-        const features::once_group* const in = parts_[i].group();
+        features::once_group* const in = parts_[i].group();
         if (in == nullptr) {
             repeats_plainly_ = repeats_plainly_ || (engine_->runs_once() && commands_->entries_[i].facts.repeatable);
             submit(i);
@@ -285,6 +288,7 @@ void batch::expire(io::time_point now) noexcept {
 // From the last to the first: otherwise a waiting command would take the room of a cancelled one before it.
 void batch::cancel() noexcept {
     open_.hold();
+    if (stage_ == stage::before_resending) fail_refused();
     track_all();
     for (std::size_t i = size_; i-- != 0;) {
         if (parts_[i].under_way()) engine_->give_up(parts_[i], clients::giving_up::cancelled);

@@ -78,6 +78,13 @@ class batch final : private clients::timed,
     // For commands that take effect once together: see once_groups.hpp.
     void start_groups() noexcept;
     [[nodiscard]] bool may_need_groups() const noexcept;
+    // For groups whose optional record was refused: see refused_groups.cpp.
+    // False: the group has to fail.
+    [[nodiscard]] bool puts_off(features::once_group& group, const error& why) noexcept;
+    void resend_refused() noexcept;
+    [[nodiscard]] bool may_resend() const noexcept;
+    // Requires the held state.
+    void fail_refused() noexcept;
     void start_each() noexcept;
     // For confirmed_by(), apart() and large transfers of others. False: the commands have failed.
     [[nodiscard]] bool choose_connections(bool stream) noexcept;
@@ -125,7 +132,7 @@ class batch final : private clients::timed,
     clients::open_parts open_;
     std::vector<features::once_group> groups_;
     std::unique_ptr<clients::replica_wait> confirmation_;  // nullptr: it uses the shared connections
-    enum class stage : std::uint8_t { last, before_replicas, replicas };
+    enum class stage : std::uint8_t { last, replicas, before_replicas, before_resending };
     stage stage_ = stage::last;
     std::vector<plain_share> shares_;  // only for nodes that have got plain requests
 };

@@ -15,8 +15,8 @@ inline void batch::one_done() noexcept {
 
 inline void batch::ended(std::size_t requests) noexcept {
     if (!open_.some_done(requests)) return;
-    if (stage_ == stage::before_replicas) [[unlikely]]
-        return await_replicas();
+    if (stage_ >= stage::before_replicas) [[unlikely]]
+        return stage_ == stage::before_replicas ? await_replicas() : resend_refused();
     engine_->order().end_caller();
     clients::timer_queue::remove(*this);
     owner_->batch_done();
@@ -67,14 +67,14 @@ class batch::part final : public clients::request {
     }
     [[nodiscard]] void* whole_started() noexcept override { return of_->started(); }
     /// The first command of a group is sent for all of them.
-    void join(const features::once_group& group) noexcept { group_ = &group; }
-    [[nodiscard]] const features::once_group* group() const noexcept { return group_; }
+    void join(features::once_group& group) noexcept { group_ = &group; }
+    [[nodiscard]] features::once_group* group() const noexcept { return group_; }
     [[nodiscard]] bool under_way() const noexcept { return where() != place::nowhere; }
 
   private:
     batch* of_ = nullptr;
     std::size_t index_ = 0;
-    const features::once_group* group_ = nullptr;
+    features::once_group* group_ = nullptr;
 };
 
 }  // namespace valkeyxx::detail

@@ -59,8 +59,12 @@ void batch::group_request::replied(reply_view replies) noexcept {
     for (const auto index : group_.commands) store(index, *reply++);
 }
 
-// The server may have run the reads, and refused the writes.
 void batch::group_request::failed(const error& why) noexcept {
+    if (!of_.puts_off(group_, why)) store_failure(why);
+}
+
+// The server may have run the reads, and refused the writes.
+void batch::group_request::store_failure(const error& why) noexcept {
     const auto of_reads = std::move(first().order.early_reply);
     auto reply = of_reads ? of_reads->view().begin() : reply_view::iterator{};
     for (const auto index : group_.commands) {

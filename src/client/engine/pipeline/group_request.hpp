@@ -10,12 +10,14 @@ namespace valkeyxx::detail {
 
 class batch::group_request {
   public:
-    group_request(batch& of, const features::once_group& group) noexcept : of_{of}, group_{group} {}
+    group_request(batch& of, features::once_group& group) noexcept : of_{of}, group_{group} {}
 
     void submit() noexcept;
     /// @param replies  an array with one for each command
     void replied(reply_view replies) noexcept;
     void failed(const error& why) noexcept;
+    /// Each command gets the error.
+    void store_failure(const error& why) noexcept;
 
   private:
     [[nodiscard]] part& first() const noexcept;
@@ -26,7 +28,7 @@ class batch::group_request {
     void store(std::size_t index, const error& why, executed ran) noexcept;
 
     batch& of_;
-    const features::once_group& group_;
+    features::once_group& group_;
 };
 
 }  // namespace valkeyxx::detail

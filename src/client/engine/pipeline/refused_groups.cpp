@@ -1,0 +1,84 @@
+// Sends the commands of a pipeline as they are if the server has refused the optional record of their group.
+//
+// They wait until all other commands of the pipeline have their results. Then they are sent in their order, unless a
+// later command for their keys has overtaken them.
+#include <bitset>
+#include <cstddef>
+
+#include "client/engine/exactly_once/once_calls.hpp"
+#include "client/engine/pipeline/batch.hpp"
+#include "client/engine/pipeline/batch_part.hpp"
+#include "routing/retry/order_key.hpp"
+
+namespace valkeyxx::detail {
+namespace {
+
+routing::order_key keys_reached_by(const command_facts& command) noexcept {
+    if (command.route == key_route::slot) return command.slot;
+    return routing::spans_slots(command) ? routing::every_slot : routing::no_slot;
+}
+
+bool is_put_off(const features::once_group* group) noexcept {
+    return group != nullptr && group->refusal;
+}
+
+}  // namespace
+
+bool batch::puts_off(features::once_group& group, const error& why) noexcept {
+    if (!group.is_optional || !engine_->once().note_refusal(parts_[group.commands.front()], why)) return false;
+    // The next pipeline of a stream may have run, and replicas may have been asked.
+    if (caller_ != &own_caller_ || confirmation_) return false;
+    group.refusal = why;
+    stage_ = stage::before_resending;
+    ended(group.commands.size());
+    return true;
+}
+
+bool batch::may_resend() const noexcept {
+    if (engine_->closed() || deadline_ > usual_deadline_) return false;  // a later timer would end them too late
+    const io::time_point now = io::clock::now();
+    std::bitset<routing::every_slot + 1> waiting;  // by order_key
+    for (std::size_t i = 0; i < size_; ++i) {
+        const routing::order_key keys = keys_reached_by(commands_->entries_[i].facts);
+        if (is_put_off(parts_[i].group())) {
+            if (parts_[i].deadline() <= now) return false;
+            waiting[keys] = true;
+        } else if (keys != routing::no_slot) {
+            const bool has_overtaken =
+                keys == routing::every_slot ? waiting.any() : waiting[keys] || waiting[routing::every_slot];
+            if (has_overtaken) return false;
+        }
+    }
+    return true;
+}
+
+void batch::resend_refused() noexcept {
+    open_.begin(0);
+    if (!may_resend()) {
+        fail_refused();
+        return one_done();
+    }
+    stage_ = stage::last;
+    first_open_ = 0;
+    for (std::size_t i = 0; i < size_; ++i) {
+        if (!is_put_off(parts_[i].group())) continue;
+        open_.hold();  // until it has its result
+        prepare(i);
+        // The statistics and the observer have seen its start.
+        --engine_->once().uncounted;
+        if (engine_->report().wants_commands()) parts_[i].at_end.add(clients::on_end::tell_observer);
+        submit(i);
+    }
+    one_done();
+}
+
+void batch::fail_refused() noexcept {
+    stage_ = stage::last;
+    for (features::once_group& group : groups_) {
+        if (!group.refusal) continue;
+        for (std::size_t i = 0; i < group.commands.size(); ++i) open_.hold();  // until each has its result
+        group_request{*this, group}.store_failure(*group.refusal);
+    }
+}
+
+}  // namespace valkeyxx::detail
