@@ -8,6 +8,7 @@
 #include <set>
 #include <sstream>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "integration/fixtures/clients/client_world.hpp"
@@ -281,6 +282,26 @@ TEST(table_of_rights, is_true_row_by_row) {
         seen.insert(rights.front());
     }
     EXPECT_EQ(seen.size(), checks.size()) << "a row is missing";
+}
+
+TEST(command_that_the_client_does_not_know, runs_without_the_right_to_look_it_up) {
+    valkey_server node{{.extra = {"--rename-command", "INCR", "COUNT.UP"}}};
+    node.wait();
+    let(node, {"command"});
+    client c{as_app(config_to(node.port()))};
+    EXPECT_EQ(c.execute<int>("COUNT.UP", "k"), 1);
+    EXPECT_EQ(c.execute(raw<int>("COUNT.UP", "k"), get("k")), std::tuple(2, "2"));
+}
+
+TEST(command_for_all_shards, needs_no_other_right_than_that_to_the_topology) {
+    SKIP_WITHOUT("ACL rules that deny a subcommand");
+    for (const int index : {0, 1}) {
+        world_of().nodes.node(index).admin()(
+            {"ACL", "SETUSER", "app", "reset", "on", ">pw", "+cluster|slots", "+dbsize"});
+    }
+    cluster c{as_app(config_for(world_of().nodes))};
+    EXPECT_TRUE(c.try_execute(dbsize()));
+    EXPECT_TRUE(c.try_execute(dbsize()));
 }
 
 TEST(table_of_rights, comes_with_a_rule_that_is_enough_for_applications) {
