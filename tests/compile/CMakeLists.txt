@@ -27,7 +27,7 @@ valkeyxx_structure_test(package_recipes ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT
 set_tests_properties(structure.package_recipes PROPERTIES TIMEOUT 300)  # it configures this project four times
 valkeyxx_structure_test(mutations ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/test/mutate.py --check)
 valkeyxx_structure_test(compatibility_check_works
-  ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tests/compatibility/interface_test.py)
+  ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tests/compatibility/program/interface_test.py)
 valkeyxx_structure_test(commands ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/check/check_commands.py
   ${PROJECT_SOURCE_DIR})
 valkeyxx_structure_test(command_table ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/generate/gen_commands.py --check)

@@ -1,10 +1,10 @@
-// What released versions (tests/compatibility/releases.sh) left on servers, and with their users, is taken up by this
-// one. The cursors and the lock here were written by 0.1, the exactly-once records by 0.2.
+// The cursors, locks and exactly-once records of released versions (tests/compatibility/releases) are taken up by this
+// one.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
-#include <initializer_list>
 #include <optional>
 #include <set>
 #include <string>
@@ -12,7 +12,8 @@
 #include <utility>
 #include <vector>
 
-#include "compatibility/once_writes.hpp"
+#include "compatibility/data/once_writes.hpp"
+#include "compatibility/data/recordings.hpp"
 #include "integration/fixtures/clients/client_world.hpp"
 #include "support/world.hpp"
 #include "testing/servers/cluster.hpp"
@@ -25,7 +26,6 @@ namespace valkeyxx::testing::released_data_test {
 namespace {
 
 using namespace std::chrono_literals;
-using namespace std::string_view_literals;
 
 struct servers {
     valkey_cluster nodes{{.shards = 3, .replicas = 0, .node_timeout = stretched(5s)}};
@@ -33,13 +33,13 @@ struct servers {
 };
 const auto registered = use_world<servers>();
 
-class released_data : public ::testing::Test {
-  protected:
+struct released_data : ::testing::Test {
     released_data() { world<servers>().nodes.flush_all(); }
 
     cluster client{config_for(world<servers>().nodes)};
 };
 
+// These cursors were written by 0.1.
 TEST_F(released_data, scan_goes_on_from_a_cursor) {
     for (int i = 0; i < 1000; ++i) client.execute(commands::set("key:" + std::to_string(i), "v"));
     struct stored {
@@ -66,16 +66,6 @@ TEST_F(released_data, scan_goes_on_from_a_cursor) {
     }
 }
 
-TEST_F(released_data, lock_is_respected_until_its_lease_ends) {
-    client.execute(raw("SET", "job", "6d4afb2785605285aa088cec28357bb7", "PX", "3600000"));
-    lock ours{client, "job"};
-    EXPECT_FALSE(ours.try_acquire());
-    EXPECT_TRUE(ours.locked());
-    EXPECT_EQ(client.execute(commands::get("job")), "6d4afb2785605285aa088cec28357bb7");
-    client.execute(raw("PEXPIRE", "job", "1"));
-    EXPECT_TRUE(ours.acquire(stretched(5s)));
-}
-
 // Programs of both versions share locks, and servers keep the scripts of either by their digests.
 TEST_F(released_data, scripts_of_locks_are_the_same) {
     constexpr const char* release =
@@ -96,23 +86,53 @@ TEST_F(released_data, scripts_of_locks_are_the_same) {
     EXPECT_FALSE(ours.owned());
 }
 
+struct released : released_data, ::testing::WithParamInterface<recording> {
+    released() { GetParam().store_in(client); }
+};
+
+using released_cursor = released;
+INSTANTIATE_TEST_SUITE_P(of, released_cursor, ::testing::ValuesIn(recordings_of("cursor")));
+
+// Its servers have gone, so the shard that it was in starts again.
+TEST_P(released_cursor, leads_to_all_keys_that_were_not_seen) {
+    std::set<std::string> left;
+    for (int i = 0; i < 60; ++i) left.insert("key:" + std::to_string(i));
+    for (const std::string& key : left) client.execute(commands::set(key, "v"));
+    for (const std::string_view key : GetParam().words_of("seen")) left.erase(std::string{key});
+    ASSERT_FALSE(left.empty());
+
+    std::set<std::string> found;
+    auto rest = scan(client, {.match = "key:*", .count = 3, .cursor = GetParam().text_of("cursor")});
+    while (auto key = rest.next()) found.insert(*std::move(key));
+    EXPECT_TRUE(std::ranges::includes(found, left));
+    EXPECT_LT(found.size(), 60U) << "a shard that was finished is not read again";
+}
+
+using released_lock = released;
+INSTANTIATE_TEST_SUITE_P(of, released_lock, ::testing::ValuesIn(recordings_of("lock")));
+
+TEST_P(released_lock, is_respected_until_its_lease_ends) {
+    lock ours{client, "job"};
+    EXPECT_FALSE(ours.try_acquire());
+    EXPECT_TRUE(ours.locked());
+    EXPECT_EQ(client.execute(commands::get("job")), GetParam().text_of("job"));
+    client.execute(raw("PEXPIRE", "job", "1"));
+    EXPECT_TRUE(ours.acquire(stretched(5s)));
+}
+
 // The records that the released library left when it ran the writes of once_writes.hpp. Their keys now hold other data
 // than then, so a write that ran again would give another reply.
-class released_records : public released_data {
-  protected:
+struct released_records : released {
     released_records() {
-        const std::initializer_list<std::pair<std::string_view, std::string_view>> records{
-#include "compatibility/once_records.inc"
-        };
-        for (const auto& [key, record] : records) client.execute(commands::set(key, record, 1h));
         client.execute(commands::set("stock:7", "100"));
         for (const char* list : {"{queue}:jobs", "{queue}:empty", "letters"}) {
             client.execute(commands::rpush(list, "new"));
         }
     }
 };
+INSTANTIATE_TEST_SUITE_P(of, released_records, ::testing::ValuesIn(recordings_of("exactly once")));
 
-TEST_F(released_records, write_returns_its_first_reply_and_does_not_run_again) {
+TEST_P(released_records, write_returns_its_first_reply_and_does_not_run_again) {
     EXPECT_EQ(client.execute(once_writes::order()), 8);
     EXPECT_EQ(client.execute(once_writes::text_taken()), "wash");
     EXPECT_EQ(client.execute(once_writes::nothing_taken()), std::nullopt);
@@ -128,13 +148,13 @@ TEST_F(released_records, write_returns_its_first_reply_and_does_not_run_again) {
     EXPECT_EQ(client.execute(commands::get("account")), std::nullopt);
 }
 
-TEST_F(released_records, outcome_is_found) {
+TEST_P(released_records, outcome_is_found) {
     const auto done = client.execute(find_outcome<std::int64_t>("order-4711", "stock:7"));
     ASSERT_TRUE(done);
     EXPECT_EQ(done->reply, 8);
 }
 
-TEST_F(released_records, write_with_another_name_runs) {
+TEST_P(released_records, write_with_another_name_runs) {
     EXPECT_EQ(client.execute(commands::decrby("stock:7", 2).exactly_once("order-4712", 1h)), 98);
 }
 

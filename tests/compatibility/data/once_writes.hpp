@@ -1,4 +1,4 @@
-// Named exactly-once writes with each kind of reply. The released library has run them (record_once.cpp), and today's
+// Named exactly-once writes with each kind of reply. The released library has run them (record_data.cpp), and today's
 // gets the same ones again (released_data_test.cpp).
 #pragma once
 

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import interface
 
-RELEASED = json.loads(Path(__file__).with_name("released.json").read_text())
+RELEASED = json.loads((Path(__file__).resolve().parents[1] / "releases/0.3/program.json").read_text())
 HELP = """Do things
 Usage: it [OPTIONS]
 
@@ -60,6 +60,19 @@ class Broken(unittest.TestCase):
                                              "/answers/exec PING/exit_code: was 0, is 3",
                                              "/metrics/valkeyxx_commands_total/class: is gone"])
 
+    def test_exit_code_and_finding_of_doctor(self):
+        diagnosis = self.today["faults"]["fill-memory fact"]["doctor"]
+        diagnosis["exit_code"] = 2
+        del diagnosis["memory_full"]
+        self.assertEqual(self.complaints(), ["/faults/fill-memory fact/doctor/exit_code: was 3, is 2",
+                                             "/faults/fill-memory fact/doctor/memory_full: is gone"])
+
+    def test_field_that_was_null_may_have_a_value_but_must_stay(self):
+        node = self.today["answers"]["top --json"]["fields"]["nodes"][0]
+        node["reason"] = "str"
+        del node["lag_bytes"]
+        self.assertEqual(self.complaints(), ["/answers/top --json/fields/nodes[]/lag_bytes: is gone"])
+
 
 class Reading(unittest.TestCase):
     def test_options_and_their_defaults(self):
@@ -67,13 +80,16 @@ class Reading(unittest.TestCase):
                          {"-h": "", "--help": "", "--deadline": "5s", "--mode": "sync", "-2": ""})
 
     def test_page_of_options_has_the_released_defaults(self):
-        page = Path(__file__).resolve().parents[2] / "docs/reference/options.md"
+        page = Path(__file__).resolve().parents[3] / "docs/reference/options.md"
         self.assertLessEqual(RELEASED["defaults"].keys(), interface.defaults_in(page).keys())
 
     def test_options_of_two_groups_with_one_name_both_count(self):
         with tempfile.NamedTemporaryFile("w") as page:
             print("| `tls.enabled` | | yes | |\n| `cache.enabled` | | no | |", file=page, flush=True)
             self.assertEqual(interface.defaults_in(Path(page.name)), {"enabled": "no and yes"})
+
+    def test_recording_is_json(self):
+        self.assertEqual(json.loads(interface.as_text(RELEASED)), RELEASED)
 
     def test_shape_names_fields_and_types(self):
         self.assertEqual(interface.shape_of({"a": [{"b": 1}, {"b": 2}], "c": True, "d": None}),

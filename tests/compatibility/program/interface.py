@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
 """What programs rely on besides the C++ interface: options, exit codes, JSON fields, metrics, defaults.
 
-    interface.py record PROGRAM PAGE            prints the facts of a build as JSON: its `valkeyxx`, its page of options
-    interface.py check PROGRAM PAGE RELEASED    compares them with those of a release; what is new is no complaint
+    interface.py record PROGRAM PAGE             prints as JSON the facts of a `valkeyxx` and its page of options
+    interface.py check PROGRAM PAGE RELEASED...  compares them with those of releases; what is new is no complaint
 
-scripts/release/record_release.sh has recorded RELEASED from the released version itself. Both start a cluster of
+scripts/release/record_release.sh has recorded each RELEASED from the released version itself. Both start a cluster of
 their own.
 """
 from __future__ import annotations
@@ -44,12 +44,51 @@ CALLS = [
     "sentinel primary",
     "no-such-subcommand",
     "--version",
+    "top --json",
+    "top --stat --count 1",
+    "sample --json",
+    "sample --hot-keys --json",
+    "doctor --json",
+    "doctor --deadline soon",
+    "playground no-such-fault",
+]
+
+# The lines of stdin for the prompt; its exit code and stdout are facts.
+INPUTS = [
+    "SET typed 1\nINCR typed\nGET missing\n",
+    "MULTI\nINCR typed\nEXEC\n",
+    "LPUSH typed 1\nGET typed\n",
+    "MULTI\nINCR typed\n",
+    "GET 'typed\nPING\n",
+]
+
+# Faults of the playground in their order, with the finding that `doctor` must then have. NODE is the primary of `fact`
+# at the start.
+FAULTS = [
+    ("half-move-slot fact", "slots_open"),
+    ("move-slot fact", ""),
+    ("fill-memory fact", "memory_full"),
+    ("free-memory fact", ""),
+    ("stall-replication fact", ""),
+    ("resume-replication fact", ""),
+    ("delay NODE 1ms", ""),
+    ("delay NODE 0", ""),
+    ("cut-connections", ""),
+    ("lose-next-reply APPEND", ""),
+    ("kill-before-reply GETDEL", ""),
+    ("fail-over fact", ""),
+    ("hang NODE", ""),
+    ("revive NODE", ""),
+    ("kill NODE", ""),
+    ("heal", ""),
+    ("hang-primary fact", ""),
+    ("kill-primary other", ""),
 ]
 
 
-def run(program: Path, words: list[str], url: str = "") -> subprocess.CompletedProcess[str]:
+def run(program: Path, words: list[str], url: str = "", lines: str = "") -> subprocess.CompletedProcess[str]:
     env = {**os.environ, "VALKEY_URL": url} if url else dict(os.environ)
-    return subprocess.run([program, *words], env=env, capture_output=True, text=True, timeout=60)
+    return subprocess.run([program, *words], env=env, input=lines, capture_output=True, text=True, timeout=60)
 
 
 def options_in(text: str) -> dict[str, str]:
@@ -87,14 +126,39 @@ def shape_of(value: Any) -> Any:
     return "number" if isinstance(value, (int, float)) and not isinstance(value, bool) else type(value).__name__
 
 
-def answers_of(program: Path, url: str) -> dict[str, Any]:
-    answers: dict[str, Any] = {}
-    for call in CALLS:
-        done = run(program, call.split(), url)
-        answers[call] = {"exit_code": done.returncode}
-        if "--json" in call and done.returncode == 0:
-            answers[call]["fields"] = shape_of(json.loads(done.stdout.splitlines()[-1]))
-    return answers
+def answer_to(program: Path, call: str, url: str) -> Facts:
+    done = run(program, call.split(), url)
+    if "--json" not in call or not done.stdout:
+        return {"exit_code": done.returncode}
+    printed = json.loads(done.stdout.splitlines()[-1])
+    if call.startswith("doctor"):  # a busy machine adds warnings; FAULTS has the findings
+        fits = done.returncode == {"ok": 0, "warning": 2, "critical": 3}.get(printed["severity"])
+        return {"exit_code_fits_severity": fits, "fields": shape_of({**printed, "findings": []})}
+    return {"exit_code": done.returncode, "fields": shape_of(printed)}
+
+
+def prompt_of(program: Path, url: str) -> Facts:
+    runs = {lines: run(program, ["--url", url], url, lines) for lines in INPUTS}
+    return {lines: {"exit_code": done.returncode, "stdout": done.stdout} for lines, done in runs.items()}
+
+
+def diagnosis(program: Path, url: str, finding: str) -> Facts:
+    done = run(program, ["doctor", "--json", "--deadline", "20s"], url)
+    printed = json.loads(done.stdout)
+    found = [each for each in printed["findings"] if each["name"] == finding]
+    return {"exit_code": done.returncode, "severity": printed["severity"],
+            **{finding: {"severity": each["severity"], "fields": shape_of(each)} for each in found}}
+
+
+def faults_of(program: Path, url: str) -> Facts:
+    node = json.loads(run(program, ["sample", "--json", "--match", "fact"], url).stdout)
+    node = node["types"]["string"]["biggest"][0]["node"]
+    facts: Facts = {}
+    for fault, finding in FAULTS:
+        facts[fault] = {"exit_code": run(program, ["playground", *fault.replace("NODE", node).split()], url).returncode}
+        if finding:
+            facts[fault]["doctor"] = diagnosis(program, url, finding)
+    return facts
 
 
 def page_with_commands(page: str) -> str:
@@ -137,9 +201,10 @@ def defaults_in(page: Path) -> dict[str, str]:
 
 
 @contextlib.contextmanager
-def cluster(program: Path) -> Iterator[str]:
+def cluster(program: Path, words: list[str]) -> Iterator[str]:
     """A cluster of the program's own making; its URL."""
-    playground = subprocess.Popen([program, "playground", "--replicas", "0"], stdout=subprocess.PIPE, text=True)
+    playground = subprocess.Popen([program, "playground", *words], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                                  text=True)
     try:
         assert playground.stdout
         yield next(line.split()[1] for line in playground.stdout if line.startswith("URL "))
@@ -149,9 +214,19 @@ def cluster(program: Path) -> Iterator[str]:
 
 
 def record(program: Path, page: Path) -> Facts:
-    with cluster(program) as url:
-        return {"options": options_of(program), "answers": answers_of(program, url),
-                "metrics": metrics_of(program, url), "defaults": defaults_in(page)}
+    """Leaves out the subcommands that the program lacks, so that a later version may add them."""
+    options = options_of(program)
+    has_faults = "--proxies" in options.get("playground", {})
+    lacking = {"top", "sample", "doctor"} - options.keys() | (set() if has_faults else {"playground"})
+    with cluster(program, ["--proxies"] if has_faults else ["--replicas", "0"]) as url:
+        facts = {"options": options,
+                 "answers": {call: answer_to(program, call, url) for call in CALLS if call.split()[0] not in lacking},
+                 "metrics": metrics_of(program, url), "defaults": defaults_in(page)}
+        if "prompt" in options:
+            facts["prompt"] = prompt_of(program, url)
+        if has_faults:
+            facts["faults"] = faults_of(program, url)
+        return facts
 
 
 def broken(released: Any, today: Any, where: str = "") -> list[str]:
@@ -166,7 +241,16 @@ def broken(released: Any, today: Any, where: str = "") -> list[str]:
         if released and not today:
             return [f"{where}: is empty"]
         return [complaint for old, new in zip(released, today) for complaint in broken(old, new, f"{where}[]")]
+    if released == "NoneType":  # a field without a value in that run
+        return []
     return [] if released == today else [f"{where}: was {json.dumps(released)}, is {json.dumps(today)}"]
+
+
+def as_text(facts: Facts) -> str:
+    """JSON with a line for each subcommand, call, metric and default."""
+    parts = (",\n".join(f"  {json.dumps(name)}: {json.dumps(fact)}" for name, fact in part.items())
+             for part in facts.values())
+    return "{\n" + ",\n".join(f' "{name}": {{\n{part}\n }}' for name, part in zip(facts, parts)) + "\n}"
 
 
 # Corrections that docs/reference/upgrading.md tells of.
@@ -178,17 +262,18 @@ def main() -> int:
     parser.add_argument("what", choices=["record", "check"])
     parser.add_argument("program", type=Path)
     parser.add_argument("page", type=Path)
-    parser.add_argument("released", type=Path, nargs="?")
+    parser.add_argument("released", type=Path, nargs="*")
     given = parser.parse_args()
     today = record(given.program.resolve(), given.page)
     if given.what == "record":
-        print(json.dumps(today, indent=1))
+        print(as_text(today))
         return 0
     if not given.released:
         parser.error("check needs the facts of a release")
-    complaints = [c for c in broken(json.loads(given.released.read_text()), today) if c not in CORRECTED]
+    complaints = [f"{file}: {each}" for file in given.released
+                  for each in broken(json.loads(file.read_text()), today) if each not in CORRECTED]
     print(*complaints, sep="\n", end="\n" if complaints else "")
-    print(f"{len(complaints)} facts of the released version no longer hold")
+    print(f"{len(complaints)} facts of the released versions no longer hold")
     return 1 if complaints else 0
 
 
