@@ -5,4 +5,4 @@ set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/../steps.sh"
 
 set_up demo test quick
-exec python3 scripts/test/quick.py "$@"
+exec python3 -B scripts/test/quick.py "$@"
