@@ -97,11 +97,14 @@ class PackageRecipes(unittest.TestCase):
 
         page = (ROOT / "docs/reference/installing.md").read_text()
         fetch = re.search(r"^## FetchContent$.*?^```cmake$(.*?)^```$", page, re.M | re.S)[1]
+        commits = set(re.findall(r"GIT_TAG (\w+)", page))
+        self.assertEqual([len(commit) for commit in commits], [40], "name one released commit, by its full hash")
+        here = subprocess.run(git + ["rev-parse", "HEAD"], check=True, capture_output=True, text=True).stdout.strip()
         user.mkdir()
         (user / "main.cpp").touch()
         (user / "CMakeLists.txt").write_text(
             "cmake_minimum_required(VERSION 3.25)\nproject(first LANGUAGES CXX)\n"
-            + fetch.replace("/path/to/valkeyxx", str(origin))
+            + fetch.replace("/path/to/valkeyxx", str(origin)).replace(commits.pop(), here)
             + "add_executable(first main.cpp)\ntarget_link_libraries(first PRIVATE valkeyxx::valkeyxx)\n")
         subprocess.run(["cmake", "-G", "Ninja", "-S", user, "-B", user / "build"],
                        check=True, stdout=subprocess.DEVNULL)
