@@ -6,6 +6,7 @@
 #include <iostream>
 #include <string_view>
 
+#include "support/exit_code.hpp"
 #include "support/gtest_support.hpp"
 #include "support/only_file.hpp"
 #include "support/private_network.hpp"
@@ -14,12 +15,10 @@
 
 namespace {
 
-constexpr int skipped = 77;  // SKIP_RETURN_CODE in the build files
-
 // On a developer's machine a missing server is no failure; where all is meant to be tested, nothing tested is one.
 int exit_code_without_server() {
     const char* ci = std::getenv("CI");
-    return ci != nullptr && std::string_view(ci) == "true" ? EXIT_FAILURE : skipped;
+    return ci != nullptr && std::string_view(ci) == "true" ? EXIT_FAILURE : valkeyxx::testing::exit_code_skipped;
 }
 
 }  // namespace
@@ -38,5 +37,5 @@ int main(int argc, char** argv) {
     }
     std::cout << "server: " << valkeyxx::testing::release_of(valkeyxx::testing::server_binary()).text << '\n';
     valkeyxx::testing::watch_for_failures();
-    return RUN_ALL_TESTS();
+    return valkeyxx::testing::run_chosen_tests();
 }

@@ -163,7 +163,6 @@ struct setup {
 };
 
 std::vector<setup> setups() {
-    if (!newer_server_binary()) return {{false, 2}, {false, 3}};
     return {{false, 2}, {false, 3}, {true, 2}, {true, 3}};
 }
 
@@ -173,6 +172,7 @@ class once_differential : public ::testing::TestWithParam<setup> {
         if (sanitized && (GetParam().newer_server || GetParam().protocol == 2)) {
             GTEST_SKIP() << "the run with RESP3 on the usual server covers the same code of the client";
         }
+        if (GetParam().newer_server && !newer_server_binary()) GTEST_SKIP() << "needs VALKEY_NEWER_BIN_DIR";
         const std::string program = GetParam().newer_server ? newer_server_binary().value() : server_binary();
         plain_.emplace(program, GetParam().protocol, repeat_policy::at_most_once);
         once_.emplace(program, GetParam().protocol, repeat_policy::exactly_once);

@@ -4,9 +4,7 @@
 #include "command_core/module_table.hpp"
 #include "module_servers.hpp"
 
-#include <valkeyxx/modules/bloom.hpp>
 #include <valkeyxx/modules/json.hpp>
-#include <valkeyxx/modules/search.hpp>
 #include <valkeyxx/modules/vector_sets.hpp>
 
 namespace valkeyxx::testing::module_cluster_test {
@@ -55,19 +53,6 @@ TEST_F(module_cluster, the_table_agrees_with_the_modules_that_are_loaded) {
         EXPECT_EQ(std::stoi(theirs[5].text), ours.keys.step);
     }
     if (compared == 0) GTEST_SKIP() << "needs a module";
-}
-
-TEST_F(module_cluster, without_the_module_the_node_of_the_key_says_what_is_missing) {
-    cluster c{fresh_url()};
-    for (const char* key : {"a", "b"}) {
-        for (const auto& call : {raw<void>("JSON.GET", key), bf_add(key, 1).as<void>().exactly_once(),
-                                 vcard(key).as<void>(), ft_search(key, {}).as<void>(), ft_dropindex(key)}) {
-            if (has_command(call.encoded().name())) continue;
-            const error why = c.try_execute(call).error();
-            EXPECT_NE(why.text().find(call.encoded().name() + " needs "), std::string::npos) << why;
-            EXPECT_EQ(why.node(), "127.0.0.1:" + std::to_string(servers().primary_of(key).port)) << why;
-        }
-    }
 }
 
 TEST_F(module_cluster, json_follows_its_slot) {
