@@ -87,6 +87,7 @@ constexpr auto feature_table = std::to_array<server_feature>({
     {"SET IFEQ", since(8, 1), since(8, 4)},
     {"BGSAVE CANCEL", since(8, 1), no_version},
     {"CLIENT LIST NAME", since(9, 0), no_version},
+    {"CLUSTER REPLICATE NO ONE", since(9, 0), no_version},
     {"cluster-databases", since(9, 0), no_version},
     {"commands newer than Valkey 8.0", since(9, 0), no_version},
     {"GEOSEARCH BYPOLYGON", since(9, 0), no_version},

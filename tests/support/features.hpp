@@ -44,3 +44,7 @@ std::string needs_text(std::string_view feature);
 /// In a test or in SetUp(): skips the test if the server lacks the feature.
 #define SKIP_WITHOUT(feature) \
     if (!::valkeyxx::testing::server_has(feature)) GTEST_SKIP() << ::valkeyxx::testing::needs_text(feature)
+
+/// The same for a command that the table does not list. The fixture's has_command() asks the server.
+#define SKIP_WITHOUT_COMMAND(name) \
+    if (!has_command(name)) GTEST_SKIP() << "needs a command that is newer than this server"

@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "integration/fixtures/clients/client_world.hpp"
@@ -133,16 +134,7 @@ class cluster_commands : public ::testing::TestWithParam<int> {
         return one == nullptr ? ranges{} : one->slots;
     }
 
-    /// Whether the nodes know a command; if not, they must refuse it as unknown.
-    template <class R>
-    bool offers(const std::string& name, const command<R>& c) {
-        if (!a.execute(raw<value>("COMMAND", "INFO", name))[0].is_null()) return true;
-        const auto r = a.try_execute(c);
-        EXPECT_FALSE(r);
-        const std::string why = r ? "" : r.error().text();
-        EXPECT_NE(why.find(is_redis_6() ? "Unknown" : "unknown"), std::string::npos) << why;
-        return false;
-    }
+    bool has_command(const std::string& name) { return !a.execute(raw<value>("COMMAND", "INFO", name))[0].is_null(); }
 
     valkeyxx::client a{settings(world<strangers>().a)};
     valkeyxx::client b{settings(world<strangers>().b)};
@@ -261,13 +253,29 @@ TEST_P(cluster_commands, slots_on_their_way_are_told) {
     EXPECT_EQ(refusal(a, cluster_setslot_node(5, "nobody")), "ERR");
 }
 
-TEST_P(cluster_commands, slots_move_with_their_keys) {
-    const auto move = [&] { return cluster_migrateslots(std::array{range{0, 9}, range{20, 20}}, id_of_b); };
-    if (!offers("cluster|migrateslots", move())) {
-        EXPECT_EQ(refusal(a, cluster_getslotmigrations()), "ERR");
-        EXPECT_EQ(refusal(a, cluster_cancelslotmigrations()), "ERR");
-        return;
+TEST_P(cluster_commands, a_newer_command_is_refused_as_unknown_only_by_a_node_without_it) {
+    const std::vector<std::pair<std::string, command<void>>> all{
+        {"cluster|cancelslotmigrations", cluster_cancelslotmigrations()},
+        {"cluster|flushslot", cluster_flushslot(0)},
+        {"cluster|getslotmigrations", cluster_getslotmigrations().as<void>()},
+        {"cluster|migrateslots", cluster_migrateslots(std::array{range{0, 9}}, id_of_b)},
+    };
+    for (const auto& [name, call] : all) {
+        const auto outcome = a.try_execute(call);
+        const std::string why = outcome ? "" : outcome.error().text();
+        const bool is_unknown = why.starts_with(is_redis_6() ? "ERR Unknown subcommand" : "ERR unknown subcommand");
+        EXPECT_EQ(is_unknown, !has_command(name)) << name << ": " << why;
     }
+}
+
+TEST_P(cluster_commands, replicate_no_one_is_refused_by_a_node_without_it) {
+    if (server_has("CLUSTER REPLICATE NO ONE")) GTEST_SKIP() << "needs an older server";
+    EXPECT_EQ(refusal(a, cluster_replicate_no_one()), "ERR");
+}
+
+TEST_P(cluster_commands, slots_move_with_their_keys) {
+    SKIP_WITHOUT_COMMAND("cluster|migrateslots");
+    const auto move = [&] { return cluster_migrateslots(std::array{range{0, 9}, range{20, 20}}, id_of_b); };
     become_a_cluster();
     const auto past = a.execute(cluster_getslotmigrations()).size();
     EXPECT_EQ(refusal(a, cluster_cancelslotmigrations()), "ERR");
@@ -350,8 +358,13 @@ TEST_P(cluster_commands, keys_of_a_slot_are_counted_and_listed) {
     EXPECT_EQ(fewest[0].numbers.at("key-count"), 0);
     EXPECT_EQ(a.execute(cluster_slot_stats("key-count")).size(), 16384U);
     EXPECT_EQ(refusal(a, cluster_slot_stats("no-such-number")), "ERR");
+}
 
-    if (!offers("cluster|flushslot", cluster_flushslot(slot))) return;
+TEST_P(cluster_commands, keys_of_a_slot_are_flushed) {
+    SKIP_WITHOUT_COMMAND("cluster|flushslot");
+    become_a_cluster();
+    become_ok();
+    const std::uint16_t slot = key_slot("x");
     a.execute(raw<void>("SET", "y", "v"));
     for (const flush_mode mode : {flush_mode::by_config, flush_mode::sync, flush_mode::async}) {
         a.execute(raw<void>("SET", "{x}1", "v"));
@@ -414,12 +427,14 @@ TEST_P(cluster_commands, replica_takes_its_primarys_place) {
         return a.execute(raw<std::string>("INFO", "replication")).find("master_link_status:up") != std::string::npos;
     });
     promote(a, id_of_a, cluster_failover(cluster_failover_how::takeover));
+}
 
-    const auto left = b.try_execute(cluster_replicate_no_one());
-    if (!left) {  // before Valkey 9.0
-        EXPECT_EQ(left.error().server_code(), "ERR");
-        return;
-    }
+TEST_P(cluster_commands, replica_leaves_its_primary) {
+    SKIP_WITHOUT("CLUSTER REPLICATE NO ONE");
+    become_a_cluster();
+    become_ok();
+    make_b_a_replica();
+    b.execute(cluster_replicate_no_one());
     const auto seen = b.execute(cluster_nodes());
     const cluster_node& itself = *find(seen, id_of_b);
     EXPECT_EQ(itself.primary_id, "");

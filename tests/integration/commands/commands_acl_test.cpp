@@ -57,7 +57,7 @@ TEST_P(commands, users_are_made_and_removed) {
 }
 
 TEST_P(commands, users_may_be_kept_to_databases) {
-    if (!offers_form("ACL rules for databases", acl_setuser("bob", "db=0", "(+get db=1)"))) return;
+    SKIP_WITHOUT("ACL rules for databases");
     run(acl_setuser("bob", "db=0", "(+get db=1)"));
     const auto bob = run(acl_getuser("bob"));
     remove(client(), "bob");

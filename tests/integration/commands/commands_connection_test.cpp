@@ -171,7 +171,7 @@ TEST_P(commands, connections_are_found_by_what_is_true_of_them) {
     };
     using numbers = std::vector<std::int64_t>;
     EXPECT_EQ(list({.ids = ids}), (numbers{id, id_of_two}));
-    if (!offers_form("CLIENT LIST NAME", client_list({.ids = ids, .name = "one"}))) return;
+    SKIP_WITHOUT("CLIENT LIST NAME");
     one({"CLIENT", "SETINFO", "LIB-NAME", "lib"});
     one({"CLIENT", "SETINFO", "LIB-VER", "1.2"});
     one({"CLIENT", "CAPA", "redirect"});

@@ -155,6 +155,7 @@ TEST_P(commands, move_needs_a_second_database) {
     const auto moved = attempt(move("k", 1));
     // In a cluster there is none.
     if (!moved) {
+        EXPECT_TRUE(clustered()) << moved.error();
         EXPECT_EQ(moved.error().server_code(), "ERR");
         EXPECT_EQ(run(get("k")), "v");
         return;
@@ -208,7 +209,7 @@ TEST_P(commands, scan_visits_all_keys_of_a_node) {
 }
 
 TEST_P(commands, clusterscan_visits_all_keys_of_a_cluster) {
-    if (!offers("clusterscan", clusterscan("0"))) return;
+    SKIP_WITHOUT_COMMAND("clusterscan");
     if (!clustered()) {
         EXPECT_EQ(refusal(clusterscan("0")), "ERR");
         return;

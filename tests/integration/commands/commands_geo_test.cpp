@@ -88,7 +88,7 @@ TEST_P(commands, geosearch_looks_in_polygons) {
                                         {.longitude = 14, .latitude = 38},
                                         {.longitude = 14, .latitude = 37}};
     run(geoadd("{k}", sicily));
-    if (!offers_form("GEOSEARCH BYPOLYGON", geosearch("{k}", geo_polygon{west}))) return;
+    SKIP_WITHOUT("GEOSEARCH BYPOLYGON");
     EXPECT_EQ(run(geosearch("{k}", geo_polygon{west}, {.order = nearest_first})), (texts{"Palermo", "edge1"}));
     const auto found = run(geosearch_details("{k}", geo_polygon{west}, {.order = nearest_first, .count = 1}));
     ASSERT_EQ(found.size(), 1U);

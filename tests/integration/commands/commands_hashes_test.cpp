@@ -178,7 +178,7 @@ bool within(const time_to_live<Duration>& life, milliseconds most) {
 TEST_P(commands, hexpire_gives_fields_a_time_to_live) {
     using enum hexpired;
     run(hset("h", {{"a", "1"}, {"b", "2"}, {"c", "3"}}));
-    if (!offers("hpexpire", hexpire("h", 100h, "a"))) return;
+    SKIP_WITHOUT_COMMAND("hpexpire");
     EXPECT_EQ(run(hexpire("h", 100h, "a", "none", "b"s)), (std::vector{done, no_field, done}));
     EXPECT_EQ(run(hpexpire("h", 200h, {"b"})), std::vector{done});
     EXPECT_EQ(run(hpexpire("none", 200h, "a")), std::vector{no_field});
@@ -203,7 +203,7 @@ TEST_P(commands, hexpire_gives_fields_a_time_to_live) {
 TEST_P(commands, hexpire_keeps_to_its_condition) {
     using enum hexpired;
     run(hset("h", {{"a", "1"}, {"b", "2"}}));
-    if (!offers("hpexpireat", hexpireat("h", system_clock::now() + 100h, "a"))) return;
+    SKIP_WITHOUT_COMMAND("hpexpireat");
     EXPECT_EQ(run(hexpire("h", 100h, {"a"}, expire_if::has_one)), std::vector{not_met});
     EXPECT_EQ(run(hexpire("h", 100h, {"a"}, expire_if::has_none)), std::vector{done});
     EXPECT_EQ(run(hpexpire("h", 200h, {"a", "b"}, expire_if::has_none)), (std::vector{not_met, done}));
@@ -217,7 +217,7 @@ TEST_P(commands, hexpire_keeps_to_its_condition) {
 TEST_P(commands, fields_whose_life_ended_before_1970_are_deleted) {
     const auto long_ago = system_clock::time_point{} - 1h;
     run(hset("h", {{"a", "1"}, {"b", "2"}, {"c", "3"}}));
-    if (!offers("hpexpireat", hexpireat("h", long_ago, "a"))) return;
+    SKIP_WITHOUT_COMMAND("hpexpireat");
     EXPECT_EQ(run(hexpireat("h", long_ago, "a")), std::vector{hexpired::removed});
     EXPECT_EQ(run(hexists("h", "a")), false);
     EXPECT_EQ(run(hgetex("h", long_ago, {"b"})), std::vector{std::optional{"2"s}});
@@ -228,7 +228,7 @@ TEST_P(commands, hexpireat_sets_the_end_of_fields_lives) {
     using enum hexpired;
     const std::chrono::sys_time<milliseconds> at{4102444800123ms};
     run(hset("h", {{"a", "1"}, {"b", "2"}, {"c", "3"}}));
-    if (!offers("hpexpireat", hpexpireat("h", at, "a"))) return;
+    SKIP_WITHOUT_COMMAND("hpexpireat");
     EXPECT_EQ(run(hexpireat("h", at, "a", "none")), (std::vector{done, no_field}));
     EXPECT_EQ(run(hpexpireat("h", at + 1s, "b")), std::vector{done});
     const auto exact = run(hpexpiretime("h", "a", "b", "c", "none"));
@@ -251,7 +251,7 @@ TEST_P(commands, hexpireat_sets_the_end_of_fields_lives) {
 TEST_P(commands, hpersist_lets_fields_live_for_good) {
     using enum hpersisted;
     run(hset("h", {{"a", "1"}, {"b", "2"}}));
-    if (!offers("hpersist", hpersist("h", "a"))) return;
+    SKIP_WITHOUT_COMMAND("hpersist");
     run(hexpire("h", 100h, "a"));
     EXPECT_EQ(run(hpersist("h", "a", "b", "none")), (std::vector{done, not_met, no_field}));
     EXPECT_EQ(run(hpttl("h", "a")), lives{for_good});
@@ -260,7 +260,7 @@ TEST_P(commands, hpersist_lets_fields_live_for_good) {
 
 TEST_P(commands, hgetex_changes_the_time_to_live_of_fields) {
     run(hset("h", {{"a", "1"}, {"b", "2"}}));
-    if (!offers("hgetex", hgetex("h", 100h, "a"))) return;
+    SKIP_WITHOUT_COMMAND("hgetex");
     EXPECT_EQ(run(hgetex("h", 100h, "a", "none")), (values{"1", std::nullopt}));
     EXPECT_TRUE(within(run(hpttl("h", "a")).at(0), 100h));
     EXPECT_EQ(run(hgetex("h", system_clock::now() + 200h, {"a", "b"})), (values{"1", "2"}));
@@ -274,8 +274,8 @@ TEST_P(commands, hgetex_changes_the_time_to_live_of_fields) {
 }
 
 TEST_P(commands, hsetex_sets_fields_that_live_alike) {
-    if (!offers("hsetex", hsetex("h", {{"a", "1"}}))) return;
-    if (offers_form("HSETEX NX and XX", hsetex("h", {{"a", "1"}}, {.condition = set_if::exists}))) {
+    SKIP_WITHOUT_COMMAND("hsetex");
+    if (server_has("HSETEX NX and XX")) {
         EXPECT_FALSE(run(hsetex("h", {{"a", "1"}}, {.condition = set_if::exists})));
         EXPECT_TRUE(run(hsetex("h", {{"a", "1"}, {"b", "2"}}, {.condition = set_if::does_not_exist, .expiry = 100h})));
         EXPECT_FALSE(run(hsetex("h", {{"c", "3"}}, {.condition = set_if::does_not_exist})));
@@ -296,7 +296,7 @@ TEST_P(commands, hsetex_sets_fields_that_live_alike) {
 
 TEST_P(commands, hgetdel_returns_and_removes_fields) {
     run(hset("h", {{"a", "1"}, {"b", "2"}, {"c", "3"}}));
-    if (!offers("hgetdel", hgetdel("h", "a"))) return;
+    SKIP_WITHOUT_COMMAND("hgetdel");
     EXPECT_EQ(run(hgetdel("h", "a", "none")), (values{"1", std::nullopt}));
     EXPECT_EQ(run(hgetdel("h", {"b", "c"})), (values{"2", "3"}));
     EXPECT_EQ(run(exists("h")), 0);

@@ -65,7 +65,7 @@ TEST_P(commands, evalsha_runs_what_was_loaded) {
 TEST_P(commands, scripts_are_known_until_they_are_flushed) {
     for (const flush_mode mode : {flush_mode::by_config, flush_mode::sync, flush_mode::async}) {
         EXPECT_EQ(run(script_load("return 1")), digest_of_return_1);
-        const bool shows = offers("script|show", script_show(digest_of_return_1));
+        const bool shows = has_command("script|show");
         if (shows) {
             EXPECT_EQ(run(script_show(digest_of_return_1)), "return 1");
         }

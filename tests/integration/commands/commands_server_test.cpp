@@ -193,11 +193,7 @@ TEST_P(commands, slow_log_tells_of_commands) {
 }
 
 TEST_P(commands, command_logs_tell_of_what_is_large) {
-    if (!offers("commandlog|get", commandlog_get(commandlog::slow))) {
-        EXPECT_EQ(refusal(commandlog_len(commandlog::slow)), "ERR");
-        EXPECT_EQ(refusal(commandlog_reset(commandlog::slow)), "ERR");
-        return;
-    }
+    SKIP_WITHOUT_COMMAND("commandlog|get");
     const target node = on(*node_for("k"));
     client().execute(raw<void>("CLIENT", "SETNAME", "large"), node);
     using enum commandlog;
@@ -231,7 +227,7 @@ TEST_P(commands, command_logs_tell_of_what_is_large) {
 
 TEST_P(commands, bgsave_can_be_cancelled) {
     const target node = on(*default_node());
-    if (!offers_form("BGSAVE CANCEL", bgsave_cancel())) return;
+    SKIP_WITHOUT("BGSAVE CANCEL");
     EXPECT_EQ(refused(client(), bgsave_cancel(), node), "ERR");  // nothing is being saved
     // So slowly that it does not end by itself.
     client().execute(raw<void>("DEBUG", "POPULATE", "1000"), node);

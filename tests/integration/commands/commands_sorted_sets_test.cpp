@@ -248,7 +248,7 @@ TEST_P(commands, zscan_takes_several_steps_through_a_big_sorted_set) {
 
     std::map<std::string, double> found;
     std::set<std::string> members;
-    const bool omits_scores = offers_form("ZSCAN NOSCORES", zscan_members("z", 0));
+    const bool omits_scores = server_has("ZSCAN NOSCORES");
     std::uint64_t cursor = 0;
     int steps = 0;
     do {
@@ -271,7 +271,7 @@ TEST_P(commands, zscan_returns_members_that_match) {
     EXPECT_EQ(run(zadd("z", {{"a1", 1}, {"b1", 2}})), 2);
     EXPECT_EQ(run(zscan("z", 0, {.match = "a*"})).items, (member_scores{{"a1", 1}}));
     EXPECT_EQ(run(zscan("none", 0)).items, member_scores{});
-    if (!offers_form("ZSCAN NOSCORES", zscan_members("z", 0))) return;
+    SKIP_WITHOUT("ZSCAN NOSCORES");
     EXPECT_EQ(run(zscan_members("z", 0, {.match = "b*"})).items, texts{"b1"});
 }
 

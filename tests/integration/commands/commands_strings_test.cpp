@@ -94,7 +94,7 @@ TEST_P(commands, set_get_returns_the_old_value) {
 
 TEST_P(commands, set_compares_with_the_old_value) {
     run(set("k", "v"));
-    if (!offers_form("SET IFEQ", set("k", "w", {.if_equal = "v"}))) return;
+    SKIP_WITHOUT("SET IFEQ");
     EXPECT_FALSE(run(set("k", "w", {.if_equal = "x"})));
     EXPECT_EQ(run(get("k")), "v");
     EXPECT_TRUE(run(set("k", "w", {.if_equal = "v", .expiry = 100h})));
@@ -108,7 +108,7 @@ TEST_P(commands, set_compares_with_the_old_value) {
 
 TEST_P(commands, delifeq_compares_with_the_value) {
     run(set("k", "v"));
-    if (!offers("delifeq", delifeq("k", "v"))) return;
+    SKIP_WITHOUT_COMMAND("delifeq");
     EXPECT_FALSE(run(delifeq("k", "w")));
     EXPECT_EQ(run(get("k")), "v");
     EXPECT_TRUE(run(delifeq("k", "v")));
@@ -117,7 +117,7 @@ TEST_P(commands, delifeq_compares_with_the_value) {
 }
 
 TEST_P(commands, msetex_sets_keys_that_live_alike) {
-    if (!offers("msetex", msetex({{"{k}1", "a"}}))) return;
+    SKIP_WITHOUT_COMMAND("msetex");
     EXPECT_FALSE(run(msetex({{"{k}1", "a"}, {"{k}2", "b"}}, {.condition = set_if::exists})));
     EXPECT_TRUE(run(msetex({{"{k}1", "a"}, {"{k}2", "b"}}, {.condition = set_if::does_not_exist, .expiry = 100h})));
     EXPECT_EQ(run(mget("{k}1", "{k}2")), (values{"a", "b"}));

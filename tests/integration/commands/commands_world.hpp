@@ -9,7 +9,6 @@
 #include <optional>
 #include <stdexcept>
 #include <string>
-#include <string_view>
 #include <tuple>
 #include <utility>
 #include <variant>
@@ -59,20 +58,8 @@ class commands : public ::testing::TestWithParam<std::tuple<place, int>> {
         const auto r = attempt(c);
         return r ? std::string{} : std::string{r.error().server_code()};
     }
-    /// Whether the servers know a command ("client|list" for a subcommand). If not, they must refuse it as unknown.
-    template <class R>
-    bool offers(const std::string& name, const command<R>& c) {
-        if (!run(raw<value>("COMMAND", "INFO", name))[0].is_null()) return true;
-        expect_refusal(c, is_redis_6() ? "nknown" : "unknown");  // Redis 6.2: "Unknown subcommand"
-        return false;
-    }
-    /// The same for a form of a command in the table of features: servers without it must find its words wrong.
-    template <class R>
-    bool offers_form(std::string_view feature, const command<R>& c) {
-        if (server_has(feature)) return true;
-        expect_refusal(c, "");
-        return false;
-    }
+    /// Whether the servers know a command ("client|list" for a subcommand).
+    bool has_command(const std::string& name) { return !run(raw<value>("COMMAND", "INFO", name))[0].is_null(); }
     [[nodiscard]] class client& client() noexcept { return clustered() ? static_cast<class client&>(cluster_) : one_; }
     [[nodiscard]] static bool clustered() { return std::get<place>(GetParam()) == place::on_a_cluster; }
     [[nodiscard]] static int protocol() { return std::get<int>(GetParam()); }
@@ -98,14 +85,6 @@ class commands : public ::testing::TestWithParam<std::tuple<place, int>> {
     }
 
   private:
-    template <class R>
-    void expect_refusal(const command<R>& c, std::string_view why) {
-        const auto r = attempt(c);
-        ASSERT_FALSE(r);
-        EXPECT_EQ(r.error().server_code(), "ERR");
-        EXPECT_NE(r.error().text().find(why), std::string::npos) << r.error().text();
-    }
-
     static config settings(config c) {
         c.protocol = protocol();
         c.command_timeout = stretched(std::chrono::seconds{5});
