@@ -60,12 +60,7 @@ test_server() {
     # Kvrocks is no supported server. It only stands in for the modules, whose commands it has.
     [[ $1 != kvrocks ]] || setting=VALKEYXX_TEST_KVROCKS=$2/kvrocks tests='^integration\.modules$'
     printf '\n== %s\n' "$1"
-    rm -f "$file.xml"
-    # The summary reads from the report whether the tests have passed.
-    run "${in_memory[@]}" env ${setting:+"$setting"} VALKEYXX_TEST_LOGS="$VALKEYXX_TEST_LOGS/${1//\//-}" \
-        ctest --test-dir build/release -L integration -R "$tests" -j "$((3 * jobs))" --output-on-failure --no-tests=error \
-        --output-junit "$file.xml" --test-output-size-passed 10000000 --test-output-size-failed 10000000 \
-        >"$file.log" 2>&1 </dev/null || true
+    ctest_on_server "$file" "$setting" --test-dir build/release -L integration -R "$tests" -j "$((3 * jobs))"
     if summary=$(python3 -B scripts/servers/servers_summary.py "$file.xml"); then
         add_row "$1" "${summary##*$'\n'}"
     else

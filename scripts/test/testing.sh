@@ -1,4 +1,4 @@
-# What `make test`, `make check` and `make platforms` share; sourced in place of steps.sh.
+# What the scripts that run tests share; sourced in place of steps.sh.
 # shellcheck shell=bash disable=SC2034
 # shellcheck source=../steps.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../steps.sh"
@@ -19,7 +19,7 @@ fi
 fixed_addresses=(setarch "$(uname -m)" -R)
 "${fixed_addresses[@]}" true 2>/dev/null || fixed_addresses=()
 
-# Where it cannot be had, the tests of what only a newer Valkey has are skipped.
+# For the tests that start a newer Valkey beside the usual one. Where it cannot be had, they are skipped.
 use_newer_server() {
     local folder
     if folder=$(scripts/servers/debian_server.sh forky 2>"$logs/newer-server.log"); then
@@ -34,8 +34,26 @@ configure() { step "$1: configure" cmake --preset "$1" -DVALKEYXX_BUILD_TESTS=ON
 # compile PRESET NAME [OPTION...]
 compile() { step "$1: $2" cmake --build --preset "$1" -j "$jobs" "${@:3}"; }
 
-# tests NAME COMMAND...: the command takes the options of ctest.
-tests() { show='tests passed' step "$1" "${in_memory[@]}" "${@:2}" --output-on-failure --no-tests=error; }
+# Options of ctest. The report, whose file follows them, has all that GoogleTest says about each test.
+reporting=(--output-on-failure --no-tests=error --test-output-size-passed 10000000 --test-output-size-failed 10000000
+    --output-junit)
+
+# tests NAME COMMAND...: the command takes the options of ctest. It ends with a count of the tests that were skipped.
+tests() {
+    local report=$PWD/$logs/${1//: /-}.xml
+    rm -f "$report"
+    show='tests passed' step "$1" "${in_memory[@]}" "${@:2}" "${reporting[@]}" "$report"
+    # There may be none if all tests had passed before, and run_tests.py has run none.
+    [[ ! -f $report ]] || python3 -B scripts/servers/servers_summary.py "$report" --count-skipped
+}
+
+# ctest_on_server FILE SETTING OPTION...: runs ctest with a variable, NAME=VALUE, or none. It writes FILE.log and FILE.xml,
+# from which servers_summary.py reads whether the tests have passed.
+ctest_on_server() {
+    rm -f "$1.xml"
+    run "${in_memory[@]}" env ${2:+"$2"} VALKEYXX_TEST_LOGS="$VALKEYXX_TEST_LOGS/${1##*/}" \
+        ctest "${@:3}" "${reporting[@]}" "$1.xml" >"$1.log" 2>&1 </dev/null || true
+}
 
 # passed WHAT: the last lines of a run.
 passed() {
