@@ -18,7 +18,7 @@ mkdir -p "$folder.new"/{debs,root,bin}
 private_apt "$apt" "$suite"
 
 (
-    apt-get update -q
+    apt-get update -q --error-on=any
     cd "$folder.new/debs"
     wanted=$(apt-cache depends --recurse --no-{recommends,suggests,conflicts,breaks,replaces,enhances} valkey-tools |
         grep -E '^(lib|valkey-tools)' | sort -u)
@@ -42,5 +42,6 @@ END
 done
 rm -rf "$folder" "$folder.new/debs" "$apt"
 mv "$folder.new" "$folder"
-"$folder/bin/valkey-server" --version >&2
+# The next call would take a server that lacks a library for a complete one.
+"$folder/bin/valkey-server" --version >&2 || { rm -rf "$folder" && exit 1; }
 echo "$folder/bin"
