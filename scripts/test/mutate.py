@@ -3,7 +3,8 @@
 
     scripts/test/mutate.sh                     all mutations
     scripts/test/mutate.sh ask-without-asking  those whose names match; patterns such as 'cache-*' are allowed
-    scripts/test/mutate.sh --check             only whether the list fits the code; builds nothing
+    scripts/test/mutate.sh --check             only whether the list fits the code and the tests; builds nothing
+    scripts/test/mutate.sh --unoptimized NAME  builds much sooner; the simulation then takes much longer
 
 tests/mutations/list.toml lists the mutations and describes the format. All are compiled into one copy of the project,
 in build/mutations; the environment variable VALKEYXX_MUTATION switches one of them on. Exit code 1: one survived.
@@ -18,6 +19,7 @@ import os
 import pathlib
 import re
 import shlex
+import shutil
 import signal
 import subprocess
 import sys
@@ -29,6 +31,13 @@ LIST = ROOT / "tests" / "mutations" / "list.toml"
 SOURCE = ROOT / "build" / "mutations" / "source"
 BUILD = ROOT / "build" / "mutations" / "build"
 LEAST_TIME = 20.0  # seconds for a test; a mutated program may wait for what never comes
+SKIPPED = 77  # the exit code of a program that has skipped all its tests
+
+
+def replaced_once(text: str, old: str, new: str, where: str) -> str:
+    if (count := text.count(old)) != 1:
+        raise ValueError(f"{where} contains this code {count} times, not once:\n{old}")
+    return text.replace(old, new)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -39,20 +48,19 @@ class Mutation:
     code: str
     instead: str
     tests: tuple[str, ...]
+    is_lua: bool
 
     def applied_to(self, text: str) -> str:
         """The text with the original code and the mutated one, and the switch between them."""
         before, original, after = self.parts()
-        context = before + original + after
-        count = text.count(context)
-        if count != 1:
-            raise ValueError(f"{self.name}: {self.file} contains this code {count} times, not once:\n{context}")
         switch = f'::valkeyxx::testing::mutated("{self.name}")'
-        if original.rstrip().endswith(";"):
+        if self.is_lua:
+            changed = f"⟦{self.name}¦{original}¦{self.instead}⟧"
+        elif original.rstrip().endswith(";"):
             changed = f"{{ if ({switch}) {{ {self.instead} }} else {{ {original} }} }}"
         else:
             changed = f"({switch} ? ({self.instead}) : ({original}))"
-        return text.replace(context, before + changed + after)
+        return replaced_once(text, before + original + after, before + changed + after, f"{self.name}: {self.file}")
 
     def parts(self) -> tuple[str, str, str]:
         code = self.code.strip("\n")
@@ -69,14 +77,43 @@ def read_list() -> list[Mutation]:
         if unknown:
             sys.exit(f"{LIST.relative_to(ROOT)}: {name}: [tests] does not define {', '.join(unknown)}")
         mutations.append(Mutation(name, m["why"], m["file"], m["code"], m.get("instead", ""),
-                                  tuple(tests[test] for test in m["tests"])))
+                                  tuple(tests[test] for test in m["tests"]), m.get("lua", False)))
     return mutations
 
 
+def missing_tests(test: str) -> list[str]:
+    """What this command names and the sources of its program lack. GoogleTest would pass a filter that fits nothing."""
+    program, *arguments = shlex.split(test)
+    kind, _, name = program.partition("_")
+    folder = next((one for one in (ROOT / "tests" / kind / name, ROOT / "tests" / name) if one.is_dir()), None)
+    if folder is None:
+        return [f"{test}: no folder of tests/ has this program"]
+    sources = "".join(file.read_text() for file in folder.glob("*.cpp"))
+    names = [f"{suite}.{one}" for suite, one in re.findall(r"^\w*TEST\w*\((\w+),\s+(\w+)\)", sources, re.MULTILINE)]
+    missing = []
+    for option, _, value in (argument.partition("=") for argument in arguments):
+        if option == "--only" and not (folder / f"{value}.cpp").is_file():
+            missing.append(value)
+        if option == "--gtest_filter":
+            missing += [pattern for pattern in value.split(":") if not fnmatch.filter(names, pattern)]
+    return [f"{test}: {folder.relative_to(ROOT)} has no {one}" for one in missing]
+
+
+def with_switch_for_lua() -> dict[str, str]:
+    """Lua runs in the server. So its text has both forms, and the constructor of `script` keeps one of them."""
+    file = "src/commands/script.cpp"
+    try:
+        return {file: replaced_once((ROOT / file).read_text(), "text_{std::move(text)}",
+                                    "text_{::valkeyxx::testing::chosen_lua(std::move(text))}", file)}
+    except (OSError, ValueError) as problem:
+        sys.exit(f"{problem}\n\nAdapt with_switch_for_lua() in scripts/test/mutate.py to the code.")
+
+
 def mutated_files(mutations: list[Mutation]) -> dict[str, str]:
-    """The new text of each file with mutations. Ends the program if one does not fit."""
-    texts: dict[str, str] = {}
-    problems = []
+    """The new text of each file with mutations. Ends the program if one does not fit, or lacks a test."""
+    texts = with_switch_for_lua()
+    problems = [problem for test in sorted({test for m in mutations for test in m.tests})
+                for problem in missing_tests(test)]
     for m in mutations:
         try:
             text = texts[m.file] if m.file in texts else (ROOT / m.file).read_text()
@@ -106,11 +143,18 @@ def copy_project(changed: dict[str, str]) -> None:
         target.chmod((ROOT / file).stat().st_mode)
 
 
-def build(programs: set[str], jobs: int) -> None:
+def build(programs: set[str], jobs: int, unoptimized: bool) -> None:
     # Optimized as little as keeps the simulation quick: most of the time goes into compiling.
+    compiler = ["-DCMAKE_BUILD_TYPE=Release", "-DCMAKE_CXX_COMPILER=g++", "-DCMAKE_CXX_FLAGS_RELEASE=-O1 -DNDEBUG"]
+    if unoptimized:
+        compiler = ["-DCMAKE_BUILD_TYPE=Debug", "-DCMAKE_CXX_COMPILER=clang++-16",
+                    "-DCMAKE_CXX_FLAGS_DEBUG=-O0 -DNDEBUG", "-DVALKEYXX_PRECOMPILED_HEADERS=ON"]
     flags = f"-include {SOURCE / 'tests/mutations/switch.hpp'} -w"
-    run("cmake", "-S", str(SOURCE), "-B", str(BUILD), "-G", "Ninja", "-DCMAKE_BUILD_TYPE=Release",
-        "-DCMAKE_CXX_COMPILER=g++", f"-DCMAKE_CXX_FLAGS={flags}", "-DCMAKE_CXX_FLAGS_RELEASE=-O1 -DNDEBUG",
+    # CMake would forget all other settings at a change of the compiler.
+    cache = BUILD / "CMakeCache.txt"
+    if cache.is_file() and ("CMAKE_BUILD_TYPE:STRING=Debug" in cache.read_text()) != unoptimized:
+        shutil.rmtree(BUILD)
+    run("cmake", "-S", str(SOURCE), "-B", str(BUILD), "-G", "Ninja", *compiler, f"-DCMAKE_CXX_FLAGS={flags}",
         "-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=lld", "-DVALKEYXX_BUILD_TESTS=ON", "-DVALKEYXX_TEST_STRUCTURE=OFF",
         f"-DCMAKE_CXX_COMPILER_LAUNCHER={os.environ.get('VALKEYXX_COMPILER_LAUNCHER', '')}")
     run("cmake", "--build", str(BUILD), "-j", str(jobs), "--target", *sorted(programs))
@@ -135,7 +179,7 @@ class Outcome:
 
 def run_test(test: str, mutation: str, limit: float) -> Outcome:
     program, *arguments = shlex.split(test)
-    environment = {**os.environ, "VALKEYXX_MUTATION": mutation}
+    environment = {**os.environ, "VALKEYXX_MUTATION": mutation, "GTEST_FAIL_FAST": "1"}
     began = time.monotonic()
     with subprocess.Popen([str(BUILD / "bin" / program), *arguments], cwd=BUILD, env=environment, text=True,
                           errors="replace", stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
@@ -147,6 +191,9 @@ def run_test(test: str, mutation: str, limit: float) -> Outcome:
             process.communicate()
             return Outcome(True, f"no end within {limit:.0f} s", time.monotonic() - began)
     seconds = time.monotonic() - began
+    # That notices no mutation, and without one it shows that the test is useless.
+    if process.returncode == SKIPPED or "[==========] 0 tests from " in output:
+        return Outcome(not mutation, "no test has run", seconds)
     return Outcome(process.returncode != 0, "" if process.returncode == 0 else failure_in(output), seconds)
 
 
@@ -182,6 +229,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("names", nargs="*", help="names or patterns of mutations; without any, all")
     parser.add_argument("--check", action="store_true", help="only check that the list fits the code")
+    parser.add_argument("--unoptimized", action="store_true", help="build with Clang and without optimization")
     options = parser.parse_args()
 
     mutations = read_list()
@@ -196,7 +244,7 @@ def main() -> int:
     jobs = int(os.environ.get("JOBS") or os.cpu_count() or 1)
     copy_project(changed)
     tests = {test for m in chosen for test in m.tests}
-    build({test.split()[0] for test in tests}, jobs)
+    build({test.split()[0] for test in tests}, jobs, options.unoptimized)
     times = times_without_mutation(tests, jobs)
 
     survivors = []
