@@ -12,6 +12,7 @@ TEST(protobuf_codec, reads_and_writes_only_complete_messages) {
     using tested = protobuf_codec<decltype(part)>;
     part.set_name_part("name");
     EXPECT_THROW(tested::encode(part), exception);
+    EXPECT_EQ(tested::decode(part.SerializePartialAsString()).error(), errc::unexpected_reply);
     part.set_is_extension(true);
     EXPECT_EQ(tested::decode(tested::encode(part)).value().name_part(), "name");
     EXPECT_EQ(tested::decode("\xff").error().text(),
