@@ -115,7 +115,7 @@ void run_lanes(job& j) {
 }
 
 // NOLINTNEXTLINE(cert-err58-cpp): a program that runs out of memory while it starts may end
-const registration scenarios{"valkeyxx", {"lanes1", "lanes2", "lanes4"}, run_lanes};
+const registration lane_scenarios{"valkeyxx", {"lanes1", "lanes2", "lanes4"}, run_lanes};
 
 }  // namespace
 }  // namespace valkeyxx::bench

@@ -9,8 +9,6 @@
 namespace valkeyxx {
 namespace {
 
-using resp::field;
-
 constexpr std::array flag_names{
     std::pair<std::string_view, command_flags>{"write", command_flags::write},
     std::pair<std::string_view, command_flags>{"readonly", command_flags::readonly},
@@ -86,15 +84,15 @@ std::int16_t small(reply_view number) {
 }
 
 key_extent read_extent(reply_view find) {
-    const std::string_view kind = field(find, "type").text();
-    const reply_view how = field(find, "spec");
+    const std::string_view kind = resp::field(find, "type").text();
+    const reply_view how = resp::field(find, "spec");
     if (kind == "range") {
-        return key_extent::range(small(field(how, "lastkey")), small(field(how, "keystep")),
-                                 small(field(how, "limit")));
+        return key_extent::range(small(resp::field(how, "lastkey")), small(resp::field(how, "keystep")),
+                                 small(resp::field(how, "limit")));
     }
     if (kind == "keynum") {
-        return key_extent::counted(small(field(how, "keynumidx")), small(field(how, "firstkey")),
-                                   small(field(how, "keystep")));
+        return key_extent::counted(small(resp::field(how, "keynumidx")), small(resp::field(how, "firstkey")),
+                                   small(resp::field(how, "keystep")));
     }
     return {};
 }
@@ -178,19 +176,19 @@ void described_command::read_key_range(reply_view entry) {
 }
 
 std::optional<key_spec> described_command::read_spec(reply_view spec) {
-    const reply_view begin = field(spec, "begin_search");
-    const reply_view how = field(begin, "spec");
+    const reply_view begin = resp::field(spec, "begin_search");
+    const reply_view how = resp::field(begin, "spec");
     key_spec read;
-    if (const std::string_view kind = field(begin, "type").text(); kind == "index") {
-        read.begin = key_begin::at(small(field(how, "index")));
+    if (const std::string_view kind = resp::field(begin, "type").text(); kind == "index") {
+        read.begin = key_begin::at(small(resp::field(how, "index")));
     } else if (kind == "keyword") {
-        keywords_.emplace_back(field(how, "keyword").text());
-        read.begin = key_begin::after(keywords_.back(), small(field(how, "startfrom")));
+        keywords_.emplace_back(resp::field(how, "keyword").text());
+        read.begin = key_begin::after(keywords_.back(), small(resp::field(how, "startfrom")));
     } else if (kind != "unknown") {
         return std::nullopt;
     }
-    read.extent = read_extent(field(spec, "find_keys"));
-    read.flags = set_of<key_flags>(key_flag_names, field(spec, "flags"));
+    read.extent = read_extent(resp::field(spec, "find_keys"));
+    read.flags = set_of<key_flags>(key_flag_names, resp::field(spec, "flags"));
     return read;
 }
 

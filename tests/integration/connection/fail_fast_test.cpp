@@ -20,7 +20,7 @@ using namespace std::chrono_literals;
 using namespace commands;
 
 config failing_fast(const config& c) {
-    config all = patient(c);
+    config all = with_long_limits(c);
     all.command_timeout = stretched(20s);
     all.when_down = down_policy::fail;
     return all;

@@ -27,7 +27,7 @@ constexpr int many = 100;
 
 struct long_outage : ::testing::Test {
     config watched(const config& c) const {
-        config all = patient(c);
+        config all = with_long_limits(c);
         all.watcher = counts;
         return all;
     }
@@ -134,7 +134,7 @@ TEST_F(long_outage, does_not_hold_a_command_that_waits_for_a_connection_when_its
     const valkey_server& owner = nodes.primary(1);
     const valkey_server& third = nodes.primary(2);
     const std::string list = key_served_by(nodes, primary, "list");
-    config settings = patient(config_to(owner.port()));
+    config settings = with_long_limits(config_to(owner.port()));
     settings.dynamic_seeds = false;  // a refresh must not wait for the silent node
     async_cluster client{settings};
     const paused_node silent{primary};  // its kernel still accepts connections
@@ -160,7 +160,7 @@ TEST(replica_reads, connect_to_and_watch_only_the_shards_that_were_read_from) {
     const valkey_server& used = nodes.replica(0);
     const valkey_server* const unused[] = {&nodes.replica(1), &nodes.replica(2)};
     const std::string key = key_served_by(nodes, nodes.primary(0), "key");
-    config settings = patient(config_to(nodes.primary(0).port()));
+    config settings = with_long_limits(config_to(nodes.primary(0).port()));
     settings.reads = read_from::prefer_replica;
     settings.dynamic_seeds = false;  // a refresh could ask any node
     settings.client_name = "reader";

@@ -47,7 +47,7 @@ struct overload : ::testing::Test {
     }
 
     valkey_server node;
-    config settings = patient(config_to(node.port()));
+    config settings = with_long_limits(config_to(node.port()));
     script work{
         "local till = os.clock() + ARGV[1] / 1000 while os.clock() < till do end return redis.call('INCR', KEYS[1])"};
 };
