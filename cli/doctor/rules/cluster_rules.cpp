@@ -32,7 +32,8 @@ class cluster_check {
         if (viewers_.empty()) return;
         for (const member& who : members_) check_membership(who);
         if (!covered_.all())
-            found_.add(illness::slots_uncovered, severity::critical, "", "no node claims " + slots_phrase(~covered_));
+            found_.add(finding_kind::slots_uncovered, severity::critical, "",
+                       "no node claims " + slots_phrase(~covered_));
         for (const examined_node* viewer : viewers_) {
             check_hostnames(*viewer);
             check_pings(*viewer);
@@ -40,7 +41,7 @@ class cluster_check {
             check_open_slots(*viewer);
             check_stranded_keys(*viewer);
             if (viewer->cluster.text("cluster_state") == "fail")
-                found_.add(illness::cluster_down, critical_if(!viewer->is_replica()), viewer->name(),
+                found_.add(finding_kind::cluster_down, critical_if(!viewer->is_replica()), viewer->name(),
                            viewer->is_replica() ? "cluster_state is fail (replica)" : "cluster_state is fail");
         }
         check_majority();
@@ -55,10 +56,10 @@ class cluster_check {
 
     void check_stranger(const examined_node& node) {
         if (is_alone(node)) {
-            found_.add(illness::node_reset, severity::warning, node.name(),
+            found_.add(finding_kind::node_reset, severity::warning, node.name(),
                        "knows no other node, and none knows its ID");
         } else if (node.is_seed) {
-            found_.add(illness::foreign_node, severity::critical, node.name(),
+            found_.add(finding_kind::foreign_node, severity::critical, node.name(),
                        node.id.empty() ? "is not in cluster mode"
                                        : "is in another cluster of " + counted(node.view.size(), "node"));
         }
@@ -67,10 +68,10 @@ class cluster_check {
     void check_membership(const member& who) {
         if (who.node != nullptr && is_alone(*who.node)) {
             if (members_.size() > 1) {
-                found_.add(illness::node_reset, critical_if(!covered_.all()), who.name(),
+                found_.add(finding_kind::node_reset, critical_if(!covered_.all()), who.name(),
                            "knows no other node, while these still list it");
             } else if (covered_.none()) {
-                found_.add(illness::node_reset, severity::critical, who.name(),
+                found_.add(finding_kind::node_reset, severity::critical, who.name(),
                            "knows no other node and has no slots. To see the cluster, name another node");
             }
             return;
@@ -78,14 +79,14 @@ class cluster_check {
         const bool has_slots = slots_[who.id].any();
         for (const examined_node* viewer : viewers_) {
             if (line_of(*viewer, who.id) == nullptr)
-                found_.add(illness::node_forgotten, critical_if(has_slots), viewer->name(),
+                found_.add(finding_kind::node_forgotten, critical_if(has_slots), viewer->name(),
                            "does not know " + who.name());
         }
         if (!who.is_down() && who.node == who.at_address && !who.suspected_by.empty()) {
-            found_.add(illness::bus_broken, critical_if(has_slots), who.name(),
+            found_.add(finding_kind::bus_broken, critical_if(has_slots), who.name(),
                        "is marked as failing by " + some_of(who.suspected_by));
         } else if (!who.is_down() && who.node == who.at_address && who.linked_from.empty() && !who.lost_by.empty()) {
-            found_.add(illness::bus_broken, severity::warning, who.name(), "no node has a link to it");
+            found_.add(finding_kind::bus_broken, severity::warning, who.name(), "no node has a link to it");
         }
     }
 
@@ -93,7 +94,7 @@ class cluster_check {
         if (viewer.settings.text("cluster-preferred-endpoint-type") != "hostname") return;
         for (const listed_node& line : viewer.view) {
             if (!line.hostname.empty() || line.slots.empty()) continue;
-            found_.add(illness::wrong_address, severity::critical, name_of(line.id),
+            found_.add(finding_kind::wrong_address, severity::critical, name_of(line.id),
                        R"(has no hostname, so nodes with cluster-preferred-endpoint-type hostname redirect to "?")");
         }
     }
@@ -109,7 +110,8 @@ class cluster_check {
             if (timeout > 0 && ping != viewer.open_pings.end() && ping->second > timeout) silent.push_back(who.name());
         }
         if (!silent.empty())
-            found_.add(illness::bus_broken, severity::warning, viewer.name(), "gets no PONG from " + some_of(silent));
+            found_.add(finding_kind::bus_broken, severity::warning, viewer.name(),
+                       "gets no PONG from " + some_of(silent));
     }
 
     void check_owners(const examined_node& viewer) {
@@ -129,7 +131,7 @@ class cluster_check {
         for (const shard& one : plan_.shards) {
             if ((one.slots & slots).any()) owners.push_back(one.primary.name());
         }
-        found_.add(illness::slots_disagree, severity::critical, viewer.name(),
+        found_.add(finding_kind::slots_disagree, severity::critical, viewer.name(),
                    "assigns " + slots_phrase(slots) + " to " + believed + ", against the claim of " + some_of(owners));
     }
 
@@ -142,7 +144,7 @@ class cluster_check {
             if (open.slot < slot_count) moves[{open.is_importing, open.peer_id}].set(open.slot);
         }
         for (const auto& [way, slots] : moves) {
-            found_.add(illness::slots_open, severity::warning, viewer.name(),
+            found_.add(finding_kind::slots_open, severity::warning, viewer.name(),
                        (way.first ? "is importing " : "is migrating ") + slots_phrase(slots) +
                            (way.first ? " from " : " to ") + name_of(way.second));
         }
@@ -156,7 +158,7 @@ class cluster_check {
             keys += count;
         }
         if (slots.none()) return;
-        found_.add(illness::keys_stranded, severity::warning, node.name(),
+        found_.add(finding_kind::keys_stranded, severity::warning, node.name(),
                    "has " + counted(keys, "key") + " in " + slots_phrase(slots));
     }
 
@@ -165,7 +167,7 @@ class cluster_check {
         const std::size_t all = lost.size();
         std::erase_if(lost, [](const member& voter) { return !voter.is_down() || voter.is_heard(); });
         if (lost.empty() || all - lost.size() >= plan_.votes_needed()) return;
-        found_.add(illness::majority_lost, severity::critical, "",
+        found_.add(finding_kind::majority_lost, severity::critical, "",
                    "without " + names_of(lost) + ", " + std::to_string(all - lost.size()) + " of " +
                        counted(all, "vote") + " are left, and a failover needs " +
                        std::to_string(plan_.votes_needed()));
@@ -185,7 +187,7 @@ class cluster_check {
             const auto slots = static_cast<double>(slots_[who.id].count());
             if (stands_out(slots, slot_count) ||
                 (memory_of(who) >= much_memory && stands_out(memory_of(who), memory))) {
-                found_.add(illness::uneven_shards, severity::warning, who.name(),
+                found_.add(finding_kind::uneven_shards, severity::warning, who.name(),
                            "has " + whole(slots) + " slots, and " + short_bytes(memory_of(who)) + " of the " +
                                short_bytes(memory) + " of data in " + counted(primaries.size(), "shard"));
             }

@@ -9,39 +9,39 @@ namespace {
 
 void report_state(const examined_node& node, severity level, const std::string& role, const std::string& opinion,
                   diagnosis& found) {
-    const auto report = [&](illness what, const std::string& fact) {
+    const auto report = [&](finding_kind what, const std::string& fact) {
         found.add(what, level, node.name(), fact + " (" + role + ")");
     };
     switch (node.state) {
         case contact::answers:
-            if (node.holds_writes) report(illness::clients_paused, "answers reads, but holds writes back");
+            if (node.holds_writes) report(finding_kind::clients_paused, "answers reads, but holds writes back");
             return;
         case contact::unreachable:
-            report(illness::node_down, node.problem + opinion);
+            report(finding_kind::node_down, node.problem + opinion);
             return;
         case contact::silent:
-            report(illness::node_hung, node.problem + opinion);
+            report(finding_kind::node_hung, node.problem + opinion);
             return;
         case contact::paused:
-            report(illness::clients_paused, "its process reacts, but it runs no command");
+            report(finding_kind::clients_paused, "its process reacts, but it runs no command");
             break;
         case contact::busy:
-            report(illness::script_busy, "answers BUSY");
+            report(finding_kind::script_busy, "answers BUSY");
             break;
         case contact::loading:
-            report(illness::loading,
+            report(finding_kind::loading,
                    "answers LOADING" + (node.info.has("loading_loaded_perc")
                                             ? ", at " + whole(node.info.number("loading_loaded_perc")) + " %"
                                             : ""));
             return;
         case contact::full:
-            report(illness::clients_full, node.problem);
+            report(finding_kind::clients_full, node.problem);
             break;
         case contact::login_refused:
-            report(illness::login_refused, node.problem);
+            report(finding_kind::login_refused, node.problem);
             break;
         case contact::certificate_refused:
-            report(illness::certificate, node.problem);
+            report(finding_kind::certificate, node.problem);
             break;
     }
     found.not_checked("everything else", node.name(), "it cannot be asked");
@@ -69,11 +69,11 @@ std::string address_problem(const member& who) {
 
 void check_member(const member& who, severity level, const std::string& role, diagnosis& found) {
     if (const auto problem = address_problem(who); !problem.empty()) {
-        found.add(illness::wrong_address, level, who.name(), problem + " (" + role + ")");
+        found.add(finding_kind::wrong_address, level, who.name(), problem + " (" + role + ")");
         if (who.node == nullptr || who.node == who.at_address) return;
     }
     if (who.node == nullptr) {
-        found.add(illness::node_reset, level, who.name(),
+        found.add(finding_kind::node_reset, level, who.name(),
                   "has no address any more, since another ID answered there (" + role + ")");
         return;
     }

@@ -15,7 +15,7 @@ void merge_fact(std::vector<evidence>& facts, severity level, const std::string&
 
 }  // namespace
 
-void diagnosis::add(illness what, severity level, const std::string& node, const std::string& fact) {
+void diagnosis::add(finding_kind what, severity level, const std::string& node, const std::string& fact) {
     finding& found = findings_[what];
     found.level = std::max(found.level, level);
     merge_fact(found.facts, level, node, fact);

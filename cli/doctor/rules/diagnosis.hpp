@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/doctor/rules/illness.hpp"
+#include "cli/doctor/rules/finding_kind.hpp"
 
 namespace valkeyxx::cli::health {
 
@@ -31,16 +31,16 @@ struct finding {
 class diagnosis {
   public:
     /// @param node  empty for the whole deployment
-    void add(illness what, severity level, const std::string& node, const std::string& fact);
+    void add(finding_kind what, severity level, const std::string& node, const std::string& fact);
     void not_checked(const std::string& subject, const std::string& node, const std::string& reason);
 
-    [[nodiscard]] const std::map<illness, finding>& findings() const { return findings_; }
+    [[nodiscard]] const std::map<finding_kind, finding>& findings() const { return findings_; }
     /// The reasons for each subject.
     [[nodiscard]] const std::map<std::string, std::vector<evidence>>& unchecked() const { return unchecked_; }
     [[nodiscard]] severity worst() const;
 
   private:
-    std::map<illness, finding> findings_;
+    std::map<finding_kind, finding> findings_;
     std::map<std::string, std::vector<evidence>> unchecked_;
 };
 

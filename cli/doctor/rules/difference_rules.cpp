@@ -71,7 +71,7 @@ using comparisons = std::map<std::string, nodes_by_value>;  // by subject
 using wording = std::function<std::string(const std::string& own, const std::string& usual)>;
 
 // Names the nodes that do not have the most common value.
-void report_unusual(const comparisons& all, illness what, const wording& words, diagnosis& found) {
+void report_unusual(const comparisons& all, finding_kind what, const wording& words, diagnosis& found) {
     for (const auto& [subject, values] : all) {
         const auto usual = std::ranges::max_element(values, {}, [](const auto& v) { return v.second.size(); });
         for (const auto& [own, nodes] : values) {
@@ -122,7 +122,7 @@ void compare_users(const std::vector<const examined_node*>& nodes, diagnosis& fo
             users["the user " + name][rules].push_back(node->name());
         }
     }
-    report_unusual(users, illness::users_differ, without_passwords, found);
+    report_unusual(users, finding_kind::users_differ, without_passwords, found);
 }
 
 std::string version_of(const fields& info) {
@@ -147,8 +147,8 @@ void check_differences(const layout& plan, diagnosis& found) {
         versions[node->is_sentinel ? "the sentinel" : "the server"][version_of(node->info)].push_back(node->name());
         if (!node->users.empty()) with_users[version_of(node->info)].push_back(node);
     }
-    report_unusual(settings, illness::settings_differ, with_values, found);
-    report_unusual(versions, illness::versions_differ, with_values, found);
+    report_unusual(settings, finding_kind::settings_differ, with_values, found);
+    report_unusual(versions, finding_kind::versions_differ, with_values, found);
     if (with_users.size() > 1) found.not_checked("users", "", "they are not compared between versions");
     for (const auto& [version, nodes] : with_users) compare_users(nodes, found);
 }

@@ -22,18 +22,18 @@ void check_keys(const sampling::key_sample& sample, diagnosis& found) {
         for (const auto& key : keys.biggest) {
             if (key.amount < big_bytes) continue;
             found.add(
-                illness::big_keys, severity::warning, key.node,
+                finding_kind::big_keys, severity::warning, key.node,
                 "the " + type + " " + short_key(key.name) + " takes " + short_bytes(static_cast<double>(key.amount)));
         }
     }
     for (const auto& key : sample.most_frequent) {
         if (key.amount < hot_counter) continue;
-        found.add(illness::hot_keys, severity::warning, key.node,
+        found.add(finding_kind::hot_keys, severity::warning, key.node,
                   short_key(key.name) + " has the LFU counter " + std::to_string(key.amount) + " of 255");
     }
     for (const auto& key : sample.most_used) {
         if (key.amount < hot_uses || key.amount * 10 < key.among) continue;
-        found.add(illness::hot_keys, severity::warning, key.node,
+        found.add(finding_kind::hot_keys, severity::warning, key.node,
                   short_key(key.name) + " was in " + std::to_string(key.amount) + " of " + std::to_string(key.among) +
                       " commands");
     }

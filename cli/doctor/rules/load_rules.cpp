@@ -46,7 +46,7 @@ void check_slow_log(const examined_node& node, diagnosis& found) {
         for (const slow_command& entry : entries) sum += entry.seconds;
         const double longest = std::ranges::max_element(entries, {}, &slow_command::seconds)->seconds;
         if (longest < slow_once && sum < slow_in_sum) continue;
-        found.add(illness::slow_commands, severity::warning, node.name(),
+        found.add(finding_kind::slow_commands, severity::warning, node.name(),
                   public_name(node, name) + " took up to " + short_time(longest) + " (" +
                       counted(entries.size(), "time") + ", last " + period(entries.front().age) + " ago, from " +
                       entries.front().client + ")");
@@ -60,7 +60,7 @@ void check_busy_time(const examined_node& node, diagnosis& found) {
     if (node.interval <= 0) return;
     const auto report = [&](double seconds, double limit, const std::string& what) {
         if (seconds < limit * node.interval) return;
-        found.add(illness::overloaded, severity::warning, node.name(),
+        found.add(finding_kind::overloaded, severity::warning, node.name(),
                   "spends " + whole(std::min(100.0, 100 * seconds / node.interval)) + " % of its time " + what);
     };
     // With I/O threads, the main thread also uses the processor while it waits.
@@ -77,7 +77,7 @@ void check_errors(const examined_node& node, diagnosis& found) {
                                    "MASTERDOWN", "TRYAGAIN", "CROSSSLOT"}) {
         const double ours = code == "NOPERM" && !node.unanswered.empty() ? own_commands : 0;
         if (const double errors = node.growth("errorstat_" + code, "count"); errors >= ours + many_errors) {
-            found.add(illness::commands_refused, severity::warning, node.name(),
+            found.add(finding_kind::commands_refused, severity::warning, node.name(),
                       "answered " + code + " " + whole(errors) + " times in " + period(node.interval));
         }
     }
@@ -93,11 +93,11 @@ void check_load(const layout& plan, diagnosis& found) {
         check_busy_time(*node, found);
         check_errors(*node, found);
         if (node->was_late && node->state == contact::answers)
-            found.add(illness::slow_node, severity::warning, node->name(),
+            found.add(finding_kind::slow_node, severity::warning, node->name(),
                       "answered only some questions within the time limit");
         if (const double took = node->round_trip.value_or(0);
             took >= std::min(slow_round_trip, fastest + slower_round_trip)) {
-            found.add(illness::slow_node, severity::warning, node->name(),
+            found.add(finding_kind::slow_node, severity::warning, node->name(),
                       "its best round trip took " + short_time(took) +
                           (took > fastest ? ", that of the fastest node " + short_time(fastest) : ""));
         }

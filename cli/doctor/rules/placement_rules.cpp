@@ -15,7 +15,7 @@ void check_copies(const layout& plan, const place_of& place, diagnosis& found) {
         const auto here = place(one.primary);
         if (here.empty() || one.replicas.empty() || !one.has_keys) continue;
         if (std::ranges::all_of(one.replicas, [&](const member& replica) { return place(replica) == here; })) {
-            found.add(illness::replica_beside_primary, severity::warning, one.primary.name(),
+            found.add(finding_kind::replica_beside_primary, severity::warning, one.primary.name(),
                       "shares " + here + " with " + names_of(one.replicas));
         }
     }
@@ -33,7 +33,7 @@ void check_voters(const layout& plan, const place_of& place, diagnosis& found) {
         if (left >= needed) continue;
         const auto fact = "without " + where + ", " + std::to_string(left) + " of " + counted(voters.size(), "vote") +
                           " would be left, and a failover needs " + std::to_string(needed);
-        for (const auto& node : lost) found.add(illness::majority_at_risk, severity::warning, node, fact);
+        for (const auto& node : lost) found.add(finding_kind::majority_at_risk, severity::warning, node, fact);
     }
 }
 

@@ -41,7 +41,7 @@ void check_key_counts(const examined_node& primary, const examined_node& replica
                (same_moment ? 0 : std::max(1000.0, key_count(original) / 10));
     };
     if (!differ(primary.info, replica.info) || !differ(primary.earlier, replica.earlier)) return;
-    found.add(illness::replica_differs, severity::warning, replica.name(),
+    found.add(finding_kind::replica_differs, severity::warning, replica.name(),
               "has " + whole(key_count(replica.info)) + " keys, and " + primary.name() + " has " +
                   whole(key_count(primary.info)));
 }
@@ -50,14 +50,14 @@ void check_link(const examined_node& primary, const examined_node& replica, diag
     if (!replica.is_replica()) return;
     if (replica.info.text("master_link_status") != "up") {
         const bool refuses = replica.ping_error.starts_with("MASTERDOWN");
-        found.add(illness::replica_unlinked, severity::warning, replica.name(),
+        found.add(finding_kind::replica_unlinked, severity::warning, replica.name(),
                   link_state(replica.info) + (refuses ? "; reads fail with MASTERDOWN" : ""));
         return;
     }
     const auto history = replica.info.text("master_replid");
     if (!primary.info.has("master_replid")) return;
     if (history != primary.info.text("master_replid")) {
-        found.add(illness::wrong_primary, severity::warning, replica.name(),
+        found.add(finding_kind::wrong_primary, severity::warning, replica.name(),
                   "follows " + followed_by(replica.info) + ", and has other data than the primary " + primary.name());
         return;
     }
@@ -65,7 +65,7 @@ void check_link(const examined_node& primary, const examined_node& replica, diag
     const double applied = replica.info.number("slave_repl_offset");
     if (history == primary.earlier.text("master_replid") && applied < primary.earlier.number("master_repl_offset")) {
         const bool stands = replica.growth("slave_repl_offset") == 0;
-        found.add(illness::replica_behind, severity::warning, replica.name(),
+        found.add(finding_kind::replica_behind, severity::warning, replica.name(),
                   "lacks " + short_bytes(primary.info.number("master_repl_offset") - applied) + " of the writes of " +
                       primary.name() + (stands ? ", and applies none" : ", some older than a second"));
     } else {
@@ -76,7 +76,7 @@ void check_link(const examined_node& primary, const examined_node& replica, diag
 void check_login(const member& of, const member& at, const std::string& when, diagnosis& found) {
     if (of.node == nullptr || at.node == nullptr) return;
     if (const auto problem = login_problem(of.node->settings, *at.node); !problem.empty()) {
-        found.add(illness::replication_login, severity::warning, of.name(), problem + when);
+        found.add(finding_kind::replication_login, severity::warning, of.name(), problem + when);
     }
 }
 
@@ -104,7 +104,7 @@ void check_promotion(const shard& one, deployment_kind kind, diagnosis& found) {
         bars[replica.name()] = bar + ", so nothing replaces " + one.primary.name();
     }
     for (const auto& [node, fact] : bars)
-        found.add(illness::failover_disabled, critical_if(one.primary.is_down()), node, fact);
+        found.add(finding_kind::failover_disabled, critical_if(one.primary.is_down()), node, fact);
 }
 
 void check_required_replicas(const examined_node& primary, diagnosis& found) {
@@ -112,7 +112,7 @@ void check_required_replicas(const examined_node& primary, diagnosis& found) {
     const double good = primary.info.number("min_slaves_good_slaves");
     const auto required = primary.settings.text("min-replicas-to-write");
     if (good >= std::max(1.0, primary.settings.number("min-replicas-to-write"))) return;
-    found.add(illness::too_few_replicas, severity::critical, primary.name(),
+    found.add(finding_kind::too_few_replicas, severity::critical, primary.name(),
               "min-replicas-to-write is " + (required.empty() ? "set" : required) +
                   ", and the number of good replicas is " + whole(good));
 }
@@ -130,11 +130,11 @@ std::size_t expected_replicas(const layout& plan) {
 
 void check_count(const shard& one, std::size_t expected, diagnosis& found) {
     if (expected > 0 && std::ranges::none_of(one.replicas, may_be_linked)) {
-        found.add(illness::replica_missing, severity::warning, one.primary.name(),
+        found.add(finding_kind::replica_missing, severity::warning, one.primary.name(),
                   one.replicas.empty() ? "has no replica" : "has no working replica");
     } else if (one.replicas.size() < expected) {
         found.add(
-            illness::replica_missing, severity::warning, one.primary.name(),
+            finding_kind::replica_missing, severity::warning, one.primary.name(),
             "has " + counted(one.replicas.size(), "replica") + ", while most shards have " + std::to_string(expected));
     }
 }
@@ -142,12 +142,12 @@ void check_count(const shard& one, std::size_t expected, diagnosis& found) {
 void check_roles(const shard& one, diagnosis& found) {
     if (one.primary.info().text("role") == "slave") {
         found.add(
-            illness::wrong_primary, severity::critical, one.primary.name(),
+            finding_kind::wrong_primary, severity::critical, one.primary.name(),
             "should be the primary, but follows " + followed_by(one.primary.info()) + "; writes fail with READONLY");
     }
     for (const member& replica : one.replicas) {
         if (replica.info().text("role") != "master") continue;
-        found.add(illness::wrong_primary, severity::critical, replica.name(),
+        found.add(finding_kind::wrong_primary, severity::critical, replica.name(),
                   "should follow " + one.primary.name() + ", but is a primary and takes writes of its own");
     }
 }
@@ -173,14 +173,14 @@ void check_timeouts(const layout& plan, diagnosis& found) {
     constexpr double longest = 180;  // seconds
     for (const examined_node* node : plan.nodes) {
         const auto timeout = timeout_above(longest, *node, plan.kind);
-        if (!timeout.empty()) found.add(illness::failover_slow, severity::warning, node->name(), timeout);
+        if (!timeout.empty()) found.add(finding_kind::failover_slow, severity::warning, node->name(), timeout);
     }
 }
 
 void report_outage(const shard& one, const layout& plan, diagnosis& found) {
     std::vector<member> running = one.replicas;
     std::erase_if(running, [](const member& replica) { return replica.is_down(); });
-    found.add(illness::primary_unavailable, severity::critical, one.primary.name(),
+    found.add(finding_kind::primary_unavailable, severity::critical, one.primary.name(),
               "is the primary of " + (one.slots.any() ? slots_phrase(one.slots) : "all keys") +
                   (running.empty() ? ", and no replica is up" : "; replicas that are up: " + names_of(running)) +
                   (one.primary.suspected_by.empty() ? waiting_time(plan) : ""));

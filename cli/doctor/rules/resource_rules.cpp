@@ -31,19 +31,19 @@ void check_memory(const examined_node& node, diagnosis& found) {
     const bool refuses =
         !node.is_replica() && (node.growth("errorstat_OOM", "count") > 0 || (used >= limit && !can_evict(info)));
     if (limit > 0 && (refuses || (used >= nearly_full * limit && !can_evict(info)))) {
-        found.add(illness::memory_full, critical_if(refuses), node.name(),
+        found.add(finding_kind::memory_full, critical_if(refuses), node.name(),
                   usage + (refuses ? "; writes fail with OOM" : "; it can evict nothing"));
     }
     if (const double machine = info.number("total_system_memory");
         machine > 0 && info.number("used_memory_rss") >= nearly_full * machine) {
-        found.add(illness::memory_full, severity::warning, node.name(),
+        found.add(finding_kind::memory_full, severity::warning, node.name(),
                   "takes " + short_bytes(info.number("used_memory_rss")) + " of its machine's " + short_bytes(machine));
     }
     if (const double evicted = node.growth("evicted_keys"); evicted > 0) {
-        found.add(illness::evicting, severity::warning, node.name(),
+        found.add(finding_kind::evicting, severity::warning, node.name(),
                   "evicted " + whole(evicted) + " keys in " + period(node.interval) + "; it " + usage);
     } else if (limit > 0 && used >= nearly_full * limit && can_evict(info) && info.number("evicted_keys") > 0) {
-        found.add(illness::evicting, severity::warning, node.name(),
+        found.add(finding_kind::evicting, severity::warning, node.name(),
                   "has evicted " + info.text("evicted_keys") + " keys, and still " + usage);
     }
 }
@@ -51,7 +51,7 @@ void check_memory(const examined_node& node, diagnosis& found) {
 void check_saves(const examined_node& node, diagnosis& found) {
     const auto check = [&](const std::string& field, bool stops_writes) {
         if (node.info.text(field) != "err") return;
-        found.add(illness::save_failed, critical_if(stops_writes && !node.is_replica()), node.name(),
+        found.add(finding_kind::save_failed, critical_if(stops_writes && !node.is_replica()), node.name(),
                   field + " is err" + (stops_writes ? "; writes fail with MISCONF" : ""));
     };
     check("rdb_last_bgsave_status", node.ping_error.starts_with("MISCONF"));
@@ -80,38 +80,38 @@ void check_clients(const examined_node& node, diagnosis& found) {
                         node.info.number("connected_slaves");
     const double rejected = node.growth("rejected_connections");
     if (limit > 0 && open >= nearly_full * limit) {
-        found.add(illness::clients_full, critical_if(rejected > 0), node.name(),
+        found.add(finding_kind::clients_full, critical_if(rejected > 0), node.name(),
                   "has " + whole(open) + " connections of maxclients " + whole(limit) + main_source(node.clients));
     } else if (rejected > 0) {
-        found.add(illness::clients_full, severity::critical, node.name(),
+        found.add(finding_kind::clients_full, severity::critical, node.name(),
                   "rejected " + whole(rejected) + " connections in " + period(node.interval));
     }
     for (const connected_client& client : node.clients) {
         const auto& flags = client.flags;
         if (flags.find('O') != std::string::npos)
-            found.add(illness::monitor_running, severity::warning, node.name(), client_phrase(client));
+            found.add(finding_kind::monitor_running, severity::warning, node.name(), client_phrase(client));
         const bool replicates = flags.find_first_of("SM") != std::string::npos;
         if (!replicates && client.bytes >= huge_buffer) {
-            found.add(illness::client_buffers, severity::warning, node.name(),
+            found.add(finding_kind::client_buffers, severity::warning, node.name(),
                       client_phrase(client) + " holds " + short_bytes(client.bytes) + " after " + client.last_command);
         }
     }
     const double buffers = node.info.number("mem_clients_normal");
     if (const double memory = node.info.number("maxmemory");
         memory > 0 && buffers >= std::max(huge_buffer, memory / 4)) {
-        found.add(illness::client_buffers, severity::warning, node.name(),
+        found.add(finding_kind::client_buffers, severity::warning, node.name(),
                   "all clients together hold " + short_bytes(buffers) + " of maxmemory " + short_bytes(memory));
     }
 }
 
 void check_dates(const examined_node& node, diagnosis& found) {
     if (std::abs(node.clock_ahead) > clock_tolerance) {
-        found.add(illness::clock_wrong, severity::warning, node.name(),
+        found.add(finding_kind::clock_wrong, severity::warning, node.name(),
                   "is " + period(std::abs(node.clock_ahead)) + (node.clock_ahead > 0 ? " ahead of" : " behind") +
                       " this machine");
     }
     if (const double left = node.certificate_left.value_or(certificate_notice); left < certificate_notice) {
-        found.add(illness::certificate, critical_if(left <= 0), node.name(),
+        found.add(finding_kind::certificate, critical_if(left <= 0), node.name(),
                   left <= 0 ? "its certificate expired " + period(-left) + " ago"
                             : "its certificate expires in " + period(left));
     }

@@ -11,7 +11,7 @@ void check_sight(const layout& plan, diagnosis& found) {
     for (const member& who : plan.members()) {
         if (who.node->state != contact::answers || who.node->watched.is_unknown) continue;
         for (const auto& sentinel : who.lost_by) {
-            found.add(illness::sentinel_blind, severity::warning, sentinel,
+            found.add(finding_kind::sentinel_blind, severity::warning, sentinel,
                       "cannot reach " + who.name() + ", which answers this program");
         }
     }
@@ -21,7 +21,7 @@ void check_sight(const layout& plan, diagnosis& found) {
             std::ranges::count_if(plan.sentinels, [](const member& one) { return !one.node->view.empty(); });
         if (service.has("num-other-sentinels") &&
             service.number("num-other-sentinels") + 1 < static_cast<double>(running)) {
-            found.add(illness::sentinel_blind, severity::warning, sentinel.name(),
+            found.add(finding_kind::sentinel_blind, severity::warning, sentinel.name(),
                       "knows " + service.text("num-other-sentinels") + " of the " + std::to_string(running - 1) +
                           " other sentinels");
         }
@@ -36,14 +36,14 @@ void check_quorum(const layout& plan, const member& primary, diagnosis& found) {
     }));
     const severity level = critical_if(primary.is_down());
     if (usable < plan.votes_needed()) {
-        found.add(illness::sentinel_quorum, level, "",
+        found.add(finding_kind::sentinel_quorum, level, "",
                   std::to_string(usable) + " of " + counted(plan.sentinels.size(), "sentinel") +
                       " can vote, and a failover needs " + std::to_string(plan.votes_needed()));
         return;
     }
     for (const member& one : plan.sentinels) {
         if (const auto& refusal = one.node->watched.no_quorum; !refusal.empty())
-            found.add(illness::sentinel_quorum, level, one.name(), refusal);
+            found.add(finding_kind::sentinel_quorum, level, one.name(), refusal);
     }
 }
 
@@ -52,10 +52,11 @@ void check_quorum(const layout& plan, const member& primary, diagnosis& found) {
 void check_sentinels(const layout& plan, diagnosis& found) {
     for (const examined_node* node : plan.nodes) {
         if (node->watched.is_unknown)
-            found.add(illness::sentinel_blind, critical_if(plan.shards.empty()), node->name(),
+            found.add(finding_kind::sentinel_blind, critical_if(plan.shards.empty()), node->name(),
                       "monitors no service of this name");
         if (node->info.number("sentinel_tilt") > 0)
-            found.add(illness::sentinel_blind, severity::warning, node->name(), "is in TILT mode, and takes no action");
+            found.add(finding_kind::sentinel_blind, severity::warning, node->name(),
+                      "is in TILT mode, and takes no action");
     }
     if (plan.shards.empty()) return;
     const member& primary = plan.shards.front().primary;
@@ -64,7 +65,7 @@ void check_sentinels(const layout& plan, diagnosis& found) {
     for (const member& one : plan.sentinels) {
         if (const listed_node* named = named_primary(*one.node);
             named != nullptr && named->address != primary.address) {
-            found.add(illness::sentinels_disagree, severity::critical, one.name(),
+            found.add(finding_kind::sentinels_disagree, severity::critical, one.name(),
                       "names " + named->address.text() + ", while others name " + primary.name());
         }
     }

@@ -32,7 +32,7 @@ std::string report_of(const examination& exam) {
     return report_text(plan, diagnose(exam, plan));
 }
 
-bool finds(illness what, const examination& exam) {
+bool finds(finding_kind what, const examination& exam) {
     return diagnose(exam, layout_of(exam)).findings().contains(what);
 }
 
@@ -60,8 +60,8 @@ TEST(doctor_rules, old_events_and_distant_expiries_are_no_findings) {
     node.certificate_left = 15 * 86'400;
     EXPECT_EQ(report_of(exam), "6 of 6 nodes answered. No findings.\n");
     node.earlier = {};
-    EXPECT_TRUE(finds(illness::clients_full, exam));
-    EXPECT_TRUE(finds(illness::evicting, exam));
+    EXPECT_TRUE(finds(finding_kind::clients_full, exam));
+    EXPECT_TRUE(finds(finding_kind::evicting, exam));
 }
 
 TEST(doctor_rules, the_new_name_of_a_renamed_command_and_unknown_settings_stay_secret) {
@@ -69,14 +69,14 @@ TEST(doctor_rules, the_new_name_of_a_renamed_command_and_unknown_settings_stay_s
     exam.nodes[0].slow_log = {{.name = "secret", .seconds = 9}};
     exam.nodes[0].settings = fields::of_list("tls-key-file-pass=secret1,saver.token=secret1");
     exam.nodes[1].settings = fields::of_list("tls-key-file-pass=secret2,saver.token=secret2");
-    EXPECT_TRUE(finds(illness::slow_commands, exam));
+    EXPECT_TRUE(finds(finding_kind::slow_commands, exam));
     EXPECT_EQ(report_of(exam).find("secret"), std::string::npos);
 }
 
 TEST(doctor_rules, memory_without_a_limit_is_measured_against_the_machine) {
     auto exam = cluster_of(3);
     exam.nodes[0].info = fields::of_info("maxmemory:0\nused_memory_rss:95\ntotal_system_memory:100");
-    EXPECT_TRUE(finds(illness::memory_full, exam));
+    EXPECT_TRUE(finds(finding_kind::memory_full, exam));
 }
 
 TEST(doctor_rules, a_replica_with_old_data_explains_a_missing_failover) {
@@ -84,9 +84,9 @@ TEST(doctor_rules, a_replica_with_old_data_explains_a_missing_failover) {
     exam.nodes[0] = {.address = exam.nodes[0].address, .state = contact::silent};
     exam.nodes[1].settings = fields::of_list("cluster-replica-validity-factor=10,cluster-node-timeout=1000");
     exam.nodes[1].info = fields::of_info("master_link_down_since_seconds:5");
-    EXPECT_FALSE(finds(illness::failover_disabled, exam));
+    EXPECT_FALSE(finds(finding_kind::failover_disabled, exam));
     exam.nodes[1].info = fields::of_info("master_link_down_since_seconds:50");
-    EXPECT_TRUE(finds(illness::failover_disabled, exam));
+    EXPECT_TRUE(finds(finding_kind::failover_disabled, exam));
 }
 
 TEST(doctor_rules, contradictory_views_give_a_report_without_control_characters) {

@@ -7,7 +7,7 @@
 namespace valkeyxx::cli::health {
 
 /// In the order of a report: what stops commands, then its consequences, then risks.
-enum class illness : std::uint8_t {
+enum class finding_kind : std::uint8_t {
     node_down,
     node_hung,
     clients_paused,
@@ -66,6 +66,6 @@ struct description {
     std::string_view advice;
 };
 
-description describe(illness what);
+description describe(finding_kind what);
 
 }  // namespace valkeyxx::cli::health

@@ -1,301 +1,301 @@
-#include "cli/doctor/rules/illness.hpp"
+#include "cli/doctor/rules/finding_kind.hpp"
 
 namespace valkeyxx::cli::health {
 
-description describe(illness what) {
+description describe(finding_kind what) {
     switch (what) {
-        case illness::node_down:
+        case finding_kind::node_down:
             return {.name = "node_down",
                     .title = "A node cannot be reached",
                     .advice =
                         "Read its log and the kernel's (out of memory?), and start it with its old files. If it runs, "
                         "check the firewall and the address that it announces. If it is gone for good: CLUSTER FORGET "
                         "ID on every node, or SENTINEL RESET on one sentinel after the other."};
-        case illness::node_hung:
+        case finding_kind::node_hung:
             return {
                 .name = "node_hung",
                 .title = "A node accepts connections, but does not answer",
                 .advice =
                     "Its process is stopped, swaps, waits for the disk or runs a very long command; or a proxy before "
                     "it is stuck. Look at it with ps and top. Before you restart a primary, let a replica take over."};
-        case illness::clients_paused:
+        case finding_kind::clients_paused:
             return {
                 .name = "clients_paused",
                 .title = "A node holds commands back (CLIENT PAUSE)",
                 .advice =
                     "If no failover or shutdown is under way, send it CLIENT UNPAUSE. If all commands are paused, that "
                     "waits too: wait for the end of the pause, or let a replica take over and restart the node."};
-        case illness::script_busy:
+        case finding_kind::script_busy:
             return {.name = "script_busy",
                     .title = "A script blocks a node",
                     .advice =
                         "Send it SCRIPT KILL or FUNCTION KILL. If the script has written, only SHUTDOWN NOSAVE ends "
                         "it: let a replica take over first."};
-        case illness::loading:
+        case finding_kind::loading:
             return {.name = "loading",
                     .title = "A node is loading its data, and refuses commands",
                     .advice = "Wait. After a restart it would begin again. Its log says why it loads."};
-        case illness::clients_full:
+        case finding_kind::clients_full:
             return {.name = "clients_full",
                     .title = "A node has no room for more clients, or nearly none",
                     .advice =
                         "Stop the application that leaks connections, or raise maxclients. CLIENT LIST names the "
                         "clients, and the setting timeout closes idle ones."};
-        case illness::login_refused:
+        case finding_kind::login_refused:
             return {.name = "login_refused",
                     .title = "A node refuses the login",
                     .advice =
                         "Give it the same requirepass, ACL users and protected-mode as the other nodes. These are set "
                         "on each node, and are not replicated."};
-        case illness::certificate:
+        case finding_kind::certificate:
             return {.name = "certificate",
                     .title = "A certificate is refused, or expires soon",
                     .advice =
                         "Install a valid certificate, and load it with CONFIG SET tls-cert-file, which needs no "
                         "restart. If it is valid, check tls_ca and tls_server_name in the URL."};
-        case illness::wrong_address:
+        case finding_kind::wrong_address:
             return {.name = "wrong_address",
                     .title = "A node is not at the address that clients are told",
                     .advice =
                         "Correct its cluster-announce-ip, -port, -tls-port or -hostname (with Sentinel: "
                         "replica-announce-ip and -port). If the address is right, check bind and the firewall; or the "
                         "node has failed seconds ago, and the others have not noticed."};
-        case illness::node_reset:
+        case finding_kind::node_reset:
             return {.name = "node_reset",
                     .title = "A node has lost its place in the cluster",
                     .advice =
                         "It was reset, or started without its nodes.conf. If it had slots, promote its replica first "
                         "(CLUSTER FAILOVER FORCE). Remove an ID that no node has any more with CLUSTER FORGET on every "
                         "node. Then add the node with CLUSTER MEET and CLUSTER REPLICATE."};
-        case illness::node_forgotten:
+        case finding_kind::node_forgotten:
             return {.name = "node_forgotten",
                     .title = "Some nodes do not know another one",
                     .advice =
                         "Send them CLUSTER MEET with its address. If it was meant to leave, stop it, and send CLUSTER "
                         "FORGET ID to every node within a minute."};
-        case illness::foreign_node:
+        case finding_kind::foreign_node:
             return {.name = "foreign_node",
                     .title = "A server in the URL does not belong to the others",
                     .advice = "Remove it from the URLs of the applications, or make it join."};
-        case illness::bus_broken:
+        case finding_kind::bus_broken:
             return {
                 .name = "bus_broken",
                 .title = "A node answers clients, but other nodes cannot reach it",
                 .advice =
                     "Check the network and the firewall for the port of the cluster bus, cluster-announce-bus-port, "
                     "and tls-cluster. After a restart, this ends by itself within twice cluster-node-timeout."};
-        case illness::client_buffers:
+        case finding_kind::client_buffers:
             return {.name = "client_buffers",
                     .title = "Buffers of clients take much memory",
                     .advice =
                         "These clients read too slowly, or send huge requests. Close them with CLIENT KILL ID, and set "
                         "client-output-buffer-limit or maxmemory-clients."};
-        case illness::memory_full:
+        case finding_kind::memory_full:
             return {.name = "memory_full",
                     .title = "Memory is full, or nearly full",
                     .advice =
                         "Raise maxmemory if the machine has room, delete keys (valkeyxx sample --big-keys finds large "
                         "ones), or add a shard. For a cache, set maxmemory-policy to allkeys-lru."};
-        case illness::save_failed:
+        case finding_kind::save_failed:
             return {.name = "save_failed",
                     .title = "A node cannot write its data to disk",
                     .advice =
                         "Its log has the reason: a full disk, a missing or read-only folder, or no memory for fork. "
                         "Mend that, then send BGSAVE or BGREWRITEAOF. After a failed snapshot, "
                         "stop-writes-on-bgsave-error no allows writes, which are then not saved."};
-        case illness::replication_login:
+        case finding_kind::replication_login:
             return {.name = "replication_login",
                     .title = "A replica cannot log in to its primary",
                     .advice =
                         "Set masterauth and masteruser on the replica to a user of the primary who may run PSYNC, "
                         "REPLCONF and PING."};
-        case illness::wrong_primary:
+        case finding_kind::wrong_primary:
             return {.name = "wrong_primary",
                     .title = "A server has the wrong role, or follows the wrong primary",
                     .advice =
                         "Find out which server has the data to keep, and send the others REPLICAOF with its address "
                         "(in a cluster: CLUSTER REPLICATE ID). They lose their own data."};
-        case illness::replica_unlinked:
+        case finding_kind::replica_unlinked:
             return {.name = "replica_unlinked",
                     .title = "A replica is not connected to its primary",
                     .advice =
                         "Its log has the reason. If full copies begin again and again, raise "
                         "client-output-buffer-limit for replicas, repl-backlog-size and repl-timeout on the primary."};
-        case illness::replica_behind:
+        case finding_kind::replica_behind:
             return {.name = "replica_behind",
                     .title = "A replica is behind its primary",
                     .advice =
                         "Its reads are stale, and a failover would lose writes. Look for a pause, slow commands or a "
                         "slow disk on the replica, and check the network between both."};
-        case illness::replica_differs:
+        case finding_kind::replica_differs:
             return {.name = "replica_differs",
                     .title = "A replica has other keys than its primary",
                     .advice =
                         "Do not fail over to it. Set replica-read-only and replica-ignore-maxmemory to yes, and "
                         "restart it without its data files, so that it gets a full copy."};
-        case illness::too_few_replicas:
+        case finding_kind::too_few_replicas:
             return {
                 .name = "too_few_replicas",
                 .title = "A primary refuses writes for lack of replicas (NOREPLICAS)",
                 .advice =
                     "Bring replicas back, or lower min-replicas-to-write and accept that writes have fewer copies."};
-        case illness::failover_disabled:
+        case finding_kind::failover_disabled:
             return {.name = "failover_disabled",
                     .title = "No replica may replace its primary",
                     .advice =
                         "Change the setting that is named. If the primary of a cluster is down now, send CLUSTER "
                         "FAILOVER FORCE to the replica with the newest data."};
-        case illness::sentinel_blind:
+        case finding_kind::sentinel_blind:
             return {.name = "sentinel_blind",
                     .title = "A sentinel does not see the whole service",
                     .advice =
                         "Check its SENTINEL MONITOR, auth-pass, auth-user and sentinel-pass, and the network from "
                         "there. TILT mode ends 30 s after its clock jumped or its process stalled."};
-        case illness::sentinel_quorum:
+        case finding_kind::sentinel_quorum:
             return {.name = "sentinel_quorum",
                     .title = "The sentinels cannot agree on a failover",
                     .advice =
                         "Start the missing sentinels, or correct the quorum with SENTINEL SET. Sentinels that were "
                         "removed count until each of the others gets SENTINEL RESET."};
-        case illness::sentinels_disagree:
+        case finding_kind::sentinels_disagree:
             return {.name = "sentinels_disagree",
                     .title = "Sentinels name different primaries",
                     .advice =
                         "During a failover this lasts for seconds. Otherwise send SENTINEL REMOVE and SENTINEL MONITOR "
                         "to those that are wrong."};
-        case illness::majority_lost:
+        case finding_kind::majority_lost:
             return {.name = "majority_lost",
                     .title = "Too few primaries are left to elect new ones",
                     .advice =
                         "Bring the primaries back. If they are surely gone, send CLUSTER FAILOVER TAKEOVER to one "
                         "replica of each."};
-        case illness::slots_uncovered:
+        case finding_kind::slots_uncovered:
             return {.name = "slots_uncovered",
                     .title = "Slots belong to no node",
                     .advice =
                         "Send CLUSTER ADDSLOTS to the primary that has their keys (CLUSTER COUNTKEYSINSLOT), or run "
                         "valkey-cli --cluster fix."};
-        case illness::slots_disagree:
+        case finding_kind::slots_disagree:
             return {.name = "slots_disagree",
                     .title = "Nodes disagree about who serves slots",
                     .advice =
                         "During a failover or a move this lasts for seconds. Otherwise find the node with the keys "
                         "(CLUSTER COUNTKEYSINSLOT), and send CLUSTER SETSLOT SLOT NODE ID to it, then to the other "
                         "primaries."};
-        case illness::primary_unavailable:
+        case finding_kind::primary_unavailable:
             return {.name = "primary_unavailable",
                     .title = "Keys cannot be reached",
                     .advice =
                         "Mend the cause above. To replace the primary now, send CLUSTER FAILOVER FORCE to a replica, "
                         "or SENTINEL FAILOVER to a sentinel; without either, REPLICAOF NO ONE."};
-        case illness::cluster_down:
+        case finding_kind::cluster_down:
             return {.name = "cluster_down",
                     .title = "Nodes refuse commands with CLUSTERDOWN",
                     .advice =
                         "This ends when all slots are served and the nodes reach most primaries. With "
                         "cluster-require-full-coverage no, healthy shards go on while another one is down."};
-        case illness::slots_open:
+        case finding_kind::slots_open:
             return {.name = "slots_open",
                     .title = "Slots are half moved",
                     .advice =
                         "If no resharding is running, complete the move with valkey-cli --cluster fix. Use CLUSTER "
                         "SETSLOT SLOT STABLE only if no key has moved. Until then, commands with several keys can fail "
                         "with TRYAGAIN."};
-        case illness::keys_stranded:
+        case finding_kind::keys_stranded:
             return {.name = "keys_stranded",
                     .title = "A primary has keys in slots of another, where no client finds them",
                     .advice =
                         "If no resharding is running, one was broken off. CLUSTER GETKEYSINSLOT lists the keys, and "
                         "valkey-cli --cluster fix with --cluster-search-multiple-owners joins them. The owner may have "
                         "newer values by now."};
-        case illness::users_differ:
+        case finding_kind::users_differ:
             return {.name = "users_differ",
                     .title = "ACL users differ between nodes",
                     .advice =
                         "Compare ACL GETUSER, and repeat ACL SETUSER or requirepass on every node. Otherwise clients "
                         "fail on some shards, or after a failover."};
-        case illness::commands_refused:
+        case finding_kind::commands_refused:
             return {.name = "commands_refused",
                     .title = "Nodes are refusing commands of clients",
                     .advice =
                         "If no cause stands above, look at the applications. ACL LOG has the clients behind NOPERM and "
                         "WRONGPASS; READONLY means writes to a replica."};
-        case illness::evicting:
+        case finding_kind::evicting:
             return {
                 .name = "evicting",
                 .title = "Keys are evicted to free memory",
                 .advice =
                     "For a cache this may be intended. Otherwise data is being lost: raise maxmemory, or add a shard."};
-        case illness::big_keys:
+        case finding_kind::big_keys:
             return {.name = "big_keys",
                     .title = "Some keys are very large",
                     .advice =
                         "To read, move or delete one as a whole blocks its node. Split or trim them, and delete with "
                         "UNLINK."};
-        case illness::hot_keys:
+        case finding_kind::hot_keys:
             return {.name = "hot_keys",
                     .title = "A few keys get much of the load",
                     .advice =
                         "More shards do not help. Cache them in the clients, read them from replicas, or split them."};
-        case illness::slow_commands:
+        case finding_kind::slow_commands:
             return {.name = "slow_commands",
                     .title = "Slow commands have kept other clients waiting",
                     .advice =
                         "SLOWLOG GET on the node shows their arguments. Use SCAN for KEYS and UNLINK for DEL, and read "
                         "large values in parts."};
-        case illness::monitor_running:
+        case finding_kind::monitor_running:
             return {.name = "monitor_running",
                     .title = "A client runs MONITOR, which slows its node down",
                     .advice = "If nobody needs it, close it with CLIENT KILL ID."};
-        case illness::overloaded:
+        case finding_kind::overloaded:
             return {.name = "overloaded",
                     .title = "A node is busy most of the time",
                     .advice =
                         "Look for hot keys with valkeyxx sample --hot-keys, use cheaper commands, read from replicas, "
                         "or add a shard."};
-        case illness::slow_node:
+        case finding_kind::slow_node:
             return {.name = "slow_node",
                     .title = "A node answers slowly",
                     .advice = "Unless it is far away, check the network, and the load and swapping of its machine."};
-        case illness::replica_missing:
+        case finding_kind::replica_missing:
             return {.name = "replica_missing",
                     .title = "A primary lacks replicas",
                     .advice = "Mend its replicas, or add one with CLUSTER REPLICATE ID or REPLICAOF."};
-        case illness::failover_slow:
+        case finding_kind::failover_slow:
             return {.name = "failover_slow",
                     .title = "A failover would begin very late",
                     .advice =
                         "Lower the setting on every node or sentinel. The defaults are 15 s for a cluster and 30 s for "
                         "Sentinel."};
-        case illness::replica_beside_primary:
+        case finding_kind::replica_beside_primary:
             return {.name = "replica_beside_primary",
                     .title = "A primary and all its replicas would fail together",
                     .advice = "Move a replica to another host or zone."};
-        case illness::majority_at_risk:
+        case finding_kind::majority_at_risk:
             return {.name = "majority_at_risk",
                     .title = "After one loss, no failover would be possible",
                     .advice =
                         "Spread the primaries (with Sentinel: the sentinels) over at least three hosts or zones. "
                         "CLUSTER FAILOVER on a replica moves the role of primary there."};
-        case illness::uneven_shards:
+        case finding_kind::uneven_shards:
             return {.name = "uneven_shards",
                     .title = "One shard has far more than the others",
                     .advice =
                         "Move slots with valkey-cli --cluster rebalance. If these are even, look for a hash tag that "
                         "many keys share, and run valkeyxx sample --big-keys."};
-        case illness::clock_wrong:
+        case finding_kind::clock_wrong:
             return {.name = "clock_wrong",
                     .title = "Clocks differ",
                     .advice =
                         "Keys expire early or late, above all after a failover. Check NTP there; if all nodes are "
                         "listed, on this machine."};
-        case illness::settings_differ:
+        case finding_kind::settings_differ:
             return {
                 .name = "settings_differ",
                 .title = "Settings differ between nodes",
                 .advice =
                     "Unless that is intended, align them with CONFIG SET and CONFIG REWRITE, or with SENTINEL SET."};
-        case illness::versions_differ:
+        case finding_kind::versions_differ:
             return {.name = "versions_differ",
                     .title = "Versions differ between nodes",
                     .advice =
