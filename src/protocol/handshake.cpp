@@ -35,7 +35,7 @@ bool is_replica(std::string_view role) {
 }
 
 // The server refuses the connection: wrong credentials, a forbidden host, or too many clients.
-bool turns_away(std::string_view refusal) {
+bool refuses_connection(std::string_view refusal) {
     return resp::code_of(refusal) == errc::authentication_failed ||
            starts_with_any(refusal, {"DENIED ", "ERR max number of clients"});
 }
@@ -216,7 +216,8 @@ handshake::status handshake::on_hello(reply_view reply) {
         }
         return status::more;
     }
-    if (turns_away(reply.text()) || is_busy(reply.text()) || is_bad_name(reply.text())) return refused(reply.text());
+    if (refuses_connection(reply.text()) || is_busy(reply.text()) || is_bad_name(reply.text()))
+        return refused(reply.text());
     fell_back_ = true;
     pending_ = resp2_round();
     return status::more;
@@ -242,12 +243,12 @@ handshake::status handshake::on_reply(reply_view reply) {
             if (reply.is_error() && !fell_back_) return refused(reply.text());
             break;
         case expect::named:
-            if (reply.is_error() && (turns_away(reply.text()) || is_bad_name(reply.text()))) {
+            if (reply.is_error() && (refuses_connection(reply.text()) || is_bad_name(reply.text()))) {
                 return refused(reply.text());
             }
             break;
         case expect::alive:
-            if (reply.is_error() && turns_away(reply.text())) return refused(reply.text());
+            if (reply.is_error() && refuses_connection(reply.text())) return refused(reply.text());
             break;
         case expect::optional:
             incomplete_ = incomplete_ || (reply.is_error() && is_busy(reply.text()));

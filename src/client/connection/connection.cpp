@@ -279,7 +279,7 @@ void connection::dial(dial_time when) noexcept try {
     }
     if (context_.refusal_of(node_, now, sends_readonly()) != nullptr ||
         (when == dial_time::soon && node.pauses_all(now))) {
-        state_ = state::turned_away;
+        state_ = state::not_dialled;
         context_.timers().add(*this, now);
         return;
     }
@@ -298,7 +298,7 @@ void connection::on_due(io::time_point now) noexcept try {
         writer_.blocking().check(now, liveness_);
     } else if (state_ == state::ready) {
         liveness_.on_due(now);
-    } else if (state_ == state::turned_away) {
+    } else if (state_ == state::not_dialled) {
         if (const auto& known = context_.tally(node_).refusal_of(sends_readonly())) {
             fail(error{known->why});
         } else if (context_.dialling_of(node_).pauses_all(now)) {

@@ -368,9 +368,9 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] static error lost_by(std::error_code ec) noexcept;
 
   private:
-    // turned_away: did not connect, since the node has just refused the same credentials, or has been down for long.
+    // not_dialled: did not connect, since the node has just refused the same credentials, or has been down for long.
     // The attempt fails in a moment. dialling: the connector is at work, and then the handshaker.
-    enum class state : std::uint8_t { idle, turned_away, dialling, ready };
+    enum class state : std::uint8_t { idle, not_dialled, dialling, ready };
 
     // Whether an attempt keeps the pause after the last failure: always, only in a long outage, or never.
     enum class dial_time : std::uint8_t { after_pause, soon, at_once };

@@ -27,9 +27,9 @@ std::uint64_t fresh_seed(const void* salt) {
     return now ^ (reinterpret_cast<std::uintptr_t>(salt) * 0x9E3779B97F4A7C15ULL);
 }
 
-config made_careful(config settings, const exception_count& thrown) {
-    settings.address_remap = careful(std::move(settings.address_remap), thrown);
-    settings.pause_before = careful(std::move(settings.pause_before), settings.max_retry_delay, thrown);
+config with_exceptions_caught(config settings, const exception_count& thrown) {
+    settings.address_remap = catching(std::move(settings.address_remap), thrown);
+    settings.pause_before = catching(std::move(settings.pause_before), settings.max_retry_delay, thrown);
     return settings;
 }
 
@@ -43,7 +43,7 @@ void start_tls(std::optional<io::tls_context>& context, const tls_options& optio
 connection_context::connection_context(io::context& loop, config settings, detail::layout servers, drive how,
                                        std::uint64_t seed)
     : loop_{loop},
-      config_{made_careful(std::move(settings), thrown_)},
+      config_{with_exceptions_caught(std::move(settings), thrown_)},
       servers_{servers},
       drive_{how},
       has_waiters_{how == drive::by_waiters},

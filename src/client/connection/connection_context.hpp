@@ -14,7 +14,7 @@
 
 #include "client/connection/admission.hpp"
 #include "client/connection/authentication/authenticator.hpp"
-#include "client/connection/careful.hpp"
+#include "client/connection/catching.hpp"
 #include "client/connection/connection_events.hpp"
 #include "client/connection/reply_cache.hpp"
 #include "client/connection/reporter.hpp"

@@ -7,7 +7,7 @@
 #include <memory>
 #include <type_traits>
 
-#include "client/connection/careful.hpp"
+#include "client/connection/catching.hpp"
 #include "client/connection/request.hpp"
 #include "routing/router.hpp"
 

@@ -55,13 +55,13 @@ void engine::submit_tracked(request& r) noexcept try {
 
 void engine::refuse(request& r, const error& why) noexcept {
     try {
-        turn_away(r, why.with(r.name(), {}, 0, executed::no));
+        refuse_as_is(r, why.with(r.name(), {}, 0, executed::no));
     } catch (const std::bad_alloc&) {
-        turn_away(r, error{{.code = why.which()}});
+        refuse_as_is(r, error{{.code = why.which()}});
     }
 }
 
-void engine::turn_away(request& r, error why) noexcept {
+void engine::refuse_as_is(request& r, error why) noexcept {
     r.route.session = nullptr;  // the request has not started there
     retire_substitute(r);
     if (report().wants_commands()) report().refused(r, why);

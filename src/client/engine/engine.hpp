@@ -132,9 +132,9 @@ class engine final : public connection_context {
 
     // --- its end, unless it gets a reply ---
 
-    /// Fails a request that cannot start. refuse() adds the name of the command to the error.
+    /// Fail a request that cannot start. Only refuse() adds the name of the command to the error.
     void refuse(request& r, const error& why) noexcept;
-    void turn_away(request& r, error why) noexcept;
+    void refuse_as_is(request& r, error why) noexcept;
     /// Fails a request that has started, and is in no queue.
     void fail(request& r, const error& why, executed ran) noexcept;
     /// Ends a request in progress, wherever it is.

@@ -55,9 +55,9 @@ void expire_inherited(engine& e, request& r) noexcept {
     if (r.route.substitute) e.turns().keep_for_parent(std::move(r.route.substitute));
     r.move_to(request::place::nowhere);
     try {
-        e.turn_away(r, e.end_reason().with(r.name(), {}, 0, executed::unknown));
+        e.refuse_as_is(r, e.end_reason().with(r.name(), {}, 0, executed::unknown));
     } catch (const std::bad_alloc&) {
-        e.turn_away(r, error{{.code = errc::after_fork, .executed = executed::unknown}});
+        e.refuse_as_is(r, error{{.code = errc::after_fork, .executed = executed::unknown}});
     }
 }
 
@@ -86,7 +86,7 @@ void end_early(engine& e, request& r, giving_up why, bool& may_have_run) {
     if (r.where() == request::place::awaiting_admission) {
         error why_not = no_room(e.limits().load()).with(r.name(), {}, 0, executed::no);
         e.limits().leave_client_queue(r);
-        e.turn_away(r, std::move(why_not));
+        e.refuse_as_is(r, std::move(why_not));
         return;
     }
     if (r.where() == request::place::awaiting_shard) {

@@ -16,7 +16,7 @@ bool request_limits::admits(request& r) {
     r.room.counted = false;
     if (!waits) {
         const bool is_full = !engine_.closed();
-        engine_.turn_away(
+        engine_.refuse_as_is(
             r, is_full ? error{{.code = errc::queue_full, .text = load(), .command = r.name()}} : engine_.end_reason());
         return false;
     }

@@ -126,8 +126,9 @@ void request_preparer::submit_to(request& r, const target& to, bool each) noexce
             break;
         case target::where::slot:
             if (to.slot() >= slot_count) {
-                engine_.turn_away(r, error{errc::invalid_argument, "slot " + std::to_string(to.slot()) +
-                                                                       " is not below " + std::to_string(slot_count)});
+                engine_.refuse_as_is(
+                    r, error{errc::invalid_argument,
+                             "slot " + std::to_string(to.slot()) + " is not below " + std::to_string(slot_count)});
                 return;
             }
             // For the slot of its own keys, the target says nothing new, and the command follows redirects. But

@@ -186,8 +186,8 @@ std::vector<routing::unanswered> request_recovery::which_may_repeat(std::span<co
 }
 
 void request_recovery::lost(std::span<const casualty> all, const connection_end& how) noexcept {
-    const bool careful = engine_.settings().repeat != repeat_policy::at_least_once;
-    if (careful) {
+    const bool avoids_repeats = engine_.settings().repeat != repeat_policy::at_least_once;
+    if (avoids_repeats) {
         // Before one of them waits for a retry itself.
         for (const casualty& c : all) {
             const bool waited_for = c.sent && c.who->order.caller != nullptr && c.who->order.caller->waiting != 0;
@@ -197,7 +197,7 @@ void request_recovery::lost(std::span<const casualty> all, const connection_end&
     }
     std::vector<routing::unanswered> sent;
     try {
-        if (careful) sent = which_may_repeat(all);
+        if (avoids_repeats) sent = which_may_repeat(all);
     } catch (const std::bad_alloc&) {
         for (const casualty& c : all) engine_.no_memory(*c.who, c.sent ? executed::unknown : executed::no);
         return;
@@ -214,7 +214,7 @@ void request_recovery::lost(std::span<const casualty> all, const connection_end&
                         .served = how.served,
                         .no_way = how.why == errc::cannot_connect,
                         .bytes = c.who->bytes().size()};
-        if (c.sent && careful) {
+        if (c.sent && avoids_repeats) {
             l.repeatable = decided->may_repeat;
             l.on_its_way = !how.by_server && decided->again != routing::second_run::reads &&
                            decided->again != routing::second_run::skipped;

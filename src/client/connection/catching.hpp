@@ -15,11 +15,11 @@ namespace valkeyxx::clients {
 using exception_count = std::shared_ptr<std::atomic<std::uint64_t>>;
 
 /// If `remap` throws, the address stays as the cluster has reported it. Empty if `remap` is empty.
-std::function<endpoint(const endpoint&)> careful(std::function<endpoint(const endpoint&)> remap,
-                                                 exception_count thrown);
+std::function<endpoint(const endpoint&)> catching(std::function<endpoint(const endpoint&)> remap,
+                                                  exception_count thrown);
 
 /// Returns `otherwise` if `pause` throws. Empty if `pause` is empty.
-std::function<std::chrono::milliseconds(int)> careful(std::function<std::chrono::milliseconds(int)> pause,
-                                                      std::chrono::milliseconds otherwise, exception_count thrown);
+std::function<std::chrono::milliseconds(int)> catching(std::function<std::chrono::milliseconds(int)> pause,
+                                                       std::chrono::milliseconds otherwise, exception_count thrown);
 
 }  // namespace valkeyxx::clients

@@ -1,11 +1,11 @@
-#include "client/connection/careful.hpp"
+#include "client/connection/catching.hpp"
 
 #include <utility>
 
 namespace valkeyxx::clients {
 
-std::function<endpoint(const endpoint&)> careful(std::function<endpoint(const endpoint&)> remap,
-                                                 exception_count thrown) {
+std::function<endpoint(const endpoint&)> catching(std::function<endpoint(const endpoint&)> remap,
+                                                  exception_count thrown) {
     if (!remap) return nullptr;
     return [remap = std::move(remap), thrown = std::move(thrown)](const endpoint& at) {
         try {
@@ -17,8 +17,8 @@ std::function<endpoint(const endpoint&)> careful(std::function<endpoint(const en
     };
 }
 
-std::function<std::chrono::milliseconds(int)> careful(std::function<std::chrono::milliseconds(int)> pause,
-                                                      std::chrono::milliseconds otherwise, exception_count thrown) {
+std::function<std::chrono::milliseconds(int)> catching(std::function<std::chrono::milliseconds(int)> pause,
+                                                       std::chrono::milliseconds otherwise, exception_count thrown) {
     if (!pause) return nullptr;
     return [pause = std::move(pause), otherwise, thrown = std::move(thrown)](int retry) {
         try {
