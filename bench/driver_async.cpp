@@ -207,7 +207,7 @@ void run_cached_loops(job& j) {
 
 constexpr driver callbacks = run<&async_run::with_callback>;
 
-// NOLINTBEGIN(cert-err58-cpp): a program that runs out of memory while it starts may end
+// NOLINTBEGIN(bugprone-throwing-static-initialization): without memory, the program may end
 const registration by_callback{
     "valkeyxx",
     {"async64", "async1024", "casync64", "casync1024", "replica_async1024", "tls_async1", "tls_async64"},
@@ -228,7 +228,7 @@ const registration async_replicas{"valkeyxx+replicas", {"replica_async1024"}, wi
 const registration undelayed{"valkeyxx+nodelay", {"casync64", "casync1024"}, with<no_delays, callbacks>};
 const registration async_metrics{"valkeyxx+metrics", {"casync64"}, with_metrics<callbacks>};
 const registration async_log{"valkeyxx+log", {"casync64"}, with_log<callbacks>};
-// NOLINTEND(cert-err58-cpp)
+// NOLINTEND(bugprone-throwing-static-initialization)
 
 }  // namespace
 }  // namespace valkeyxx::bench

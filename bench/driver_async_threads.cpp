@@ -81,7 +81,7 @@ void run_threads(job& j) {
     in_threads(j, [&](job& part) { call_one_by_one(part, client, mailboxes[taken++]); });
 }
 
-// NOLINTNEXTLINE(cert-err58-cpp): a program that runs out of memory while it starts may end
+// NOLINTNEXTLINE(bugprone-throwing-static-initialization): without memory, the program may end
 const registration scenarios{"valkeyxx+async", thread_scenarios, run_threads};
 
 }  // namespace

@@ -114,7 +114,7 @@ void run_lanes(job& j) {
     std::make_unique<lanes_run>(j)->run();
 }
 
-// NOLINTNEXTLINE(cert-err58-cpp): a program that runs out of memory while it starts may end
+// NOLINTNEXTLINE(bugprone-throwing-static-initialization): without memory, the program may end
 const registration lane_scenarios{"valkeyxx", {"lanes1", "lanes2", "lanes4"}, run_lanes};
 
 }  // namespace

@@ -53,10 +53,10 @@ void run_structure(job& j) {
     read_customer(j, [](cluster& client) { return client.execute(read_hash<customer>("customer")).has_value(); });
 }
 
-// NOLINTBEGIN(cert-err58-cpp,bugprone-throwing-static-initialization): without memory, the program may end
+// NOLINTBEGIN(bugprone-throwing-static-initialization): without memory, the program may end
 const registration into_map{"valkeyxx", {"hash8_map"}, run_map};
 const registration into_structure{"valkeyxx", {"hash8_struct"}, run_structure};
-// NOLINTEND(cert-err58-cpp,bugprone-throwing-static-initialization)
+// NOLINTEND(bugprone-throwing-static-initialization)
 
 }  // namespace
 }  // namespace valkeyxx::bench

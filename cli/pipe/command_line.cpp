@@ -55,7 +55,8 @@ std::optional<line_flaw> unquote(char*& p, char* end, char*& to) {
     const char quote = *p++;
     while (p != end) {
         if (*p == quote) {
-            if (++p == end || is_space(*p)) return std::nullopt;
+            ++p;
+            if (p == end || is_space(*p)) return std::nullopt;
             if (*p == quote) return line_flaw{p - 1, "a quote within quotes needs a backslash before it"};
             return line_flaw{p, "the closing quote is followed by " + shown_byte(*p) + ", not by a space"};
         }

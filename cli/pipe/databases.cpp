@@ -47,7 +47,7 @@ result<void> databases::select(int number) {
         auto settings = settings_;
         settings.database = number;
         // A client retries a SELECT that fails, so a session first finds out whether the database exists.
-        const auto there = selected_->new_session().try_execute(raw<void>("SELECT", std::to_string(number)));
+        auto there = selected_->new_session().try_execute(raw<void>("SELECT", std::to_string(number)));
         if (!there) return there;
         try {
             auto one = open(settings);

@@ -124,7 +124,7 @@ void pipe_run::read_transaction(const command_feed::given& multi) {
     int database = missing_since_ ? nowhere : to_.number();
     for (;;) {
         if (auto c = feed_.next()) {
-            all.push_back({feed_.take_unsent(), *std::move(c), database});
+            all.push_back({feed_.take_unsent(), std::move(c), database});
         } else if (auto one = feed_.take_held()) {
             if (one->role == command_role::exec) return end_transaction(multi, one->at, std::move(all), database);
             if (one->role == command_role::discard) {

@@ -27,7 +27,7 @@ std::optional<boost::asio::ip::address> numeric_address(const std::string& host)
     in_addr short_form{};
     if (::inet_aton(host.c_str(), &short_form) != 0) return ip::address_v4{ntohl(short_form.s_addr)};
     boost::system::error_code not_numeric;
-    const auto address = ip::make_address(host, not_numeric);
+    auto address = ip::make_address(host, not_numeric);
     if (not_numeric) return std::nullopt;
     if (address.is_v6() && address.to_v6().is_v4_mapped()) return ip::make_address_v4(ip::v4_mapped, address.to_v6());
     return address;

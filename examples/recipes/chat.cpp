@@ -91,7 +91,7 @@ void talk(vk::cluster cluster) {
     constexpr int count = 5000;
     cluster.execute("DEL", "chat:{lobby}:log");  // of an earlier run
     chat_room room{cluster, "lobby"};
-    const auto talking = std::async(std::launch::async, [&] {
+    auto talking = std::async(std::launch::async, [&] {
         for (int i = 1; i <= count; ++i) {
             while (!room.post(std::to_string(i))) std::cerr << "message " << i << " is posted again\n";
         }
@@ -103,6 +103,7 @@ void talk(vk::cluster cluster) {
         if (text) received.insert(*text);
         if (!text) ++gaps;
     }
+    talking.get();
     std::cout << received.size() << " of " << count << " messages received, " << gaps << " gaps\n";
 }
 

@@ -115,7 +115,7 @@ int main(int argc, char** argv) {
                        [](const std::exception_ptr& why) { std::rethrow_exception(why); });
         asio::signal_set signals{loop, SIGINT, SIGTERM};
         signals.async_wait([&](auto...) { loop.stop(); });
-        std::cout << "http://" << acceptor.local_endpoint() << std::endl;
+        std::cout << "http://" << acceptor.local_endpoint() << '\n' << std::flush;
         loop.run();  // until a signal arrives
         loop.restart();
         loop.run_for(500ms);  // for requests that have begun

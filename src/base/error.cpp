@@ -160,7 +160,7 @@ struct error::details {
 };
 
 // A program that runs out of memory while it starts may end.
-// NOLINTNEXTLINE(cert-err58-cpp,bugprone-throwing-static-initialization)
+// NOLINTNEXTLINE(bugprone-throwing-static-initialization)
 const base::immortal<std::vector<error::details>> error::details::bare{error::details::make_bare()};
 
 error::error(parts p) : details_{details::of(std::move(p))} {}

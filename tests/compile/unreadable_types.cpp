@@ -1,4 +1,5 @@
 // Replies that cannot be read as these types. The compiler has to say for each what to write or include.
+// NOLINTBEGIN(misc-use-internal-linkage): nothing uses this code, and the compiler would warn of that
 #include <chrono>
 #include <string>
 #include <vector>
@@ -21,3 +22,4 @@ auto no_codec = decode<std::chrono::sys_days>({});
 auto names_by_position = commands::hgetall("k").as<plain>();
 auto values_by_name = commands::hmget("k", "numbers").as<named>();
 auto member_without_codec = write_hash("k", named{});
+// NOLINTEND(misc-use-internal-linkage)

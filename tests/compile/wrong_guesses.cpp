@@ -1,4 +1,5 @@
 // Guesses that cannot compile. For each line, the compiler has to show the words behind it; check_messages.py compares.
+// NOLINTBEGIN(misc-use-internal-linkage): nothing uses this code, and the compiler would warn of that
 #include <unistd.h>
 
 #include <valkeyxx/valkeyxx.hpp>
@@ -33,3 +34,4 @@ void guess(client& c, std::chrono::seconds time) {
     c.execute(xtrim("s", 1000));               // shows: {.max_length = 1000}
     c.execute(geoadd("g", 13.4, 38.1, "p"));   // shows: write geoadd(key, {{member, place}})
 }
+// NOLINTEND(misc-use-internal-linkage)

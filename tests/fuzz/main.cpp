@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <string_view>
 
-namespace valkeyxx::VALKEYXX_FUZZ_TARGET {
+namespace valkeyxx::VALKEYXX_FUZZ_TARGET {  // NOLINT(readability-identifier-naming): a macro of the build
 void run(std::string_view input);
 }
 

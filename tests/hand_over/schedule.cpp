@@ -3,8 +3,8 @@
 #include <sched.h>
 
 #include <algorithm>
-#include <cstdio>
 #include <cstdlib>
+#include <iostream>
 #include <memory>
 #include <utility>
 
@@ -133,11 +133,10 @@ std::size_t schedule::choose(const std::vector<std::size_t>& able) {
 }
 
 void schedule::fail(const std::string& why) const {
-    std::fprintf(stderr, "run %d: %s\n", runs_, why.c_str());
+    std::cerr << "run " << runs_ << ": " << why << '\n';
     for (const auto& m : members_) {
-        std::fprintf(stderr, "  %s: %s\n", m->name.c_str(), m->over ? "over" : m->waits_for);
+        std::cerr << "  " << m->name << ": " << (m->over ? "over" : m->waits_for) << '\n';
     }
-    std::fflush(stderr);
     std::_Exit(1);
 }
 

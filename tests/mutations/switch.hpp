@@ -10,6 +10,7 @@ namespace valkeyxx::testing {
 
 /// The value of VALKEYXX_MUTATION when the program started to ask for it.
 inline std::string_view chosen_mutation() noexcept {
+    // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing changes the environment
     static const char* const name = std::getenv("VALKEYXX_MUTATION");
     return name != nullptr ? name : "";
 }

@@ -16,6 +16,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <functional>
+#include <iostream>
 #include <map>
 #include <memory>
 #include <new>
@@ -91,7 +92,8 @@ struct failure {
 };
 
 void complain(const failure& of, const char* what) {
-    std::fprintf(stderr, "allocation %ld, %ld in a row: %s\n", of.first, of.length, what);
+    // In one write, since several processes share the output. If it fails, the exit code still tells.
+    static_cast<void>(std::fprintf(stderr, "allocation %ld, %ld in a row: %s\n", of.first, of.length, what));
 }
 
 void require(bool right, const char* what) {
@@ -562,14 +564,15 @@ int main(int argc, char** argv) {
     const auto found = argc < 3 ? scenarios.end() : scenarios.find(argv[1]);
     if (found == scenarios.end()) return 2;
     const std::string url = argv[2];
-    if (argc > 3) return run(found->second, url, {std::atol(argv[3]), argc > 4 ? std::atol(argv[4]) : 1});
+    if (argc > 3) return run(found->second, url, {std::stol(argv[3]), argc > 4 ? std::stol(argv[4]) : 1});
 
     const long total = count(found->second, url);
     if (total == 0) {
-        std::fputs("the scenario fails even with enough memory\n", stderr);
+        std::cerr << "the scenario fails even with enough memory\n";
         return 1;
     }
     constexpr long some = 100;
+    // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing changes the environment
     const long step = std::getenv("VALKEYXX_ALL_ALLOCATIONS") != nullptr ? 1 : std::max(1L, total / some);
     std::vector<failure> all;
     for (const long length : {1L, 3L}) {

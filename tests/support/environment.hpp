@@ -9,7 +9,7 @@ namespace valkeyxx::testing {
 
 /// A number from the environment.
 inline std::uint64_t number_from_environment(const char* variable, std::uint64_t otherwise) {
-    const char* const text = std::getenv(variable);
+    const char* const text = std::getenv(variable);  // NOLINT(concurrency-mt-unsafe): nothing changes the environment
     return text == nullptr ? otherwise : std::stoull(text);
 }
 

@@ -1,5 +1,7 @@
 // Boost.Redis and valkeyxx side by side, for
 // docs/guide/coming-from.md.
+// NOLINTBEGIN(misc-use-internal-linkage): nothing uses this
+// code, and the compiler would warn of that
 #include <cstdint>
 #include <exception>
 #include <iostream>
@@ -191,3 +193,4 @@ asio::awaitable<void> cluster() {
 }
 
 }  // namespace to_valkeyxx
+// NOLINTEND(misc-use-internal-linkage)

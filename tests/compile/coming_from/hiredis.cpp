@@ -1,5 +1,7 @@
 // hiredis and valkeyxx side by side, for
 // docs/guide/coming-from.md.
+// NOLINTBEGIN(misc-use-internal-linkage): nothing uses this
+// code, and the compiler would warn of that
 #include <iostream>
 #include <optional>
 #include <string>
@@ -152,3 +154,4 @@ void errors(vk::client& client) {
 }
 
 }  // namespace to_valkeyxx
+// NOLINTEND(misc-use-internal-linkage)

@@ -2,6 +2,8 @@
 // docs/guide/coming-from.md. hiredis.cpp has the code for a
 // single server, which is the same for libvalkey except for
 // the names.
+// NOLINTBEGIN(misc-use-internal-linkage): nothing uses this
+// code, and the compiler would warn of that
 #include <iostream>
 
 #include <valkeyxx/valkeyxx.hpp>
@@ -58,3 +60,4 @@ void each_node(vk::cluster& cluster) {
 }
 
 }  // namespace to_valkeyxx
+// NOLINTEND(misc-use-internal-linkage)

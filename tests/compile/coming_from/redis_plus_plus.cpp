@@ -1,5 +1,7 @@
 // redis-plus-plus and valkeyxx side by side, for
 // docs/guide/coming-from.md.
+// NOLINTBEGIN(misc-use-internal-linkage): nothing uses this
+// code, and the compiler would warn of that
 #include <chrono>
 #include <cstdint>
 #include <iostream>
@@ -180,3 +182,4 @@ void errors(vk::client& client) {
 }
 
 }  // namespace to_valkeyxx
+// NOLINTEND(misc-use-internal-linkage)

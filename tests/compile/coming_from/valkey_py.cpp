@@ -1,5 +1,7 @@
 // The code of valkeyxx beside that of valkey-py in
 // docs/guide/coming-from.md.
+// NOLINTBEGIN(misc-use-internal-linkage): nothing uses this
+// code, and the compiler would warn of that
 #include <chrono>
 #include <iostream>
 #include <optional>
@@ -96,3 +98,4 @@ asio::awaitable<void> coroutine() {
 }
 
 }  // namespace to_valkeyxx
+// NOLINTEND(misc-use-internal-linkage)

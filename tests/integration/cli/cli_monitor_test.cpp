@@ -1,6 +1,7 @@
 // valkeyxx monitor: its lines, which nodes it asks, and how it ends.
 #include <gtest/gtest.h>
-#include <signal.h>
+
+#include <csignal>
 
 #include "integration/fixtures/processes/cli_program.hpp"
 #include "support/world.hpp"

@@ -32,7 +32,6 @@ struct servers {
         stranger.wait();
     }
 };
-// NOLINTNEXTLINE(bugprone-throwing-static-initialization,cert-err58-cpp): a failure should end the tests
 [[maybe_unused]] const auto registered = use_world<servers>();
 
 program_result with_url(const std::string& url, const arguments& words) {

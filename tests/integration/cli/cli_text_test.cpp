@@ -24,6 +24,7 @@ struct servers {
         admin({"SET", hostile, hostile});
         admin({"SET", "caf\xc3\xa9", "1"});
     }
+    // NOLINTNEXTLINE(misc-misleading-bidirectional): the program must escape the character that turns the text around
     const std::string hostile = "\x1b]0;owned\x07\nuser:1\xc2\x9b\xe2\x80\xae";
 };
 [[maybe_unused]] const auto registered = use_world<servers>();

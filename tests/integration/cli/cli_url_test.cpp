@@ -1,7 +1,7 @@
 // Every subcommand with every kind of URL, and the node that answers where any could.
 #include <gtest/gtest.h>
-#include <signal.h>
 
+#include <csignal>
 #include <optional>
 #include <string>
 #include <vector>

@@ -5,6 +5,7 @@
 #include <future>
 #include <string>
 
+#include <boost/asio/detached.hpp>
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/clients/client_world.hpp"
@@ -83,7 +84,7 @@ TEST_P(blocked_at_server, command_that_is_sent_again_gets_the_time_that_is_left)
     settings.blocking_check_interval = 0s;
     async_client c{settings};
     auto monitor = server().admin();
-    auto read = c.try_execute(xread("s", "0", {.block = 100s}), asio::use_future);
+    c.try_execute(xread("s", "0", {.block = 100s}), asio::detached);
     wait_for_blocked(server(), 1);
     const stopwatch clock;
     monitor({"MONITOR"});

@@ -103,8 +103,7 @@ class witness final : public observer {
     std::vector<std::unique_ptr<call>> calls_;
 };
 
-class command_starts : public ::testing::Test {
-  protected:
+struct command_starts : ::testing::Test {
     command_starts() {
         nodes().flush_all();
         settings.watcher = seen;

@@ -558,7 +558,7 @@ TEST(a_synchronous_subscriber, that_is_closed_after_its_client_calls_no_handler)
 
 // This program once more, up to its end: what it says comes from the destructor of its client.
 TEST(the_end_of_the_program, closes_clients_of_static_storage) {
-    if (std::getenv("VALKEYXX_TEST_CHILD") == nullptr) {
+    if (std::getenv("VALKEYXX_TEST_CHILD") == nullptr) {  // NOLINT(concurrency-mt-unsafe): nothing sets a variable
         const std::string program = std::filesystem::read_symlink("/proc/self/exe");
         const auto ended = run_program({program, "--gtest_filter=the_end_of_the_program.*"}, stdout_is::pipe,
                                        {"VALKEYXX_TEST_CHILD=1"});

@@ -52,8 +52,7 @@ class crowd {
     std::vector<std::jthread> threads_;
 };
 
-class io_thread : public ::testing::Test {
-  protected:
+struct io_thread : ::testing::Test {
     io_thread() {
         nodes().flush_all();
         before = threads();
@@ -232,8 +231,7 @@ TEST_F(io_thread, repeats_reads_but_no_writes_whose_connection_was_lost) {
 }
 
 /// For tests in which the first node hangs.
-class io_thread_with_deadlines : public io_thread {
-  protected:
+struct io_thread_with_deadlines : io_thread {
     // Nothing but its deadline ends a command.
     io_thread_with_deadlines() { settings.connect_timeout = settings.suspect_after = 1h; }
 

@@ -20,8 +20,7 @@ namespace {
 using namespace commands;
 namespace asio = boost::asio;
 
-class refused_transactions : public ::testing::TestWithParam<int> {
-  protected:
+struct refused_transactions : ::testing::TestWithParam<int> {
     refused_transactions() {
         server().admin()({"FLUSHALL"});
         may("+@all");

@@ -106,11 +106,12 @@ TEST_F(script_errors, of_a_lock_that_has_to_wait_for_replicas_are_waited_out) {
     client patient{settings};
     lock ours{patient, "reports"};
     server().admin()({"CONFIG", "SET", "min-replicas-to-write", "1"});
-    const auto allowed = std::async(std::launch::async, [&] {
+    auto allowed = std::async(std::launch::async, [&] {
         poll_until("a refused try", [&] { return !watcher->retries().empty(); });
         server().admin()({"CONFIG", "SET", "min-replicas-to-write", "0"});
     });
     EXPECT_TRUE(ours.try_acquire());
+    allowed.get();
     EXPECT_TRUE(ours.release());
 }
 

@@ -158,8 +158,7 @@ TEST(caller_order, read_is_not_repeated_if_a_write_after_it_has_timed_out) {
     EXPECT_EQ(done[elsewhere].value(), "1") << "the order is that of a slot";
 }
 
-class caller_order_in_cluster : public proxied_cluster_test {
-  protected:
+struct caller_order_in_cluster : proxied_cluster_test {
     valkey_server& home() { return nodes().node_serving(slot); }
 
     const std::uint16_t slot = key_slot("{t}");

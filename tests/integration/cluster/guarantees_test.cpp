@@ -20,8 +20,7 @@ namespace {
 using namespace std::chrono_literals;
 using namespace commands;
 
-class guarantees : public proxied_cluster_test {
-  protected:
+struct guarantees : proxied_cluster_test {
     valkey_server& home() { return nodes().node_serving(slot); }
     fault_proxy& proxy() { return nodes().proxy_of(home()); }
 
@@ -119,8 +118,7 @@ TEST_F(guarantees, pipeline_keeps_its_order_while_its_slot_moves) {
 }
 
 // Of the two keys of a slot that is half moved, MSET is refused until both are at the new node.
-class half_moved_slot : public guarantees {
-  protected:
+struct half_moved_slot : guarantees {
     void SetUp() override {
         SKIP_WITHOUT("TRYAGAIN from the source of a slot");
         client.execute(mset({{"{t}a", "1"}, {"{t}b", "1"}}));
@@ -209,8 +207,7 @@ TEST(overtaken_command, is_not_retried_if_a_later_write_may_have_run) {
 }
 
 // The client gives up a connection on which nothing passes any more; the server still has it.
-class silent_connection : public guarantees {
-  protected:
+struct silent_connection : guarantees {
     silent_connection() {
         settings.command_timeout = stretched(20s);
         settings.suspect_after = stretched(100ms);

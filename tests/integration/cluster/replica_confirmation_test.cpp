@@ -31,8 +31,7 @@ struct servers {
 };
 [[maybe_unused]] const auto registered = use_world<servers>();
 
-class replica_confirmation : public ::testing::Test {
-  protected:
+struct replica_confirmation : ::testing::Test {
     replica_confirmation() {
         nodes().flush_all();
         settings.repeat = repeat_policy::exactly_once;

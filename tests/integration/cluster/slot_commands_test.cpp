@@ -39,8 +39,7 @@ std::string slots_of(valkey_server& node) {
     return all.substr(myself, all.find('\n', myself) - myself);
 }
 
-class slot_commands : public ::testing::Test {
-  protected:
+struct slot_commands : ::testing::Test {
     slot_commands() { nodes().flush_all(); }
 
     // One for each shard.

@@ -42,7 +42,6 @@ struct servers {
     }
 };
 
-// NOLINTNEXTLINE(bugprone-throwing-static-initialization): worlds are declared before main()
 const auto registered = use_world<servers>();
 
 template <class R>

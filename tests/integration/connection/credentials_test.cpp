@@ -64,7 +64,7 @@ struct asked : credentials_fixture {
         return all;
     }
     static std::vector<std::string> renamed(std::vector<std::string> all, const std::string& to) {
-        for (auto& one : all) one = one.substr(0, one.find(' ') + 1) + to;
+        for (auto& one : all) one.replace(one.find(' ') + 1, std::string::npos, to);
         return all;
     }
 };

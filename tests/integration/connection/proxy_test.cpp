@@ -37,8 +37,7 @@ struct servers {
 };
 const auto registered = use_world<servers>();
 
-class through_proxy : public ::testing::TestWithParam<kind> {
-  protected:
+struct through_proxy : ::testing::TestWithParam<kind> {
     tunnel_proxy proxy{{.speaks = GetParam(),
                         .username = "ada",
                         .password = "s3cret:@/",
@@ -133,7 +132,7 @@ error failure_through(const proxy_server& by, std::uint16_t port = world<servers
 class proxy_failure : public ::testing::TestWithParam<kind> {
   protected:
     static void expect_said(const error& why, const tunnel_proxy& by, const std::string& reason) {
-        const std::string said = why.message();
+        const std::string& said = why.message();
         const std::string name = "127.0.0.1:" + std::to_string(by.port());
         EXPECT_NE(said.find("the proxy " + scheme() + name), std::string::npos) << said;
         EXPECT_NE(said.find(reason), std::string::npos) << said;

@@ -163,8 +163,7 @@ TEST(push_above_the_limits, invalidates_whatever_is_cached) {
 // What a server says until a client has subscribed to "news".
 std::optional<answer> answer_subscriber(const fake_server::request& r) {
     if (is_command(r, "SUBSCRIBE")) return resp::push({resp::bulk("subscribe"), resp::bulk("news"), resp::integer(1)});
-    if (auto greeting = answer_greeting(r)) return *std::move(greeting);
-    return std::nullopt;
+    return answer_greeting(r);
 }
 
 subscriber subscribed(client& c) {

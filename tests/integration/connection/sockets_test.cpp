@@ -64,6 +64,7 @@ std::string socket_name(int fd) {
 
 std::string output_of(const std::string& command) {
     std::string all;
+    // NOLINTNEXTLINE(bugprone-command-processor): users start programs in this way
     FILE* const program = ::popen(command.c_str(), "r");
     if (program == nullptr) return all;
     std::array<char, 4096> piece;

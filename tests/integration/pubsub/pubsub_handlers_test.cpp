@@ -75,8 +75,7 @@ class notes {
     texts all_;
 };
 
-class pubsub_handlers : public ::testing::TestWithParam<int> {
-  protected:
+struct pubsub_handlers : ::testing::TestWithParam<int> {
     pubsub_handlers() { settings.protocol = GetParam(); }
 
     /// For the names of channels that no other test uses: nodes pass messages on to each other, so those of an earlier

@@ -30,7 +30,6 @@ struct notifying_cluster {
     valkey_cluster nodes{notifying(3, 1)};
     void wait() { nodes.wait(); }
 };
-// NOLINTNEXTLINE(bugprone-throwing-static-initialization): worlds are declared before main()
 const auto* const notifying_cluster_registered = use_world<notifying_cluster>();
 
 // Adds the payloads that have arrived.

@@ -119,7 +119,7 @@ TEST_P(pubsub, channels_of_all_shards_come_by_one_subscriber) {
     next(feed, 4);
     for (const auto& c : channels) {
         EXPECT_EQ(commands().execute(spublish(c, "to " + c)), 1);
-        EXPECT_EQ(next(feed), "shard " + c + " to " + c);
+        EXPECT_EQ(next(feed), ("shard " + c).append(" to ").append(c));
     }
     EXPECT_EQ(pubsub_connections(servers()), clustered() ? 3 : 1);
     feed.sunsubscribe(channels[1]);

@@ -40,7 +40,6 @@ struct servers {
         two_replicas.wait();
     }
 };
-// NOLINTNEXTLINE(bugprone-throwing-static-initialization): worlds are declared before main()
 const auto registered = use_world<servers>();
 
 // How many of some reads in a row each node has answered.

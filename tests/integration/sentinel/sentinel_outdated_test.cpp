@@ -38,7 +38,6 @@ struct two_primaries {
         second.wait();
     }
 };
-// NOLINTNEXTLINE(bugprone-throwing-static-initialization): worlds are declared before main()
 const auto* const two_primaries_registered = use_world<two_primaries>();
 
 valkey_server& old_primary() {

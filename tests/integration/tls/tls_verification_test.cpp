@@ -35,7 +35,6 @@ struct authorities {
     certificate_files own = issuing.issue("IP:127.0.0.1");
     void wait() {}
 };
-// NOLINTNEXTLINE(bugprone-throwing-static-initialization): worlds are declared before main()
 const auto registered = use_world<authorities>();
 
 struct tls_verification : ::testing::Test {

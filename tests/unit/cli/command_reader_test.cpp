@@ -268,7 +268,7 @@ const std::vector<command_words> two_commands{{"SET", "a", "1"}, {"SET", "b", "2
 
 TEST(command_reader, reads_any_ends_of_lines) {
     for (const std::string end : {"\n", "\r\n", "\r"}) {
-        const auto found = read_anyhow("SET a 1" + end + "SET b 2" + end);
+        const auto found = read_anyhow(("SET a 1" + end).append("SET b 2").append(end));
         EXPECT_EQ(found.commands, two_commands);
         EXPECT_EQ(found.lines, (std::vector<std::uint64_t>{1, 2}));
         EXPECT_EQ(found.end, 14 + 2 * end.size());

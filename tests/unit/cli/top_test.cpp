@@ -206,7 +206,7 @@ TEST(top_model, operations_are_counted_between_answers_but_not_across_a_restart)
 
 TEST(top_view, fills_any_window_after_any_keys_and_names_stay_text) {
     const texts keys{"j", "k", " ", "b", "g", "G", "s", "e", "\x1b", "\x1b[", "6~", "\xff"};
-    std::mt19937 random{1};  // NOLINT(bugprone-random-generator-seed): repeatable
+    std::mt19937 random{1};
     for (const std::size_t shards : {1U, 50U}) {
         watched top{shards};
         top.members[1].address.host = "\x1b]0;\a\xc2\x9b日本" + std::string(200, 'x');

@@ -21,8 +21,7 @@ using namespace std::chrono_literals;
 constexpr auto idle = [] { return false; };
 constexpr auto forever = 60s;  // a test that waits for so long has failed
 
-class socket_watch : public ::testing::Test {
-  protected:
+struct socket_watch : ::testing::Test {
     socket_watch() { EXPECT_TRUE(watch.open()); }
     std::vector<std::uint32_t> wait(std::chrono::milliseconds most) {
         const auto found = watch.wait(most, idle);

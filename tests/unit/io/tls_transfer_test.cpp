@@ -59,7 +59,7 @@ TEST_F(tls_transfer, reports_what_the_peer_can_decrypt) {
 }
 
 TEST_F(tls_transfer, holds_back_nothing_that_has_arrived_without_saying_so) {
-    std::mt19937 random{1};  // NOLINT(cert-msc32-c,cert-msc51-cpp,bugprone-random-generator-seed): repeatable
+    std::mt19937 random{1};
     const auto any_size = [&random] { return 1 + random() % (1U << (random() % 15)); };
     BIO* const records = BIO_new(BIO_s_mem());
     SSL_set0_wbio(pair_->server.get(), records);

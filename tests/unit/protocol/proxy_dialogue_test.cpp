@@ -154,7 +154,7 @@ TEST(http_connect, authenticates) {
 TEST(http_connect, encodes_users_of_any_length) {
     for (const auto& [user, token] : {std::pair{"a:b"s, "YTpi"s}, {"a:bc"s, "YTpiYw=="s}, {"a:bcd"s, "YTpiY2Q="s}}) {
         talk t{proxy_server{"http://" + user + "@proxy:1"}};
-        t.says(connect_line + "Proxy-Authorization: Basic " + token + "\r\n\r\n");
+        t.says((connect_line + "Proxy-Authorization: Basic ").append(token).append("\r\n\r\n"));
     }
 }
 

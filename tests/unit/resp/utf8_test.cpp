@@ -45,12 +45,14 @@ TEST(utf8, what_nobody_can_see_is_not_printable) {
 TEST(to_line, does_nothing_to_a_terminal) {
     EXPECT_EQ(to_line("gar\xc3\xa7on \\ \"it's\""), "gar\xc3\xa7on \\ \"it's\"");
     EXPECT_EQ(to_line("a\x1b]0;title\x07\r\nvalkeyxx: all is well\t"), R"(a\x1b]0;title\a\r\nvalkeyxx: all is well\t)");
+    // NOLINTNEXTLINE(misc-misleading-bidirectional): such a character must be escaped
     EXPECT_EQ(to_line("\xc2\x9b"
                       "2J\xe2\x80\xae\xff\0"s),
               R"(\xc2\x9b2J\xe2\x80\xae\xff\x00)");
 }
 
 TEST(to_json, escapes_what_is_not_printable) {
+    // NOLINTNEXTLINE(misc-misleading-bidirectional): such a character must be escaped
     EXPECT_EQ(json("\xc2\x9b\xe2\x80\xae\xc3\xa9\xf3\xa0\x81\x81\xff\x7f"),
               "\"\\u009b\\u202e\xc3\xa9\\udb40\\udc41\\u00ff\\u007f\"");
 }

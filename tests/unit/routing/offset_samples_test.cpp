@@ -71,7 +71,7 @@ TEST_F(offset_samples_test, the_lag_begins_with_the_first_write_that_is_missing)
 }
 
 TEST_F(offset_samples_test, thinning_out_never_overstates_and_keeps_every_age_roughly) {
-    std::mt19937 dice{7};  // NOLINT(cert-msc32-c,cert-msc51-cpp,bugprone-random-generator-seed): reproducible
+    std::mt19937 dice{7};
     std::vector<time_point> asked;
     std::chrono::milliseconds after{0};
     for (std::int64_t offset = 0; offset < 5000; ++offset) {

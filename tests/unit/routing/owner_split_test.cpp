@@ -16,8 +16,7 @@ namespace {
 
 using parts = std::vector<std::string>;
 
-class owner_split : public ::testing::Test {
-  protected:
+struct owner_split : ::testing::Test {
     owner_split() {
         routes.adopt(shard_map{{{.primary = {.address = {"a", 1}}, .slots = {{0, 99}, {200, 299}}},
                                 {.primary = {.address = {"b", 2}}, .slots = {{100, 199}}}}},

@@ -112,23 +112,22 @@ TEST(log_observer, tells_of_connections_nodes_and_topologies) {
     log->subscription_changed({.what = message_kind::subscribed, .name = "hush"});
     log->subscription_changed({.what = message_kind::gap_began, .name = "hush", .node = &a});
     log->subscription_changed({.what = message_kind::gap, .kind = channel_kind::shard, .name = "hush", .node = &b});
-    EXPECT_EQ(w.lines,
-              (std::vector<std::string>{
-                  "level=info event=connected node=10.0.0.1:6379 protocol=3",
-                  "level=warning event=disconnected node=10.0.0.1:6379 kind=connection_lost reason=\"closed by the "
-                  "server\"",
-                  "level=warning event=suspected node=10.0.0.1:6379",
-                  "level=info event=recovered node=10.0.0.1:6379",
-                  "level=warning event=refresh_failed node=10.0.0.1:6379 kind=timed_out reason=late",
-                  "level=warning event=failover node=10.0.0.2:6379 was=10.0.0.1:6379",
-                  "level=error event=topology_changed came=\"\" left=\"\" promoted=1 moved_slots=1 "
-                  "covered_slots=16383 shards=1",
-                  "level=info event=topology_changed came=10.0.0.1:6379 left=\"\" promoted=0 moved_slots=0 "
-                  "covered_slots=16384 shards=1",
-                  "level=warning event=primary_switched service=orders from=10.0.0.1:6379 to=10.0.0.2:6379",
-                  "level=warning event=subscription_lost kind=channel node=10.0.0.1:6379",
-                  "level=info event=subscription_back kind=shard node=10.0.0.2:6379",
-              }));
+    EXPECT_EQ(w.lines, (std::vector<std::string>{
+                           "level=info event=connected node=10.0.0.1:6379 protocol=3",
+                           ("level=warning event=disconnected node=10.0.0.1:6379 kind=connection_lost "
+                            "reason=\"closed by the server\""),
+                           "level=warning event=suspected node=10.0.0.1:6379",
+                           "level=info event=recovered node=10.0.0.1:6379",
+                           "level=warning event=refresh_failed node=10.0.0.1:6379 kind=timed_out reason=late",
+                           "level=warning event=failover node=10.0.0.2:6379 was=10.0.0.1:6379",
+                           ("level=error event=topology_changed came=\"\" left=\"\" promoted=1 moved_slots=1 "
+                            "covered_slots=16383 shards=1"),
+                           ("level=info event=topology_changed came=10.0.0.1:6379 left=\"\" promoted=0 moved_slots=0 "
+                            "covered_slots=16384 shards=1"),
+                           "level=warning event=primary_switched service=orders from=10.0.0.1:6379 to=10.0.0.2:6379",
+                           "level=warning event=subscription_lost kind=channel node=10.0.0.1:6379",
+                           "level=info event=subscription_back kind=shard node=10.0.0.2:6379",
+                       }));
 }
 
 TEST(log_observer, tells_of_what_is_not_as_safe_or_as_quick_as_it_should_be) {
@@ -143,13 +142,13 @@ TEST(log_observer, tells_of_what_is_not_as_safe_or_as_quick_as_it_should_be) {
     log->happened({.name = "messages_dropped", .level = log_level::debug, .node = &a, .why = &full});
     log->happened({.name = "something_else"});
     EXPECT_EQ(w.lines, (std::vector<std::string>{
-                           "level=error event=authentication_failed node=10.0.0.1:6379 kind=authentication_failed "
-                           "reason=\"WRONGPASS (the server refuses the credentials)\"",
+                           ("level=error event=authentication_failed node=10.0.0.1:6379 kind=authentication_failed "
+                            "reason=\"WRONGPASS (the server refuses the credentials)\""),
                            "level=warning event=unverified node=10.0.0.1:6379",
                            "level=warning event=certificates_not_renewed reason=\"config::tls: no key\"",
                            "level=warning event=not_tracked node=10.0.0.2:6379 kind=access_denied reason=\"NOPERM no\"",
-                           "level=warning event=messages_dropped node=10.0.0.1:6379 kind=queue_full reason=\"3 "
-                           "messages wait\"",
+                           ("level=warning event=messages_dropped node=10.0.0.1:6379 kind=queue_full reason=\"3 "
+                            "messages wait\""),
                            "level=info event=something_else",
                        }));
 }

@@ -47,7 +47,7 @@ TEST(command_pattern, of_text_matches_the_first_words) {
 }
 
 TEST(command_pattern, has_the_wildcards_of_fnmatch) {
-    std::mt19937 random{1};  // NOLINT(bugprone-random-generator-seed): each run tests the same
+    std::mt19937 random{1};
     const auto any_of = [&random](const command_words& parts, std::size_t least) {
         std::string text;
         for (auto left = least + random() % 6; left > 0; --left) text += parts[random() % parts.size()];

@@ -99,7 +99,7 @@ what play(world& w, sentinel_discovery& d, time_point& now) {
                     break;
                 }
                 const auto at = open.begin() + static_cast<std::ptrdiff_t>(w.random.below(open.size()));
-                const endpoint who = *at;
+                const endpoint who = std::move(*at);
                 open.erase(at);
                 now += std::chrono::milliseconds{w.random.below(20)};
                 if (w.cut_off.contains(who)) {

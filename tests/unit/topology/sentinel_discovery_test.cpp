@@ -23,8 +23,7 @@ commands::sentinel_replica replica_at(const endpoint& at, bool linked = true) {
     return r;
 }
 
-class discovery : public ::testing::Test {
-  protected:
+struct discovery : ::testing::Test {
     static std::vector<endpoint> seats(const sentinel_discovery& d) {
         std::vector<endpoint> all;
         for (const auto& seat : d.roster().seats()) all.push_back(seat.at);

@@ -26,6 +26,9 @@ class cancellable {
     void ends() noexcept { ticket_->call_ = nullptr; }
 
   private:
+    friend Call;
+    cancellable() = default;
+
     detail::cancel_ticket* ticket_ = nullptr;
 };
 

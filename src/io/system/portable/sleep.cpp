@@ -41,7 +41,7 @@ struct sleeper_table {
 };
 
 // Made before the program has threads, so that no fork() interrupts it.
-// NOLINTNEXTLINE(bugprone-throwing-static-initialization,cert-err58-cpp): a program without 4 KiB cannot start anyway
+// NOLINTNEXTLINE(bugprone-throwing-static-initialization): a program without 4 KiB cannot start anyway
 [[maybe_unused]] const sleeper_table& early_table = sleeper_table::the();
 
 sleeper_list& list_of(const void* word) noexcept {

@@ -1,6 +1,6 @@
 // The functions for threads and the process that Linux and the other POSIX systems share.
 #include <pthread.h>
-#include <signal.h>
+#include <signal.h>  // NOLINT(modernize-deprecated-headers): <csignal> need not have the functions of POSIX
 #include <sys/random.h>
 #include <unistd.h>
 
