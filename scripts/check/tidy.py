@@ -1,134 +1,192 @@
 #!/usr/bin/env python3
-"""Runs clang-tidy, in parallel, on what changed since it last passed.
+"""Runs clang-tidy on all C++ files that lint_exempt.txt does not list, except those that passed before as they are.
 
-    scripts/check/tidy.py BUILD...    folders configured and built with Clang first: compile_commands.json says how
+    scripts/check/tidy.py BUILD...    folders that CMake has configured; nothing needs to be built
 
-clang-tidy looks at all that a file includes, which takes much of its time. So it reads many files at once, of several
-units: what a build compiles as one. It does not read sources that lint_exempt.txt lists, and reports nothing
-about listed headers. verdicts.py remembers which units were clean, by the contents of all that they include, which the
-build knows.
+Much of clang-tidy's time goes into the headers that all files include. So it reads a batch of many files at once. A
+batch consists of units: what a build compiles as one. verdicts.py remembers which units were clean, by the contents of
+all that they include.
 """
 from __future__ import annotations
 
 import concurrent.futures
 import functools
 import json
-import math
 import os
 import pathlib
 import re
 import shlex
+import shutil
 import subprocess
 import sys
+import tempfile
 from dataclasses import dataclass, field
 
 import verdicts
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-TOOL = "clang-tidy-22"  # which takes half of the time of version 16
-COMPILER = "clang++-16"
-LIBRARY = ("src/", "include/")
-# More would take less time, and more memory than the two gigabytes that a core needs now.
-LINES_AT_ONCE = 24000
+TOOL = "clang-tidy-22"  # which takes half of the time of version 16, and does not look into system headers
+SCANNER = "clang-scan-deps-22"
+COMPILER = "clang++-22"  # only tells the scanner where the system headers are
+JOBS = int(os.environ.get("JOBS") or os.cpu_count() or 1)
+# Of sources. So many lines of tests take clang-tidy almost four gigabytes.
+LINES_AT_ONCE = 35000
 # A fifth of its time would go into page faults; with huge pages there are fewer.
 ENVIRONMENT = {**os.environ, "GLIBC_TUNABLES": "glibc.malloc.hugetlb=1"}
-# In none of the builds: files that must not compile, the programs of a user's project, one for the released library,
-# the entry point for libFuzzer, and a component that needs the SDK of OpenTelemetry, with its example and tests;
-# and the code for Windows.
-NOT_BUILT = ("tests/compile/wrong_guesses.cpp", "tests/compile/view_of_reply.cpp", "tests/compile/consumer/",
-             "tests/compile/unreadable_types.cpp",
-             "tests/compatibility/record_once.cpp", "tests/fuzz/main.cpp", "examples/testing/",
-             "components/opentelemetry/", "examples/opentelemetry/", "tests/integration/opentelemetry/",
-             "src/io/system/windows/", "tests/programs/windows/")
-RULES = [ROOT / ".clang-tidy", ROOT / "tests" / ".clang-tidy", ROOT / "scripts/check/lint_exempt.txt"]
+EXEMPT = ROOT / "scripts/check/lint_exempt.txt"
+# A change to one of these may change the verdict on any unit.
+RULES = [ROOT / ".clang-tidy", EXEMPT, pathlib.Path(__file__)]
+
+# Units of one family share batches. They include the same headers, and seldom give one name to two things.
+FAMILIES = ("src/", "cli/", "examples/", "tests/unit/", "tests/integration/", "tests/programs/",
+            "tests/simulation/")
+# Units whose names are known to collide with those of others.
+ALONE = ("examples/codecs/", "examples/recipes/session_store.cpp", "tests/compile/coming_from/",
+         "tests/integration/commands/")
+# For what no build compiles: headers that no checked source includes, and the sources of the next two lists.
+PLAIN_OPTIONS = ["-std=c++20", f"-iquote{ROOT}", *(f"-I{ROOT / folder}" for folder in (
+    "include", "src", "components", "components/testing/include", "tests"))]
+BUILT_BY_SCRIPTS = ("examples/testing/", "tests/compatibility/", "tests/compile/consumer/", "tests/fuzz/main.cpp")
+MUST_NOT_COMPILE = ("tests/compile/unreadable_types.cpp", "tests/compile/view_of_reply.cpp",
+                    "tests/compile/wrong_guesses.cpp")
+# Checked only if one of the builds has them; otherwise the output names them.
+NEEDS = {
+    "the SDK of OpenTelemetry": ("components/opentelemetry/", "examples/opentelemetry/",
+                                 "tests/compile/consumer/traced.cpp", "tests/integration/opentelemetry/"),
+    "the headers of Windows": ("src/io/system/windows/", "tests/programs/windows/"),
+}
+
+FINDING = re.compile(r"^(?:(/.*?):\d+:\d+: )?(?:error|warning): ", re.MULTILINE)
 
 
-@dataclass
+@dataclass(eq=False)
 class Unit:
-    """What one run of the compiler reads, and what clang-tidy reads of it."""
-    build: pathlib.Path
-    source: pathlib.Path
-    object: pathlib.Path
-    files: list[str]  # sources of the project, below its root
-    includes: list[str]  # options of the compiler: where to look for them
-    others: list[str]  # and what else changes the meaning of a file
-    looked_at: list[str] = field(default_factory=list)  # sources, and headers that belong to no module
-    verdict: str | None = None  # see verdicts.py; None if the build does not know yet what the unit includes
+    """Files that are known to compile together: all of them in tests/, or none."""
+    build: str  # units of two builds may be two implementations of the same functions, and never share a batch
+    files: list[str]  # below the root of the project
+    options: list[str]  # those of the compiler that change the meaning of a file
+    reads: set[str] = field(default_factory=set)  # the files, and all that they include
     clean: bool = False
 
-    @property
+    @functools.cached_property
     def lines(self) -> int:
-        return sum((ROOT / name).read_bytes().count(b"\n") for name in self.looked_at)
+        return sum((ROOT / name).read_bytes().count(b"\n") for name in self.files)
+
+    @functools.cached_property
+    def verdict(self) -> str:
+        files = [*(ROOT / name for name in self.reads), self.rules, *RULES]
+        return verdicts.key(TOOL, [*self.options, *self.files], files)
+
+    @property
+    def rules(self) -> pathlib.Path:
+        return rules_for(self.files[0])
+
+    @property
+    def family(self) -> str:
+        first = self.files[0]
+        return first if first.startswith(ALONE) else next(filter(first.startswith, FAMILIES), "")
 
 
-@functools.cache
-def below_root(file: str | pathlib.Path) -> str | None:
-    path = pathlib.Path(os.path.realpath(file))
-    return str(path.relative_to(ROOT)) if path.is_relative_to(ROOT) else None
+@dataclass(frozen=True)
+class Finding:
+    file: str  # below the root of the project; empty if the finding is about the options
+    text: str  # with its notes
+
+    @property
+    def is_compile_error(self) -> bool:
+        return not self.file or "[clang-diagnostic-error]" in self.text
 
 
-def compiled_in(source: pathlib.Path) -> list[str]:
-    """The source itself or, if CMake made it of several, these."""
-    if not source.name.startswith("unity_"):
-        return [name] if (name := below_root(source)) else []
-    included = re.findall(r'^#include "(.+)"$', source.read_text(), re.MULTILINE)
-    return [name for file in included if (name := below_root(file))]
-
-
-def units_of(build: pathlib.Path) -> list[Unit]:
-    units = []
-    for entry in json.loads((build / "compile_commands.json").read_text()):
-        words = shlex.split(entry["command"])
-        source = pathlib.Path(entry["file"])
-        if source.is_relative_to(build) and not source.name.startswith("unity_"):
-            continue  # written by the build for a check of its own
-        # The headers of visible/ are those of include/, and only change which symbols a library has.
-        meaning = [word for word in words
-                   if re.match(r"-[DI]|-f(?!no-pch-)|-std=", word) and word != f"-I{build}/visible"]
-        units.append(Unit(build, source, build / words[words.index("-o") + 1], compiled_in(source),
-                          [word for word in meaning if word.startswith("-I")],
-                          [word for word in meaning if not word.startswith("-I")]))
-    return units
+def rules_for(name: str) -> pathlib.Path:
+    return ROOT / ("tests/.clang-tidy" if name.startswith("tests/") else ".clang-tidy")
 
 
 @functools.cache
 def real(file: str) -> str:
+    """A build reaches the modules through symbolic links."""
     return os.path.realpath(file)
 
 
-@functools.cache
-def changed_at(file: str) -> float:
-    return os.path.getmtime(file) if os.path.exists(file) else math.inf
+def below_root(file: str) -> str:
+    """The name that git has for a file of the project, and the whole path of any other."""
+    return real(file).removeprefix(f"{ROOT}/")
 
 
-def dependencies_of(build: pathlib.Path) -> dict[pathlib.Path, set[str]]:
-    """What each object was made of, without what CMake wrote: lists of files that are known here otherwise."""
-    listing = subprocess.run(["ninja", "-C", str(build), "-t", "deps"], check=True, capture_output=True, text=True)
-    found: dict[pathlib.Path, set[str]] = {}
-    for block in listing.stdout.split("\n\n"):
-        head, *files = block.split("\n")
-        made_of = {real(os.path.join(build, file.strip())) for file in files if file}
-        found[build / head.partition(": #deps")[0]] = {file for file in made_of if not file.startswith(f"{build}/")}
-    return found
+def files_to_check() -> set[str]:
+    listed = subprocess.run(["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", "*.cpp", "*.hpp"],
+                            check=True, capture_output=True, text=True, cwd=ROOT).stdout.split("\0")
+    return {name for name in listed if (ROOT / name).is_file()} - set(EXEMPT.read_text().splitlines())
 
 
-def verdict_on(unit: Unit, made_of: set[str]) -> str | None:
-    """The name of the verdict that the unit is clean."""
-    built = changed_at(str(unit.object))
-    # A file that changed since may include others than then.
-    if not made_of or built == math.inf or max(map(changed_at, made_of)) > built:
-        return None
-    return verdicts.key(TOOL, [*unit.includes, *unit.others, *unit.looked_at], [*made_of, *RULES])
+def compiled_in(source: str) -> list[str]:
+    """The source itself or, if CMake made it of several, these."""
+    path = pathlib.Path(source)
+    files = re.findall(r'^#include "(.+)"$', path.read_text(), re.MULTILINE) if path.match("Unity/*") else [source]
+    return [below_root(file) for file in files]
 
 
-def complaints(output: str, reported: set[str]) -> str:
-    """Those about files that are reported, and what keeps the unit from compiling.
+def units_of(build: pathlib.Path, wanted: set[str]) -> list[Unit]:
+    """Has each of the wanted sources that the build compiles once, although some belong to several programs."""
+    units = []
+    left = set(wanted)
+    for entry in json.loads((build / "compile_commands.json").read_text()):
+        words = shlex.split(entry["command"].replace(" -isystem ", " -isystem"))
+        # The headers of visible/ are those of include/, and only change which symbols a library has.
+        options = [word for word in words
+                   if word.startswith(("-D", "-I", "-isystem", "-std=")) and word != f"-I{build}/visible"]
+        files = [name for name in compiled_in(entry["file"]) if name in left]
+        left.difference_update(files)
+        for rules in dict.fromkeys(map(rules_for, files)):
+            units.append(Unit(str(build), [name for name in files if rules_for(name) == rules], options))
+    return units
 
-    clang-tidy also complains of other files, if a note of the complaint refers to one that is reported.
-    """
-    blocks = re.split(r"^(?=\S+:\d+:\d+: (?:error|warning): )", output, flags=re.MULTILINE)
-    return "".join(block for block in blocks
-                   if "[clang-diagnostic-error" in block or below_root(block.partition(":")[0]) in reported)
+
+def source_of(units: list[Unit], folder: str) -> str:
+    """Writes a file that includes those of the units."""
+    names = [name for unit in units for name in unit.files]
+    with tempfile.NamedTemporaryFile("w", suffix=".cpp", dir=folder, delete=False) as source:
+        source.writelines(f'#define main main_{number}\n#include "{ROOT / name}"\n#undef main\n'
+                          for number, name in enumerate(names))
+    return source.name
+
+
+def scan(units: list[Unit], folder: str) -> None:
+    """Finds out what the units read."""
+    if not units:
+        return
+    sources = {source_of([unit], folder): unit for unit in units}
+    commands = pathlib.Path(folder, "scan.json")
+    commands.write_text(json.dumps([{"directory": folder, "file": source,
+                                     "arguments": [shutil.which(COMPILER), *unit.options, "-c", source]}
+                                    for source, unit in sources.items()]))
+    run = subprocess.run([SCANNER, f"-compilation-database={commands}", "-j", str(JOBS)],
+                         capture_output=True, text=True)
+    if run.returncode != 0:
+        sys.exit(f"{run.stderr}{SCANNER} could not find out what the files include")
+    for source, *files in verdicts.prerequisites(run.stdout):
+        sources[source].reads = set(map(below_root, files))
+
+
+def seen_by(units: list[Unit]) -> set[str]:
+    """The files that get all of their rules. Tests have fewer, so it is not enough that a test includes a header."""
+    return {name for unit in units for name in [*unit.files, *unit.reads]
+            if unit.rules in (rules_for(name), ROOT / ".clang-tidy")}
+
+
+def units_for(wanted: set[str], builds: list[pathlib.Path], folder: str) -> list[Unit]:
+    """Units that cover the wanted files, as far as it is known how to compile them."""
+    units: list[Unit] = []
+    for build in builds:
+        units += units_of(build, wanted - seen_by(units))
+    possible = {name for name in wanted if not any(map(name.startswith, NEEDS.values()))}
+    for name in sorted(possible - seen_by(units)):
+        if name.endswith(".cpp") and name.startswith(BUILT_BY_SCRIPTS + MUST_NOT_COMPILE):
+            units.append(Unit("errors" if name in MUST_NOT_COMPILE else "scripts", [name], PLAIN_OPTIONS))
+    scan(units, folder)
+    headers = [Unit(str(builds[0]), [name], PLAIN_OPTIONS)
+               for name in sorted(possible - seen_by(units)) if name.endswith(".hpp")]
+    scan(headers, folder)
+    return units + headers
 
 
 @functools.cache
@@ -138,117 +196,112 @@ def headers_below(folder: str) -> dict[str, str]:
             for where, _, names in os.walk(folder, followlinks=True) for name in names if name.endswith(".hpp")}
 
 
-def includes_of(units: list[Unit]) -> list[str]:
-    return list(dict.fromkeys(word for unit in units for word in unit.includes))
+def options_of(units: list[Unit]) -> list[str]:
+    return list(dict.fromkeys(word for unit in units for word in unit.options))
 
 
-def fits(unit: Unit, others: list[Unit]) -> bool:
-    """Whether clang-tidy can read the unit together with the others: each file finds what it would find alone."""
-    if unit.build != others[0].build or sum(member.lines for member in others) + unit.lines > LINES_AT_ONCE:
+def fits(unit: Unit, batch: list[Unit]) -> bool:
+    """Whether clang-tidy can read the unit together with the batch: each file finds what it would find alone."""
+    if (unit.build, unit.rules, unit.family) != (batch[0].build, batch[0].rules, batch[0].family):
         return False
-    macros = dict(word.partition("=")[::2] for member in others for word in member.others if word.startswith("-D"))
-    if any(macros.get(name, value) != value
-           for name, _, value in (word.partition("=") for word in unit.others if word.startswith("-D"))):
+    if sum(member.lines for member in batch) + unit.lines > LINES_AT_ONCE:
         return False
+    if all(member.options == unit.options for member in batch):
+        return True
+    options = options_of([*batch, unit])
+    macros = [word.partition("=")[0] for word in options if word.startswith("-D")]
     found: dict[str, str] = {}
-    return all(found.setdefault(name, file) == file for word in includes_of([unit, *others])
-               for name, file in headers_below(word.removeprefix("-I")).items())
+    return len(macros) == len(set(macros)) and all(
+        found.setdefault(name, file) == file
+        for word in options if word.startswith("-I") for name, file in headers_below(word.removeprefix("-I")).items())
 
 
-def joined(units: list[Unit]) -> list[list[Unit]]:
-    """The units in groups that are read at once."""
-    groups: list[list[Unit]] = []
+def batches_of(units: list[Unit]) -> list[list[Unit]]:
+    """The largest comes first, so that it does not run alone in the end."""
+    batches: list[list[Unit]] = []
     for unit in sorted(units, key=lambda unit: -unit.lines):
-        group = next((group for group in groups if fits(unit, group)), None)
-        if group is None:
-            groups.append([unit])
+        batch = next((batch for batch in batches if fits(unit, batch)), None)
+        if batch is None:
+            batches.append([unit])
         else:
-            group.append(unit)
-    return groups
+            batch.append(unit)
+    return sorted(batches, key=lambda batch: -sum(unit.lines for unit in batch))
 
 
-def at_odds(units: list[Unit], source: pathlib.Path, options: list[str]) -> list[Unit]:
-    """Those that do not compile together with the others, such as two that give one name to two things."""
-    run = subprocess.run([COMPILER, "-fsyntax-only", "-Wno-everything", "-ferror-limit=0", *options, str(source)],
-                         capture_output=True, text=True, env=ENVIRONMENT)
-    wrong = {below_root(file) for file in re.findall(r"^(\S+?):\d+:\d+: (?:fatal )?error: ", run.stderr, re.MULTILINE)}
-    apart = [unit for unit in units if wrong.intersection(unit.looked_at)]
-    # The errors may stand in what the files include.
-    return apart if apart or run.returncode == 0 else units[len(units) // 2:]
+def run_tool(batch: list[Unit], folder: str) -> list[Finding]:
+    """All that clang-tidy finds, in exempt files too: its own filters compare only the ends of paths."""
+    # By itself, it would take the rules for the folder of the batch.
+    run = subprocess.run([TOOL, "--quiet", f"--config-file={batch[0].rules}", source_of(batch, folder), "--",
+                          *options_of(batch), "-w", "-ferror-limit=0"], capture_output=True, text=True, env=ENVIRONMENT)
+    starts = list(FINDING.finditer(run.stdout))
+    if run.returncode not in ((0, 1) if starts else (0,)):
+        sys.exit(f"{run.stdout}{run.stderr}{TOOL} ended with code {run.returncode} in the batch of {batch[0].files[0]}")
+    ends = [*(start.start() for start in starts[1:]), None]
+    return [Finding(below_root(start[1]) if start[1] else "", run.stdout[start.start():end])
+            for start, end in zip(starts, ends)]
 
 
-def check(units: list[Unit], reported: set[str]) -> str:
-    """What clang-tidy says against the units, empty if nothing."""
-    together = units[0].build / "tidy" / f"{below_root(units[0].object)}.cpp".replace("/", "_")
-    together.parent.mkdir(exist_ok=True)
-    names = [name for unit in units for name in unit.looked_at]
-    together.write_text("".join(f'#define main main_{number}\n#include "{ROOT / name}"\n#undef main\n'
-                                for number, name in enumerate(names)))
-    options = list(dict.fromkeys([*includes_of(units), *(word for unit in units for word in unit.others)]))
+def check(batch: list[Unit], wanted: set[str], folder: str) -> list[Finding]:
+    """What is wrong in the wanted files, or what keeps the batch from compiling. Marks the units that are clean."""
+    findings = run_tool(batch, folder)
+    errors = [finding for finding in findings if finding.is_compile_error]
+    if errors and batch[0].files[0] not in MUST_NOT_COMPILE:
+        return check_in_parts(batch, errors, wanted, folder) if len(batch) > 1 else errors
+    findings = [finding for finding in findings if finding.file in wanted and not finding.is_compile_error]
+    for unit in batch:
+        unit.clean = not any(finding.file in unit.reads for finding in findings)
+        if unit.clean:
+            verdicts.keep(unit.verdict)
+    return findings
 
-    def in_parts(apart: list[Unit]) -> str:
-        rest = [unit for unit in units if unit not in apart] or [apart.pop()]
-        return check(rest, reported) + (check(apart, reported) if apart else "")
 
-    # The compiler alone finds in less time which units are at odds. In the largest groups there are hardly any.
-    small = sum(unit.lines for unit in units) < LINES_AT_ONCE / 2
-    if len(units) > 1 and small and (apart := at_odds(units, together, options)):
-        return in_parts(apart)
-    run = subprocess.run([TOOL, "--quiet", "--extra-arg=-Wno-unknown-warning-option",
-                          "--line-filter=" + json.dumps([{"name": name} for name in sorted(reported)]),
-                          "--checks=-bugprone-suspicious-include", str(together), "--", *options],
-                         capture_output=True, text=True, env=ENVIRONMENT)
-    if found := complaints(run.stdout, reported):
-        if len(units) > 1 and "[clang-diagnostic-error" in found and (apart := at_odds(units, together, options)):
-            return in_parts(apart)
-        return found
-    if run.returncode != 0 and not run.stdout:  # it could not do its work
-        return f"{together}:\n{run.stderr}"
-    for unit in units:
-        unit.clean = True
-        verdicts.keep(unit.verdict)
-    return ""
+def check_in_parts(batch: list[Unit], errors: list[Finding], wanted: set[str], folder: str) -> list[Finding]:
+    """For a batch that does not compile, perhaps only because two units give one name to two things."""
+    apart = [unit for unit in batch if any(error.file in unit.reads for error in errors)]
+    if len(apart) in (0, len(batch)):
+        apart = batch[len(batch) // 2:]
+    findings = check(apart, wanted, folder)
+    if any(finding.is_compile_error for finding in findings):
+        return findings
+    findings += check([unit for unit in batch if unit not in apart], wanted, folder)
+    if not any(finding.is_compile_error for finding in findings):
+        print("note: files were read twice, since their names collide. To save that time, change the name, or add the "
+              f"file to ALONE in scripts/check/tidy.py. The first collision: {errors[0].text.partition(' [clang-')[0]}")
+    return findings
+
+
+def name_the_rest(unseen: set[str]) -> bool:
+    """Says which files were not checked. Returns whether there is a known reason for each."""
+    for need, beginnings in NEEDS.items():
+        if names := sorted(name for name in unseen if name.startswith(beginnings)):
+            print(f"not checked, since they need {need}:", *names, sep="\n    ")
+            unseen = unseen.difference(names)
+    if unseen:
+        print("error: no build compiles these files. Add them to one, or to BUILT_BY_SCRIPTS in scripts/check/tidy.py:",
+              *sorted(unseen), sep="\n    ")
+    return not unseen
 
 
 def main(builds: list[pathlib.Path]) -> int:
-    exempt = set((ROOT / "scripts/check/lint_exempt.txt").read_text().splitlines())
-    tracked = subprocess.run(["git", "ls-files", "--cached", "--others", "--exclude-standard", "*.cpp", "*.hpp"],
-                             check=True, capture_output=True, text=True, cwd=ROOT).stdout.splitlines()
-    reported = {name for name in tracked if name not in exempt}
-    outside = {name for name in reported if not name.startswith(LIBRARY)}
-
-    wanted: list[Unit] = []
-    seen: set[str] = set()
-    for build in builds:
-        made_of = dependencies_of(build)
-        for unit in units_of(build):
-            # The simulation compiles some a second time, and so does the second build.
-            if not unit.files or seen.issuperset(unit.files):
-                continue
-            sources = [name for name in unit.files if name in reported and name not in seen]
-            seen.update(unit.files)
-            included = made_of.get(unit.object, set())
-            inside = {name for file in included if (name := below_root(file))}
-            headers = sorted(name for name in outside & inside - seen if name.endswith(".hpp"))
-            seen.update(headers)
-            unit.looked_at = sources + headers
-            if unit.looked_at:
-                unit.verdict = verdict_on(unit, included)
-                unit.clean = verdicts.is_clean(unit.verdict)
-                wanted.append(unit)
-    with concurrent.futures.ThreadPoolExecutor(int(os.environ.get("JOBS") or os.cpu_count() or 1)) as pool:
-        groups = joined([unit for unit in wanted if not unit.clean])
-        groups.sort(key=lambda group: -sum(unit.lines for unit in group))
-        found = [text for text in pool.map(lambda group: check(group, reported), groups) if text]
-    print(*found, sep="\n", end="")
-    clean = sum(unit.clean for unit in wanted)
-    files = sum(len(unit.looked_at) for unit in wanted)
-    print(f"clang-tidy: {clean} of {len(wanted)} units are clean, {files} files in all")
-    never = sorted(name for name in reported - seen if name.endswith(".cpp") and not name.startswith(NOT_BUILT))
-    if never:
-        print("in none of these builds:", *never)
-    return 1 if found or never or not wanted else 0
+    wanted = files_to_check()
+    # Only below the root do the rules for tests inherit the others.
+    (ROOT / "build").mkdir(exist_ok=True)
+    with tempfile.TemporaryDirectory(prefix="tidy-", dir=ROOT / "build") as folder:
+        units = units_for(wanted, builds, folder)
+        for unit in units:
+            unit.clean = verdicts.is_clean(unit.verdict)
+        batches = batches_of([unit for unit in units if not unit.clean])
+        with concurrent.futures.ThreadPoolExecutor(JOBS) as pool:
+            results = list(pool.map(lambda batch: check(batch, wanted, folder), batches))
+    # Several batches may find the same in a header.
+    print(*dict.fromkeys(finding.text for findings in results for finding in findings), sep="", end="")
+    seen = wanted & seen_by(units)
+    clean = sum(unit.clean for unit in units)
+    print(f"clang-tidy: {clean} of {len(units)} units are clean; the units cover {len(seen)} of {len(wanted)} files")
+    return 0 if name_the_rest(wanted - seen) and clean == len(units) and not any(results) else 1
 
 
 if __name__ == "__main__":
+    if len(sys.argv) < 2:
+        sys.exit("usage: scripts/check/tidy.py BUILD...; scripts/check/tidy.sh configures the builds and runs this")
     sys.exit(main([pathlib.Path(word).resolve() for word in sys.argv[1:]]))

@@ -1,11 +1,15 @@
 #!/usr/bin/env bash
-# Runs clang-tidy on what changed since it last passed.
+# Runs clang-tidy on what changed since it last passed. It needs no build, and configures folders of its own.
 set -euo pipefail
 # shellcheck source=../steps.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../steps.sh"
 
 set_up demo test check
-for preset in asan release; do
-    step "$preset: configure" cmake --preset "$preset" -DVALKEYXX_BUILD_TESTS=ON
-done
-exec python3 -B scripts/check/tidy.py build/asan build/release
+
+# configure NAME OPTION...: the two folders together have all sources that compile on Linux.
+configure() {
+    step "tidy: configure $1" cmake -S . -B "build/tidy/$1" -G Ninja -DCMAKE_CXX_COMPILER=clang++-16 "${@:2}"
+}
+configure linux -DVALKEYXX_BUILD_BENCH=ON
+configure posix -DVALKEYXX_SYSTEM=posix -DVALKEYXX_TLS=OFF -DVALKEYXX_BUILD_EXAMPLES=OFF
+exec python3 -B scripts/check/tidy.py build/tidy/linux build/tidy/posix

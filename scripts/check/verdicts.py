@@ -53,12 +53,16 @@ def key(name: str, words: Iterable[str], files: Iterable[str | pathlib.Path]) ->
     return hashlib.sha256("\0".join(text).replace(str(ROOT), ".").encode()).hexdigest()
 
 
+def prerequisites(rules: str) -> list[list[str]]:
+    """The files of each rule that a compiler has written for make."""
+    return [[re.sub(r"\\(.)", r"\1", name) for name in re.findall(r"(?:\\.|\S)+", rule.partition(": ")[2])]
+            for rule in rules.replace("\\\n", " ").splitlines()]
+
+
 def read_by(compilation: list[str]) -> list[str] | None:
     """The files that the compiler reads, or None if it does not get through them."""
     done = subprocess.run([*compilation, "-M"], capture_output=True, text=True, check=False)
-    rules = done.stdout.replace("\\\n", " ")
-    names = [re.sub(r"\\(.)", r"\1", name) for rule in rules.splitlines()
-             for name in re.findall(r"(?:\\.|\S)+", rule.partition(": ")[2])]
+    names = [name for rule in prerequisites(done.stdout) for name in rule]
     return names if done.returncode == 0 and names else None
 
 
