@@ -329,7 +329,7 @@ TEST_F(topology_view, many_threads_that_are_sent_on_ask_once) {
 TEST_F(topology_view, moved_to_a_replica_makes_it_the_primary_of_its_whole_shard) {
     fake_node c;
     const std::vector<std::string> view{slots_of(0, 8191, {a.here(), b.here()}), slots_of(8192, 16383, {c.here()})};
-    for (auto* each : {&a, &b, &c}) each->tell(view);
+    for (auto* each : {&a, &b, &c}) each->list_slots(view);
     cluster client{config_for({&a})};
     const auto keys = key_for_each_slot("k:");
     client.execute(get(keys[0]));

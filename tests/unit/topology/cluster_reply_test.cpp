@@ -113,8 +113,8 @@ TEST(cluster_reply, the_id_tells_nodes_apart_and_the_address_where_there_is_no_i
 TEST(cluster_reply, a_host_that_is_not_told_is_the_one_that_was_asked) {
     EXPECT_EQ(primary_of(array({nil(), integer(7000), bulk("a")})), (node_info{"a", {"10.9.9.9", 7000}}));
     EXPECT_EQ(primary_of(node("", 7000, "a")), (node_info{"a", {"10.9.9.9", 7000}}));
-    const shard_map map = good(array({array(
-        {integer(0), integer(1), node("h", 1, "a"), array({nil(), integer(2), bulk("b")}), node("", 3, "c")})}));
+    const shard_map map = good(array(
+        {array({integer(0), integer(1), node("h", 1, "a"), array({nil(), integer(2), bulk("b")}), node("", 3, "c")})}));
     EXPECT_EQ(map.shards()[0].replicas, (std::vector<node_info>{{"b", {"10.9.9.9", 2}}, {"c", {"10.9.9.9", 3}}}));
 }
 
