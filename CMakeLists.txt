@@ -41,6 +41,7 @@ include(cmake/exports.cmake)
 include(cmake/modules.cmake)
 include(cmake/unity.cmake)
 include(cmake/optimization.cmake)
+include(cmake/test_compiler.cmake)
 
 add_subdirectory(src)
 # The library that CMake finds when it is installed.

@@ -1,7 +1,7 @@
 # The short names for what people and CI do here; each recipe is one script.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo playground test check docs quick chaos patterns repeat fuzz fleet package compilers platforms servers boost opentelemetry bench bench-compile bench-isolation bench-replicas format tidy install-deps clean
+.PHONY: help demo playground test check long docs quick chaos patterns repeat fuzz fleet package compilers platforms servers boost opentelemetry bench bench-compile bench-isolation bench-replicas format tidy install-deps clean
 
 help: ## Show this list
 	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/  make \1\t\2/p' $(MAKEFILE_LIST) | expand -t 24
@@ -12,11 +12,14 @@ demo: ## Start a cluster, use it from C++, break it, and watch the client cope
 playground: ## Run a cluster on this machine until Ctrl-C, to try programs with; PORT=
 	@scripts/servers/playground.sh $(PORT)
 
-test: ## Make the release build and run all its tests
+test: ## Make the release build and test it on real servers
 	@scripts/test/test.sh
 
-check: ## Everything CI runs: make test, format, linters, the site, compatibility, sanitizers
+check: ## Everything CI runs: make test, linters, docs, packaging, costs, other servers, compatibility, sanitizers
 	@.ci/run
+
+long: ## What is too long for CI: the tests with sanitizers in both protocols, with the simulation and all random faults
+	@scripts/test/long.sh
 
 docs: ## Build the manual as a site in build/site, and check its links
 	@scripts/setup/setup.sh docs && /usr/bin/python3 -B scripts/generate/site/build_site.py

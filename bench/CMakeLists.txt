@@ -102,7 +102,7 @@ if(peer_hiredis_FOUND)
     RUNTIME_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/pubsub)
 endif()
 
-# No test runs these, so they are only built on request; `make check` does.
+# No test runs these, so they are only built on request. `make check` builds them unoptimized.
 add_custom_target(valkeyxx_bench_others)
 foreach(program valkeyxx_bench_isolation valkeyxx_bench_pubsub valkeyxx_bench_replicas)
   if(TARGET ${program})

@@ -2,15 +2,7 @@
 # CTest entry, so that files run side by side: `ctest -R pubsub_fault_test`.
 find_package(GTest REQUIRED)
 
-# GCC takes twice as long as Clang for unoptimized tests. The library that they test, the tools and the examples remain as
-# the build's compiler makes them.
-set(VALKEYXX_TEST_COMPILER "" CACHE STRING "A Clang that compiles the tests in place of the build's compiler")
-if(VALKEYXX_TEST_COMPILER)
-  set(CMAKE_CXX_COMPILER_LAUNCHER
-    ${CMAKE_CURRENT_SOURCE_DIR}/compile_with.sh ${VALKEYXX_TEST_COMPILER} ${CMAKE_CXX_COMPILER}
-    ${CMAKE_CXX_COMPILER_LAUNCHER})
-  add_compile_options(-Qunused-arguments -Wno-unknown-warning-option)  # what is meant for the other one
-endif()
+valkeyxx_use_test_compiler()
 
 # Tests with servers need valkeyxx::testing, which Windows lacks, and OpenSSL. Other builds have only the unit tests.
 if(TARGET valkeyxx_testing AND VALKEYXX_TLS)
@@ -43,13 +35,7 @@ endforeach()
 add_library(valkeyxx_all_faces STATIC integration/fixtures/clients/all_faces.cpp)
 target_link_libraries(valkeyxx_all_faces PUBLIC valkeyxx valkeyxx_test_support)
 valkeyxx_warnings(valkeyxx_all_faces)
-# With Clang, a third of the time for an unoptimized test goes into headers that all tests include. GCC gains next to
-# nothing.
-option(VALKEYXX_PRECOMPILED_HEADERS "Read the common headers of tests once; for Clang" OFF)
-if(VALKEYXX_PRECOMPILED_HEADERS)
-  target_precompile_headers(valkeyxx_all_faces PRIVATE support/common_headers.hpp)
-  target_compile_options(valkeyxx_all_faces PRIVATE "SHELL:-Xclang -fno-pch-timestamp")  # ccache compares the contents
-endif()
+valkeyxx_precompile(valkeyxx_all_faces support/common_headers.hpp)
 
 # The optimizer would take two thirds of the time, to make something faster that computes little and mostly waits for
 # servers. What is tested is optimized all the same.
@@ -63,6 +49,10 @@ if(CMAKE_CXX_FLAGS MATCHES "-fsanitize=[a-z,]*undefined")
   # time.
   list(APPEND VALKEYXX_TEST_OPTIONS -fno-sanitize=null,alignment)
 endif()
+if(CMAKE_CXX_FLAGS MATCHES "-fsanitize=address" AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  # The same checks, as calls: less code to generate.
+  list(APPEND VALKEYXX_TEST_OPTIONS -fsanitize-address-outline-instrumentation)
+endif()
 target_compile_options(valkeyxx_all_faces PRIVATE ${VALKEYXX_TEST_OPTIONS})
 
 # Of every module: tests may include what they test.
@@ -75,6 +65,8 @@ endif()
 option(VALKEYXX_TEST_STRUCTURE "Test what no build changes: layers, documents, headers, packaging" ON)
 set(VALKEYXX_TESTS_LEFT_OUT "" CACHE STRING
   "Tests that a build could find nothing in: folders, such as unit/commands, or how the paths of files begin")
+set(VALKEYXX_LONG_TESTS "" CACHE STRING "More tests that are left out; `make long` builds these")
+list(APPEND VALKEYXX_TESTS_LEFT_OUT ${VALKEYXX_LONG_TESTS})
 
 add_custom_target(valkeyxx_unit_tests)
 
@@ -219,7 +211,7 @@ if(TARGET integration_servers)
   add_dependencies(integration_servers valkeyxx_sample_module)
 endif()
 valkeyxx_tests(integration commands 600 TOGETHER)  # hundreds of short tests on the same servers
-valkeyxx_tests(integration modules 600 TOGETHER)  # most need a server of `make servers`
+valkeyxx_tests(integration modules 600 TOGETHER)  # they need a server of scripts/servers/other_servers.sh
 if(TARGET integration_modules AND VALKEYXX_BUILD_EXAMPLES)
   target_compile_definitions(integration_modules PRIVATE VALKEYXX_EXAMPLES="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/examples")
   add_dependencies(integration_modules example_modules example_similar_documents)

@@ -46,8 +46,8 @@ check                    shellcheck             ShellCheck       shellcheck    s
 check                    flake8                 python3-flake8   py3-flake8    flake8        command  flake8
 check                    mypy                   python3-mypy     py3-mypy      mypy          command  mypy
 test,bench               libhiredis-dev         hiredis-devel    hiredis-dev   hiredis       header   hiredis/hiredis.h
-test,bench               valgrind               valgrind         valgrind      -             command  valgrind
-test,bench               strace                 strace           strace        -             command  strace
+check,bench              valgrind               valgrind         valgrind      -             command  valgrind
+check,bench              strace                 strace           strace        -             command  strace
 docs                     mkdocs-material        -                -             -             file     share/mkdocs/themes/material/base.html
 docs                     doxygen                doxygen          doxygen       doxygen       command  doxygen
 package                  dpkg-dev               dpkg-dev         dpkg-dev      dpkg          command  dpkg-shlibdeps

@@ -5,7 +5,7 @@
     scripts/test/quick.py COMMIT          everything since that commit
     scripts/test/quick.py --check BUILD   only whether the rules fit the files, and the tests of that build
 
-quick_choice.py says which tests a file concerns. `make test` runs the rest.
+quick_choice.py says which tests a file concerns. `make check` runs the rest.
 """
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def before_last_commit() -> str:
     search = ("git", "rev-parse", "--verify", "--quiet", "HEAD~1")
     if subprocess.run(search, cwd=ROOT, capture_output=True).returncode != 0:
         sys.exit("make quick: nothing has changed since the last commit, and this clone does not have the one before. "
-                 "To test the last commit, run `git fetch --deepen=1` first; `make test` runs all tests")
+                 "To test the last commit, run `git fetch --deepen=1` first; `make check` runs all tests")
     return "HEAD~1"
 
 
@@ -81,7 +81,7 @@ def main(since: str | None) -> None:
     jobs = 3 * int(os.environ.get("JOBS") or os.cpu_count() or 1)
     names = "|".join(re.escape(entry.name) for entry in chosen)
     run("ctest", "--test-dir", BUILD, "-R", f"^({names})$", "-j", str(jobs), "--output-on-failure", "--no-tests=error")
-    print(f"make quick: passed, {len(chosen)} of the tests; `make test` runs them all")
+    print(f"make quick: passed, {len(chosen)} of the tests; `make check` runs them all")
 
 
 if __name__ == "__main__":

@@ -29,7 +29,11 @@ use_newer_server() {
     fi
 }
 
-configure() { step "$1: configure" cmake --preset "$1" -DVALKEYXX_BUILD_TESTS=ON; }
+# The labels of the tests that `make test` leaves to `make check`.
+only_in_check='structure|packaging|bench'
+
+# configure PRESET [OPTION...]
+configure() { step "$1: configure" cmake --preset "$1" -DVALKEYXX_BUILD_TESTS=ON "${@:2}"; }
 
 # compile PRESET NAME [OPTION...]
 compile() { step "$1: $2" cmake --build --preset "$1" -j "$jobs" "${@:3}"; }

@@ -40,6 +40,10 @@ valkeyxx_structure_test(run_tests_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURC
 valkeyxx_structure_test(servers_summary_works ${Python3_EXECUTABLE} -B
   ${PROJECT_SOURCE_DIR}/scripts/servers/servers_summary_test.py)
 valkeyxx_structure_test(quick_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/test/quick_test.py)
+if(VALKEYXX_BUILD_BENCH AND VALKEYXX_BUILD_EXAMPLES AND TARGET valkeyxx_cli)  # its rules name the tests of these too
+  valkeyxx_structure_test(quick_selects ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/test/quick.py
+    --check ${PROJECT_BINARY_DIR})
+endif()
 valkeyxx_structure_test(setup_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/setup/setup_test.py)
 
 # What the compiler says to guesses that cannot work.

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <cstdlib>
 #include <filesystem>
 #include <iostream>
 #include <string>
@@ -19,6 +20,11 @@ bool repeats_in_resp2(const ::testing::TestInfo& test) {
     return by_protocol && test.value_param() != nullptr && std::string_view{test.value_param()} == "2";
 }
 
+/// A sanitizer seldom finds more in RESP2. `make long` sets the variable.
+bool leaves_out_resp2() {
+    return sanitized && std::getenv("VALKEYXX_TEST_BOTH_PROTOCOLS") == nullptr;
+}
+
 /// A filter that fits the tests of this file and no others.
 std::string tests_of(std::string_view file) {
     std::string filter;
@@ -28,7 +34,7 @@ std::string tests_of(std::string_view file) {
         for (int k = 0; k < suite.total_test_count(); ++k) {
             const auto& test = *suite.GetTestInfo(k);
             if (std::filesystem::path{test.file()}.stem() != file) continue;
-            if (thread_sanitizer && repeats_in_resp2(test)) continue;
+            if (leaves_out_resp2() && repeats_in_resp2(test)) continue;
             filter += std::string{suite.name()} + '.' + test.name() + ':';
         }
     }

@@ -1,0 +1,24 @@
+# How unoptimized tests and examples are compiled in less time.
+
+# GCC takes twice as long as Clang for them. The library that they use and the programs remain as the build's compiler
+# makes them.
+set(VALKEYXX_TEST_COMPILER "" CACHE STRING "A Clang that compiles tests and most examples in place of the build's compiler")
+# With Clang, a third of the time for a test goes into headers that all tests include. GCC gains next to nothing.
+option(VALKEYXX_PRECOMPILED_HEADERS "Read the common headers of tests and examples once; for Clang" OFF)
+
+# For the targets that follow in this folder.
+macro(valkeyxx_use_test_compiler)
+  if(VALKEYXX_TEST_COMPILER)
+    set(CMAKE_CXX_COMPILER_LAUNCHER
+      ${PROJECT_SOURCE_DIR}/tests/compile_with.sh ${VALKEYXX_TEST_COMPILER} ${CMAKE_CXX_COMPILER}
+      ${CMAKE_CXX_COMPILER_LAUNCHER})
+    add_compile_options(-Qunused-arguments -Wno-unknown-warning-option)  # what is meant for the other one
+  endif()
+endmacro()
+
+function(valkeyxx_precompile target header)
+  if(VALKEYXX_PRECOMPILED_HEADERS)
+    target_precompile_headers(${target} PRIVATE ${header})
+    target_compile_options(${target} PRIVATE "SHELL:-Xclang -fno-pch-timestamp")  # ccache compares the contents
+  endif()
+endfunction()
