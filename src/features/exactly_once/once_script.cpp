@@ -137,6 +137,7 @@ end
 if form == 't' then
   if not redis.acl_check_cmd then return {err = 'ERR exactly-once transactions need Valkey, or Redis 7.0'} end
   if not probed then probe() end
+  if refused and string.sub(refused, 1, 7) == 'NOPERM ' then return {err = refused} end
   local from, nth = at, 1
   while from <= all do
     local code = math.abs(ARGV[from])

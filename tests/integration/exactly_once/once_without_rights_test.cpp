@@ -12,6 +12,10 @@
 #include "testing/proxy/fault_proxy.hpp"
 #include "testing/servers/server.hpp"
 
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/use_future.hpp>
+
+#include <valkeyxx/asio.hpp>
 #include <valkeyxx/cancel.hpp>
 #include <valkeyxx/valkeyxx.hpp>
 
@@ -50,7 +54,7 @@ struct once_without_rights : ::testing::TestWithParam<std::string> {
     once_without_rights() {
         node.wait();
         ask({"RPUSH", "from", "a", "b", "c"});
-        ask({"ACL", "SETUSER", "app", "on", ">secret", "+@all", "~from", "~to", "~k*", GetParam()});
+        ask({"ACL", "SETUSER", "app", "on", ">secret", "+@all", "~from", "~to", "~k*", "&*", GetParam()});
         if (GetParam().starts_with('-')) ask({"ACL", "SETUSER", "app", "~valkeyxx:once:*"});
         settings.repeat = repeat_policy::exactly_once;
         settings.username = "app";
@@ -91,6 +95,14 @@ TEST_P(once_without_rights, transaction_with_keys_of_several_slots_runs) {
     const auto second = both.add(move_one());
     EXPECT_EQ(c.execute(both)[second].value(), "b");
     EXPECT_EQ(ask({"LLEN", "to"}), "2");
+}
+
+TEST_P(once_without_rights, transaction_runs_for_a_user_who_may_not_run_set) {
+    ask({"ACL", "SETUSER", "app", "+@all", "~valkeyxx:once:*", "-set"});
+    client c{settings};
+    transaction one;
+    const auto moved = one.add(move_one());
+    EXPECT_EQ(c.execute(one)[moved].value(), "a");
 }
 
 TEST_P(once_without_rights, pipeline_runs_in_its_order) {
@@ -134,6 +146,57 @@ TEST_P(once_without_rights, pipeline_is_not_sent_again_behind_a_later_write) {
     EXPECT_TRUE(std::get<0>(overtaken())) << "the client knows of the refusal now";
     EXPECT_EQ(ask({"EXISTS", "k"}), "0");
     EXPECT_EQ(seen->open, 0);
+}
+
+TEST_P(once_without_rights, pipeline_is_not_sent_again_behind_a_command_without_keys) {
+    for (const auto& after : {raw("WAIT", "0", "10"), raw("PUBLISH", "news", "k"), raw("DBSIZE")}) {
+        client c{settings};
+        const auto written = std::get<0>(c.try_execute(set("k", "v"), expire("k", 1h), after));
+        ASSERT_FALSE(written) << after.bytes();
+        EXPECT_FALSE(written.error().may_have_run());
+        EXPECT_EQ(ask({"EXISTS", "k"}), "0");
+    }
+}
+
+TEST_P(once_without_rights, asynchronous_call_is_sent_again_if_it_is_alone) {
+    async_client c{settings};
+    EXPECT_EQ(c.execute(move_one(), boost::asio::use_future).get(), "a");
+}
+
+TEST_P(once_without_rights, asynchronous_call_does_not_run_after_a_later_one) {
+    for (const bool is_pipeline : {false, true}) {
+        ask({"SET", "k2", "early"});
+        boost::asio::io_context loop;
+        async_client c{loop, settings};
+        int open = 2;
+        bool has_run = true;
+        const auto ended = [&](bool ok) {
+            has_run = ok;
+            --open;
+        };
+        if (is_pipeline) {
+            pipeline batch;
+            batch.add(set("k", "early"));
+            batch.add(expire("k", 1h));
+            c.execute(std::move(batch), [&](pipeline_result all) { ended(all.ok()); });
+        } else {
+            c.execute(raw("RENAME", "k2", "k"), [&](result<value> renamed) { ended(renamed.has_value()); });
+        }
+        c.execute(set("k", "late"), [&](result<bool> /*written*/) { --open; });
+        while (open != 0) loop.run_one();
+        EXPECT_FALSE(has_run) << is_pipeline;
+        EXPECT_EQ(ask({"GET", "k"}), "late") << is_pipeline;
+    }
+}
+
+TEST_P(once_without_rights, write_that_replicas_must_acknowledge_fails) {
+    settings.min_replicas_acknowledging = 1;
+    client c{settings};
+    for (int round = 0; round < 2; ++round) {
+        EXPECT_FALSE(c.try_execute(move_one()));
+        EXPECT_FALSE(std::get<0>(c.try_execute(set("k", "v"), expire("k", 1h))));
+    }
+    EXPECT_EQ(ask({"EXISTS", "to", "k"}), "0");
 }
 
 TEST_P(once_without_rights, pipeline_is_not_sent_again_after_it_was_cancelled) {

@@ -258,11 +258,16 @@ void once_call::deliver(reply_view reply) noexcept {
     whole_.on_reply(reply);
 }
 
+void once_call::make_record_optional() noexcept {
+    optional_since_ = engine_.once().requests_so_far();
+}
+
 bool once_call::does_without_record(const error& why) noexcept {
     const bool is_for_one_command = !dialogue_.beside_refusal().view().is_null();  // of a transaction
-    if (!is_optional_ || is_for_one_command || !engine_.once().note_refusal(whole_, why)) return false;
+    if (optional_since_ == 0 || is_for_one_command || !engine_.once().note_refusal(whole_, why)) return false;
     // Later commands of its pipeline may have run. And only a whole request can wait for replicas.
     if (whole_.has_caller() || whole_.own().replicas() != 0) return false;
+    if (!engine_.once().can_restart_in_order(optional_since_)) return false;
     try {
         unrecorded_ = std::make_unique<unrecorded>(*this);
     } catch (const std::bad_alloc&) {

@@ -26,7 +26,7 @@ class once_call final : public substitute, public replica_confirmation::owner {
     ~once_call() override;
 
     /// If the user has no right to the record, the command or transaction is sent as it is.
-    void make_record_optional() noexcept { is_optional_ = true; }
+    void make_record_optional() noexcept;
 
     void start() override;
     void give_up(giving_up why) noexcept override;
@@ -66,7 +66,7 @@ class once_call final : public substitute, public replica_confirmation::owner {
     request& whole_;
     const key_route route_;  // of the whole request, before it had this substitute
     bool has_record_;
-    bool is_optional_ = false;
+    std::uint64_t optional_since_ = 0;  // once_calls::requests_so_far() at its start; 0: the record is required
     features::once_records::reservation reserved_;
     features::once_dialogue dialogue_;
     std::vector<command_id> commands_;

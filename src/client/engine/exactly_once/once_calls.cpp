@@ -36,8 +36,17 @@ void once_calls::tell_unsupported(const request& r, const char* why) {
                           {.name = "once_unsupported", .level = log_level::warning, .why = &reason});
 }
 
+std::uint64_t once_calls::requests_so_far() const noexcept {
+    return engine_.counters().commands - scripts_started_;
+}
+
+// The caller of a synchronous client waits, and calls of other threads have no order with its call.
+bool once_calls::can_restart_in_order(std::uint64_t requests) const noexcept {
+    return engine_.has_waiters() || (requests_so_far() == requests && !engine_.limits().has_waiting());
+}
+
 bool once_calls::note_refusal(const request& r, const error& why) noexcept try {
-    if (why.may_have_run()) return false;
+    if (why.may_have_run() || engine_.settings().min_replicas_acknowledging != 0) return false;
     if (!routing::runs_no_scripts(why) && !why.text().starts_with("ERR ACL failure in script")) return false;
     leaves_out_optional_ = true;
     tell_unsupported(r, no_right);

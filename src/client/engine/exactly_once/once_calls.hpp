@@ -34,13 +34,24 @@ class once_calls {
     void tell_unsupported(const request& r, const char* why);
 
     /// For the error of a request whose record is optional. True: it has not run, since the user has no right to
-    /// records. Optional ones are then left out, until a server keeps another record.
+    /// records. Optional ones are then left out, until a server keeps another record. With
+    /// `min_replicas_acknowledging`, no record is optional: the write would succeed without replicas.
     [[nodiscard]] bool note_refusal(const request& r, const error& why) noexcept;
     void note_record() noexcept { leaves_out_optional_ = false; }
     [[nodiscard]] bool leaves_out_optional() const noexcept { return leaves_out_optional_; }
     /// The reason for tell_unsupported() in that case.
     static constexpr const char* no_right =
         "the server refuses its record: allow what docs/reference/exactly-once.md lists under Rights";
+
+    /// Grows with each request that starts, except for the scripts that are sent in place of one.
+    [[nodiscard]] std::uint64_t requests_so_far() const noexcept;
+    /// Whether a call can start again without running after a later one of its caller.
+    /// @param requests  requests_so_far() after it had started
+    [[nodiscard]] bool can_restart_in_order(std::uint64_t requests) const noexcept;
+    void note_script() noexcept {
+        ++scripts_started_;
+        --uncounted;
+    }
 
     features::once_records records;
     eviction_check eviction;
@@ -53,6 +64,7 @@ class once_calls {
     std::vector<std::chrono::milliseconds> ahead_;                                              // by node
     std::map<std::string, std::shared_ptr<const features::once_script>, std::less<>> scripts_;  // by the user's
     std::set<std::string> unsupported_;                                                         // names of commands
+    std::uint64_t scripts_started_ = 0;
     bool leaves_out_optional_ = false;
 };
 

@@ -105,6 +105,7 @@ void batch::start_groups() noexcept {
             group_request{*this, *in}.submit();
         }
     }
+    if (!groups_.empty()) requests_at_start_ = engine_->once().requests_so_far();
 }
 
 bool batch::must_end_before(const pipeline& next) const noexcept {

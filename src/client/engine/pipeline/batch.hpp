@@ -131,6 +131,7 @@ class batch final : private clients::timed,
     std::size_t first_open_ = 0;  // all commands before this one have a result
     clients::open_parts open_;
     std::vector<features::once_group> groups_;
+    std::uint64_t requests_at_start_ = 0;                  // once_calls::requests_so_far() when the groups had started
     std::unique_ptr<clients::replica_wait> confirmation_;  // nullptr: it uses the shared connections
     enum class stage : std::uint8_t { last, replicas, before_replicas, before_resending };
     stage stage_ = stage::last;

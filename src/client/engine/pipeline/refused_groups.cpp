@@ -1,7 +1,7 @@
 // Sends the commands of a pipeline as they are if the server has refused the optional record of their group.
 //
 // They wait until all other commands of the pipeline have their results. Then they are sent in their order, unless a
-// later command for their keys has overtaken them.
+// later command that may concern their keys has overtaken them.
 #include <bitset>
 #include <cstddef>
 
@@ -13,9 +13,10 @@
 namespace valkeyxx::detail {
 namespace {
 
+// A command without keys may be about the writes before it, as WAIT and PUBLISH are.
 routing::order_key keys_reached_by(const command_facts& command) noexcept {
-    if (command.route == key_route::slot) return command.slot;
-    return routing::spans_slots(command) ? routing::every_slot : routing::no_slot;
+    const bool has_keys = command.route == key_route::slot && !command.info->keys.empty();
+    return has_keys ? command.slot : routing::every_slot;
 }
 
 bool is_put_off(const features::once_group* group) noexcept {
@@ -36,6 +37,7 @@ bool batch::puts_off(features::once_group& group, const error& why) noexcept {
 
 bool batch::may_resend() const noexcept {
     if (engine_->closed() || deadline_ > usual_deadline_) return false;  // a later timer would end them too late
+    if (!engine_->once().can_restart_in_order(requests_at_start_)) return false;
     const io::time_point now = io::clock::now();
     std::bitset<routing::every_slot + 1> waiting;  // by order_key
     for (std::size_t i = 0; i < size_; ++i) {
@@ -43,7 +45,7 @@ bool batch::may_resend() const noexcept {
         if (is_put_off(parts_[i].group())) {
             if (parts_[i].deadline() <= now) return false;
             waiting[keys] = true;
-        } else if (keys != routing::no_slot) {
+        } else {
             const bool has_overtaken =
                 keys == routing::every_slot ? waiting.any() : waiting[keys] || waiting[routing::every_slot];
             if (has_overtaken) return false;

@@ -180,7 +180,7 @@ bool request_preparer::prepare(request& r) {
 
 bool request_preparer::prepare_special(request& r) {
     if (r.facts().how == handling::once_script) {  // sent in place of another request, which was prepared
-        --engine_.once().uncounted;
+        engine_.once().note_script();
         watch_write(r);
         r.route.attempt.reset(subject_of(r));
         return true;
