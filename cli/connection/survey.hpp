@@ -25,6 +25,7 @@ struct survey_questions {
     std::vector<question> of_sentinels{};
     bool follows_replication = true;  ///< of a single server: also find the servers that its INFO names
     bool limits_each_query = false;   ///< the time limit is for each query to a node, not for all of them together
+    bool ends_at_silence = false;     ///< a node that stops answering after the first PING has failed, too
 };
 
 /// What the server at one address has said.
@@ -34,6 +35,7 @@ struct node_visit {
     result<value> ping = value{};            ///< an error such as LOADING, BUSY or NOPERM does not end the visit
     std::chrono::microseconds round_trip{};  ///< of a PING on an open connection
     result<value> info = value{};            ///< the default sections of INFO
+    std::chrono::steady_clock::time_point info_at{};  ///< when that came
     bool is_sentinel = false;
     bool is_in_cluster = false;
     std::string id{};                     ///< its own ID in a cluster; empty if it does not tell

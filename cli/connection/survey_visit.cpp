@@ -63,14 +63,21 @@ node_visit visit_node(node_link& link, visit_as what, const config& settings, co
     const auto limit = [&, whole = time_limit{time}] { return asked.limits_each_query ? time_limit{time} : whole; };
     node_visit visit{.address = link.address(), .ping = link.run(raw("PING").within(limit().left()))};
     visit.is_sentinel = what == visit_as::sentinel;
-    if (!visit.ping && !is_error_reply(visit.ping.error())) {
-        visit.failure = visit.answers.failure = visit.ping.error();
-        visit.info = visit.ping;
-        visit.answers.replies.assign(questions.size(), visit.ping);
-        return visit;
-    }
-    visit.round_trip = link.ask(std::vector<question>{{"PING"}}, limit().left()).round_trip;
+    const auto has_failed = [&](const result<value>& reply) {
+        if (reply || is_error_reply(reply.error())) return false;
+        const error why = reply.error();
+        visit.failure = visit.answers.failure = why;
+        visit.ping = visit.info = why;
+        visit.answers.replies.assign(questions.size(), why);
+        return true;
+    };
+    if (has_failed(visit.ping)) return visit;
+    const node_answers pong = link.ask(std::vector<question>{{"PING"}}, limit().left());
+    if (asked.ends_at_silence && has_failed(pong.replies.front())) return visit;
+    visit.round_trip = pong.round_trip;
     visit.info = link.run(raw("INFO").within(limit().left()));
+    visit.info_at = std::chrono::steady_clock::now();
+    if (asked.ends_at_silence && has_failed(visit.info)) return visit;
     if (what == visit_as::sentinel) {
         visiting::ask_sentinel(link, settings.service, limit(), visit);
     } else {
@@ -78,6 +85,7 @@ node_visit visit_node(node_link& link, visit_as what, const config& settings, co
         if (what != visit_as::server) visiting::ask_cluster(link, is_entry, settings.tls.enabled, limit(), visit);
         if (!visit.is_in_cluster && visit.info) visit.view = read_replication(visit.info->text(), visit.address);
     }
+    if (asked.ends_at_silence && visit.view_refused && has_failed(*visit.view_refused)) return visit;
     visit.answers = link.ask(questions, limit().left());
     return visit;
 }

@@ -108,7 +108,7 @@ reading probe::read() {
         }
         if (kind_ == visit_as::member && !seen.is_in_cluster) kind_ = visit_as::server;
 
-        reading found = read_info(seen.address, seen.info ? seen.info->text() : "", moment::clock::now());
+        reading found = read_info(seen.address, seen.info ? seen.info->text() : "", seen.info_at);
         found.in_cluster = seen.is_in_cluster;
         found.measured.ping = std::chrono::duration<double>{seen.round_trip}.count();
         if (found.state == condition::up && !seen.ping && seen.ping.error().server_code() == "MISCONF") {
@@ -139,11 +139,14 @@ round_trip probe::ping() {
 }
 
 node_visit probe::visit() {
-    survey_questions asked{.of_sentinels = {{"SENTINEL", "MYID"}}, .limits_each_query = true};
+    survey_questions asked{.of_sentinels = {{"SENTINEL", "MYID"}}, .limits_each_query = true, .ends_at_silence = true};
     if (kind_ == visit_as::member) asked.of_servers = {{"CLUSTER", "INFO"}};
     node_visit seen = visit_node(link_, kind_, settings_, asked, settings_.command_timeout);
     if (!seen.info && (needs_info_ || !is_withheld(seen.info.error()))) throw exception{seen.info.error()};
-    if (seen.view_refused) throw exception{*seen.view_refused};
+    if (seen.view_refused) {
+        if (kind_ == visit_as::member) kind_ = visit_as::server;  // it may have restarted without a cluster
+        throw exception{*seen.view_refused};
+    }
     hello_ = seen.info || kind_ != visit_as::server ? value{} : ask_hello(link_, time_limit{settings_.command_timeout});
     return seen;
 }
