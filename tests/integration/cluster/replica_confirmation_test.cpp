@@ -12,6 +12,7 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/faults/paused_node.hpp"
+#include "integration/fixtures/servers/replicated_cluster.hpp"
 #include "support/server_report.hpp"
 #include "support/world.hpp"
 #include "testing/servers/cluster.hpp"
@@ -25,12 +26,6 @@ namespace {
 using namespace std::chrono_literals;
 using namespace commands;
 
-struct servers {
-    valkey_cluster nodes{{.shards = 3, .replicas = 1, .node_timeout = 1s}};
-    void wait() { nodes.wait(); }
-};
-[[maybe_unused]] const auto registered = use_world<servers>();
-
 struct replica_confirmation : ::testing::Test {
     replica_confirmation() {
         nodes().flush_all();
@@ -38,7 +33,7 @@ struct replica_confirmation : ::testing::Test {
         settings.min_replicas_acknowledging = 1;
     }
     ~replica_confirmation() override { nodes().heal(); }
-    static valkey_cluster& nodes() { return world<servers>().nodes; }
+    static valkey_cluster& nodes() { return world<replicated_cluster>().nodes; }
 
     config settings = config_for(nodes());
     const std::string key = key_served_by(nodes(), nodes().primary(0), "key:");

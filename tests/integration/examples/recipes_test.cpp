@@ -21,6 +21,7 @@
 
 #include "integration/examples/example_path.hpp"
 #include "integration/fixtures/faults/kill.hpp"
+#include "integration/fixtures/servers/replicated_cluster.hpp"
 #include "support/features.hpp"
 #include "support/program.hpp"
 #include "support/world.hpp"
@@ -35,18 +36,12 @@ namespace {
 
 using namespace std::chrono_literals;
 
-struct servers {
-    valkey_cluster nodes{{.shards = 3, .replicas = 1, .node_timeout = 1s}};
-    void wait() { nodes.wait(); }
-};
-[[maybe_unused]] const auto registered = use_world<servers>();
-
 class recipes : public ::testing::Test {
   protected:
     recipes() { nodes().flush_all(); }
     ~recipes() override { nodes().heal(); }
 
-    static valkey_cluster& nodes() { return world<servers>().nodes; }
+    static valkey_cluster& nodes() { return world<replicated_cluster>().nodes; }
 
     static arguments command_line(const std::string& recipe) {
         // A failover on a busy machine may take longer than the usual deadline of 5 s. Transfers wait in any case.
