@@ -183,7 +183,8 @@ def units_for(wanted: set[str], builds: list[pathlib.Path], folder: str) -> list
         if name.endswith(".cpp") and name.startswith(BUILT_BY_SCRIPTS + MUST_NOT_COMPILE):
             units.append(Unit("errors" if name in MUST_NOT_COMPILE else "scripts", [name], PLAIN_OPTIONS))
     scan(units, folder)
-    headers = [Unit(str(builds[0]), [name], PLAIN_OPTIONS)
+    generated = f"-iquote{builds[0]}/modules/io"  # chosen_system.hpp
+    headers = [Unit(str(builds[0]), [name], [*PLAIN_OPTIONS, generated])
                for name in sorted(possible - seen_by(units)) if name.endswith(".hpp")]
     scan(headers, folder)
     return units + headers

@@ -83,7 +83,8 @@ class Tidy(unittest.TestCase):
         self.expect(1, NAMING)
 
     def test_header_that_nothing_includes_is_checked(self):
-        self.write("include/new.hpp", FAULT)
+        self.write("build/modules/io/chosen_system.hpp", "")
+        self.write("src/new.hpp", f'#include "chosen_system.hpp"\n{FAULT}')
         self.expect(1, NAMING)
 
     def test_header_behind_a_symbolic_link_is_checked(self):
