@@ -75,6 +75,62 @@ class Removals(WithHeaders):
         self.assert_found(self.tree("#include <valkeyxx/detail/a.hpp>\n---", inner), "")
 
 
+class Includes(WithHeaders):
+    def version(self, **includes):
+        """Has the headers a, b, c and detail/d. Those that are named include one other."""
+        return self.tree("", {f"include/valkeyxx/{name}.hpp":
+                              f"#include <valkeyxx/{includes[name[-1]]}.hpp>\n---" if name[-1] in includes else ""
+                              for name in ("a", "b", "c", "detail/d")})
+
+    def test_lost_directly_or_through_another_header(self):
+        self.assert_found(self.version(a="b", b="detail/d", d="c"), self.version(a="b", b="detail/d"),
+                          "<valkeyxx/a.hpp> no longer includes <valkeyxx/c.hpp>",
+                          "<valkeyxx/b.hpp> no longer includes <valkeyxx/c.hpp>")
+
+    def test_way_to_a_header_may_change(self):
+        self.assert_found(self.version(a="detail/d", d="c"), self.version(a="b", b="c"))
+
+    def test_only_a_later_release_excuses_it(self):
+        old, new = self.version(a="b"), self.version()
+        lost = ["<valkeyxx/a.hpp> no longer includes <valkeyxx/b.hpp>"]
+        self.assertEqual(self.found(old, new, reviewed=lost), lost)
+        self.assertEqual(self.found(old, new, new), [])
+
+
+class Defaults(WithHeaders):
+    def test_initializer_of_a_member(self):
+        for old, new, value in [(" = 1", " = 2", "2"), ("{1}", "{int{2} * 3}", "int{2}*3"), ("{}", "", "(none)"),
+                                ("", " = 1", "1"), (" = 1", " = {}", "{}")]:
+            with self.subTest(new):
+                code = "struct s { int a%s, b = 5; };"
+                self.assertEqual(self.found(code % old, code % new), [f"new default: valkeyxx::s::a = {value}"])
+
+    def test_member_of_a_template_and_spaces_in_a_text(self):
+        code = 'template <class T> struct s { const char* a = "%s"; };'
+        self.assert_found(code % "a b", code % "ab", 'new default: valkeyxx::s::a = "ab"')
+
+    def test_argument(self):
+        self.assert_found("void f(int, int = 1);", "void f(int, long n = 2, int = 1);",
+                          "new default: valkeyxx::f: void f(int, int = 1): argument 2 = 2")
+        code = "struct s { s(char*, int = 1); s(int, int = %d); };"
+        self.assert_found(code % 1, code % 2, "new default: valkeyxx::s::(constructor): s(int, int = 1): argument 2")
+
+    def test_constant_behind_a_default(self):
+        code = "namespace detail { constexpr int k = %d; } struct s { int a = detail::k; }; void f(int = detail::k);"
+        self.assert_found(code % 1, code % 2, "new default: valkeyxx::f", "new default: valkeyxx::s::a = 2")
+
+    def test_same_value_written_in_another_way(self):
+        self.assert_found("struct s { int a = 1 + 2; int b; int c = 4; }; void f(int a = 1); void g(int);",
+                          "constexpr int k = 4; struct s { int a{1+2 /* s */}; int b{}; int c = k; int d = 1; };"
+                          "void f(int b = {1}, int = 2); void g(int = 1);")
+
+    def test_review_and_later_release_hold_for_one_value(self):
+        one, two, three = (f"struct s {{ int a = {value}; }};" for value in (1, 2, 3))
+        self.assertEqual(self.found(one, two, reviewed=["new default: valkeyxx::s::a = 2"]), [])
+        self.assertEqual(self.found(one, two, two), [])
+        self.assertEqual(self.found(one, two, three), ["new default: valkeyxx::s::a = 3"])
+
+
 class Changes(WithHeaders):
     def test_calls_that_fail_or_give_something_else(self):
         for old, new in [("void f(int);", "void f(int, int);"), ("void f(int = 0);", "void f(int);"),
@@ -151,6 +207,56 @@ class Additions(WithHeaders):
         self.assert_found("template <class T> struct reply_to; struct s { s(int); };",
                           "template <class T> struct reply_to; struct n { n(int); }; template <> struct reply_to<n> {};"
                           "struct s { s(int); s(n); explicit s(char*); void m(); }; void f(); void f(int);")
+
+
+class WhatProgramsMayDefine(WithHeaders):
+    OLD = ("namespace std { template <class T> struct hash; }"
+           "namespace valkeyxx { struct s {}; enum class e {}; template <class T> struct reply_to; }")
+
+    def test_specialization_outside_the_namespace(self):
+        for code in ["template <> struct std::hash<valkeyxx::s> {};",
+                     "namespace std { template <> struct hash<valkeyxx::s> {}; }",
+                     "template <class T> struct valkeyxx::reply_to<T*> {};"]:
+            with self.subTest(code):
+                self.assert_found(self.OLD + "---", self.OLD + code + "---", "new specialization: template <")
+
+    def test_such_a_specialization_may_move_but_not_go(self):
+        old = self.OLD + "template <> struct std::hash<valkeyxx::s> {}; %s ---"
+        outside = old % "template <> struct valkeyxx::reply_to<valkeyxx::s> {};"
+        self.assert_found(outside, self.OLD + "namespace std { template <> struct hash<valkeyxx::s> {}; }"
+                          "--- template <> struct reply_to<s> {};")
+        self.assert_found(outside, self.OLD + "---", "changed or removed: valkeyxx::reply_to", "removed: std::hash")
+
+    def test_free_function_for_released_types(self):
+        for code, name in [("--- int to_string(const s&);", "valkeyxx::to_string(const valkeyxx::s &)"),
+                           ("--- void swap(s&, s&);", "valkeyxx::swap("),
+                           ("--- int hash_value(e);", "valkeyxx::hash_value("),
+                           ("--- template <class T> T& operator<<(T&, e);", "valkeyxx::operator<<("),
+                           ("bool operator!(valkeyxx::e); ---", "::operator!(")]:
+            with self.subTest(code):
+                self.assert_found(self.OLD + "---", self.OLD + code, f"programs may have their own: {name}")
+
+    def test_friend_and_operator_that_is_a_member(self):
+        self.assert_found("struct s { void swap(s&); };",
+                          "struct s { void swap(s&); friend void swap(s&, s&); bool operator==(const s&) const; };",
+                          "programs may have their own: valkeyxx::s::friend swap(",
+                          "programs may have their own: valkeyxx::s::operator==(")
+
+    def test_released_function_may_change_in_other_ways(self):
+        code = "struct s { friend void swap(s&, s&) %s; }; int to_string(s) %s;"
+        self.assert_found(code % ("", ""), code % ("noexcept", "noexcept"))
+
+    def test_what_no_released_program_can_have(self):
+        self.assert_found("struct s {};", self.OLD.replace("s {}", "s { int to_string(); int operator[](int); }") +
+                          "namespace valkeyxx { struct n { bool operator!(); }; bool operator==(s, n);"
+                          "int to_string(e); namespace detail { struct d; int to_string(s); } }"
+                          "template <> struct std::hash<valkeyxx::n> {};"
+                          "template <> struct std::hash<valkeyxx::detail::d> {}; ---")
+
+    def test_review_or_later_release_excuses_a_function(self):
+        old, code = "struct s {};", "struct s {}; int to_string(s %s);"
+        self.assertEqual(self.found(old, code % "a", code % "b"), [])
+        self.assertEqual(self.found(old, code % "a", reviewed=self.found(old, code % "a")), [])
 
 
 class Exceptions(WithHeaders):

@@ -15,6 +15,7 @@ ALL_IN_ONE = "valkeyxx/valkeyxx.hpp"
 class Verdict(Enum):
     BREAKS = "breaks programs: keep what was released"
     HAS_NO_ADDRESS = "breaks programs that take its address: give the new function another name"
+    LACKS_HEADER = "breaks programs that include only the first header: include the second again"
     MAY_BREAK = "may break programs: avoid it, or test that it does not and add it to reviewed.toml"
 
 
@@ -44,6 +45,8 @@ def call_of(old: Declaration, count: int) -> str:
         return f"any<void(*)({old.type})>()(any<{old.called_on}>())"
     if old.called_on:
         return f"any<{old.called_on}>().{last_name}({arguments})"
+    if last_name.startswith("friend "):
+        return f"{last_name.removeprefix('friend ')}({arguments})"
     return f"{last_name if re.match(r'operator[^a-z_]', last_name) else old.name}({arguments})"
 
 
@@ -99,6 +102,13 @@ def removals(released: Headers, today: Headers) -> Iterator[Finding]:
                     yield Finding(Verdict.BREAKS, f"no longer in <{header}>: {name}")
 
 
+def lost_includes(released: Headers, today: Headers) -> Iterator[Finding]:
+    kept = set(released.public) & set(today.public)
+    for header in kept:
+        for lost in kept & (released.reached_from(header) - today.reached_from(header)):
+            yield Finding(Verdict.LACKS_HEADER, f"<{header}> no longer includes <{lost}>")
+
+
 def changes(released: Headers, today: Headers) -> Iterator[Finding]:
     """Of what no generated use can judge: templates, virtual functions and the values of enumerators."""
     for name, olds in released.declared.items():
@@ -113,6 +123,24 @@ def changes(released: Headers, today: Headers) -> Iterator[Finding]:
             elif old.is_template:
                 yield Finding(Verdict.MAY_BREAK, f"changed or removed: {name}: {old.text}",
                               fingerprint(new.form for new in news))
+
+
+def changed_defaults(released: Headers, today: Headers) -> Iterator[Finding]:
+    """Initializers of members, and default arguments. Those of templates are a part of their form."""
+    for old in released.all():
+        news = [new for new in today.declared.get(old.name, []) if new.kind == old.kind]
+        if old.kind == "member":
+            for new in news:
+                if new.defaults != old.defaults and (old.defaults, new.defaults) != (("",), ("{}",)):
+                    yield Finding(Verdict.MAY_BREAK, f"new default: {old.name} = {new.defaults[0] or '(none)'}")
+        elif old.defaults and not old.is_template:
+            count = len(old.parameters)
+            same = [new for new in news if (new.parameters[:count], new.called_on) == (old.parameters, old.called_on)]
+            for number in range(old.required, count):
+                values = {new.defaults[number] for new in same or news if new.required <= number < len(new.defaults)}
+                if values and old.defaults[number] not in values:
+                    yield Finding(Verdict.MAY_BREAK, f"new default: {old.name}: {old.text}: argument {number + 1} = "
+                                  + " or ".join(sorted(values)))
 
 
 def members_by_class(headers: Headers) -> dict[str, list[str]]:
@@ -140,7 +168,7 @@ def reordered_members(released: Headers, today: Headers) -> Iterator[Finding]:
 def overloads(released: Headers, today: Headers) -> Iterator[Finding]:
     for name, olds in released.declared.items():
         news = today.declared.get(name, [])
-        if len(olds) > 1 or olds[0].kind != "function" or olds[0].is_deleted or "::operator" in name:
+        if len(olds) > 1 or olds[0].kind != "function" or olds[0].is_deleted or re.search("::(operator|friend )", name):
             continue
         if len(news) > 1:
             yield Finding(Verdict.HAS_NO_ADDRESS, f"first overload: {name}")
@@ -158,11 +186,12 @@ def additions(released: Headers, today: Headers) -> Iterator[Finding]:
         return not new_types.isdisjoint(re.findall(r"\w+", text))
 
     for new in today.all():
-        if any(old.form == new.form for old in released.declared.get(new.name, [])):
+        olds = released.declared.get(new.name, [])
+        if any(old.form == new.form for old in olds):
             continue
         if new.kind == "specialization":
             # Also of a new template: the library may ask it before a released one.
-            if not needs_new_type(new.text.rpartition(f" {new.name.rpartition('::')[2]}<")[2]):
+            if not needs_new_type(re.split(rf"\b{new.name.rpartition('::')[2]}<", new.text)[-1]):
                 yield Finding(Verdict.MAY_BREAK, f"new specialization: {new.text}")
         elif new.is_pure and new.scope in released.declared and new.name not in released.declared:
             yield Finding(Verdict.BREAKS, f"new pure virtual function: {new.name}")
@@ -170,6 +199,12 @@ def additions(released: Headers, today: Headers) -> Iterator[Finding]:
             needed = new.parameters[:max(new.required, 1)] if new.kind == "constructor" else (new.type,)
             if not needs_new_type(" ".join(needed)):
                 yield Finding(Verdict.MAY_BREAK, f"new implicit conversion: {new.scope}: {new.text}")
+        elif new.is_open and (new.scope in released.declared or new.scope not in today.declared):  # not of a new class
+            parameters = ", ".join(new.parameters)
+            is_released = not new.is_template and any(old.parameters == new.parameters for old in olds)
+            if not is_released and not needs_new_type(parameters):
+                yield Finding(Verdict.MAY_BREAK, f"programs may have their own: {new.name}({parameters})",
+                              fingerprint([new.form]) if new.is_template else "")
 
 
 def changed_conditions(released: Headers, today: Headers) -> Iterator[Finding]:
@@ -185,5 +220,6 @@ def changed_conditions(released: Headers, today: Headers) -> Iterator[Finding]:
 
 
 def differences(released: Headers, today: Headers) -> set[Finding]:
-    rules = (removals, failed_uses, changes, reordered_members, overloads, additions, changed_conditions)
+    rules = (removals, lost_includes, failed_uses, changes, changed_defaults, reordered_members, overloads, additions,
+             changed_conditions)
     return {finding for rule in rules for finding in rule(released, today)}

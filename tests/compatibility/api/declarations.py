@@ -29,6 +29,8 @@ PARAMETERS = (Kind.PARM_DECL, Kind.TEMPLATE_TYPE_PARAMETER, Kind.TEMPLATE_NON_TY
 CLOSED = (cindex.AccessSpecifier.PRIVATE, cindex.AccessSpecifier.PROTECTED)
 # Concepts and variable templates; the Python package of Clang 16 has no name for either.
 CONDITIONS = (604, 1)
+# Functions that a program may define for types of the library, since calls find them by their arguments.
+OPEN_NAME = re.compile(r"(to_string|swap|hash_value)$|operator(?![\w ]|(=|\(\)|\[\]|->)$)")
 # What a class can do without declaring it.
 ABILITIES = ("is_default_constructible", "is_copy_constructible", "is_move_constructible", "is_copy_assignable",
              "is_move_assignable", "is_aggregate")
@@ -52,11 +54,13 @@ class Declaration:
     type: str = ""  # of a function, that of its result
     parameters: tuple[str, ...] = ()
     required: int = 0  # parameters without a default
+    defaults: tuple[str, ...] = ()  # one for each parameter, or the initializer of a member; "" if there is none
     called_on: str = ""  # the type of the object, if it needs one
     is_implicit: bool = False  # a constructor or conversion that is not explicit
     is_deleted: bool = False
     is_virtual: bool = False
     is_pure: bool = False
+    is_open: bool = False  # a program could have defined this function itself
 
     @property
     def scope(self) -> str:
@@ -68,6 +72,21 @@ def kind_of(cursor: Cursor) -> Any:
         return cursor.kind
     except ValueError:  # libclang knows more kinds than its Python package
         return None
+
+
+def scope_of(cursor: Cursor) -> str:
+    """The namespaces that a declaration belongs to, wherever it is written."""
+    parent = cursor.semantic_parent
+    if kind_of(parent) != Kind.NAMESPACE:
+        return ""
+    return f"{scope_of(parent)}::{parent.spelling}".removeprefix("::")
+
+
+def variables_in(cursor: Cursor) -> Iterator[Cursor]:
+    for each in cursor.get_children():
+        if kind_of(each) == Kind.DECL_REF_EXPR and kind_of(each.referenced) == Kind.VAR_DECL:
+            yield each.referenced
+        yield from variables_in(each)
 
 
 def parameter_names(cursor: Cursor) -> list[str]:
@@ -94,6 +113,8 @@ class Headers:
         self.conditions: dict[str, set[str]] = defaultdict(set)  # the forms of concepts and traits, by their last name
         self._names = {str(file): name for name, file in self.files.items()}
         self._bytes = {str(file): file.read_bytes() for file in self.files.values()}
+        self._includes = {name: re.findall(r'^#\s*include [<"](.*?)[>"]', self._bytes[str(file)].decode(), re.M)
+                          for name, file in self.files.items()}
         source = Path(tempfile.mkdtemp()) / "all.hpp"
         weakref.finalize(self, shutil.rmtree, source.parent)
         source.write_text("".join(f"#include <{name}>\n" for name in [*self.public, "type_traits"]) + ANY)
@@ -105,8 +126,8 @@ class Headers:
         unit.save(f"{source}.pch")
         self._options += ["-include-pch", f"{source}.pch"]
         for cursor in unit.cursor.get_children():
-            if kind_of(cursor) == Kind.NAMESPACE and cursor.location.file.name in self._names:
-                self._read_namespace(cursor, cursor.spelling)
+            if str(cursor.location.file) in self._names:
+                self._read_outside_classes(cursor)
         self.declared = dict(self.declared)
         classes = [each.name for each in self.all() if each.form == "class" and not each.is_template]
         claims = [(f"std::{ability}_v<{name}>", name) for name in classes for ability in ABILITIES]
@@ -135,7 +156,7 @@ class Headers:
             name = waiting.pop()
             if name in self.files and name not in reached:
                 reached.add(name)
-                waiting += re.findall(r'^#\s*include [<"](.*?)[>"]', self._bytes[str(self.files[name])].decode(), re.M)
+                waiting += self._includes[name]
         return reached
 
     def _text(self, cursor: Cursor, ends: str = "{;:") -> str:
@@ -150,23 +171,41 @@ class Headers:
             tokens.append(match[0])
         return " ".join("".join(each for each in tokens if not NO_PART_OF_A_SIGNATURE.match(each)).split())
 
-    def _is_specialization(self, cursor: Cursor) -> bool:
-        return bool(re.search(rf"\b(class|struct) (\w+::)*{cursor.spelling}<", self._text(cursor)))
+    def _default(self, cursor: Cursor) -> str:
+        """The initializer of a parameter, member or constant, with the values of this library's constants in it."""
+        source = self._bytes[cursor.location.file.name][cursor.location.offset:cursor.extent.end.offset].decode()
+        text = "".join(each for each in TOKEN.findall(source) if not each.isspace() and each[:2] not in ("//", "/*"))
+        written = re.search(r"=?\{(.+)\}$|=(.+)|(\{\})$", text)
+        if not written:
+            return ""
+        value = written[1] or written[2] or written[3]
+        constants = {each.spelling: self._default(each) for each in variables_in(cursor)
+                     if each != cursor and str(each.location.file) in self._names}
+        return re.sub(r"(?:\w+::)*(\w+)", lambda name: constants.get(name[1]) or name[0], value)
 
-    def _read_namespace(self, namespace: Cursor, scope: str) -> None:
-        is_public = scope.startswith("valkeyxx") and not INNER_NAME.match(scope + "::")
-        for cursor in namespace.get_children():
-            if kind_of(cursor) == Kind.NAMESPACE:
-                self._read_namespace(cursor, f"{scope}::{cursor.spelling}")
-            elif cursor._kind_id in CONDITIONS and cursor.spelling.isidentifier():
-                text = self._text(cursor, ";")
-                self.conditions[cursor.spelling].add(form_of(text, parameter_names(cursor)))
-                if is_public:
-                    self._add(cursor, "constant", f"{scope}::{cursor.spelling}", form="", is_template=True)
-            elif is_public and kind_of(cursor.semantic_parent) == Kind.NAMESPACE:
-                is_inner = "/detail/" in self._names[cursor.location.file.name]
-                if not is_inner or (kind_of(cursor) in CLASSES and self._is_specialization(cursor)):
-                    self._read(cursor, scope, None)
+    def _is_specialization(self, cursor: Cursor) -> bool:
+        return bool(re.search(rf"\b(class|struct) (::)?(\w+::)*{cursor.spelling}<", self._text(cursor)))
+
+    def _is_for_inner_type(self, specialization: Cursor) -> bool:
+        return bool(INNER_NAME.search(self._text(specialization).rpartition(f"{specialization.spelling}<")[2]))
+
+    def _read_outside_classes(self, cursor: Cursor) -> None:
+        kind, scope = kind_of(cursor), scope_of(cursor)
+        is_inner = bool(INNER_NAME.match(scope + "::"))
+        is_public = scope.startswith("valkeyxx") and not is_inner
+        if kind == Kind.NAMESPACE:
+            for each in cursor.get_children():
+                self._read_outside_classes(each)
+        elif cursor._kind_id in CONDITIONS and cursor.spelling.isidentifier():
+            self.conditions[cursor.spelling].add(form_of(self._text(cursor, ";"), parameter_names(cursor)))
+            if is_public:
+                self._add(cursor, "constant", f"{scope}::{cursor.spelling}", form="", is_template=True)
+        elif not is_inner and kind_of(cursor.semantic_parent) in (Kind.NAMESPACE, Kind.TRANSLATION_UNIT):
+            # Programs use specializations and open functions without naming their header or namespace.
+            if (is_public and "/detail/" not in self._names[cursor.location.file.name]) \
+                    or (kind in FUNCTIONS and OPEN_NAME.match(cursor.spelling)) \
+                    or (kind in CLASSES and self._is_specialization(cursor) and not self._is_for_inner_type(cursor)):
+                self._read(cursor, scope, None)
 
     def _add(self, cursor: Cursor, kind: str, name: str, form: str, text: str = "", **more: Any) -> None:
         same_name = self.declared[name]
@@ -189,7 +228,8 @@ class Headers:
         elif kind in (Kind.FIELD_DECL, Kind.VAR_DECL):
             canonical = cursor.type.get_canonical().spelling
             self._add(cursor, "member" if kind == Kind.FIELD_DECL else "constant", name, canonical, type=canonical,
-                      is_template=outer is not None)
+                      is_template=outer is not None,
+                      defaults=(self._default(cursor),) if kind == Kind.FIELD_DECL else ())
         elif kind == Kind.TYPE_ALIAS_DECL:
             meant = cursor.underlying_typedef_type.get_canonical()
             self._add(cursor, "alias", name, meant.spelling, type=meant.spelling, is_template=outer is not None)
@@ -202,7 +242,9 @@ class Headers:
     def _read_class(self, cursor: Cursor, scope: str, outer: list[str] | None) -> None:
         name, text, own = f"{scope}::{cursor.spelling}", self._text(cursor), parameter_names(cursor)
         if self._is_specialization(cursor):
-            self._add(cursor, "specialization", name, form_of(text, own), text, is_template=True)
+            # The form is the same inside and outside the namespaces.
+            short = re.sub(rf"(::)?\b({scope}::(?={cursor.spelling}<)|valkeyxx::)", "", text)
+            self._add(cursor, "specialization", name, form_of(short, own), text, is_template=True)
         elif cursor.kind == Kind.CLASS_TEMPLATE:
             self._add(cursor, "type", name, form_of(text.replace("struct ", "class "), own), text, is_template=True)
             self._read_members(cursor, name, (outer or []) + own)
@@ -216,7 +258,7 @@ class Headers:
             kind = kind_of(cursor)
             if kind == Kind.FRIEND_DECL:
                 for friend in cursor.get_children():
-                    if kind_of(friend) in FUNCTIONS and friend.spelling.startswith("operator"):
+                    if kind_of(friend) in FUNCTIONS and OPEN_NAME.match(friend.spelling):
                         self._read_function(friend, scope, outer, False)
             elif kind == Kind.CXX_BASE_SPECIFIER:
                 if cursor.access_specifier == cindex.AccessSpecifier.PUBLIC:
@@ -259,7 +301,12 @@ class Headers:
         form = form_of(text, (outer or []) + parameter_names(cursor)) if is_template else \
             repr((cursor.type.get_canonical().spelling, required, called_on, is_deleted, is_implicit, is_virtual))
         last_name = "(constructor)" if is_constructor else cursor.spelling
+        is_operator = last_name.startswith("operator")
+        is_open = bool(OPEN_NAME.match(last_name)) and (is_operator or not is_member)
+        if is_open and not is_operator and scope in self.declared:
+            last_name = f"friend {last_name}"  # no overload of a member with that name
+        defaults = tuple(self._default(each) for each in given) if required < len(given) else ()
         self._add(cursor, "constructor" if is_constructor else "function", f"{scope}::{last_name}", form, text,
                   is_template=is_template, type=result, parameters=parameters, required=required, called_on=called_on,
                   is_implicit=is_implicit, is_deleted=is_deleted, is_virtual=is_virtual,
-                  is_pure=cursor.is_pure_virtual_method())
+                  is_pure=cursor.is_pure_virtual_method(), is_open=is_open, defaults=defaults)
