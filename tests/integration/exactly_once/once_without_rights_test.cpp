@@ -152,7 +152,7 @@ TEST_P(once_without_rights, pipeline_is_not_sent_again_behind_a_command_without_
     for (const auto& after : {raw("WAIT", "0", "10"), raw("PUBLISH", "news", "k"), raw("DBSIZE")}) {
         client c{settings};
         const auto written = std::get<0>(c.try_execute(set("k", "v"), expire("k", 1h), after));
-        ASSERT_FALSE(written) << after.bytes();
+        ASSERT_FALSE(written);
         EXPECT_FALSE(written.error().may_have_run());
         EXPECT_EQ(ask({"EXISTS", "k"}), "0");
     }
