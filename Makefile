@@ -15,10 +15,10 @@ playground: ## Run a cluster on this machine until Ctrl-C, to try programs with;
 test: ## Make the release build and test it on real servers
 	@scripts/test/test.sh
 
-check: ## Everything CI runs: make test, linters, docs, packaging, costs, other servers, compatibility, sanitizers
+check: ## Everything CI runs: make test, random faults, linters, docs, packaging, costs, other servers, compatibility, sanitizers
 	@.ci/run
 
-long: ## What is too long for CI: the tests with sanitizers in both protocols, with the simulation and all random faults
+long: ## What is too long for CI: both sanitizers on all that they can tell something about, in both protocols
 	@scripts/test/long.sh
 
 docs: ## Build the manual as a site in build/site, and check its links

@@ -65,8 +65,8 @@ endif()
 option(VALKEYXX_TEST_STRUCTURE "Test what no build changes: layers, documents, headers, packaging" ON)
 set(VALKEYXX_TESTS_LEFT_OUT "" CACHE STRING
   "Tests that a build could find nothing in: folders, such as unit/commands, or how the paths of files begin")
-set(VALKEYXX_LONG_TESTS "" CACHE STRING "More tests that are left out; `make long` builds these")
-list(APPEND VALKEYXX_TESTS_LEFT_OUT ${VALKEYXX_LONG_TESTS})
+set(VALKEYXX_LONG_TESTS "" CACHE STRING "More folders of tests that are left out; `make long` builds these")
+set(VALKEYXX_LONG_TESTS_KEPT "^$" CACHE STRING "A pattern for the files of those folders that are built all the same")
 
 add_custom_target(valkeyxx_unit_tests)
 
@@ -92,6 +92,12 @@ function(valkeyxx_tests kind folder timeout)
   foreach(beginning IN LISTS VALKEYXX_TESTS_LEFT_OUT)
     list(FILTER sources EXCLUDE REGEX "/tests/${beginning}[^/]*$")
   endforeach()
+  if(${kind}/${folder} IN_LIST VALKEYXX_LONG_TESTS)
+    list(FILTER sources INCLUDE REGEX "(${VALKEYXX_LONG_TESTS_KEPT})[^/]*$")
+    if(NOT sources)
+      return()
+    endif()
+  endif()
   add_executable(${name} ${sources})
   target_link_libraries(${name} PRIVATE
     valkeyxx_${kind}_main valkeyxx_all_faces valkeyxx_internal_headers)
@@ -222,7 +228,9 @@ if(TARGET valkeyxx_cli)
   valkeyxx_tests(unit cli 600 TOGETHER)
   valkeyxx_tests(unit fuzz 600 TOGETHER)  # replays the corpus of the fuzzers
   valkeyxx_tests(integration cli 600 COST 50)  # a program with a sanitizer takes a fifth of a second to start
-  # Of which a fifth goes into a search for leaks, though the system takes back what a program leaves.
+endif()
+if(TARGET integration_cli)
+  # A fifth of that goes into a search for leaks, though the system takes back what a program leaves.
   get_property(tests DIRECTORY PROPERTY TESTS)
   list(FILTER tests INCLUDE REGEX "^integration\\.cli_")
   set_tests_properties(${tests} PROPERTIES ENVIRONMENT_MODIFICATION "ASAN_OPTIONS=string_append::detect_leaks=0")
@@ -259,21 +267,17 @@ if(VALKEYXX_OPENTELEMETRY AND VALKEYXX_BUILD_EXAMPLES)
   include(integration/opentelemetry/tests.cmake)
 endif()
 
-if(NOT simulation IN_LIST VALKEYXX_TESTS_LEFT_OUT)
-  add_subdirectory(simulation)
-endif()
-if(NOT chaos IN_LIST VALKEYXX_TESTS_LEFT_OUT)
-  add_subdirectory(chaos)
-endif()
-if(NOT patterns_faults IN_LIST VALKEYXX_TESTS_LEFT_OUT)
-  add_subdirectory(patterns_faults)
-endif()
+foreach(folder simulation chaos patterns_faults)
+  if(NOT ${folder} IN_LIST VALKEYXX_TESTS_LEFT_OUT AND NOT ${folder} IN_LIST VALKEYXX_LONG_TESTS)
+    add_subdirectory(${folder})
+  endif()
+endforeach()
 
-# All that the tests with the labels integration and chaos run. `make test` builds the rest while they wait for servers.
+# All that the tests with the label integration run. `make test` builds the rest while they wait for servers.
 get_property(programs DIRECTORY PROPERTY BUILDSYSTEM_TARGETS)
 list(FILTER programs INCLUDE REGEX "^integration_")
 add_custom_target(valkeyxx_server_tests)
-foreach(program IN LISTS programs ITEMS valkeyxx_chaos valkeyxx_patterns_faults valkeyxx_demo)
+foreach(program IN LISTS programs ITEMS valkeyxx_demo)
   if(TARGET ${program})
     add_dependencies(valkeyxx_server_tests ${program})
   endif()

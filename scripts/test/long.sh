@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # `make long`: the sanitizers on what `make check` runs only without them, or with one of them. These are the tests in
-# RESP2, the simulation, and the runs with random faults.
+# RESP2, and those that VALKEYXX_LONG_TESTS names in CMakePresets.json.
 set -euo pipefail
 # shellcheck source=testing.sh
 . "$(dirname "${BASH_SOURCE[0]}")/testing.sh"

@@ -54,7 +54,7 @@ posix() {
 }
 
 posix_tsan() {
-    configure_preset tsan -DVALKEYXX_SYSTEM=posix
+    configure_preset tsan -DVALKEYXX_SYSTEM=posix -DVALKEYXX_LONG_TESTS=
     build build all
     VALKEYXX_TEST_TIME_FACTOR=3 tests "$name: tests" "${fixed_addresses[@]}" ctest --test-dir "$work" -j "$((3 * jobs))"
 }

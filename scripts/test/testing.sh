@@ -29,9 +29,6 @@ use_newer_server() {
     fi
 }
 
-# The labels of the tests that `make test` leaves to `make check`.
-only_in_check='structure|packaging|bench'
-
 # configure PRESET [OPTION...]
 configure() { step "$1: configure" cmake --preset "$1" -DVALKEYXX_BUILD_TESTS=ON "${@:2}"; }
 
