@@ -65,10 +65,9 @@ node_visit visit_node(node_link& link, visit_as what, const config& settings, co
     visit.is_sentinel = what == visit_as::sentinel;
     const auto has_failed = [&](const result<value>& reply) {
         if (reply || is_error_reply(reply.error())) return false;
-        const error why = reply.error();
-        visit.failure = visit.answers.failure = why;
-        visit.ping = visit.info = why;
-        visit.answers.replies.assign(questions.size(), why);
+        visit.failure = visit.answers.failure = reply.error();
+        visit.ping = visit.info = *visit.failure;
+        visit.answers.replies.assign(questions.size(), visit.ping);
         return true;
     };
     if (has_failed(visit.ping)) return visit;

@@ -22,6 +22,7 @@ bool repeats_in_resp2(const ::testing::TestInfo& test) {
 
 /// A sanitizer seldom finds more in RESP2. `make long` sets the variable.
 bool leaves_out_resp2() {
+    // NOLINTNEXTLINE(concurrency-mt-unsafe): no test has started a thread yet
     return sanitized && std::getenv("VALKEYXX_TEST_BOTH_PROTOCOLS") == nullptr;
 }
 

@@ -34,6 +34,8 @@ struct label {
 };
 BOOST_DESCRIBE_STRUCT(label, (), (text))
 
+namespace {
+
 struct two_texts {
     std::string first;
     std::string second;
@@ -54,6 +56,7 @@ struct values_as {
     T values;
 };
 
+}  // namespace
 }  // namespace valkeyxx::testing::own_reply_to_test
 
 namespace valkeyxx {
