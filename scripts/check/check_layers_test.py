@@ -75,10 +75,10 @@ class CheckLayers(unittest.TestCase):
         self.assert_wrong("src/client/a.cpp", "int a;\n", "client is no module")
 
     def test_subfolders_belong_to_their_module(self):
-        self.assert_right("src/features/scan/a.cpp", '#include "routing/retry/a.hpp"\n#include "routing/b.hpp"\n')
+        self.assert_right("src/routing/scan/a.cpp", '#include "routing/retry/a.hpp"\n#include "routing/b.hpp"\n')
         self.assert_right("src/client/api/calls/a.cpp", '#include "client/engine/order/a.hpp"\n')
-        self.assert_wrong("src/features/scan/a.cpp", "#include <mutex>\n", "routing may not touch")
-        self.assert_wrong("src/session/a.cpp", '#include "features/scan/a.hpp"\n', "session may not see routing")
+        self.assert_wrong("src/routing/scan/a.cpp", "#include <mutex>\n", "routing may not touch")
+        self.assert_wrong("src/session/a.cpp", '#include "routing/scan/a.hpp"\n', "session may not see routing")
         self.assert_wrong("src/client/engine/order/a.cpp", '#include "client/api/calls/a.hpp"\n',
                           "client/engine may not see client/api")
 
