@@ -261,6 +261,9 @@ if(TARGET integration_examples)
   target_compile_definitions(integration_examples PRIVATE
     VALKEYXX_EXAMPLES="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/examples")
   add_dependencies(integration_examples valkeyxx_examples)
+  file(GLOB tests RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/integration/examples integration/examples/*_test.cpp)
+  list(TRANSFORM tests REPLACE "(.+)\\.cpp" "integration.\\1")
+  set_property(TEST ${tests} APPEND PROPERTY LABELS examples)
 endif()
 
 if(VALKEYXX_OPENTELEMETRY AND VALKEYXX_BUILD_EXAMPLES)
@@ -273,9 +276,10 @@ foreach(folder simulation chaos patterns_faults)
   endif()
 endforeach()
 
-# All that the tests with the label integration run. `make test` builds the rest while they wait for servers.
+# What the integration tests of `make test` run. It builds the unit tests while these wait for servers.
 get_property(programs DIRECTORY PROPERTY BUILDSYSTEM_TARGETS)
 list(FILTER programs INCLUDE REGEX "^integration_")
+list(REMOVE_ITEM programs integration_examples)
 add_custom_target(valkeyxx_server_tests)
 foreach(program IN LISTS programs ITEMS valkeyxx_demo)
   if(TARGET ${program})
