@@ -19,6 +19,7 @@
 #include <valkeyxx/structures.hpp>
 
 namespace valkeyxx::testing::own_reply_to_test {
+namespace {
 
 using bytes = std::vector<std::byte>;
 using octets = std::vector<std::uint8_t>;
@@ -33,8 +34,6 @@ struct label {
     std::string text;
 };
 BOOST_DESCRIBE_STRUCT(label, (), (text))
-
-namespace {
 
 struct two_texts {
     std::string first;
