@@ -19,7 +19,7 @@ target_compile_options(valkeyxx_client_simulated PRIVATE -O1)  # -O3 takes twice
 target_compile_options(valkeyxx_client_simulated PUBLIC -UNDEBUG)  # the assertions are checked in every build
 valkeyxx_unoptimized_with_sanitizers(valkeyxx_client_simulated)
 
-file(GLOB simulation CONFIGURE_DEPENDS *.cpp fleet/*.cpp io/*.cpp)
+file(GLOB simulation CONFIGURE_DEPENDS *.cpp faults/*.cpp fleet/*.cpp io/*.cpp network/*.cpp servers/*.cpp)
 add_executable(valkeyxx_simulation ${simulation})
 target_link_libraries(valkeyxx_simulation PRIVATE valkeyxx_client_simulated ${pure_modules} Boost::headers)
 valkeyxx_compiled_together(valkeyxx_simulation 100)

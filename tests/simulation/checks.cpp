@@ -6,7 +6,7 @@
 #include <set>
 
 #include "routing/retry/attempt.hpp"
-#include "server.hpp"
+#include "servers/server.hpp"
 
 namespace valkeyxx::simulation {
 namespace {

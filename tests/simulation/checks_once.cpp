@@ -2,7 +2,7 @@
 #include <charconv>
 
 #include "checks.hpp"
-#include "server.hpp"
+#include "servers/server.hpp"
 
 namespace valkeyxx::simulation {
 

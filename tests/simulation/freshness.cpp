@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "server_commands.hpp"
+#include "servers/server_commands.hpp"
 #include "world.hpp"
 
 namespace valkeyxx::simulation {

@@ -9,7 +9,7 @@
 
 #include "history.hpp"
 #include "routing/router.hpp"
-#include "view.hpp"
+#include "servers/view.hpp"
 
 namespace valkeyxx::simulation {
 

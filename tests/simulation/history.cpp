@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "refusals.hpp"
+#include "servers/refusals.hpp"
 
 namespace valkeyxx::simulation {
 

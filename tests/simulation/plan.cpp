@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "announced.hpp"
+#include "network/announced.hpp"
 
 namespace valkeyxx::simulation {
 namespace {

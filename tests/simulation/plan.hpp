@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "dice.hpp"
-#include "network.hpp"
+#include "network/network.hpp"
 
 #include <valkeyxx/config.hpp>
 

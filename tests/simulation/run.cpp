@@ -4,7 +4,7 @@
 
 #include "checks.hpp"
 #include "driven_client.hpp"
-#include "faults.hpp"
+#include "faults/faults.hpp"
 #include "workload.hpp"
 
 namespace valkeyxx::simulation {

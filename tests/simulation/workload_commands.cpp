@@ -3,7 +3,7 @@
 #include <array>
 
 #include "features/exactly_once/once_member.hpp"
-#include "scripts.hpp"
+#include "servers/scripts.hpp"
 #include "workload.hpp"
 
 #include <valkeyxx/command_id.hpp>

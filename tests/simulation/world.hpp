@@ -5,15 +5,15 @@
 #include <string_view>
 #include <vector>
 
-#include "cluster.hpp"
 #include "dice.hpp"
 #include "freshness.hpp"
 #include "history.hpp"
-#include "keyspace.hpp"
 #include "moves.hpp"
-#include "network.hpp"
+#include "network/network.hpp"
 #include "plan.hpp"
 #include "scheduler.hpp"
+#include "servers/cluster.hpp"
+#include "servers/keyspace.hpp"
 #include "trace.hpp"
 
 namespace valkeyxx::simulation {

@@ -2,7 +2,7 @@
 
 #include <chrono>
 
-#include "server.hpp"
+#include "servers/server.hpp"
 
 namespace valkeyxx::simulation::fleet {
 namespace {

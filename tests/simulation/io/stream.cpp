@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "link.hpp"
-#include "network.hpp"
+#include "network/link.hpp"
+#include "network/network.hpp"
 
 namespace valkeyxx::io {
 

@@ -1,0 +1,180 @@
+// What can happen to the cluster: restarts, partitions, failovers, migrations.
+#include "servers/cluster.hpp"
+
+#include <algorithm>
+
+#include "world.hpp"
+
+namespace valkeyxx::simulation {
+namespace {
+
+using namespace std::chrono_literals;
+
+}  // namespace
+
+void cluster::publish_names(bool seeds_too) {
+    std::vector<address> seeds;
+    std::vector<address> readers;  // of a single server
+    for (const auto& n : nodes_) {
+        world_.net.name(n->name(), {n->at.on_network()});
+        if (world_.settings.single && !n->is_primary()) {
+            readers.push_back(n->at.on_network());
+        } else if (seeds.size() < 3) {
+            seeds.push_back(n->at.on_network());
+        }
+    }
+    if (!readers.empty()) world_.net.name("readers.sim", std::move(readers));
+    if (seeds_too) world_.net.name("seed.sim", std::move(seeds));
+}
+
+void cluster::restart(node& n, bool elsewhere) {
+    const auto now = scheduler::now();
+    n.loading_until = now + world_.random.between(duration{0}, duration{300ms});
+    n.ready_again = now + world_.random.between(duration{0}, world_.settings.node_timeout);
+    n.migrating.clear();
+    n.importing.clear();
+    n.restart_stream();
+    n.start_at(elsewhere ? fresh_place() : n.at);
+    if (!elsewhere) return;
+    ++n.version;
+    n.sees.learn(n.word());
+    has_news_[static_cast<std::size_t>(n.index())] = true;
+    const auto delay = world_.random.between(duration{0}, duration{500ms});
+    world_.time.after(delay, [this] { publish_names(); });
+}
+
+void cluster::join() {
+    for (const auto& n : nodes_) n->group = 0;
+    world_.log([] { return std::string{"all nodes reach each other again"}; });
+}
+
+void cluster::cut_client(node& n, bool cut) {
+    if (n.cut == cut) return;
+    n.cut = cut;
+    world_.log([&] { return n.name() + (cut ? " is cut off from the client" : " is back for the client"); });
+    if (!cut) world_.net.resume(n);
+}
+
+bool cluster::promote(node& replica, bool with_all_data) {
+    const int before = replica.primary;
+    if (before == nobody || !replica.runs()) return false;
+    if (with_all_data) {
+        if (!reach(replica, at(before)) || !at(before).is_primary() || replica.loading()) return false;
+        replica.catch_up(at(before), true);
+        replica.loading_until = {};
+    } else {
+        data_was_lost_ = true;
+        const node& lost = at(before);
+        if (replica.source == before && replica.source_log == lost.log_number) {
+            for (std::size_t i = replica.position; i < lost.log.size(); ++i) {
+                if (lost.log[i].moved) torn_[world_.keys.chunk_with(lost.log[i].key)] = true;
+            }
+        }
+    }
+    world_.log([&] { return replica.name() + " takes over from " + at(before).name(); });
+    shards_[static_cast<std::size_t>(replica.shard)] = {.primary = replica.index(), .missed_since = {}, .patience = {}};
+    takeovers_.push_back({.when = scheduler::now(), .by = replica.index()});
+    replica.primary = nobody;
+    replica.linked = false;
+    replica.epoch = ++last_epoch_;
+    ++replica.version;
+    replica.take_over_stream();
+    claim word = replica.word();
+    for (std::size_t c = 0; c < replica.sees.owners().size(); ++c) {
+        if (replica.sees.owners()[c] != before) continue;
+        word.chunks.push_back(static_cast<chunk_index>(c));
+        // It has not heard that the chunk has moved on.
+        if (owner(static_cast<chunk_index>(c)) != before) data_was_lost_ = true;
+    }
+    replica.sees.learn(word);
+    has_news_[static_cast<std::size_t>(replica.index())] = true;
+    // It has paused its clients for this, and hears of it first.
+    if (with_all_data) tell(at(before), replica.word());
+    return true;
+}
+
+bool cluster::migrate(chunk_index c, int to, duration each_key) {
+    const int from = owner(c);
+    if (from == nobody || from == to || !at(to).is_primary()) return false;
+    node& source = at(from);
+    node& target = at(to);
+    if (!reach(source, target) || source.migrating.contains(c) || target.importing.contains(c)) return false;
+    if (source.sees.chunks_of(from) <= source.migrating.size() + 1) return false;  // a primary keeps one
+    source.migrating[c] = to;
+    source.announce(c, {.to = to});
+    target.importing[c] = from;
+    world_.log([&] {
+        return "chunk " + std::to_string(c) + " begins to move from " + source.name() + " to " + target.name();
+    });
+    const chunk& moving = world_.keys.chunks()[c];
+    auto m = std::make_shared<migration>(
+        migration{.chunk = c, .from = from, .to = to, .keys = moving.keys, .each_key = each_key});
+    // No more of them can be made at the source from now on.
+    for (const std::size_t record : moving.records) {
+        const std::size_t place = world_.random.below(m->keys.size() + 1);
+        m->keys.insert(m->keys.begin() + static_cast<std::ptrdiff_t>(place), record);
+    }
+    world_.time.after(each_key, [this, m = std::move(m)] { step_migration(m); });
+    return true;
+}
+
+void cluster::step_migration(const std::shared_ptr<migration>& m) {
+    const chunk_index c = m->chunk;
+    node& source = at(m->from);
+    node& target = at(m->to);
+    const bool intact = source.migrating.contains(c) && target.importing.contains(c) && source.is_primary() &&
+                        target.is_primary() && source.sees.owner(c) == m->from;
+    if (!intact) {
+        give_up_migration(c, source, target);
+        return;
+    }
+    if (reach(source, target)) {
+        // Whoever is about to be told that a chunk has gone must not claim it once more with a newer epoch.
+        if (m->next == m->keys.size() && target.handing_over != 0) {
+            world_.time.after(1ms, [this, m] { step_migration(m); });
+            return;
+        }
+        if (m->next == m->keys.size()) {
+            finish_migration(c, source, target);
+            return;
+        }
+        source.hand_over(m->keys[m->next++], target);
+    }
+    world_.time.after(m->each_key, [this, m] { step_migration(m); });
+}
+
+void cluster::finish_migration(chunk_index c, node& from, node& to) {
+    // Keys that were made at the source after their turn cannot be: there, a missing key is asked for at the target.
+    to.importing.erase(c);
+    to.announce(c, {});
+    world_.reads.gained(c, to);
+    to.epoch = ++last_epoch_;
+    ++to.version;
+    claim word = to.word();
+    word.chunks.push_back(c);
+    to.sees.learn(word);
+    has_news_[static_cast<std::size_t>(to.index())] = true;
+    world_.log([&] { return "chunk " + std::to_string(c) + " has moved to " + to.name(); });
+    // The operator tells the source next; until then it goes on sending clients with ASK.
+    ++from.handing_over;
+    world_.time.after(world_.random.between(duration{0}, duration{20ms}), [this, c, source = &from, target = &to] {
+        --source->handing_over;
+        if (!source->runs()) data_was_lost_ = torn_[c] = true;  // it returns without this news, and accepts writes
+        if (!source->runs() || !source->is_primary() || source->sees.owner(c) != source->index()) return;
+        source->migrating.erase(c);
+        source->announce(c, {.to = target->index(), .done = true, .epoch = target->epoch});
+        source->sees.set_owner(c, target->index());
+        ++source->version;
+        has_news_[static_cast<std::size_t>(source->index())] = true;
+        tell(*source, target->word());
+    });
+}
+
+void cluster::give_up_migration(chunk_index c, node& from, node& to) {
+    world_.log([&] { return "chunk " + std::to_string(c) + " stays: a failover came between"; });
+    if (from.migrating.erase(c) != 0) from.announce(c, {});
+    to.importing.erase(c);
+    data_was_lost_ = torn_[c] = true;  // what had moved already
+}
+
+}  // namespace valkeyxx::simulation

@@ -1,0 +1,228 @@
+#include "servers/node.hpp"
+
+#include <algorithm>
+
+#include "servers/request_reader.hpp"
+#include "servers/server.hpp"
+#include "world.hpp"
+
+namespace valkeyxx::simulation {
+
+node::node(world& w, int index, place where)
+    : at{where}, data(w.keys.keys().size()), world_{w}, index_{index}, id_{std::to_string(index)} {
+    id_.insert(0, 40 - id_.size(), '0');
+    begin_history(0);
+    world_.net.listen(at.on_network(), *this);
+}
+
+std::string node::name() const {
+    return "n" + std::to_string(index_) + ".sim";
+}
+
+bool node::cluster_down() const {
+    return isolated || refuses || scheduler::now() < ready_again || (world_.settings.full_coverage && sees.uncovered());
+}
+
+claim node::word() const {
+    claim c{.node = index_, .version = version, .epoch = epoch, .primary = primary, .at = at, .chunks = {}};
+    if (!is_primary()) return c;
+    for (std::size_t i = 0; i < sees.owners().size(); ++i) {
+        if (sees.owners()[i] == index_) c.chunks.push_back(static_cast<chunk_index>(i));
+    }
+    return c;
+}
+
+listener::door node::at_the_door() const noexcept {
+    switch (state_) {
+        case process::up:
+        case process::stopped:
+            return door::open;
+        case process::down:
+            return door::refused;
+        case process::frozen:
+        case process::off:
+            break;
+    }
+    return door::silent;
+}
+
+duration node::latency() noexcept {
+    return world_.random.between(world_.settings.near, world_.settings.far) + distance;
+}
+
+bool node::suffers(fault from) const {
+    const int chance = trouble[static_cast<std::size_t>(from)];
+    if (chance == 0) return false;
+    if (!in_script_) return world_.random.percent(chance);
+    auto& decided = (*in_script_)[static_cast<std::size_t>(from)];
+    if (!decided) decided = world_.random.percent(chance);
+    return *decided;
+}
+
+void node::accepted(const std::shared_ptr<link>& from) {
+    if (suffers(fault::crowded)) {
+        from->reply("-ERR max number of clients reached\r\n");
+        from->close_by_server();
+        return;
+    }
+    from->state().authenticated = world_.settings.client.password.empty() && !suffers(fault::locked_out);
+    from->state().id = ++clients_;
+    from->state().since = scheduler::now();
+    links_.push_back(from);
+}
+
+link* node::client(std::int64_t id) const {
+    const auto found = std::find_if(links_.begin(), links_.end(),
+                                    [id](const auto& l) { return l->open_at_server() && l->state().id == id; });
+    return found == links_.end() ? nullptr : found->get();
+}
+
+void node::heard(link& from) {
+    if (state_ != process::up) return;
+    if (command_time != duration{}) {
+        line_up(from);
+        return;
+    }
+    if (slowness == duration{}) {
+        serve(from);
+        return;
+    }
+    busy_until_ = std::max(busy_until_, scheduler::now()) + slowness;
+    world_.time.at(busy_until_, [this, l = from.shared_from_this()] {
+        if (state_ == process::up) serve(*l);
+    });
+}
+
+void node::serve(link& from) {
+    if (!from.open_at_server()) return;
+    out_.clear();
+    from.read_by_server();
+    std::string& unread = from.state().unread;
+    request_reader requests{unread};
+    while (const auto* words = requests.next()) answer(world_, *this, from.state(), *words, out_);
+    unread.erase(0, requests.consumed());
+    from.reply(out_);
+    close_if_ended(from);
+}
+
+void node::line_up(link& from) {
+    from.read_by_server();
+    session& s = from.state();
+    request_reader requests{std::string_view{s.unread}.substr(s.in_line)};
+    while (requests.next() != nullptr) {
+        busy_until_ = std::max(busy_until_, scheduler::now()) + command_time;
+        world_.time.at(busy_until_, [this, l = from.shared_from_this()] { serve_next(*l); });
+    }
+    s.in_line += requests.consumed();
+    close_if_ended(from);
+}
+
+void node::serve_next(link& from) {
+    if (!from.open_at_server()) return;
+    out_.clear();
+    session& s = from.state();
+    request_reader requests{s.unread};
+    answer(world_, *this, s, *requests.next(), out_);
+    s.unread.erase(0, requests.consumed());
+    s.in_line -= requests.consumed();
+    from.reply(out_);
+    close_if_ended(from);
+}
+
+void node::close_if_ended(link& from) {
+    if (from.ended_by_client() && from.state().in_line == 0) from.close_by_server();
+    if (!from.open_at_server()) std::erase_if(links_, [&](const auto& l) { return l.get() == &from; });
+}
+
+void node::become(process p) {
+    const process before = std::exchange(state_, p);
+    world_.log([&] {
+        static constexpr const char* names[] = {"runs", "is stopped", "is frozen", "has crashed", "is off"};
+        return name() + " " + names[static_cast<std::size_t>(p)];
+    });
+    switch (p) {
+        case process::up:
+            if (before == process::frozen) world_.net.resume(*this);
+            if (before == process::frozen || before == process::stopped) {
+                for (const auto& l : std::vector{links_}) serve(*l);
+            }
+            break;
+        case process::stopped:
+        case process::frozen:
+            break;
+        case process::down:
+            scripts.clear();
+            clients_ = 0;
+            drop_clients();
+            break;
+        case process::off:
+            scripts.clear();
+            clients_ = 0;
+            for (const auto& l : std::exchange(links_, {})) l->vanish();
+            break;
+    }
+}
+
+void node::drop_clients() {
+    for (const auto& l : std::exchange(links_, {})) l->close_by_server();
+}
+
+void node::start_at(place where) {
+    if (where != at) {
+        world_.net.unlisten(at.on_network());
+        at = where;
+        world_.net.listen(at.on_network(), *this);
+    }
+    become(process::up);
+    world_.net.resume(*this);
+}
+
+void node::put(std::size_t key, holding now, bool moved) {
+    log.push_back({.when = scheduler::now(), .key = key, .now = std::move(now), .moved = moved});
+    apply(log.back());
+}
+
+const std::string& node::read(std::size_t key) const {
+    static const std::string nothing;
+    if (key >= data.size()) return nothing;
+    const holding& h = data[key];
+    return h.until == std::chrono::milliseconds{} || date() < h.until ? h.value : nothing;
+}
+
+void node::write(std::size_t key, std::string value) {
+    put(key, {.value = std::move(value), .until = {}, .effects = data[key].effects, .writes = data[key].writes});
+}
+
+void node::write_for(std::chrono::milliseconds time, std::size_t key, std::string value) {
+    put(key, {.value = std::move(value), .until = date() + time, .effects = {}});
+}
+
+void node::note_effect(std::size_t key, std::uint64_t execution) {
+    holding h = data[key];
+    h.effects = world_.commands.pasts().after(h.effects, execution);
+    put(key, std::move(h));
+}
+
+void node::note_writes(std::size_t key, past writes) {
+    holding h = data[key];
+    h.writes = writes;
+    put(key, std::move(h));
+}
+
+void node::hand_over(std::size_t key, node& to) {
+    holding h = key < data.size() ? data[key] : holding{};
+    const holding there = key < to.data.size() ? to.data[key] : holding{};
+    h.effects = world_.commands.pasts().joined(h.effects, there.effects);
+    h.writes = world_.reads.pasts().joined(h.writes, there.writes);
+    if (read(key).empty()) {  // if it was made meanwhile, then there
+        h.value = there.value;
+        h.until = there.until;
+    } else if (h.until != std::chrono::milliseconds{}) {
+        h.until += to.date() - date();  // what is sent is the time that is left
+    }
+    if (h.value.empty() && h.effects == past{} && h.writes == past{}) return;
+    to.put(key, std::move(h), true);
+    put(key, {}, true);
+}
+
+}  // namespace valkeyxx::simulation

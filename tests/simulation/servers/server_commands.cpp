@@ -1,0 +1,291 @@
+#include "servers/server_commands.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+
+#include "servers/cluster_words.hpp"
+#include "servers/once.hpp"
+#include "servers/replies.hpp"
+#include "servers/scripts.hpp"
+#include "servers/server.hpp"
+#include "servers/transactions.hpp"
+#include "world.hpp"
+
+namespace valkeyxx::simulation {
+namespace {
+
+// ---- connection ----
+
+void hello(call& c) {
+    if (!c.w.settings.knows_hello) {
+        reply::error(c.out, "ERR unknown command 'HELLO', with args beginning with: '3' ");
+        return;
+    }
+    for (std::size_t i = 2; i < c.words.size(); ++i) {
+        if (c.words[i] == "AUTH") {
+            if (c.word(i + 2) != c.w.settings.client.password || c.n.suffers(fault::locked_out)) {
+                reply::error(c.out, "WRONGPASS invalid username-password pair or user is disabled.");
+                return;
+            }
+            c.s.authenticated = true;
+            i += 2;
+        } else if (c.words[i] == "SETNAME") {
+            ++i;
+        }
+    }
+    if (!c.s.authenticated && (!c.w.settings.client.password.empty() || c.n.suffers(fault::locked_out))) {
+        reply::error(c.out, "NOAUTH HELLO must be called with the client already authenticated");
+        return;
+    }
+    if (c.words.size() > 1) c.s.protocol = c.words[1] == "3" ? 3 : 2;
+    reply::map(c.out, 6, c.s.protocol);
+    reply::bulk(c.out, "id");
+    reply::integer(c.out, c.s.id);
+    for (const char* text : {"server", "valkey", "version", "8.0.1"}) reply::bulk(c.out, text);
+    reply::bulk(c.out, "proto");
+    reply::integer(c.out, c.s.protocol);
+    for (const char* text : {"mode", c.w.settings.single ? "standalone" : "cluster"}) reply::bulk(c.out, text);
+    reply::bulk(c.out, "availability_zone");
+    reply::bulk(c.out, c.n.zone());
+}
+
+void auth(call& c) {
+    if (c.words.back() != c.w.settings.client.password || c.n.suffers(fault::locked_out)) {
+        reply::error(c.out, "WRONGPASS invalid username-password pair or user is disabled.");
+        return;
+    }
+    c.s.authenticated = true;
+    reply::simple(c.out, "OK");
+}
+
+void ok(call& c) {
+    reply::simple(c.out, "OK");
+}
+// LIST ID and KILL ID, of one client; all else is taken note of.
+void client(call& c) {
+    const bool list = c.word(1) == "LIST";
+    if ((!list && c.word(1) != "KILL") || c.word(2) != "ID") {
+        ok(c);
+        return;
+    }
+    std::int64_t id = 0;
+    std::from_chars(c.word(3).data(), c.word(3).data() + c.word(3).size(), id);
+    link* const other = c.n.client(id);
+    if (!list) {
+        reply::integer(c.out, other != nullptr ? 1 : 0);
+        if (other != nullptr) other->close_by_server();
+        return;
+    }
+    std::string line;
+    if (other != nullptr) {
+        const auto age = std::chrono::floor<std::chrono::seconds>(scheduler::now() - other->state().since).count();
+        line = "id=" + std::to_string(id) + " age=" + std::to_string(age) +
+               " flags=N qbuf=" + std::to_string(other->unanswered()) + " argv-mem=0 obl=0 oll=0\n";
+    }
+    reply::bulk(c.out, line);
+}
+void asking(call& c) {
+    c.s.asking = true;
+    ok(c);
+}
+void read_only(call& c) {
+    c.s.read_only = true;
+    ok(c);
+}
+void read_write(call& c) {
+    c.s.read_only = false;
+    ok(c);
+}
+void ping(call& c) {
+    if (c.words.size() == 1) {
+        reply::simple(c.out, "PONG");
+        return;
+    }
+    executed(c, 0);
+    reply::bulk(c.out, c.words[1]);
+}
+
+// ---- data ----
+
+void numbered(call& c, std::int64_t result) {
+    executed(c, result);
+    reply::integer(c.out, c.number * reply_unit + result);
+}
+
+void get(call& c) {
+    const std::string& value = c.n.read(c.keys[0]);
+    executed(c, 0);
+    c.w.reads.read(c);
+    reply::bulk(c.out, "#" + std::to_string(c.number) + "|" + value);
+}
+
+void set(call& c) {
+    executed(c, 0);
+    c.n.write(c.keys[0], std::string{c.word(2)});
+    c.w.reads.wrote(c);
+    reply::simple(c.out, "OK #" + std::to_string(c.number));
+}
+
+void mset(call& c) {
+    executed(c, 0);
+    for (std::size_t i = 1; i + 1 < c.words.size(); i += 2)
+        c.n.write(c.w.keys.find(c.words[i]), std::string{c.words[i + 1]});
+    c.w.reads.wrote(c);
+    reply::simple(c.out, "OK #" + std::to_string(c.number));
+}
+
+void append(call& c) {
+    numbered(c, append_to(c, c.word(2)));
+}
+
+void incr(call& c) {
+    std::int64_t n = 0;
+    const std::string& value = c.n.read(c.keys[0]);
+    std::from_chars(value.data(), value.data() + value.size(), n);
+    c.n.write(c.keys[0], std::to_string(++n));
+    c.w.reads.wrote(c);
+    numbered(c, n);
+}
+
+void del(call& c) {
+    std::int64_t gone = 0;
+    for (const std::size_t k : c.keys) {
+        if (c.n.read(k).empty()) continue;
+        c.n.write(k, {});
+        ++gone;
+    }
+    c.w.reads.wrote(c);
+    numbered(c, gone);
+}
+
+void mget(call& c) {
+    executed(c, 0);
+    c.w.reads.read(c);
+    reply::array(c.out, c.words.size() - 1);
+    for (std::size_t i = 1; i < c.words.size(); ++i) {
+        const std::size_t k = c.w.keys.find(c.words[i]);
+        if (k == keyspace::none) {  // the command's number
+            reply::bulk(c.out, c.words[i]);
+        } else if (c.n.read(k).empty()) {
+            reply::null(c.out, c.s.protocol);
+        } else {
+            reply::bulk(c.out, c.n.read(k));
+        }
+    }
+}
+
+void dbsize(call& c) {
+    std::int64_t count = 0;
+    for (std::size_t k = 0; k < c.w.keys.keys().size(); ++k) count += !c.n.read(k).empty();
+    numbered(c, count);
+}
+
+// ---- the server and its cluster ----
+
+void role(call& c) {
+    if (c.n.is_primary()) c.w.told.forget();  // the client may have taken it for a replica
+    words::role(c.w, c.n, c.out);
+}
+void information(call& c) {
+    if (c.words.size() == 2 && c.word(1) == "REPLICATION") {
+        if (c.n.is_primary()) c.w.told.says_primary(c.n.index());
+        c.w.reads.sampled(c.n);
+        words::replication_information(c.w, c.n, c.out);
+    } else {
+        words::information(c.w, c.n, c.out);
+    }
+}
+void cluster_command(call& c) {
+    if (c.w.settings.single) {
+        reply::error(c.out, "ERR This instance has cluster support disabled");
+        return;
+    }
+    c.w.told.told_slots();
+    if (!words::cluster(c.w, c.n, c.s, c.word(1), c.out)) {
+        reply::error(c.out, "ERR unknown subcommand '" + std::string{c.word(1)} + "'. Try CLUSTER HELP.");
+    }
+}
+
+constexpr std::array<known_command, 24> known_commands{{
+    {"GET", get, first_key | reads},
+    {"SET", set, first_key | writes | needs_memory},
+    {"MSET", mset, pairs | writes | needs_memory},
+    {"INCR", incr, first_key | writes | needs_memory},
+    {"APPEND", append, first_key | writes | needs_memory},
+    {"MGET", mget, all_keys | reads},
+    {"DEL", del, all_keys | writes},
+    {"PING", ping, none},
+    {"CLUSTER", cluster_command, always},
+    {"ASKING", asking, none},
+    {"HELLO", hello, always | while_busy | before_login},
+    {"AUTH", auth, always | while_busy | before_login},
+    {"CLIENT", client, always},
+    {"READONLY", read_only, always},
+    {"READWRITE", read_write, always},
+    {"ROLE", role, always},
+    {"INFO", information, always},
+    {"DBSIZE", dbsize, reads},
+    {"SELECT", ok, always},
+    {"MULTI", transactions::begin, always | while_busy},
+    {"EXEC", transactions::run, always},
+    {"DISCARD", transactions::discard, always | while_busy},
+    {"EVAL", scripts::run, numbered_keys | while_stale},
+    {"EVALSHA", scripts::run, numbered_keys | while_stale},
+}};
+
+}  // namespace
+
+// It counts if the node has the slot, whatever the node itself believes: what others take in is lost when they hear of
+// it. A read also counts where ASK has led it.
+void executed(call& c, std::int64_t result) {
+    if (!c.w.commands.known(c.number)) return;
+    const chunk_index chunk = c.keys.empty() ? 0 : c.w.keys.chunk_with(c.keys[0]);
+    const bool reads = !changes_its_key(c.w.commands.of(c.number).what);
+    const bool asked = reads && c.s.asking && c.n.importing.contains(chunk);
+    const bool counts = !c.keys.empty() && (asked || c.w.nodes.owner(chunk) == c.n.index());
+    const auto execution = c.w.commands.executed(c.number, result, counts);
+    const record& r = c.w.commands.of(c.number);
+    if (changes_its_key(r.what)) c.n.note_effect(r.key, execution);
+}
+
+std::int64_t append_to(call& c, std::string_view token) {
+    std::string value = c.n.read(c.keys[0]);
+    value += token;
+    const auto size = static_cast<std::int64_t>(value.size());
+    c.n.write(c.keys[0], std::move(value));
+    c.w.reads.wrote(c);
+    return size;
+}
+
+const known_command* find_command(std::string_view name) {
+    const auto same = [name](const known_command& k) {
+        return k.name.size() == name.size() && std::equal(name.begin(), name.end(), k.name.begin(), [](char a, char b) {
+                   return (a >= 'a' && a <= 'z' ? a - 'a' + 'A' : a) == b;
+               });
+    };
+    const auto found = std::find_if(known_commands.begin(), known_commands.end(), same);
+    return found == known_commands.end() ? nullptr : &*found;
+}
+
+void add_keys(call& c, const std::vector<std::string_view>& words, unsigned traits) {
+    std::size_t first = 1;
+    std::size_t end = (traits & (all_keys | pairs)) != 0 ? words.size() : (traits & first_key) != 0 ? 2 : 0;
+    if ((traits & numbered_keys) != 0) {
+        first = 3;
+        std::size_t count = 0;
+        std::from_chars(words[2].data(), words[2].data() + words[2].size(), count);
+        end = first + count;
+    }
+    for (std::size_t i = first; i < end; i += (traits & pairs) != 0 ? 2 : 1) {
+        const std::uint16_t slot = key_slot(words[i]);
+        c.crosses_slots = c.crosses_slots || (c.slot && *c.slot != slot);
+        c.slot = c.slot.value_or(slot);
+        const bool record = (traits & numbered_keys) != 0 && once::is_record(words[i]);
+        const std::size_t key = record ? c.w.keys.record(words[i]) : c.w.keys.find(words[i]);
+        if (key == keyspace::none || std::find(c.keys.begin(), c.keys.end(), key) != c.keys.end()) continue;
+        c.keys.push_back(key);
+    }
+}
+
+}  // namespace valkeyxx::simulation
