@@ -22,6 +22,12 @@ class timer : public boost::asio::basic_waitable_timer<clock, boost::asio::wait_
     using basic_waitable_timer::basic_waitable_timer;
 };
 
+/// While it exists, the event loop waits for work instead of ending.
+class work_guard : public boost::asio::executor_work_guard<context::executor_type> {
+  public:
+    explicit work_guard(context& loop) noexcept : executor_work_guard{loop.get_executor()} {}
+};
+
 /// Runs the handler that `make()` returns once, from the event loop, even if memory for it cannot be allocated now. A
 /// failed attempt consumes the handler, so `make` may be called twice.
 template <class Make>

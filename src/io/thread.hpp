@@ -10,4 +10,8 @@ namespace valkeyxx::io {
 using thread = std::thread;
 using system::start_thread;
 
+inline thread::id this_thread_id() noexcept {
+    return std::this_thread::get_id();
+}
+
 }  // namespace valkeyxx::io

@@ -223,7 +223,7 @@ struct client::state {
         "not sent, since the client's thread was busy until the deadline: with a decoder or an observer, perhaps";
 
     io::context loop;
-    boost::asio::executor_work_guard<io::context::executor_type> busy{loop.get_executor()};
+    io::work_guard busy{loop};
     std::shared_ptr<clients::engine> engine;
     clients::leader_follower waiters;
     io::time_point last_look{};

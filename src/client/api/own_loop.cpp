@@ -2,11 +2,10 @@
 
 #include "io/context.hpp"
 #include "io/event.hpp"
-#include "io/thread.hpp"
 
 namespace valkeyxx::clients {
 
-own_loop::own_loop() : context_{std::make_shared<io::context>(1)}, busy_{context_->get_executor()} {}
+own_loop::own_loop() : context_{std::make_shared<io::context>(1)}, busy_{*context_} {}
 
 own_loop::~own_loop() {
     busy_.reset();
@@ -14,7 +13,7 @@ own_loop::~own_loop() {
     // in the second step, because the function that it is running now may still post something.
     io::post(*context_, [loop = context_.get()] { io::post(*loop, [loop] { loop->stop(); }); });
     if (!thread_.joinable()) return;
-    if (thread_.get_id() == std::this_thread::get_id()) {
+    if (thread_.get_id() == io::this_thread_id()) {
         thread_.detach();
     } else {
         thread_.join();
@@ -26,7 +25,7 @@ void own_loop::start() {
 }
 
 void own_loop::finish_posted() {
-    if (thread_.get_id() == std::this_thread::get_id() || context_->stopped()) return;
+    if (thread_.get_id() == io::this_thread_id() || context_->stopped()) return;
     io::event reached;
     io::post(*context_, [&reached] { reached.set(io::event::news::done); });
     reached.wait();

@@ -4,9 +4,9 @@
 #pragma once
 
 #include <memory>
-#include <thread>
 
 #include "io/context.hpp"
+#include "io/thread.hpp"
 
 namespace valkeyxx::clients {
 
@@ -30,8 +30,8 @@ class own_loop {
 
   private:
     std::shared_ptr<io::context> context_;
-    boost::asio::executor_work_guard<io::context::executor_type> busy_;
-    std::thread thread_;
+    io::work_guard busy_;
+    io::thread thread_;
 };
 
 }  // namespace valkeyxx::clients

@@ -2,9 +2,9 @@
 #include "features/exactly_once/once_dialogue.hpp"
 
 #include <algorithm>
-#include <exception>
-#include <random>
 #include <utility>
+
+#include "io/seed.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -14,18 +14,6 @@ using namespace std::chrono_literals;
 // For how long other connections do not try credentials that were refused. Too many attempts could lock the user out.
 constexpr auto first_refusal = 10ms;
 constexpr auto longest_refusal = 1000ms;
-
-// The records of once_calls rely on it: no two clients may have the same one.
-std::uint64_t fresh_seed(const void* salt) {
-    try {
-        std::random_device device;
-        return std::uint64_t{device()} << 32U | device();
-    } catch (const std::exception&) {
-        // The system has no source of random numbers.
-    }
-    const auto now = static_cast<std::uint64_t>(io::clock::now().time_since_epoch().count());
-    return now ^ (reinterpret_cast<std::uintptr_t>(salt) * 0x9E3779B97F4A7C15ULL);
-}
 
 config with_exceptions_caught(config settings, const exception_count& thrown) {
     settings.address_remap = catching(std::move(settings.address_remap), thrown);
@@ -48,7 +36,7 @@ connection_context::connection_context(io::context& loop, config settings, detai
       drive_{how},
       has_waiters_{how == drive::by_waiters},
       connect_commands_{protocol::encode_connect_commands(config_.on_connect)},
-      router_{seed != 0 ? seed : fresh_seed(this),
+      router_{seed != 0 ? seed : io::fresh_seed(this),
               // Without discovery, all addresses are from the user.
               servers == detail::layout::one_server || servers == detail::layout::sentinels ? nullptr
                                                                                             : config_.address_remap},

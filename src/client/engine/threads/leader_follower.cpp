@@ -57,7 +57,7 @@ bool leader_follower::sleep(std::unique_lock<std::mutex>& lock, waiter& w, io::t
 
 void leader_follower::drive(std::unique_lock<std::mutex>& lock, waiter& w, io::time_point deadline) {
     driver_ = &w;
-    driving_thread_ = std::this_thread::get_id();
+    driving_thread_ = io::this_thread_id();
     lock.unlock();
     engine_.loop().run_one_until(deadline);
     lock.lock();
@@ -80,7 +80,7 @@ void leader_follower::finish(waiter& w) noexcept {
         (reads_replies_ ? answered_ : called_).push_back(w);
     } else if (sleeps) {
         w.wake_.set(io::event::news::done);
-    } else if (&w == driver_ && driving_thread_ != std::this_thread::get_id()) {
+    } else if (&w == driver_ && driving_thread_ != io::this_thread_id()) {
         // Another thread has received the reply for the driver, which sleeps in the event loop. Only an event wakes it
         // there.
         io::post(engine_.loop(), [] {});

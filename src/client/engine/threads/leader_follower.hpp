@@ -19,7 +19,6 @@
 #include <cstdint>
 #include <mutex>
 #include <span>
-#include <thread>
 
 #include <boost/intrusive/list.hpp>
 
@@ -147,7 +146,7 @@ class leader_follower final : private completion {
     waiters called_;  // if there are any, run() will be called
     io::wake_group group_;
     waiter* driver_ = nullptr;
-    std::thread::id driving_thread_;
+    io::thread::id driving_thread_;
     io::event driver_left_;
     int guests_ = 0;
     std::condition_variable all_left_;
