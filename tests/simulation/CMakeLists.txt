@@ -8,8 +8,8 @@ file(CREATE_LINK ${PROJECT_SOURCE_DIR}/src/client ${root}/client SYMBOLIC)
 set(pure_modules valkeyxx_part_logic valkeyxx_part_commands valkeyxx_part_setup)
 
 file(GLOB_RECURSE client CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/client/*.cpp)
-# The public interfaces need a real event loop or threads; the simulation is an interface of its own.
-list(FILTER client EXCLUDE REGEX "/api/|/leader_follower")
+# optimistic() reads the real clock in a public header.
+list(FILTER client EXCLUDE REGEX "/api/optimistic")
 add_library(valkeyxx_client_simulated OBJECT ${client})
 target_include_directories(valkeyxx_client_simulated PUBLIC ${CMAKE_CURRENT_SOURCE_DIR} ${root})
 target_link_libraries(valkeyxx_client_simulated PUBLIC ${pure_modules} Boost::headers)
@@ -19,7 +19,7 @@ target_compile_options(valkeyxx_client_simulated PRIVATE -O1)  # -O3 takes twice
 target_compile_options(valkeyxx_client_simulated PUBLIC -UNDEBUG)  # the assertions are checked in every build
 valkeyxx_unoptimized_with_sanitizers(valkeyxx_client_simulated)
 
-file(GLOB simulation CONFIGURE_DEPENDS *.cpp faults/*.cpp fleet/*.cpp io/*.cpp network/*.cpp servers/*.cpp)
+file(GLOB simulation CONFIGURE_DEPENDS *.cpp faults/*.cpp fleet/*.cpp io/*.cpp machine/*.cpp network/*.cpp servers/*.cpp)
 add_executable(valkeyxx_simulation ${simulation})
 target_link_libraries(valkeyxx_simulation PRIVATE valkeyxx_client_simulated ${pure_modules} Boost::headers)
 valkeyxx_compiled_together(valkeyxx_simulation 100)

@@ -41,6 +41,8 @@ std::string wrong_value(const world& w, std::size_t key, std::string_view value)
         }
         case content::counter:
             return value.find_first_not_of("0123456789") == std::string_view::npos ? "" : "no number";
+        case content::queue:
+            break;
     }
     return {};
 }

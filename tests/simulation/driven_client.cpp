@@ -207,7 +207,7 @@ std::shared_ptr<driven_client::stream> driven_client::make_stream() {
     return std::make_shared<stream>();
 }
 
-driven_client::driven_client(world& w) : world_{w}, loop_{w.time, w.net} {
+driven_client::driven_client(world& w) : world_{w}, loop_{event_loop::run_by::scheduler} {
     config settings = w.settings.client;
     // For its sake the client asks servers whether they may forget records, so that the run would be another one.
     const bool once = settings.repeat == repeat_policy::exactly_once || w.settings.once_percent != 0;

@@ -66,6 +66,7 @@ bool history::was_told(command_number n, const std::string& why) const {
 }
 
 std::shared_ptr<void> history::run_together(const std::vector<command_number>& all) {
+    if (records_.empty()) return nullptr;  // the callers of this run do not number their commands
     const command_number first = all.empty() || !known(all.front()) ? 0 : of(all.front()).transaction;
     const auto belongs = [&](std::size_t i) { return all[i] == first + i && of(all[i]).transaction == first; };
     bool whole = first != 0;

@@ -52,8 +52,22 @@ enum class fault : std::uint8_t {
     unlink,           ///< its link is down
     restart_primary,  ///< it is back before a failover, with another replication ID
     move_and_return,  ///< slots leave and return soon, and replicas stall in between
+    // Only in plans for the laws.
+    slow_command,    ///< a node runs one command for long, but not so long that it is replaced
+    pause_writes,    ///< CLIENT PAUSE WRITE
+    forget,          ///< a proxy forgets all open connections, and tells nobody; new ones work
+    distant,         ///< round trips to a node take longer
+    freeze_client,   ///< no thread of the client's process runs
+    reuse_address,   ///< a node ends, and a node of another deployment gets its address
+    remove_node,     ///< a node is replaced and taken out of its cluster, and goes on running
+    isolate_node,    ///< a node loses the rest of its cluster for good, and the client still reaches it
+    sentinel_crash,  ///< a sentinel ends, and returns
+    sentinel_stop,   ///< a sentinel does not answer for a while
+    sentinels_anew,  ///< all servers and sentinels start again at new addresses, with epoch 0
 };
-inline constexpr std::size_t fault_kinds = 36;
+inline constexpr std::size_t fault_kinds = 47;
+/// What `distant` adds to one way at most.
+inline constexpr std::chrono::milliseconds longest_detour{100};
 inline constexpr auto common_fault_kinds = static_cast<std::size_t>(fault::stall);
 std::string_view to_string(fault f) noexcept;
 
@@ -80,9 +94,11 @@ struct plan {
     bool single = false;     ///< one server without cluster mode, and a client for such a one
     bool any_slots = false;  ///< a command for that server may have keys of several slots
     std::size_t shards = 3;
-    std::size_t replicas = 1;  ///< of each
+    std::size_t replicas = 1;   ///< of each
+    std::size_t sentinels = 0;  ///< watch over the single server and its replicas
     std::size_t chunks = 8;
     std::size_t keys = 16;
+    std::size_t queues = 0;  ///< pairs of lists, each pair in one slot
     duration node_timeout{};
     duration gossip{};        ///< how often news is passed on
     int gossip_percent = 50;  ///< of the news arrives each time
@@ -94,7 +110,8 @@ struct plan {
     bool stale_reads = true;  ///< replica-serve-stale-data
     bool host_names = false;  ///< nodes are known by names, not addresses
     bool knows_hello = true;
-    bool remapped = false;               ///< nodes speak of each other by addresses that the client cannot reach
+    bool waits_for_all = false;  ///< WAIT counts all that the server had at the last command, as before Redis 7.2
+    bool remapped = false;       ///< nodes speak of each other by addresses that the client cannot reach
     std::vector<std::string> forbidden;  ///< commands of the client's own that its user may never run
     network::settings wire;
 

@@ -64,6 +64,7 @@ encoded_command workload::make_plain(std::uint32_t caller, std::size_t key_numbe
                 r.what = operation::append;
                 break;
             case content::counter:
+            case content::queue:
                 r.what = operation::incr;
                 break;
         }

@@ -4,9 +4,15 @@
 
 namespace valkeyxx::simulation {
 
-world::world(plan p, trace::mode m)
-    : settings{std::move(p)}, log{m}, random{settings.seed}, keys{random, settings.chunks, settings.keys} {
+surroundings::surroundings(const plan& p, trace::mode m)
+    : log{m}, random{p.seed}, net{time, random, p.wire}, keys{random, p.chunks, p.keys, p.queues} {}
+
+world::world(plan p, trace::mode m) : settings{std::move(p)}, common{std::make_shared<surroundings>(settings, m)} {
     scheduler::set_client_clock(settings.client_clock);
+}
+
+world::world(world* first) : settings{first->settings}, common{first->common}, deployment{1}, neighbour{first} {
+    first->neighbour = this;
 }
 
 }  // namespace valkeyxx::simulation

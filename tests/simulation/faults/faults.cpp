@@ -42,7 +42,18 @@ constexpr std::array<std::string_view, fault_kinds> fault_names{"crash",
                                                                 "lag",
                                                                 "unlink",
                                                                 "restart_primary",
-                                                                "move_and_return"};
+                                                                "move_and_return",
+                                                                "slow_command",
+                                                                "pause_writes",
+                                                                "forget",
+                                                                "distant",
+                                                                "freeze_client",
+                                                                "reuse_address",
+                                                                "remove_node",
+                                                                "isolate_node",
+                                                                "sentinel_crash",
+                                                                "sentinel_stop",
+                                                                "sentinels_anew"};
 
 constexpr std::array holding_up{fault::hold_up, fault::stop,       fault::freeze, fault::half_open, fault::cut_client,
                                 fault::split,   fault::power_loss, fault::slow,   fault::outage};
@@ -86,7 +97,7 @@ node* faults::running_node(bool primary) {
     std::vector<node*> fit;
     for (std::size_t i = 0; i < world_.nodes.size(); ++i) {
         node& n = world_.nodes.at(static_cast<int>(i));
-        if (n.runs() && (n.is_primary() || !primary)) fit.push_back(&n);
+        if (n.runs() && !n.left_out && (n.is_primary() || !primary)) fit.push_back(&n);
     }
     return fit.empty() ? nullptr : world_.random.one_of(fit);
 }
@@ -95,7 +106,7 @@ node* faults::running_replica() {
     std::vector<node*> fit;
     for (std::size_t i = 0; i < world_.nodes.size(); ++i) {
         node& n = world_.nodes.at(static_cast<int>(i));
-        if (n.runs() && !n.is_primary()) fit.push_back(&n);
+        if (n.runs() && !n.left_out && !n.is_primary()) fit.push_back(&n);
     }
     return fit.empty() ? nullptr : world_.random.one_of(fit);
 }
@@ -125,7 +136,7 @@ bool faults::split(duration length) {
     std::vector<node*> cut;
     for (std::size_t i = 0; i < alone; ++i) {
         node& n = any_node();
-        n.group = 1;
+        if (!n.left_out) n.group = 1;
         world_.log([&] { return n.name() + " is with the minority"; });
         if (with_client && !n.cut) {
             world_.nodes.cut_client(n, true);
@@ -206,7 +217,7 @@ void faults::heal() {
         n.trouble = {};
         n.forbidden.clear();
         n.slowness = n.distance = {};
-        n.group = 0;
+        if (!n.left_out) n.group = 0;
         world_.nodes.cut_client(n, false);
         switch (n.state()) {
             case process::up:
@@ -225,6 +236,8 @@ void faults::heal() {
     // With many replicas to read from, a dead connection may be met late: then a read is lost to it long after.
     if (world_.settings.replicas_may_answer()) world_.net.tell_of_dead_links();
     world_.nodes.publish_names();
+    for (const auto& each : world_.sentinels.all()) each->become(process::up);
+    world_.sentinels.publish_names();
     world_.log([] { return std::string{"the faults are over"}; });
 }
 
@@ -279,6 +292,7 @@ bool faults::begin(const planned_fault& f) {
         case fault::migrate:
             return migrate(f.length);
         case fault::manual_failover:
+            if (world_.settings.single) return switch_primary();
             n = running_replica();
             return n != nullptr && world_.nodes.promote(*n, world_.random.percent(80));
         case fault::restart_elsewhere:
@@ -311,7 +325,10 @@ bool faults::begin(const planned_fault& f) {
                 world_.net.name(world_.nodes.at(static_cast<int>(i)).name(), {});
             }
             world_.net.name("seed.sim", {});
-            later(f.length, [this] { world_.nodes.publish_names(); });
+            later(f.length, [this] {
+                world_.nodes.publish_names();
+                world_.sentinels.publish_names();
+            });
             return true;
         case fault::disk_full:
         case fault::memory_full:
@@ -331,6 +348,26 @@ bool faults::begin(const planned_fault& f) {
             return restart_primary(f.length);
         case fault::move_and_return:
             return move_and_return(f.length);
+        case fault::slow_command:
+            n = running_node(world_.random.percent(90));
+            return n != nullptr &&
+                   suspend(*n, process::stopped, std::min(f.length, world_.settings.node_timeout * 3 / 4));
+        case fault::pause_writes:
+        case fault::forget:
+        case fault::distant:
+        case fault::freeze_client:
+            return disturb(f.kind, f.length);
+        case fault::reuse_address:
+            return reuse_address(f.length);
+        case fault::remove_node:
+        case fault::isolate_node:
+            return leave_out(f.kind == fault::remove_node);
+        case fault::sentinel_crash:
+            return end_sentinel(process::down, f.length);
+        case fault::sentinel_stop:
+            return end_sentinel(process::stopped, f.length);
+        case fault::sentinels_anew:
+            return begin_sentinels_anew();
     }
     return false;
 }

@@ -41,6 +41,12 @@ class faults {
     bool hold_back_replica(fault kind, duration length);
     bool restart_primary(duration length);
     bool move_and_return(duration length);
+    bool switch_primary();
+    bool disturb(fault kind, duration length);
+    bool reuse_address(duration length);
+    bool leave_out(bool forgets);
+    bool end_sentinel(process how, duration length);
+    bool begin_sentinels_anew();
     void later(duration length, task<> undo);
 
     node& any_node();

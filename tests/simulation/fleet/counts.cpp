@@ -3,6 +3,7 @@
 #include <chrono>
 
 #include "servers/server.hpp"
+#include "servers/server_commands.hpp"
 
 namespace valkeyxx::simulation::fleet {
 namespace {
@@ -17,9 +18,7 @@ bool is_handshake(const std::vector<std::string_view>& words) {
 
 counter::counter(world& w, std::size_t seconds) : world_{w}, table_(seconds, std::vector<count>(w.nodes.size())) {
     w.net.on_dial = [this](const listener& to) { add(static_cast<const node&>(to).index(), &count::connects); };
-    w.on_answer = [this](const node& by, const auto& words, std::string_view reply) {
-        answered(by.index(), words, reply);
-    };
+    w.on_answer = [this](const call& c, std::string_view reply) { answered(c.n.index(), c.words, reply); };
 }
 
 counter::~counter() {

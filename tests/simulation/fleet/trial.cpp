@@ -39,7 +39,7 @@ measurements run_trial(const fleet_size& size, const scenario& which, std::uint6
         const auto end = i + 1 < faults.incidents.size() ? faults.incidents[i + 1].begin : faults.length;
         recoveries.emplace_back(w, faults.incidents[i], end, size.clients);
     }
-    io::context loop{w.time, w.net};
+    io::context loop{event_loop::run_by::scheduler};
     std::vector<member> clients;
     clients.reserve(size.clients);
     for (std::size_t i = 0; i < size.clients; ++i) clients.emplace_back(w, loop);

@@ -1,10 +1,11 @@
-// The simulated network has only TCP.
+// The simulated network has only TCP. Asio's header for that would bring its event loop with it.
 #pragma once
 
-#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/ip/basic_endpoint.hpp>
 
 namespace valkeyxx::io {
 
-using address = boost::asio::ip::tcp::endpoint;
+struct simulated_tcp;
+using address = boost::asio::ip::basic_endpoint<simulated_tcp>;
 
 }  // namespace valkeyxx::io

@@ -19,8 +19,11 @@ std::optional<stream::address> stream::address_of(const endpoint& at) {
 
 void stream::resolve(const endpoint& at, std::function<void(std::error_code, std::vector<address>)> done) {
     resolving_ = std::make_shared<resolving>(std::move(done));
-    loop_.net().resolve(at, [waiting = resolving_](std::error_code ec, std::vector<address> found) {
-        if (waiting->done) std::exchange(waiting->done, nullptr)(ec, std::move(found));
+    auto& net = simulation::machine::current().net();
+    net.resolve(at, [loop = loop_, waiting = resolving_](std::error_code ec, std::vector<address> found) {
+        loop->socket_is_ready([waiting, ec, found = std::move(found)]() mutable {
+            if (waiting->done) std::exchange(waiting->done, nullptr)(ec, std::move(found));
+        });
     });
 }
 
@@ -29,11 +32,23 @@ void stream::connect(const address& to, std::function<void(std::error_code)> don
     cancel_dialling();
     dialling_ = std::make_shared<simulation::dialling>();
     dialling_->into = &link_;
-    dialling_->done = [d = dialling_.get(), done = std::move(done)](std::error_code ec, const auto& made) {
+    dialling_->done = [d = dialling_.get(), loop = loop_, done = std::move(done)](std::error_code ec,
+                                                                                  const auto& made) {
         if (d->into != nullptr) *d->into = made;
-        done(ec);  // may destroy this stream
+        loop->socket_is_ready([done, ec] { done(ec); });  // may destroy this stream
     };
-    loop_.net().dial(to, dialling_);
+    simulation::machine::current().net().dial(to, dialling_);
+}
+
+void stream::connected(const tcp_options& how) {
+    link_->set_timeouts(how.keepalive, how.user_timeout);
+}
+
+transfer stream::read_blocking(std::span<char> into, std::mutex& held) noexcept {
+    held.unlock();
+    link_->wait_readable_until(clock::now() + slice_);
+    held.lock();
+    return read(into);
 }
 
 transfer stream::read(std::span<char> into) noexcept {
@@ -48,12 +63,18 @@ transfer stream::write(std::string_view bytes) noexcept {
     return link_->write(bytes);
 }
 
+stream::handler stream::by_loop(handler ready) const {
+    return [loop = loop_, ready = std::move(ready)](boost::system::error_code ec) mutable {
+        loop->socket_is_ready([ready = std::move(ready), ec]() mutable { ready(ec); });
+    };
+}
+
 void stream::await_readable(handler ready) {
-    link_->await_readable(std::move(ready));
+    link_->await_readable(by_loop(std::move(ready)));
 }
 
 void stream::await_writable(handler ready) {
-    link_->await_writable(std::move(ready));
+    link_->await_writable(by_loop(std::move(ready)));
 }
 
 void stream::interrupt() noexcept {
@@ -63,14 +84,14 @@ void stream::interrupt() noexcept {
 void stream::cancel_dialling() noexcept {
     if (!dialling_ || !dialling_->done) return;
     dialling_->into = nullptr;
-    post(loop_, [d = dialling_, given_up = std::exchange(dialling_->done, {})]() mutable {
+    loop_->post([d = dialling_, given_up = std::exchange(dialling_->done, {})]() mutable {
         given_up(std::make_error_code(std::errc::operation_canceled), nullptr);
     });
 }
 
 void stream::close() noexcept {
     if (resolving_ && resolving_->done) {
-        post(loop_, [given_up = std::exchange(resolving_->done, nullptr)] {
+        loop_->post([given_up = std::exchange(resolving_->done, nullptr)] {
             given_up(std::make_error_code(std::errc::operation_canceled), {});
         });
     }

@@ -43,7 +43,7 @@ class stream {
   public:
     using address = io::address;
 
-    explicit stream(context& loop) : loop_{loop} {}
+    explicit stream(context& loop) : loop_{loop.loop()} {}
     stream(const stream&) = delete;
     stream& operator=(const stream&) = delete;
     ~stream() { close(); }
@@ -54,20 +54,22 @@ class stream {
     static std::string numeric_bytes(const std::string& /*host*/) { return {}; }
     void resolve(const endpoint& at, std::function<void(std::error_code, std::vector<address>)> done);
     void connect(const address& to, std::function<void(std::error_code)> done);
-    void connected(const tcp_options& /*how*/) {}
+    void connected(const tcp_options& how);
 
     result<void> encrypt(tls_context& with, const endpoint& /*node*/) { return with.load(); }
     tls_progress shake_hands() { return {}; }
 
-    /// The simulated client is always driven by its loop: nobody may sleep in a simulation.
-    bool allow_blocking(std::chrono::milliseconds /*slice*/) { return false; }
+    bool allow_blocking(std::chrono::milliseconds slice) noexcept {
+        slice_ = slice;
+        return true;
+    }
 
     transfer read(std::span<char> into) noexcept;
     transfer write(std::string_view bytes) noexcept;
     [[nodiscard]] static bool gathers() noexcept { return true; }
     transfer write_gathered(std::span<const std::string_view> pieces) noexcept { return write(pieces.front()); }
     [[nodiscard]] static std::size_t promised() noexcept { return 0; }
-    transfer read_blocking(std::span<char> into, std::mutex& /*held*/) noexcept { return read(into); }
+    transfer read_blocking(std::span<char> into, std::mutex& held) noexcept;
 
     [[nodiscard]] bool has_ended() const noexcept;
     [[nodiscard]] bool may_have_ended() const noexcept { return has_ended(); }
@@ -93,9 +95,11 @@ class stream {
 
     void await_readable(handler ready);
     void await_writable(handler ready);
+    [[nodiscard]] handler by_loop(handler ready) const;
     void cancel_dialling() noexcept;
 
-    context& loop_;
+    std::shared_ptr<simulation::event_loop> loop_;
+    std::chrono::milliseconds slice_{};
     std::shared_ptr<resolving> resolving_;
     std::shared_ptr<simulation::dialling> dialling_;
     std::shared_ptr<simulation::link> link_;

@@ -17,7 +17,9 @@ std::error_code closed() {
 }  // namespace
 
 link::link(network& net, listener& server, std::size_t window, std::uint64_t number)
-    : net_{net}, server_{server}, window_{window}, number_{number} {}
+    : net_{net}, server_{server}, window_{window}, number_{number} {
+    session_.connection = this;
+}
 
 std::size_t link::room() const noexcept {
     const std::size_t held = up_.wire.size() + up_.arrived.size();
@@ -50,6 +52,7 @@ io::transfer link::take(std::string_view bytes) noexcept {
         return {.bytes = 0, .failure = std::make_error_code(std::errc::broken_pipe)};
     }
     if (severed_) return {.bytes = bytes.size(), .failure = {}};
+    if (dead_) end_by_kernel_after(unacknowledged_);
     if (cut_request_ && bytes.size() > 1) {
         cut_request_ = false;
         severed_ = true;
@@ -65,7 +68,31 @@ io::transfer link::take(std::string_view bytes) noexcept {
 
 void link::await_readable(waiter ready) {
     readable_ = std::move(ready);
-    if (down_.ended || !client_open_ || !down_.arrived.empty()) wake(readable_);
+    if (readable()) wake(readable_);
+}
+
+void link::wait_readable_until(time_point deadline) {
+    has_news_.wait_until(deadline, [this] { return readable(); });
+}
+
+void link::set_timeouts(duration keepalive, duration unacknowledged) noexcept {
+    if (!net_.how().kernel_timeouts) return;
+    keepalive_ = keepalive;
+    unacknowledged_ = unacknowledged;
+}
+
+void link::go_dead() {
+    dead_ = true;
+    if (keepalive_ != duration{}) end_by_kernel_after(keepalive_ + std::max(keepalive_ / 3, unacknowledged_));
+}
+
+void link::end_by_kernel_after(duration time) {
+    if (time != duration{}) net_.time().after(time, [self = shared_from_this()] { self->deliver_end(self->down_); });
+}
+
+std::optional<time_point> link::arrival_of(std::size_t bytes) const {
+    const auto found = std::lower_bound(arrivals_.begin(), arrivals_.end(), std::pair{bytes, time_point{}});
+    return found == arrivals_.end() ? std::nullopt : std::optional{found->second};
 }
 
 void link::await_writable(waiter ready) {
@@ -78,6 +105,7 @@ void link::close_by_client() noexcept {
     client_open_ = false;
     net_.observed().add(fingerprint::event::close, number_);
     session_.given_up = true;
+    has_news_.notify();
     abort(readable_);
     abort(writable_);
     if (net_.random().percent(net_.how().abrupt_close_percent)) {
@@ -95,6 +123,7 @@ void link::read_by_server() {
 
 void link::reply(std::string_view bytes) {
     if (!server_open_ || bytes.empty()) return;
+    replied_ += bytes.size();
     if (cut_reply_) {
         cut_reply_ = false;
         send(down_, bytes.substr(0, net_.random().percent(50) ? 0 : net_.random().below(bytes.size())));
@@ -189,8 +218,11 @@ void link::deliver(pipe& p, std::size_t size) {
         server_.heard(*this);
     } else {
         if (client_open_) p.arrived.append(p.wire, 0, size);
+        if (client_open_ && net_.how().notes_arrivals) {
+            arrivals_.emplace_back((arrivals_.empty() ? 0 : arrivals_.back().first) + size, scheduler::now());
+        }
         p.wire.erase(0, size);
-        wake(readable_);
+        wake_readers();
     }
 }
 
@@ -200,7 +232,7 @@ void link::deliver_end(pipe& p) {
     if (&p == &up_) {
         if (server_open_) server_.heard(*this);
     } else {
-        wake(readable_);
+        wake_readers();
         wake(writable_);
     }
 }
@@ -224,6 +256,11 @@ void link::resume() {
             if (std::exchange(p->end_stalled, false)) self->deliver_end(*p);
         });
     }
+}
+
+void link::wake_readers() noexcept {
+    has_news_.notify();
+    wake(readable_);
 }
 
 void link::wake(waiter& who) noexcept {

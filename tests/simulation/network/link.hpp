@@ -7,10 +7,15 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "io/stream.hpp"
+#include "machine/machine.hpp"
 #include "network/listener.hpp"
+#include "network/session.hpp"
 
 namespace valkeyxx::simulation {
 
@@ -28,6 +33,10 @@ class link final : public std::enable_shared_from_this<link> {
     io::transfer write(std::string_view bytes) noexcept;
     void await_readable(waiter ready);
     void await_writable(waiter ready);
+    /// For a simulated thread.
+    void wait_readable_until(time_point deadline);
+    /// After these times the kernel ends a dead connection, if network::settings::kernel_timeouts is set. 0: never.
+    void set_timeouts(duration keepalive, duration unacknowledged) noexcept;
     void close_by_client() noexcept;
 
     // The server's end.
@@ -44,12 +53,12 @@ class link final : public std::enable_shared_from_this<link> {
     [[nodiscard]] bool ended_by_server() const noexcept { return down_.ended; }
     /// The client has closed, and everything it sent before has arrived.
     [[nodiscard]] bool ended_by_client() const noexcept { return up_.ended; }
-    session& state() noexcept { return session_; }
-    [[nodiscard]] const session& state() const noexcept { return session_; }
+    server_session& state() noexcept { return session_; }
+    [[nodiscard]] const server_session& state() const noexcept { return session_; }
 
     // Faults.
     /// Nothing gets through any more, in neither direction, and nobody is told.
-    void go_dead() noexcept { dead_ = true; }
+    void go_dead();
     /// Somebody on the way keeps what it is given, also after the client has closed, until let_go().
     void hold_up() noexcept { held_up_ = true; }
     void let_go();
@@ -66,6 +75,19 @@ class link final : public std::enable_shared_from_this<link> {
     [[nodiscard]] listener& server() const noexcept { return server_; }
     [[nodiscard]] bool dead() const noexcept { return dead_ && client_open_; }
     [[nodiscard]] bool usable() const noexcept { return client_open_ && server_open_ && !dead_; }
+    /// The client still has it, but it has ended, or a fault of its own has met it or is about to.
+    [[nodiscard]] bool broken() const noexcept {
+        return client_open_ && (!server_open_ || dead_ || held_up_ || cut_request_ || cut_reply_ || severed_);
+    }
+    [[nodiscard]] bool open_at_client() const noexcept { return client_open_; }
+    [[nodiscard]] std::uint64_t number() const noexcept { return number_; }
+
+    // What the client could have read.
+    /// The bytes that the server has sent so far.
+    [[nodiscard]] std::size_t replied() const noexcept { return replied_; }
+    /// When the first `bytes` of them were in the client's socket; nullopt: never, or only after it was closed.
+    /// Requires network::settings::notes_arrivals.
+    [[nodiscard]] std::optional<time_point> arrival_of(std::size_t bytes) const;
 
   private:
     struct pipe {
@@ -86,6 +108,9 @@ class link final : public std::enable_shared_from_this<link> {
     void arrive_end(pipe& p);
     void deliver(pipe& p, std::size_t size);
     void deliver_end(pipe& p);
+    [[nodiscard]] bool readable() const noexcept { return down_.ended || !client_open_ || !down_.arrived.empty(); }
+    void wake_readers() noexcept;
+    void end_by_kernel_after(duration time);
     [[nodiscard]] std::size_t room() const noexcept;
     [[nodiscard]] bool stuck() const noexcept;
     void wake(waiter& who) noexcept;
@@ -99,7 +124,12 @@ class link final : public std::enable_shared_from_this<link> {
     pipe down_;
     waiter readable_;
     waiter writable_;
-    session session_;
+    wakeup has_news_;  // for a thread that reads without the event loop
+    duration keepalive_{};
+    duration unacknowledged_{};
+    std::size_t replied_ = 0;
+    std::vector<std::pair<std::size_t, time_point>> arrivals_;  // so many bytes had reached the client by then
+    server_session session_;
     bool client_open_ = true;
     bool server_open_ = true;
     bool dead_ = false;

@@ -14,6 +14,9 @@ constexpr auto empty_way = 200us;  // to an address where no machine is
 }  // namespace
 
 void network::dial(const address& to, const std::shared_ptr<dialling>& d) {
+    if (const auto balancer = balancers_.find(to); balancer != balancers_.end()) {
+        return dial(random_.one_of(balancer->second), d);
+    }
     observed_.add(fingerprint::event::dial, to.port(), to.address().to_string());
     const auto found = listeners_.find(to);
     if (on_dial && found != listeners_.end()) on_dial(*found->second);
@@ -47,6 +50,7 @@ void network::knock(const address& to, const std::shared_ptr<dialling>& d) {
         prune_above_ = std::max(prune_above_, 2 * links_.size());
     }
     links_.push_back(made);
+    if (on_connect) on_connect(made);
     who->accepted(made);
     time_.after(who->latency(), [d, made] {
         if (d->done) {

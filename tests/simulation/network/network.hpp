@@ -34,6 +34,8 @@ class network {
         duration name_lookup{};        ///< how long a name takes at most
         duration retransmission{};     ///< after a cut is over, what was held up arrives within this
         int abrupt_close_percent = 0;  ///< of the client's closes lose what has not arrived yet
+        bool kernel_timeouts = false;  ///< TCP keepalive and TCP_USER_TIMEOUT end dead connections
+        bool notes_arrivals = false;   ///< for link::arrival_of()
     };
 
     network(scheduler& time, dice& random, settings s) : time_{time}, random_{random}, settings_{s} {}
@@ -46,6 +48,8 @@ class network {
 
     void listen(const address& at, listener& who) { listeners_[at] = &who; }
     void unlisten(const address& at) { listeners_.erase(at); }
+    /// From now on a load balancer at this address passes each new connection to one of these.
+    void balance(const address& at, std::vector<address> targets) { balancers_[at] = std::move(targets); }
     /// From now on the name resolves to these; none: it does not resolve.
     void name(const std::string& host, std::vector<address> where) { names_[host] = std::move(where); }
 
@@ -61,6 +65,8 @@ class network {
 
     /// If set, it is told of each attempt to connect to a listener, whatever becomes of it.
     std::function<void(const listener&)> on_dial;
+    /// If set, it is told of each connection that is made.
+    std::function<void(const std::shared_ptr<link>&)> on_connect;
 
   private:
     void knock(const address& to, const std::shared_ptr<dialling>& d);
@@ -69,6 +75,7 @@ class network {
     dice& random_;
     settings settings_;
     std::map<address, listener*> listeners_;
+    std::map<address, std::vector<address>> balancers_;
     std::map<std::string, std::vector<address>> names_;
     std::vector<std::weak_ptr<link>> links_;
     std::size_t prune_above_ = 64;  // the size of links_ at which those that are gone are removed

@@ -21,7 +21,8 @@ cluster::cluster(world& w) : world_{w} {
 
 place cluster::fresh_place() {
     const std::uint32_t n = places_++;
-    return {.ip = (10U << 24U) + 256 + n + n / 250 * 6, .port = 6379};
+    return {.ip = (10U << 24U) + (static_cast<std::uint32_t>(world_.deployment) << 20U) + 256 + n + n / 250 * 6,
+            .port = 6379};
 }
 
 void cluster::build() {
@@ -77,6 +78,7 @@ void cluster::tick() {
     detect();
     elect();
     pass_on();
+    for (const auto& n : nodes_) n->review();
 }
 
 bool cluster::reach(const node& a, const node& b) const noexcept {
@@ -121,7 +123,7 @@ void cluster::detect() {
             }
             continue;
         }
-        calm_ = false;
+        calm_ = calm_ && n.left_out;
         if (since == time_point{}) since = now;
         if (now - since < world_.settings.node_timeout) continue;
         n.isolated = n.isolated || n.runs();
@@ -168,11 +170,13 @@ void cluster::elect() {
 
 void cluster::pass_on() {
     for (std::size_t i = 0; i < nodes_.size(); ++i) {
+        if (nodes_[i]->left_out) has_news_[i] = false;
         if (!has_news_[i] || !nodes_[i]->runs()) continue;
         const claim news = nodes_[i]->word();
         bool all_know = true;
         for (const auto& other : nodes_) {
-            if (other->index() == news.node || other->sees.of(news.node).version >= news.version) continue;
+            if (other->index() == news.node || other->left_out || other->sees.of(news.node).version >= news.version)
+                continue;
             const bool arrives = reach(*other, at(news.node)) && !other->view_frozen &&
                                  world_.random.percent(world_.settings.gossip_percent);
             if (arrives) tell(*other, news);
@@ -206,6 +210,7 @@ void cluster::tell(node& to, const claim& news, bool again) {
     } else if (!to.is_primary() && news.node == to.primary && news.primary != nobody && news.primary != to.index()) {
         follow(to, news.primary);
     }
+    to.review();
 }
 
 void cluster::follow(node& n, int primary) {
@@ -218,6 +223,7 @@ void cluster::follow(node& n, int primary) {
     n.migrating.clear();
     n.importing.clear();
     n.source = nobody;
+    if (world_.settings.sentinels != 0) n.drop_clients();  // with REPLICAOF, a sentinel sends CLIENT KILL
     if (world_.settings.replica_reads) n.linked = false;
     ++n.version;
     n.sees.learn(n.word());
@@ -233,18 +239,30 @@ int cluster::owner(chunk_index c) const noexcept {
     return best;
 }
 
+bool cluster::changing() const {
+    if (scheduler::now() <= names_due_) return true;
+    return std::any_of(nodes_.begin(), nodes_.end(), [this](const auto& n) {
+        const auto index = static_cast<std::size_t>(n->index());
+        if (n->left_out) return shards_[static_cast<std::size_t>(n->shard)].primary == n->index();
+        return has_news_[index] || n->group != 0 || n->at != n->sees.of(n->index()).at || !n->lies.empty() ||
+               !n->migrating.empty() || !n->importing.empty() || n->sees.wonders();
+    });
+}
+
 std::string cluster::unsettled() const {
     if (!calm_) return "nodes are missed";
     if (std::find(has_news_.begin(), has_news_.end(), true) != has_news_.end()) return "there is news";
+    const node& first = **std::find_if(nodes_.begin(), nodes_.end(), [](const auto& n) { return !n->left_out; });
     for (const auto& n : nodes_) {
-        const char* what = !n->runs()                                          ? "does not run"
-                           : n->loading()                                      ? "loads"
-                           : n->cluster_down()                                 ? "takes the cluster for down"
-                           : n->cut || n->group != 0                           ? "is cut off"
-                           : n->view_frozen || !n->lies.empty()                ? "does not tell the truth"
-                           : !n->migrating.empty() || !n->importing.empty()    ? "moves slots"
-                           : n->sees.owners() != nodes_.front()->sees.owners() ? "sees other owners"
-                                                                               : nullptr;
+        if (n->left_out) continue;
+        const char* what = !n->runs()                                       ? "does not run"
+                           : n->loading()                                   ? "loads"
+                           : n->cluster_down()                              ? "takes the cluster for down"
+                           : n->cut || n->group != 0                        ? "is cut off"
+                           : n->view_frozen || !n->lies.empty()             ? "does not tell the truth"
+                           : !n->migrating.empty() || !n->importing.empty() ? "moves slots"
+                           : n->sees.owners() != first.sees.owners()        ? "sees other owners"
+                                                                            : nullptr;
         if (what != nullptr) return n->name() + " " + what;
     }
     return {};

@@ -9,6 +9,9 @@
 
 namespace valkeyxx::simulation {
 
+/// The load balancer in front of the client's deployment.
+inline constexpr place load_balancer{.ip = (10U << 24U) + (240U << 16U) + 1, .port = 6379};
+
 class cluster {
   public:
     explicit cluster(world& w);
@@ -28,21 +31,28 @@ class cluster {
     [[nodiscard]] bool settled() const { return unsettled().empty(); }
     /// Why not; empty: it has.
     [[nodiscard]] std::string unsettled() const;
+    /// Some node or name does not know yet who has a slot or an address, or slots are moving.
+    [[nodiscard]] bool changing() const;
 
     /// A replica takes in what has reached it by now.
     void replicate(node& n);
 
     // What can happen to it.
     void restart(node& n, bool elsewhere);
-    /// Ends every partition.
+    /// A node that does not run leaves its address, and gets a new one.
+    void vacate(node& n);
+    /// The node never reaches the others again. If it is a primary, a replica takes over in time.
+    void leave_out(node& n);
+    /// Ends every other partition.
     void join();
     void cut_client(node& n, bool cut);
     /// The replica takes over; false if it cannot.
     bool promote(node& replica, bool with_all_data);
     /// Moves a chunk to another primary, key by key; false if this is not possible now.
     bool migrate(chunk_index c, int to, duration each_key);
-    /// Names resolve to where the nodes are now.
-    void publish_names(bool seeds_too = true);
+    /// Names and the load balancer lead to where the nodes are now.
+    void publish_names();
+    void publish_names_after(duration delay);
 
     struct takeover {
         time_point when;
@@ -95,6 +105,7 @@ class cluster {
     std::uint32_t places_ = 0;
     std::vector<bool> has_news_;
     std::vector<takeover> takeovers_;
+    time_point names_due_{};
     bool calm_ = true;
     bool data_was_lost_ = false;
     std::vector<bool> torn_;  // by chunk

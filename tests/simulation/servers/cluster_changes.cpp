@@ -12,19 +12,38 @@ using namespace std::chrono_literals;
 
 }  // namespace
 
-void cluster::publish_names(bool seeds_too) {
+void cluster::publish_names() {
     std::vector<address> seeds;
     std::vector<address> readers;  // of a single server
     for (const auto& n : nodes_) {
         world_.net.name(n->name(), {n->at.on_network()});
-        if (world_.settings.single && !n->is_primary()) {
+        if (world_.settings.single && n->index() != shards_[0].primary) {
             readers.push_back(n->at.on_network());
-        } else if (seeds.size() < 3) {
+        } else if (seeds.size() < 3 && !n->left_out) {
             seeds.push_back(n->at.on_network());
         }
     }
+    if (world_.deployment != 0 || world_.settings.sentinels != 0) return;
     if (!readers.empty()) world_.net.name("readers.sim", std::move(readers));
-    if (seeds_too) world_.net.name("seed.sim", std::move(seeds));
+    world_.net.balance(load_balancer.on_network(), seeds);
+    world_.net.name("seed.sim", std::move(seeds));
+}
+
+void cluster::publish_names_after(duration delay) {
+    names_due_ = std::max(names_due_, scheduler::now() + delay);
+    world_.time.after(delay, [this] { publish_names(); });
+}
+
+void cluster::vacate(node& n) {
+    n.move_to(fresh_place());
+    publish_names();
+}
+
+void cluster::leave_out(node& n) {
+    world_.log([&] { return n.name() + " loses the others for good"; });
+    n.left_out = true;
+    n.group = 2 + n.index();
+    publish_names();
 }
 
 void cluster::restart(node& n, bool elsewhere) {
@@ -35,16 +54,17 @@ void cluster::restart(node& n, bool elsewhere) {
     n.importing.clear();
     n.restart_stream();
     n.start_at(elsewhere ? fresh_place() : n.at);
-    if (!elsewhere) return;
+    if (n.at == n.sees.of(n.index()).at) return;
     ++n.version;
     n.sees.learn(n.word());
     has_news_[static_cast<std::size_t>(n.index())] = true;
-    const auto delay = world_.random.between(duration{0}, duration{500ms});
-    world_.time.after(delay, [this] { publish_names(); });
+    publish_names_after(world_.random.between(duration{0}, duration{500ms}));
 }
 
 void cluster::join() {
-    for (const auto& n : nodes_) n->group = 0;
+    for (const auto& n : nodes_) {
+        if (!n->left_out) n->group = 0;
+    }
     world_.log([] { return std::string{"all nodes reach each other again"}; });
 }
 

@@ -214,8 +214,15 @@ void replication_information(const world& w, const node& n, std::string& out) {
     reply::bulk(out, replication_section(w, n));
 }
 
-bool cluster(world& w, node& n, const session& /*s*/, std::string_view word, std::string& out) {
-    if (word == "SLOTS") {
+bool cluster(world& w, node& n, const server_session& /*s*/, std::string_view word, std::string& out) {
+    if (word == "SLOTS" && n.reset) {
+        reply::array(out, 0);
+    } else if (word == "INFO" && n.reset) {
+        reply::bulk(out,
+                    "cluster_state:fail\r\ncluster_slots_assigned:0\r\ncluster_slots_ok:0\r\ncluster_slots_pfail:0\r\n"
+                    "cluster_slots_fail:0\r\ncluster_known_nodes:1\r\ncluster_size:0\r\ncluster_current_epoch:" +
+                        std::to_string(n.sees.epoch()) + "\r\ncluster_my_epoch:" + std::to_string(n.epoch) + "\r\n");
+    } else if (word == "SLOTS") {
         slots(w, n, out);
     } else if (word == "INFO") {
         info(w, n, out);

@@ -7,7 +7,7 @@
 namespace valkeyxx::simulation {
 struct world;
 class node;
-struct session;
+struct server_session;
 }  // namespace valkeyxx::simulation
 
 namespace valkeyxx::simulation::words {
@@ -19,6 +19,6 @@ void role(const world& w, const node& n, std::string& out);
 void information(const world& w, const node& n, std::string& out);
 void replication_information(const world& w, const node& n, std::string& out);
 /// CLUSTER <word>; false if it is not known.
-bool cluster(world& w, node& n, const session& s, std::string_view word, std::string& out);
+bool cluster(world& w, node& n, const server_session& s, std::string_view word, std::string& out);
 
 }  // namespace valkeyxx::simulation::words

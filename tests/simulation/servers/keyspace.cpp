@@ -26,7 +26,7 @@ const std::vector<std::string>& tags() {
 
 }  // namespace
 
-keyspace::keyspace(dice& random, std::size_t chunks, std::size_t keys) {
+keyspace::keyspace(dice& random, std::size_t chunks, std::size_t keys, std::size_t queues) {
     std::set<std::uint16_t> firsts{0};
     while (firsts.size() < chunks) {
         const auto slot = random.between<std::uint16_t>(0, slot_count - 2);
@@ -51,11 +51,16 @@ keyspace::keyspace(dice& random, std::size_t chunks, std::size_t keys) {
             random.percent(50) ? random.one_of(keys_).slot : random.between<std::uint16_t>(0, slot_count - 1);
         add_key(slot, some_content());
     }
+    for (std::size_t i = 0; i < queues; ++i) {
+        const auto slot = random.between<std::uint16_t>(0, slot_count - 1);
+        add_key(slot, content::queue);
+        add_key(slot, content::queue);
+    }
     for (std::size_t i = 0; i < keys_.size(); ++i) by_name_[keys_[i].name] = i;
 }
 
 void keyspace::add_key(std::uint16_t slot, content holds) {
-    static constexpr std::array<const char*, 3> prefix{"text", "list", "count"};
+    static constexpr std::array<const char*, 4> prefix{"text", "list", "count", "queue"};
     std::string tag = "{" + tags()[slot] + "}";
     const std::size_t number = keys_.size();
     keys_.push_back({.name = prefix[static_cast<std::size_t>(holds)] + tag + std::to_string(number),

@@ -17,7 +17,7 @@
 namespace valkeyxx::simulation {
 
 /// What a key holds, which is fixed by its name.
-enum class content : std::uint8_t { text, list_of_tokens, counter };
+enum class content : std::uint8_t { text, list_of_tokens, counter, queue };
 
 struct key {
     std::string name;
@@ -38,7 +38,8 @@ class keyspace {
   public:
     /// @param chunks  at least
     /// @param keys    at least one for each chunk
-    keyspace(dice& random, std::size_t chunks, std::size_t keys);
+    /// @param queues  so many pairs of lists follow those keys
+    keyspace(dice& random, std::size_t chunks, std::size_t keys, std::size_t queues);
 
     [[nodiscard]] const std::vector<chunk>& chunks() const noexcept { return chunks_; }
     [[nodiscard]] const std::vector<key>& keys() const noexcept { return keys_; }

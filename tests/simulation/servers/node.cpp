@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "servers/blocking.hpp"
 #include "servers/request_reader.hpp"
 #include "servers/server.hpp"
 #include "world.hpp"
@@ -9,18 +10,23 @@
 namespace valkeyxx::simulation {
 
 node::node(world& w, int index, place where)
-    : at{where}, data(w.keys.keys().size()), world_{w}, index_{index}, id_{std::to_string(index)} {
+    : at{where},
+      data(w.keys.keys().size()),
+      world_{w},
+      index_{index},
+      id_{std::to_string(w.deployment * 10'000 + index)} {
     id_.insert(0, 40 - id_.size(), '0');
     begin_history(0);
     world_.net.listen(at.on_network(), *this);
 }
 
 std::string node::name() const {
-    return "n" + std::to_string(index_) + ".sim";
+    return (world_.deployment == 0 ? "n" : "other") + std::to_string(index_) + ".sim";
 }
 
 bool node::cluster_down() const {
-    return isolated || refuses || scheduler::now() < ready_again || (world_.settings.full_coverage && sees.uncovered());
+    return isolated || reset || refuses || scheduler::now() < ready_again ||
+           (world_.settings.full_coverage && sees.uncovered());
 }
 
 claim node::word() const {
@@ -68,6 +74,7 @@ void node::accepted(const std::shared_ptr<link>& from) {
     from->state().authenticated = world_.settings.client.password.empty() && !suffers(fault::locked_out);
     from->state().id = ++clients_;
     from->state().since = scheduler::now();
+    from->state().began_at_replica = !is_primary();
     links_.push_back(from);
 }
 
@@ -94,20 +101,78 @@ void node::heard(link& from) {
 }
 
 void node::serve(link& from) {
+    run_requests(from);
+    unblock();
+}
+
+void node::run_requests(link& from) {
     if (!from.open_at_server()) return;
     out_.clear();
     from.read_by_server();
-    std::string& unread = from.state().unread;
-    request_reader requests{unread};
-    while (const auto* words = requests.next()) answer(world_, *this, from.state(), *words, out_);
-    unread.erase(0, requests.consumed());
+    server_session& s = from.state();
+    request_reader requests{s.unread};
+    std::size_t answered = 0;
+    serving_ = &from;
+    while (!s.blocked && !s.closes) {
+        const auto* const words = requests.next();
+        if (words == nullptr) break;
+        answer(world_, *this, s, *words, out_);
+        out_ += std::exchange(pushes_, {});
+        s.was_blocked.reset();
+        if (s.blocked) {
+            blocked_.push_back(from.shared_from_this());
+        } else {
+            answered = requests.consumed();
+        }
+    }
+    serving_ = nullptr;
+    s.unread.erase(0, answered);
     from.reply(out_);
+    if (s.closes) from.close_by_server();
     close_if_ended(from);
+}
+
+// A command that goes on may end the wait of another one.
+void node::unblock() {
+    while (true) {
+        std::erase_if(blocked_, [](const auto& l) { return !l->open_at_server(); });
+        const auto due = std::find_if(blocked_.begin(), blocked_.end(),
+                                      [this](const auto& l) { return blocking::is_over(world_, *this, l->state()); });
+        if (due == blocked_.end()) return;
+        const std::shared_ptr<link> next = *due;
+        blocked_.erase(due);
+        next->state().was_blocked = std::exchange(next->state().blocked, std::nullopt);
+        run_requests(*next);
+    }
+}
+
+void node::review() {
+    if (!runs()) return;
+    if (!world_.settings.single) listeners.end_foreign_subscriptions(world_);
+    unblock();
+}
+
+void node::push(link& to, std::string_view bytes) {
+    if (&to == serving_) {
+        pushes_ += bytes;
+    } else {
+        to.reply(bytes);
+    }
+}
+
+bool node::run_for_other_client(const std::vector<std::string_view>& words) {
+    if (!runs() || scheduler::now() < paused_until) return false;
+    server_session other;
+    other.authenticated = true;
+    std::string reply;
+    answer(world_, *this, other, words, reply);
+    unblock();
+    return !reply.starts_with('-');
 }
 
 void node::line_up(link& from) {
     from.read_by_server();
-    session& s = from.state();
+    server_session& s = from.state();
     request_reader requests{std::string_view{s.unread}.substr(s.in_line)};
     while (requests.next() != nullptr) {
         busy_until_ = std::max(busy_until_, scheduler::now()) + command_time;
@@ -120,7 +185,7 @@ void node::line_up(link& from) {
 void node::serve_next(link& from) {
     if (!from.open_at_server()) return;
     out_.clear();
-    session& s = from.state();
+    server_session& s = from.state();
     request_reader requests{s.unread};
     answer(world_, *this, s, *requests.next(), out_);
     s.unread.erase(0, requests.consumed());
@@ -145,17 +210,20 @@ void node::become(process p) {
             if (before == process::frozen) world_.net.resume(*this);
             if (before == process::frozen || before == process::stopped) {
                 for (const auto& l : std::vector{links_}) serve(*l);
+                listeners.deliver_held();
             }
             break;
         case process::stopped:
         case process::frozen:
             break;
         case process::down:
+            paused_until = {};
             scripts.clear();
             clients_ = 0;
             drop_clients();
             break;
         case process::off:
+            paused_until = {};
             scripts.clear();
             clients_ = 0;
             for (const auto& l : std::exchange(links_, {})) l->vanish();
@@ -167,12 +235,15 @@ void node::drop_clients() {
     for (const auto& l : std::exchange(links_, {})) l->close_by_server();
 }
 
+void node::move_to(place where) {
+    if (where == at) return;
+    world_.net.unlisten(at.on_network());
+    at = where;
+    world_.net.listen(at.on_network(), *this);
+}
+
 void node::start_at(place where) {
-    if (where != at) {
-        world_.net.unlisten(at.on_network());
-        at = where;
-        world_.net.listen(at.on_network(), *this);
-    }
+    move_to(where);
     become(process::up);
     world_.net.resume(*this);
 }

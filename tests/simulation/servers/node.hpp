@@ -14,6 +14,7 @@
 #include "network/listener.hpp"
 #include "network/place.hpp"
 #include "plan.hpp"
+#include "servers/notifier.hpp"
 #include "servers/replication.hpp"
 #include "servers/view.hpp"
 
@@ -73,11 +74,21 @@ class node final : public listener {
 
     /// What happens to the process. A process that ends loses its connections.
     void become(process p);
+    /// It listens there from now on, or when it runs again.
+    void move_to(place at);
     void start_at(place at);
     /// Closes every connection.
     void drop_clients();
     /// The client with this id; null if there is none.
     [[nodiscard]] link* client(std::int64_t id) const;
+
+    /// Sends bytes that answer no request. They follow the reply to a command of this connection that is running.
+    void push(link& to, std::string_view bytes);
+    /// Goes on with the blocked commands that need not wait any more, and ends subscriptions to slots that have left.
+    void review();
+    /// Runs a command of another client than the one under test, if it can at once. False: it cannot, or has refused
+    /// it.
+    bool run_for_other_client(const std::vector<std::string_view>& words);
 
     // Data.
     void write(std::size_t key, std::string value);
@@ -95,6 +106,8 @@ class node final : public listener {
     void replicate(const node& from, bool reached);
     /// As a replica: takes in what its primary has sent by now, or, `all`, has ever written.
     void catch_up(const node& from, bool all = false);
+    /// Whether it has ever applied this place of a stream.
+    [[nodiscard]] bool has_reached(stream_place place) const;
     /// It is promoted.
     void take_over_stream();
     /// Its process begins again: a primary with another replication ID, a replica without data.
@@ -113,8 +126,11 @@ class node final : public listener {
     std::uint32_t epoch = 0;
     int group = 0;  ///< nodes of different groups do not reach each other
     bool cut = false;
-    bool refuses = false;   ///< it takes the cluster for down, for no reason that others know
-    bool isolated = false;  ///< it has missed the majority for too long
+    bool refuses = false;       ///< it takes the cluster for down, for no reason that others know
+    bool isolated = false;      ///< it has missed the majority for too long
+    bool left_out = false;      ///< it never reaches the others again
+    bool reset = false;         ///< and has forgotten them and their slots
+    time_point paused_until{};  ///< CLIENT PAUSE WRITE
     time_point ready_again{};
     time_point loading_until{};
     bool view_frozen = false;
@@ -132,6 +148,7 @@ class node final : public listener {
     duration lag{};
     bool linked = false;
     replication stream;
+    notifier listeners{*this};
 
     /// Whether it refuses for this reason at the moment.
     [[nodiscard]] bool suffers(fault from) const;
@@ -164,6 +181,8 @@ class node final : public listener {
 
   private:
     void serve(link& from);
+    void run_requests(link& from);
+    void unblock();
     void line_up(link& from);
     void serve_next(link& from);
     void close_if_ended(link& from);
@@ -179,9 +198,13 @@ class node final : public listener {
     std::string id_;
     process state_ = process::up;
     std::vector<std::shared_ptr<link>> links_;
-    std::int64_t clients_ = 0;        // that have come since the process began
-    std::uint32_t histories_ = 0;     // that it has begun
-    std::vector<holding> inherited_;  // its data when it was promoted
+    std::vector<std::shared_ptr<link>> blocked_;  // in the order in which they began to wait
+    const link* serving_ = nullptr;
+    std::string pushes_;                             // for that one
+    std::map<std::uint64_t, std::int64_t> reached_;  // offsets by the ID of their stream
+    std::int64_t clients_ = 0;                       // that have come since the process began
+    std::uint32_t histories_ = 0;                    // that it has begun
+    std::vector<holding> inherited_;                 // its data when it was promoted
     time_point busy_until_{};
     std::string out_;
     mutable std::optional<std::array<std::optional<bool>, fault_kinds>> in_script_;  // see script_runs

@@ -5,7 +5,9 @@
 namespace valkeyxx::simulation {
 
 void node::begin_history(std::int64_t offset) {
-    stream.now = {.id = dice{(static_cast<std::uint64_t>(index_) << 32U) + ++histories_}.number(), .offset = offset};
+    stream.now = {
+        .id = dice{(static_cast<std::uint64_t>(world_.deployment * 10'000 + index_) << 32U) + ++histories_}.number(),
+        .offset = offset};
     stream.promoted_at = {};
     stream.synchronized_at = {};
 }
@@ -45,15 +47,21 @@ void node::announce(chunk_index c, departure news) {
 }
 
 void node::apply(const change& c) {
-    ++stream.now.offset;
+    reached_[stream.now.id] = ++stream.now.offset;
     if (!c.slots) {
         if (c.key >= data.size()) data.resize(c.key + 1);
+        if (c.moved || data[c.key].value != c.now.value) listeners.changed(world_, c.key);
         data[c.key] = c.now;
     } else if (c.slots->second.to == nobody) {
         stream.departures.erase(c.slots->first);
     } else {
         stream.departures[c.slots->first] = c.slots->second;
     }
+}
+
+bool node::has_reached(stream_place place) const {
+    const auto found = reached_.find(place.id);
+    return found != reached_.end() && found->second >= place.offset;
 }
 
 const departure* node::departure_of(chunk_index c) const {
@@ -79,7 +87,7 @@ bool node::join_history(const node& from) {
     if (stream.now.id == fork.id && stream.now.offset <= fork.offset) {
         world_.log([&] { return name() + " continues its stream at " + from.name(); });
         copy_from(from, from.inherited_, 0);
-        stream.now.offset = fork.offset;
+        reached_[fork.id] = reached_[stream.now.id] = stream.now.offset = fork.offset;
         stream.departures.clear();
         return true;
     }
@@ -104,6 +112,8 @@ void node::catch_up(const node& from, bool all) {
     if (source != from.index() || source_log != from.log_number || stream.now.id != from.stream.now.id) {
         world_.log([&] { return name() + " loads all data of " + from.name(); });
         copy_from(from, from.data, from.log.size());
+        reached_[stream.now.id] = stream.now.offset;
+        listeners.all_changed();
         loading_until = scheduler::now() + world_.random.between(duration{5ms}, duration{200ms});
         return;
     }

@@ -46,7 +46,8 @@ std::optional<std::string> refusal(const call& c, unsigned traits) {
         return "MISCONF Valkey is configured to save RDB snapshots, but it's currently unable to persist to disk.";
     }
     if (write && c.n.suffers(fault::few_replicas)) return "NOREPLICAS Not enough good replicas to write.";
-    if (write && c.n.suffers(fault::read_only)) return "READONLY You can't write against a read only replica.";
+    if (write && (c.n.suffers(fault::read_only) || !c.n.is_primary()))
+        return "READONLY You can't write against a read only replica.";
     const bool stale = !c.n.is_primary() && !c.n.linked && !c.w.settings.stale_reads;
     if (stale && (traits & while_stale) == 0) {
         return "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.";

@@ -30,6 +30,13 @@ inline void map(std::string& out, std::size_t size, int protocol) {
         array(out, 2 * size);
     }
 }
+/// The same as a push; in RESP2 an array.
+inline void push(std::string& out, std::size_t size, int protocol) {
+    out.append(protocol == 3 ? ">" : "*").append(std::to_string(size)).append("\r\n");
+}
+inline void null_array(std::string& out, int protocol) {
+    out.append(protocol == 3 ? "_\r\n" : "*-1\r\n");
+}
 inline void null(std::string& out, int protocol) {
     out.append(protocol == 3 ? "_\r\n" : "$-1\r\n");
 }

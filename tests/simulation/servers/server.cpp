@@ -4,7 +4,9 @@
 #include <charconv>
 #include <optional>
 
+#include "servers/blocking.hpp"
 #include "servers/cluster_words.hpp"
+#include "servers/notifications.hpp"
 #include "servers/once.hpp"
 #include "servers/refusals.hpp"
 #include "servers/replies.hpp"
@@ -32,9 +34,16 @@ std::optional<rejection> while_leaving(const call& c, std::size_t missing, int t
     return to(c, "ASK", *c.slot, target);
 }
 
+// Without a cluster.
+std::optional<rejection> to_primary(const call& c, unsigned traits) {
+    const bool needs_primary = (traits & writes) != 0 || ((traits & reads) != 0 && !c.s.read_only);
+    if (c.n.is_primary() || !c.s.takes_redirect || !needs_primary) return std::nullopt;
+    return rejection{"REDIRECT " + words::address_of(c.w, c.n, c.n.primary)};
+}
+
 // As the servers' getNodeByQuery; nullopt: it runs the command.
 std::optional<rejection> redirect(call& c, unsigned traits) {
-    if (c.w.settings.single) return std::nullopt;
+    if (c.w.settings.single) return to_primary(c, traits);
     if (c.crosses_slots) return rejection{"CROSSSLOT Keys in request don't hash to the same slot"};
     const std::uint16_t slot = *c.slot;
     const chunk_index chunk = c.w.keys.chunk_of(slot);
@@ -43,7 +52,7 @@ std::optional<rejection> redirect(call& c, unsigned traits) {
         return rejection{"MOVED " + std::to_string(slot) + " " + nowhere.text()};
     }
     const int owner = c.n.sees.owner(chunk);
-    if (owner == nobody) return rejection{"CLUSTERDOWN Hash slot not served"};
+    if (owner == nobody || c.n.reset) return rejection{"CLUSTERDOWN Hash slot not served"};
     if (c.n.cluster_down()) return rejection{"CLUSTERDOWN The cluster is down"};
     const auto missing = static_cast<std::size_t>(
         std::count_if(c.keys.begin(), c.keys.end(), [&](std::size_t k) { return c.n.read(k).empty(); }));
@@ -57,6 +66,7 @@ std::optional<rejection> redirect(call& c, unsigned traits) {
     }
     if (c.n.importing.contains(chunk) && !c.s.asked_in_vain && !c.s.given_up)
         c.w.commands.unasked(c.number, c.n.index());
+    if ((traits & shard_channels) != 0 && c.n.primary == owner) return std::nullopt;
     const bool may_read = c.s.read_only && (traits & reads) != 0 && (traits & writes) == 0 && c.n.primary == owner;
     if (!may_read) return to(c, "MOVED", slot, owner);
     const departure* const leaving = c.n.departure_of(chunk);
@@ -64,10 +74,10 @@ std::optional<rejection> redirect(call& c, unsigned traits) {
     return leaving->done ? to(c, "MOVED", slot, leaving->to) : while_leaving(c, missing, leaving->to);
 }
 
-std::optional<rejection> rejected(call& c, const known_command& k) {
+// @param traits  become those of the whole transaction, if the command is EXEC
+std::optional<rejection> rejected(call& c, const known_command& k, unsigned& traits) {
     if (needs_login(c, k)) return rejection{"NOAUTH Authentication required."};
     if (auto why = forbidden(c, k)) return rejection{*std::move(why)};
-    unsigned traits = k.traits;
     add_keys(c, c.words, traits);
     if (k.run == transactions::run) traits = transactions::gather(c, traits);
     if (c.slot) {
@@ -76,6 +86,12 @@ std::optional<rejection> rejected(call& c, const known_command& k) {
     // In a transaction nothing is queued when memory is full.
     if (transactions::queues(c, k)) traits |= needs_memory;
     if (auto why = refusal(c, traits)) return rejection{*std::move(why)};
+    if (c.s.protocol == 2 && c.s.subscribed() && (traits & while_subscribed) == 0) {
+        std::string name{k.name};
+        for (char& letter : name) letter = static_cast<char>(letter - 'A' + 'a');
+        return rejection{"ERR Can't execute '" + name +
+                         "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"};
+    }
     return std::nullopt;
 }
 
@@ -98,14 +114,29 @@ void refuse(call& c, const known_command& k, const rejection& why) {
     reply::error(c.out, transactions::refused(c, k, why.text));
 }
 
+void execute(call& c, const known_command& k) {
+    const std::int64_t before = c.n.stream.now.offset;
+    k.run(c);
+    // Since Redis 7.2, a write that had to wait for its element is replicated only after this step.
+    const bool was_served = c.s.was_blocked && c.s.was_blocked->waits_for == blockage::reason::element;
+    if (c.n.stream.now.offset != before && !was_served) c.s.written_up_to = c.n.stream.now.offset;
+    if (c.w.settings.waits_for_all && !was_served && !c.s.blocked) c.s.written_up_to = c.n.stream.now.offset;
+    if ((k.traits & reads) != 0) notifications::track_keys(c);
+    if ((k.traits & admin) == 0 && !c.s.was_blocked) c.n.listeners.show_to_monitors(c);
+}
+
 void run(call& c, const known_command& k) {
-    if (const auto why = rejected(c, k)) {
+    if (c.s.was_blocked && blocking::ends_now(c)) return;
+    unsigned traits = k.traits;
+    if (const auto why = rejected(c, k, traits)) {
         if (k.name == "ASKING") c.s.asked_in_vain = true;
         refuse(c, k, *why);
+    } else if (blocking::postpone(c, traits)) {
+        return;
     } else if (transactions::queues(c, k)) {
         transactions::queue(c);
     } else {
-        k.run(c);
+        execute(c, k);
     }
 }
 
@@ -123,7 +154,7 @@ command_number number_in(std::string_view word) noexcept {
     return n;
 }
 
-void answer(world& w, node& n, session& s, const std::vector<std::string_view>& words, std::string& out) {
+void answer(world& w, node& n, server_session& s, const std::vector<std::string_view>& words, std::string& out) {
     const std::size_t before = out.size();
     call c{w, n, s, words, out, number_in(words.back())};
     if (w.settings.replica_reads) {
@@ -135,19 +166,24 @@ void answer(world& w, node& n, session& s, const std::vector<std::string_view>& 
     w.told.arrived(c.number, n.index());
     const bool was_asking = s.asking;
     const bool in_vain = s.asked_in_vain;
+    const bool was_tracking = s.tracks_next;
     if (const known_command* k = find_command(words[0])) {
         run(c, *k);
     } else {
         reply::error(out, "ERR unknown command '" + std::string{words[0]} + "', with args beginning with: ");
     }
-    // Both hold for the next command, or up to the end of the transaction.
-    if (was_asking && !s.in_transaction) s.asking = false;
-    if (in_vain && !s.in_transaction) s.asked_in_vain = false;
-    if (w.on_answer) w.on_answer(n, words, std::string_view{out}.substr(before));
+    // These hold for the next command, or up to the end of the transaction.
+    if (!s.in_transaction && !s.blocked) {
+        if (was_asking) s.asking = false;
+        if (in_vain) s.asked_in_vain = false;
+        if (was_tracking && words[0] != "CLIENT") s.tracks_next = false;
+    }
+    if (w.on_answer) w.on_answer(c, std::string_view{out}.substr(before));
     w.log([&] {
-        std::string line = n.name() + " <";
+        std::string line =
+            n.name() + (s.connection != nullptr ? " <" + std::to_string(s.connection->number()) : " <other");
         for (const auto word : words) line.append(" ").append(word.substr(0, 40));
-        line += "  > " + out.substr(before, 60);
+        line += s.blocked ? "  waits" : "  > " + out.substr(before, 60);
         std::replace_if(
             line.begin(), line.end(), [](char ch) { return ch == '\r' || ch == '\n'; }, ' ');
         return line;

@@ -11,11 +11,11 @@ namespace valkeyxx::simulation {
 
 struct world;
 class node;
-struct session;
+struct server_session;
 struct call;
 
 /// Runs or refuses the command as a real node would that is in this one's place, and appends the reply.
-void answer(world& w, node& n, session& s, const std::vector<std::string_view>& words, std::string& out);
+void answer(world& w, node& n, server_session& s, const std::vector<std::string_view>& words, std::string& out);
 
 /// Whether the node has the slot and the keys of the call, so that it does not send the client elsewhere.
 bool serves(call& c, unsigned traits);

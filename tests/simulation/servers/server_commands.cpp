@@ -4,7 +4,9 @@
 #include <array>
 #include <charconv>
 
+#include "servers/blocking.hpp"
 #include "servers/cluster_words.hpp"
+#include "servers/notifications.hpp"
 #include "servers/once.hpp"
 #include "servers/replies.hpp"
 #include "servers/scripts.hpp"
@@ -39,13 +41,14 @@ void hello(call& c) {
         return;
     }
     if (c.words.size() > 1) c.s.protocol = c.words[1] == "3" ? 3 : 2;
-    reply::map(c.out, 6, c.s.protocol);
+    reply::map(c.out, 7, c.s.protocol);
     reply::bulk(c.out, "id");
     reply::integer(c.out, c.s.id);
     for (const char* text : {"server", "valkey", "version", "8.0.1"}) reply::bulk(c.out, text);
     reply::bulk(c.out, "proto");
     reply::integer(c.out, c.s.protocol);
     for (const char* text : {"mode", c.w.settings.single ? "standalone" : "cluster"}) reply::bulk(c.out, text);
+    for (const char* text : {"role", c.n.is_primary() ? "master" : "replica"}) reply::bulk(c.out, text);
     reply::bulk(c.out, "availability_zone");
     reply::bulk(c.out, c.n.zone());
 }
@@ -62,13 +65,9 @@ void auth(call& c) {
 void ok(call& c) {
     reply::simple(c.out, "OK");
 }
-// LIST ID and KILL ID, of one client; all else is taken note of.
-void client(call& c) {
+// LIST ID and KILL ID, of one client.
+void other_client(call& c) {
     const bool list = c.word(1) == "LIST";
-    if ((!list && c.word(1) != "KILL") || c.word(2) != "ID") {
-        ok(c);
-        return;
-    }
     std::int64_t id = 0;
     std::from_chars(c.word(3).data(), c.word(3).data() + c.word(3).size(), id);
     link* const other = c.n.client(id);
@@ -81,9 +80,20 @@ void client(call& c) {
     if (other != nullptr) {
         const auto age = std::chrono::floor<std::chrono::seconds>(scheduler::now() - other->state().since).count();
         line = "id=" + std::to_string(id) + " age=" + std::to_string(age) +
-               " flags=N qbuf=" + std::to_string(other->unanswered()) + " argv-mem=0 obl=0 oll=0\n";
+               " flags=" + (other->state().blocked ? "b" : "N") + " qbuf=" + std::to_string(other->unanswered()) +
+               " argv-mem=0 obl=0 oll=0\n";
     }
     reply::bulk(c.out, line);
+}
+// What has no effect here is taken note of.
+void client(call& c) {
+    const std::string_view what = c.word(1);
+    if ((what == "LIST" || what == "KILL") && c.word(2) == "ID") return other_client(c);
+    if (what == "TRACKING") return notifications::tracking(c);
+    if (what == "CACHING") return notifications::caching(c);
+    if (what == "PAUSE" || what == "UNPAUSE") return blocking::pause(c);
+    if (what == "CAPA") c.s.takes_redirect = true;
+    ok(c);
 }
 void asking(call& c) {
     c.s.asking = true;
@@ -97,16 +107,29 @@ void read_write(call& c) {
     c.s.read_only = false;
     ok(c);
 }
+void echo(call& c) {
+    executed(c, 0);
+    reply::bulk(c.out, c.word(1));
+}
 void ping(call& c) {
+    if (c.s.protocol == 2 && c.s.subscribed()) {
+        reply::array(c.out, 2);
+        reply::bulk(c.out, "pong");
+        reply::bulk(c.out, c.word(1));
+        return;
+    }
     if (c.words.size() == 1) {
         reply::simple(c.out, "PONG");
         return;
     }
-    executed(c, 0);
-    reply::bulk(c.out, c.words[1]);
+    echo(c);
 }
 
-// ---- data ----
+// ---- data: if a command carries a number, its reply does so, too; otherwise the reply is that of a real server ----
+
+void numbered_ok(call& c) {
+    reply::simple(c.out, c.number == 0 ? "OK" : "OK #" + std::to_string(c.number));
+}
 
 void numbered(call& c, std::int64_t result) {
     executed(c, result);
@@ -117,14 +140,39 @@ void get(call& c) {
     const std::string& value = c.n.read(c.keys[0]);
     executed(c, 0);
     c.w.reads.read(c);
-    reply::bulk(c.out, "#" + std::to_string(c.number) + "|" + value);
+    if (c.number != 0) {
+        reply::bulk(c.out, "#" + std::to_string(c.number) + "|" + value);
+    } else if (value.empty()) {
+        reply::null(c.out, c.s.protocol);
+    } else {
+        reply::bulk(c.out, value);
+    }
+}
+
+// From the start to beyond the end.
+void get_range(call& c) {
+    executed(c, 0);
+    reply::bulk(c.out, c.n.read(c.keys[0]));
+}
+
+bool exists(const call& c) {
+    return !c.keys.empty() && !c.n.read(c.keys[0]).empty();
+}
+
+void count_key(call& c) {
+    reply::integer(c.out, exists(c) ? 1 : 0);
+}
+
+// The keys of callers do not expire.
+void time_to_live(call& c) {
+    reply::integer(c.out, exists(c) ? -1 : -2);
 }
 
 void set(call& c) {
     executed(c, 0);
     c.n.write(c.keys[0], std::string{c.word(2)});
     c.w.reads.wrote(c);
-    reply::simple(c.out, "OK #" + std::to_string(c.number));
+    numbered_ok(c);
 }
 
 void mset(call& c) {
@@ -132,7 +180,7 @@ void mset(call& c) {
     for (std::size_t i = 1; i + 1 < c.words.size(); i += 2)
         c.n.write(c.w.keys.find(c.words[i]), std::string{c.words[i + 1]});
     c.w.reads.wrote(c);
-    reply::simple(c.out, "OK #" + std::to_string(c.number));
+    numbered_ok(c);
 }
 
 void append(call& c) {
@@ -165,7 +213,7 @@ void mget(call& c) {
     reply::array(c.out, c.words.size() - 1);
     for (std::size_t i = 1; i < c.words.size(); ++i) {
         const std::size_t k = c.w.keys.find(c.words[i]);
-        if (k == keyspace::none) {  // the command's number
+        if (k == keyspace::none && c.number != 0) {  // the command's number
             reply::bulk(c.out, c.words[i]);
         } else if (c.n.read(k).empty()) {
             reply::null(c.out, c.s.protocol);
@@ -207,7 +255,9 @@ void cluster_command(call& c) {
     }
 }
 
-constexpr std::array<known_command, 24> known_commands{{
+constexpr unsigned subscribes = always | while_subscribed;
+
+constexpr auto known_commands = std::to_array<known_command>({
     {"GET", get, first_key | reads},
     {"SET", set, first_key | writes | needs_memory},
     {"MSET", mset, pairs | writes | needs_memory},
@@ -215,12 +265,12 @@ constexpr std::array<known_command, 24> known_commands{{
     {"APPEND", append, first_key | writes | needs_memory},
     {"MGET", mget, all_keys | reads},
     {"DEL", del, all_keys | writes},
-    {"PING", ping, none},
+    {"PING", ping, while_subscribed},
     {"CLUSTER", cluster_command, always},
     {"ASKING", asking, none},
     {"HELLO", hello, always | while_busy | before_login},
     {"AUTH", auth, always | while_busy | before_login},
-    {"CLIENT", client, always},
+    {"CLIENT", client, always | admin},
     {"READONLY", read_only, always},
     {"READWRITE", read_write, always},
     {"ROLE", role, always},
@@ -230,15 +280,35 @@ constexpr std::array<known_command, 24> known_commands{{
     {"MULTI", transactions::begin, always | while_busy},
     {"EXEC", transactions::run, always},
     {"DISCARD", transactions::discard, always | while_busy},
-    {"EVAL", scripts::run, numbered_keys | while_stale},
-    {"EVALSHA", scripts::run, numbered_keys | while_stale},
-}};
+    {"EVAL", scripts::run, numbered_keys | while_stale | may_replicate},
+    {"EVALSHA", scripts::run, numbered_keys | while_stale | may_replicate},
+    {"GETRANGE", get_range, first_key | reads},
+    {"EXISTS", count_key, first_key | reads},
+    {"PTTL", time_to_live, first_key | reads},
+    {"ECHO", echo, always},
+    {"RPUSH", blocking::push, first_key | writes | needs_memory},
+    {"BLPOP", blocking::pop, first_key | writes},
+    {"BLMOVE", blocking::move, two_keys | writes | needs_memory},
+    {"WAIT", blocking::wait, none},
+    {"WATCH", notifications::watch, all_keys | always | while_busy},
+    {"UNWATCH", notifications::unwatch, always | while_busy},
+    {"MONITOR", notifications::monitor, always | admin},
+    {"SUBSCRIBE", notifications::subscribe, subscribes},
+    {"PSUBSCRIBE", notifications::subscribe, subscribes},
+    {"SSUBSCRIBE", notifications::subscribe, subscribes | all_keys | shard_channels},
+    {"UNSUBSCRIBE", notifications::unsubscribe, subscribes},
+    {"PUNSUBSCRIBE", notifications::unsubscribe, subscribes},
+    {"SUNSUBSCRIBE", notifications::unsubscribe, subscribes | all_keys | shard_channels},
+    {"PUBLISH", notifications::publish, always | may_replicate},
+    {"SPUBLISH", notifications::publish, always | may_replicate | first_key | shard_channels},
+});
 
 }  // namespace
 
 // It counts if the node has the slot, whatever the node itself believes: what others take in is lost when they hear of
 // it. A read also counts where ASK has led it.
 void executed(call& c, std::int64_t result) {
+    if (c.w.on_run) c.w.on_run(c);
     if (!c.w.commands.known(c.number)) return;
     const chunk_index chunk = c.keys.empty() ? 0 : c.w.keys.chunk_with(c.keys[0]);
     const bool reads = !changes_its_key(c.w.commands.of(c.number).what);
@@ -271,6 +341,7 @@ const known_command* find_command(std::string_view name) {
 void add_keys(call& c, const std::vector<std::string_view>& words, unsigned traits) {
     std::size_t first = 1;
     std::size_t end = (traits & (all_keys | pairs)) != 0 ? words.size() : (traits & first_key) != 0 ? 2 : 0;
+    if ((traits & two_keys) != 0) end = 3;
     if ((traits & numbered_keys) != 0) {
         first = 3;
         std::size_t count = 0;

@@ -13,13 +13,13 @@ namespace valkeyxx::simulation {
 
 struct world;
 class node;
-struct session;
+struct server_session;
 
 /// One command at one node.
 struct call {
     world& w;
     node& n;
-    session& s;
+    server_session& s;
     const std::vector<std::string_view>& words;
     std::string& out;
     command_number number;
@@ -29,7 +29,8 @@ struct call {
     // For a call of the client's script that runs commands once: those commands, and their numbers.
     std::vector<std::vector<std::string_view>> inner = {};
     std::vector<command_number> inner_numbers = {};
-    bool recorded = false;  // it is such a call
+    bool recorded = false;        // it is such a call
+    bool in_transaction = false;  // EXEC runs it
 
     [[nodiscard]] std::string_view word(std::size_t i) const { return i < words.size() ? words[i] : ""; }
     /// Calls `tell(number)` for each command that this one stands for.
@@ -47,13 +48,18 @@ enum trait : unsigned {
     all_keys = 2,   // all words after the name are
     reads = 4,
     writes = 8,
-    needs_memory = 16,    // "denyoom"
-    while_loading = 32,   // "loading"
-    while_stale = 64,     // "stale"
-    while_busy = 128,     // "allow_busy"
-    before_login = 256,   // "no_auth"
-    numbered_keys = 512,  // the third word says how many follow it
-    pairs = 1024,         // keys and values follow the name in turn
+    needs_memory = 16,         // "denyoom"
+    while_loading = 32,        // "loading"
+    while_stale = 64,          // "stale"
+    while_busy = 128,          // "allow_busy"
+    before_login = 256,        // "no_auth"
+    numbered_keys = 512,       // the third word says how many follow it
+    pairs = 1024,              // keys and values follow the name in turn
+    two_keys = 2048,           // the two words after the name are keys
+    may_replicate = 4096,      // a pause of writes holds it up
+    shard_channels = 8192,     // its keys are channels, which replicas serve, too
+    while_subscribed = 16384,  // in RESP2
+    admin = 32768,             // monitors do not see it
     always = while_loading | while_stale,
 };
 

@@ -9,11 +9,13 @@
 namespace valkeyxx::simulation::transactions {
 namespace {
 
-void end(session& s) {
+void end(server_session& s) {
     s.in_transaction = false;
     s.queued.clear();
     s.members.clear();
     s.spoiled.clear();
+    s.watched.clear();
+    s.watched_changed = false;
 }
 
 std::vector<std::string_view> views(const std::vector<std::string>& words) {
@@ -38,6 +40,11 @@ void run(call& c) {
         reply::error(c.out, "EXECABORT Transaction discarded because of previous errors.");
         return;
     }
+    if (c.s.watched_changed) {
+        end(c.s);
+        reply::null_array(c.out, c.s.protocol);
+        return;
+    }
     const auto together = c.w.commands.run_together(c.s.members);
     const auto queued = std::exchange(c.s.queued, {});
     end(c.s);
@@ -46,6 +53,7 @@ void run(call& c) {
         const auto words = views(each);
         const known_command& k = *find_command(words[0]);
         call part{c.w, c.n, c.s, words, c.out, number_in(words.back())};
+        part.in_transaction = true;
         add_keys(part, words, k.traits);
         k.run(part);
     }
@@ -61,7 +69,7 @@ void discard(call& c) {
 }
 
 bool queues(const call& c, const known_command& k) {
-    return c.s.in_transaction && k.run != run && k.run != discard && k.run != begin;
+    return c.s.in_transaction && k.run != run && k.run != discard && k.run != begin && k.name != "WATCH";
 }
 
 void queue(call& c) {
@@ -89,7 +97,7 @@ std::string refused(call& c, const known_command& k, std::string why) {
         return why;
     }
     const bool by_cluster = why.starts_with("MOVED ") || why.starts_with("ASK ") || why.starts_with("TRYAGAIN ") ||
-                            why.starts_with("CLUSTERDOWN ");
+                            why.starts_with("CLUSTERDOWN ") || why.starts_with("REDIRECT ");
     if (!by_cluster) why = "EXECABORT Transaction discarded because of: " + why;
     for (const auto n : c.s.members) c.w.commands.refused(n, c.s.spoiled.empty() ? why : c.s.spoiled);
     end(c.s);

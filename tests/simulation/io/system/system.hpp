@@ -5,6 +5,8 @@
 
 namespace valkeyxx::io::system {
 
+inline constexpr bool destroys_thread_locals = true;
+
 inline std::int64_t process_id() noexcept {
     return 1;
 }

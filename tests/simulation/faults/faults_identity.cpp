@@ -1,0 +1,68 @@
+// Faults after which an address, a name or an epoch means something else than before.
+#include "faults/faults.hpp"
+
+namespace valkeyxx::simulation {
+
+// Of a single server: SENTINEL FAILOVER, or an operator who then changes the name and the load balancer.
+bool faults::switch_primary() {
+    if (world_.settings.sentinels != 0) return world_.sentinels.fail_over();
+    node* const n = running_replica();
+    if (n == nullptr || !world_.nodes.promote(*n, true)) return false;
+    world_.nodes.publish_names_after(world_.random.between(duration{}, duration{std::chrono::milliseconds{500}}));
+    return true;
+}
+
+bool faults::reuse_address(duration length) {
+    node* const n = running_node(true);
+    if (n == nullptr) return false;
+    const place before = n->at;
+    end_process(*n, process::down, length);
+    world_.nodes.vacate(*n);
+    cluster& others = world_.neighbour->nodes;
+    node& heir = others.at(others.primary_of_shard(world_.random.below(others.shards())));
+    later(world_.random.between(duration{}, length), [&others, &heir, before] {
+        heir.become(process::down);
+        heir.move_to(before);
+        others.restart(heir, false);
+    });
+    return true;
+}
+
+// One node at most, so that the cluster can always serve all slots again.
+bool faults::leave_out(bool forgets) {
+    node* const heir = running_replica();
+    if (heir == nullptr || !world_.nodes.settled()) return false;
+    for (std::size_t i = 0; i < world_.nodes.size(); ++i) {
+        if (world_.nodes.at(static_cast<int>(i)).left_out) return false;
+    }
+    node& leaving = world_.nodes.at(heir->primary);
+    if (!world_.nodes.promote(*heir, true)) return false;
+    world_.nodes.leave_out(leaving);
+    leaving.reset = forgets;
+    return true;
+}
+
+bool faults::end_sentinel(process how, duration length) {
+    sentinel& one = *world_.random.one_of(world_.sentinels.all());
+    if (!one.runs()) return false;
+    one.become(how);
+    later(length, [this, &one] {
+        for (const auto& each : world_.sentinels.all()) {
+            if (each.get() == &one) one.become(process::up);
+        }
+    });
+    return true;
+}
+
+bool faults::begin_sentinels_anew() {
+    if (!world_.nodes.settled()) return false;
+    for (std::size_t i = 0; i < world_.nodes.size(); ++i) {
+        node& n = world_.nodes.at(static_cast<int>(i));
+        n.become(process::down);
+        world_.nodes.restart(n, true);
+    }
+    world_.sentinels.begin_anew();
+    return true;
+}
+
+}  // namespace valkeyxx::simulation

@@ -1,0 +1,152 @@
+#include "servers/blocking.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+#include <string>
+
+#include "servers/replies.hpp"
+#include "world.hpp"
+
+namespace valkeyxx::simulation::blocking {
+namespace {
+
+using namespace std::chrono_literals;
+using reason = blockage::reason;
+
+void block(call& c, blockage why) {
+    c.s.blocked = why;
+    if (why.until != time_point::max()) c.w.time.at(why.until, [&n = c.n] { n.review(); });
+}
+
+// 0 means no limit.
+template <class Unit>
+time_point end_of(std::string_view limit) {
+    const std::chrono::duration<double, Unit> time{std::stod(std::string{limit})};
+    return time.count() == 0 ? time_point::max() : scheduler::now() + std::chrono::ceil<duration>(time);
+}
+
+void append_element(call& c, std::size_t key, std::string_view element) {
+    c.n.write(key, c.n.read(key) + std::string{element} + ";");
+}
+
+// Nullopt: the list is empty, and the command waits.
+std::optional<std::string> take_element(call& c) {
+    const std::size_t key = c.keys[0];
+    const std::string list = c.n.read(key);
+    if (list.empty()) {
+        const bool again = c.s.was_blocked && c.s.was_blocked->waits_for == reason::element;
+        const time_point until = again ? c.s.was_blocked->until : end_of<std::ratio<1>>(c.words.back());
+        block(c, {.waits_for = reason::element, .until = until, .key = key});
+        return std::nullopt;
+    }
+    const std::size_t end = list.find(';');
+    c.n.write(key, list.substr(end + 1));
+    executed(c, 0);
+    return list.substr(0, end);
+}
+
+std::int64_t replicas_with(world& w, const node& primary, std::int64_t offset) {
+    std::int64_t count = 0;
+    for (std::size_t i = 0; i < w.nodes.size(); ++i) {
+        node& other = w.nodes.at(static_cast<int>(i));
+        if (other.primary != primary.index() || !other.runs() || other.group != primary.group) continue;
+        w.nodes.replicate(other);
+        const bool follows = other.linked && !other.loading() && other.stream.now.id == primary.stream.now.id;
+        if (follows && other.stream.now.offset >= offset) ++count;
+    }
+    return count;
+}
+
+// Replicas apply their stream when they are looked at. So the node looks, less and less often, while WAIT lasts.
+void look_at_replicas(world& w, node& n, const std::weak_ptr<link>& waiting, duration after) {
+    w.time.after(after, [&w, &n, waiting, after] {
+        n.review();
+        const auto l = waiting.lock();
+        if (!l || !l->open_at_server() || !l->state().blocked) return;
+        if (l->state().blocked->waits_for == reason::replicas) {
+            look_at_replicas(w, n, waiting, std::min<duration>(2 * after, 50ms));
+        }
+    });
+}
+
+}  // namespace
+
+void push(call& c) {
+    append_element(c, c.keys[0], c.word(2));
+    executed(c, 0);
+    const std::string& list = c.n.read(c.keys[0]);
+    reply::integer(c.out, std::count(list.begin(), list.end(), ';'));
+}
+
+void pop(call& c) {
+    const auto element = take_element(c);
+    if (!element) return;
+    reply::array(c.out, 2);
+    reply::bulk(c.out, c.word(1));
+    reply::bulk(c.out, *element);
+}
+
+void move(call& c) {
+    const auto element = take_element(c);
+    if (!element) return;
+    append_element(c, c.keys.back(), *element);
+    reply::bulk(c.out, *element);
+}
+
+void wait(call& c) {
+    if (!c.n.is_primary()) {
+        return reply::error(c.out,
+                            "ERR WAIT cannot be used with replica instances. Please also note that if a replica is "
+                            "configured to be writable (which is not the default) writes to replicas are just local "
+                            "and are not propagated.");
+    }
+    const std::int64_t wanted = std::stoll(std::string{c.word(1)});
+    const std::int64_t count = replicas_with(c.w, c.n, c.s.written_up_to);
+    if (count >= wanted || c.in_transaction) return reply::integer(c.out, count);
+    block(c, {.waits_for = reason::replicas, .until = end_of<std::milli>(c.word(2)), .replicas = wanted});
+    look_at_replicas(c.w, c.n, c.s.connection->weak_from_this(), 1ms);
+}
+
+void pause(call& c) {
+    const bool ends = c.word(1) == "UNPAUSE";
+    c.n.paused_until = ends ? scheduler::now() : std::max(c.n.paused_until, end_of<std::milli>(c.word(2)));
+    c.w.time.at(c.n.paused_until, [&n = c.n] { n.review(); });
+    reply::simple(c.out, "OK");
+}
+
+bool postpone(call& c, unsigned traits) {
+    if ((traits & (writes | may_replicate)) == 0 || scheduler::now() >= c.n.paused_until) return false;
+    block(c, {.waits_for = reason::pause});
+    return true;
+}
+
+bool is_over(world& w, node& n, const server_session& s) {
+    const blockage& b = *s.blocked;
+    if (b.waits_for == reason::pause) return scheduler::now() >= n.paused_until;
+    if (scheduler::now() >= b.until || !n.is_primary()) return true;
+    if (b.waits_for == reason::replicas) return replicas_with(w, n, s.written_up_to) >= b.replicas;
+    if (!n.read(b.key).empty()) return true;
+    if (w.settings.single) return false;
+    const chunk_index chunk = w.keys.chunk_with(b.key);
+    return n.cluster_down() || (n.sees.owner(chunk) != n.index() && !n.importing.contains(chunk));
+}
+
+bool ends_now(call& c) {
+    const blockage& b = *c.s.was_blocked;
+    if (b.waits_for == reason::pause) return false;
+    if (!c.n.is_primary() && (c.w.settings.single || b.waits_for == reason::replicas)) {
+        reply::error(c.out,
+                     "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)");
+        c.s.closes = true;
+    } else if (b.waits_for == reason::replicas) {
+        reply::integer(c.out, replicas_with(c.w, c.n, c.s.written_up_to));
+    } else if (scheduler::now() >= b.until && c.n.read(b.key).empty()) {
+        reply::null_array(c.out, c.s.protocol);
+    } else {
+        return false;
+    }
+    return true;
+}
+
+}  // namespace valkeyxx::simulation::blocking

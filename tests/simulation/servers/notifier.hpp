@@ -1,0 +1,52 @@
+// What a node tells its clients without being asked: messages, changes of tracked and watched keys, and monitored
+// commands.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace valkeyxx::simulation {
+
+class link;
+class node;
+struct call;
+struct world;
+
+/// As the index in server_session::subscriptions.
+enum subscription_kind : std::uint8_t { to_channel, to_pattern, to_shard_channel };
+
+class notifier {
+  public:
+    explicit notifier(node& of) noexcept : node_{of} {}
+
+    /// The connection subscribes, tracks, watches or monitors.
+    void add(link& who);
+
+    /// Returns how many subscribers of this node get it. A process that does not run delivers it when it goes on.
+    std::int64_t deliver(subscription_kind kind, const std::string& channel, const std::string& payload);
+    void deliver_held();
+    void end_foreign_subscriptions(const world& w);
+
+    void changed(const world& w, std::size_t key);
+    /// A replica has loaded other data.
+    void all_changed();
+
+    void show_to_monitors(const call& c);
+
+  private:
+    struct held_message {
+        subscription_kind kind;
+        std::string channel;
+        std::string payload;
+    };
+
+    node& node_;
+    std::vector<std::shared_ptr<link>> links_;
+    std::vector<held_message> held_;
+};
+
+}  // namespace valkeyxx::simulation
