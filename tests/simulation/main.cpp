@@ -13,6 +13,8 @@
 #include "cost.hpp"
 #include "fingerprint.hpp"
 #include "fleet/fleet.hpp"
+#include "laws/known_failures.hpp"
+#include "laws/summary.hpp"
 #include "run.hpp"
 
 namespace {
@@ -28,9 +30,14 @@ struct options {
     bool cost = false;
     bool failovers = false;
     bool replicas = false;
+    bool only_engine = false;
+    bool only_laws = false;
+    bool all_known = false;
+    std::string unknown;  // the name of a known failure that is to fail the run
     wishes wanted;
     fleet::options many;
 
+    [[nodiscard]] bool runs_laws() const { return !only_engine && !failovers && !replicas && wanted.nodes == 0; }
     [[nodiscard]] plan of(std::uint64_t seed) const {
         if (replicas) return make_replica_plan(seed, wanted);
         return failovers ? make_failover_plan(seed) : make_plan(seed, wanted);
@@ -41,6 +48,7 @@ constexpr const char* usage =
     "usage: valkeyxx_simulation [--runs N] [--first-seed S] [--seed X [--verbose]] [--nodes N] [--profile FAULT]\n"
     "                           [--single] [--failovers] [--keep-going] [--fingerprints] [--cost]\n"
     "                           [--replicas [--withhold-promises]]\n"
+    "                           [--engine | --laws] [--stop-at KNOWN_FAILURE] [--expect-known]\n"
     "       valkeyxx_simulation --fleet SIZE [--scenario NAME] [--clients N] [--seed X] [--csv FILE] [--jobs N]\n";
 
 [[noreturn]] void refuse(const std::string& what) {
@@ -85,6 +93,14 @@ options parse(int argc, char** argv) {
             o.replicas = true;
         } else if (name == "--withhold-promises") {
             o.wanted.withhold_promises = true;
+        } else if (name == "--engine") {
+            o.only_engine = true;
+        } else if (name == "--laws") {
+            o.only_laws = true;
+        } else if (name == "--expect-known") {
+            o.all_known = true;
+        } else if (name == "--stop-at") {
+            o.unknown = text();
         } else if (name == "--cost") {
             o.cost = true;
         } else if (name == "--fleet") {
@@ -104,6 +120,14 @@ options parse(int argc, char** argv) {
     const bool for_fleet = !o.many.scenario.empty() || o.many.clients != 0 || !o.many.csv.empty() || o.many.jobs != 1;
     if (for_fleet && o.many.size.empty()) refuse("--scenario, --clients, --csv and --jobs need --fleet");
     if (o.wanted.withhold_promises && !o.replicas) refuse("--withhold-promises needs --replicas");
+    if ((o.only_laws || o.all_known || !o.unknown.empty()) && !o.runs_laws()) {
+        refuse("--laws, --stop-at and --expect-known exclude --engine, --failovers, --replicas and --nodes");
+    }
+    const auto known = laws::known_failures();
+    const auto is_named = [&o](const laws::known_failure& k) { return k.name == o.unknown; };
+    if (!o.unknown.empty() && std::none_of(known.begin(), known.end(), is_named)) {
+        refuse(o.unknown + " is not in laws/known_failures.cpp");
+    }
     return o;
 }
 
@@ -119,8 +143,9 @@ extern "C" void died(int signal) {
     std::raise(signal == SIGALRM ? SIGABRT : signal);
 }
 
-void note_seed(const options& o, std::uint64_t seed) {
-    std::string line = "valkeyxx_simulation --seed " + std::to_string(seed);
+void note_seed(const options& o, std::uint64_t seed, const char* part) {
+    std::string line = "valkeyxx_simulation --seed " + std::to_string(seed) + part;
+    if (!o.unknown.empty()) line += " --stop-at " + o.unknown;
     if (o.wanted.nodes != 0) line += " --nodes " + std::to_string(o.wanted.nodes);
     if (!o.wanted.profile.empty()) line += " --profile " + o.wanted.profile;
     if (o.wanted.single) line += " --single";
@@ -139,11 +164,9 @@ struct totals {
     std::array<std::uint64_t, fault_kinds> faults{};
     duration virtual_time{};
     std::vector<double> recovery_ms;
-    fingerprint observed;
 
     void add(const outcome& r) {
         ++runs;
-        observed.add(r.fingerprint);
         violated += r.violation.has_value();
         commands += r.commands;
         failed += r.failed;
@@ -176,10 +199,9 @@ bool print_reads(const totals& t) {
     return false;
 }
 
-void print(totals& t, double seconds) {
+void print(totals& t) {
     const auto n = [](std::uint64_t v) { return static_cast<unsigned long long>(v); };
-    std::printf("%llu runs (%llu violated) in %.1f s: %.0f each second; %.0f virtual hours, %llu events\n", n(t.runs),
-                n(t.violated), seconds, static_cast<double>(t.runs) / seconds,
+    std::printf("%llu runs of the engine (%llu violated): %.0f virtual hours, %llu events\n", n(t.runs), n(t.violated),
                 std::chrono::duration<double, std::ratio<3600>>(t.virtual_time).count(), n(t.events));
     std::printf("%llu commands, %llu failed; %llu MOVED and %llu ASK followed, %llu retries, %llu found done\n",
                 n(t.commands), n(t.failed), n(t.client.moved), n(t.client.ask), n(t.client.retries),
@@ -198,16 +220,36 @@ void print(totals& t, double seconds) {
     };
     std::printf("\nthe client is well after the cluster is (ms): median %.0f, 90 %% %.0f, 99 %% %.0f, longest %.0f\n",
                 at(0.5), at(0.9), at(0.99), at(1));
-    std::printf("fingerprint %016llx\n", n(t.observed.value()));
 }
 
-// Again, with the trace: only a violation costs the time to write it.
-void show(const options& o, std::uint64_t seed, const outcome& first) {
-    const outcome again = run(o.of(seed), trace::mode::tail);
-    for (const std::string& line : again.trace) std::printf("%s\n", line.c_str());
-    std::printf("seed %llu: %s\nagain with: %s", static_cast<unsigned long long>(seed), first.violation->c_str(),
-                replay);
-    if (again.fingerprint != first.fingerprint) std::printf("(the second run was another one: not deterministic)\n");
+laws::outcome run_laws(const options& o, std::uint64_t seed, trace::mode m) {
+    laws::outcome r = laws::run(laws::make_scenario(seed, o.wanted), m);
+    for (std::size_t i = 0; i < r.known.size(); ++i) {
+        if (laws::known_failures()[i].name == o.unknown && !r.known[i].empty()) r.violation = r.known[i];
+    }
+    return r;
+}
+
+// Runs one part of a seed. False: it has broken a promise, and the program is to stop.
+// @param run_with  takes the mode of the trace
+template <class Run, class Count>
+bool goes_on_after(const options& o, std::uint64_t seed, Run run_with, Count count) {
+    const auto first = run_with(o.verbose ? trace::mode::all : trace::mode::off);
+    count(first);
+    const auto number = static_cast<unsigned long long>(seed);
+    if (o.fingerprints)
+        std::printf("seed %llu has %016llx\n", number, static_cast<unsigned long long>(first.fingerprint));
+    if (!first.violation) return true;
+    if (!o.keep_going && !o.verbose) {
+        // Again, with the trace: only a violation costs the time to write it.
+        const auto again = run_with(trace::mode::tail);
+        for (const std::string& line : again.trace) std::printf("%s\n", line.c_str());
+        if (again.fingerprint != first.fingerprint)
+            std::printf("(the second run was another one: not deterministic)\n");
+    }
+    std::printf("seed %llu: %s\n", number, first.violation->c_str());
+    if (!o.keep_going && !o.verbose) std::printf("again with: %s", replay);
+    return o.keep_going;
 }
 
 }  // namespace
@@ -221,28 +263,41 @@ int main(int argc, char** argv) {
     if (!o.many.size.empty()) return fleet::simulate(o.many, o.first_seed);
     for (const int s : {SIGABRT, SIGSEGV, SIGALRM, SIGFPE, SIGILL, SIGBUS}) std::signal(s, died);
     const auto begin = std::chrono::steady_clock::now();
-    totals all;
-    for (std::uint64_t seed = o.first_seed; seed < o.first_seed + o.runs; ++seed) {
-        note_seed(o, seed);
-        const outcome r = run(o.of(seed), o.verbose ? trace::mode::all : trace::mode::off);
-        all.add(r);
-        if (o.fingerprints) {
-            std::printf("seed %llu has %016llx\n", static_cast<unsigned long long>(seed),
-                        static_cast<unsigned long long>(r.fingerprint));
+    totals engine;
+    laws::summary whole;
+    fingerprint observed;
+    bool violated = false;
+    const auto note = [&](const auto& r) {
+        observed.add(r.fingerprint);
+        violated = violated || r.violation;
+    };
+    bool goes_on = true;
+    for (std::uint64_t seed = o.first_seed; goes_on && seed < o.first_seed + o.runs; ++seed) {
+        if (!o.only_laws) {
+            note_seed(o, seed, o.runs_laws() ? " --engine" : "");
+            goes_on = goes_on_after(
+                o, seed, [&](trace::mode m) { return run(o.of(seed), m); },
+                [&](const outcome& r) {
+                    engine.add(r);
+                    note(r);
+                });
         }
-        if (!r.violation) continue;
-        if (o.keep_going) {
-            std::printf("seed %llu: %s\n", static_cast<unsigned long long>(seed), r.violation->c_str());
-            continue;
+        if (goes_on && o.runs_laws()) {
+            note_seed(o, seed, " --laws");
+            goes_on = goes_on_after(
+                o, seed, [&](trace::mode m) { return run_laws(o, seed, m); },
+                [&](const laws::outcome& r) {
+                    whole.add(seed, r);
+                    note(r);
+                });
         }
-        if (o.verbose) {
-            std::printf("%s\n", r.violation->c_str());
-        } else {
-            show(o, seed, r);
-        }
-        break;
     }
-    const bool meaningful = !o.replicas || print_reads(all);
-    print(all, std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count());
-    return all.violated == 0 && meaningful ? 0 : 1;
+    const bool meaningful = !o.replicas || print_reads(engine);
+    if (engine.runs != 0) print(engine);
+    if (o.runs_laws()) whole.print();
+    const bool complete = !o.all_known || violated || whole.has_all_known_failures();
+    std::printf("%.1f s\nfingerprint %016llx\n",
+                std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count(),
+                static_cast<unsigned long long>(observed.value()));
+    return !violated && meaningful && complete ? 0 : 1;
 }

@@ -10,7 +10,11 @@ namespace valkeyxx::simulation {
 
 class watcher final : public observer {
   public:
-    explicit watcher(trace& log) : log_{log} {}
+    explicit watcher(trace& log, bool commands = false, bool starts = false)
+        : log_{log}, commands_{commands}, starts_{starts} {}
+
+    [[nodiscard]] bool wants_commands() const override { return commands_; }
+    [[nodiscard]] bool wants_starts() const override { return starts_; }
 
     void connected(const endpoint& node, int protocol) override {
         log_([&] { return "client: connected to " + node.text() + ", RESP" + std::to_string(protocol); });
@@ -44,6 +48,8 @@ class watcher final : public observer {
 
   private:
     trace& log_;
+    bool commands_;
+    bool starts_;
 };
 
 }  // namespace valkeyxx::simulation

@@ -53,6 +53,11 @@ class network {
     /// From now on the name resolves to these; none: it does not resolve.
     void name(const std::string& host, std::vector<address> where) { names_[host] = std::move(where); }
 
+    [[nodiscard]] bool resolves(const std::string& host) const {
+        const auto found = names_.find(host);
+        return found != names_.end() && !found->second.empty();
+    }
+
     void dial(const address& to, const std::shared_ptr<dialling>& d);
     void resolve(const endpoint& at, task<std::error_code, std::vector<address>> done);
 

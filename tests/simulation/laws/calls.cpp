@@ -1,0 +1,191 @@
+#include "laws/calls.hpp"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+namespace valkeyxx::simulation::laws {
+namespace {
+
+command<value> with_options(command<value> c, const call_options& o) {
+    if (o.within) c = std::move(c).within(*o.within);
+    if (o.read) c = std::move(c).read(*o.read);
+    if (o.at_most_stale) c = std::move(c).at_most_stale(*o.at_most_stale);
+    if (o.confirmed_by != 0) c = std::move(c).confirmed_by(o.confirmed_by);
+    if (o.apart) c = std::move(c).apart();
+    if (o.exactly_once) c = std::move(c).exactly_once();
+    if (o.repeatable) c = std::move(c).repeatable();
+    if (o.no_retry) c = std::move(c).retry(retry_on::nothing);
+    return c;
+}
+
+time_point deadline_for(const call_record& r, const config& c) {
+    if (r.options.within) return r.started + *r.options.within;
+    const bool waits = (r.blocks() || r.what == verb::wait) && !c.limit_blocking && r.how != way::transaction;
+    if (waits && r.blocks_for == duration{}) return time_point::max();
+    return r.started + c.command_timeout + (waits ? r.blocks_for : duration{});
+}
+
+}  // namespace
+
+command<value> calls::command_for(const call_record& r) const {
+    const std::string& key = stage_.name_of(r.key);
+    const std::string mark = "@" + std::to_string(r.number);
+    const auto ms = r.blocks_for / std::chrono::milliseconds{1};
+    const std::string seconds = std::to_string(ms / 1000) + "." + std::to_string(1000 + ms % 1000).substr(1);
+    const auto plain = [&]() -> command<value> {
+        switch (r.what) {
+            case verb::read:
+                return raw("GETRANGE", key, "0", std::to_string(range_base + r.number));
+            case verb::cached_read:
+                return raw("GET", key).cached(std::chrono::seconds{30});
+            case verb::read_many:
+                return across_slots(raw("MGET", key, stage_.name_of((r.key + 2) % stage_.data_keys()),
+                                        stage_.servers.keys.keys()[r.key].tag + mark));
+            case verb::set: {
+                const bool large = stage_.servers.random.percent(stage_.plan.large_percent);
+                return raw("SET", key, mark + std::string(large ? large_value : 0, ' '));
+            }
+            case verb::append:
+                return raw("APPEND", key, mark + ";");
+            case verb::push:
+                return raw("RPUSH", key, mark);
+            case verb::pop:
+                return raw("BLPOP", key, seconds);
+            case verb::move:
+                return raw("BLMOVE", key, stage_.name_of(r.key + 1), "LEFT", "RIGHT", seconds);
+            case verb::publish:
+                return raw("PUBLISH", stage_.channel_of(channel_kind::channel), mark);
+            case verb::shard_publish:
+                return raw("SPUBLISH", stage_.channel_of(channel_kind::shard), mark);
+            case verb::echo:
+                return raw("ECHO", mark);
+            case verb::ping:
+                return raw("PING", mark);
+            case verb::wait:
+                return raw("WAIT", "1", std::to_string(ms));
+            case verb::watch:
+                return raw("WATCH", key);
+            case verb::multi:
+                return raw("MULTI");
+            case verb::exec:
+                break;
+        }
+        return raw("EXEC");
+    };
+    return with_options(plain(), r.options);
+}
+
+call_record& calls::enter(call_record r) {
+    r.by = party_;
+    call_record& entered = stage_.calls.add(std::move(r));
+    entered.deadline = deadline_for(entered, stage_.settings());
+    stage_.servers.log([&] { return "start " + stage_.calls.describe(entered); });
+    return entered;
+}
+
+void calls::finish(call_record& r, reply_view reply) {
+    if (reply.is_aggregate()) r.reply_size = reply.size();
+    const bool has_text_inside = reply.is_aggregate() && reply.size() != 0 && r.what != verb::exec;
+    const reply_view text = !has_text_inside ? reply : reply[r.what == verb::pop ? 1 : 0];
+    if (text.kind() == value_kind::integer) {
+        r.reply = std::to_string(*text.as_integer());
+    } else if (!text.is_aggregate()) {
+        r.reply = text.text().substr(0, text.text().find(' '));
+    }
+    stage_.calls.finish(r, std::nullopt);
+}
+
+void calls::ended() {
+    if (--under_way_ == 0) all_ended_.notify();
+}
+
+on_result<value> calls::finisher(call_record& r) {
+    ++under_way_;
+    return [this, &r](const result<value>& outcome) {
+        if (outcome) {
+            finish(r, *outcome);
+        } else {
+            stage_.calls.finish(r, outcome.error());
+        }
+        ended();
+    };
+}
+
+on_result<pipeline_result> calls::finisher(std::vector<call_record*> batch) {
+    ++under_way_;
+    return [this, batch = std::move(batch)](const result<pipeline_result>& outcome) {
+        for (std::size_t i = 0; i < batch.size(); ++i) {
+            if (outcome && !outcome->failed(i)) {
+                finish(*batch[i], outcome->reply(i));
+            } else {
+                stage_.calls.finish(*batch[i], outcome ? outcome->failure(i) : outcome.error());
+            }
+        }
+        ended();
+    };
+}
+
+const call_record& calls::start(call_record r, tested_session* in) {
+    call_record& entered = enter(std::move(r));
+    if (in != nullptr) {
+        in->start(command_for(entered), finisher(entered));
+    } else if (entered.options.cancelled_after) {
+        client_.start(command_for(entered), *entered.options.cancelled_after, finisher(entered));
+    } else {
+        client_.start(command_for(entered), finisher(entered));
+    }
+    return entered;
+}
+
+void calls::start_on_each_primary(call_record r) {
+    call_record& entered = enter(std::move(r));
+    client_.start_on_each_primary(command_for(entered), finisher(entered));
+}
+
+void calls::start_pipeline(std::vector<call_record> commands, const call_options& whole) {
+    pipeline batch;
+    if (whole.confirmed_by != 0) batch.confirmed_by(whole.confirmed_by);
+    batch.apart(whole.apart);
+    const bool apart = whole.apart || std::any_of(commands.begin(), commands.end(),
+                                                  [](const call_record& r) { return r.options.apart; });
+    std::vector<call_record*> entered;
+    for (call_record& r : commands) {
+        r.how = way::pipeline;
+        r.batch = entered.empty() ? 0 : entered.front()->number;
+        call_record& one = enter(std::move(r));
+        batch.add(command_for(one));
+        one.options.apart = apart;
+        one.options.confirmed_by = std::max(one.options.confirmed_by, whole.confirmed_by);
+        entered.push_back(&one);
+    }
+    client_.start(batch, finisher(std::move(entered)));
+}
+
+void calls::start_transaction(std::vector<call_record> commands, const call_options& whole, tested_session* in) {
+    transaction batch;
+    if (whole.within) batch.within(*whole.within);
+    if (whole.confirmed_by != 0) batch.confirmed_by(whole.confirmed_by);
+    if (whole.repeatable) batch.repeatable();
+    batch.apart(whole.apart);
+    std::vector<call_record*> entered;
+    for (call_record& r : commands) {
+        r.how = in != nullptr ? way::session : way::transaction;
+        if (r.batch == 0 && !entered.empty()) r.batch = entered.front()->number;
+        call_record& one = enter(std::move(r));
+        batch.add(command_for(one));
+        one.options.within = whole.within;
+        one.options.confirmed_by = whole.confirmed_by;
+        one.options.repeatable = whole.repeatable;
+        one.options.apart = whole.apart;
+        one.deadline = deadline_for(one, stage_.settings());
+        entered.push_back(&one);
+    }
+    (in != nullptr ? *in : client_).start(batch, finisher(std::move(entered)));
+}
+
+void calls::wait() {
+    all_ended_.wait([this] { return under_way_ == 0; });
+}
+
+}  // namespace valkeyxx::simulation::laws

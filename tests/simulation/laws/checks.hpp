@@ -1,0 +1,33 @@
+// The four laws. README.md states them, with their exceptions.
+#pragma once
+
+#include <vector>
+
+#include "laws/audience.hpp"
+#include "laws/other_clients.hpp"
+#include "laws/stage.hpp"
+#include "laws/tested_client.hpp"
+
+namespace valkeyxx::simulation::laws {
+
+// At the end of a run.
+void check_no_harm(stage& s);
+/// Both for "no harm" and for "recovery".
+void check_messages(stage& s, const audience& subscriber);
+void check_deployment(stage& s);
+void check_options(stage& s);
+void check_confirmation(stage& s);
+
+/// One thing that a client was asked to do when all was well.
+struct attempt {
+    symptom if_not;
+    const call_record* call;
+    bool has_worked;
+};
+/// Lets the client do each kind of thing that the scenario has, on each key. For a simulated thread.
+/// @param subscriber  null if the scenario has none
+std::vector<attempt> examine(stage& s, tested_client& client, party who, audience* subscriber, other_clients& others);
+/// @param old_client, new_client  from examine()
+void check_recovery(stage& s, const std::vector<attempt>& old_client, const std::vector<attempt>& new_client);
+
+}  // namespace valkeyxx::simulation::laws

@@ -1,0 +1,41 @@
+// The law "confirmation": a write that is reported as confirmed by N replicas is on N replicas.
+#include <string>
+
+#include "laws/checks.hpp"
+
+namespace valkeyxx::simulation::laws {
+namespace {
+
+void check_confirmed_write(stage& s, const call_record& r, int wanted) {
+    s.found.check(law::confirmation);
+    if (r.failure) {
+        // A caller who repeats it unless it may have run would write twice.
+        if (r.runs() != 0 && !r.failure->may_have_run()) {
+            s.violates(symptom::seems_not_to_have_run, r, 0, "it has run, and may_have_run() is false");
+        }
+    } else if (r.blocks() && r.reply.empty()) {
+        s.found.except(excuse::changed_nothing);
+    } else if (r.replicas_with_it < wanted) {
+        s.violates(symptom::too_few_replicas, r, 0, std::to_string(r.replicas_with_it) + " replicas have it");
+    }
+}
+
+// With several callers, WAIT may count the write of another one (calls.md).
+void check_own_wait(stage& s, const call_record& wait) {
+    if (s.plan.callers != 1 || !wait.succeeded() || wait.reply == "0") return;
+    s.found.check(law::confirmation);
+    if (wait.replicas_with_it == 0)
+        s.violates(symptom::too_few_replicas, wait, 0, "no replica has the write before it");
+}
+
+}  // namespace
+
+void check_confirmation(stage& s) {
+    for (const call_record& r : s.calls.all()) {
+        if (!r.done || r.by == party::other_client) continue;
+        if (r.what == verb::wait) check_own_wait(s, r);
+        if (const int wanted = s.confirmations_for(r); wanted != 0) check_confirmed_write(s, r, wanted);
+    }
+}
+
+}  // namespace valkeyxx::simulation::laws

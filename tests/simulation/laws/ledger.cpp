@@ -1,0 +1,165 @@
+#include "laws/ledger.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <utility>
+
+#include "servers/server_commands.hpp"
+
+namespace valkeyxx::simulation::laws {
+namespace {
+
+std::string options_text(const call_options& o) {
+    std::string text;
+    if (o.within) text += " within " + std::to_string(o.within->count()) + " ms";
+    if (o.read) text += " read " + std::to_string(static_cast<int>(*o.read));
+    if (o.at_most_stale) text += " at_most_stale " + std::to_string(o.at_most_stale->count()) + " ms";
+    if (o.confirmed_by != 0) text += " confirmed_by " + std::to_string(o.confirmed_by);
+    if (o.apart) text += " apart";
+    if (o.exactly_once) text += " exactly_once";
+    if (o.repeatable) text += " repeatable";
+    if (o.no_retry) text += " retry nothing";
+    return text;
+}
+
+bool is_known_by_key(verb what, std::string_view command) {
+    return (what == verb::cached_read && command == "GET") || (what == verb::pop && command == "BLPOP") ||
+           (what == verb::move && command == "BLMOVE");
+}
+
+}  // namespace
+
+std::size_t call_record::runs() const noexcept {
+    return static_cast<std::size_t>(std::count_if(seen.begin(), seen.end(), [](const sighting& s) { return s.ran; }));
+}
+
+const sighting* call_record::last_run() const noexcept {
+    const auto found = std::find_if(seen.rbegin(), seen.rend(), [](const sighting& s) { return s.ran; });
+    return found == seen.rend() ? nullptr : &*found;
+}
+
+std::vector<call_number> numbers_in(std::string_view text) {
+    std::vector<call_number> all;
+    for (auto at = text.find('@'); at != std::string_view::npos; at = text.find('@', at + 1)) {
+        call_number n = 0;
+        std::from_chars(text.data() + at + 1, text.data() + text.size(), n);
+        all.push_back(n);
+    }
+    return all;
+}
+
+std::string in_ms(time_point t) {
+    if (t == time_point::max()) return "never";
+    return std::to_string((t - scheduler::start) / std::chrono::milliseconds{1}) + " ms";
+}
+
+ledger::ledger(world& w) : world_{w} {
+    listen_to(w);
+    if (w.neighbour != nullptr) listen_to(*w.neighbour);
+}
+
+void ledger::listen_to(world& deployment) {
+    deployment.on_run = [this](const call& c) { add_calls_in(c, running_); };
+    deployment.on_answer = [this](const call& c, std::string_view reply) { answered(c, reply); };
+}
+
+call_record& ledger::add(call_record r) {
+    r.number = static_cast<call_number>(records_.size() + 1);
+    if (r.batch == 0) r.batch = r.number;
+    r.started = scheduler::now();
+    r.primary = world_.nodes.owner(world_.keys.chunk_with(r.key));
+    if (r.what == verb::cached_read || r.blocks()) without_number_.push_back(r.number);
+    records_.push_back(std::move(r));
+    return records_.back();
+}
+
+void ledger::finish(call_record& r, std::optional<error> failure) {
+    if (r.done) world_.judgement.fail("a command was completed twice: " + describe(r));
+    r.done = scheduler::now();
+    r.failure = std::move(failure);
+    if (r.writes() || r.what == verb::wait) r.replicas_with_it = replicas_with(r.writes() ? r : of(r.batch));
+    std::erase(without_number_, r.number);
+    world_.net.observed().add(fingerprint::event::reply, r.number, r.failure ? r.failure->message() : r.reply);
+    if (r.by != party::other_client) world_.log([&] { return "done: " + describe(r); });
+}
+
+int ledger::replicas_with(const call_record& write) const {
+    int most = 0;
+    for (const sighting& s : write.seen) {
+        if (!s.changed || !s.refusal.empty()) continue;
+        const cluster& nodes = s.foreign ? world_.neighbour->nodes : world_.nodes;
+        int count = 0;
+        for (std::size_t i = 0; i < nodes.size(); ++i) {
+            const node& other = nodes.at(static_cast<int>(i));
+            if (&other != s.by && other.has_reached(*s.changed)) ++count;
+        }
+        most = std::max(most, count);
+    }
+    return most;
+}
+
+void ledger::add_calls_in(const call& c, std::vector<call_number>& to) const {
+    const auto add = [&](call_number n) {
+        if (knows(n) && std::find(to.begin(), to.end(), n) == to.end()) to.push_back(n);
+    };
+    for (const std::string_view word : c.words) {
+        std::int64_t range_end = 0;
+        std::from_chars(word.data(), word.data() + std::min<std::size_t>(word.size(), 10), range_end);
+        if (word.size() == 9 && range_end > range_base) add(static_cast<call_number>(range_end - range_base));
+        if (const auto mark = word.substr(0, 16).find('@'); mark != std::string_view::npos) {
+            add(numbers_in(word.substr(mark, 12)).front());
+        }
+    }
+    for (const call_number n : without_number_) {
+        if (is_known_by_key(of(n).what, c.word(0)) && c.word(1) == world_.keys.keys()[of(n).key].name) add(n);
+    }
+}
+
+void ledger::answered(const call& c, std::string_view reply) {
+    const std::vector<call_number> ran = std::exchange(running_, {});
+    if (reply.empty()) return;
+    std::vector<call_number> all = ran;
+    add_calls_in(c, all);
+    for (const call_number n : all) {
+        call_record& r = records_[n - 1];
+        sighting s;
+        s.when = scheduler::now();
+        s.by = &c.n;
+        s.foreign = c.w.deployment != 0;
+        s.as_primary = c.n.is_primary();
+        s.in_service = !s.foreign && (r.is_keyless() ? c.w.nodes.primary_of_shard(static_cast<std::size_t>(c.n.shard))
+                                                     : c.w.nodes.owner(c.w.keys.chunk_with(r.key))) == c.n.index();
+        if (c.s.connection != nullptr) {
+            s.on = c.s.connection->shared_from_this();
+            s.replied = s.on->replied() + c.out.size();
+        }
+        if (reply.starts_with('-')) s.refusal = reply.substr(1, reply.size() - 3);
+        s.ran = std::find(ran.begin(), ran.end(), n) != ran.end();
+        s.had_blocked = c.s.was_blocked && c.s.was_blocked->waits_for == blockage::reason::element;
+        // A request with a record writes that again if it finds it.
+        if (r.writes() && (s.ran || (c.recorded && reply.starts_with("*2\r\n:1\r\n")))) s.changed = c.n.stream.now;
+        r.seen.push_back(std::move(s));
+    }
+}
+
+std::string ledger::describe(const call_record& r) const {
+    static constexpr std::array verbs{"GETRANGE", "cached GET", "MGET", "SET",  "APPEND", "RPUSH", "BLPOP", "BLMOVE",
+                                      "PUBLISH",  "SPUBLISH",   "ECHO", "PING", "WAIT",   "WATCH", "MULTI", "EXEC"};
+    static constexpr std::array ways{"", " in pipeline @", " in transaction @", " in session @",
+                                     " queued in session @"};
+    std::string text = "@" + std::to_string(r.number) + " " + verbs[static_cast<std::size_t>(r.what)] + " " +
+                       world_.keys.keys()[r.key].name + options_text(r.options) + ways[static_cast<std::size_t>(r.how)];
+    if (r.how != way::alone) text += std::to_string(r.batch);
+    if (r.by != party::old_client) text += r.by == party::new_client ? " of the new client" : " of another client";
+    text += ", from " + in_ms(r.started) + ", deadline " + in_ms(r.deadline);
+    if (!r.done) return text;
+    static constexpr std::array executions{"no", "unknown", "yes"};
+    text += ", ended at " + in_ms(*r.done) + " with ";
+    text += r.failure ? r.failure->message() +
+                            " [executed: " + executions[static_cast<std::size_t>(r.failure->executed())] + "]"
+                      : "'" + r.reply.substr(0, 40) + "'";
+    return text + ", answered " + std::to_string(r.seen.size()) + " times, run " + std::to_string(r.runs()) + " times";
+}
+
+}  // namespace valkeyxx::simulation::laws

@@ -1,0 +1,143 @@
+// Each command of a run: what its caller asked for and was told, and what the servers saw of it.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "world.hpp"
+
+#include <valkeyxx/config.hpp>
+#include <valkeyxx/error.hpp>
+
+namespace valkeyxx::simulation::laws {
+
+/// A command carries its number as "@17" in a value, or as the end of a range. Those without room for it are known by
+/// their key.
+using call_number = std::uint32_t;
+inline constexpr std::int64_t range_base = 100'000'000;
+
+enum class verb : std::uint8_t {
+    read,         ///< GETRANGE
+    cached_read,  ///< GET
+    read_many,    ///< MGET, across slots
+    set,
+    append,
+    push,  ///< RPUSH
+    pop,   ///< BLPOP
+    move,  ///< BLMOVE
+    publish,
+    shard_publish,
+    echo,
+    ping,  ///< of all primaries
+    wait,
+    watch,
+    multi,
+    exec,
+};
+
+enum class way : std::uint8_t { alone, pipeline, transaction, session, queued };
+enum class party : std::uint8_t { old_client, new_client, other_client };
+
+struct call_options {
+    std::optional<std::chrono::milliseconds> within;
+    std::optional<read_from> read;
+    std::optional<std::chrono::milliseconds> at_most_stale;
+    int confirmed_by = 0;
+    bool apart = false;
+    bool exactly_once = false;
+    bool repeatable = false;
+    bool no_retry = false;
+    std::optional<duration> cancelled_after;
+};
+
+/// A server has answered the command, or a request that contains it.
+struct sighting {
+    time_point when;
+    const node* by = nullptr;
+    bool foreign = false;     ///< in another deployment
+    bool as_primary = false;  ///< by its own belief
+    bool in_service = false;  ///< it is the primary that the deployment has for the key, or for any key
+    std::shared_ptr<link> on;
+    std::size_t replied = 0;  ///< the bytes of the connection up to the end of the reply
+    std::string refusal;
+    bool ran = false;
+    bool had_blocked = false;
+    std::optional<stream_place> changed;  ///< where the node's stream was afterwards, if the request has written
+
+    [[nodiscard]] std::optional<time_point> reply_arrived() const { return on ? on->arrival_of(replied) : when; }
+};
+
+struct call_record {
+    call_number number = 0;
+    verb what = verb::read;
+    way how = way::alone;
+    party by = party::old_client;
+    std::size_t key = 0;
+    call_options options;   ///< with those that its pipeline or transaction has
+    duration blocks_for{};  ///< pop, move and wait; 0: without end
+    call_number batch =
+        0;  ///< the first command of its pipeline, transaction or session; of WAIT, the write; or itself
+    call_number burst = 0;  ///< the first command of its burst
+    int primary = nobody;   ///< of its key when it started
+
+    time_point started;
+    time_point deadline;
+    std::optional<time_point> done;
+    std::optional<error> failure;
+    std::string reply;           ///< as text; of a pop, the element
+    std::size_t reply_size = 0;  ///< of an array
+    int replicas_with_it = 0;    ///< when its caller got the result
+    std::vector<sighting> seen;
+
+    [[nodiscard]] bool succeeded() const noexcept { return done && !failure; }
+    [[nodiscard]] bool reads() const noexcept { return what <= verb::read_many; }
+    [[nodiscard]] bool writes() const noexcept { return what >= verb::set && what <= verb::move; }
+    [[nodiscard]] bool blocks() const noexcept { return what == verb::pop || what == verb::move; }
+    [[nodiscard]] bool publishes() const noexcept { return what == verb::publish || what == verb::shard_publish; }
+    /// It may go to any node.
+    [[nodiscard]] bool is_keyless() const noexcept {
+        return what == verb::read_many || what == verb::publish || (what >= verb::echo && what <= verb::wait);
+    }
+    [[nodiscard]] std::size_t runs() const noexcept;
+    /// The last one in which it ran; null: there is none.
+    [[nodiscard]] const sighting* last_run() const noexcept;
+};
+
+/// The numbers in a text such as "@17;@20;".
+std::vector<call_number> numbers_in(std::string_view text);
+std::string in_ms(time_point t);
+
+class ledger {
+  public:
+    explicit ledger(world& w);
+
+    call_record& add(call_record r);
+    /// Counts the replicas that have a write, too.
+    void finish(call_record& r, std::optional<error> failure);
+
+    [[nodiscard]] const std::deque<call_record>& all() const noexcept { return records_; }
+    [[nodiscard]] bool knows(call_number n) const noexcept { return n != 0 && n <= records_.size(); }
+    [[nodiscard]] const call_record& of(call_number n) const noexcept { return records_[n - 1]; }
+    [[nodiscard]] std::string describe(const call_record& r) const;
+    /// How many other nodes have applied one of the runs of this write by now.
+    [[nodiscard]] int replicas_with(const call_record& write) const;
+
+  private:
+    void listen_to(world& deployment);
+    void add_calls_in(const call& c, std::vector<call_number>& to) const;
+    void answered(const call& c, std::string_view reply);
+
+    world& world_;
+    std::deque<call_record> records_;
+    std::vector<call_number> without_number_;  // and without a result
+    std::vector<call_number> running_;         // in the request that a node is answering
+};
+
+}  // namespace valkeyxx::simulation::laws

@@ -1,0 +1,42 @@
+// The laws for subscribers: a message is lost only in a gap that is reported, and a gap has a reason.
+#include <algorithm>
+#include <chrono>
+
+#include "laws/checks.hpp"
+
+namespace valkeyxx::simulation::laws {
+
+void check_messages(stage& s, const audience& subscriber) {
+    using namespace std::chrono_literals;
+    for (const call_record& r : s.calls.all()) {
+        const sighting* const run = r.last_run();
+        if (!r.publishes() || run == nullptr || !run->in_service) continue;
+        const reception& got = subscriber.of(kind_of(r));
+        if (!got.confirmed || run->when < *got.confirmed || run->when > subscriber.left() - 1s) continue;
+        s.found.check(law::no_harm);
+        if (got.messages.contains(r.number)) continue;
+
+        const auto gap = std::find_if(got.gaps.begin(), got.gaps.end(), [run](const reception::gap& g) {
+            return g.from <= run->when && run->when <= g.to;
+        });
+        const bool is_reported = gap != got.gaps.end();
+        const time_point from = is_reported ? gap->from : run->when - 1s;
+        const conditions around = s.history.during(all_nodes, from, is_reported ? gap->to : run->when + 1s);
+        // In a cluster, any node has the messages of channels and patterns.
+        const bool has_choice = s.plan.is_cluster() && kind_of(r) != channel_kind::shard;
+        if (subscriber.has_dropped()) {
+            s.found.except(excuse::configured_limit);
+        } else if (!is_reported && (around & changing) != 0) {
+            s.found.except(excuse::replaced_node);  // the node that took the message may not have passed it on
+        } else if (!is_reported) {
+            s.violates(symptom::unreported_gap, r, around, "the subscriber has neither the message nor a gap");
+        } else if ((around & (broken | changing | refusing)) != 0 ||
+                   (has_choice && (around & (stalled | unreachable)) != 0)) {
+            s.found.except(excuse::reported_gap);
+        } else {
+            s.violates(symptom::message_lost, r, around, "a plain connection would have got the message");
+        }
+    }
+}
+
+}  // namespace valkeyxx::simulation::laws

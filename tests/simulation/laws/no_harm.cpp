@@ -1,0 +1,207 @@
+// The law "no harm": what a plain connection with the same deadline would have completed, the client completes.
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <optional>
+
+#include "laws/checks.hpp"
+
+namespace valkeyxx::simulation::laws {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr conditions delays = stalled | unreachable | client_frozen;
+constexpr duration longest_memory = 6s;  // no trouble that ended earlier counts as the circumstances of a call
+
+// Judges one call that has failed.
+class comparison {
+  public:
+    comparison(stage& s, const call_record& r) : stage_{s}, call_{r}, failure_{*r.failure}, nodes_{s.nodes_for(r)} {
+        // Commands of a pipeline or session keep their order, and share its connections.
+        for (const call_record& other : s.calls.all()) {
+            if (other.batch != r.batch || other.number > r.number || r.how == way::alone) continue;
+            began_ = std::min(began_, other.started);
+            confirmations_ = std::max(confirmations_, s.confirmations_for(other));
+            if (r.how != way::pipeline || other.key == r.key || !s.plan.is_cluster()) nodes_ |= s.nodes_for(other);
+        }
+    }
+
+    void judge() {
+        if (reply_was_there()) return report(symptom::reply_dropped, "its whole reply was in the socket");
+        if (const auto why = excuse_by_result()) return stage_.found.except(*why);
+        if (const auto why = excuse_by_servers()) return stage_.found.except(*why);
+        report(symptom::failed, "a plain connection would have had the reply at " + in_ms(plain_done_));
+    }
+
+  private:
+    void report(symptom what, const std::string& text) {
+        const conditions around = stage_.history.during(nodes_, call_.started - longest_memory, *call_.done);
+        stage_.violates(what, call_, around, text);
+    }
+
+    [[nodiscard]] bool reply_was_there() const {
+        const bool gave_up = failure_ == errc::timed_out || failure_ == errc::connection_lost;
+        const bool is_one_request = call_.how == way::alone && !call_.is_keyless() && call_.what != verb::cached_read;
+        const sighting* const run = call_.last_run();
+        if (!gave_up || !is_one_request || confirmations_ != 0 || run == nullptr || !run->in_service) return false;
+        const auto arrived = run->reply_arrived();
+        return arrived && *arrived < *call_.done && run->refusal.empty() && run == &call_.seen.back();
+    }
+
+    [[nodiscard]] std::optional<excuse> excuse_by_result() const {
+        if (failure_ == errc::cancelled || failure_ == errc::client_closed) return excuse::cancelled;
+        if (failure_ == errc::queue_full) return excuse::configured_limit;
+        if (failure_ == errc::transaction_conflict) return excuse::plain_fails_too;
+        if (!stage_.plan.servers.forbidden.empty() && failure_.message().find("NOPERM") != std::string::npos) {
+            return excuse::plain_fails_too;
+        }
+        if (confirmations_ > static_cast<int>(stage_.plan.servers.replicas)) return excuse::plain_fails_too;
+        return std::nullopt;
+    }
+
+    // The last call for this key that has worked before this one started; null: none.
+    [[nodiscard]] const call_record* last_success() const {
+        for (call_number n = call_.number - 1; n != 0; --n) {
+            const call_record& r = stage_.calls.of(n);
+            const bool alike = r.by == call_.by && r.key == call_.key && r.is_keyless() == call_.is_keyless();
+            if (!alike || !r.succeeded() || *r.done > call_.started || r.how != way::alone) continue;
+            const sighting* const run = r.last_run();
+            if (run != nullptr && run->in_service) return &r;
+        }
+        return nullptr;
+    }
+
+    [[nodiscard]] bool needs_own_connection() const {
+        return call_.how != way::alone || call_.options.apart || call_.blocks() || confirmations_ != 0 ||
+               stage_.replicas_may_answer(call_) || call_.is_keyless();
+    }
+
+    // The round trips of the command itself, and those of one new connection.
+    [[nodiscard]] duration time_needed(bool is_first, bool is_far) const {
+        const plan& p = stage_.plan.servers;
+        const duration trip = stage_.plan.round_trip() + (is_far ? 2 * duration{longest_detour} : duration{});
+        const duration setup = p.wire.name_lookup + 4 * trip;
+        duration time = setup + 3 * trip + 10ms;
+        if (is_first || stage_.plan.has_sentinels() || stage_.replicas_may_answer(call_)) time += 2 * setup;
+        if (is_first) time += 250ms;                                                   // for all sentinels
+        if (call_.what == verb::ping || call_.what == verb::wait) time += 1s + setup;  // for a recent topology
+        if (confirmations_ != 0) time += setup + 2 * (p.replication_lag + 50ms) + p.gossip;
+        if (stage_.plan.large_percent != 0) time += 20 * static_cast<int>(stage_.plan.callers) * trip;
+        return time;
+    }
+
+    // Until when the client may still wait for its next attempt after a period of trouble (outages.md).
+    [[nodiscard]] time_point end_of(const period& p) const {
+        if (p.to == time_point::max() || (p.what & (refusing | broken | changing | no_new_connections | delays)) == 0)
+            return p.to;
+        const bool is_long = stage_.history.during(all_nodes, p.to - 3s, p.to - 2500ms) != 0;
+        duration pause = is_long ? 1500ms : 550ms;
+        if ((p.what & (unreachable | broken)) != 0) {
+            pause += stage_.settings().connect_timeout + stage_.plan.servers.wire.retransmission;
+        }
+        return p.to + pause;
+    }
+
+    // Sets plain_done_, and returns all that was wrong until then and until the call ended.
+    conditions follow_plain_connection(node_set nodes, duration needed) {
+        const bool writes = !call_.reads() || call_.how != way::alone || stage_.plan.callers > 1 || call_.burst != 0;
+        const conditions holds_up = delays | (writes ? writes_paused : 0);
+        const duration blocks = call_.blocks() || call_.what == verb::wait ? call_.blocks_for : duration{};
+        const bool is_endless = call_.blocks() && blocks == duration{};
+        time_point from = call_.started;
+        const auto periods = stage_.history.periods_of(nodes);
+        for (const period& p : periods) {
+            if ((p.what & holds_up) == 0 || p.from > from + needed + blocks) continue;
+            if (p.to != time_point::max()) from = std::max(from, end_of(p));
+        }
+        plain_done_ = is_endless ? time_point::max() : from + needed + blocks;
+        const time_point until = is_endless ? *call_.done : std::max(plain_done_, *call_.done);
+        conditions met = 0;
+        for (const period& p : periods) {
+            if (p.from <= until && end_of(p) >= began_) met |= p.what;
+        }
+        return met;
+    }
+
+    std::optional<excuse> excuse_by_servers() {
+        const config& c = stage_.settings();
+        const call_record* const before = last_success();
+        const time_point known_since = before != nullptr ? before->started : time_point::min();
+        const node_set nodes = before != nullptr ? nodes_ : all_nodes;
+        const bool is_far = (stage_.history.during(nodes, began_ - longest_memory, *call_.done) & far_away) != 0;
+        const duration needed = time_needed(before == nullptr, is_far);
+        const conditions met = follow_plain_connection(nodes, needed);
+        const conditions since = stage_.history.during(nodes, known_since, *call_.done);
+
+        if ((met & refusing) != 0 || plain_done_ > call_.deadline) return excuse::plain_fails_too;
+        if (confirmations_ != 0 && replicas_were_behind()) return excuse::plain_fails_too;
+        if (((met | since) & changing) != 0) return excuse::replaced_node;
+        // WAIT counts only the writes of its own connection.
+        if ((met & broken) != 0 || (call_.what == verb::wait && (since & broken) != 0))
+            return excuse::broken_connection;
+        if (before == nullptr && (met & sentinels_unwell) != 0) return excuse::plain_fails_too;
+        const bool has_connection = before != nullptr && !needs_own_connection() && (since & (broken | delays)) == 0;
+        if ((met & no_new_connections) != 0 && !has_connection) return excuse::plain_fails_too;
+
+        const config usual;
+        const bool is_limited =
+            c.max_in_flight != usual.max_in_flight ||
+            (c.max_exclusive_connections != usual.max_exclusive_connections && needs_own_connection());
+        if ((is_limited && failure_ == errc::timed_out) || (call_.options.no_retry && met != 0)) {
+            return excuse::configured_limit;
+        }
+        const bool is_silent =
+            (stage_.history.during(nodes, call_.started - needed, *call_.done) & (delays | writes_paused)) != 0;
+        if (c.when_down == down_policy::fail && (is_silent || (met & unreachable) != 0)) return excuse::node_is_down;
+        if (c.protocol == 2 && (met & (delays | writes_paused)) != 0 && failure_ == errc::connection_lost) {
+            return excuse::server_does_not_tell;
+        }
+        return std::nullopt;
+    }
+
+    [[nodiscard]] bool replicas_were_behind() const {
+        const node_set replicas = stage_.shard_of(call_) & ~(1U << static_cast<unsigned>(call_.primary));
+        const time_point until = std::max(*call_.done, std::min(plain_done_, call_.deadline));
+        return (stage_.history.during(replicas, call_.started, until) &
+                (behind | stalled | unreachable | broken | refusing)) != 0;
+    }
+
+    stage& stage_;
+    const call_record& call_;
+    const error& failure_;
+    node_set nodes_;
+    time_point began_ = call_.started;
+    int confirmations_ = stage_.confirmations_for(call_);
+    time_point plain_done_{};
+};
+
+// A plain connection runs the commands of a burst in their order. apart() asks for another one.
+void check_order_of_bursts(stage& s) {
+    std::map<call_number, const call_record*> last;  // by burst
+    for (const call_record& r : s.calls.all()) {
+        if (r.burst == 0 || r.what != verb::append || r.options.apart || !r.succeeded() || r.runs() != 1) continue;
+        const call_record* const before = std::exchange(last[r.burst], &r);
+        if (before == nullptr || r.last_run()->when >= before->last_run()->when) continue;
+        const conditions around = s.history.during(s.nodes_for(r), before->started - longest_memory, *before->done);
+        if ((around & (changing | broken | refusing)) != 0) {
+            s.found.except((around & changing) != 0 ? excuse::replaced_node : excuse::broken_connection);
+        } else {
+            s.violates(symptom::out_of_order, r, around, "it has run before @" + std::to_string(before->number));
+        }
+    }
+}
+
+}  // namespace
+
+void check_no_harm(stage& s) {
+    for (const call_record& r : s.calls.all()) {
+        // What is refused before it is sent is a matter of the law "options".
+        if (r.by == party::other_client || !r.done || (r.failure && *r.failure == errc::invalid_argument)) continue;
+        s.found.check(law::no_harm);
+        if (r.failure) comparison{s, r}.judge();
+    }
+    check_order_of_bursts(s);
+}
+
+}  // namespace valkeyxx::simulation::laws

@@ -1,0 +1,202 @@
+// The law "options": an option is honoured, or the call is refused before any of its bytes are sent.
+#include <algorithm>
+#include <chrono>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "laws/checks.hpp"
+
+namespace valkeyxx::simulation::laws {
+namespace {
+
+using namespace std::chrono_literals;
+
+class option_check {
+  public:
+    explicit option_check(stage& s) : stage_{s}, appends_(s.servers.keys.keys().size()) {
+        for (const call_record& r : s.calls.all()) {
+            if (r.what == verb::append && r.succeeded() && r.how != way::queued) appends_[r.key].push_back(&r);
+            const bool is_ordinary = r.by != party::other_client && r.how == way::alone && !r.options.apart &&
+                                     r.options.confirmed_by == 0 && !s.takes_effect_once(r) && !r.blocks() &&
+                                     r.what != verb::cached_read && r.what != verb::wait;
+            for (const sighting& at : r.seen) {
+                if (is_ordinary) shared_.insert(at.on.get());
+                has_drifted_ = has_drifted_ || at.foreign;
+            }
+        }
+    }
+
+    void check(const call_record& r) {
+        stage_.found.check(law::options);
+        check_executed(r);
+        check_deadline(r);
+        check_repeats(r);
+        if (r.reads()) check_node(r);
+        if (r.options.apart && r.how < way::session) check_apart(r);
+        if (!r.succeeded()) return;
+        check_reply(r);
+        if (r.reads() && stage::holds_tokens(r.key) && !has_drifted_) check_freshness(r);
+    }
+
+  private:
+    void report(symptom what, const call_record& r, const std::string& text) {
+        stage_.violates(what, r, stage_.history.during(stage_.nodes_for(r), r.started, *r.done), text);
+    }
+
+    // What is known by its key may have been run for another call.
+    void check_executed(const call_record& r) {
+        if (!r.failure || r.what == verb::cached_read) return;
+        if (*r.failure == errc::invalid_argument && !r.seen.empty()) {
+            report(symptom::wrong_executed, r, "it was refused, but sent");
+        }
+        if (!r.writes()) return;
+        if (r.failure->executed() == executed::no && r.runs() != 0) {
+            report(symptom::wrong_executed, r, "it is said not to have run");
+        }
+        const bool is_servers_error = !r.failure->server_code().empty();
+        if (r.failure->executed() == executed::yes && r.runs() == 0 && !is_servers_error && !r.blocks()) {
+            report(symptom::wrong_executed, r, "it is said to have run");
+        }
+    }
+
+    // When the client had the result of the command, at the latest.
+    [[nodiscard]] time_point result_due(const call_record& r) const {
+        const bool is_one_request =
+            r.succeeded() && r.seen.size() == 1 && !r.is_keyless() && r.what != verb::cached_read;
+        const auto arrived =
+            is_one_request && stage_.confirmations_for(r) == 0 ? r.seen[0].reply_arrived() : std::nullopt;
+        return std::min(r.deadline, arrived.value_or(r.deadline));
+    }
+
+    // A pipeline ends with the last of its commands.
+    void check_deadline(const call_record& r) {
+        time_point due = r.deadline;
+        if (r.how == way::pipeline) {
+            if (r.number != r.batch) return;
+            due = r.started;
+            for (call_number n = r.number; stage_.calls.knows(n) && stage_.calls.of(n).batch == r.batch; ++n) {
+                due = std::max(due, result_due(stage_.calls.of(n)));
+            }
+        }
+        constexpr duration slack = 11ms;  // a synchronous caller looks at the clock every 10 ms
+        if (*r.done - slack <= due || (stage_.history.during(0, due, *r.done) & client_frozen) != 0) return;
+        if (r.blocks() && !r.options.within && stage_.settings().when_full == full_policy::wait)
+            return;  // its time to block starts when it has room
+        report(symptom::late, r, "its result was due at " + in_ms(due));
+    }
+
+    void check_repeats(const call_record& r) {
+        const bool may_repeat = r.options.repeatable || stage_.settings().repeat == repeat_policy::at_least_once;
+        const bool is_once = stage_.takes_effect_once(r);
+        if ((r.what == verb::append || r.what == verb::push) && r.runs() > 1 && (is_once || !may_repeat)) {
+            const bool is_recorded = is_once || stage_.settings().repeat == repeat_policy::exactly_once;
+            if (is_recorded && (stage_.servers.nodes.data_was_lost() || has_drifted_)) {
+                stage_.found.except(excuse::write_lost);
+            } else {
+                report(symptom::ran_twice, r, "it has run twice");
+            }
+        }
+        if (!r.options.no_retry || r.how == way::transaction || r.is_keyless() || r.what == verb::cached_read) return;
+        const auto refused = std::find_if(r.seen.begin(), r.seen.end(), [](const sighting& at) {
+            return at.refusal.starts_with("LOADING") || at.refusal.starts_with("CLUSTERDOWN") ||
+                   at.refusal.starts_with("NOREPLICAS") || at.refusal.starts_with("TRYAGAIN");
+        });
+        if (refused != r.seen.end() && refused + 1 != r.seen.end() && refused->as_primary) {
+            report(symptom::retried, r, "it was tried again after " + refused->refusal);
+        }
+    }
+
+    // A URL may lead to a replica of a single server, which then answers reads.
+    void check_node(const call_record& r) {
+        const bool is_by_url = !stage_.plan.is_cluster() && !stage_.plan.has_sentinels();
+        if (stage_.replicas_may_answer(r) || r.how == way::session || is_by_url) return;
+        const bool at_replica = std::any_of(r.seen.begin(), r.seen.end(), [this](const sighting& at) {
+            return at.ran && !at.as_primary && (stage_.plan.is_cluster() || at.on->state().began_at_replica);
+        });
+        if (at_replica) report(symptom::read_at_replica, r, "a replica has answered it");
+    }
+
+    void check_apart(const call_record& r) {
+        const auto on_shared = [this](const sighting& at) { return at.ran && shared_.contains(at.on.get()); };
+        if (r.what == verb::cached_read || stage_.plan.large_percent != 0) return;  // other calls may then run apart
+        if (std::none_of(r.seen.begin(), r.seen.end(), on_shared)) return;
+        const auto& all = stage_.calls.all();
+        const bool follows = std::any_of(all.begin(), all.end(), [&r](const call_record& earlier) {
+            return earlier.by == r.by && earlier.failure && !earlier.reads() && earlier.failure->may_have_run() &&
+                   *earlier.done <= *r.done;
+        });
+        if (follows) {
+            stage_.found.except(excuse::follows_a_write);
+        } else {
+            report(symptom::not_apart, r, "it has run on the shared connection");
+        }
+    }
+
+    // Whether these are numbers of commands that have written to the key.
+    [[nodiscard]] bool were_written(const call_record& r) const {
+        const auto numbers = numbers_in(r.reply);
+        return std::all_of(numbers.begin(), numbers.end(), [&](call_number n) {
+            return stage_.calls.knows(n) && stage_.calls.of(n).key == r.key && stage_.calls.of(n).runs() != 0;
+        });
+    }
+
+    void check_reply(const call_record& r) {
+        bool is_right = true;
+        if (r.how == way::queued) {
+            is_right = r.reply == "QUEUED";
+        } else if (r.reads() || r.blocks()) {
+            is_right = were_written(r);
+        } else if (r.what == verb::echo || r.what == verb::ping) {
+            is_right = r.reply == "@" + std::to_string(r.number);
+        } else if (r.what == verb::exec) {
+            is_right = r.reply_size <= 1;
+        } else if (r.writes() || r.publishes()) {
+            is_right = r.runs() != 0 && (r.what != verb::set || r.reply == "OK");
+        }
+        if (!is_right) report(symptom::wrong_reply, r, "this is not the reply to it");
+    }
+
+    // The read must see the writes whose callers had their replies by this time.
+    [[nodiscard]] time_point must_see_until(const call_record& read, const call_record& write) const {
+        const config& c = stage_.settings();
+        const bool is_own = write.by == read.by;
+        if (read.what == verb::cached_read && c.cache.enabled) {
+            return is_own ? read.started
+                          : read.started - c.cache.max_silence - c.cache.check_interval - stage_.plan.round_trip();
+        }
+        if (!stage_.replicas_may_answer(read) || (is_own && c.read_own_writes)) return read.started;
+        if (read.how == way::transaction) return time_point::min();
+        const auto bound = read.options.at_most_stale.value_or(c.max_staleness);
+        return bound.count() != 0 ? read.started - bound : time_point::min();
+    }
+
+    void check_freshness(const call_record& r) {
+        const auto seen = numbers_in(r.reply);
+        for (const call_record* const write : appends_[r.key]) {
+            if (*write->done >= must_see_until(r, *write)) continue;
+            if (std::find(seen.begin(), seen.end(), write->number) != seen.end()) continue;
+            const auto& takeovers = stage_.servers.nodes.takeovers();
+            if (stage_.servers.nodes.data_was_lost() || (!takeovers.empty() && takeovers.front().when <= *r.done)) {
+                return stage_.found.except(excuse::write_lost);
+            }
+            return report(symptom::stale, r, "it has not seen @" + std::to_string(write->number));
+        }
+    }
+
+    stage& stage_;
+    std::vector<std::vector<const call_record*>> appends_;  // by key
+    std::set<const link*> shared_;                          // the connections of ordinary commands
+    bool has_drifted_ = false;
+};
+
+}  // namespace
+
+void check_options(stage& s) {
+    option_check options{s};
+    for (const call_record& r : s.calls.all()) {
+        if (r.by != party::other_client && r.done) options.check(r);
+    }
+}
+
+}  // namespace valkeyxx::simulation::laws

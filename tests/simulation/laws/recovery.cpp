@@ -1,0 +1,147 @@
+// The law "recovery": soon after the last fault, an old client can do all that a new one with its URL can, and it
+// never drifts into another deployment.
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "laws/calls.hpp"
+#include "laws/checks.hpp"
+
+namespace valkeyxx::simulation::laws {
+namespace {
+
+using namespace std::chrono_literals;
+
+class examination {
+  public:
+    examination(stage& s, tested_client& client, party who, other_clients& others)
+        : stage_{s}, client_{client}, calls_{s, client, who}, others_{others} {}
+
+    // What may repair the client without being noticed comes last.
+    std::vector<attempt> run(audience* subscriber) && {
+        const scenario& plan = stage_.plan;
+        if (subscriber != nullptr) receive(*subscriber);
+        if (plan.does(activity::publish)) publish();
+        if (plan.does(activity::blocking)) pop();
+        if (plan.does(activity::session)) use_session();
+        const bool has_data = std::any_of(plan.activities.begin(), plan.activities.end(), [](activity a) {
+            return a != activity::publish && a != activity::blocking && a != activity::session && a != activity::upkeep;
+        });
+        if (has_data) use_keys();
+        return std::move(attempts_);
+    }
+
+  private:
+    static call_record plain(verb what, std::size_t key) {
+        call_record r;
+        r.what = what;
+        r.key = key;
+        return r;
+    }
+
+    // A reply of another node than the right one is no success.
+    void note(const call_record& r) {
+        const sighting* const run = r.last_run();
+        const bool is_right = run == nullptr || (r.reads() ? !run->foreign && !run->by->left_out : run->in_service);
+        attempts_.push_back({.if_not = symptom::cannot_call, .call = &r, .has_worked = r.succeeded() && is_right});
+    }
+
+    void receive(audience& subscriber) {
+        subscriber.wait_until_subscribed(scheduler::now() + 5s);
+        for (const channel_kind kind : stage_.plan.subscriptions) {
+            const call_record& sent = others_.publish(kind);
+            const bool arrives = subscriber.wait_for(kind, sent.number, scheduler::now() + 1s);
+            attempts_.push_back({.if_not = symptom::cannot_receive, .call = &sent, .has_worked = arrives});
+        }
+        attempts_.back().has_worked = subscriber.answers_ping() && attempts_.back().has_worked;
+    }
+
+    // Any member of a cluster passes a message on. Otherwise only the primary does.
+    void publish() {
+        const call_record& r = calls_.run(plain(verb::publish, 0));
+        const sighting* const run = r.last_run();
+        const bool arrives =
+            run != nullptr && (stage_.plan.is_cluster() ? !run->foreign && !run->by->left_out : run->in_service);
+        attempts_.push_back({.if_not = symptom::cannot_publish, .call = &r, .has_worked = r.succeeded() && arrives});
+    }
+
+    void pop() {
+        call_record r = plain(verb::pop, stage_.queue_of(stage_.plan.callers));
+        r.blocks_for = 500ms;
+        others_.write(verb::push, r.key);
+        note(calls_.run(std::move(r)));
+    }
+
+    void use_session() {
+        const auto own = client_.new_session();
+        call_record r = plain(verb::append, 0);
+        r.how = way::session;
+        note(calls_.run(std::move(r), own.get()));
+    }
+
+    void use_keys() {
+        const scenario& plan = stage_.plan;
+        for (std::size_t key = 0; key < stage_.data_keys(); ++key) {
+            call_record write = plain(stage::holds_tokens(key) ? verb::append : verb::set, key);
+            write.options.confirmed_by =
+                plan.shares.confirmed != 0 && plan.servers.replicas != 0 && key % 3 == 1 ? 1 : 0;
+            write.options.apart = plan.shares.apart != 0 && key % 3 == 2;
+            note(calls_.run(plain(plan.does(activity::cached_reads) ? verb::cached_read : verb::read, key)));
+            note(calls_.run(std::move(write)));
+        }
+    }
+
+    stage& stage_;
+    tested_client& client_;
+    calls calls_;
+    other_clients& others_;
+    std::vector<attempt> attempts_;
+};
+
+bool url_leads_to(const config& c, const node& n) {
+    return std::any_of(c.seeds.begin(), c.seeds.end(), [&n](const endpoint& seed) { return seed.host == n.at.host(); });
+}
+
+}  // namespace
+
+std::vector<attempt> examine(stage& s, tested_client& client, party who, audience* subscriber, other_clients& others) {
+    return examination{s, client, who, others}.run(subscriber);
+}
+
+void check_recovery(stage& s, const std::vector<attempt>& old_client, const std::vector<attempt>& new_client) {
+    for (std::size_t i = 0; i < old_client.size(); ++i) {
+        s.found.check(law::recovery);
+        const attempt& old = old_client[i];
+        if (old.has_worked) continue;
+        if (!new_client[i].has_worked) {
+            s.found.except(excuse::new_client_fails_too);
+        } else {
+            const conditions around = s.history.during(all_nodes, scheduler::start, old.call->started);
+            s.violates(old.if_not, *old.call, around, "a new client can do this, and the old one cannot");
+        }
+    }
+}
+
+void check_deployment(stage& s) {
+    if (!s.neighbour) return;
+    const cluster& others = s.neighbour->nodes;
+    bool is_in_url = false;
+    for (std::size_t i = 0; i < others.size(); ++i) {
+        is_in_url = is_in_url || url_leads_to(s.settings(), others.at(static_cast<int>(i)));
+    }
+    for (const call_record& r : s.calls.all()) {
+        if (r.by != party::old_client) continue;
+        s.found.check(law::recovery);
+        if (std::none_of(r.seen.begin(), r.seen.end(), [](const sighting& at) { return at.foreign && at.ran; }))
+            continue;
+        if (is_in_url) {
+            s.found.except(excuse::url_leads_there);
+        } else if (!s.plan.is_cluster()) {
+            s.found.except(excuse::no_node_ids);
+        } else {
+            s.violates(symptom::other_deployment, r, 0, "it has run in another deployment");
+        }
+    }
+}
+
+}  // namespace valkeyxx::simulation::laws

@@ -1,0 +1,187 @@
+#include "laws/run.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <exception>
+#include <memory>
+#include <utility>
+
+#include "faults/faults.hpp"
+#include "laws/caller.hpp"
+#include "laws/checks.hpp"
+#include "laws/known_failures.hpp"
+#include "watcher.hpp"
+
+#include <valkeyxx/sentinel_link.hpp>
+#include <valkeyxx/shared_cache.hpp>
+
+namespace valkeyxx::simulation::laws {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr duration time_to_recover = 10s;  // with the default timeouts
+constexpr duration longest_wait = 90s;     // for the servers to agree, and for the last calls
+constexpr duration longest_run = 1h;
+constexpr std::uint64_t most_events_at_once = 200'000;  // in a millisecond
+
+class whole_run {
+  public:
+    whole_run(scenario s, trace::mode m) : stage_{std::move(s), m} {}
+
+    outcome go() {
+        for (world* const deployment : {&world_, stage_.neighbour.get()}) {
+            if (deployment == nullptr) continue;
+            deployment->nodes.start();
+            deployment->sentinels.start();
+        }
+        faults_.schedule();
+        others_.start();
+        start_thread([this] { main_thread(); });
+        while (world_.computer.unfinished_threads() != 0 && world_.judgement.good()) {
+            if (!world_.time.step(scheduler::start + longest_run)) world_.judgement.fail("a thread never ends");
+            if (world_.time.events_at_once() > most_events_at_once) world_.judgement.fail("time stands still");
+            stage_.history.look();
+        }
+        if (world_.judgement.good()) check_laws();
+        return report();
+    }
+
+  private:
+    std::shared_ptr<simulated_thread> start_thread(task<> body) {
+        return world_.computer.start_thread([this, body = std::move(body)]() mutable {
+            try {
+                body();
+            } catch (const std::exception& failure) {
+                world_.judgement.fail(std::string{"an exception has left the client: "} + failure.what());
+            }
+        });
+    }
+
+    std::unique_ptr<tested_client> make_client() {
+        const scenario& plan = stage_.plan;
+        config c = stage_.settings();
+        if (plan.observed != observation::none) {
+            c.watcher = std::make_shared<watcher>(world_.log, plan.observed >= observation::commands,
+                                                  plan.observed == observation::starts);
+        }
+        if (plan.shares_cache) c.cache.shared = std::make_shared<shared_cache>(c.cache);
+        if (plan.shares_sentinels) c.shared_sentinels = std::make_shared<sentinel_link>(c);
+        return plan.synchronous ? make_synchronous_client(std::move(c)) : make_asynchronous_client(std::move(c));
+    }
+
+    void main_thread() {
+        const scenario& plan = stage_.plan;
+        const auto old_client = make_client();
+        if (!plan.subscriptions.empty()) subscriber_.emplace(stage_, *old_client);
+        auto monitor = plan.monitors ? old_client->monitor([this] { ++monitored_; }) : nullptr;
+        call_throughout(*old_client);
+        world_.log([] { return std::string{"the old client is examined"}; });
+        const auto by_old =
+            examine(stage_, *old_client, party::old_client, subscriber_ ? &*subscriber_ : nullptr, others_);
+        if (subscriber_) subscriber_->leave();
+        monitor.reset();
+        check_recovery(stage_, by_old, examine_new_client());
+    }
+
+    void call_throughout(tested_client& client) {
+        bool stop = false;
+        std::vector<std::shared_ptr<simulated_thread>> threads;
+        threads.reserve(stage_.plan.callers);
+        for (std::size_t i = 0; i < stage_.plan.callers; ++i) {
+            threads.push_back(start_thread([this, &client, &stop, i] { caller{stage_, client, i}.run_until(stop); }));
+        }
+        world_.computer.sleep_for(stage_.plan.servers.calm - scheduler::now());
+        faults_.heal();
+        wait_until_servers_agree();
+        const config& c = stage_.settings();
+        const config usual;
+        world_.computer.sleep_for(time_to_recover + std::max(0ms, c.command_timeout - usual.command_timeout) +
+                                  2 * (c.connect_timeout - usual.connect_timeout));
+        stop = true;
+        const time_point deadline = scheduler::now() + longest_wait;
+        for (const auto& thread : threads) {
+            if (thread->join_until(deadline)) continue;
+            report_open_calls();
+            client.close();
+            thread->join_until(time_point::max());
+        }
+    }
+
+    void wait_until_servers_agree() {
+        const time_point deadline = scheduler::now() + longest_wait;
+        while (!world_.nodes.settled() || world_.nodes.changing() || !world_.sentinels.agreed()) {
+            if (scheduler::now() > deadline) {
+                return world_.judgement.fail("the servers do not agree (a fault of the simulator): " +
+                                             world_.nodes.unsettled());
+            }
+            world_.computer.sleep_for(world_.settings.gossip);
+        }
+        world_.log([] { return std::string{"the servers are well"}; });
+    }
+
+    void report_open_calls() {
+        for (const call_record& r : stage_.calls.all()) {
+            if (r.done) continue;
+            stage_.violates(symptom::never_ends, r, stage_.history.during(all_nodes, r.started, scheduler::now()),
+                            "it has no result long after the last fault");
+        }
+    }
+
+    std::vector<attempt> examine_new_client() {
+        world_.log([] { return std::string{"a new client is examined"}; });
+        const auto client = make_client();
+        std::optional<audience> subscriber;
+        if (subscriber_) subscriber.emplace(stage_, *client);
+        return examine(stage_, *client, party::new_client, subscriber ? &*subscriber : nullptr, others_);
+    }
+
+    void check_laws() {
+        check_deployment(stage_);
+        check_no_harm(stage_);
+        if (subscriber_) check_messages(stage_, *subscriber_);
+        check_options(stage_);
+        check_confirmation(stage_);
+    }
+
+    outcome report() {
+        outcome o;
+        if (!world_.judgement.good()) o.violation = world_.judgement.what();
+        const auto known = known_failures();
+        o.known.resize(known.size());
+        for (const violation& v : stage_.found.violations) {
+            const std::string text = std::string{law_names[static_cast<std::size_t>(law_of(v.what))]} + ": " + v.text;
+            const auto cause =
+                std::find_if(known.begin(), known.end(), [&](const known_failure& k) { return k.explains(stage_, v); });
+            if (cause == known.end() && !o.violation) o.violation = text;
+            if (cause == known.end()) continue;
+            std::string& first = o.known[static_cast<std::size_t>(cause - known.begin())];
+            if (first.empty()) first = text;
+        }
+        o.trace = world_.log.lines();
+        o.checked = stage_.found.checked;
+        o.excused = stage_.found.excused;
+        o.faults = faults_.happened();
+        o.fingerprint = world_.net.observed().value();
+        return o;
+    }
+
+    stage stage_;
+    world& world_ = stage_.servers;
+    faults faults_{world_};
+    other_clients others_{stage_};
+    std::optional<audience> subscriber_;
+    std::size_t monitored_ = 0;
+};
+
+}  // namespace
+
+outcome run(scenario s, trace::mode m) {
+    auto one = std::make_unique<whole_run>(std::move(s), m);
+    outcome result = one->go();
+    // Threads that have not ended still hold its parts, and the client's locks.
+    if (machine::current().unfinished_threads() != 0) static_cast<void>(one.release());
+    return result;
+}
+
+}  // namespace valkeyxx::simulation::laws

@@ -1,0 +1,61 @@
+#include "laws/stage.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace valkeyxx::simulation::laws {
+
+stage::stage(scenario s, trace::mode m)
+    : plan{std::move(s)},
+      servers{plan.servers, m},
+      neighbour{has_fault(fault::reuse_address) ? std::make_unique<world>(&servers) : nullptr} {}
+
+bool stage::has_fault(fault kind) const {
+    const auto& planned = plan.servers.faults;
+    return std::any_of(planned.begin(), planned.end(), [kind](const planned_fault& f) { return f.kind == kind; });
+}
+
+void stage::violates(symptom what, const call_record& r, conditions around, const std::string& text) {
+    found.violations.push_back({.what = what, .call = &r, .around = around, .text = text + ": " + calls.describe(r)});
+}
+
+std::string stage::channel_of(channel_kind kind) const {
+    if (kind == channel_kind::shard) return "news" + servers.keys.keys()[0].tag;
+    return kind == channel_kind::channel ? "news" : "topic.sport";
+}
+
+node_set stage::shard_of(const call_record& r) const {
+    if (r.primary == nobody) return all_nodes;
+    node_set nodes = 0;
+    for (std::size_t i = 0; i < servers.nodes.size(); ++i) {
+        if (servers.nodes.at(static_cast<int>(i)).shard == servers.nodes.at(r.primary).shard) nodes |= 1U << i;
+    }
+    return nodes;
+}
+
+node_set stage::nodes_for(const call_record& r) const {
+    if (r.primary == nobody || (r.is_keyless() && plan.is_cluster())) return all_nodes;
+    // A session stays where its first command went, which is a read only by chance.
+    return replicas_may_answer(r) ? shard_of(r) : 1U << static_cast<unsigned>(r.primary);
+}
+
+bool stage::replicas_may_answer(const call_record& r) const {
+    if (!r.reads() || r.how == way::session) return false;
+    if (r.what == verb::cached_read && settings().cache.enabled && r.how != way::transaction) return false;
+    if (r.options.at_most_stale) return r.options.at_most_stale->count() != 0;
+    return r.options.read.value_or(settings().reads) != read_from::primary;
+}
+
+bool stage::takes_effect_once(const call_record& r) const {
+    if (r.options.exactly_once) return true;
+    const bool by_setting = settings().repeat == repeat_policy::exactly_once && !r.options.repeatable;
+    return by_setting && (r.what == verb::append || r.what == verb::push) && r.how < way::session;
+}
+
+int stage::confirmations_for(const call_record& r) const {
+    if (!r.writes()) return 0;
+    const bool is_recorded = takes_effect_once(r) && (r.what == verb::append || r.what == verb::push);
+    return std::max(r.options.confirmed_by, is_recorded ? settings().min_replicas_acknowledging : 0);
+}
+
+}  // namespace valkeyxx::simulation::laws

@@ -1,0 +1,49 @@
+// What callers and laws share in one run.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "laws/findings.hpp"
+#include "laws/ledger.hpp"
+#include "laws/scenario.hpp"
+#include "laws/timeline.hpp"
+#include "world.hpp"
+
+namespace valkeyxx::simulation::laws {
+
+struct stage {
+    stage(scenario s, trace::mode m);
+
+    scenario plan;
+    world servers;
+    std::unique_ptr<world> neighbour;  ///< if a fault needs one
+    ledger calls{servers};
+    timeline history{servers};
+    findings found;
+
+    [[nodiscard]] const config& settings() const noexcept { return plan.servers.client; }
+    [[nodiscard]] bool has_fault(fault kind) const;
+    void violates(symptom what, const call_record& r, conditions around, const std::string& text);
+
+    // The keys. Those with an even index hold tokens that are appended, the others a value that is replaced.
+    [[nodiscard]] const std::string& name_of(std::size_t key) const { return servers.keys.keys()[key].name; }
+    [[nodiscard]] std::size_t data_keys() const noexcept {
+        return servers.keys.keys().size() - 2 * plan.servers.queues;
+    }
+    [[nodiscard]] static bool holds_tokens(std::size_t key) noexcept { return key % 2 == 0; }
+    /// Each caller has a list of its own, and after it one for what BLMOVE takes.
+    [[nodiscard]] std::size_t queue_of(std::size_t caller) const noexcept { return data_keys() + 2 * caller; }
+    /// Shard channels are in the slot of key 0.
+    [[nodiscard]] std::string channel_of(channel_kind kind) const;
+
+    /// The nodes that the client may use for the command.
+    [[nodiscard]] node_set nodes_for(const call_record& r) const;
+    [[nodiscard]] node_set shard_of(const call_record& r) const;
+    [[nodiscard]] bool replicas_may_answer(const call_record& r) const;
+    [[nodiscard]] bool takes_effect_once(const call_record& r) const;
+    /// How many replicas must have it before its caller is told of success.
+    [[nodiscard]] int confirmations_for(const call_record& r) const;
+};
+
+}  // namespace valkeyxx::simulation::laws
