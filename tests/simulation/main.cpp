@@ -262,6 +262,7 @@ int main(int argc, char** argv) {
     }
     if (!o.many.size.empty()) return fleet::simulate(o.many, o.first_seed);
     for (const int s : {SIGABRT, SIGSEGV, SIGALRM, SIGFPE, SIGILL, SIGBUS}) std::signal(s, died);
+    std::setvbuf(stdout, nullptr, _IOLBF, BUFSIZ);  // a run that dies loses no line
     const auto begin = std::chrono::steady_clock::now();
     totals engine;
     laws::summary whole;

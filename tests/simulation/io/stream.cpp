@@ -63,18 +63,22 @@ transfer stream::write(std::string_view bytes) noexcept {
     return link_->write(bytes);
 }
 
-stream::handler stream::by_loop(handler ready) const {
-    return [loop = loop_, ready = std::move(ready)](boost::system::error_code ec) mutable {
-        loop->socket_is_ready([ready = std::move(ready), ec]() mutable { ready(ec); });
+stream::handler stream::by_loop(const wait& pending) const {
+    return [loop = loop_, pending](boost::system::error_code ec) {
+        loop->socket_is_ready([pending, ec] {
+            if (*pending) std::exchange(*pending, {})(ec);
+        });
     };
 }
 
 void stream::await_readable(handler ready) {
-    link_->await_readable(by_loop(std::move(ready)));
+    readable_ = std::make_shared<handler>(std::move(ready));
+    link_->await_readable(by_loop(readable_));
 }
 
 void stream::await_writable(handler ready) {
-    link_->await_writable(by_loop(std::move(ready)));
+    writable_ = std::make_shared<handler>(std::move(ready));
+    link_->await_writable(by_loop(writable_));
 }
 
 void stream::interrupt() noexcept {
@@ -96,6 +100,10 @@ void stream::close() noexcept {
         });
     }
     cancel_dialling();
+    for (const wait& pending : {readable_, writable_}) {
+        if (!pending || !*pending) continue;
+        loop_->post([ready = std::move(*pending)]() mutable { ready(boost::asio::error::operation_aborted); });
+    }
     if (auto l = std::exchange(link_, nullptr)) l->close_by_client();
 }
 

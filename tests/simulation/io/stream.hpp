@@ -93,13 +93,17 @@ class stream {
     using handler = simulation::task<boost::system::error_code>;
     struct resolving;
 
+    using wait = std::shared_ptr<handler>;  // empty: the handler has run, or was cancelled
+
     void await_readable(handler ready);
     void await_writable(handler ready);
-    [[nodiscard]] handler by_loop(handler ready) const;
+    [[nodiscard]] handler by_loop(const wait& pending) const;
     void cancel_dialling() noexcept;
 
     std::shared_ptr<simulation::event_loop> loop_;
     std::chrono::milliseconds slice_{};
+    wait readable_;
+    wait writable_;
     std::shared_ptr<resolving> resolving_;
     std::shared_ptr<simulation::dialling> dialling_;
     std::shared_ptr<simulation::link> link_;

@@ -27,6 +27,7 @@ enum class excuse : std::uint8_t {
     broken_connection,
     replaced_node,
     server_does_not_tell,
+    wait_cannot_count,
     // Recovery.
     new_client_fails_too,
     url_leads_there,
@@ -38,7 +39,7 @@ enum class excuse : std::uint8_t {
     // Confirmation.
     changed_nothing,
 };
-inline constexpr std::size_t excuse_count = 14;
+inline constexpr std::size_t excuse_count = 15;
 
 struct excuse_name {
     law of;
@@ -52,6 +53,7 @@ inline constexpr std::array<excuse_name, excuse_count> excuse_names{{
     {law::no_harm, "broken connection"},
     {law::no_harm, "replaced node"},
     {law::no_harm, "server does not tell"},
+    {law::no_harm, "WAIT cannot count"},
     {law::recovery, "a new client fails too"},
     {law::recovery, "URL leads there"},
     {law::recovery, "no node IDs"},

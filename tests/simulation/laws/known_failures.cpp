@@ -1,9 +1,134 @@
 #include "laws/known_failures.hpp"
 
+#include <algorithm>
+#include <array>
+#include <initializer_list>
+#include <string>
+
 namespace valkeyxx::simulation::laws {
 
+namespace {
+
+bool says(const violation& v, std::string_view words) {
+    return v.call->failure && v.call->failure->message().find(words) != std::string::npos;
+}
+
+bool is_one_of(const violation& v, std::initializer_list<symptom> symptoms) {
+    return std::find(symptoms.begin(), symptoms.end(), v.what) != symptoms.end();
+}
+
+template <class Test>
+bool batch_has(const stage& s, const violation& v, Test test) {
+    const auto& all = s.calls.all();
+    return std::any_of(all.begin(), all.end(),
+                       [&](const call_record& r) { return r.batch == v.call->batch && test(r); });
+}
+
+bool has_confirmed_command(const stage& s, const violation& v) {
+    return batch_has(s, v, [](const call_record& r) { return r.options.confirmed_by != 0; });
+}
+
+bool follows_takeover(const stage& s, const violation& v) {
+    const auto& takeovers = s.servers.nodes.takeovers();
+    return !takeovers.empty() && takeovers.front().when <= v.call->done.value_or(time_point::max());
+}
+
+bool is_stuck(const violation& v) {
+    return is_one_of(v, {symptom::cannot_call, symptom::cannot_publish, symptom::cannot_receive, symptom::never_ends});
+}
+
+constexpr auto all_known = std::to_array<known_failure>({
+    // --- silence ---
+    {"reply_dropped_after_freeze", "a caller that wakes after its deadline does not read the reply in its socket",
+     [](const stage& /*s*/, const violation& v) {
+         return v.what == symptom::reply_dropped && (v.around & client_frozen) != 0;
+     }},
+    {"blocking_call_ends_in_stall",
+     "the check of a blocking call's slices ends it while its server stalls or is paused",
+     [](const stage& /*s*/, const violation& v) {
+         return v.what == symptom::failed && v.call->blocks() && *v.call->failure == errc::connection_lost &&
+                (v.around & (stalled | unreachable | writes_paused | client_frozen)) != 0;
+     }},
+    {"subscriber_leaves_busy_server", "a subscriber closes a silent connection although no other node can serve it",
+     [](const stage& /*s*/, const violation& v) {
+         return v.what == symptom::message_lost && (v.around & (stalled | unreachable | client_frozen)) != 0;
+     }},
+    // --- identity ---
+    {"follows_other_cluster", "a node of another cluster is used if it has a known address",
+     [](const stage& s, const violation& v) {
+         return s.has_fault(fault::reuse_address) && s.plan.is_cluster() &&
+                (v.what == symptom::other_deployment || is_stuck(v));
+     }},
+    {"publishes_at_former_node", "a client that only publishes stays at a node that was removed, cut off or demoted",
+     [](const stage& s, const violation& v) {
+         return v.what == symptom::cannot_publish && v.call->succeeded() && follows_takeover(s, v);
+     }},
+    {"subscribes_at_former_node", "a subscriber stays at a node that has left its cluster, and reports no gap",
+     [](const stage& s, const violation& v) {
+         return is_one_of(v, {symptom::cannot_receive, symptom::unreported_gap}) &&
+                (s.has_fault(fault::remove_node) || s.has_fault(fault::isolate_node));
+     }},
+    {"keeps_old_epoch", "sentinels that have started again with a lower epoch are not followed",
+     [](const stage& s, const violation& v) {
+         return is_stuck(v) && s.has_fault(fault::sentinels_anew) && follows_takeover(s, v);
+     }},
+    {"keeps_unusable_redirect",
+     "after REDIRECT to an address that it cannot reach, the client does not return to its URL",
+     [](const stage& s, const violation& v) {
+         return (is_stuck(v) || is_one_of(v, {symptom::failed, symptom::message_lost})) && !s.plan.is_cluster() &&
+                s.plan.servers.remapped && follows_takeover(s, v);
+     }},
+    {"waits_at_former_primary", "after REDIRECT, the user's WAIT also goes to the former primary, which refuses it",
+     [](const stage& s, const violation& v) {
+         return v.call->what == verb::wait && !s.plan.is_cluster() && says(v, "WAIT cannot be used with replica");
+     }},
+    // --- confirmed writes ---
+    {"blocked_write_not_confirmed", "WAIT does not cover a write that had to wait for its element",
+     [](const stage& /*s*/, const violation& v) {
+         return v.what == symptom::too_few_replicas && v.call->last_run() != nullptr && v.call->last_run()->had_blocked;
+     }},
+    {"confirmed_inside_multi", "confirmed_by() on a command after MULTI puts WAIT into the transaction",
+     [](const stage& s, const violation& v) {
+         return batch_has(s, v,
+                          [](const call_record& r) { return r.how == way::queued && r.options.confirmed_by != 0; }) &&
+                (v.call->how == way::queued || v.call->what == verb::exec);
+     }},
+    {"confirmed_writes_out_of_order", "each confirmed write takes a connection of its own",
+     [](const stage& /*s*/, const violation& v) {
+         return v.what == symptom::out_of_order && v.call->options.confirmed_by != 0;
+     }},
+    {"unconfirmed_seems_not_run", "may_have_run() is false for a write that has run and was not confirmed",
+     [](const stage& /*s*/, const violation& v) {
+         return v.what == symptom::seems_not_to_have_run && v.call->failure->executed() == executed::yes;
+     }},
+    {"confirmation_covers_pipeline",
+     "confirmed_by() on one command of a pipeline holds up the others, and outlasts its own within()",
+     [](const stage& s, const violation& v) {
+         const bool is_held_up = v.what == symptom::late || (v.what == symptom::failed && says(v, "confirmed"));
+         return is_held_up && v.call->how == way::pipeline && has_confirmed_command(s, v);
+     }},
+    // --- options together ---
+    {"cached_read_at_replica", "a cached read goes to a replica if its pipeline runs apart or is confirmed",
+     [](const stage& s, const violation& v) {
+         return is_one_of(v, {symptom::read_at_replica, symptom::stale}) && v.call->what == verb::cached_read &&
+                (v.call->options.apart || has_confirmed_command(s, v));
+     }},
+    {"apart_ignored_beside_confirmed", "reads from replicas do not run apart if their pipeline is confirmed",
+     [](const stage& s, const violation& v) {
+         return v.what == symptom::not_apart && v.call->reads() && has_confirmed_command(s, v);
+     }},
+    {"retry_ignored_in_group", "retry() has no effect on a command that shares an exactly-once record with others",
+     [](const stage& s, const violation& v) {
+         return v.what == symptom::retried && v.call->how == way::pipeline &&
+                (s.settings().repeat == repeat_policy::exactly_once ||
+                 batch_has(s, v, [](const call_record& r) { return r.options.exactly_once; }));
+     }},
+});
+
+}  // namespace
+
 std::span<const known_failure> known_failures() noexcept {
-    return {};
+    return all_known;
 }
 
 }  // namespace valkeyxx::simulation::laws

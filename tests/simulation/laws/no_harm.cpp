@@ -20,9 +20,12 @@ class comparison {
     comparison(stage& s, const call_record& r) : stage_{s}, call_{r}, failure_{*r.failure}, nodes_{s.nodes_for(r)} {
         // Commands of a pipeline or session keep their order, and share its connections.
         for (const call_record& other : s.calls.all()) {
-            if (other.batch != r.batch || other.number > r.number || r.how == way::alone) continue;
+            if (other.batch != r.batch ||
+                (other.number > r.number && r.how != way::transaction && other.started != r.started) ||
+                r.how == way::alone)
+                continue;
             began_ = std::min(began_, other.started);
-            confirmations_ = std::max(confirmations_, s.confirmations_for(other));
+            confirmations_ = std::max(confirmations_, s.most_confirmations_for(other));
             if (r.how != way::pipeline || other.key == r.key || !s.plan.is_cluster()) nodes_ |= s.nodes_for(other);
         }
     }
@@ -49,9 +52,23 @@ class comparison {
         return arrived && *arrived < *call_.done && run->refusal.empty() && run == &call_.seen.back();
     }
 
+    // On other connections than the shared ones.
+    [[nodiscard]] bool has_writes_elsewhere() const {
+        const auto& all = stage_.calls.all();
+        return stage_.plan.large_percent != 0 ||
+               std::any_of(all.begin(), all.begin() + call_.number, [this](const call_record& r) {
+                   return r.how >= way::session || r.blocks() || r.options.apart ||
+                          stage_.most_confirmations_for(r) != 0;
+               });
+    }
+
     [[nodiscard]] std::optional<excuse> excuse_by_result() const {
         if (failure_ == errc::cancelled || failure_ == errc::client_closed) return excuse::cancelled;
         if (failure_ == errc::queue_full) return excuse::configured_limit;
+        if (call_.what == verb::wait && has_writes_elsewhere() &&
+            failure_.message().find("use confirmed_by()") != std::string::npos) {
+            return excuse::wait_cannot_count;
+        }
         if (failure_ == errc::transaction_conflict) return excuse::plain_fails_too;
         if (!stage_.plan.servers.forbidden.empty() && failure_.message().find("NOPERM") != std::string::npos) {
             return excuse::plain_fails_too;
@@ -172,7 +189,7 @@ class comparison {
     const error& failure_;
     node_set nodes_;
     time_point began_ = call_.started;
-    int confirmations_ = stage_.confirmations_for(call_);
+    int confirmations_ = stage_.most_confirmations_for(call_);
     time_point plain_done_{};
 };
 

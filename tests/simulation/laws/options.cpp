@@ -65,7 +65,7 @@ class option_check {
         const bool is_one_request =
             r.succeeded() && r.seen.size() == 1 && !r.is_keyless() && r.what != verb::cached_read;
         const auto arrived =
-            is_one_request && stage_.confirmations_for(r) == 0 ? r.seen[0].reply_arrived() : std::nullopt;
+            is_one_request && stage_.most_confirmations_for(r) == 0 ? r.seen[0].reply_arrived() : std::nullopt;
         return std::min(r.deadline, arrived.value_or(r.deadline));
     }
 
@@ -111,6 +111,7 @@ class option_check {
     void check_node(const call_record& r) {
         const bool is_by_url = !stage_.plan.is_cluster() && !stage_.plan.has_sentinels();
         if (stage_.replicas_may_answer(r) || r.how == way::session || is_by_url) return;
+        if (r.what == verb::cached_read && !stage_.settings().cache.enabled) return;  // its GET may be another call's
         const bool at_replica = std::any_of(r.seen.begin(), r.seen.end(), [this](const sighting& at) {
             return at.ran && !at.as_primary && (stage_.plan.is_cluster() || at.on->state().began_at_replica);
         });

@@ -75,22 +75,34 @@ class whole_run {
         const auto old_client = make_client();
         if (!plan.subscriptions.empty()) subscriber_.emplace(stage_, *old_client);
         auto monitor = plan.monitors ? old_client->monitor([this] { ++monitored_; }) : nullptr;
-        call_throughout(*old_client);
-        world_.log([] { return std::string{"the old client is examined"}; });
-        const auto by_old =
-            examine(stage_, *old_client, party::old_client, subscriber_ ? &*subscriber_ : nullptr, others_);
+        bool stop = false;
+        std::vector<std::shared_ptr<simulated_thread>> callers;
+        callers.reserve(plan.callers);
+        for (std::size_t i = 0; i < plan.callers; ++i) {
+            callers.push_back(start_thread([&, i] { caller{stage_, *old_client, i}.run_until(stop); }));
+        }
+        wait_for_recovery();
+        stop = true;
+        std::vector<attempt> by_old;
+        if (join_until(callers, scheduler::now() + longest_wait)) {
+            world_.log([] { return std::string{"the old client is examined"}; });
+            by_old = examine(stage_, *old_client, party::old_client, subscriber_ ? &*subscriber_ : nullptr, others_);
+        } else {
+            report_open_calls();
+        }
         if (subscriber_) subscriber_->leave();
         monitor.reset();
+        old_client->close();
+        join_until(callers, time_point::max());
         check_recovery(stage_, by_old, examine_new_client());
     }
 
-    void call_throughout(tested_client& client) {
-        bool stop = false;
-        std::vector<std::shared_ptr<simulated_thread>> threads;
-        threads.reserve(stage_.plan.callers);
-        for (std::size_t i = 0; i < stage_.plan.callers; ++i) {
-            threads.push_back(start_thread([this, &client, &stop, i] { caller{stage_, client, i}.run_until(stop); }));
-        }
+    static bool join_until(const std::vector<std::shared_ptr<simulated_thread>>& threads, time_point deadline) {
+        return std::all_of(threads.begin(), threads.end(),
+                           [deadline](const auto& t) { return t->join_until(deadline); });
+    }
+
+    void wait_for_recovery() {
         world_.computer.sleep_for(stage_.plan.servers.calm - scheduler::now());
         faults_.heal();
         wait_until_servers_agree();
@@ -98,14 +110,6 @@ class whole_run {
         const config usual;
         world_.computer.sleep_for(time_to_recover + std::max(0ms, c.command_timeout - usual.command_timeout) +
                                   2 * (c.connect_timeout - usual.connect_timeout));
-        stop = true;
-        const time_point deadline = scheduler::now() + longest_wait;
-        for (const auto& thread : threads) {
-            if (thread->join_until(deadline)) continue;
-            report_open_calls();
-            client.close();
-            thread->join_until(time_point::max());
-        }
     }
 
     void wait_until_servers_agree() {

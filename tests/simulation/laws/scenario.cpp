@@ -132,6 +132,7 @@ void draw_configuration(scenario& s, dice& random) {
     }
     if (random.percent(20) && c.protocol == 3) c.pushes = push_connection::shared;
     if (!s.synchronous && random.percent(20)) c.lanes = random.between<std::size_t>(2, 3);
+    c.lanes = std::min({c.lanes, c.max_exclusive_connections, c.max_in_flight / 2});
     c.limit_by_latency = !random.percent(10);
     c.sentinel_events = !random.percent(15);
     s.shares_sentinels = p.sentinels != 0 && random.percent(15);

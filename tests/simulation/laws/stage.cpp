@@ -47,9 +47,18 @@ bool stage::replicas_may_answer(const call_record& r) const {
 }
 
 bool stage::takes_effect_once(const call_record& r) const {
+    if (r.how >= way::session) return false;
     if (r.options.exactly_once) return true;
     const bool by_setting = settings().repeat == repeat_policy::exactly_once && !r.options.repeatable;
-    return by_setting && (r.what == verb::append || r.what == verb::push) && r.how < way::session;
+    return by_setting && (r.what == verb::append || r.what == verb::push);
+}
+
+int stage::most_confirmations_for(const call_record& r) const {
+    const bool may_be_recorded = r.options.exactly_once || settings().repeat == repeat_policy::exactly_once;
+    const int of_records = may_be_recorded && r.how < way::session ? settings().min_replicas_acknowledging : 0;
+    return r.reads() && r.how != way::transaction && r.how != way::session
+               ? 0
+               : std::max(r.options.confirmed_by, of_records);
 }
 
 int stage::confirmations_for(const call_record& r) const {

@@ -44,6 +44,8 @@ struct stage {
     [[nodiscard]] bool takes_effect_once(const call_record& r) const;
     /// How many replicas must have it before its caller is told of success.
     [[nodiscard]] int confirmations_for(const call_record& r) const;
+    /// The same if the client gives it a record that it need not have, or confirms its whole transaction.
+    [[nodiscard]] int most_confirmations_for(const call_record& r) const;
 };
 
 }  // namespace valkeyxx::simulation::laws
