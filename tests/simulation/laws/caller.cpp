@@ -22,6 +22,7 @@ call_options caller::draw_options() {
     call_options o;
     if (random_.percent(share.within))
         o.within = random_.percent(70) ? ms(1, random_.percent(50) ? 50 : 1000) : ms(1000, 30'000);
+    if (o.within && stage_.plan.usual_limit != 0ms && random_.percent(90)) o.within = stage_.plan.usual_limit;
     if (random_.percent(share.read)) o.read = static_cast<read_from>(random_.below(5));
     if (random_.percent(share.at_most_stale)) o.at_most_stale = ms(0, 1000);
     if (random_.percent(share.confirmed)) o.confirmed_by = stage_.plan.servers.replicas > 1 ? random_.between(1, 2) : 1;
@@ -88,9 +89,11 @@ void caller::perform(activity what) {
 }
 
 void caller::burst() {
-    call_record each = draw_data_command(any_key());
+    const auto size = random_.between<std::size_t>(2, stage_.plan.longest_burst);
+    // So many tokens would make each read slow.
+    call_record each = draw_data_command(size > 30 ? 1 + 2 * random_.below(stage_.data_keys() / 2) : any_key());
     each.burst = static_cast<call_number>(stage_.calls.all().size() + 1);
-    for (auto n = random_.between<std::size_t>(2, stage_.plan.longest_burst); n != 0; --n) calls_.start(each);
+    for (std::size_t i = 0; i < size; ++i) calls_.start(each);
 }
 
 void caller::pipeline() {

@@ -27,7 +27,9 @@ struct attempt {
 /// Lets the client do each kind of thing that the scenario has, on each key. For a simulated thread.
 /// @param subscriber  null if the scenario has none
 std::vector<attempt> examine(stage& s, tested_client& client, party who, audience* subscriber, other_clients& others);
-/// @param old_client, new_client  from examine()
+/// For a client that cannot be examined, since some of its calls do not end.
+std::vector<attempt> open_calls(const stage& s);
+/// @param old_client  from examine() or open_calls()
 void check_recovery(stage& s, const std::vector<attempt>& old_client, const std::vector<attempt>& new_client);
 
 }  // namespace valkeyxx::simulation::laws

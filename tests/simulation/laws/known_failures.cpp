@@ -33,6 +33,20 @@ bool follows_takeover(const stage& s, const violation& v) {
     return !takeovers.empty() && takeovers.front().when <= v.call->done.value_or(time_point::max());
 }
 
+bool ends_in_silence(const violation& v) {
+    return v.what == symptom::failed && says(v, "the node has stopped answering") &&
+           (v.around & (stalled | unreachable | writes_paused | client_frozen)) != 0;
+}
+
+// Of another call, shortly before the end of this one.
+bool follows_timeout(const stage& s, const violation& v) {
+    const auto& all = s.calls.all();
+    return std::any_of(all.begin(), all.end(), [&](const call_record& r) {
+        return r.failure && *r.failure == errc::timed_out && r.deadline < *v.call->done &&
+               r.deadline > *v.call->done - 3 * s.settings().connect_timeout;
+    });
+}
+
 bool is_stuck(const violation& v) {
     return is_one_of(v, {symptom::cannot_call, symptom::cannot_publish, symptom::cannot_receive, symptom::never_ends});
 }
@@ -53,20 +67,39 @@ constexpr auto all_known = std::to_array<known_failure>({
      [](const stage& /*s*/, const violation& v) {
          return v.what == symptom::message_lost && (v.around & (stalled | unreachable | client_frozen)) != 0;
      }},
+    {"own_check_ends_patient_call",
+     "a timeout of the client's own query closes a connection on which a user's call still has time",
+     [](const stage& s, const violation& v) { return ends_in_silence(v) && !follows_timeout(s, v); }},
+    {"timeout_ends_patient_call", "a timeout of one call closes a connection on which another one still has time",
+     [](const stage& s, const violation& v) { return ends_in_silence(v) && follows_timeout(s, v); }},
+    {"down_after_answer", "with when_down=fail, a node counts as down after it has answered",
+     [](const stage& /*s*/, const violation& v) {
+         return v.what == symptom::failed && says(v, "it does not answer (the node is down");
+     }},
+    // --- alarms ---
+    {"limit_outlasts_its_cause", "the limit for a slow node makes calls fail after the node has become quick again",
+     [](const stage& /*s*/, const violation& v) {
+         return v.what == symptom::failed && says(v, "for a slow node") &&
+                (v.around & (stalled | unreachable | writes_paused | client_frozen | refusing | broken)) != 0;
+     }},
+    {"limit_without_cause", "the deadlines of some calls make a node count as slow, and other calls fail",
+     [](const stage& /*s*/, const violation& v) { return v.what == symptom::failed && says(v, "for a slow node"); }},
     // --- identity ---
     {"follows_other_cluster", "a node of another cluster is used if it has a known address",
      [](const stage& s, const violation& v) {
          return s.has_fault(fault::reuse_address) && s.plan.is_cluster() &&
-                (v.what == symptom::other_deployment || is_stuck(v));
+                (is_one_of(v, {symptom::other_deployment, symptom::unreported_gap}) || is_stuck(v));
      }},
     {"publishes_at_former_node", "a client that only publishes stays at a node that was removed, cut off or demoted",
      [](const stage& s, const violation& v) {
          return v.what == symptom::cannot_publish && v.call->succeeded() && follows_takeover(s, v);
      }},
-    {"subscribes_at_former_node", "a subscriber stays at a node that has left its cluster, and reports no gap",
+    {"subscribes_at_former_node",
+     "a subscriber stays at a node that was removed, cut off or demoted, and reports no gap",
      [](const stage& s, const violation& v) {
-         return is_one_of(v, {symptom::cannot_receive, symptom::unreported_gap}) &&
-                (s.has_fault(fault::remove_node) || s.has_fault(fault::isolate_node));
+         const bool stays = s.has_fault(fault::remove_node) || s.has_fault(fault::isolate_node) ||
+                            (!s.plan.is_cluster() && !s.plan.has_sentinels());
+         return is_one_of(v, {symptom::cannot_receive, symptom::unreported_gap}) && stays && follows_takeover(s, v);
      }},
     {"keeps_old_epoch", "sentinels that have started again with a lower epoch are not followed",
      [](const stage& s, const violation& v) {
@@ -78,9 +111,10 @@ constexpr auto all_known = std::to_array<known_failure>({
          return (is_stuck(v) || is_one_of(v, {symptom::failed, symptom::message_lost})) && !s.plan.is_cluster() &&
                 s.plan.servers.remapped && follows_takeover(s, v);
      }},
-    {"waits_at_former_primary", "after REDIRECT, the user's WAIT also goes to the former primary, which refuses it",
+    {"waits_at_former_primary", "without a cluster, the user's WAIT also goes to an earlier address of the primary",
      [](const stage& s, const violation& v) {
-         return v.call->what == verb::wait && !s.plan.is_cluster() && says(v, "WAIT cannot be used with replica");
+         return v.call->what == verb::wait && !s.plan.is_cluster() && v.what == symptom::failed &&
+                *v.call->failure == errc::partly_failed;
      }},
     // --- confirmed writes ---
     {"blocked_write_not_confirmed", "WAIT does not cover a write that had to wait for its element",
@@ -116,6 +150,22 @@ constexpr auto all_known = std::to_array<known_failure>({
     {"apart_ignored_beside_confirmed", "reads from replicas do not run apart if their pipeline is confirmed",
      [](const stage& s, const violation& v) {
          return v.what == symptom::not_apart && v.call->reads() && has_confirmed_command(s, v);
+     }},
+    {"repeatable_overrides_once", "repeatable() of a transaction silently cancels exactly_once() of its commands",
+     [](const stage& /*s*/, const violation& v) {
+         return is_one_of(v, {symptom::too_few_replicas, symptom::ran_twice}) && v.call->how == way::transaction &&
+                v.call->options.repeatable && v.call->options.exactly_once;
+     }},
+    {"pipeline_waits_for_itself",
+     "a pipeline with a blocking command holds the last exclusive connection, and waits for another one",
+     [](const stage& s, const violation& v) {
+         const auto& all = s.calls.all();
+         const auto waits = [](const call_record& r) {
+             return r.how == way::pipeline && r.blocks() && r.seen.empty() && r.deadline == time_point::max();
+         };
+         return v.what == symptom::never_ends &&
+                s.settings().max_exclusive_connections != config{}.max_exclusive_connections &&
+                std::any_of(all.begin(), all.end(), waits);
      }},
     {"retry_ignored_in_group", "retry() has no effect on a command that shares an exactly-once record with others",
      [](const stage& s, const violation& v) {

@@ -28,6 +28,8 @@ void check_messages(stage& s, const audience& subscriber) {
             s.found.except(excuse::configured_limit);
         } else if (!is_reported && (around & changing) != 0) {
             s.found.except(excuse::replaced_node);  // the node that took the message may not have passed it on
+        } else if (!is_reported && s.neighbour && !s.plan.is_cluster()) {
+            s.found.except(excuse::no_node_ids);
         } else if (!is_reported) {
             s.violates(symptom::unreported_gap, r, around, "the subscriber has neither the message nor a gap");
         } else if ((around & (broken | changing | refusing)) != 0 ||

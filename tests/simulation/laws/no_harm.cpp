@@ -19,11 +19,10 @@ class comparison {
   public:
     comparison(stage& s, const call_record& r) : stage_{s}, call_{r}, failure_{*r.failure}, nodes_{s.nodes_for(r)} {
         // Commands of a pipeline or session keep their order, and share its connections.
-        for (const call_record& other : s.calls.all()) {
-            if (other.batch != r.batch ||
-                (other.number > r.number && r.how != way::transaction && other.started != r.started) ||
-                r.how == way::alone)
-                continue;
+        if (r.how == way::alone) return;
+        for (call_number n = r.batch; s.calls.knows(n) && s.calls.of(n).started <= r.started; ++n) {
+            const call_record& other = s.calls.of(n);
+            if (other.batch != r.batch) continue;
             began_ = std::min(began_, other.started);
             confirmations_ = std::max(confirmations_, s.most_confirmations_for(other));
             if (r.how != way::pipeline || other.key == r.key || !s.plan.is_cluster()) nodes_ |= s.nodes_for(other);
@@ -52,6 +51,11 @@ class comparison {
         return arrived && *arrived < *call_.done && run->refusal.empty() && run == &call_.seen.back();
     }
 
+    [[nodiscard]] bool has_cause(errc code) const {
+        const auto& causes = failure_.causes();
+        return std::any_of(causes.begin(), causes.end(), [code](const auto& cause) { return cause == code; });
+    }
+
     // On other connections than the shared ones.
     [[nodiscard]] bool has_writes_elsewhere() const {
         const auto& all = stage_.calls.all();
@@ -64,7 +68,7 @@ class comparison {
 
     [[nodiscard]] std::optional<excuse> excuse_by_result() const {
         if (failure_ == errc::cancelled || failure_ == errc::client_closed) return excuse::cancelled;
-        if (failure_ == errc::queue_full) return excuse::configured_limit;
+        if (failure_ == errc::queue_full || has_cause(errc::queue_full)) return excuse::configured_limit;
         if (call_.what == verb::wait && has_writes_elsewhere() &&
             failure_.message().find("use confirmed_by()") != std::string::npos) {
             return excuse::wait_cannot_count;
@@ -122,8 +126,7 @@ class comparison {
 
     // Sets plain_done_, and returns all that was wrong until then and until the call ended.
     conditions follow_plain_connection(node_set nodes, duration needed) {
-        const bool writes = !call_.reads() || call_.how != way::alone || stage_.plan.callers > 1 || call_.burst != 0;
-        const conditions holds_up = delays | (writes ? writes_paused : 0);
+        constexpr conditions holds_up = delays | writes_paused;  // a read may be behind a write
         const duration blocks = call_.blocks() || call_.what == verb::wait ? call_.blocks_for : duration{};
         const bool is_endless = call_.blocks() && blocks == duration{};
         time_point from = call_.started;

@@ -1,7 +1,7 @@
 // The law "options": an option is honoured, or the call is refused before any of its bytes are sent.
 #include <algorithm>
 #include <chrono>
-#include <set>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -21,7 +21,7 @@ class option_check {
                                      r.options.confirmed_by == 0 && !s.takes_effect_once(r) && !r.blocks() &&
                                      r.what != verb::cached_read && r.what != verb::wait;
             for (const sighting& at : r.seen) {
-                if (is_ordinary) shared_.insert(at.on.get());
+                if (is_ordinary) shared_.emplace(at.on.get(), r.number);
                 has_drifted_ = has_drifted_ || at.foreign;
             }
         }
@@ -121,7 +121,8 @@ class option_check {
     void check_apart(const call_record& r) {
         const auto on_shared = [this](const sighting& at) { return at.ran && shared_.contains(at.on.get()); };
         if (r.what == verb::cached_read || stage_.plan.large_percent != 0) return;  // other calls may then run apart
-        if (std::none_of(r.seen.begin(), r.seen.end(), on_shared)) return;
+        const auto shares = std::find_if(r.seen.begin(), r.seen.end(), on_shared);
+        if (shares == r.seen.end()) return;
         const auto& all = stage_.calls.all();
         const bool follows = std::any_of(all.begin(), all.end(), [&r](const call_record& earlier) {
             return earlier.by == r.by && earlier.failure && !earlier.reads() && earlier.failure->may_have_run() &&
@@ -130,7 +131,8 @@ class option_check {
         if (follows) {
             stage_.found.except(excuse::follows_a_write);
         } else {
-            report(symptom::not_apart, r, "it has run on the shared connection");
+            report(symptom::not_apart, r,
+                   "it has run on the connection of @" + std::to_string(shared_.at(shares->on.get())));
         }
     }
 
@@ -187,7 +189,7 @@ class option_check {
 
     stage& stage_;
     std::vector<std::vector<const call_record*>> appends_;  // by key
-    std::set<const link*> shared_;                          // the connections of ordinary commands
+    std::map<const link*, call_number> shared_;             // the connections of ordinary commands
     bool has_drifted_ = false;
 };
 

@@ -108,12 +108,22 @@ std::vector<attempt> examine(stage& s, tested_client& client, party who, audienc
     return examination{s, client, who, others}.run(subscriber);
 }
 
+std::vector<attempt> open_calls(const stage& s) {
+    std::vector<attempt> all;
+    for (const call_record& r : s.calls.all()) {
+        if (!r.done) all.push_back({.if_not = symptom::never_ends, .call = &r, .has_worked = false});
+    }
+    return all;
+}
+
 void check_recovery(stage& s, const std::vector<attempt>& old_client, const std::vector<attempt>& new_client) {
+    const bool new_one_works =
+        std::all_of(new_client.begin(), new_client.end(), [](const attempt& a) { return a.has_worked; });
     for (std::size_t i = 0; i < old_client.size(); ++i) {
         s.found.check(law::recovery);
         const attempt& old = old_client[i];
         if (old.has_worked) continue;
-        if (!new_client[i].has_worked) {
+        if (old.if_not == symptom::never_ends ? !new_one_works : !new_client[i].has_worked) {
             s.found.except(excuse::new_client_fails_too);
         } else {
             const conditions around = s.history.during(all_nodes, scheduler::start, old.call->started);

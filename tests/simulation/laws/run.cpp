@@ -88,7 +88,7 @@ class whole_run {
             world_.log([] { return std::string{"the old client is examined"}; });
             by_old = examine(stage_, *old_client, party::old_client, subscriber_ ? &*subscriber_ : nullptr, others_);
         } else {
-            report_open_calls();
+            by_old = open_calls(stage_);
         }
         if (subscriber_) subscriber_->leave();
         monitor.reset();
@@ -122,14 +122,6 @@ class whole_run {
             world_.computer.sleep_for(world_.settings.gossip);
         }
         world_.log([] { return std::string{"the servers are well"}; });
-    }
-
-    void report_open_calls() {
-        for (const call_record& r : stage_.calls.all()) {
-            if (r.done) continue;
-            stage_.violates(symptom::never_ends, r, stage_.history.during(all_nodes, r.started, scheduler::now()),
-                            "it has no result long after the last fault");
-        }
     }
 
     std::vector<attempt> examine_new_client() {

@@ -29,7 +29,7 @@ void draw_servers(plan& p, dice& random, const wishes& w) {
     p.node_timeout = random.percent(40) ? duration{15s} : random.between(duration{500ms}, duration{4s});
     p.gossip = 100ms;
     p.gossip_percent = random.between(50, 95);
-    p.near = random.percent(20) ? random.between(duration{5ms}, duration{35ms})
+    p.near = random.percent(30) ? random.between(duration{5ms}, duration{35ms})
                                 : random.between(duration{20us}, duration{500us});
     p.far = p.near + random.between(duration{}, duration{2ms});
     p.replication_lag = random.between(duration{}, duration{20ms});
@@ -158,8 +158,12 @@ void draw_callers(scenario& s, dice& random) {
         if (random.percent(35)) *option = random.between(5, 60);
     }
     if (s.synchronous) o.cancelled = 0;
-    s.longest_burst = random.between<std::size_t>(2, s.synchronous ? 4 : 30);
-    if (s.synchronous && s.callers > 1 && random.percent(15)) s.large_percent = 20;
+    s.longest_burst = random.between<std::size_t>(2, s.synchronous ? 4 : random.percent(80) ? 30 : 150);
+    if (random.percent(20)) {
+        s.usual_limit = std::chrono::ceil<milliseconds>(s.round_trip() * random.between(10, 25)) + 50ms;
+        o.within = random.between(60, 100);
+    }
+    if (s.synchronous && s.callers > 1 && random.percent(25)) s.large_percent = 20;
 }
 
 void draw_subscriptions(scenario& s, dice& random) {
@@ -195,6 +199,13 @@ std::vector<fault> possible_faults(const plan& p) {
     if (p.sentinels != 0) add(1, {split, sentinel_crash, sentinel_stop, crash, manual_failover, manual_failover});
     if (p.sentinels != 0) add(5, {sentinels_anew});
     if (!p.single || p.sentinels != 0) add(2, {reuse_address});
+    // No client survives the loss of all addresses of its URL.
+    const std::string& first = p.client.seeds[0].host;
+    if (first != "seed.sim" && first != load_balancer.host()) {
+        std::erase_if(all, [&p](fault f) {
+            return f == restart_all || f == sentinels_anew || (f == restart_elsewhere && p.client.seeds.size() == 1);
+        });
+    }
     return all;
 }
 

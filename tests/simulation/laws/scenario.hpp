@@ -2,6 +2,7 @@
 #pragma once
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <vector>
@@ -57,6 +58,7 @@ struct scenario {
     /// Only some, as in real programs: one feature often repairs what another one does not notice.
     std::vector<activity> activities;
     option_shares shares;
+    std::chrono::milliseconds usual_limit{};  ///< for most calls with within(); 0: each has its own
     std::size_t longest_burst = 2;
     int large_percent = 0;  ///< of the values of SET are large transfers
 
