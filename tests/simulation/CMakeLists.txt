@@ -18,6 +18,11 @@ valkeyxx_warnings(valkeyxx_client_simulated)
 target_compile_options(valkeyxx_client_simulated PRIVATE -O1)  # -O3 takes twice the time to compile
 target_compile_options(valkeyxx_client_simulated PUBLIC -UNDEBUG)  # the assertions are checked in every build
 valkeyxx_unoptimized_with_sanitizers(valkeyxx_client_simulated)
+option(VALKEYXX_SIMULATION_COVERAGE "Count the lines of src/client that the simulation runs; for GCC" OFF)
+if(VALKEYXX_SIMULATION_COVERAGE)
+  target_compile_options(valkeyxx_client_simulated PRIVATE -O0 --coverage)
+  target_link_options(valkeyxx_client_simulated PUBLIC --coverage)
+endif()
 
 file(GLOB simulation CONFIGURE_DEPENDS *.cpp faults/*.cpp fleet/*.cpp io/*.cpp machine/*.cpp network/*.cpp servers/*.cpp)
 file(GLOB laws CONFIGURE_DEPENDS laws/*.cpp)

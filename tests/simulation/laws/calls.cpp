@@ -168,12 +168,15 @@ void calls::start_transaction(std::vector<call_record> commands, const call_opti
     if (whole.confirmed_by != 0) batch.confirmed_by(whole.confirmed_by);
     if (whole.repeatable) batch.repeatable();
     batch.apart(whole.apart);
+    const bool once =
+        std::any_of(commands.begin(), commands.end(), [](const call_record& r) { return r.options.exactly_once; });
     std::vector<call_record*> entered;
     for (call_record& r : commands) {
         r.how = in != nullptr ? way::session : way::transaction;
         if (r.batch == 0 && !entered.empty()) r.batch = entered.front()->number;
         call_record& one = enter(std::move(r));
         batch.add(command_for(one));
+        one.options.exactly_once = once;
         one.options.within = whole.within;
         one.options.confirmed_by = whole.confirmed_by;
         one.options.repeatable = whole.repeatable;

@@ -141,7 +141,18 @@ constexpr auto all_known = std::to_array<known_failure>({
          const bool is_held_up = v.what == symptom::late || (v.what == symptom::failed && says(v, "confirmed"));
          return is_held_up && v.call->how == way::pipeline && has_confirmed_command(s, v);
      }},
+    {"minimum_lost_in_confirmed_pipeline",
+     "min_replicas_acknowledging has no effect in a pipeline in which another command has confirmed_by()",
+     [](const stage& s, const violation& v) {
+         return v.what == symptom::too_few_replicas && v.call->how == way::pipeline &&
+                v.call->options.confirmed_by == 0 && has_confirmed_command(s, v);
+     }},
     // --- options together ---
+    {"asking_inside_multi",
+     "a session that has followed ASK sends ASKING after the user's MULTI, which adds replies to those of EXEC",
+     [](const stage& s, const violation& v) {
+         return v.what == symptom::wrong_reply && v.call->what == verb::exec && s.has_fault(fault::migrate);
+     }},
     {"cached_read_at_replica", "a cached read goes to a replica if its pipeline runs apart or is confirmed",
      [](const stage& s, const violation& v) {
          return is_one_of(v, {symptom::read_at_replica, symptom::stale}) && v.call->what == verb::cached_read &&

@@ -136,6 +136,7 @@ void ledger::answered(const call& c, std::string_view reply) {
         }
         if (reply.starts_with('-')) s.refusal = reply.substr(1, reply.size() - 3);
         s.ran = std::find(ran.begin(), ran.end(), n) != ran.end();
+        s.ambiguous = r.what == verb::cached_read && all.size() > 1;
         s.had_blocked = c.s.was_blocked && c.s.was_blocked->waits_for == blockage::reason::element;
         // A request with a record writes that again if it finds it.
         if (r.writes() && (s.ran || (c.recorded && reply.starts_with("*2\r\n:1\r\n")))) s.changed = c.n.stream.now;

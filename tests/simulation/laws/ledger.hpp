@@ -68,6 +68,7 @@ struct sighting {
     std::size_t replied = 0;  ///< the bytes of the connection up to the end of the reply
     std::string refusal;
     bool ran = false;
+    bool ambiguous = false;  ///< it is known by its key, and may be that of another call
     bool had_blocked = false;
     std::optional<stream_place> changed;  ///< where the node's stream was afterwards, if the request has written
 

@@ -56,12 +56,21 @@ class comparison {
         return std::any_of(causes.begin(), causes.end(), [code](const auto& cause) { return cause == code; });
     }
 
-    // On other connections than the shared ones.
+    // The user's WAIT holds up the commands behind it, on any connection.
+    [[nodiscard]] bool is_behind_wait() const {
+        if (!stage_.plan.does(activity::write_and_wait)) return false;
+        const auto& all = stage_.calls.all();
+        return std::any_of(all.begin(), all.end(), [this](const call_record& r) {
+            return r.what == verb::wait && &r != &call_ && r.started <= *call_.done && r.done >= call_.started;
+        });
+    }
+
+    // Of other callers, or on other connections than the shared ones.
     [[nodiscard]] bool has_writes_elsewhere() const {
         const auto& all = stage_.calls.all();
-        return stage_.plan.large_percent != 0 ||
+        return stage_.plan.callers > 1 ||
                std::any_of(all.begin(), all.begin() + call_.number, [this](const call_record& r) {
-                   return r.how >= way::session || r.blocks() || r.options.apart ||
+                   return r.how >= way::session || r.blocks() || r.options.apart || r.options.confirmed_by != 0 ||
                           stage_.most_confirmations_for(r) != 0;
                });
     }
@@ -73,7 +82,9 @@ class comparison {
             failure_.message().find("use confirmed_by()") != std::string::npos) {
             return excuse::wait_cannot_count;
         }
-        if (failure_ == errc::transaction_conflict) return excuse::plain_fails_too;
+        if (failure_ == errc::transaction_conflict ||
+            ((failure_ == errc::timed_out || has_cause(errc::timed_out)) && is_behind_wait()))
+            return excuse::plain_fails_too;
         if (!stage_.plan.servers.forbidden.empty() && failure_.message().find("NOPERM") != std::string::npos) {
             return excuse::plain_fails_too;
         }
@@ -93,9 +104,9 @@ class comparison {
         return nullptr;
     }
 
-    [[nodiscard]] bool needs_own_connection() const {
-        return call_.how != way::alone || call_.options.apart || call_.blocks() || confirmations_ != 0 ||
-               stage_.replicas_may_answer(call_) || call_.is_keyless();
+    [[nodiscard]] bool needs_own_connection(const call_record& r) const {
+        return r.how != way::alone || r.options.apart || r.blocks() || stage_.most_confirmations_for(r) != 0 ||
+               stage_.replicas_may_answer(r) || r.is_keyless();
     }
 
     // The round trips of the command itself, and those of one new connection.
@@ -161,13 +172,14 @@ class comparison {
         if ((met & broken) != 0 || (call_.what == verb::wait && (since & broken) != 0))
             return excuse::broken_connection;
         if (before == nullptr && (met & sentinels_unwell) != 0) return excuse::plain_fails_too;
-        const bool has_connection = before != nullptr && !needs_own_connection() && (since & (broken | delays)) == 0;
+        const bool has_connection = before != nullptr && !needs_own_connection(call_) &&
+                                    !needs_own_connection(*before) && (since & (broken | delays)) == 0;
         if ((met & no_new_connections) != 0 && !has_connection) return excuse::plain_fails_too;
 
         const config usual;
         const bool is_limited =
             c.max_in_flight != usual.max_in_flight ||
-            (c.max_exclusive_connections != usual.max_exclusive_connections && needs_own_connection());
+            (c.max_exclusive_connections != usual.max_exclusive_connections && needs_own_connection(call_));
         if ((is_limited && failure_ == errc::timed_out) || (call_.options.no_retry && met != 0)) {
             return excuse::configured_limit;
         }

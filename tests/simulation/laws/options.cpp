@@ -18,7 +18,7 @@ class option_check {
         for (const call_record& r : s.calls.all()) {
             if (r.what == verb::append && r.succeeded() && r.how != way::queued) appends_[r.key].push_back(&r);
             const bool is_ordinary = r.by != party::other_client && r.how == way::alone && !r.options.apart &&
-                                     r.options.confirmed_by == 0 && !s.takes_effect_once(r) && !r.blocks() &&
+                                     r.options.confirmed_by == 0 && s.most_confirmations_for(r) == 0 && !r.blocks() &&
                                      r.what != verb::cached_read && r.what != verb::wait;
             for (const sighting& at : r.seen) {
                 if (is_ordinary) shared_.emplace(at.on.get(), r.number);
@@ -113,7 +113,8 @@ class option_check {
         if (stage_.replicas_may_answer(r) || r.how == way::session || is_by_url) return;
         if (r.what == verb::cached_read && !stage_.settings().cache.enabled) return;  // its GET may be another call's
         const bool at_replica = std::any_of(r.seen.begin(), r.seen.end(), [this](const sighting& at) {
-            return at.ran && !at.as_primary && (stage_.plan.is_cluster() || at.on->state().began_at_replica);
+            return at.ran && !at.ambiguous && !at.as_primary &&
+                   (stage_.plan.is_cluster() || at.on->state().began_at_replica);
         });
         if (at_replica) report(symptom::read_at_replica, r, "a replica has answered it");
     }
