@@ -98,6 +98,9 @@ class asynchronous_client final : public tested_client {
     void start(const transaction& t, on_result<pipeline_result> done) override {
         client_.try_execute(t, result_callback<pipeline_result>{std::move(done)});
     }
+    void start(const command<value>& c, const target& to, on_result<value> done) override {
+        client_.try_execute(c, to, result_callback<value>{std::move(done)});
+    }
     void start(const pipeline& batch, on_result<pipeline_result> done) override {
         client_.execute(batch, result_callback<pipeline_result, pipeline_result>{std::move(done)});
     }

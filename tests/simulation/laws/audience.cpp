@@ -10,14 +10,16 @@ channel_kind kind_of(const call_record& published) noexcept {
 }
 
 audience::audience(stage& s, tested_client& client) : stage_{s} {
-    subscriber_ = client.subscriber(s.plan.queue, [self = std::weak_ptr{self_}](const message& m) {
+    const message_handler use = [self = std::weak_ptr{self_}](const message& m) {
         if (const auto there = self.lock()) (*there)->receive(m);
-    });
+    };
+    subscriber_ = client.subscriber(s.plan.queue, use);
     basic_subscriber& to = subscriber_->subscriptions();
+    const subscription_options how{.handler = s.plan.has_handlers ? use : nullptr};
     for (const channel_kind kind : s.plan.subscriptions) {
-        if (kind == channel_kind::channel) to.subscribe(s.channel_of(kind));
-        if (kind == channel_kind::pattern) to.psubscribe("topic.*");
-        if (kind == channel_kind::shard) to.ssubscribe(s.channel_of(kind));
+        if (kind == channel_kind::channel) to.subscribe({s.channel_of(kind)}, how);
+        if (kind == channel_kind::pattern) to.psubscribe({"topic.*"}, how);
+        if (kind == channel_kind::shard) to.ssubscribe({s.channel_of(kind)}, how);
     }
     if (s.plan.keyspace_subscription) to.subscribe_keyspace("__keyspace@0__:*");
 }

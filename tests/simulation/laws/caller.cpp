@@ -41,6 +41,12 @@ call_record caller::draw(verb what, std::size_t key) {
     r.what = what;
     r.key = key;
     r.options = draw_options();
+    const option_shares& share = stage_.plan.shares;
+    if (what == verb::append && random_.percent(share.module))
+        r.module_command = random_.percent(50) ? "SIM.APPEND" : "SIM.MOVABLE";
+    if (random_.percent(share.target) && (what == verb::ping || !r.is_keyless())) {
+        r.options.target = static_cast<aim>(what == verb::ping ? random_.between(4, 7) : random_.between(1, 3));
+    }
     return r;
 }
 
@@ -119,6 +125,7 @@ void caller::transaction(std::size_t key, tested_session* in, call_number sessio
                      .at_most_stale = {},
                      .exactly_once = r.options.exactly_once,
                      .cancelled_after = {}};
+        r.module_command = nullptr;
         r.batch = session;
         commands.push_back(std::move(r));
     }

@@ -1,6 +1,7 @@
 #include "laws/calls.hpp"
 
 #include <algorithm>
+#include <array>
 #include <string>
 #include <utility>
 
@@ -17,6 +18,13 @@ command<value> with_options(command<value> c, const call_options& o) {
     if (o.repeatable) c = std::move(c).repeatable();
     if (o.no_retry) c = std::move(c).retry(retry_on::nothing);
     return c;
+}
+
+target target_of(const stage& s, const call_record& r) {
+    const std::array all{on_primary(),      on_replica(),     on_slot(s.servers.keys.keys()[r.key].slot),
+                         on_default_node(), on_random_node(), on_all_nodes(),
+                         on_all_replicas()};
+    return all[static_cast<std::size_t>(r.options.target) - 1];
 }
 
 time_point deadline_for(const call_record& r, const config& c) {
@@ -47,7 +55,7 @@ command<value> calls::command_for(const call_record& r) const {
                 return raw("SET", key, mark + std::string(large ? large_value : 0, ' '));
             }
             case verb::append:
-                return raw("APPEND", key, mark + ";");
+                return raw(r.module_command != nullptr ? r.module_command : "APPEND", key, mark + ";");
             case verb::push:
                 return raw("RPUSH", key, mark);
             case verb::pop:
@@ -127,9 +135,12 @@ on_result<pipeline_result> calls::finisher(std::vector<call_record*> batch) {
 }
 
 const call_record& calls::start(call_record r, tested_session* in) {
+    if (in != nullptr) r.options.target = aim::none;
     call_record& entered = enter(std::move(r));
     if (in != nullptr) {
         in->start(command_for(entered), finisher(entered));
+    } else if (entered.options.target != aim::none) {
+        client_.start(command_for(entered), target_of(stage_, entered), finisher(entered));
     } else if (entered.options.cancelled_after) {
         client_.start(command_for(entered), *entered.options.cancelled_after, finisher(entered));
     } else {
@@ -139,6 +150,7 @@ const call_record& calls::start(call_record r, tested_session* in) {
 }
 
 void calls::start_on_each_primary(call_record r) {
+    r.options.target = aim::none;
     call_record& entered = enter(std::move(r));
     client_.start_on_each_primary(command_for(entered), finisher(entered));
 }
@@ -154,7 +166,11 @@ void calls::start_pipeline(std::vector<call_record> commands, const call_options
         r.how = way::pipeline;
         r.batch = entered.empty() ? 0 : entered.front()->number;
         call_record& one = enter(std::move(r));
-        batch.add(command_for(one));
+        if (one.options.target == aim::none) {
+            batch.add(command_for(one));
+        } else {
+            batch.add(command_for(one), target_of(stage_, one));
+        }
         one.options.apart = apart;
         one.options.confirmed_by = std::max(one.options.confirmed_by, whole.confirmed_by);
         entered.push_back(&one);

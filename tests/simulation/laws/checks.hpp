@@ -24,9 +24,20 @@ struct attempt {
     const call_record* call;
     bool has_worked;
 };
+/// A command monitor of a client.
+struct command_counter {
+    explicit command_counter(tested_client& of) : monitor{of.monitor([count = seen] { ++*count; })} {}
+
+    std::shared_ptr<std::size_t> seen = std::make_shared<std::size_t>();
+    std::shared_ptr<void> monitor;
+};
+/// Null if the scenario has none.
+struct receivers {
+    audience* subscriber;
+    const command_counter* monitor;
+};
 /// Lets the client do each kind of thing that the scenario has, on each key. For a simulated thread.
-/// @param subscriber  null if the scenario has none
-std::vector<attempt> examine(stage& s, tested_client& client, party who, audience* subscriber, other_clients& others);
+std::vector<attempt> examine(stage& s, tested_client& client, party who, receivers its, other_clients& others);
 /// For a client that cannot be examined, since some of its calls do not end.
 std::vector<attempt> open_calls(const stage& s);
 /// @param old_client  from examine() or open_calls()

@@ -20,6 +20,7 @@ std::string options_text(const call_options& o) {
     if (o.exactly_once) text += " exactly_once";
     if (o.repeatable) text += " repeatable";
     if (o.no_retry) text += " retry nothing";
+    if (o.target != aim::none) text += " target " + std::to_string(static_cast<int>(o.target));
     return text;
 }
 
@@ -149,8 +150,10 @@ std::string ledger::describe(const call_record& r) const {
                                       "PUBLISH",  "SPUBLISH",   "ECHO", "PING", "WAIT",   "WATCH", "MULTI", "EXEC"};
     static constexpr std::array ways{"", " in pipeline @", " in transaction @", " in session @",
                                      " queued in session @"};
-    std::string text = "@" + std::to_string(r.number) + " " + verbs[static_cast<std::size_t>(r.what)] + " " +
-                       world_.keys.keys()[r.key].name + options_text(r.options) + ways[static_cast<std::size_t>(r.how)];
+    std::string text = "@" + std::to_string(r.number) + " " +
+                       (r.module_command != nullptr ? r.module_command : verbs[static_cast<std::size_t>(r.what)]) +
+                       " " + world_.keys.keys()[r.key].name + options_text(r.options) +
+                       ways[static_cast<std::size_t>(r.how)];
     if (r.how != way::alone) text += std::to_string(r.batch);
     if (r.by != party::old_client) text += r.by == party::new_client ? " of the new client" : " of another client";
     text += ", from " + in_ms(r.started) + ", deadline " + in_ms(r.deadline);

@@ -45,6 +45,9 @@ enum class verb : std::uint8_t {
 enum class way : std::uint8_t { alone, pipeline, transaction, session, queued };
 enum class party : std::uint8_t { old_client, new_client, other_client };
 
+/// For commands with a key, and then for those without.
+enum class aim : std::uint8_t { none, primary, replica, slot, default_node, random_node, all_nodes, all_replicas };
+
 struct call_options {
     std::optional<std::chrono::milliseconds> within;
     std::optional<read_from> read;
@@ -55,6 +58,7 @@ struct call_options {
     bool repeatable = false;
     bool no_retry = false;
     std::optional<duration> cancelled_after;
+    aim target = aim::none;
 };
 
 /// A server has answered the command, or a request that contains it.
@@ -81,8 +85,9 @@ struct call_record {
     way how = way::alone;
     party by = party::old_client;
     std::size_t key = 0;
-    call_options options;   ///< with those that its pipeline or transaction has
-    duration blocks_for{};  ///< pop, move and wait; 0: without end
+    const char* module_command = nullptr;  ///< in the place of APPEND
+    call_options options;                  ///< with those that its pipeline or transaction has
+    duration blocks_for{};                 ///< pop, move and wait; 0: without end
     call_number batch =
         0;  ///< the first command of its pipeline, transaction or session; of WAIT, the write; or itself
     call_number burst = 0;  ///< the first command of its burst

@@ -78,6 +78,10 @@ class comparison {
     [[nodiscard]] std::optional<excuse> excuse_by_result() const {
         if (failure_ == errc::cancelled || failure_ == errc::client_closed) return excuse::cancelled;
         if (failure_ == errc::queue_full || has_cause(errc::queue_full)) return excuse::configured_limit;
+        if (stage_.settings().max_reply_bytes < large_value &&
+            (failure_ == errc::protocol_error || has_cause(errc::protocol_error)))
+            return excuse::configured_limit;
+        if (failure_ == errc::unknown_node && call_.options.target != aim::none) return excuse::plain_fails_too;
         if (call_.what == verb::wait && has_writes_elsewhere() &&
             failure_.message().find("use confirmed_by()") != std::string::npos) {
             return excuse::wait_cannot_count;

@@ -165,6 +165,7 @@ class option_check {
     [[nodiscard]] time_point must_see_until(const call_record& read, const call_record& write) const {
         const config& c = stage_.settings();
         const bool is_own = write.by == read.by;
+        if (read.options.target == aim::replica) return time_point::min();
         if (read.what == verb::cached_read && c.cache.enabled) {
             return is_own ? read.started
                           : read.started - c.cache.max_silence - c.cache.check_interval - stage_.plan.round_trip();

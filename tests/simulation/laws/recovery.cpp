@@ -18,9 +18,10 @@ class examination {
         : stage_{s}, client_{client}, calls_{s, client, who}, others_{others} {}
 
     // What may repair the client without being noticed comes last.
-    std::vector<attempt> run(audience* subscriber) && {
+    std::vector<attempt> run(receivers its) && {
         const scenario& plan = stage_.plan;
-        if (subscriber != nullptr) receive(*subscriber);
+        if (its.subscriber != nullptr) receive(*its.subscriber);
+        if (its.monitor != nullptr) observe(*its.monitor);
         if (plan.does(activity::publish)) publish();
         if (plan.does(activity::blocking)) pop();
         if (plan.does(activity::session)) use_session();
@@ -54,6 +55,14 @@ class examination {
             attempts_.push_back({.if_not = symptom::cannot_receive, .call = &sent, .has_worked = arrives});
         }
         attempts_.back().has_worked = subscriber.answers_ping() && attempts_.back().has_worked;
+    }
+
+    void observe(const command_counter& monitor) {
+        stage_.servers.computer.sleep_for(1s);  // a new monitor connects
+        const std::size_t before = *monitor.seen;
+        const call_record& sent = others_.write(verb::append, 0);
+        stage_.servers.computer.sleep_for(stage_.plan.round_trip());
+        attempts_.push_back({.if_not = symptom::cannot_receive, .call = &sent, .has_worked = *monitor.seen != before});
     }
 
     // Any member of a cluster passes a message on. Otherwise only the primary does.
@@ -104,8 +113,8 @@ bool url_leads_to(const config& c, const node& n) {
 
 }  // namespace
 
-std::vector<attempt> examine(stage& s, tested_client& client, party who, audience* subscriber, other_clients& others) {
-    return examination{s, client, who, others}.run(subscriber);
+std::vector<attempt> examine(stage& s, tested_client& client, party who, receivers its, other_clients& others) {
+    return examination{s, client, who, others}.run(its);
 }
 
 std::vector<attempt> open_calls(const stage& s) {

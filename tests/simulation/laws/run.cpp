@@ -12,6 +12,7 @@
 #include "laws/known_failures.hpp"
 #include "watcher.hpp"
 
+#include <valkeyxx/credentials.hpp>
 #include <valkeyxx/sentinel_link.hpp>
 #include <valkeyxx/shared_cache.hpp>
 
@@ -58,6 +59,17 @@ class whole_run {
         });
     }
 
+    // It answers from another thread, and wants open connections to log in again every few seconds.
+    std::shared_ptr<credential_source> slow_source(const std::string& password) {
+        return std::make_shared<credential_source>(
+            [this, password](const endpoint& /*node*/, credential_source::answer give) {
+                start_thread([this, password, give = std::move(give)] {
+                    world_.computer.sleep_for(world_.random.between(duration{}, duration{2ms}));
+                    give(credentials{.password = password, .renew_after = 3s});
+                });
+            });
+    }
+
     std::unique_ptr<tested_client> make_client() {
         const scenario& plan = stage_.plan;
         config c = stage_.settings();
@@ -65,6 +77,7 @@ class whole_run {
             c.watcher = std::make_shared<watcher>(world_.log, plan.observed >= observation::commands,
                                                   plan.observed == observation::starts);
         }
+        if (plan.has_credential_source) c.credentials = slow_source(std::exchange(c.password, {}));
         if (plan.shares_cache) c.cache.shared = std::make_shared<shared_cache>(c.cache);
         if (plan.shares_sentinels) c.shared_sentinels = std::make_shared<sentinel_link>(c);
         return plan.synchronous ? make_synchronous_client(std::move(c)) : make_asynchronous_client(std::move(c));
@@ -74,7 +87,7 @@ class whole_run {
         const scenario& plan = stage_.plan;
         const auto old_client = make_client();
         if (!plan.subscriptions.empty()) subscriber_.emplace(stage_, *old_client);
-        auto monitor = plan.monitors ? old_client->monitor([this] { ++monitored_; }) : nullptr;
+        auto monitor = plan.monitors ? std::make_unique<command_counter>(*old_client) : nullptr;
         bool stop = false;
         std::vector<std::shared_ptr<simulated_thread>> callers;
         callers.reserve(plan.callers);
@@ -86,7 +99,8 @@ class whole_run {
         std::vector<attempt> by_old;
         if (join_until(callers, scheduler::now() + longest_wait)) {
             world_.log([] { return std::string{"the old client is examined"}; });
-            by_old = examine(stage_, *old_client, party::old_client, subscriber_ ? &*subscriber_ : nullptr, others_);
+            by_old = examine(stage_, *old_client, party::old_client,
+                             {subscriber_ ? &*subscriber_ : nullptr, monitor.get()}, others_);
         } else {
             by_old = open_calls(stage_);
         }
@@ -129,7 +143,9 @@ class whole_run {
         const auto client = make_client();
         std::optional<audience> subscriber;
         if (subscriber_) subscriber.emplace(stage_, *client);
-        return examine(stage_, *client, party::new_client, subscriber ? &*subscriber : nullptr, others_);
+        const auto monitor = stage_.plan.monitors ? std::make_unique<command_counter>(*client) : nullptr;
+        return examine(stage_, *client, party::new_client, {subscriber ? &*subscriber : nullptr, monitor.get()},
+                       others_);
     }
 
     void check_laws() {
@@ -167,7 +183,6 @@ class whole_run {
     faults faults_{world_};
     other_clients others_{stage_};
     std::optional<audience> subscriber_;
-    std::size_t monitored_ = 0;
 };
 
 }  // namespace

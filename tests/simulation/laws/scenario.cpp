@@ -117,7 +117,9 @@ void draw_configuration(scenario& s, dice& random) {
     draw_url(p, random);
     draw_times(p, random);
     draw_reads(p, random);
-    if (random.percent(20)) c.password = "secret";
+    if (random.percent(30)) c.password = "secret";
+    s.has_credential_source = !c.password.empty() && random.percent(50);
+    if (s.large_percent != 0 && random.percent(25)) c.max_reply_bytes = large_value / 2;
     if (random.percent(20)) c.client_name = "simulated";
     if (random.percent(10)) c.on_connect = {{"CLIENT", "NO-TOUCH", "on"}};
     if (random.percent(12)) c.protocol = 2;
@@ -154,7 +156,7 @@ void draw_callers(scenario& s, dice& random) {
     if (s.activities.empty()) s.activities.push_back(static_cast<activity>(random.below(activity_kinds)));
     option_shares& o = s.shares;
     for (int* const option : {&o.within, &o.read, &o.at_most_stale, &o.confirmed, &o.apart, &o.exactly_once,
-                              &o.repeatable, &o.no_retry, &o.cancelled}) {
+                              &o.repeatable, &o.no_retry, &o.cancelled, &o.target, &o.module}) {
         if (random.percent(35)) *option = random.between(5, 60);
     }
     if (s.synchronous) o.cancelled = 0;
@@ -163,7 +165,7 @@ void draw_callers(scenario& s, dice& random) {
         s.usual_limit = std::chrono::ceil<milliseconds>(s.round_trip() * random.between(10, 25)) + 50ms;
         o.within = random.between(60, 100);
     }
-    if (s.synchronous && s.callers > 1 && random.percent(25)) s.large_percent = 20;
+    if (random.percent(s.synchronous && s.callers > 1 ? 25 : 2) && s.longest_burst <= 10) s.large_percent = 20;
 }
 
 void draw_subscriptions(scenario& s, dice& random) {
@@ -173,6 +175,7 @@ void draw_subscriptions(scenario& s, dice& random) {
         if (random.percent(50)) s.subscriptions.push_back(kind);
     }
     if (s.subscriptions.empty()) s.subscriptions.push_back(channel_kind::channel);
+    s.has_handlers = random.percent(25);
     s.keyspace_subscription = random.percent(20);
     if (random.percent(20)) {
         s.queue.max_messages = random.between<std::size_t>(1, 4);

@@ -40,6 +40,8 @@ struct option_shares {
     int repeatable = 0;
     int no_retry = 0;
     int cancelled = 0;
+    int target = 0;
+    int module = 0;  ///< of the appends are commands that the client must ask the servers about
 };
 
 /// What the observer of the client asks for.
@@ -51,6 +53,7 @@ struct scenario {
     bool synchronous = false;
     bool shares_cache = false;      ///< it has a `shared_cache`
     bool shares_sentinels = false;  ///< it has a `sentinel_link`
+    bool has_credential_source = false;
     observation observed = observation::none;
 
     std::size_t callers = 1;  ///< threads
@@ -63,6 +66,7 @@ struct scenario {
     int large_percent = 0;  ///< of the values of SET are large transfers
 
     std::vector<channel_kind> subscriptions;
+    bool has_handlers = false;  ///< each subscription has its own
     bool keyspace_subscription = false;
     subscriber_options queue;
     bool monitors = false;

@@ -34,20 +34,21 @@ node_set stage::shard_of(const call_record& r) const {
 }
 
 node_set stage::nodes_for(const call_record& r) const {
-    if (r.primary == nobody || (r.is_keyless() && plan.is_cluster())) return all_nodes;
-    // A session stays where its first command went, which is a read only by chance.
+    if (r.primary == nobody || (r.is_keyless() && (plan.is_cluster() || r.options.target != aim::none)))
+        return all_nodes;
     return replicas_may_answer(r) ? shard_of(r) : 1U << static_cast<unsigned>(r.primary);
 }
 
 bool stage::replicas_may_answer(const call_record& r) const {
     if (!r.reads() || r.how == way::session) return false;
+    if (r.options.target != aim::none) return r.options.target == aim::replica;
     if (r.what == verb::cached_read && settings().cache.enabled && r.how != way::transaction) return false;
     if (r.options.at_most_stale) return r.options.at_most_stale->count() != 0;
     return r.options.read.value_or(settings().reads) != read_from::primary;
 }
 
 bool stage::takes_effect_once(const call_record& r) const {
-    if (r.how >= way::session) return false;
+    if (r.how >= way::session || r.module_command != nullptr) return false;
     if (r.options.exactly_once) return true;
     const bool by_setting = settings().repeat == repeat_policy::exactly_once && !r.options.repeatable;
     return by_setting && (r.what == verb::append || r.what == verb::push);

@@ -74,6 +74,9 @@ class synchronous_client final : public tested_client {
         start(c, std::move(done));
     }
     void start(const transaction& t, on_result<pipeline_result> done) override { done(client_.try_execute(t)); }
+    void start(const command<value>& c, const target& to, on_result<value> done) override {
+        done(client_.try_execute(c, to));
+    }
     void start(const pipeline& batch, on_result<pipeline_result> done) override { done(client_.execute(batch)); }
     void start_on_each_primary(const command<value>& c, on_result<value> done) override {
         result<value> outcome = value{};

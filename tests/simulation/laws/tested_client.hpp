@@ -12,6 +12,7 @@
 #include <valkeyxx/message.hpp>
 #include <valkeyxx/pipeline.hpp>
 #include <valkeyxx/subscriber.hpp>
+#include <valkeyxx/target.hpp>
 #include <valkeyxx/transaction.hpp>
 
 namespace valkeyxx::simulation::laws {
@@ -41,6 +42,7 @@ class tested_client : public tested_session {
     using tested_session::start;
     /// Only an asynchronous client cancels.
     virtual void start(const command<value>& c, duration cancel_after, on_result<value> done) = 0;
+    virtual void start(const command<value>& c, const target& to, on_result<value> done) = 0;
     virtual void start(const pipeline& batch, on_result<pipeline_result> done) = 0;
     /// The result is that of the first node that has failed, or else of the last one.
     virtual void start_on_each_primary(const command<value>& c, on_result<value> done) = 0;
