@@ -23,6 +23,7 @@ struct blockage {
     time_point until = time_point::max();
     std::size_t key = 0;        ///< for an element
     std::int64_t replicas = 0;  ///< so many
+    std::int64_t offset = 0;    ///< that they must have
 };
 
 struct server_session {

@@ -30,13 +30,14 @@ void append_element(call& c, std::size_t key, std::string_view element) {
     c.n.write(key, c.n.read(key) + std::string{element} + ";");
 }
 
-// Nullopt: the list is empty, and the command waits.
+// Nullopt: the list is empty. The command then waits, except in a transaction.
 std::optional<std::string> take_element(call& c) {
     const std::size_t key = c.keys[0];
     const std::string list = c.n.read(key);
     if (list.empty()) {
-        const bool again = c.s.was_blocked && c.s.was_blocked->waits_for == reason::element;
-        const time_point until = again ? c.s.was_blocked->until : end_of<std::ratio<1>>(c.words.back());
+        if (c.in_transaction) return std::nullopt;
+        // Valkey 8.0.1 also keeps the end of the earlier wait if that was for a pause, which has none.
+        const time_point until = c.s.was_blocked ? c.s.was_blocked->until : end_of<std::ratio<1>>(c.words.back());
         block(c, {.waits_for = reason::element, .until = until, .key = key});
         return std::nullopt;
     }
@@ -56,6 +57,14 @@ std::int64_t replicas_with(world& w, const node& primary, std::int64_t offset) {
         if (follows && other.stream.now.offset >= offset) ++count;
     }
     return count;
+}
+
+void tell_count(call& c, std::int64_t replicas) {
+    if (c.word(0) == "WAITAOF") {
+        reply::array(c.out, 2);
+        reply::integer(c.out, 1);
+    }
+    reply::integer(c.out, replicas);
 }
 
 // Replicas apply their stream when they are looked at. So the node looks, less and less often, while WAIT lasts.
@@ -81,7 +90,8 @@ void push(call& c) {
 
 void pop(call& c) {
     const auto element = take_element(c);
-    if (!element) return;
+    if (c.s.blocked) return;
+    if (!element) return reply::null_array(c.out, c.s.protocol);
     reply::array(c.out, 2);
     reply::bulk(c.out, c.word(1));
     reply::bulk(c.out, *element);
@@ -89,22 +99,27 @@ void pop(call& c) {
 
 void move(call& c) {
     const auto element = take_element(c);
-    if (!element) return;
+    if (c.s.blocked) return;
+    if (!element) return reply::null(c.out, c.s.protocol);
     append_element(c, c.keys.back(), *element);
     reply::bulk(c.out, *element);
 }
 
 void wait(call& c) {
-    if (!c.n.is_primary()) {
-        return reply::error(c.out,
-                            "ERR WAIT cannot be used with replica instances. Please also note that if a replica is "
-                            "configured to be writable (which is not the default) writes to replicas are just local "
-                            "and are not propagated.");
+    if (!c.n.acts_as_primary()) {
+        const bool for_disk = c.word(0) == "WAITAOF";
+        return reply::error(
+            c.out, "ERR " + std::string{c.word(0)} + " cannot be used with replica instances. Please also note that " +
+                       (for_disk ? "" : "if a replica is configured to be writable (which is not the default) ") +
+                       "writes to replicas are just local and are not propagated.");
     }
-    const std::int64_t wanted = std::stoll(std::string{c.word(1)});
+    const std::int64_t wanted = std::stoll(std::string{c.word(c.words.size() - 2)});
     const std::int64_t count = replicas_with(c.w, c.n, c.s.written_up_to);
-    if (count >= wanted || c.in_transaction) return reply::integer(c.out, count);
-    block(c, {.waits_for = reason::replicas, .until = end_of<std::milli>(c.word(2)), .replicas = wanted});
+    if (count >= wanted || c.in_transaction) return tell_count(c, count);
+    block(c, {.waits_for = reason::replicas,
+              .until = end_of<std::milli>(c.words.back()),
+              .replicas = wanted,
+              .offset = c.s.written_up_to});
     look_at_replicas(c.w, c.n, c.s.connection->weak_from_this(), 1ms);
 }
 
@@ -124,8 +139,8 @@ bool postpone(call& c, unsigned traits) {
 bool is_over(world& w, node& n, const server_session& s) {
     const blockage& b = *s.blocked;
     if (b.waits_for == reason::pause) return scheduler::now() >= n.paused_until;
-    if (scheduler::now() >= b.until || !n.is_primary()) return true;
-    if (b.waits_for == reason::replicas) return replicas_with(w, n, s.written_up_to) >= b.replicas;
+    if (scheduler::now() >= b.until || !n.acts_as_primary()) return true;
+    if (b.waits_for == reason::replicas) return replicas_with(w, n, b.offset) >= b.replicas;
     if (!n.read(b.key).empty()) return true;
     if (w.settings.single) return false;
     const chunk_index chunk = w.keys.chunk_with(b.key);
@@ -135,12 +150,12 @@ bool is_over(world& w, node& n, const server_session& s) {
 bool ends_now(call& c) {
     const blockage& b = *c.s.was_blocked;
     if (b.waits_for == reason::pause) return false;
-    if (!c.n.is_primary() && (c.w.settings.single || b.waits_for == reason::replicas)) {
+    if (!c.n.acts_as_primary()) {
         reply::error(c.out,
                      "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)");
         c.s.closes = true;
     } else if (b.waits_for == reason::replicas) {
-        reply::integer(c.out, replicas_with(c.w, c.n, c.s.written_up_to));
+        tell_count(c, replicas_with(c.w, c.n, b.offset));
     } else if (scheduler::now() >= b.until && c.n.read(b.key).empty()) {
         reply::null_array(c.out, c.s.protocol);
     } else {

@@ -12,6 +12,7 @@ void push(call& c);
 void pop(call& c);
 /// BLMOVE from the left to the right.
 void move(call& c);
+/// WAIT and WAITAOF. Each server has every write on its disk at once, as with `appendfsync always`.
 void wait(call& c);
 /// CLIENT PAUSE of writes, and CLIENT UNPAUSE.
 void pause(call& c);

@@ -108,6 +108,7 @@ bool cluster::promote(node& replica, bool with_all_data) {
     }
     replica.sees.learn(word);
     has_news_[static_cast<std::size_t>(replica.index())] = true;
+    replica.review();
     // It has paused its clients for this, and hears of it first.
     if (with_all_data) tell(at(before), replica.word());
     return true;

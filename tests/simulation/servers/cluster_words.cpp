@@ -87,7 +87,7 @@ void slots(const world& w, node& n, std::string& out) {
     out += n.slots_text;
 }
 
-void info(const world& w, const node& n, std::string& out) {
+std::string info(const world& w, const node& n) {
     std::size_t assigned = 0;
     std::size_t failed = 0;
     std::vector<bool> owns(n.sees.peers().size());
@@ -110,10 +110,14 @@ void info(const world& w, const node& n, std::string& out) {
     add("cluster_size", static_cast<std::size_t>(std::count(owns.begin(), owns.end(), true)));
     add("cluster_current_epoch", n.sees.epoch());
     add("cluster_my_epoch", primary);
-    reply::bulk(out, text + "\r\n");
+    return text + "\r\n";
 }
 
-void nodes(const world& w, const node& n, std::string& out) {
+std::string nodes(const world& w, const node& n) {
+    if (n.reset) {
+        return n.id() + " " + ip_of(w, n, n.index()).text() + "@16379 myself,master - 0 0 " + std::to_string(n.epoch) +
+               " connected\n";
+    }
     const auto all = ranges(w, n.sees);
     std::string text;
     for (std::size_t i = 0; i < n.sees.peers().size(); ++i) {
@@ -133,7 +137,7 @@ void nodes(const world& w, const node& n, std::string& out) {
         }
         text += "\n";
     }
-    reply::bulk(out, text);
+    return text;
 }
 
 bool synchronizes(const node& n) {
@@ -152,8 +156,8 @@ std::string replication_section(const world& w, const node& n) {
         text.append(name).append(":").append(value).append("\r\n");
     };
     const std::string offset = std::to_string(n.stream.now.offset);
-    add("role", n.is_primary() ? "master" : "slave");
-    if (!n.is_primary()) {
+    add("role", n.acts_as_primary() ? "master" : "slave");
+    if (!n.acts_as_primary()) {
         const endpoint primary = preferred(w, n, n.primary);
         add("master_host", primary.host);
         add("master_port", std::to_string(primary.port));
@@ -177,11 +181,11 @@ std::string address_of(const world& w, const node& n, int target) {
 }
 
 void role(const world& w, const node& n, std::string& out) {
-    if (n.is_primary()) {
+    if (n.acts_as_primary()) {
         reply::array(out, 3);
         reply::bulk(out, "master");
         reply::integer(out, n.stream.now.offset);
-        const auto its = followers(n.sees)[static_cast<std::size_t>(n.index())];
+        const auto its = n.reset ? std::vector<int>{} : followers(n.sees)[static_cast<std::size_t>(n.index())];
         reply::array(out, its.size());
         for (const int replica : its) {
             reply::array(out, 3);
@@ -201,33 +205,35 @@ void role(const world& w, const node& n, std::string& out) {
     reply::integer(out, n.stream.now.offset);
 }
 
-void information(const world& w, const node& n, std::string& out) {
+void information(const world& w, const node& n, int protocol, std::string& out) {
     std::string text = std::string{"# Server\r\nvalkey_version:8.0.1\r\nserver_mode:"} +
                        (w.settings.single ? "standalone" : "cluster") + "\r\navailability_zone:" + n.zone() +
                        "\r\n\r\n" + replication_section(w, n);
     text += std::string{"loading:"} + (n.loading() ? "1" : "0") +
             "\r\n\r\n# Cluster\r\ncluster_enabled:" + (w.settings.single ? "0" : "1") + "\r\n";
-    reply::bulk(out, text);
+    reply::verbatim(out, text, protocol);
 }
 
-void replication_information(const world& w, const node& n, std::string& out) {
-    reply::bulk(out, replication_section(w, n));
+void replication_information(const world& w, const node& n, int protocol, std::string& out) {
+    reply::verbatim(out, replication_section(w, n), protocol);
 }
 
-bool cluster(world& w, node& n, const server_session& /*s*/, std::string_view word, std::string& out) {
+bool cluster(world& w, node& n, const server_session& s, std::string_view word, std::string& out) {
     if (word == "SLOTS" && n.reset) {
         reply::array(out, 0);
     } else if (word == "INFO" && n.reset) {
-        reply::bulk(out,
-                    "cluster_state:fail\r\ncluster_slots_assigned:0\r\ncluster_slots_ok:0\r\ncluster_slots_pfail:0\r\n"
-                    "cluster_slots_fail:0\r\ncluster_known_nodes:1\r\ncluster_size:0\r\ncluster_current_epoch:" +
-                        std::to_string(n.sees.epoch()) + "\r\ncluster_my_epoch:" + std::to_string(n.epoch) + "\r\n");
+        reply::verbatim(
+            out,
+            "cluster_state:fail\r\ncluster_slots_assigned:0\r\ncluster_slots_ok:0\r\ncluster_slots_pfail:0\r\n"
+            "cluster_slots_fail:0\r\ncluster_known_nodes:1\r\ncluster_size:0\r\ncluster_current_epoch:" +
+                std::to_string(n.sees.epoch()) + "\r\ncluster_my_epoch:" + std::to_string(n.epoch) + "\r\n",
+            s.protocol);
     } else if (word == "SLOTS") {
         slots(w, n, out);
     } else if (word == "INFO") {
-        info(w, n, out);
+        reply::verbatim(out, info(w, n), s.protocol);
     } else if (word == "NODES") {
-        nodes(w, n, out);
+        reply::verbatim(out, nodes(w, n), s.protocol);
     } else if (word == "MYID") {
         reply::bulk(out, n.id());
     } else {

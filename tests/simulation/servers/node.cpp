@@ -101,19 +101,29 @@ void node::heard(link& from) {
 }
 
 void node::serve(link& from) {
-    run_requests(from);
-    unblock();
+    for (bool has_more = true; has_more;) {
+        has_more = run_requests(from);
+        unblock();
+    }
 }
 
-void node::run_requests(link& from) {
-    if (!from.open_at_server()) return;
+bool node::has_element_for_waiter() const {
+    return std::any_of(blocked_.begin(), blocked_.end(), [this](const auto& l) {
+        const blockage& b = *l->state().blocked;
+        return l->open_at_server() && b.waits_for == blockage::reason::element && !read(b.key).empty();
+    });
+}
+
+bool node::run_requests(link& from) {
+    if (!from.open_at_server()) return false;
     out_.clear();
     from.read_by_server();
     server_session& s = from.state();
     request_reader requests{s.unread};
     std::size_t answered = 0;
     serving_ = &from;
-    while (!s.blocked && !s.closes) {
+    bool yields = false;
+    while (!s.blocked && !s.closes && !yields) {
         const auto* const words = requests.next();
         if (words == nullptr) break;
         answer(world_, *this, s, *words, out_);
@@ -123,13 +133,15 @@ void node::run_requests(link& from) {
             blocked_.push_back(from.shared_from_this());
         } else {
             answered = requests.consumed();
+            yields = has_element_for_waiter();
         }
     }
     serving_ = nullptr;
     s.unread.erase(0, answered);
     from.reply(out_);
     if (s.closes) from.close_by_server();
-    close_if_ended(from);
+    if (!yields) close_if_ended(from);
+    return yields;
 }
 
 // A command that goes on may end the wait of another one.
@@ -142,7 +154,7 @@ void node::unblock() {
         const std::shared_ptr<link> next = *due;
         blocked_.erase(due);
         next->state().was_blocked = std::exchange(next->state().blocked, std::nullopt);
-        run_requests(*next);
+        serve(*next);
     }
 }
 
@@ -248,8 +260,12 @@ void node::start_at(place where) {
     world_.net.resume(*this);
 }
 
-void node::put(std::size_t key, holding now, bool moved) {
-    log.push_back({.when = scheduler::now(), .key = key, .now = std::move(now), .moved = moved});
+void node::put(std::size_t key, holding now, cause why) {
+    log.push_back({.when = scheduler::now(),
+                   .key = key,
+                   .now = std::move(now),
+                   .moved = why == cause::migration,
+                   .written = why == cause::command});
     apply(log.back());
 }
 
@@ -261,11 +277,12 @@ const std::string& node::read(std::size_t key) const {
 }
 
 void node::write(std::size_t key, std::string value) {
-    put(key, {.value = std::move(value), .until = {}, .effects = data[key].effects, .writes = data[key].writes});
+    put(key, {.value = std::move(value), .until = {}, .effects = data[key].effects, .writes = data[key].writes},
+        cause::command);
 }
 
 void node::write_for(std::chrono::milliseconds time, std::size_t key, std::string value) {
-    put(key, {.value = std::move(value), .until = date() + time, .effects = {}});
+    put(key, {.value = std::move(value), .until = date() + time, .effects = {}}, cause::command);
 }
 
 void node::note_effect(std::size_t key, std::uint64_t execution) {
@@ -292,8 +309,8 @@ void node::hand_over(std::size_t key, node& to) {
         h.until += to.date() - date();  // what is sent is the time that is left
     }
     if (h.value.empty() && h.effects == past{} && h.writes == past{}) return;
-    to.put(key, std::move(h), true);
-    put(key, {}, true);
+    to.put(key, std::move(h), cause::migration);
+    put(key, {}, cause::migration);
 }
 
 }  // namespace valkeyxx::simulation

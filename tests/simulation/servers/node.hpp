@@ -45,6 +45,8 @@ struct change {
     holding now;
     bool moved = false;                                           ///< with its slot, from or to another node
     std::optional<std::pair<chunk_index, departure>> slots = {};  ///< if set, it is CLUSTER SETSLOT and has no key
+    bool written = false;                     ///< by a command, even if the value is the same as before
+    std::optional<publication> message = {};  ///< if set, it is PUBLISH or SPUBLISH and has no key
 };
 
 class node final : public listener {
@@ -56,6 +58,8 @@ class node final : public listener {
     [[nodiscard]] std::string name() const;
     [[nodiscard]] std::string zone() const { return index_ % 2 == 0 ? "zone-a" : "zone-b"; }
     [[nodiscard]] bool is_primary() const noexcept { return primary == nobody; }
+    /// What clients see: CLUSTER RESET also makes a primary of a replica.
+    [[nodiscard]] bool acts_as_primary() const noexcept { return is_primary() || reset; }
     [[nodiscard]] bool runs() const noexcept { return state_ == process::up; }
     [[nodiscard]] process state() const noexcept { return state_; }
     [[nodiscard]] bool loading() const noexcept { return scheduler::now() < loading_until; }
@@ -114,6 +118,8 @@ class node final : public listener {
     void restart_stream();
     /// As a primary: puts CLUSTER SETSLOT into the stream.
     void announce(chunk_index c, departure news);
+    /// As a primary without a cluster: puts a message into the stream.
+    void pass_to_replicas(publication message);
     /// What the stream has said of a chunk; null: nothing, or the cluster has told of its return since.
     [[nodiscard]] const departure* departure_of(chunk_index c) const;
 
@@ -181,12 +187,15 @@ class node final : public listener {
 
   private:
     void serve(link& from);
-    void run_requests(link& from);
+    /// True: it has stopped early, since a waiter has an element now.
+    bool run_requests(link& from);
+    [[nodiscard]] bool has_element_for_waiter() const;
     void unblock();
     void line_up(link& from);
     void serve_next(link& from);
     void close_if_ended(link& from);
-    void put(std::size_t key, holding now, bool moved = false);
+    enum class cause : std::uint8_t { note, command, migration };
+    void put(std::size_t key, holding now, cause why = cause::note);
     void apply(const change& c);
     void begin_history(std::int64_t offset);
     /// False while its full synchronization lasts.

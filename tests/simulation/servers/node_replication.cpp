@@ -46,11 +46,18 @@ void node::announce(chunk_index c, departure news) {
     apply(log.back());
 }
 
+void node::pass_to_replicas(publication message) {
+    log.push_back({.when = scheduler::now(), .key = 0, .now = {}, .message = std::move(message)});
+    apply(log.back());
+}
+
 void node::apply(const change& c) {
     reached_[stream.now.id] = ++stream.now.offset;
-    if (!c.slots) {
+    if (c.message) {
+        if (!is_primary()) listeners.deliver(*c.message);
+    } else if (!c.slots) {
         if (c.key >= data.size()) data.resize(c.key + 1);
-        if (c.moved || data[c.key].value != c.now.value) listeners.changed(world_, c.key);
+        if (c.written || data[c.key].value != c.now.value) listeners.changed(world_, c.key);
         data[c.key] = c.now;
     } else if (c.slots->second.to == nobody) {
         stream.departures.erase(c.slots->first);

@@ -33,10 +33,9 @@ void confirm(const server_session& s, subscription_kind kind, std::string_view v
     reply::integer(out, static_cast<std::int64_t>(count));
 }
 
-// In a cluster, the bus takes a message to all nodes, or to those of the shard. Otherwise only replicas get it.
+// The bus of a cluster takes a message to all nodes, or to those of the shard.
 bool is_passed_on(const call& c, subscription_kind kind, const node& to) {
     if (&to == &c.n || to.group != c.n.group) return false;
-    if (c.w.settings.single) return to.primary == c.n.index() && to.linked;
     return kind == to_channel || to.shard == c.n.shard;
 }
 
@@ -47,8 +46,15 @@ void add_subscription(server_session& s, subscription_kind kind, std::string_vie
     confirm(s, kind, "subscribe", name, out);
 }
 
+void answer_subscribed_ping(std::string_view word, std::string& out) {
+    reply::array(out, 2);
+    reply::bulk(out, "pong");
+    reply::bulk(out, word);
+}
+
 void subscribe(call& c) {
     c.n.listeners.add(*c.s.connection);
+    if (c.slot) c.n.listeners.note_owner(c.w.keys.chunk_of(*c.slot));
     for (std::size_t i = 1; i < c.words.size(); ++i) add_subscription(c.s, kind_of(c.word(0)), c.words[i], c.out);
 }
 
@@ -65,21 +71,23 @@ void unsubscribe(call& c) {
 }
 
 void publish(call& c) {
-    const subscription_kind kind = kind_of(c.word(0));
-    const std::string channel{c.word(1)};
-    const std::string payload{c.word(2)};
+    const publication message{
+        .kind = kind_of(c.word(0)), .channel = std::string{c.word(1)}, .payload = std::string{c.word(2)}};
     executed(c, 0);
-    reply::integer(c.out, c.n.listeners.deliver(kind, channel, payload));
+    reply::integer(c.out, c.n.listeners.deliver(message));
+    const bool replicates = c.w.settings.single && c.n.is_primary();
+    if (replicates) c.n.pass_to_replicas(message);
     for (std::size_t i = 0; i < c.w.nodes.size(); ++i) {
         node& other = c.w.nodes.at(static_cast<int>(i));
-        if (!is_passed_on(c, kind, other)) continue;
-        c.w.time.after(c.w.settings.near,
-                       [&other, kind, channel, payload] { other.listeners.deliver(kind, channel, payload); });
+        if (replicates && other.primary == c.n.index()) {
+            c.w.time.after(c.w.settings.near + other.lag, [&w = c.w, &other] { w.nodes.replicate(other); });
+        } else if (!c.w.settings.single && is_passed_on(c, message.kind, other)) {
+            c.w.time.after(c.w.settings.near, [&other, message] { other.listeners.deliver(message); });
+        }
     }
 }
 
 void watch(call& c) {
-    if (c.s.in_transaction) return reply::error(c.out, "ERR WATCH inside MULTI is not allowed");
     c.n.listeners.add(*c.s.connection);
     c.s.watched.insert(c.keys.begin(), c.keys.end());
     reply::simple(c.out, "OK");
@@ -114,9 +122,14 @@ void caching(call& c) {
     reply::simple(c.out, "OK");
 }
 
-// In RESP2, notifications would need a second connection.
-void track_keys(call& c) {
-    if (c.s.tracks_next && c.s.protocol == 3) c.s.tracked.insert(c.keys.begin(), c.keys.end());
+void after_run(call& c, const known_command& k) {
+    // In RESP2, invalidations would need a second connection.
+    if ((k.traits & reads) != 0 && c.s.tracks_next && c.s.protocol == 3)
+        c.s.tracked.insert(c.keys.begin(), c.keys.end());
+    const std::string_view what = c.word(1);
+    const bool manages_clients = k.name == "CLIENT" && (what == "LIST" || what == "KILL" || what.ends_with("PAUSE"));
+    // Valkey 8.0.1 takes a command that was paused for one that it has shown already.
+    if ((k.traits & admin) == 0 && !manages_clients && !c.s.was_blocked) c.n.listeners.show_to_monitors(c);
 }
 
 }  // namespace valkeyxx::simulation::notifications

@@ -8,6 +8,7 @@
 
 namespace valkeyxx::simulation {
 
+struct known_command;
 struct server_session;
 
 namespace notifications {
@@ -25,11 +26,13 @@ void monitor(call& c);
 void tracking(call& c);
 /// CLIENT CACHING.
 void caching(call& c);
-/// After a command that has read its keys.
-void track_keys(call& c);
+/// Tracks the keys that the command has read, and shows it to monitors.
+void after_run(call& c, const known_command& k);
 
 /// Adds the subscription, and appends its confirmation.
 void add_subscription(server_session& s, subscription_kind kind, std::string_view name, std::string& out);
+/// In RESP2.
+void answer_subscribed_ping(std::string_view word, std::string& out);
 
 }  // namespace notifications
 }  // namespace valkeyxx::simulation

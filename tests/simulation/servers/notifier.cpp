@@ -16,11 +16,12 @@ void notifier::add(link& who) {
     if (!known) links_.push_back(who.shared_from_this());
 }
 
-std::int64_t notifier::deliver(subscription_kind kind, const std::string& channel, const std::string& payload) {
+std::int64_t notifier::deliver(const publication& message) {
     if (node_.state() == process::stopped || node_.state() == process::frozen) {
-        held_.push_back({.kind = kind, .channel = channel, .payload = payload});
+        held_.push_back(message);
         return 0;
     }
+    const auto& [kind, channel, payload] = message;
     std::int64_t receivers = 0;
     for (const auto& l : links_) {
         if (!l->open_at_server()) continue;
@@ -43,15 +44,22 @@ std::int64_t notifier::deliver(subscription_kind kind, const std::string& channe
 }
 
 void notifier::deliver_held() {
-    for (const held_message& m : std::exchange(held_, {})) deliver(m.kind, m.channel, m.payload);
+    for (const publication& message : std::exchange(held_, {})) deliver(message);
+}
+
+void notifier::note_owner(chunk_index c) {
+    owners_.try_emplace(c, node_.sees.owner(c));
 }
 
 void notifier::end_foreign_subscriptions(const world& w) {
+    std::erase_if(owners_, [this](const auto& known) {
+        const int owner = node_.sees.owner(known.first);
+        return node_.reset || owner != known.second || (owner != node_.index() && owner != node_.primary);
+    });
     for (const auto& l : links_) {
         auto& channels = l->state().subscriptions[to_shard_channel];
         for (auto each = channels.begin(); each != channels.end();) {
-            const int owner = node_.sees.owner(w.keys.chunk_of(key_slot(*each)));
-            if (!node_.reset && (owner == node_.index() || owner == node_.primary)) {
+            if (owners_.contains(w.keys.chunk_of(key_slot(*each)))) {
                 ++each;
                 continue;
             }

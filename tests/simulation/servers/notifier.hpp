@@ -4,10 +4,13 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "servers/view.hpp"
 
 namespace valkeyxx::simulation {
 
@@ -19,6 +22,12 @@ struct world;
 /// As the index in server_session::subscriptions.
 enum subscription_kind : std::uint8_t { to_channel, to_pattern, to_shard_channel };
 
+struct publication {
+    subscription_kind kind;
+    std::string channel;
+    std::string payload;
+};
+
 class notifier {
   public:
     explicit notifier(node& of) noexcept : node_{of} {}
@@ -27,8 +36,11 @@ class notifier {
     void add(link& who);
 
     /// Returns how many subscribers of this node get it. A process that does not run delivers it when it goes on.
-    std::int64_t deliver(subscription_kind kind, const std::string& channel, const std::string& payload);
+    std::int64_t deliver(const publication& message);
     void deliver_held();
+    /// A connection subscribes to shard channels in this chunk.
+    void note_owner(chunk_index c);
+    /// Ends the subscriptions to slots that have another owner now, also if it is of the same shard.
     void end_foreign_subscriptions(const world& w);
 
     void changed(const world& w, std::size_t key);
@@ -38,15 +50,10 @@ class notifier {
     void show_to_monitors(const call& c);
 
   private:
-    struct held_message {
-        subscription_kind kind;
-        std::string channel;
-        std::string payload;
-    };
-
     node& node_;
     std::vector<std::shared_ptr<link>> links_;
-    std::vector<held_message> held_;
+    std::vector<publication> held_;
+    std::map<chunk_index, int> owners_;  // of the chunks with subscriptions, when these began
 };
 
 }  // namespace valkeyxx::simulation

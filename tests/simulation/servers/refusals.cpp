@@ -29,7 +29,7 @@ std::optional<std::string> forbidden(const call& c, const known_command& k) {
     if (never.empty() && c.n.forbidden.empty()) return std::nullopt;
     if ((k.traits & before_login) != 0) return std::nullopt;  // every user has the right to these
     std::string name{k.name};
-    if (name == "CLUSTER" || name == "CLIENT") name += "|" + upper(c.word(1));
+    if (name == "CLUSTER" || name == "CLIENT" || name == "COMMAND") name += "|" + upper(c.word(1));
     if (std::find(never.begin(), never.end(), name) == never.end() && !c.n.forbidden.contains(name)) {
         return std::nullopt;
     }
@@ -48,7 +48,7 @@ std::optional<std::string> refusal(const call& c, unsigned traits) {
     if (write && c.n.suffers(fault::few_replicas)) return "NOREPLICAS Not enough good replicas to write.";
     if (write && (c.n.suffers(fault::read_only) || !c.n.is_primary()))
         return "READONLY You can't write against a read only replica.";
-    const bool stale = !c.n.is_primary() && !c.n.linked && !c.w.settings.stale_reads;
+    const bool stale = !c.n.acts_as_primary() && !c.n.linked && !c.w.settings.stale_reads;
     if (stale && (traits & while_stale) == 0) {
         return "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.";
     }

@@ -19,6 +19,11 @@ inline void integer(std::string& out, std::int64_t n) {
 inline void bulk(std::string& out, std::string_view text) {
     out.append("$").append(std::to_string(text.size())).append("\r\n").append(text).append("\r\n");
 }
+/// Text for people; in RESP2 a bulk string.
+inline void verbatim(std::string& out, std::string_view text, int protocol) {
+    if (protocol != 3) return bulk(out, text);
+    out.append("=").append(std::to_string(text.size() + 4)).append("\r\ntxt:").append(text).append("\r\n");
+}
 inline void array(std::string& out, std::size_t size) {
     out.append("*").append(std::to_string(size)).append("\r\n");
 }
@@ -33,6 +38,9 @@ inline void map(std::string& out, std::size_t size, int protocol) {
 /// The same as a push; in RESP2 an array.
 inline void push(std::string& out, std::size_t size, int protocol) {
     out.append(protocol == 3 ? ">" : "*").append(std::to_string(size)).append("\r\n");
+}
+inline void set(std::string& out, std::size_t size, int protocol) {
+    out.append(protocol == 3 ? "~" : "*").append(std::to_string(size)).append("\r\n");
 }
 inline void null_array(std::string& out, int protocol) {
     out.append(protocol == 3 ? "_\r\n" : "*-1\r\n");

@@ -130,14 +130,17 @@ void sentinel::answer(server_session& s, const std::vector<std::string_view>& wo
     const std::string_view command = words[0];
     if (command == "HELLO") {
         if (words.size() > 1) s.protocol = words[1] == "3" ? 3 : 2;
-        reply::map(out, 5, s.protocol);
+        reply::map(out, 6, s.protocol);
         for (const char* text : {"server", "valkey", "version", "8.0.1", "proto"}) reply::bulk(out, text);
         reply::integer(out, s.protocol);
         reply::bulk(out, "id");
         reply::integer(out, s.id);
-        for (const char* text : {"mode", "sentinel"}) reply::bulk(out, text);
+        for (const char* text : {"mode", "sentinel", "modules"}) reply::bulk(out, text);
+        reply::array(out, 0);
     } else if (command == "CLIENT") {
         reply::simple(out, "OK");
+    } else if (command == "PING" && s.protocol == 2 && s.subscribed()) {
+        notifications::answer_subscribed_ping(words.size() > 1 ? words[1] : "", out);
     } else if (command == "PING") {
         reply::simple(out, "PONG");
     } else if (command == "SUBSCRIBE") {

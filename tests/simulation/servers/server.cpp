@@ -1,6 +1,7 @@
 #include "servers/server.hpp"
 
 #include <algorithm>
+#include <cctype>
 #include <charconv>
 #include <optional>
 
@@ -74,9 +75,17 @@ std::optional<rejection> redirect(call& c, unsigned traits) {
     return leaving->done ? to(c, "MOVED", slot, leaving->to) : while_leaving(c, missing, leaving->to);
 }
 
+std::string lower_name(const known_command& k) {
+    std::string name{k.name};
+    for (char& letter : name) letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+    return name;
+}
+
 // @param traits  become those of the whole transaction, if the command is EXEC
 std::optional<rejection> rejected(call& c, const known_command& k, unsigned& traits) {
     if (needs_login(c, k)) return rejection{"NOAUTH Authentication required."};
+    if (c.s.in_transaction && k.run == notifications::watch)
+        return rejection{"ERR Command not allowed inside a transaction"};
     if (auto why = forbidden(c, k)) return rejection{*std::move(why)};
     add_keys(c, c.words, traits);
     if (k.run == transactions::run) traits = transactions::gather(c, traits);
@@ -87,10 +96,11 @@ std::optional<rejection> rejected(call& c, const known_command& k, unsigned& tra
     if (transactions::queues(c, k)) traits |= needs_memory;
     if (auto why = refusal(c, traits)) return rejection{*std::move(why)};
     if (c.s.protocol == 2 && c.s.subscribed() && (traits & while_subscribed) == 0) {
-        std::string name{k.name};
-        for (char& letter : name) letter = static_cast<char>(letter - 'A' + 'a');
-        return rejection{"ERR Can't execute '" + name +
+        return rejection{"ERR Can't execute '" + lower_name(k) +
                          "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"};
+    }
+    if (k.run == notifications::unsubscribe && !c.s.subscribed()) {
+        return rejection{"NOSUB '" + lower_name(k) + "' command executed not in subscribed mode"};
     }
     return std::nullopt;
 }
@@ -117,12 +127,11 @@ void refuse(call& c, const known_command& k, const rejection& why) {
 void execute(call& c, const known_command& k) {
     const std::int64_t before = c.n.stream.now.offset;
     k.run(c);
-    // Since Redis 7.2, a write that had to wait for its element is replicated only after this step.
+    // A write that had to wait for its element is replicated only after this step.
     const bool was_served = c.s.was_blocked && c.s.was_blocked->waits_for == blockage::reason::element;
-    if (c.n.stream.now.offset != before && !was_served) c.s.written_up_to = c.n.stream.now.offset;
-    if (c.w.settings.waits_for_all && !was_served && !c.s.blocked) c.s.written_up_to = c.n.stream.now.offset;
-    if ((k.traits & reads) != 0) notifications::track_keys(c);
-    if ((k.traits & admin) == 0 && !c.s.was_blocked) c.n.listeners.show_to_monitors(c);
+    const bool counts = c.w.settings.waits_for_all || c.n.stream.now.offset != before;
+    if (counts && !was_served) c.s.written_up_to = c.n.stream.now.offset;
+    notifications::after_run(c, k);
 }
 
 void run(call& c, const known_command& k) {

@@ -6,6 +6,7 @@
 
 #include "servers/blocking.hpp"
 #include "servers/cluster_words.hpp"
+#include "servers/module_commands.hpp"
 #include "servers/notifications.hpp"
 #include "servers/once.hpp"
 #include "servers/replies.hpp"
@@ -41,14 +42,16 @@ void hello(call& c) {
         return;
     }
     if (c.words.size() > 1) c.s.protocol = c.words[1] == "3" ? 3 : 2;
-    reply::map(c.out, 7, c.s.protocol);
+    reply::map(c.out, 8, c.s.protocol);
     reply::bulk(c.out, "id");
     reply::integer(c.out, c.s.id);
     for (const char* text : {"server", "valkey", "version", "8.0.1"}) reply::bulk(c.out, text);
     reply::bulk(c.out, "proto");
     reply::integer(c.out, c.s.protocol);
     for (const char* text : {"mode", c.w.settings.single ? "standalone" : "cluster"}) reply::bulk(c.out, text);
-    for (const char* text : {"role", c.n.is_primary() ? "master" : "replica"}) reply::bulk(c.out, text);
+    for (const char* text : {"role", c.n.acts_as_primary() ? "master" : "replica"}) reply::bulk(c.out, text);
+    reply::bulk(c.out, "modules");
+    reply::array(c.out, 0);
     reply::bulk(c.out, "availability_zone");
     reply::bulk(c.out, c.n.zone());
 }
@@ -83,7 +86,7 @@ void other_client(call& c) {
                " flags=" + (other->state().blocked ? "b" : "N") + " qbuf=" + std::to_string(other->unanswered()) +
                " argv-mem=0 obl=0 oll=0\n";
     }
-    reply::bulk(c.out, line);
+    reply::verbatim(c.out, line, c.s.protocol);
 }
 // What has no effect here is taken note of.
 void client(call& c) {
@@ -112,12 +115,7 @@ void echo(call& c) {
     reply::bulk(c.out, c.word(1));
 }
 void ping(call& c) {
-    if (c.s.protocol == 2 && c.s.subscribed()) {
-        reply::array(c.out, 2);
-        reply::bulk(c.out, "pong");
-        reply::bulk(c.out, c.word(1));
-        return;
-    }
+    if (c.s.protocol == 2 && c.s.subscribed()) return notifications::answer_subscribed_ping(c.word(1), c.out);
     if (c.words.size() == 1) {
         reply::simple(c.out, "PONG");
         return;
@@ -226,7 +224,7 @@ void mget(call& c) {
 void dbsize(call& c) {
     std::int64_t count = 0;
     for (std::size_t k = 0; k < c.w.keys.keys().size(); ++k) count += !c.n.read(k).empty();
-    numbered(c, count);
+    numbered(c, c.n.reset ? 0 : count);
 }
 
 // ---- the server and its cluster ----
@@ -239,9 +237,9 @@ void information(call& c) {
     if (c.words.size() == 2 && c.word(1) == "REPLICATION") {
         if (c.n.is_primary()) c.w.told.says_primary(c.n.index());
         c.w.reads.sampled(c.n);
-        words::replication_information(c.w, c.n, c.out);
+        words::replication_information(c.w, c.n, c.s.protocol, c.out);
     } else {
-        words::information(c.w, c.n, c.out);
+        words::information(c.w, c.n, c.s.protocol, c.out);
     }
 }
 void cluster_command(call& c) {
@@ -270,7 +268,7 @@ constexpr auto known_commands = std::to_array<known_command>({
     {"ASKING", asking, none},
     {"HELLO", hello, always | while_busy | before_login},
     {"AUTH", auth, always | while_busy | before_login},
-    {"CLIENT", client, always | admin},
+    {"CLIENT", client, always},
     {"READONLY", read_only, always},
     {"READWRITE", read_write, always},
     {"ROLE", role, always},
@@ -290,6 +288,7 @@ constexpr auto known_commands = std::to_array<known_command>({
     {"BLPOP", blocking::pop, first_key | writes},
     {"BLMOVE", blocking::move, two_keys | writes | needs_memory},
     {"WAIT", blocking::wait, none},
+    {"WAITAOF", blocking::wait, none},
     {"WATCH", notifications::watch, all_keys | always | while_busy},
     {"UNWATCH", notifications::unwatch, always | while_busy},
     {"MONITOR", notifications::monitor, always | admin},
@@ -301,6 +300,9 @@ constexpr auto known_commands = std::to_array<known_command>({
     {"SUNSUBSCRIBE", notifications::unsubscribe, subscribes | all_keys | shard_channels},
     {"PUBLISH", notifications::publish, always | may_replicate},
     {"SPUBLISH", notifications::publish, always | may_replicate | first_key | shard_channels},
+    {"COMMAND", module_commands::describe, always},
+    {"SIM.APPEND", append, first_key | writes | needs_memory},
+    {"SIM.MOVABLE", append, first_key | writes | needs_memory},
 });
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "servers/notifications.hpp"
 #include "servers/replies.hpp"
 #include "servers/server.hpp"
 #include "world.hpp"
@@ -56,6 +57,7 @@ void run(call& c) {
         part.in_transaction = true;
         add_keys(part, words, k.traits);
         k.run(part);
+        notifications::after_run(part, k);
     }
 }
 
@@ -69,7 +71,7 @@ void discard(call& c) {
 }
 
 bool queues(const call& c, const known_command& k) {
-    return c.s.in_transaction && k.run != run && k.run != discard && k.run != begin && k.name != "WATCH";
+    return c.s.in_transaction && k.run != run && k.run != discard && k.run != begin;
 }
 
 void queue(call& c) {
