@@ -188,6 +188,7 @@ if(NOT with_servers)
   return()
 endif()
 valkeyxx_tests(unit testing 600 TOGETHER)
+add_subdirectory(dialogues)
 
 # Real servers, which the program starts and stops itself, in a private network namespace.
 foreach(group asio cache calls client cluster connection exactly_once pubsub replicas servers topology types)
@@ -215,6 +216,7 @@ if(TARGET integration_servers)
   target_compile_definitions(integration_servers PRIVATE
     VALKEYXX_SAMPLE_MODULE="$<TARGET_FILE:valkeyxx_sample_module>")
   add_dependencies(integration_servers valkeyxx_sample_module)
+  target_link_libraries(integration_servers PRIVATE valkeyxx_dialogues)
 endif()
 valkeyxx_tests(integration commands 600 TOGETHER)  # hundreds of short tests on the same servers
 valkeyxx_tests(integration modules 600 TOGETHER)  # they need a server of scripts/servers/other_servers.sh

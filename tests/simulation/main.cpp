@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "cost.hpp"
+#include "dialogue_run.hpp"
 #include "fingerprint.hpp"
 #include "fleet/fleet.hpp"
 #include "laws/known_failures.hpp"
@@ -28,6 +29,7 @@ struct options {
     bool keep_going = false;
     bool fingerprints = false;
     bool cost = false;
+    bool dialogues = false;
     bool failovers = false;
     bool replicas = false;
     bool only_engine = false;
@@ -49,7 +51,8 @@ constexpr const char* usage =
     "                           [--single] [--failovers] [--keep-going] [--fingerprints] [--cost]\n"
     "                           [--replicas [--withhold-promises]]\n"
     "                           [--engine | --laws] [--stop-at KNOWN_FAILURE] [--expect-known]\n"
-    "       valkeyxx_simulation --fleet SIZE [--scenario NAME] [--clients N] [--seed X] [--csv FILE] [--jobs N]\n";
+    "       valkeyxx_simulation --fleet SIZE [--scenario NAME] [--clients N] [--seed X] [--csv FILE] [--jobs N]\n"
+    "       valkeyxx_simulation --dialogues\n";
 
 [[noreturn]] void refuse(const std::string& what) {
     std::fprintf(stderr, "%s\n%s", what.c_str(), usage);
@@ -103,6 +106,8 @@ options parse(int argc, char** argv) {
             o.unknown = text();
         } else if (name == "--cost") {
             o.cost = true;
+        } else if (name == "--dialogues") {
+            o.dialogues = true;
         } else if (name == "--fleet") {
             o.many.size = text();
         } else if (name == "--scenario") {
@@ -260,6 +265,7 @@ int main(int argc, char** argv) {
         measure_cost();
         return 0;
     }
+    if (o.dialogues) return run_dialogues() ? 0 : 1;
     if (!o.many.size.empty()) return fleet::simulate(o.many, o.first_seed);
     for (const int s : {SIGABRT, SIGSEGV, SIGALRM, SIGFPE, SIGILL, SIGBUS}) std::signal(s, died);
     std::setvbuf(stdout, nullptr, _IOLBF, BUFSIZ);  // a run that dies loses no line
