@@ -67,20 +67,20 @@ void sentinel::look() {
         if (is_primary) misses_primary_ = down;
         if (down == down_[i]) continue;
         down_[i] = down;
-        const std::string service = service_name + (" " + primary_address());
-        const std::string host = host_of(server.index(), server.at);
-        const std::string port = std::to_string(server.at.port);
-        announce(down ? "+sdown" : "-sdown",
-                 is_primary ? "master " + service
-                            : "slave " + host + ":" + port + " " + host + " " + port + " @ " + service);
+        announce(down ? "+sdown" : "-sdown", subject_of(server));
     }
 }
 
+std::string sentinel::subject_of(const node& server) const {
+    const std::string service = service_name + (" " + primary_address());
+    if (server.index() == known_.primary) return "master " + service;
+    const std::string host = host_of(server.index(), server.at);
+    const std::string port = std::to_string(server.at.port);
+    return "slave " + host + ":" + port + " " + host + " " + port + " @ " + service;
+}
+
 void sentinel::announce_promotion(const node& replica) {
-    const std::string host = host_of(replica.index(), replica.at);
-    const std::string port = std::to_string(replica.at.port);
-    announce("+promoted-slave",
-             "slave " + host + ":" + port + " " + host + " " + port + " @ " + service_name + " " + primary_address());
+    announce("+promoted-slave", subject_of(replica));
 }
 
 void sentinel::adopt(const configuration& newer) {

@@ -60,6 +60,8 @@ class sentinel final : public listener {
     [[nodiscard]] std::string id() const;
     [[nodiscard]] std::string host_of(int server, place at) const;
     [[nodiscard]] std::string primary_address() const;
+    /// How an announcement names the server.
+    [[nodiscard]] std::string subject_of(const node& server) const;
 
     world& world_;
     int number_;
