@@ -95,7 +95,8 @@ class examination {
             write.options.confirmed_by =
                 plan.shares.confirmed != 0 && plan.servers.replicas != 0 && key % 3 == 1 ? 1 : 0;
             write.options.apart = plan.shares.apart != 0 && key % 3 == 2;
-            note(calls_.run(plain(plan.does(activity::cached_reads) ? verb::cached_read : verb::read, key)));
+            const verb read = plan.does(activity::cached_reads) ? verb::cached_read : verb::read;
+            if (stage::holds_tokens(key)) note(calls_.run(plain(read, key)));  // other values may be too large
             note(calls_.run(std::move(write)));
         }
     }
