@@ -33,6 +33,10 @@ bool follows_takeover(const stage& s, const violation& v) {
     return !takeovers.empty() && takeovers.front().when <= v.call->done.value_or(time_point::max());
 }
 
+bool is_limited(const violation& v) {
+    return says(v, "for a slow node") || says(v, "the node is too slow");
+}
+
 bool ends_in_silence(const violation& v) {
     return v.what == symptom::failed && says(v, "the node has stopped answering") &&
            (v.around & (stalled | unreachable | writes_paused | client_frozen)) != 0;
@@ -76,14 +80,21 @@ constexpr auto all_known = std::to_array<known_failure>({
      [](const stage& /*s*/, const violation& v) {
          return v.what == symptom::failed && says(v, "it does not answer (the node is down");
      }},
+    {"description_waits_for_silent_node",
+     "a command of a module waits for COMMAND INFO at a silent node, although its own node answers",
+     [](const stage& s, const violation& v) {
+         return v.what == symptom::failed && s.plan.is_cluster() &&
+                batch_has(s, v, [](const call_record& r) { return r.module_command != nullptr && r.runs() == 0; }) &&
+                s.history.during(all_nodes, v.call->started - s.settings().command_timeout, *v.call->done) != 0;
+     }},
     // --- alarms ---
     {"limit_outlasts_its_cause", "the limit for a slow node makes calls fail after the node has become quick again",
      [](const stage& /*s*/, const violation& v) {
-         return v.what == symptom::failed && says(v, "for a slow node") &&
+         return v.what == symptom::failed && is_limited(v) &&
                 (v.around & (stalled | unreachable | writes_paused | client_frozen | refusing | broken)) != 0;
      }},
     {"limit_without_cause", "the deadlines of some calls make a node count as slow, and other calls fail",
-     [](const stage& /*s*/, const violation& v) { return v.what == symptom::failed && says(v, "for a slow node"); }},
+     [](const stage& /*s*/, const violation& v) { return v.what == symptom::failed && is_limited(v); }},
     // --- identity ---
     {"follows_other_cluster", "a node of another cluster is used if it has a known address",
      [](const stage& s, const violation& v) {
@@ -161,6 +172,11 @@ constexpr auto all_known = std::to_array<known_failure>({
     {"apart_ignored_beside_confirmed", "reads from replicas do not run apart if their pipeline is confirmed",
      [](const stage& s, const violation& v) {
          return v.what == symptom::not_apart && v.call->reads() && has_confirmed_command(s, v);
+     }},
+    {"refused_in_part",
+     "at_most_stale() with a target of several nodes is refused for the replicas and sent to the primaries",
+     [](const stage& /*s*/, const violation& v) {
+         return v.what == symptom::wrong_executed && says(v, "at_most_stale() needs a choice of nodes");
      }},
     {"repeatable_overrides_once", "repeatable() of a transaction silently cancels exactly_once() of its commands",
      [](const stage& /*s*/, const violation& v) {

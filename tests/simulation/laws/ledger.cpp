@@ -31,6 +31,12 @@ bool is_known_by_key(verb what, std::string_view command) {
 
 }  // namespace
 
+bool call_record::failed_with(errc code) const noexcept {
+    if (!failure) return false;
+    const auto causes = failure->causes();
+    return *failure == code || std::any_of(causes.begin(), causes.end(), [code](const error& e) { return e == code; });
+}
+
 std::size_t call_record::runs() const noexcept {
     return static_cast<std::size_t>(std::count_if(seen.begin(), seen.end(), [](const sighting& s) { return s.ran; }));
 }

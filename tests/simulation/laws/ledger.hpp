@@ -111,6 +111,8 @@ struct call_record {
     [[nodiscard]] bool is_keyless() const noexcept {
         return what == verb::read_many || what == verb::publish || (what >= verb::echo && what <= verb::wait);
     }
+    /// It has failed with this code, or one of its parts has.
+    [[nodiscard]] bool failed_with(errc code) const noexcept;
     [[nodiscard]] std::size_t runs() const noexcept;
     /// The last one in which it ran; null: there is none.
     [[nodiscard]] const sighting* last_run() const noexcept;

@@ -51,11 +51,6 @@ class comparison {
         return arrived && *arrived < *call_.done && run->refusal.empty() && run == &call_.seen.back();
     }
 
-    [[nodiscard]] bool has_cause(errc code) const {
-        const auto& causes = failure_.causes();
-        return std::any_of(causes.begin(), causes.end(), [code](const auto& cause) { return cause == code; });
-    }
-
     // The user's WAIT holds up the commands behind it, on any connection.
     [[nodiscard]] bool is_behind_wait() const {
         if (!stage_.plan.does(activity::write_and_wait)) return false;
@@ -77,17 +72,15 @@ class comparison {
 
     [[nodiscard]] std::optional<excuse> excuse_by_result() const {
         if (failure_ == errc::cancelled || failure_ == errc::client_closed) return excuse::cancelled;
-        if (failure_ == errc::queue_full || has_cause(errc::queue_full)) return excuse::configured_limit;
-        if (stage_.settings().max_reply_bytes < large_value &&
-            (failure_ == errc::protocol_error || has_cause(errc::protocol_error)))
+        if (call_.failed_with(errc::queue_full)) return excuse::configured_limit;
+        if (stage_.settings().max_reply_bytes < large_value && call_.failed_with(errc::protocol_error))
             return excuse::configured_limit;
         if (failure_ == errc::unknown_node && call_.options.target != aim::none) return excuse::plain_fails_too;
         if (call_.what == verb::wait && has_writes_elsewhere() &&
             failure_.message().find("use confirmed_by()") != std::string::npos) {
             return excuse::wait_cannot_count;
         }
-        if (failure_ == errc::transaction_conflict ||
-            ((failure_ == errc::timed_out || has_cause(errc::timed_out)) && is_behind_wait()))
+        if (failure_ == errc::transaction_conflict || (call_.failed_with(errc::timed_out) && is_behind_wait()))
             return excuse::plain_fails_too;
         if (!stage_.plan.servers.forbidden.empty() && failure_.message().find("NOPERM") != std::string::npos) {
             return excuse::plain_fails_too;
@@ -168,23 +161,23 @@ class comparison {
         const duration needed = time_needed(before == nullptr, is_far);
         const conditions met = follow_plain_connection(nodes, needed);
         const conditions since = stage_.history.during(nodes, known_since, *call_.done);
+        const bool may_have_closed = (since & (broken | delays | writes_paused)) != 0;
 
         if ((met & refusing) != 0 || plain_done_ > call_.deadline) return excuse::plain_fails_too;
         if (confirmations_ != 0 && replicas_were_behind()) return excuse::plain_fails_too;
         if (((met | since) & changing) != 0) return excuse::replaced_node;
         // WAIT counts only the writes of its own connection.
-        if ((met & broken) != 0 || (call_.what == verb::wait && (since & broken) != 0))
-            return excuse::broken_connection;
+        if ((met & broken) != 0 || (call_.what == verb::wait && may_have_closed)) return excuse::broken_connection;
         if (before == nullptr && (met & sentinels_unwell) != 0) return excuse::plain_fails_too;
-        const bool has_connection = before != nullptr && !needs_own_connection(call_) &&
-                                    !needs_own_connection(*before) && (since & (broken | delays)) == 0;
+        const bool has_connection =
+            before != nullptr && !needs_own_connection(call_) && !needs_own_connection(*before) && !may_have_closed;
         if ((met & no_new_connections) != 0 && !has_connection) return excuse::plain_fails_too;
 
         const config usual;
         const bool is_limited =
             c.max_in_flight != usual.max_in_flight ||
             (c.max_exclusive_connections != usual.max_exclusive_connections && needs_own_connection(call_));
-        if ((is_limited && failure_ == errc::timed_out) || (call_.options.no_retry && met != 0)) {
+        if ((is_limited && call_.failed_with(errc::timed_out)) || (call_.options.no_retry && met != 0)) {
             return excuse::configured_limit;
         }
         const bool is_silent =
@@ -233,7 +226,7 @@ void check_order_of_bursts(stage& s) {
 void check_no_harm(stage& s) {
     for (const call_record& r : s.calls.all()) {
         // What is refused before it is sent is a matter of the law "options".
-        if (r.by == party::other_client || !r.done || (r.failure && *r.failure == errc::invalid_argument)) continue;
+        if (r.by == party::other_client || !r.done || r.failed_with(errc::invalid_argument)) continue;
         s.found.check(law::no_harm);
         if (r.failure) comparison{s, r}.judge();
     }

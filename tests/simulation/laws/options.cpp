@@ -47,7 +47,7 @@ class option_check {
     // What is known by its key may have been run for another call.
     void check_executed(const call_record& r) {
         if (!r.failure || r.what == verb::cached_read) return;
-        if (*r.failure == errc::invalid_argument && !r.seen.empty()) {
+        if (r.failed_with(errc::invalid_argument) && !r.seen.empty()) {
             report(symptom::wrong_executed, r, "it was refused, but sent");
         }
         if (!r.writes()) return;
