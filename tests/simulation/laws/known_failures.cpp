@@ -178,6 +178,10 @@ constexpr auto all_known = std::to_array<known_failure>({
      [](const stage& /*s*/, const violation& v) {
          return v.what == symptom::wrong_executed && says(v, "at_most_stale() needs a choice of nodes");
      }},
+    {"overtaken_after_noscript", "an exactly-once write whose script the server has lost is overtaken by later calls",
+     [](const stage& s, const violation& v) {
+         return v.what == symptom::out_of_order && s.takes_effect_once(*v.call);
+     }},
     {"repeatable_overrides_once", "repeatable() of a transaction silently cancels exactly_once() of its commands",
      [](const stage& /*s*/, const violation& v) {
          return is_one_of(v, {symptom::too_few_replicas, symptom::ran_twice}) && v.call->how == way::transaction &&

@@ -73,8 +73,9 @@ class comparison {
     [[nodiscard]] std::optional<excuse> excuse_by_result() const {
         if (failure_ == errc::cancelled || failure_ == errc::client_closed) return excuse::cancelled;
         if (call_.failed_with(errc::queue_full)) return excuse::configured_limit;
-        if (stage_.settings().max_reply_bytes < large_value && call_.failed_with(errc::protocol_error))
+        if (stage_.limits_replies()) {
             return excuse::configured_limit;
+        }
         if (failure_ == errc::unknown_node && call_.options.target != aim::none) return excuse::plain_fails_too;
         if (call_.what == verb::wait && has_writes_elsewhere() &&
             failure_.message().find("use confirmed_by()") != std::string::npos) {
@@ -164,6 +165,8 @@ class comparison {
         const bool may_have_closed = (since & (broken | delays | writes_paused)) != 0;
 
         if ((met & refusing) != 0 || plain_done_ > call_.deadline) return excuse::plain_fails_too;
+        // In Valkey 8.0.1, a blocking command that a pause has held up loses its time limit.
+        if (call_.blocks() && (met & writes_paused) != 0 && failure_ == errc::timed_out) return excuse::plain_fails_too;
         if (confirmations_ != 0 && replicas_were_behind()) return excuse::plain_fails_too;
         if (((met | since) & changing) != 0) return excuse::replaced_node;
         // WAIT counts only the writes of its own connection.

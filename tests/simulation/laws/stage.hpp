@@ -23,6 +23,8 @@ struct stage {
     findings found;
 
     [[nodiscard]] const config& settings() const noexcept { return plan.servers.client; }
+    /// Replies above `max_reply_bytes` end connections.
+    [[nodiscard]] bool limits_replies() const noexcept { return settings().max_reply_bytes < large_value; }
     [[nodiscard]] bool has_fault(fault kind) const;
     void violates(symptom what, const call_record& r, conditions around, const std::string& text);
 

@@ -83,6 +83,10 @@ void link::set_timeouts(duration keepalive, duration unacknowledged) noexcept {
 
 void link::go_dead() {
     dead_ = true;
+    end_by_keepalive();
+}
+
+void link::end_by_keepalive() {
     if (keepalive_ != duration{}) end_by_kernel_after(keepalive_ + std::max(keepalive_ / 3, unacknowledged_));
 }
 
@@ -140,7 +144,8 @@ void link::close_by_server() {
     send_end(down_);
 }
 
-void link::vanish() noexcept {
+void link::vanish() {
+    end_by_keepalive();
     server_open_ = false;
     up_.arrived.clear();
 }

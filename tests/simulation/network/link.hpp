@@ -46,7 +46,7 @@ class link final : public std::enable_shared_from_this<link> {
     /// The process closes the connection, or its kernel does so for it. What it has sent before still arrives.
     void close_by_server();
     /// The machine is gone without a word.
-    void vanish() noexcept;
+    void vanish();
     [[nodiscard]] bool open_at_server() const noexcept { return server_open_; }
     /// Bytes that the process has, or could have, and has not dealt with.
     [[nodiscard]] std::size_t unanswered() const noexcept { return up_.arrived.size() + session_.unread.size(); }
@@ -110,6 +110,7 @@ class link final : public std::enable_shared_from_this<link> {
     void deliver_end(pipe& p);
     [[nodiscard]] bool readable() const noexcept { return down_.ended || !client_open_ || !down_.arrived.empty(); }
     void wake_readers() noexcept;
+    void end_by_keepalive();
     void end_by_kernel_after(duration time);
     [[nodiscard]] std::size_t room() const noexcept;
     [[nodiscard]] bool stuck() const noexcept;
