@@ -1,7 +1,7 @@
 # The short names for what people and CI do here; each recipe is one script.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo playground test check long docs quick chaos patterns repeat fuzz fleet package compilers platforms servers boost opentelemetry bench bench-compile bench-isolation bench-replicas format tidy install-deps clean
+.PHONY: help demo playground test check long docs quick chaos patterns repeat fuzz fleet simulation-coverage package compilers platforms servers boost opentelemetry bench bench-compile bench-isolation bench-replicas format tidy install-deps clean
 
 help: ## Show this list
 	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/  make \1\t\2/p' $(MAKEFILE_LIST) | expand -t 24
@@ -41,6 +41,9 @@ fuzz: ## Run each parser under libFuzzer with sanitizers for a minute; SECONDS=,
 
 fleet: ## Simulate 2,000 clients in five kinds of outage, check their load on the nodes, and draw it
 	@scripts/bench/fleet.sh
+
+simulation-coverage: ## Count with gcov how much of the client the simulation runs
+	@scripts/test/simulation_coverage.sh
 
 package: ## Build Debian packages of the library and the command-line program
 	@scripts/release/package.sh

@@ -24,10 +24,12 @@ if(VALKEYXX_SIMULATION_COVERAGE)
   target_link_options(valkeyxx_client_simulated PUBLIC --coverage)
 endif()
 
-file(GLOB simulation CONFIGURE_DEPENDS *.cpp faults/*.cpp fleet/*.cpp io/*.cpp machine/*.cpp network/*.cpp servers/*.cpp)
+file(GLOB simulation CONFIGURE_DEPENDS
+  *.cpp faults/*.cpp fleet/*.cpp io/*.cpp machine/*.cpp network/*.cpp servers/*.cpp)
 file(GLOB laws CONFIGURE_DEPENDS laws/*.cpp)
 add_executable(valkeyxx_simulation ${simulation} ${laws})
-target_link_libraries(valkeyxx_simulation PRIVATE valkeyxx_client_simulated valkeyxx_dialogues ${pure_modules} Boost::headers)
+target_link_libraries(valkeyxx_simulation PRIVATE
+  valkeyxx_client_simulated valkeyxx_dialogues ${pure_modules} Boost::headers)
 set_source_files_properties(${simulation} PROPERTIES UNITY_GROUP engine)
 set_source_files_properties(${laws} PROPERTIES UNITY_GROUP laws)
 set_target_properties(valkeyxx_simulation PROPERTIES UNITY_BUILD ${VALKEYXX_UNITY_BUILD} UNITY_BUILD_MODE GROUP)
@@ -35,9 +37,10 @@ valkeyxx_warnings(valkeyxx_simulation)
 target_compile_options(valkeyxx_simulation PRIVATE -O1)
 valkeyxx_unoptimized_with_sanitizers(valkeyxx_simulation)
 
-# Some twenty seconds of one core; a build with sanitizers is more than thirty times slower.
-add_test(NAME simulation.portion COMMAND valkeyxx_simulation --runs $<IF:$<CONFIG:Release>,10000,300>)
-set_tests_properties(simulation.portion PROPERTIES LABELS simulation TIMEOUT 600 COST 60)
+# Each takes some fifteen seconds of one core; a build with sanitizers is more than thirty times slower.
+add_test(NAME simulation.portion COMMAND valkeyxx_simulation --engine --runs $<IF:$<CONFIG:Release>,6000,300>)
+add_test(NAME simulation.laws COMMAND valkeyxx_simulation --laws --runs $<IF:$<CONFIG:Release>,1200,100>)
+set_tests_properties(simulation.portion simulation.laws PROPERTIES LABELS simulation TIMEOUT 600 COST 60)
 add_test(NAME simulation.failovers COMMAND valkeyxx_simulation --failovers --runs $<IF:$<CONFIG:Release>,500,20>)
 set_tests_properties(simulation.failovers PROPERTIES LABELS simulation TIMEOUT 600)
 add_test(NAME simulation.replicas COMMAND valkeyxx_simulation --replicas --runs $<IF:$<CONFIG:Release>,1500,50>)
@@ -50,4 +53,6 @@ add_test(NAME simulation.fleet COMMAND valkeyxx_simulation --fleet small --clien
 set_tests_properties(simulation.fleet PROPERTIES LABELS simulation TIMEOUT 600)
 add_test(NAME simulation.dialogues COMMAND valkeyxx_simulation --dialogues)
 set_tests_properties(simulation.dialogues PROPERTIES LABELS simulation TIMEOUT 600)
-add_custom_target(simulate-nightly COMMAND valkeyxx_simulation --runs 1000000 USES_TERMINAL)
+add_custom_target(simulate-nightly USES_TERMINAL
+  COMMAND valkeyxx_simulation --engine --runs 1000000
+  COMMAND valkeyxx_simulation --laws --runs 100000 --expect-known)
