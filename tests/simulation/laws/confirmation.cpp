@@ -24,8 +24,10 @@ void check_confirmed_write(stage& s, const call_record& r, int wanted) {
 void check_own_wait(stage& s, const call_record& wait) {
     if (s.plan.callers != 1 || !wait.succeeded() || wait.reply == "0") return;
     s.found.check(law::confirmation);
-    if (wait.replicas_with_it == 0)
-        s.violates(symptom::too_few_replicas, wait, 0, "no replica has the write before it");
+    if (wait.replicas_with_it < std::stoi(wait.reply)) {
+        s.violates(symptom::too_few_replicas, wait, 0,
+                   std::to_string(wait.replicas_with_it) + " replicas have the write before it");
+    }
 }
 
 }  // namespace

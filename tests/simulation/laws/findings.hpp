@@ -34,12 +34,14 @@ enum class excuse : std::uint8_t {
     no_node_ids,
     reported_gap,
     // Options.
+    may_be_refused,
+    other_rule,
     follows_a_write,
     write_lost,
     // Confirmation.
     changed_nothing,
 };
-inline constexpr std::size_t excuse_count = 15;
+inline constexpr std::size_t excuse_count = 17;
 
 struct excuse_name {
     law of;
@@ -58,6 +60,8 @@ inline constexpr std::array<excuse_name, excuse_count> excuse_names{{
     {law::recovery, "URL leads there"},
     {law::recovery, "no node IDs"},
     {law::recovery, "reported gap"},
+    {law::options, "options that do not fit"},
+    {law::options, "another rule applies"},
     {law::options, "follows a write"},
     {law::options, "failover lost the write"},
     {law::confirmation, "changed nothing"},
@@ -78,6 +82,7 @@ enum class symptom : std::uint8_t {
     other_deployment,
     unreported_gap,
     // Options.
+    refused,
     late,
     read_at_replica,
     stale,

@@ -77,8 +77,10 @@ constexpr auto all_known = std::to_array<known_failure>({
     {"timeout_ends_patient_call", "a timeout of one call closes a connection on which another one still has time",
      [](const stage& s, const violation& v) { return ends_in_silence(v) && follows_timeout(s, v); }},
     {"down_after_answer", "with when_down=fail, a node counts as down after it has answered",
-     [](const stage& /*s*/, const violation& v) {
-         return v.what == symptom::failed && says(v, "it does not answer (the node is down");
+     [](const stage& s, const violation& v) {
+         return v.what == symptom::failed && s.settings().when_down == down_policy::fail &&
+                says(v, "it does not answer (the node is down") &&
+                (v.around & (stalled | unreachable | writes_paused | client_frozen)) != 0;
      }},
     {"description_waits_for_silent_node",
      "a command of a module waits for COMMAND INFO at a silent node, although its own node answers",
@@ -87,6 +89,12 @@ constexpr auto all_known = std::to_array<known_failure>({
                 batch_has(s, v, [](const call_record& r) { return r.module_command != nullptr && r.runs() == 0; }) &&
                 s.history.during(all_nodes, v.call->started - s.settings().command_timeout, *v.call->done) != 0;
      }},
+    {"probe_reaches_other_server",
+     "a silent connection is closed on the word of another server, to which its address now leads",
+     [](const stage& s, const violation& v) {
+         return v.what == symptom::failed && says(v, "although the node works") && !s.plan.is_cluster() &&
+                follows_takeover(s, v);
+     }},
     // --- alarms ---
     {"limit_outlasts_its_cause", "the limit for a slow node makes calls fail after the node has become quick again",
      [](const stage& /*s*/, const violation& v) {
@@ -94,11 +102,13 @@ constexpr auto all_known = std::to_array<known_failure>({
                 (v.around & (stalled | unreachable | writes_paused | client_frozen | refusing | broken)) != 0;
      }},
     {"limit_without_cause", "the deadlines of some calls make a node count as slow, and other calls fail",
-     [](const stage& /*s*/, const violation& v) { return v.what == symptom::failed && is_limited(v); }},
+     [](const stage& s, const violation& v) {
+         return v.what == symptom::failed && is_limited(v) && follows_timeout(s, v);
+     }},
     // --- identity ---
     {"follows_other_cluster", "a node of another cluster is used if it has a known address",
      [](const stage& s, const violation& v) {
-         return s.has_fault(fault::reuse_address) && s.plan.is_cluster() &&
+         return s.calls.has_met_neighbour() && s.plan.is_cluster() &&
                 (is_one_of(v, {symptom::other_deployment, symptom::unreported_gap}) || is_stuck(v));
      }},
     {"publishes_at_former_node", "a client that only publishes stays at a node that was removed, cut off or demoted",
@@ -158,6 +168,11 @@ constexpr auto all_known = std::to_array<known_failure>({
          return v.what == symptom::too_few_replicas && v.call->how == way::pipeline &&
                 v.call->options.confirmed_by == 0 && has_confirmed_command(s, v);
      }},
+    {"wait_ignores_confirmed_write", "the user's WAIT after a confirmed write also counts replicas that do not have it",
+     [](const stage& s, const violation& v) {
+         return v.what == symptom::too_few_replicas && v.call->what == verb::wait &&
+                s.most_confirmations_for(s.calls.of(v.call->batch)) != 0;
+     }},
     // --- options together ---
     {"asking_inside_multi",
      "a session that has followed ASK sends ASKING after the user's MULTI, which adds replies to those of EXEC",
@@ -180,7 +195,11 @@ constexpr auto all_known = std::to_array<known_failure>({
      }},
     {"overtaken_after_noscript", "an exactly-once write whose script the server has lost is overtaken by later calls",
      [](const stage& s, const violation& v) {
-         return v.what == symptom::out_of_order && s.takes_effect_once(*v.call);
+         const auto& all = s.calls.all();
+         const auto lacks_script = [](const sighting& at) { return at.refusal.starts_with("NOSCRIPT"); };
+         return v.what == symptom::out_of_order && std::any_of(all.begin(), all.end(), [&](const call_record& r) {
+                    return r.burst == v.call->burst && std::any_of(r.seen.begin(), r.seen.end(), lacks_script);
+                });
      }},
     {"repeatable_overrides_once", "repeatable() of a transaction silently cancels exactly_once() of its commands",
      [](const stage& /*s*/, const violation& v) {
@@ -198,11 +217,13 @@ constexpr auto all_known = std::to_array<known_failure>({
                 s.settings().max_exclusive_connections != config{}.max_exclusive_connections &&
                 std::any_of(all.begin(), all.end(), waits);
      }},
-    {"retry_ignored_in_group", "retry() has no effect on a command that shares an exactly-once record with others",
+    {"retry_mixed_in_group", "commands that share an exactly-once record do not each get their own retry()",
      [](const stage& s, const violation& v) {
-         return v.what == symptom::retried && v.call->how == way::pipeline &&
-                (s.settings().repeat == repeat_policy::exactly_once ||
-                 batch_has(s, v, [](const call_record& r) { return r.options.exactly_once; }));
+         const bool ends_early = v.what == symptom::failed && *v.call->failure == errc::cannot_connect;
+         const bool is_once = s.settings().repeat == repeat_policy::exactly_once ||
+                              batch_has(s, v, [](const call_record& r) { return r.options.exactly_once; });
+         return (v.what == symptom::retried || ends_early) && v.call->how == way::pipeline && is_once &&
+                batch_has(s, v, [](const call_record& r) { return r.options.no_retry; });
      }},
 });
 

@@ -110,6 +110,10 @@ void ledger::add_calls_in(const call& c, std::vector<call_number>& to) const {
     const auto add = [&](call_number n) {
         if (knows(n) && std::find(to.begin(), to.end(), n) == to.end()) to.push_back(n);
     };
+    if (c.s.was_blocked && c.word(0).starts_with("BL")) {
+        for (const call_number n : blocked_.at(c.s.connection)) add(n);
+        return;
+    }
     for (const std::string_view word : c.words) {
         std::int64_t range_end = 0;
         std::from_chars(word.data(), word.data() + std::min<std::size_t>(word.size(), 10), range_end);
@@ -125,9 +129,11 @@ void ledger::add_calls_in(const call& c, std::vector<call_number>& to) const {
 
 void ledger::answered(const call& c, std::string_view reply) {
     const std::vector<call_number> ran = std::exchange(running_, {});
-    if (reply.empty()) return;
+    has_met_neighbour_ = has_met_neighbour_ || c.w.deployment != 0;
     std::vector<call_number> all = ran;
     add_calls_in(c, all);
+    if (c.s.blocked) blocked_[c.s.connection] = all;
+    if (reply.empty()) return;
     for (const call_number n : all) {
         call_record& r = records_[n - 1];
         sighting s;

@@ -24,7 +24,7 @@ void check_messages(stage& s, const audience& subscriber) {
         const conditions around = s.history.during(all_nodes, from, is_reported ? gap->to : run->when + 1s);
         // In a cluster, any node has the messages of channels and patterns.
         const bool has_choice = s.plan.is_cluster() && kind_of(r) != channel_kind::shard;
-        if (subscriber.has_dropped() || (is_reported && s.limits_replies())) {
+        if (subscriber.has_dropped() || (is_reported && s.has_reply_above_limit(from, gap->to))) {
             s.found.except(excuse::configured_limit);
         } else if (!is_reported && (around & changing) != 0) {
             s.found.except(excuse::replaced_node);  // the node that took the message may not have passed it on

@@ -71,9 +71,11 @@ class comparison {
     }
 
     [[nodiscard]] std::optional<excuse> excuse_by_result() const {
-        if (failure_ == errc::cancelled || failure_ == errc::client_closed) return excuse::cancelled;
-        if (call_.failed_with(errc::queue_full)) return excuse::configured_limit;
-        if (stage_.limits_replies()) {
+        const bool was_cancelled = call_.options.cancelled_after && call_.failed_with(errc::cancelled);
+        if (was_cancelled || (*call_.done >= stage_.closed && call_.by == party::old_client)) return excuse::cancelled;
+        if (call_.failed_with(errc::queue_full) && stage_.settings().max_in_flight != config{}.max_in_flight)
+            return excuse::configured_limit;
+        if (stage_.has_reply_above_limit(call_.started, *call_.done)) {
             return excuse::configured_limit;
         }
         if (failure_ == errc::unknown_node && call_.options.target != aim::none) return excuse::plain_fails_too;
@@ -170,7 +172,9 @@ class comparison {
         if (confirmations_ != 0 && replicas_were_behind()) return excuse::plain_fails_too;
         if (((met | since) & changing) != 0) return excuse::replaced_node;
         // WAIT counts only the writes of its own connection.
-        if ((met & broken) != 0 || (call_.what == verb::wait && may_have_closed)) return excuse::broken_connection;
+        if ((met & broken) != 0 ||
+            (call_.what == verb::wait && stage_.history.during(all_nodes, scheduler::start, *call_.done) != 0))
+            return excuse::broken_connection;
         if (before == nullptr && (met & sentinels_unwell) != 0) return excuse::plain_fails_too;
         const bool has_connection =
             before != nullptr && !needs_own_connection(call_) && !needs_own_connection(*before) && !may_have_closed;

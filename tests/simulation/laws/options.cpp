@@ -29,6 +29,7 @@ class option_check {
 
     void check(const call_record& r) {
         stage_.found.check(law::options);
+        if (r.failed_with(errc::invalid_argument)) check_refusal(r);
         check_executed(r);
         check_deadline(r);
         check_repeats(r);
@@ -44,6 +45,22 @@ class option_check {
         stage_.violates(what, r, stage_.history.during(stage_.nodes_for(r), r.started, *r.done), text);
     }
 
+    // The combinations that the reference rules out.
+    [[nodiscard]] bool may_be_refused(const call_record& r) const {
+        const call_options& o = r.options;
+        const bool has_no_record = r.how >= way::session || r.module_command != nullptr || r.blocks() || r.is_keyless();
+        if (o.exactly_once && (has_no_record || o.target >= aim::replica)) return true;
+        if (o.confirmed_by != 0 && !r.writes() && (!r.reads() || r.how != way::pipeline)) return true;
+        if (o.target == aim::replica && !r.reads()) return true;
+        if (o.at_most_stale && o.target >= aim::default_node) return true;
+        return r.what == verb::wait && stage_.settings().lanes > 1;
+    }
+
+    void check_refusal(const call_record& r) {
+        if (may_be_refused(r)) return stage_.found.except(excuse::may_be_refused);
+        report(symptom::refused, r, "nothing rules out its options");
+    }
+
     // What is known by its key may have been run for another call.
     void check_executed(const call_record& r) {
         if (!r.failure || r.what == verb::cached_read) return;
@@ -54,7 +71,9 @@ class option_check {
         if (r.failure->executed() == executed::no && r.runs() != 0) {
             report(symptom::wrong_executed, r, "it is said not to have run");
         }
-        const bool is_servers_error = !r.failure->server_code().empty();
+        // An exactly-once write may have run with an error as its result.
+        const bool is_servers_error = !r.failure->server_code().empty() ||
+                                      (stage_.history.during(stage_.nodes_for(r), r.started, *r.done) & refusing) != 0;
         if (r.failure->executed() == executed::yes && r.runs() == 0 && !is_servers_error && !r.blocks()) {
             report(symptom::wrong_executed, r, "it is said to have run");
         }
@@ -81,8 +100,9 @@ class option_check {
         }
         constexpr duration slack = 11ms;  // a synchronous caller looks at the clock every 10 ms
         if (*r.done - slack <= due || (stage_.history.during(0, due, *r.done) & client_frozen) != 0) return;
-        if (r.blocks() && !r.options.within && stage_.settings().when_full == full_policy::wait)
-            return;  // its time to block starts when it has room
+        // The time to block starts when the command has room.
+        const bool waits_for_room = stage_.settings().when_full == full_policy::wait && !r.options.within;
+        if (r.blocks() && waits_for_room) return stage_.found.except(excuse::other_rule);
         report(symptom::late, r, "its result was due at " + in_ms(due));
     }
 
@@ -107,27 +127,34 @@ class option_check {
         }
     }
 
-    // A URL may lead to a replica of a single server, which then answers reads.
     void check_node(const call_record& r) {
-        const bool is_by_url = !stage_.plan.is_cluster() && !stage_.plan.has_sentinels();
-        if (stage_.replicas_may_answer(r) || r.how == way::session || is_by_url) return;
-        if (r.what == verb::cached_read && !stage_.settings().cache.enabled) return;  // its GET may be another call's
+        if (stage_.replicas_may_answer(r)) return;
+        const bool other_gets_may = !stage_.settings().cache.enabled || stage_.plan.shares.target != 0;
+        if (r.what == verb::cached_read && other_gets_may) return;  // a GET at a replica may be another call's
         const bool at_replica = std::any_of(r.seen.begin(), r.seen.end(), [this](const sighting& at) {
             return at.ran && !at.ambiguous && !at.as_primary &&
                    (stage_.plan.is_cluster() || at.on->state().began_at_replica);
         });
-        if (at_replica) report(symptom::read_at_replica, r, "a replica has answered it");
+        if (!at_replica) return;
+        // The URL of a single server may lead to a replica.
+        if (!stage_.plan.is_cluster() && !stage_.plan.has_sentinels()) return stage_.found.except(excuse::other_rule);
+        report(symptom::read_at_replica, r, "a replica has answered it");
     }
 
     void check_apart(const call_record& r) {
         const auto on_shared = [this](const sighting& at) { return at.ran && shared_.contains(at.on.get()); };
-        if (r.what == verb::cached_read || stage_.plan.large_percent != 0) return;  // other calls may then run apart
+        if (r.what == verb::cached_read) return;  // its GET may be another call's
         const auto shares = std::find_if(r.seen.begin(), r.seen.end(), on_shared);
         if (shares == r.seen.end()) return;
+        // Ordinary calls pass a large transfer on exclusive connections.
+        if (stage_.plan.large_percent != 0) return stage_.found.except(excuse::other_rule);
         const auto& all = stage_.calls.all();
-        const bool follows = std::any_of(all.begin(), all.end(), [&r](const call_record& earlier) {
-            return earlier.by == r.by && earlier.failure && !earlier.reads() && earlier.failure->may_have_run() &&
-                   *earlier.done <= *r.done;
+        const bool follows = std::any_of(all.begin(), all.end(), [&](const call_record& earlier) {
+            const bool was_given_up =
+                earlier.by == r.by && earlier.failure && earlier.failure->may_have_run() && *earlier.done <= *r.done;
+            const auto answered = earlier.seen.empty() ? std::nullopt : earlier.seen.back().reply_arrived();
+            return was_given_up && !earlier.reads() &&
+                   answered.value_or(*earlier.done + 15s) + stage_.plan.think >= r.started;
         });
         if (follows) {
             stage_.found.except(excuse::follows_a_write);
@@ -176,15 +203,22 @@ class option_check {
         return bound.count() != 0 ? read.started - bound : time_point::min();
     }
 
+    // A failover has lost the write, or a primary that does not know of its successor has answered the read.
+    [[nodiscard]] bool may_have_lost(const call_record& write, const call_record& read) const {
+        const cluster& nodes = stage_.servers.nodes;
+        const auto has_changed_since = [&](time_point from) {
+            return (stage_.history.during(0, from, *read.done) & changing) != 0;
+        };
+        if (nodes.data_was_lost() && has_changed_since(write.started)) return true;
+        return !nodes.takeovers().empty() && has_changed_since(read.started - stage_.settings().cache.max_silence);
+    }
+
     void check_freshness(const call_record& r) {
         const auto seen = numbers_in(r.reply);
         for (const call_record* const write : appends_[r.key]) {
             if (*write->done >= must_see_until(r, *write)) continue;
             if (std::find(seen.begin(), seen.end(), write->number) != seen.end()) continue;
-            const auto& takeovers = stage_.servers.nodes.takeovers();
-            if (stage_.servers.nodes.data_was_lost() || (!takeovers.empty() && takeovers.front().when <= *r.done)) {
-                return stage_.found.except(excuse::write_lost);
-            }
+            if (may_have_lost(*write, r)) return stage_.found.except(excuse::write_lost);
             return report(symptom::stale, r, "it has not seen @" + std::to_string(write->number));
         }
     }

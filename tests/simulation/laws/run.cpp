@@ -103,9 +103,11 @@ class whole_run {
                              {subscriber_ ? &*subscriber_ : nullptr, monitor.get()}, others_);
         } else {
             by_old = open_calls(stage_);
+            if (by_old.empty()) world_.judgement.fail("a caller does not return from a function of the client");
         }
         if (subscriber_) subscriber_->leave();
         monitor.reset();
+        stage_.closed = scheduler::now();
         old_client->close();
         join_until(callers, time_point::max());
         check_recovery(stage_, by_old, examine_new_client());

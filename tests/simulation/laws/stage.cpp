@@ -1,6 +1,7 @@
 #include "laws/stage.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 namespace valkeyxx::simulation::laws {
@@ -13,6 +14,14 @@ stage::stage(scenario s, trace::mode m)
 bool stage::has_fault(fault kind) const {
     const auto& planned = plan.servers.faults;
     return std::any_of(planned.begin(), planned.end(), [kind](const planned_fault& f) { return f.kind == kind; });
+}
+
+bool stage::has_reply_above_limit(time_point from, time_point to) const {
+    if (settings().max_reply_bytes >= large_value) return false;
+    const auto is_near = [&](const sighting& at) { return at.when <= to && at.when >= from - std::chrono::seconds{2}; };
+    return std::any_of(calls.all().begin(), calls.all().end(), [&](const call_record& r) {
+        return r.reads() && !holds_tokens(r.key) && std::any_of(r.seen.begin(), r.seen.end(), is_near);
+    });
 }
 
 void stage::violates(symptom what, const call_record& r, conditions around, const std::string& text) {

@@ -21,10 +21,11 @@ struct stage {
     ledger calls{servers};
     timeline history{servers};
     findings found;
+    time_point closed = time_point::max();  ///< the old client
 
     [[nodiscard]] const config& settings() const noexcept { return plan.servers.client; }
-    /// Replies above `max_reply_bytes` end connections.
-    [[nodiscard]] bool limits_replies() const noexcept { return settings().max_reply_bytes < large_value; }
+    /// One above `max_reply_bytes` may have ended a connection in this time, or shortly before.
+    [[nodiscard]] bool has_reply_above_limit(time_point from, time_point to) const;
     [[nodiscard]] bool has_fault(fault kind) const;
     void violates(symptom what, const call_record& r, conditions around, const std::string& text);
 

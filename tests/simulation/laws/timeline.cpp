@@ -26,6 +26,7 @@ conditions timeline::state_of(const node& n) const {
     }
     const bool follows = n.linked && now >= n.stream.stalled_until && n.lag <= world_.settings.replication_lag;
     if (!n.is_primary() && !follows) c |= behind;
+    if (!n.is_primary() && !n.linked && !world_.settings.stale_reads) c |= refusing;
     for (const auto& l : links_) {
         if (&l->server() == &n && l->broken()) c |= broken;
     }

@@ -41,6 +41,8 @@ void sentinel_group::start() {
 }
 
 bool sentinel_group::agreed() const noexcept {
+    const bool has_moved = !sentinels_.empty() && world_.nodes.at(newest_.primary).at != newest_.at;
+    if (has_moved && !world_.settings.host_names) return false;
     return std::all_of(sentinels_.begin(), sentinels_.end(), [this](const auto& each) {
         return each->known().epoch == newest_.epoch && !each->misses_primary();
     });
