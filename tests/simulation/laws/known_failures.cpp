@@ -137,6 +137,11 @@ constexpr auto all_known = std::to_array<known_failure>({
          return v.call->what == verb::wait && !s.plan.is_cluster() && v.what == symptom::failed &&
                 *v.call->failure == errc::partly_failed;
      }},
+    {"session_at_former_primary", "WATCH succeeds at a demoted server, so that each session there fails with REDIRECT",
+     [](const stage& s, const violation& v) {
+         return v.what == symptom::failed && v.call->how >= way::session && says(v, "REDIRECT") &&
+                follows_takeover(s, v);
+     }},
     // --- confirmed writes ---
     {"blocked_write_not_confirmed", "WAIT does not cover a write that had to wait for its element",
      [](const stage& /*s*/, const violation& v) {

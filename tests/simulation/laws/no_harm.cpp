@@ -128,7 +128,7 @@ class comparison {
         if (p.to == time_point::max() || (p.what & (refusing | broken | changing | no_new_connections | delays)) == 0)
             return p.to;
         const bool is_long = stage_.history.during(all_nodes, p.to - 3s, p.to - 2500ms) != 0;
-        duration pause = is_long ? 1500ms : 550ms;
+        duration pause = is_long || (p.what & no_new_connections) != 0 ? 1500ms : 550ms;
         if ((p.what & (unreachable | broken)) != 0) {
             pause += stage_.settings().connect_timeout + stage_.plan.servers.wire.retransmission;
         }

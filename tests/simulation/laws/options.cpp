@@ -127,6 +127,9 @@ class option_check {
         }
     }
 
+    // The URL of a single server may lead to a replica, which then answers reads.
+    [[nodiscard]] bool is_by_url() const { return !stage_.plan.is_cluster() && !stage_.plan.has_sentinels(); }
+
     void check_node(const call_record& r) {
         if (stage_.replicas_may_answer(r)) return;
         const bool other_gets_may = !stage_.settings().cache.enabled || stage_.plan.shares.target != 0;
@@ -136,8 +139,7 @@ class option_check {
                    (stage_.plan.is_cluster() || at.on->state().began_at_replica);
         });
         if (!at_replica) return;
-        // The URL of a single server may lead to a replica.
-        if (!stage_.plan.is_cluster() && !stage_.plan.has_sentinels()) return stage_.found.except(excuse::other_rule);
+        if (is_by_url()) return stage_.found.except(excuse::other_rule);
         report(symptom::read_at_replica, r, "a replica has answered it");
     }
 
@@ -218,6 +220,9 @@ class option_check {
         for (const call_record* const write : appends_[r.key]) {
             if (*write->done >= must_see_until(r, *write)) continue;
             if (std::find(seen.begin(), seen.end(), write->number) != seen.end()) continue;
+            if (is_by_url() && r.last_run() != nullptr && !r.last_run()->as_primary && !stage_.replicas_may_answer(r)) {
+                return stage_.found.except(excuse::other_rule);
+            }
             if (may_have_lost(*write, r)) return stage_.found.except(excuse::write_lost);
             return report(symptom::stale, r, "it has not seen @" + std::to_string(write->number));
         }
