@@ -25,6 +25,7 @@
 #include "client/connection/timer_queue.hpp"
 #include "command_core/table.hpp"
 #include "features/blocking/blocking_call.hpp"
+#include "routing/apart/lease_reason.hpp"
 #include "routing/reads/key_reach.hpp"
 #include "routing/reads/read_reason.hpp"
 #include "routing/retry/attempt.hpp"
@@ -40,9 +41,9 @@ class once_dialogue;
 
 namespace valkeyxx::clients {
 
+class call_leases;
 class connection;
 class engine;
-class replica_wait;
 class session_binding;
 struct unread_replies;
 
@@ -111,7 +112,7 @@ enum class demand : std::uint8_t {
     own_options = 16,   ///< request::own() is set
     exactly_once = 32,  ///< it takes effect exactly once
     for_group = 64,     ///< it is sent for commands of a pipeline, which tells the observer of them itself
-    confirmed = 128,    ///< it is sent on the connections of a replica_wait
+    leased = 128,       ///< request::leases() is set
 };
 
 /// What the engine has to do when a request ends; mostly nothing.
@@ -120,7 +121,7 @@ enum class on_end : std::uint8_t {
     tell_observer = 2,     ///< the observer gets its end
     tell_cache = 4,        ///< it has changed keys, or others may wait for it: see joined_reads
     tell_starter = 8,      ///< see `starting`
-    tell_write = 16,       ///< to the write_tracker, and to its replica_wait
+    tell_write = 16,       ///< to the write_tracker, and to its call_leases
     tell_node = 32,        ///< it is the probe of its node: see node_gate
     tell_read = 64,        ///< replicas were allowed to answer it: see replica_reads
     tell_own_write = 128,  ///< later reads must see it: see replica_reads
@@ -183,7 +184,7 @@ class request : public timed,
         std::optional<error> last_error;                  ///< why the last attempt failed
         std::unique_ptr<clients::substitute> substitute;  ///< set if the request is not sent itself
         session_binding* session = nullptr;
-        replica_wait* confirmation = nullptr;
+        call_leases* leases = nullptr;
         detail::call_options own;  ///< read it with request::own()
         routing::node_id pinned = routing::no_node;
         routing::node_id shard = routing::no_node;
@@ -303,10 +304,10 @@ class request : public timed,
         route.session = &session;
         route.demands.add(demand::own_target);
     }
-    /// Sends it on the connections of `wait`, which learns of its writes, and must outlive the request.
-    void confirm_by(replica_wait& wait) noexcept {
-        route.confirmation = &wait;
-        route.demands.add(demand::confirmed);
+    /// Sends it on the connections of its call, which must outlive the request.
+    void run_on(call_leases& leases) noexcept {
+        route.leases = &leases;
+        route.demands.add(demand::leased);
     }
     void insist_on_primary() noexcept { route.demands.add(demand::primary); }
     void prefer_replica() noexcept {
@@ -321,7 +322,7 @@ class request : public timed,
         route.demands = whole.route.demands;
         route.demands.remove(demand::own_target);
         route.own = whole.route.own;
-        route.confirmation = whole.route.confirmation;
+        route.leases = whole.route.leases;
         order.caller = whole.order.caller;
     }
 
@@ -331,10 +332,13 @@ class request : public timed,
         return wants(demand::own_options) ? route.own : detail::call_options{};
     }
     [[nodiscard]] session_binding* session() const noexcept { return route.session; }
-    [[nodiscard]] replica_wait* confirmation() const noexcept { return route.confirmation; }
-    [[nodiscard]] bool uses_shared_connection() const noexcept {
-        return route.session == nullptr && route.confirmation == nullptr && facts_.how != handling::blocks;
-    }
+    [[nodiscard]] call_leases* leases() const noexcept { return route.leases; }
+    /// Why it does not use the shared connection. Set before it is routed.
+    [[nodiscard]] routing::lease_reason lease_reason() const noexcept { return lease_reason_; }
+    void set_lease_reason(routing::lease_reason why) noexcept { lease_reason_ = why; }
+    [[nodiscard]] routing::lease_terms terms() const noexcept { return routing::terms_of(lease_reason_); }
+    /// Whether a connection is chosen for each attempt, and may be the shared one: see apart_calls::send().
+    [[nodiscard]] bool has_free_choice() const noexcept { return route.leases == nullptr && !terms().stands_alone; }
     /// Whether it is sent for another request.
     [[nodiscard]] bool is_part() const noexcept { return part_; }
     [[nodiscard]] bool has_caller() const noexcept { return order.caller != nullptr; }
@@ -392,7 +396,8 @@ class request : public timed,
         wire.blocking.reset();
         route.last_error.reset();
         route.substitute.reset();
-        route.confirmation = nullptr;
+        route.leases = nullptr;
+        lease_reason_ = routing::lease_reason::none;
         route.read = routing::read_reason::none;
         route.demands.keep_only(demand::own_target);
         order.early_reply.reset();
@@ -420,6 +425,7 @@ class request : public timed,
     place place_ = place::nowhere;
     bool part_ = false;
     bool takes_replies_ = false;
+    routing::lease_reason lease_reason_ = routing::lease_reason::none;
 
   public:
     base::flag_set<on_end> at_end;

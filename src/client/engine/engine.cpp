@@ -117,7 +117,7 @@ void engine::tell_end(request& r, const error* why) noexcept {
     const bool has_run = why == nullptr && r.where() == request::place::in_flight;
     if (r.at_end.take(on_end::tell_write) && has_run && !r.wire.on->reading()) {
         writes_.written(r, *r.wire.on);
-        if (r.confirmation() != nullptr) r.confirmation()->written(r, *r.wire.on);
+        if (replica_wait* const wait = confirmation_of(r)) wait->written(r, *r.wire.on);
     }
     if (r.at_end.take(on_end::tell_own_write)) reads_.write_ended(r, why);
     if (r.at_end.take(on_end::tell_read) && has_run) reads_.answered(r);

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "routing/apart/lease_reason.hpp"
 #include "routing/retry/order_key.hpp"
 
 #include <valkeyxx/command.hpp>
@@ -38,17 +39,12 @@ struct call_traits {
     }
 };
 
-enum class way : std::uint8_t {
-    shared,        ///< on the shared connections
-    apart,         ///< on exclusive connections, for which it waits if necessary
-    past_transfer  ///< on an exclusive connection where passes_transfer() holds, and on the shared one elsewhere
-};
-
+/// The result is `none`, `apart` or `past_transfer`. The last applies only at nodes where passes_transfer() holds.
 /// @param uses_wait  the client has sent WAIT, which only counts for writes on the shared connection
-[[nodiscard]] constexpr way way_of(const call_traits& call, bool uses_wait) noexcept {
-    if (call.behind_given_up) return way::shared;
-    if (call.asked) return way::apart;
-    return call.any_connection && !(call.has_effect && uses_wait) ? way::past_transfer : way::shared;
+[[nodiscard]] constexpr lease_reason way_of(const call_traits& call, bool uses_wait) noexcept {
+    if (call.behind_given_up) return lease_reason::none;
+    if (call.asked) return lease_reason::apart;
+    return call.any_connection && !(call.has_effect && uses_wait) ? lease_reason::past_transfer : lease_reason::none;
 }
 
 /// What a call finds at one node.

@@ -114,7 +114,7 @@ class slot_order_gate : public ::testing::Test {
     request& confirmed(caller* whose) {
         request& r = write(whose);
         // A real one needs an engine. The gate only asks whether there is one.
-        r.route.confirmation = reinterpret_cast<replica_wait*>(&no_wait);
+        r.route.leases = reinterpret_cast<call_leases*>(&no_wait);
         return r;
     }
     void retry(request& r, bool own_reason = false) {

@@ -24,28 +24,28 @@ TEST(apart_rule, lets_commands_for_data_pass_a_transfer) {
     for (const call_traits& call :
          {call_of("GET", "a"), call_of("SET", "a", "1"), call_of("MSET", "a", "1", "b", "2"), call_of("PING"),
           call_of("DBSIZE"), call_of("PUBLISH", "news", "1"), call_of("MODULE.ADD", "a")}) {
-        EXPECT_EQ(way_of(call, false), way::past_transfer);
+        EXPECT_EQ(way_of(call, false), lease_reason::past_transfer);
     }
 }
 
 TEST(apart_rule, keeps_commands_about_their_connection_on_the_shared_one) {
-    EXPECT_EQ(way_of(call_of("WAIT", "1", "0"), false), way::shared);
+    EXPECT_EQ(way_of(call_of("WAIT", "1", "0"), false), lease_reason::none);
     call_traits several = call_of("CLIENT", "ID");
     several.add(facts_of("GET", "a"));
-    EXPECT_EQ(way_of(several, false), way::shared);
+    EXPECT_EQ(way_of(several, false), lease_reason::none);
 }
 
 TEST(apart_rule, keeps_writes_on_the_shared_connection_of_a_client_that_uses_wait) {
-    EXPECT_EQ(way_of(call_of("GET", "a"), true), way::past_transfer);
-    EXPECT_EQ(way_of(call_of("PING"), true), way::past_transfer);
-    EXPECT_EQ(way_of(call_of("SET", "a", "1"), true), way::shared);
-    EXPECT_EQ(way_of(call_of("MODULE.ADD", "a"), true), way::shared);
+    EXPECT_EQ(way_of(call_of("GET", "a"), true), lease_reason::past_transfer);
+    EXPECT_EQ(way_of(call_of("PING"), true), lease_reason::past_transfer);
+    EXPECT_EQ(way_of(call_of("SET", "a", "1"), true), lease_reason::none);
+    EXPECT_EQ(way_of(call_of("MODULE.ADD", "a"), true), lease_reason::none);
 }
 
 TEST(apart_rule, does_as_asked_unless_that_overtakes_a_write) {
-    EXPECT_EQ(way_of({.asked = true, .any_connection = false, .has_effect = true}, true), way::apart);
-    EXPECT_EQ(way_of({.asked = true, .behind_given_up = true}, false), way::shared);
-    EXPECT_EQ(way_of({.behind_given_up = true}, false), way::shared);
+    EXPECT_EQ(way_of({.asked = true, .any_connection = false, .has_effect = true}, true), lease_reason::apart);
+    EXPECT_EQ(way_of({.asked = true, .behind_given_up = true}, false), lease_reason::none);
+    EXPECT_EQ(way_of({.behind_given_up = true}, false), lease_reason::none);
 }
 
 TEST(apart_rule, passes_a_transfer_only_with_a_connection_and_at_the_first_attempt) {

@@ -73,8 +73,9 @@ bool cache_front::answers_request(request& r) {
         engine_.preparer().refuse_argument(r, why);
         return true;
     }
-    const bool by_its_keys = !r.route.substitute && apart_calls::prefers_shared(r) &&
-                             r.route.pinned == routing::no_node && r.route.shard == routing::no_node;
+    const bool may_be_shared = r.terms().prefers_shared || r.has_free_choice();
+    const bool by_its_keys =
+        !r.route.substitute && may_be_shared && r.route.pinned == routing::no_node && r.route.shard == routing::no_node;
     if (engine_.cache() == nullptr || !by_its_keys) {
         r.facts().how = handling::ordinary;
         return false;

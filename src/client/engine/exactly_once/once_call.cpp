@@ -212,8 +212,7 @@ void once_call::replied(reply_view result) noexcept {
 }
 
 int once_call::replicas_for(reply_view result) noexcept {
-    replica_wait* const of_whole = call_->confirmation();
-    if (of_whole != nullptr && of_whole->asks_replicas()) {  // the pipeline or split command waits for them
+    if (replica_wait* const of_whole = confirmation_of(*call_)) {  // the pipeline or split command waits for them
         of_whole->require(engine_.settings().min_replicas_acknowledging);
         if (features::has_not_renewed(result)) {
             of_whole->cannot_confirm(answered_by_,

@@ -22,7 +22,7 @@ class replica_confirmation::step final : public request {
     void send() noexcept {
         prepare(of_.engine_);
         if (for_group_) route.demands.add(demand::for_group);
-        confirm_by(of_.wait_);
+        run_on(of_.wait_);
         of_.engine_.submit(*this);
     }
     features::once_dialogue* dialogue() noexcept override { return &of_.owner_.dialogue(); }

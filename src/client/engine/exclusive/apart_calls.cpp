@@ -7,11 +7,13 @@
 
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
-#include "client/engine/replication/replica_wait.hpp"
+#include "client/engine/exclusive/call_leases.hpp"
 #include "routing/replication/replication.hpp"
 
 namespace valkeyxx::clients {
 namespace {
+
+using routing::lease_reason;
 
 // How often the connections with writes that were given up are looked at, with and without requests that wait.
 constexpr std::chrono::milliseconds urgent_look{5};
@@ -90,22 +92,21 @@ void apart_calls::describe(const command_facts& command, routing::call_traits& c
         call.behind_given_up || has_gap_ || std::any_of(on_shared_.begin(), on_shared_.end(), precedes);
 }
 
-routing::way apart_calls::way_of(const routing::call_traits& call) const noexcept {
+lease_reason apart_calls::way_of(const routing::call_traits& call) const noexcept {
     // The confirmation of a write needs an exclusive connection, too, for which the call would wait while it has one.
     return routing::way_of(call, engine_.writes().follows_all() || engine_.settings().min_replicas_acknowledging != 0);
 }
 
 bool apart_calls::send_unusual(request& r, const routing::step& s) {
-    if (r.session() != nullptr || r.facts().how == handling::blocks || !r.room.counted) return false;
-    if (routing::asks_for_replicas(r.facts())) return false;
-    if (r.confirmation() != nullptr) return !r.confirmation()->asks_replicas() && send_with_lease(r, s);
+    if (!r.terms().like_shared || !r.room.counted || routing::asks_for_replicas(r.facts())) return false;
+    if (r.leases() != nullptr) return send_with_lease(r, s);
     if (s.apart) return false;
     // The way of a pipeline was chosen at its start.
     if (!r.has_caller() && (r.own().apart() || has_transfers())) {
         routing::call_traits call{.asked = r.own().apart()};
         describe(r.facts(), call);
-        const routing::way way = way_of(call);
-        if (way == routing::way::apart || (way == routing::way::past_transfer && passes_transfer(r, s))) {
+        const lease_reason way = way_of(call);
+        if (way == lease_reason::apart || (way == lease_reason::past_transfer && passes_transfer(r, s))) {
             send_exclusively(r, s);
             return true;
         }
@@ -118,8 +119,8 @@ bool apart_calls::send_unusual(request& r, const routing::step& s) {
 bool apart_calls::send_with_lease(request& r, const routing::step& s) {
     if (routing::may_have_effect(r.facts())) r.at_end.add(on_end::tell_write);
     if (s.asking) return false;
-    connection_lease& lease = r.confirmation()->lease_for(s.node);
-    if (r.confirmation()->only_passes_transfers() && !lease.on && lease.queued == 0 && !lease.declined) {
+    connection_lease& lease = r.leases()->lease_for(s.node);
+    if (r.terms().prefers_shared && !lease.on && lease.queued == 0 && !lease.declined) {
         lease.declined = !passes_transfer(r, s);
     }
     if (lease.declined) {
@@ -150,16 +151,6 @@ void apart_calls::send_exclusively(request& r, const routing::step& s) {
     engine_.exclusive().send(r, s.node, s.reading, s.asking);
 }
 
-bool apart_calls::prefers_shared(const request& r) noexcept {
-    if (r.confirmation() == nullptr) return r.uses_shared_connection();
-    return r.confirmation()->only_passes_transfers();
-}
-
-bool apart_calls::runs_apart(const request& r, const connection& on) noexcept {
-    return on.exclusive() && r.session() == nullptr && r.facts().how != handling::blocks &&
-           (r.confirmation() == nullptr || !r.confirmation()->asks_replicas());
-}
-
 // --- requests that were given up ---
 
 std::shared_ptr<connection> apart_calls::doubtful_connection::open() const noexcept {
@@ -181,7 +172,7 @@ auto apart_calls::find(doubts& in, const connection& on) noexcept -> doubtful_co
 bool apart_calls::given_up(const request& r, giving_up why) noexcept try {
     connection& on = *r.wire.on;
     const bool is_write = r.room.counted && routing::may_have_effect(r.facts());
-    if (on.exclusive() && !runs_apart(r, on)) return false;
+    if (on.exclusive() && !r.terms().like_shared) return false;
     if (!is_write) return on.exclusive() && keeps_open(on);
     doubts& all = on.exclusive() ? on_exclusive_ : on_shared_;
     doubtful_connection* known = find(all, on);

@@ -7,6 +7,7 @@
 // While is_active(), no request is plain. Requires the engine's lock.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <list>
@@ -37,27 +38,28 @@ class apart_calls final : private timed {
     /// A large pipeline has been written.
     void large_pipeline() noexcept;
     [[nodiscard]] bool has_transfers() const noexcept { return !transfers_.empty(); }
-    /// Whether the command would probably be sent behind a large transfer.
-    [[nodiscard]] bool meets_transfer(const command_facts& command) const noexcept;
 
     // --- the way of a call ---
 
-    /// Adds a command to what is known about its call.
-    void describe(const command_facts& command, routing::call_traits& call) const noexcept;
-    /// A call with several requests gets a replica_wait for its connections, unless this is way::shared.
-    [[nodiscard]] routing::way way_of(const routing::call_traits& call) const noexcept;
+    /// For a call with several requests, which needs call_leases unless this is lease_reason::none.
+    /// @param commands  each has `facts`
+    /// @param asked     the call has apart()
+    template <class Commands>
+    [[nodiscard]] routing::lease_reason reason_for(const Commands& commands, bool asked) const noexcept {
+        const auto meets = [this](const auto& command) { return meets_transfer(command.facts); };
+        if (!asked && (!has_transfers() || std::ranges::none_of(commands, meets))) return routing::lease_reason::none;
+        routing::call_traits call{.asked = asked};
+        for (const auto& command : commands) describe(command.facts, call);
+        return way_of(call);
+    }
     /// For a request that has been prepared. False: it waits here, and is dispatched later.
     [[nodiscard]] bool admits(request& r) noexcept;
     /// For a request that is about to be sent. False: the caller sends it as usual.
     [[nodiscard]] bool send(request& r, const routing::step& s) {
-        const bool is_usual = !active_ && r.confirmation() == nullptr && !r.own().apart() && !r.is_part() &&
+        const bool is_usual = !active_ && r.lease_reason() == routing::lease_reason::none && !r.is_part() &&
                               r.bytes().size() < routing::least_large_transfer;
         return !is_usual && send_unusual(r, s);
     }
-    /// Whether the request uses a shared connection, or has a lease only in case that one carries a large transfer.
-    [[nodiscard]] static bool prefers_shared(const request& r) noexcept;
-    /// Whether the request is on this connection because it runs apart, and not for a session, WAIT or blocking.
-    [[nodiscard]] static bool runs_apart(const request& r, const connection& on) noexcept;
 
     // --- requests that were given up ---
 
@@ -101,6 +103,11 @@ class apart_calls final : private timed {
     void watch(const connection& on, std::uint64_t call) noexcept;
     void watch_if_large(const request& r, const routing::step& s);
     [[nodiscard]] bool lasts(const transfer& t) const noexcept;
+    // Whether the command would probably be sent behind a large transfer.
+    [[nodiscard]] bool meets_transfer(const command_facts& command) const noexcept;
+    // Adds a command to what is known about its call.
+    void describe(const command_facts& command, routing::call_traits& call) const noexcept;
+    [[nodiscard]] routing::lease_reason way_of(const routing::call_traits& call) const noexcept;
     [[nodiscard]] bool send_unusual(request& r, const routing::step& s);
     [[nodiscard]] bool send_with_lease(request& r, const routing::step& s);
     [[nodiscard]] bool passes_transfer(const request& r, const routing::step& s);

@@ -1,4 +1,4 @@
-// An exclusive connection that all requests of one call for a node use, until exclusive_pool::give_back().
+// An exclusive connection that a session or a call keeps for its requests, until exclusive_pool::give_back().
 #pragma once
 
 #include <cstddef>
@@ -12,6 +12,10 @@ struct connection_lease {
     std::shared_ptr<connection> on;  ///< nullptr: the next request gets one
     std::size_t queued = 0;          ///< at most so many requests wait for it in the pool
     bool declined = false;           ///< the call uses the shared connection to this node instead
+    bool asking = false;             ///< its first request has followed ASK; in a session, all do so
+    bool in_wait = false;            ///< a replica_wait has sent WAIT on it, which has no reply yet
+    bool watching = false;           ///< after WATCH, before EXEC
+    bool marked = false;             ///< its state was changed in another way: others must not use it
 };
 
 }  // namespace valkeyxx::clients

@@ -6,7 +6,7 @@
 
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
-#include "client/engine/replication/replica_wait.hpp"
+#include "client/engine/exclusive/call_leases.hpp"
 
 #include <valkeyxx/observer.hpp>
 
@@ -17,6 +17,12 @@ constexpr std::string_view unwatch_bytes = "*1\r\n$7\r\nUNWATCH\r\n";
 
 bool keeps_pause(const request& r) noexcept {
     return r.route.pinned == routing::no_node;
+}
+
+// nullptr: it needs a connection only until its reply. A call has a lease in a session, too, for its WAIT.
+connection_lease* lease_of(const request& r, routing::node_id node) {
+    connection_lease* const of_call = r.leases() != nullptr ? &r.leases()->lease_for(node) : nullptr;
+    return r.session() != nullptr ? &r.session()->lease() : of_call;
 }
 
 }  // namespace
@@ -30,32 +36,14 @@ std::vector<exclusive_pool::member>::iterator exclusive_pool::node_pool::find(co
 }
 
 void exclusive_pool::send(request& r, routing::node_id node, bool reading, bool asking) {
-    session_binding* const session = r.route.session;
-    connection_lease* const lease = r.route.confirmation != nullptr ? &r.route.confirmation->lease_for(node) : nullptr;
-    if (session == nullptr && lease != nullptr && lease->on) {
-        if (lease->on->ready() || lease->on->connecting()) {
-            lease->on->submit(r, asking);
-            return;
+    connection_lease* const lease = lease_of(r, node);
+    if (lease != nullptr && lease->on) {
+        if (r.session() != nullptr) {
+            if (send_in_session(r, node, asking)) return;
+        } else if (lease->on->ready() || lease->on->connecting()) {
+            return lease->on->submit(r, asking);
         }
         give_back(*lease);
-    }
-    if (session != nullptr && session->on_ && session->on_->has_rested()) session->on_->look_for_end();
-    if (session != nullptr && session->state_ == session_binding::state::bound) {
-        if (session->on_->ready()) {
-            session->on_->submit(r, session->asking_);
-        } else {
-            engine_.fail(r, error{errc::connection_lost, "the session's connection was lost: begin a new session"},
-                         executed::no);
-        }
-        return;
-    }
-    if (session != nullptr) {
-        if (session->on_ && (session->on_->node() != node || session->on_->spent())) leave(*session);
-        if (session->on_ && session->on_->ready()) {
-            start(r, session->on_, asking);
-            return;
-        }
-        leave(*session);
     }
     node_pool& h = pool_of(node, reading);
     r.route.asking = asking;
@@ -70,6 +58,22 @@ void exclusive_pool::send(request& r, routing::node_id node, bool reading, bool 
         enqueue(h, r, node, reading);
         if (lease != nullptr) ++lease->queued;
     }
+}
+
+bool exclusive_pool::send_in_session(request& r, routing::node_id node, bool asking) {
+    const connection_lease& lease = r.session()->lease();
+    connection& on = *lease.on;
+    if (on.has_rested()) on.look_for_end();
+    if (!r.session()->is_bound()) {
+        if (on.node() != node || on.spent() || !on.ready()) return false;
+        start(r, lease.on, asking);
+    } else if (on.ready()) {
+        on.submit(r, lease.asking);
+    } else {
+        engine_.fail(r, error{errc::connection_lost, "the session's connection was lost: begin a new session"},
+                     executed::no);
+    }
+    return true;
 }
 
 void exclusive_pool::enqueue(node_pool& h, request& r, routing::node_id node, bool reading) {
@@ -93,9 +97,9 @@ bool exclusive_pool::is_full_for(const request& r) const noexcept {
     return found != pools_.end() && found->second.members.size() >= engine_.settings().max_exclusive_connections;
 }
 
-bool exclusive_pool::has_queued(const replica_wait& whose, routing::node_id node) {
+bool exclusive_pool::has_queued(const call_leases& whose, routing::node_id node) {
     const auto& queue = pool_of(node, false).queue;
-    return std::any_of(queue.begin(), queue.end(), [&](const request& r) { return r.route.confirmation == &whose; });
+    return std::any_of(queue.begin(), queue.end(), [&](const request& r) { return r.leases() == &whose; });
 }
 
 std::string exclusive_pool::limit_text() const {
@@ -114,7 +118,7 @@ void exclusive_pool::drop_ended(node_pool& h) {
 }
 
 bool exclusive_pool::has_connection_for(const request& r, routing::node_id node, bool reading) {
-    if (r.route.confirmation != nullptr && r.route.confirmation->lease_for(node).on) return true;
+    if (r.leases() != nullptr && r.leases()->lease_for(node).on) return true;
     node_pool& h = pool_of(node, reading);
     return h.queue.empty() && (h.free() != nullptr || may_grow(h, r, node, io::clock::now()));
 }
@@ -157,15 +161,11 @@ std::shared_ptr<connection> exclusive_pool::take(node_pool& from, const request&
 
 void exclusive_pool::start(request& r, std::shared_ptr<connection> on, bool asking) {
     connection& c = *on;
-    pool_of(c).find(c)->runs_apart = apart_calls::runs_apart(r, c);
-    if (r.route.session != nullptr) {
-        r.route.session->on_ = std::move(on);
-        r.route.session->asking_ = asking;
-        c.hold(true);
-    }
+    pool_of(c).find(c)->reason = r.lease_reason();
     try {
-        if (r.route.session == nullptr && r.route.confirmation != nullptr) {
-            r.route.confirmation->lease_for(c.node()).on = on;
+        if (connection_lease* const lease = lease_of(r, c.node())) {
+            lease->on = on;
+            lease->asking = asking;
             c.hold(true);
         }
         if (r.route.attempt.is_suspect()) c.ask_first();
@@ -182,33 +182,27 @@ void exclusive_pool::forget(request& r) noexcept {
     h.queue.erase(h.queue.iterator_to(r));
 }
 
-void exclusive_pool::leave(session_binding& session) noexcept {
-    const auto on = std::exchange(session.on_, nullptr);
+void exclusive_pool::give_back(connection_lease& lease, bool stays_open) noexcept {
+    const auto on = std::exchange(lease.on, nullptr);
     if (!on) return;
     on->hold(false);
     if (!on->ready()) return;  // it was lost, or is still connecting and becomes idle later
-    if (engine_.apart().keeps_open(*on)) return;
+    if (stays_open) return;
     if (on->spent()) {
         on->end_for_renewal();
         return;
     }
-    if (session.marked_ || !on->unused()) {
+    if (lease.marked || !on->unused()) {
         on->fail(base::brief_error(errc::client_closed, "its session is over"));
         return;
     }
     try {
-        if (session.watching_) on->tell(unwatch_bytes);
+        if (lease.watching) on->tell(unwatch_bytes);
     } catch (const std::bad_alloc&) {
         on->fail(base::brief_error(errc::client_closed, "its session is over"));
         return;
     }
     if (on->unused()) idle(*on);
-}
-
-void exclusive_pool::give_back(connection_lease& lease) noexcept {
-    session_binding user;
-    user.on_ = std::move(lease.on);
-    leave(user);
 }
 
 void exclusive_pool::hold(routing::node_id node) noexcept {
@@ -227,8 +221,8 @@ void exclusive_pool::release() {
 }
 
 void exclusive_pool::end(session_binding& session) noexcept {
-    if (!engine_.inherited()) leave(session);
-    session.state_ = session_binding::state::ended;
+    if (!engine_.inherited()) give_back(session.lease());
+    session.end();
 }
 
 void exclusive_pool::idle(connection& c) noexcept {
@@ -286,7 +280,7 @@ void exclusive_pool::serve_queue(node_pool& h, routing::node_id node, bool readi
             if (!served) return;
             h.queue.pop_front();
             next.move_to(request::place::nowhere);
-            replica_wait* const whose = next.route.session == nullptr ? next.route.confirmation : nullptr;
+            call_leases* const whose = next.session() == nullptr ? next.leases() : nullptr;
             start(next, std::move(on), next.route.asking);
             if (whose != nullptr) serve_lease(h, whose, whose->lease_for(node));
         });
@@ -294,13 +288,13 @@ void exclusive_pool::serve_queue(node_pool& h, routing::node_id node, bool readi
 }
 
 // The first request of the lease has just got its connection. The others follow in their order.
-void exclusive_pool::serve_lease(node_pool& h, const replica_wait* whose, connection_lease& lease) noexcept {
+void exclusive_pool::serve_lease(node_pool& h, const call_leases* whose, connection_lease& lease) noexcept {
     if (!lease.on) return;
     boost::intrusive::list<request> own;
     const std::size_t most = std::exchange(lease.queued, 0);
     for (auto each = h.queue.begin(); each != h.queue.end() && own.size() + 1 < most;) {
         const auto here = each++;
-        if (here->route.confirmation == whose) own.splice(own.end(), h.queue, here);
+        if (here->leases() == whose) own.splice(own.end(), h.queue, here);
     }
     const routing::node_id node = lease.on->node();
     while (!own.empty()) {
@@ -387,7 +381,8 @@ void exclusive_pool::close_unneeded() {
         for (const member& s : h.members) {
             // The sentinels have replaced this primary: further writes to it are lost. In a cluster, a command may
             // block on a node that hangs and was replaced. Nothing else would show that it waits in vain.
-            const bool replaced = !s.on->reading() && (engine_.of_service() || !s.on->held() || s.runs_apart);
+            const bool may_stay = !engine_.of_service() && s.on->held() && !routing::terms_of(s.reason).like_shared;
+            const bool replaced = !s.on->reading() && !may_stay;
             if ((!s.taken || replaced) && !engine_.nodes().needed(*s.on)) unneeded.push_back(s.on);
         }
     }

@@ -1,5 +1,5 @@
-// Exclusive connections: for blocking commands (BLPOP), which would delay all others, for sessions (WATCH), whose
-// state must not be shared, for writes that wait for replicas, and for calls that run apart (apart_calls.hpp).
+// Exclusive connections, for requests with a routing::lease_reason. A session or a call with several requests keeps one
+// in a connection_lease. Any other connection is free again as soon as it has answered its request.
 //
 // They are created when needed, reused, and closed after config::exclusive_idle_timeout.
 // config::max_exclusive_connections limits them for each node; further requests wait in a queue. Everything here
@@ -24,8 +24,7 @@ class exclusive_pool final : public exclusive_events, private timed {
   public:
     explicit exclusive_pool(engine& e) noexcept : engine_{e} {}
 
-    /// Sends the request on the connection of its session or replica_wait, or on a free one. The request waits if there
-    /// is none.
+    /// Sends the request on the connection of its lease, or on a free one. The request waits if there is none.
     void send(request& r, routing::node_id node, bool reading, bool asking);
     /// Whether send() would find a connection for it immediately.
     [[nodiscard]] bool has_connection_for(const request& r, routing::node_id node, bool reading);
@@ -38,12 +37,13 @@ class exclusive_pool final : public exclusive_events, private timed {
     /// The session has ended. Others may use its connection again.
     void end(session_binding& session) noexcept;
     /// The same for a lease, which may have no connection.
-    void give_back(connection_lease& lease) noexcept;
+    /// @param stays_open  the connection is not closed if it still owes replies: see apart_calls::keeps_open()
+    void give_back(connection_lease& lease, bool stays_open = false) noexcept;
     /// Whether the request is in the queue because of config::max_exclusive_connections.
     [[nodiscard]] bool is_full_for(const request& r) const noexcept;
     [[nodiscard]] std::string limit_text() const;
     /// Whether requests of the call wait for a connection to the node.
-    [[nodiscard]] bool has_queued(const replica_wait& whose, routing::node_id node);
+    [[nodiscard]] bool has_queued(const call_leases& whose, routing::node_id node);
     /// Requests for the node wait at their connections until release(). Only one node is held at a time.
     void hold(routing::node_id node) noexcept;
     void release();
@@ -75,8 +75,8 @@ class exclusive_pool final : public exclusive_events, private timed {
     struct member {
         std::shared_ptr<connection> on;
         bool taken = false;
-        bool runs_apart = false;      // its last call: see apart_calls
-        io::time_point idle_since{};  // unless it is taken
+        routing::lease_reason reason{};  // of its last user
+        io::time_point idle_since{};     // unless it is taken
     };
     struct node_pool {  // of one node; reads from replicas have their own
         std::vector<member> members;
@@ -95,11 +95,12 @@ class exclusive_pool final : public exclusive_events, private timed {
     void send_back(node_pool& h, const error& why);
     void send_back_moved();
     static void drop_ended(node_pool& h);
+    // False: the session is still open, and needs another connection.
+    [[nodiscard]] bool send_in_session(request& r, routing::node_id node, bool asking);
     void start(request& r, std::shared_ptr<connection> on, bool asking);
     void serve_queue(node_pool& h, routing::node_id node, bool reading) noexcept;
-    void serve_lease(node_pool& h, const replica_wait* whose, connection_lease& lease) noexcept;
+    void serve_lease(node_pool& h, const call_leases* whose, connection_lease& lease) noexcept;
     void enqueue(node_pool& h, request& r, routing::node_id node, bool reading);
-    void leave(session_binding& session) noexcept;
     void on_due(io::time_point now) override;
 
     engine& engine_;

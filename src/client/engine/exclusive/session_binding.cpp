@@ -33,7 +33,7 @@ bool ends_multi(const listed_command& command) noexcept {
 
 std::optional<error> session_binding::begin() {
     if (busy_) return error{errc::invalid_argument, "the session is running another command: it runs one at a time"};
-    if (state_ == state::bound && !on_->ready()) state_ = state::broken;
+    if (state_ == state::bound && !lease_.on->ready()) state_ = state::broken;
     if (state_ == state::broken) {
         return error{errc::connection_lost, "the session's connection was lost: begin a new session"};
     }
@@ -46,27 +46,27 @@ void session_binding::replied(const request& r, reply_view reply) noexcept {
     busy_ = false;
     state_ = state::bound;
     if (r.facts().how == handling::transaction) {
-        watching_ = false;
+        lease_.watching = false;
         harmless_ = harmless_ && reply.is_null();  // a watched key was changed: the transaction has not run
         return;
     }
     if (r.facts().how != handling::binds) {
         harmless_ = harmless_ && r.facts().repeatable;
-        marked_ = marked_ || leaves_a_mark(*r.facts().info);
+        lease_.marked = lease_.marked || leaves_a_mark(*r.facts().info);
         return;
     }
     in_multi_ = r.facts().info->id == command_id::multi || (in_multi_ && !ends_multi(*r.facts().info));
     switch (r.facts().info->id) {
         case command_id::watch:
-            watching_ = true;
+            lease_.watching = true;
             break;
         case command_id::unwatch:
         case command_id::exec:
         case command_id::discard:
-            watching_ = false;
+            lease_.watching = false;
             break;
         default:
-            marked_ = true;
+            lease_.marked = true;
     }
 }
 
@@ -77,13 +77,13 @@ void session_binding::failed(const request& r, const error& why) noexcept {
     if (why.executed() != executed::no && !only_watches(*r.facts().info)) {
         harmless_ = harmless_ && r.facts().repeatable && r.facts().how != handling::transaction;
     }
-    if (why == errc::server_error && on_ && on_->ready()) {  // an error reply
+    if (why == errc::server_error && lease_.on && lease_.on->ready()) {  // an error reply
         state_ = state::bound;
         in_multi_ = in_multi_ && !ends_multi(*r.facts().info);
-        if (r.facts().how == handling::transaction) watching_ = false;
+        if (r.facts().how == handling::transaction) lease_.watching = false;
         return;
     }
-    if (state_ == state::bound && !on_->ready()) state_ = state::broken;
+    if (state_ == state::bound && !lease_.on->ready()) state_ = state::broken;
 }
 
 }  // namespace valkeyxx::clients

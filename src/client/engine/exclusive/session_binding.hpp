@@ -5,11 +5,10 @@
 // lock.
 #pragma once
 
-#include <memory>
 #include <optional>
-#include <string_view>
 
 #include "client/connection/connection.hpp"
+#include "client/engine/exclusive/connection_lease.hpp"
 
 #include <valkeyxx/error.hpp>
 
@@ -22,30 +21,29 @@ class session_binding {
     /// The command has its reply, or has failed.
     void replied(const request& r, reply_view reply) noexcept;
     void failed(const request& r, const error& why) noexcept;
+    /// No more commands may start.
+    void end() noexcept { state_ = state::ended; }
 
     /// No command has been answered yet, so the next one may go to any node.
     [[nodiscard]] bool open() const noexcept { return state_ == state::open; }
     /// It has a connection, on which all its commands run.
     [[nodiscard]] bool is_bound() const noexcept { return state_ == state::bound; }
-    [[nodiscard]] routing::node_id node() const noexcept { return on_->node(); }
+    [[nodiscard]] routing::node_id node() const noexcept { return lease_.on->node(); }
+    /// While it is open: where the first command was last sent.
+    [[nodiscard]] connection_lease& lease() noexcept { return lease_; }
     /// Whether everything that may have run in the session can safely run again.
     [[nodiscard]] bool harmless() const noexcept { return harmless_; }
     /// After the user's own MULTI, until EXEC or DISCARD.
     [[nodiscard]] bool in_multi() const noexcept { return in_multi_; }
 
   private:
-    friend class exclusive_pool;
-
     enum class state : std::uint8_t { open, bound, broken, ended };
 
-    std::shared_ptr<connection> on_;  // while open: where the first command was last sent
+    connection_lease lease_;
     state state_ = state::open;
-    bool asking_ = false;    // the slot is being migrated to the node: ASKING before each command
-    bool busy_ = false;      // a command is in progress
-    bool watching_ = false;  // after WATCH, before EXEC
+    bool busy_ = false;  // a command is in progress
     bool in_multi_ = false;
     bool harmless_ = true;
-    bool marked_ = false;  // the session has changed the connection's state: others must not use it
 };
 
 }  // namespace valkeyxx::clients

@@ -75,26 +75,12 @@ void scatter::take_apart() {
     auto next = parts().begin();
     for (const routing::fragment& f : split_.fragments) (next++)->set_command(f.bytes, f.facts);
     gather_.emplace(*facts_.info, split_.fragments, split_.places.size());
-    if (whole_.confirmation() == nullptr && !whole_.has_caller()) choose_connections();
-}
-
-// There may be thousands of parts. If they run apart, those for one node share a connection.
-void scatter::choose_connections() {
-    const apart_calls& apart = engine_.apart();
-    const auto meets_transfer = [&apart](const routing::fragment& f) { return apart.meets_transfer(f.facts); };
-    routing::call_traits call{.asked = whole_.own().apart()};
-    if (!call.asked && (!apart.has_transfers() || std::ranges::none_of(split_.fragments, meets_transfer))) return;
-    for (const routing::fragment& f : split_.fragments) apart.describe(f.facts, call);
-    const routing::way way = apart.way_of(call);
-    if (way == routing::way::shared) return;
-    replica_wait& leases = add_leases();
-    if (way == routing::way::past_transfer) leases.only_pass_transfers();
-    for (part& p : parts()) p.confirm_by(leases);
-}
-
-replica_wait& scatter::add_leases() {
-    replica_wait::owner& self = *this;
-    return *leases_.emplace_back(std::make_unique<replica_wait>(engine_, self, 0, true));
+    if (whole_.leases() != nullptr || whole_.has_caller()) return;
+    // There may be thousands of parts. If they run apart, those for one node share a connection.
+    const routing::lease_reason why = engine_.apart().reason_for(split_.fragments, whole_.own().apart());
+    if (why == routing::lease_reason::none) return;
+    call_leases& leases = leases_.emplace_back(engine_, why);
+    for (part& p : parts()) p.run_on(leases);
 }
 
 void scatter::aim_at_nodes() {
@@ -209,7 +195,7 @@ void scatter::add_waits_apart() {
     }
     for (const auto& on : all) {
         const routing::node_id node = on->node();
-        replica_wait& leases = add_leases();
+        call_leases& leases = leases_.emplace_back(engine_, routing::lease_reason::apart);
         destinations_.push_back({.at = on->at(),
                                  .node = node,
                                  .counts_on = on,
@@ -267,7 +253,7 @@ void scatter::start_at_nodes() {
             p.pin(to.node, to.reading);
         }
         if (to.counts_on) {
-            p.confirm_by(*to.leases);
+            p.run_on(*to.leases);
             engine_.exclusive().lend(*to.counts_on, *to.lease);
         }
     }
@@ -382,7 +368,7 @@ void scatter::finish() noexcept {
             why = base::no_memory(executed::unknown);
         }
     }
-    for (const auto& leases : leases_) leases->reset();
+    for (call_leases& leases : leases_) leases.give_back();
     engine_.end_substitute(whole_, why ? &*why : nullptr);
     if (why) {
         whole_.on_error(*std::move(why));

@@ -2,15 +2,16 @@
 #pragma once
 
 #include <cstddef>
+#include <list>
 #include <memory>
 #include <optional>
 #include <span>
 #include <vector>
 
 #include "client/connection/request.hpp"
+#include "client/engine/exclusive/call_leases.hpp"
 #include "client/engine/fanout/open_parts.hpp"
 #include "client/engine/fanout/plain_parts.hpp"
-#include "client/engine/replication/replica_wait.hpp"
 #include "client/engine/replication/write_tracker.hpp"
 #include "routing/fanout/fanout.hpp"
 #include "routing/fanout/gather.hpp"
@@ -19,7 +20,7 @@
 
 namespace valkeyxx::clients {
 
-class scatter final : public substitute, private replica_wait::owner {
+class scatter final : public substitute {
   public:
     /// Splits the command as its description requires.
     scatter(engine& e, request& whole, routing::spread how);
@@ -48,7 +49,7 @@ class scatter final : public substitute, private replica_wait::owner {
         // For a WAIT that has to run on an exclusive connection:
         std::shared_ptr<connection> counts_on = nullptr;
         std::uint64_t generation = 0;
-        replica_wait* leases = nullptr;
+        call_leases* leases = nullptr;
         connection_lease* lease = nullptr;
     };
 
@@ -64,11 +65,8 @@ class scatter final : public substitute, private replica_wait::owner {
     void aim_at_reader();
     void pin_to(routing::node_id node);
     void take_apart();
-    void choose_connections();
-    void replicas_counted() noexcept override {}
     void begin_wait();
     void add_waits_apart();
-    [[nodiscard]] replica_wait& add_leases();
     [[nodiscard]] std::optional<error> objection_to_wait(std::size_t index, bool has_reply) const noexcept;
     void replied(std::size_t index, reply_view reply) noexcept;
     void failed(std::size_t index, error why) noexcept;
@@ -84,8 +82,8 @@ class scatter final : public substitute, private replica_wait::owner {
     std::optional<target> to_;
     bool each_ = false;
     io::time_point called_ = io::clock::now();
-    std::optional<write_tracker::ticket> wait_;          // set for WAIT and WAITAOF
-    std::vector<std::unique_ptr<replica_wait>> leases_;  // for parts that do not use the shared connections
+    std::optional<write_tracker::ticket> wait_;  // set for WAIT and WAITAOF
+    std::list<call_leases> leases_;              // for parts that do not use the shared connections
     // One of these two has an element for each part.
     routing::split_command split_;
     std::vector<destination> destinations_;

@@ -121,8 +121,7 @@ bool slot_order::is_kept_by_siblings(request& r) {
 // A pipeline with confirmed_by() has connections of its own, for which there are no barriers when a slot moves. So a
 // command that starts late, after it has waited for room, asks whether earlier ones are still at another node.
 bool slot_order::is_kept_by_own_connections(request& r, const routing::step& next) {
-    const bool on_own_connection = r.confirmation() != nullptr && r.session() == nullptr &&
-                                   r.facts().how != handling::blocks && !next.reading && !next.asking;
+    const bool on_own_connection = r.leases() != nullptr && !r.terms().stands_alone && !next.reading && !next.asking;
     const bool is_first = r.has_caller() && r.route.attempt.leads_to_primary() && !r.route.last_error;
     if (!on_own_connection || !is_first || !owner_.has_sibling_elsewhere(r, next.node)) return false;
     wait_until(r, io::clock::now() + settings_.recheck, true);

@@ -43,8 +43,8 @@ void batch::prepare(std::size_t index) noexcept {
     p.set_deadline(usual_deadline_);
     if (!commands_->follows_) [[unlikely]]
         p.refuse_redirects();
-    if (confirmation_) [[unlikely]]
-        p.confirm_by(*confirmation_);
+    if (leases_) [[unlikely]]
+        p.run_on(*leases_);
 }
 
 bool batch::adopt_options(std::size_t index) noexcept {
@@ -59,7 +59,7 @@ bool batch::adopt_options(std::size_t index) noexcept {
 void batch::submit(std::size_t index) noexcept {
     const auto& entry = commands_->entries_[index];
     part& p = parts_[index];
-    if (entry.options.any() || confirmation_) [[unlikely]] {
+    if (entry.options.any() || leases_) [[unlikely]] {
         if (!adopt_options(index)) return;
     }
     if (entry.target != 0) [[unlikely]] {
@@ -129,7 +129,7 @@ void batch::start(clients::engine& e, const pipeline& commands, io::time_point d
     open_.begin(size_);
     // If there is room for the first command, the others wait for room instead of failing, however many they are.
     let_in_ = continues || size_ == 0 || e.limits().has_room(1, commands.entries_.front().size);
-    confirmation_.reset();
+    leases_.reset();
     shares_.clear();
     stage_ = stage::last;
     repeats_plainly_ = false;
@@ -151,14 +151,18 @@ void batch::start(clients::engine& e, const pipeline& commands, io::time_point d
     one_done();
 }
 
-// All commands go on the connections of the replica_wait, so that they keep their order.
+// All commands use the same leases, so that they keep their order.
 bool batch::choose_connections(bool stream) noexcept {
     const int replicas = std::max(commands_->options_.replicas(), commands_->own_options_.replicas());
     const bool asked = commands_->options_.apart() || commands_->own_options_.apart();
-    const routing::way way = replicas != 0 || (stream && asked) ? routing::way::apart
-                             : stream                           ? routing::way::shared
-                                                                : choose_way(asked);
-    if (way == routing::way::shared) return true;
+    auto reason = routing::lease_reason::none;
+    if (replicas == 0 && !stream) {
+        engine_->apart().review();
+        reason = engine_->apart().reason_for(commands_->entries_, asked);
+        if (reason == routing::lease_reason::none) return true;
+    } else if (replicas == 0 && !asked) {
+        return true;
+    }
     std::optional<error> why;
     if (stream) {
         why = base::brief_error(errc::invalid_argument,
@@ -171,8 +175,8 @@ bool batch::choose_connections(bool stream) noexcept {
     } else {
         try {
             clients::replica_wait::owner& self = *this;
-            confirmation_ = std::make_unique<clients::replica_wait>(*engine_, self, replicas, false);
-            if (way == routing::way::past_transfer) confirmation_->only_pass_transfers();
+            leases_ = replicas != 0 ? std::make_unique<clients::replica_wait>(*engine_, self, replicas, false)
+                                    : std::make_unique<clients::call_leases>(*engine_, reason);
             stage_ = stage::before_replicas;
             return true;
         } catch (const std::bad_alloc&) {
@@ -186,19 +190,6 @@ bool batch::choose_connections(bool stream) noexcept {
     return false;
 }
 
-routing::way batch::choose_way(bool asked) noexcept {
-    clients::apart_calls& apart = engine_->apart();
-    apart.review();
-    const auto& all = commands_->entries_;
-    const auto meets_transfer = [&apart](const auto& entry) { return apart.meets_transfer(entry.facts); };
-    if (!asked && (!apart.has_transfers() || std::none_of(all.begin(), all.end(), meets_transfer))) {
-        return routing::way::shared;
-    }
-    routing::call_traits call{.asked = asked};
-    for (const auto& entry : all) apart.describe(entry.facts, call);
-    return apart.way_of(call);
-}
-
 int batch::replicas_for(std::size_t index) const noexcept {
     const auto& entry = commands_->entries_[index];
     return std::max(entry.options.replicas(), routing::is_replicated(entry.facts) ? commands_->options_.replicas() : 0);
@@ -207,8 +198,13 @@ int batch::replicas_for(std::size_t index) const noexcept {
 void batch::await_replicas() noexcept {
     stage_ = stage::replicas;
     open_.begin(0);
-    deadline_ = std::max(usual_deadline_, confirmation_->deadline());
-    confirmation_->all_written();
+    if (clients::replica_wait* const wait = leases_->confirmation()) {
+        deadline_ = std::max(usual_deadline_, wait->deadline());
+        return wait->all_written();
+    }
+    leases_->give_back();
+    stage_ = stage::last;
+    one_done();
 }
 
 void batch::replicas_counted() noexcept {
@@ -216,9 +212,9 @@ void batch::replicas_counted() noexcept {
         const part& p = parts_[i];
         const int replicas = replicas_for(i);
         const bool is_write = routing::is_replicated(commands_->entries_[i].facts);
-        if (replicas == 0 || !is_write || p.confirmation() == nullptr || out_.failed(i)) continue;
+        if (replicas == 0 || !is_write || p.leases() == nullptr || out_.failed(i)) continue;
         const part& sent = p.group() != nullptr ? parts_[p.group()->commands.front()] : p;
-        const auto why = confirmation_->failure(sent.answered_by(), replicas);
+        const auto why = leases_->confirmation()->failure(sent.answered_by(), replicas);
         if (!why) continue;
         try {
             const std::string name = request_name(*commands_->entries_[i].facts.info, p.bytes());
@@ -268,7 +264,7 @@ void batch::postpone(io::clock::duration by) noexcept {
 
 void batch::expire(io::time_point now) noexcept {
     if (stage_ == stage::replicas) {
-        if (deadline_ <= now || engine_->inherited()) confirmation_->give_up(clients::giving_up::expired);
+        if (deadline_ <= now || engine_->inherited()) leases_->confirmation()->give_up(clients::giving_up::expired);
         return;
     }
     open_.hold();  // the owner is notified after the loop, not within it
@@ -295,7 +291,7 @@ void batch::cancel() noexcept {
         if (parts_[i].under_way()) engine_->give_up(parts_[i], clients::giving_up::cancelled);
     }
     one_done();
-    if (stage_ == stage::replicas) confirmation_->give_up(clients::giving_up::cancelled);
+    if (stage_ == stage::replicas) leases_->confirmation()->give_up(clients::giving_up::cancelled);
 }
 
 bool batch::unnoticed() noexcept {

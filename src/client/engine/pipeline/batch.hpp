@@ -88,8 +88,6 @@ class batch final : private clients::timed,
     void start_each() noexcept;
     // For confirmed_by(), apart() and large transfers of others. False: the commands have failed.
     [[nodiscard]] bool choose_connections(bool stream) noexcept;
-    // @param asked  it has apart()
-    [[nodiscard]] routing::way choose_way(bool asked) noexcept;
     // How many replicas must confirm the command.
     [[nodiscard]] int replicas_for(std::size_t index) const noexcept;
     void await_replicas() noexcept;
@@ -131,8 +129,8 @@ class batch final : private clients::timed,
     std::size_t first_open_ = 0;  // all commands before this one have a result
     clients::open_parts open_;
     std::vector<features::once_group> groups_;
-    std::uint64_t requests_at_start_ = 0;                  // once_calls::requests_so_far() when the groups had started
-    std::unique_ptr<clients::replica_wait> confirmation_;  // nullptr: it uses the shared connections
+    std::uint64_t requests_at_start_ = 0;           // once_calls::requests_so_far() when the groups had started
+    std::unique_ptr<clients::call_leases> leases_;  // nullptr: it uses the shared connections
     enum class stage : std::uint8_t { last, replicas, before_replicas, before_resending };
     stage stage_ = stage::last;
     std::vector<plain_share> shares_;  // only for nodes that have got plain requests

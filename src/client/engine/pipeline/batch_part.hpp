@@ -48,8 +48,8 @@ class batch::part final : public clients::request {
     void on_reply(reply_view reply) noexcept override {
         if (order.caller->waiting != 0 && of_->engine_->order().runs_again(*this, reply)) [[unlikely]]
             return;
-        if (confirmation() != nullptr) [[unlikely]]
-            confirmation()->ask_idle_nodes();
+        if (clients::replica_wait* const wait = confirmation_of(*this)) [[unlikely]]
+            wait->ask_idle_nodes();
         if (group_ != nullptr) [[unlikely]] {
             group_request{*of_, *group_}.replied(reply);
         } else {
@@ -58,7 +58,7 @@ class batch::part final : public clients::request {
     }
     void on_error(error why) noexcept override {
         if (order.caller->waiting != 0 && why.executed() == executed::yes) of_->engine_->order().fail_overtaken(*this);
-        if (confirmation() != nullptr) confirmation()->ask_idle_nodes();
+        if (clients::replica_wait* const wait = confirmation_of(*this)) wait->ask_idle_nodes();
         if (group_ != nullptr) {
             group_request{*of_, *group_}.failed(why);
         } else {

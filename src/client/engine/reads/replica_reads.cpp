@@ -112,7 +112,7 @@ void replica_reads::begin_read(request& r) noexcept {
 // ordinary command, and keeps its order with the writes of its caller.
 read_reason replica_reads::reason_for_primary(const request& r) const noexcept {
     // What a replica has reported holds only for the connection of the report.
-    if (!apart_calls::prefers_shared(r) || r.own().apart()) return read_reason::preference;
+    if (!r.terms().prefers_shared) return read_reason::preference;
     if (bound_of(r) == std::chrono::milliseconds{0}) return read_reason::staleness;
     return writes_ && writes_->is_writing(keys_read_by(r.facts())) ? read_reason::own_write : read_reason::replica;
 }

@@ -20,7 +20,7 @@ class confirmed_call::write final : public request {
         stand_for(whole);
         follow_up(whole.number());
         set_deadline(whole.deadline());
-        confirm_by(of_.wait_);
+        run_on(of_.wait_);
         if (whole.session() != nullptr) run_on(*whole.session());
         if (of_.facts_.how == handling::transaction) set_inner_commands(whole.inner_commands());
     }

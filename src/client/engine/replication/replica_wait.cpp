@@ -27,7 +27,8 @@ error connection_of_write_ended() noexcept {
 // What the call has at one node. It is also the request of its WAIT.
 class replica_wait::link final : public request {
   public:
-    link(replica_wait& of, routing::node_id at) : request{of.engine_, true}, node{at}, of_{of} {}
+    link(replica_wait& of, routing::node_id at, connection_lease& own)
+        : request{of.engine_, true}, node{at}, lease{own}, of_{of} {}
 
     void send(std::string command, io::time_point until) noexcept {
         command_ = std::move(command);
@@ -36,22 +37,21 @@ class replica_wait::link final : public request {
         set_deadline(until);
         follow_up(write_number);
         pin(node);
-        confirm_by(of_);
+        run_on(of_);
         uncounted = false;
-        asking = true;
+        lease.in_wait = true;
         of_.engine_.submit(*this);
     }
     void on_reply(reply_view reply) noexcept override { of_.counted(*this, reply); }
     void on_error(error why) noexcept override { of_.counted(*this, std::move(why)); }
 
     routing::node_id node;
-    connection_lease lease;
+    connection_lease& lease;
     std::optional<error> problem;
     std::int64_t found = std::numeric_limits<std::int64_t>::max();  // the lowest count
     std::uint64_t write_number = 0;
     bool of_session = false;  // the connection is not ours
     bool uncounted = false;   // there are writes that no WAIT follows yet
-    bool asking = false;
 
   private:
     replica_wait& of_;
@@ -59,7 +59,7 @@ class replica_wait::link final : public request {
 };
 
 replica_wait::replica_wait(engine& e, owner& who, int replicas, bool own_clock) noexcept
-    : engine_{e}, owner_{who}, replicas_{replicas}, own_clock_{own_clock} {}
+    : call_leases{e, routing::lease_reason::confirmed}, owner_{who}, replicas_{replicas}, own_clock_{own_clock} {}
 
 replica_wait::~replica_wait() = default;
 
@@ -68,30 +68,18 @@ auto replica_wait::find(routing::node_id node) const noexcept -> link* {
     return found != links_.end() ? found->get() : nullptr;
 }
 
+// A connection stays until WAIT has counted its writes.
 connection_lease& replica_wait::lease_for(routing::node_id node) {
-    link* at = find(node);
-    if (at == nullptr) at = links_.emplace_back(std::make_unique<link>(*this, node)).get();
+    link* const at = find(node);
+    if (at == nullptr)
+        return links_.emplace_back(std::make_unique<link>(*this, node, call_leases::lease_for(node)))->lease;
     const connection* const on = at->lease.on.get();
-    if (on == nullptr || on->connecting() || at->asking) return at->lease;
+    if (on == nullptr || on->connecting() || at->lease.in_wait) return at->lease;
     if (!on->ready() && std::exchange(at->uncounted, false)) at->problem = connection_of_write_ended();
-    const bool of_no_use = !on->ready() || (on->spent() && on->unused() && !at->uncounted);
-    if (of_no_use) engine_.exclusive().give_back(at->lease);
-    return at->lease;
-}
-
-bool replica_wait::may_send(std::uint16_t slot, routing::node_id node) {
-    routing::node_id& last = sent_to_.try_emplace(slot, node).first->second;
-    if (const link* const before = last != node ? find(last) : nullptr) {
-        const connection_lease& lease = before->lease;
-        const std::size_t waits = before->asking ? 1 : 0;
-        if (lease.on ? lease.on->backlog() > waits : engine_.exclusive().has_queued(*this, last)) return false;
-    }
-    last = node;
-    return true;
+    return at->uncounted ? at->lease : call_leases::lease_for(node);
 }
 
 void replica_wait::written(const request& r, connection& on) noexcept {
-    if (!asks_replicas()) return;
     link& at = *find(on.node());
     if (r.session() != nullptr) {
         at.lease.on = on.shared_from_this();
@@ -124,7 +112,7 @@ void replica_wait::ask_nodes(bool also_busy) noexcept {
     // NOLINTNEXTLINE(modernize-loop-convert): a failure may send a request to another node, which adds a link
     for (std::size_t i = 0; i < links_.size(); ++i) {
         link& at = *links_[i];
-        if (at.uncounted && !at.asking && (also_busy || !at.lease.on || at.lease.on->backlog() == 0)) ask(at);
+        if (at.uncounted && !at.lease.in_wait && (also_busy || !at.lease.on || at.lease.on->backlog() == 0)) ask(at);
     }
     --depth_;
     end_if_over();
@@ -153,7 +141,7 @@ void replica_wait::ask(link& at) noexcept try {
 }
 
 void replica_wait::counted(link& at, const result<reply_view>& answer) noexcept {
-    at.asking = false;
+    at.lease.in_wait = false;
     const std::int64_t found = answer ? answer->as_integer().value_or(0) : 0;
     if (!answer) {
         at.problem = answer.error();
@@ -175,7 +163,7 @@ void replica_wait::give_up(giving_up why) noexcept {
     ++depth_;
     // NOLINTNEXTLINE(modernize-loop-convert): as in ask_nodes()
     for (std::size_t i = 0; i < links_.size(); ++i) {
-        if (links_[i]->asking) engine_.give_up(*links_[i], why);
+        if (links_[i]->lease.in_wait) engine_.give_up(*links_[i], why);
     }
     --depth_;
     end_if_over();
@@ -187,7 +175,7 @@ void replica_wait::postpone(io::time_point deadline) noexcept {
 
 void replica_wait::end_if_over() noexcept {
     if (!all_written_ || depth_ != 0) return;
-    if (std::any_of(links_.begin(), links_.end(), [](const auto& l) { return l->asking; })) return;
+    if (std::any_of(links_.begin(), links_.end(), [](const auto& l) { return l->lease.in_wait; })) return;
     all_written_ = false;
     return_connections();
     owner_.replicas_counted();
@@ -198,8 +186,8 @@ void replica_wait::return_connections() noexcept {
     timer_queue::remove(*this);
     for (const auto& at : links_) {
         if (at->of_session) at->lease.on.reset();
-        engine_.exclusive().give_back(at->lease);
     }
+    give_back();
 }
 
 // The links stay, since one of them may be on the stack.

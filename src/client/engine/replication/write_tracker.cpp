@@ -47,7 +47,7 @@ void write_tracker::exclusive_write_begins() noexcept {
 }
 
 void write_tracker::written(const request& r, connection& on) noexcept {
-    if (apart_calls::runs_apart(r, on)) {
+    if (on.exclusive() && r.terms().like_shared) {
         written_apart(r, on);
     } else {
         // A replica_confirmation only repeats what has run before.
@@ -119,7 +119,7 @@ bool write_tracker::connections_apart(routing::node_id node, std::vector<std::sh
 }
 
 void write_tracker::sent_again(const request& r, routing::node_id from, const routing::step& next) {
-    if (next.act == routing::action::finish || !r.uses_shared_connection()) return;
+    if (next.act == routing::action::finish || !r.has_free_choice()) return;
     if (!routing::is_replicated(r.facts())) return;
     ledger_.reserve(engine_.router().known_nodes());
     if (from != routing::no_node) ledger_.retries(from);

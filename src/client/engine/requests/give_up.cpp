@@ -23,9 +23,8 @@ io::time_point doubtful_from(const engine& e, const request& r) noexcept {
 // If the request was sent, its reply may still arrive. An exclusive connection is closed, so that the server does not
 // take an element from a list (BLPOP) that is then lost. On a shared connection, the reply is discarded.
 void forsake(engine& e, connection& on, const request& r, giving_up why) {
-    // The other requests of its call go on there, and the replica_wait closes the connection after them.
-    if (r.route.confirmation != nullptr && r.order.caller != nullptr && r.facts().how != handling::blocks &&
-        on.exclusive()) {
+    // The other requests of its call go on there, and the connection is closed when the lease ends.
+    if (r.leases() != nullptr && r.has_caller() && !r.terms().stands_alone && on.exclusive()) {
         if (why == giving_up::expired) e.updater().want(io::clock::now());
         return;
     }

@@ -16,7 +16,7 @@ auto internal_query::about_connection(command_id what, std::int64_t client) -> c
     const std::string number = std::to_string(client);
     std::string bytes;
     resp::append_command(bytes, std::array<std::string_view, 4>{"CLIENT", verb, "ID", number});
-    return {std::move(bytes), {.info = &info_of(what), .how = handling::blocks}};
+    return {std::move(bytes), {.info = &info_of(what)}, routing::lease_reason::probe};
 }
 
 void internal_query::tell(const result<reply_view>& answer) noexcept {
@@ -42,10 +42,11 @@ void internal_query::ask(io::time_point deadline) noexcept {
     under_way_ = true;
     prepare(owner());
     set_command(what_.bytes, what_.facts);
+    set_lease_reason(what_.lease);
     set_deadline(deadline);
     // Queries on exclusive connections may last as long as a command that blocks. And while a node hangs, there is a
     // query to it nearly all the time: callers look out for the reply to every second one only.
-    awaited_ = what_.facts.how != handling::blocks && !std::exchange(in_vain_, false);
+    awaited_ = what_.lease == routing::lease_reason::none && !std::exchange(in_vain_, false);
     if (awaited_) owner().dispatcher().expect_answer();
     owner().dispatcher().ask(*this);
 }

@@ -23,6 +23,7 @@ class internal_query final : public request {
     struct command {
         std::string bytes;
         command_facts facts;
+        routing::lease_reason lease = routing::lease_reason::none;
     };
     /// For a command whose arguments do not matter to the client: its RESP bytes and its ID.
     static command plain(std::string bytes, command_id what) { return {std::move(bytes), {.info = &info_of(what)}}; }

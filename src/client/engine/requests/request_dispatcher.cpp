@@ -5,8 +5,8 @@
 #include <new>
 
 #include "client/engine/engine.hpp"
+#include "client/engine/exclusive/call_leases.hpp"
 #include "client/engine/fanout/scatter.hpp"
-#include "client/engine/replication/replica_wait.hpp"
 #include "routing/fanout/fanout.hpp"
 #include "routing/retry/verdict_error.hpp"
 
@@ -108,6 +108,7 @@ void request_dispatcher::route(request& r) {
             engine_.order().wait_until(r, io::clock::now() + policy_.max_delay, false);
             return;
         }
+        request_preparer::choose_lease(r);
         engine_.preparer().watch_write(r);
         engine_.reads().begin_read(r);
         r.route.attempt.reset(engine_.preparer().subject_of(r));
@@ -149,10 +150,10 @@ void request_dispatcher::send(request& r, const routing::step& s) {
     if (s.reading && r.route.attempt.has_promise()) [[unlikely]]
         return send_promised(r, s);
     if (engine_.apart().send(r, s)) return;
-    const bool confirmed = r.confirmation() != nullptr && !s.reading;
-    if (r.session() != nullptr || r.facts().how == handling::blocks || (confirmed && !s.asking)) [[unlikely]] {
+    const bool leased = r.leases() != nullptr && !s.reading;
+    if (r.terms().stands_alone || (leased && !s.asking)) [[unlikely]] {
         engine_.exclusive().send(r, s.node, s.reading, s.asking);
-    } else if (s.apart || confirmed) [[unlikely]] {
+    } else if (s.apart || leased) [[unlikely]] {
         send_apart(r, s);
     } else if (r.has_caller() && s.asking) [[unlikely]] {
         send_ahead(r, s);
@@ -180,7 +181,7 @@ void request_dispatcher::send_apart(request& r, const routing::step& s) {
         return;
     }
     auto apart = engine_.order().sending_apart(r);
-    if (r.confirmation() == nullptr) apart.number = 0;
+    if (r.leases() == nullptr) apart.number = 0;
     if (outlives(r, submit) && (r.where() == request::place::in_flight || r.where() == request::place::queued)) {
         engine_.order().sent_apart(connection_of(r), apart);
     }
@@ -212,7 +213,7 @@ bool request_dispatcher::is_kept_by_limits(request& r, slot_order::origin from) 
 }
 
 bool request_dispatcher::has_sibling_elsewhere(const request& r, routing::node_id next) {
-    return !r.confirmation()->may_send(r.route.attempt.slot(), next);
+    return !r.leases()->may_send(r.route.attempt.slot(), next);
 }
 
 late_write request_dispatcher::first_attempt_of(const request& r, routing::node_id next) {

@@ -74,7 +74,7 @@ bool request_limits::shard_admits(request& r, connection& c) {
 }
 
 bool request_limits::is_kept_by_retries(request& r) {
-    if (!r.route.attempt.leads_to_primary() || r.route.confirmation != nullptr) return false;
+    if (!r.route.attempt.leads_to_primary() || r.leases() != nullptr) return false;
     const auto head = engine_.router().primary(r.route.attempt.slot());
     if (engine_.order().retries().count_for(head) == 0) return false;
     connection& c = engine_.nodes().connection_to(head);
@@ -94,7 +94,7 @@ void request_limits::wait_for_room(request& r, connection& c) {
 }
 
 bool request_limits::waits_behind_others(request& r) {
-    if (r.route.attempt.sends() != 0 || !r.route.attempt.is_ordered() || r.route.confirmation != nullptr) return false;
+    if (r.route.attempt.sends() != 0 || !r.route.attempt.is_ordered() || r.leases() != nullptr) return false;
     const routing::node_id node = engine_.router().primary(r.route.attempt.slot());
     if (node == routing::no_node) return false;
     connection& c = engine_.nodes().connection_to(node);

@@ -181,6 +181,7 @@ bool request_preparer::prepare(request& r) {
 bool request_preparer::prepare_special(request& r) {
     if (r.facts().how == handling::once_script) {  // sent in place of another request, which was prepared
         engine_.once().note_script();
+        choose_lease(r);
         watch_write(r);
         r.route.attempt.reset(subject_of(r));
         return true;
@@ -203,11 +204,13 @@ bool request_preparer::prepare_special(request& r) {
         answer_without_keys(r);
         return false;
     }
-    if (r.facts().how >= handling::cached && engine_.cached().answers_request(r)) return false;
-    if (engine_.cache() != nullptr && !r.facts().info->has(command_flags::readonly)) engine_.cached().begin_write(r);
     const bool by_words = r.facts().how == handling::binds || r.facts().how == handling::blocks;
     const auto words = by_words ? routing::words_of(r.bytes()) : std::vector<std::string_view>{};
     if (by_words) r.facts().how = handling_of(*r.facts().info, words);
+    choose_lease(r);
+    if (r.facts().how >= handling::cached && engine_.cached().answers_request(r)) return false;
+    if (engine_.cache() != nullptr && !r.facts().info->has(command_flags::readonly)) engine_.cached().begin_write(r);
+
     if (r.facts().how == handling::breaks || (r.facts().how == handling::binds && r.route.session == nullptr)) {
         const auto* const why = r.facts().how == handling::breaks
                                     ? "the client cannot send this command, since it does not have exactly one reply"
@@ -262,7 +265,7 @@ bool request_preparer::refuse_argument(request& r, std::string why) {
 // The time to block counts from the call. A part has the deadline of the whole command, which includes that time.
 void request_preparer::prepare_blocking(request& r, std::span<const std::string_view> words) {
     // It would hold up its pipeline, so it gets a confirmed_call.
-    if (!r.is_part() && !r.route.substitute) r.route.confirmation = nullptr;
+    if (!r.is_part() && !r.route.substitute) r.route.leases = nullptr;
     const detail::call_options own = r.own();
     const auto now = io::clock::now();
     const auto begun =
@@ -280,8 +283,7 @@ void request_preparer::prepare_blocking(request& r, std::span<const std::string_
 
 // The commands of a pipeline have its replica_wait already.
 bool request_preparer::asks_for_confirmation(const request& r) noexcept {
-    return r.own().replicas() != 0 && !r.is_part() && r.route.confirmation == nullptr &&
-           routing::is_replicated(r.facts());
+    return r.own().replicas() != 0 && !r.is_part() && r.leases() == nullptr && routing::is_replicated(r.facts());
 }
 
 bool request_preparer::choose_substitute(request& r) {
@@ -300,13 +302,19 @@ bool request_preparer::choose_substitute(request& r) {
     return true;
 }
 
+void request_preparer::choose_lease(request& r) noexcept {
+    const auto of_call = r.leases() != nullptr ? r.leases()->reason() : routing::lease_reason::none;
+    r.set_lease_reason(routing::reason_for(
+        {.in_session = r.session() != nullptr, .how = r.facts().how, .of_call = of_call, .apart = r.own().apart()}));
+}
+
 void request_preparer::watch_write(request& r) noexcept {
     const bool is_followed = engine_.writes().follows_all() || engine_.apart().is_active();
-    if (r.route.substitute || (r.uses_shared_connection() && !is_followed)) return;
+    if (r.route.substitute || (r.has_free_choice() && !is_followed)) return;
     if (!routing::is_replicated(r.facts())) return;
     r.at_end.add(on_end::tell_write);
-    const bool runs_apart = r.confirmation() != nullptr && !r.confirmation()->asks_replicas();
-    if (!r.uses_shared_connection() && !runs_apart) engine_.writes().exclusive_write_begins();
+    const routing::lease_reason of_connection = r.leases() != nullptr ? r.leases()->reason() : r.lease_reason();
+    if (!routing::terms_of(of_connection).like_shared) engine_.writes().exclusive_write_begins();
 }
 
 void request_preparer::answer_without_keys(request& r) {
@@ -321,8 +329,7 @@ routing::subject request_preparer::subject_of(const request& r) const noexcept {
     const bool reads = r.route.read == routing::read_reason::replica;
     const bool any_slot =
         engine_.one_shard() && r.facts().route != key_route::any && r.facts().route != key_route::unlisted;
-    const bool apart = r.route.session != nullptr || r.facts().how == handling::blocks ||
-                       (r.route.confirmation != nullptr && r.order.caller == nullptr);
+    const bool apart = r.terms().stands_alone || (r.leases() != nullptr && !r.has_caller());
     const bool in_order = !reads && !apart && r.route.pinned == routing::no_node && !r.route.substitute;
     return {
         .route = any_slot ? key_route::slot : r.facts().route,
@@ -338,7 +345,7 @@ routing::subject request_preparer::subject_of(const request& r) const noexcept {
                       r.facts().how == handling::once_record,
         .by_reader = r.route.by_reader || (where_named && reads && r.route.pinned == engine_.router().only_reader()),
         .persistent = r.facts().how == handling::once_script,
-        .by_lease = r.route.confirmation != nullptr,
+        .by_lease = r.leases() != nullptr,
         .spans_slots = engine_.one_shard() && in_order && routing::spans_slots(r.facts()),
         .policy = reads ? engine_.reads().policy_of(r) : read_from::primary,
         .pinned = r.route.pinned,

@@ -26,7 +26,9 @@ class request_preparer {
     [[nodiscard]] bool prepare(request& r);
     /// Fails a request in prepare(). Returns false.
     bool refuse_argument(request& r, std::string why);
-    /// Makes WAIT count for the request, if it is a write. Called again if its facts have changed.
+    /// Sets its lease_reason. This and the next are called again if a server has described an unknown command.
+    static void choose_lease(request& r) noexcept;
+    /// Makes WAIT count for the request, if it is a write.
     void watch_write(request& r) noexcept;
     /// What its attempt needs to know.
     [[nodiscard]] routing::subject subject_of(const request& r) const noexcept;

@@ -1,0 +1,34 @@
+#include "client/engine/exclusive/call_leases.hpp"
+
+#include "client/engine/engine.hpp"
+
+namespace valkeyxx::clients {
+
+connection_lease& call_leases::lease_for(routing::node_id node) {
+    connection_lease& lease = leases_[node];
+    const connection* const on = lease.on.get();
+    if (on == nullptr || on->connecting()) return lease;
+    if (!on->ready() || (on->spent() && on->unused())) engine_.exclusive().give_back(lease);
+    return lease;
+}
+
+bool call_leases::may_send(std::uint16_t slot, routing::node_id node) {
+    routing::node_id& last = sent_to_.try_emplace(slot, node).first->second;
+    if (const auto before = last != node ? leases_.find(last) : leases_.end(); before != leases_.end()) {
+        const connection_lease& lease = before->second;
+        const std::size_t waits = lease.in_wait ? 1 : 0;
+        if (lease.on ? lease.on->backlog() > waits : engine_.exclusive().has_queued(*this, last)) return false;
+    }
+    last = node;
+    return true;
+}
+
+void call_leases::give_back() noexcept {
+    if (engine_.inherited()) return;
+    for (auto& [node, lease] : leases_) {
+        const bool stays_open = lease.on && lease.on->ready() && engine_.apart().keeps_open(*lease.on);
+        engine_.exclusive().give_back(lease, stays_open);
+    }
+}
+
+}  // namespace valkeyxx::clients

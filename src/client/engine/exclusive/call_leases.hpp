@@ -1,0 +1,48 @@
+// The exclusive connections of a call with several requests: one for each node that it uses. Its requests go there
+// instead of to the shared connections, also after a redirect. Requires the engine's lock.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <unordered_map>
+
+#include "client/connection/request.hpp"
+#include "client/engine/exclusive/connection_lease.hpp"
+
+namespace valkeyxx::clients {
+
+class replica_wait;
+
+class call_leases {
+  public:
+    call_leases(engine& e, routing::lease_reason why) noexcept : engine_{e}, reason_{why} {}
+    call_leases(const call_leases&) = delete;
+    call_leases& operator=(const call_leases&) = delete;
+    virtual ~call_leases() = default;
+
+    [[nodiscard]] routing::lease_reason reason() const noexcept { return reason_; }
+    /// For lease_reason::confirmed; otherwise nullptr.
+    [[nodiscard]] virtual replica_wait* confirmation() noexcept { return nullptr; }
+    /// Gives back its connection if that is of no more use. The reference is valid as long as this object.
+    [[nodiscard]] virtual connection_lease& lease_for(routing::node_id node);
+    /// Whether a command for the slot may be sent to the node for the first time: no earlier one may still be at
+    /// another.
+    [[nodiscard]] bool may_send(std::uint16_t slot, routing::node_id node);
+    /// Requires that no request is in progress.
+    void give_back() noexcept;
+
+  protected:
+    engine& engine_;
+
+  private:
+    std::map<routing::node_id, connection_lease> leases_;
+    std::unordered_map<std::uint16_t, routing::node_id> sent_to_;  // by slot
+    routing::lease_reason reason_;
+};
+
+/// What waits for the replicas of the request's call; nullptr: nothing does.
+[[nodiscard]] inline replica_wait* confirmation_of(const request& r) noexcept {
+    return r.leases() != nullptr ? r.leases()->confirmation() : nullptr;
+}
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,61 @@
+// Why a request does not use the shared connection to its node, and what follows from each reason. See decision 015.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+
+#include <valkeyxx/detail/handling.hpp>
+
+namespace valkeyxx::routing {
+
+enum class lease_reason : std::uint8_t {
+    none,           ///< it is an ordinary command
+    blocking,       ///< it may block at the server, and would hold up all others
+    session,        ///< it needs the state of its session's connection
+    apart,          ///< it has apart()
+    past_transfer,  ///< its pipeline or split command began during a large transfer
+    confirmed,      ///< WAIT follows it on the same connection
+    probe,          ///< the client asks about another connection, which may be the shared one
+};
+
+struct lease_terms {
+    /// It goes to the shared connection unless something is in the way there. So it can rely on what is known about
+    /// that connection: cached replies, the offset of a replica, a limit on what is in flight.
+    bool prefers_shared = false;
+    /// It always gets an exclusive connection, and keeps no order with other requests.
+    bool stands_alone = false;
+    /// An exclusive connection gives it the guarantees of the shared one. The connection stays open after a write was
+    /// given up, the user's WAIT is also sent there, and it is closed when its node is no longer the primary.
+    bool like_shared = false;
+};
+
+[[nodiscard]] constexpr lease_terms terms_of(lease_reason why) noexcept {
+    constexpr std::array<lease_terms, 7> table{{
+        {.prefers_shared = true, .like_shared = true},  // none
+        {.stands_alone = true},                         // blocking
+        {.stands_alone = true},                         // session
+        {.like_shared = true},                          // apart
+        {.prefers_shared = true, .like_shared = true},  // past_transfer
+        {},                                             // confirmed
+        {.stands_alone = true},                         // probe
+    }};
+    return table[static_cast<std::size_t>(why)];
+}
+
+/// What is known about a request of a user when it starts.
+struct lease_needs {
+    bool in_session = false;
+    handling how = handling::ordinary;
+    lease_reason of_call = lease_reason::none;  ///< of the pipeline, split command or confirmed write that it is for
+    bool apart = false;                         ///< it has apart()
+};
+
+[[nodiscard]] constexpr lease_reason reason_for(const lease_needs& request) noexcept {
+    if (request.in_session) return lease_reason::session;
+    if (request.how == handling::blocks) return lease_reason::blocking;
+    if (request.of_call != lease_reason::none) return request.of_call;
+    return request.apart ? lease_reason::apart : lease_reason::none;
+}
+
+}  // namespace valkeyxx::routing
