@@ -315,16 +315,6 @@ class request : public timed,
         route.demands.add(demand::replica);
     }
     void refuse_redirects() noexcept { route.demands.add(demand::no_redirects); }
-    /// It is sent in place of `whole`, or for a part of it, and on the same conditions.
-    void stand_for(const request& whole) noexcept {
-        part_ = true;
-        room.waits = whole.room.waits;
-        route.demands = whole.route.demands;
-        route.demands.remove(demand::own_target);
-        route.own = whole.route.own;
-        route.leases = whole.route.leases;
-        order.caller = whole.order.caller;
-    }
 
     [[nodiscard]] bool wants(demand what) const noexcept { return route.demands.has(what); }
     /// What its command says about its own execution.
@@ -342,6 +332,8 @@ class request : public timed,
     /// Whether it is sent for another request.
     [[nodiscard]] bool is_part() const noexcept { return part_; }
     [[nodiscard]] bool has_caller() const noexcept { return order.caller != nullptr; }
+    /// Whether other commands of its caller wait for a retry.
+    [[nodiscard]] bool has_waiting_siblings() const noexcept { return has_caller() && order.caller->waiting != 0; }
 
     /// Numbers are given in the order of submission.
     [[nodiscard]] std::uint64_t number() const noexcept { return number_; }
@@ -406,12 +398,12 @@ class request : public timed,
         at_end.remove(on_end::tell_node);
         room.counted = false;
     }
-    /// It completes a command that has run, so it must not fail for lack of room. If it has to wait, it takes the place
-    /// of that command, which has this number.
-    void follow_up(std::uint64_t number) noexcept {
-        part_ = room.waits = true;
+    /// It is sent for the request with this number.
+    void become_part(std::uint64_t number) noexcept {
+        part_ = true;
         number_ = number;
     }
+    void set_owner(engine& e) noexcept { engine_ = &e; }
     [[nodiscard]] engine& owner() const noexcept { return *engine_; }
 
   private:

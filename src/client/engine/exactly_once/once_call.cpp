@@ -34,47 +34,6 @@ std::chrono::milliseconds left(io::time_point deadline) noexcept {
 
 }  // namespace
 
-class once_call::call final : public request {
-  public:
-    explicit call(once_call& of) : request{of.engine_, true}, of_{of} {}
-
-    features::once_dialogue* dialogue() noexcept override { return &of_.dialogue_; }
-    void on_write(routing::node_id where, int protocol) noexcept override { of_.prepare(*this, where, protocol); }
-    [[nodiscard]] std::span<request* const> stands_for() const noexcept override { return of_.observed_; }
-    void on_reply(reply_view reply) noexcept override {
-        if (order.caller != nullptr && order.caller->waiting != 0) of_.engine_.order().fail_overtaken(*this);
-        of_.place_.answered = true;
-        of_.replied(reply);
-    }
-    void on_error(error why) noexcept override { of_.refused(std::move(why)); }
-
-  private:
-    once_call& of_;
-};
-
-class once_call::unrecorded final : public request {
-  public:
-    explicit unrecorded(once_call& of) : request{of.engine_, true}, of_{of} {
-        const request& whole = of.whole_;
-        set_command(whole.bytes(), whole.facts());
-        facts().route = of.route_;
-        stand_for(whole);
-        follow_up(whole.number());
-        set_deadline(whole.deadline());
-        if (facts().how == handling::transaction) set_inner_commands(whole.inner_commands());
-    }
-
-    [[nodiscard]] void* whole_started() noexcept override { return of_.whole_.started(); }
-    void on_reply(reply_view reply) noexcept override {
-        of_.end(nullptr);
-        of_.whole_.on_reply(reply);
-    }
-    void on_error(error why) noexcept override { of_.failed(std::move(why)); }
-
-  private:
-    once_call& of_;
-};
-
 once_call::once_call(engine& e, request& whole, features::once_form how,
                      std::span<const features::once_member> commands, std::vector<request*> observed,
                      const features::once_name* name)
@@ -85,19 +44,15 @@ once_call::once_call(engine& e, request& whole, features::once_form how,
       reserved_{has_record_ ? e.once().records.take(whole.facts().slot)
                             : features::once_records::reservation{.number = 1}},
       dialogue_{dialogue_for(how, commands, name)},
-      observed_{std::move(observed)},
-      call_{std::make_unique<call>(*this)} {
+      observed_{std::move(observed)} {
     commands_.reserve(commands.size());
     for (const features::once_member& member : commands) commands_.push_back(member.facts->info->id);
-    call& c = *call_;
-    c.set_command(dialogue_.request().bytes(), whole.facts());
-    c.facts().how = handling::once_script;
-    c.facts().route = route_ == key_route::slot ? key_route::slot : key_route::cross_slot;
-    c.facts().repeatable = true;
-    c.stand_for(whole);
-    c.order.named = name != nullptr;
-    c.insist_on_primary();  // a group may begin with a read, and the record is written in any case
-    place_.call = &c;
+    call_.facts() = whole.facts();
+    call_.facts().how = handling::once_script;
+    call_.facts().route = route_ == key_route::slot ? key_route::slot : key_route::cross_slot;
+    call_.facts().repeatable = true;
+    call_.order.named = name != nullptr;
+    place_.call = &call_;
     place_.whole = &whole;
     place_.sent = &dialogue_.request();
 }
@@ -131,12 +86,12 @@ once_call::~once_call() {
 
 void once_call::start() {
     engine_.limits().count_substitute_of(whole_);
-    call_->set_deadline(whole_.deadline());
+    call_.inherit(whole_);
+    call_.insist_on_primary();  // a group may begin with a read, and the record is written in any case
     engine_.order().once_calls().enter(place_);
-    call_->set_command(dialogue_.request().bytes(), call_->facts());
+    call_.set_command(dialogue_.request().bytes(), call_.facts());
     if (features::is_group(dialogue_.form())) engine_.once().uncounted += std::ssize(commands_) - 1;
-    call_->set_number(whole_.number());  // if it has to wait, it takes the place of the whole command
-    engine_.submit(*call_);
+    engine_.submit(call_);
 }
 
 void once_call::leave_order() noexcept {
@@ -144,33 +99,28 @@ void once_call::leave_order() noexcept {
     engine_.order().once_calls().leave(place_);
 }
 
-request& once_call::sent() const noexcept {
-    if (unrecorded_) return *unrecorded_;
-    return *call_;
-}
-
 void once_call::give_up(giving_up why) noexcept {
     if (confirmation_) {
         confirmation_->give_up(why);
     } else {
-        engine_.give_up(sent(), why);
+        sent_->give_up(why);
     }
 }
 
 void once_call::postpone(io::time_point deadline) noexcept {
-    sent().postpone(deadline);
+    sent_->postpone(deadline);
     if (confirmation_) confirmation_->postpone(deadline);
 }
 
 bool once_call::unnoticed() const noexcept {
-    return !confirmation_ && is_unnoticed(sent());
+    return !confirmation_ && is_unnoticed(*sent_);
 }
 
 connection* once_call::awaited() const noexcept {
-    return sent().in_flight_on();
+    return sent_->in_flight_on();
 }
 
-void once_call::prepare(const request& attempt, routing::node_id node, int protocol) noexcept {
+void once_call::on_write(const request& attempt, routing::node_id node, int protocol) noexcept {
     dialogue_.begin_attempt(
         {.node = node,
          .latest = io::unix_time() + left(whole_.deadline()) + engine_.once().ahead(node) + tolerance,
@@ -179,13 +129,23 @@ void once_call::prepare(const request& attempt, routing::node_id node, int proto
          .in_doubt = attempt.may_have_run_before()});
 }
 
-void once_call::replied(reply_view result) noexcept {
+std::span<request* const> once_call::stands_for() const noexcept {
+    return unrecorded_ ? std::span<request* const>{} : observed_;
+}
+
+void once_call::replied(child_request& child, reply_view result) noexcept {
+    if (&child != &call_) {
+        end(nullptr);
+        return whole_.on_reply(result);
+    }
+    if (call_.has_waiting_siblings()) engine_.order().fail_overtaken(call_);
+    place_.answered = true;
     const auto status = features::status_of(result);
     if (!status) {
-        failed(base::brief_error(errc::unexpected_reply, "the script that runs it once has returned something else"));
+        fail(base::brief_error(errc::unexpected_reply, "the script that runs it once has returned something else"));
         return;
     }
-    answered_by_ = call_->answered_by();
+    answered_by_ = call_.answered_by();
     engine_.once().note_record();
     if (status == features::once_status::found || status == features::once_status::not_renewed) {
         ++engine_.counters().found_done;
@@ -198,13 +158,13 @@ void once_call::replied(reply_view result) noexcept {
         engine_.once().eviction.check(answered_by_);
         if (replicas != 0) {
             repeated(result, answered_by_);
-            confirmation_ = std::make_unique<replica_confirmation>(engine_, *call_, replicas, *this);
+            confirmation_ = std::make_unique<replica_confirmation>(engine_, call_, replicas, *this);
             confirmation_->start();
             return;
         }
     } catch (const std::bad_alloc&) {
         if (replicas != 0) {
-            failed(base::no_memory(executed::yes));
+            fail(base::no_memory(executed::yes));
             return;
         }
     }
@@ -212,7 +172,7 @@ void once_call::replied(reply_view result) noexcept {
 }
 
 int once_call::replicas_for(reply_view result) noexcept {
-    if (replica_wait* const of_whole = confirmation_of(*call_)) {  // the pipeline or split command waits for them
+    if (replica_wait* const of_whole = confirmation_of(call_)) {  // the pipeline or split command waits for them
         of_whole->require(engine_.settings().min_replicas_acknowledging);
         if (features::has_not_renewed(result)) {
             of_whole->cannot_confirm(answered_by_,
@@ -235,7 +195,7 @@ void once_call::repeated(reply_view result, routing::node_id by) {
 void once_call::confirmed(const error* why) noexcept {
     if (why == nullptr) return deliver(reply_);
     const executed ran = features::is_gone_error(why->text()) ? executed::unknown : executed::yes;
-    failed(engine_.with_circumstances(*call_, *why, ran));
+    fail(engine_.with_circumstances(call_, *why, ran));
 }
 
 void once_call::deliver(reply_view reply) noexcept {
@@ -246,11 +206,11 @@ void once_call::deliver(reply_view reply) noexcept {
         if (reply.is_error()) {
             ++engine_.tally(answered_by_).errors;
             const error why = routing::read_error_to(whole_.bytes(), reply.text());
-            return failed(engine_.with_circumstances(*call_, why, executed::yes));
+            return fail(engine_.with_circumstances(call_, why, executed::yes));
         }
         if (!is_script) reply = features::as_from_commands(commands_, !is_single(), reply, dialogue_.protocol(), room);
     } catch (const std::bad_alloc&) {
-        return failed(base::no_memory(executed::yes));
+        return fail(base::no_memory(executed::yes));
     }
     end(nullptr);
     whole_.facts().how = handling::once_script;  // tells runs_again() who has answered
@@ -268,23 +228,28 @@ bool once_call::does_without_record(const error& why) noexcept {
     if (whole_.has_caller() || whole_.own().replicas() != 0) return false;
     if (!engine_.once().can_restart_in_order(optional_since_)) return false;
     try {
-        unrecorded_ = std::make_unique<unrecorded>(*this);
+        auto again = std::make_unique<child_request>(engine_, *this);
+        again->take_over(whole_, whole_.facts());
+        again->facts().route = route_;
+        unrecorded_ = std::move(again);
     } catch (const std::bad_alloc&) {
         return false;  // it fails with the refusal
     }
     --engine_.once().uncounted;
-    engine_.submit(*unrecorded_);
+    sent_ = unrecorded_.get();
+    engine_.submit(*sent_);
     return true;
 }
 
-void once_call::refused(error why) noexcept {
+void once_call::failed(child_request& child, error why) noexcept {
+    if (&child != &call_) return fail(std::move(why));
     if (does_without_record(why)) return;
     const value& beside = dialogue_.beside_refusal();
     const bool by_server = !why.server_code().empty();
     try {
         if (dialogue_.form() == features::once_form::transaction && by_server) {
             // If an error comes instead of the replies to a transaction, none of its commands has run.
-            if (why.executed() == executed::yes) why = engine_.with_circumstances(*call_, why, executed::no);
+            if (why.executed() == executed::yes) why = engine_.with_circumstances(call_, why, executed::no);
             const auto nth = static_cast<std::size_t>(beside.view().as_integer().value_or(0));
             if (nth != 0 && nth <= commands_.size()) why = why.refusing(std::string{info_of(commands_[nth - 1]).name});
         } else if (beside.size() == commands_.size() && !why.may_have_run()) {
@@ -296,17 +261,17 @@ void once_call::refused(error why) noexcept {
         // The error lacks the name, or the reads fail with the writes.
     }
     if (has_record_ && why == errc::protocol_error) {  // the reply is above the limits
-        answered_by_ = call_->answered_by();
+        answered_by_ = call_.answered_by();
         trim_record();
     }
-    failed(std::move(why));
+    fail(std::move(why));
 }
 
 void once_call::trim_record() noexcept {
     if (answered_by_ != routing::no_node) engine_.once().trimmer.trim(dialogue_.request(), answered_by_);
 }
 
-void once_call::failed(error why) noexcept {
+void once_call::fail(error why) noexcept {
     end(&why);
     whole_.on_error(std::move(why));
 }
@@ -314,7 +279,7 @@ void once_call::failed(error why) noexcept {
 void once_call::end(const error* why) noexcept {
     leave_order();
     if (std::exchange(has_record_, false)) engine_.once().records.give_back(reserved_);
-    whole_.route.attempt = sent().route.attempt;
+    whole_.route.attempt = sent_->route.attempt;
     whole_.facts().route = route_;  // again: the cache drops what the commands have changed
     whole_.move_to(request::place::nowhere);
     engine_.end_substitute(whole_, why);

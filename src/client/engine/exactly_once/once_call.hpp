@@ -6,9 +6,9 @@
 #include <span>
 #include <vector>
 
-#include "client/connection/request.hpp"
 #include "client/engine/exactly_once/replica_confirmation.hpp"
 #include "client/engine/order/once_order.hpp"
+#include "client/engine/requests/child_request.hpp"
 #include "features/exactly_once/once_dialogue.hpp"
 #include "features/exactly_once/once_records.hpp"
 
@@ -35,28 +35,24 @@ class once_call final : public substitute, public replica_confirmation::owner {
     [[nodiscard]] connection* awaited() const noexcept override;
 
   private:
-    class call;
-    class unrecorded;
-
     [[nodiscard]] features::once_dialogue dialogue_for(features::once_form how,
                                                        std::span<const features::once_member> commands,
                                                        const features::once_name* name) const;
     [[nodiscard]] bool is_single() const noexcept;
-    void replied(reply_view result) noexcept;
+    void replied(child_request& child, reply_view result) noexcept override;
+    void failed(child_request& child, error why) noexcept override;
+    [[nodiscard]] void* started() const noexcept override { return whole_.started(); }
+    [[nodiscard]] std::span<request* const> stands_for() const noexcept override;
     // How many replicas this call has to wait for.
     [[nodiscard]] int replicas_for(reply_view result) noexcept;
     void deliver(reply_view reply) noexcept;
-    features::once_dialogue& dialogue() noexcept override { return dialogue_; }
-    void prepare(const request& attempt, routing::node_id node, int protocol) noexcept override;
+    features::once_dialogue* dialogue() noexcept override { return &dialogue_; }
+    void on_write(const request& attempt, routing::node_id node, int protocol) noexcept override;
     void repeated(reply_view result, routing::node_id by) override;
     void confirmed(const error* why) noexcept override;
-    /// The call has failed.
-    void refused(error why) noexcept;
     // True: the whole request has been sent without a record.
     [[nodiscard]] bool does_without_record(const error& why) noexcept;
-    // The request that is sent.
-    [[nodiscard]] request& sent() const noexcept;
-    void failed(error why) noexcept;
+    void fail(error why) noexcept;
     void trim_record() noexcept;
     void leave_order() noexcept;
     // The whole request has ended. Its observer learns where its substitute ran.
@@ -71,8 +67,9 @@ class once_call final : public substitute, public replica_confirmation::owner {
     features::once_dialogue dialogue_;
     std::vector<command_id> commands_;
     std::vector<request*> observed_;
-    std::unique_ptr<call> call_;
-    std::unique_ptr<unrecorded> unrecorded_;  // after the record was refused
+    child_request call_{engine_, *this};
+    std::unique_ptr<child_request> unrecorded_;  // after the record was refused
+    child_request* sent_ = &call_;               // the later of these
     once_order::place place_;
     routing::node_id answered_by_ = routing::no_node;
     std::unique_ptr<replica_confirmation> confirmation_;  // while the client waits for replicas

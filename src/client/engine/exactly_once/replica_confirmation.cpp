@@ -10,105 +10,60 @@
 
 namespace valkeyxx::clients {
 
-class replica_confirmation::step final : public request {
-  public:
-    step(replica_confirmation& of, const request& like)
-        : request{of.engine_, true}, of_{of}, for_group_{like.wants(demand::for_group)} {
-        set_command(like.bytes(), like.facts());
-        set_deadline(like.deadline());
-        follow_up(like.number());
-    }
-
-    void send() noexcept {
-        prepare(of_.engine_);
-        if (for_group_) route.demands.add(demand::for_group);
-        run_on(of_.wait_);
-        of_.engine_.submit(*this);
-    }
-    features::once_dialogue* dialogue() noexcept override { return &of_.owner_.dialogue(); }
-    void on_write(routing::node_id where, int protocol) noexcept override {
-        of_.owner_.prepare(*this, where, protocol);
-    }
-    void on_reply(reply_view reply) noexcept override { of_.repeated(reply); }
-    void on_error(error why) noexcept override { of_.repeated(std::move(why)); }
-
-  private:
-    replica_confirmation& of_;
-    bool for_group_;
-};
-
-class replica_confirmation::delay final : public pause {
-  public:
-    explicit delay(replica_confirmation& of) noexcept : of_{of} {}
-
-  private:
-    void passed() noexcept override {
-        if (!of_.engine_.closed()) {
-            of_.start();
-            return;
-        }
-        const error why = of_.engine_.end_reason();
-        of_.end(&why);
-    }
-
-    replica_confirmation& of_;
-};
-
 replica_confirmation::replica_confirmation(engine& e, const request& like, int replicas, owner& who)
-    : engine_{e},
-      owner_{who},
-      replicas_{replicas},
-      wait_{e, *this, replicas, true},
-      repeat_{std::make_unique<step>(*this, like)},
-      delay_{std::make_unique<delay>(*this)} {}
-
-replica_confirmation::~replica_confirmation() = default;
+    : engine_{e}, owner_{who}, like_{like}, replicas_{replicas}, wait_{e, *this, replicas, true} {}
 
 void replica_confirmation::start() noexcept {
-    repeat_->send();
+    repeat_.follow_up(like_.number(), like_.deadline(), wait_);
+    repeat_.set_command(like_.bytes(), like_.facts());
+    if (like_.wants(demand::for_group)) repeat_.route.demands.add(demand::for_group);
+    engine_.submit(repeat_);
 }
 
 // Meanwhile, others may use the connection: this request may be waiting for one of them.
 void replica_confirmation::start_later() noexcept {
     wait_.reset();
-    engine_.turns().start_pause(*delay_, io::clock::now() + engine_.settings().max_retry_delay);
+    engine_.turns().start_pause(*this, io::clock::now() + engine_.settings().max_retry_delay);
+}
+
+void replica_confirmation::passed() noexcept {
+    if (!engine_.closed()) return start();
+    const error why = engine_.end_reason();
+    end(&why);
 }
 
 void replica_confirmation::give_up(giving_up why) noexcept {
-    if (delay_->is_linked()) {
-        turn_runner::cancel(*delay_);
+    if (is_linked()) {
+        turn_runner::cancel(*this);
         const error refused = base::brief_error(why == giving_up::cancelled ? errc::cancelled : errc::timed_out,
                                                 "the primary has not accepted it again, so no replica can confirm it");
         end(&refused);
         return;
     }
-    if (repeat_->where() != request::place::nowhere) {
-        engine_.give_up(*repeat_, why);
+    if (repeat_.under_way()) {
+        repeat_.give_up(why);
     } else {
         wait_.give_up(why);
     }
 }
 
 void replica_confirmation::postpone(io::time_point deadline) noexcept {
-    repeat_->postpone(deadline);
+    repeat_.postpone(deadline);
     wait_.postpone(deadline);
 }
 
-void replica_confirmation::repeated(const result<reply_view>& answer) noexcept {
-    if (!answer) {
-        if (features::is_order_error(answer.error().text())) {  // a failover has lost the one before it, too
-            start_later();
-        } else {
-            end(&answer.error());
-        }
-        return;
-    }
+void replica_confirmation::failed(child_request& /*repeat*/, error why) noexcept {
+    if (features::is_order_error(why.text())) return start_later();  // a failover has lost the one before it, too
+    end(&why);
+}
+
+void replica_confirmation::replied(child_request& /*repeat*/, reply_view result) noexcept {
     try {
-        if (features::has_not_renewed(*answer) || features::status_of(*answer) == features::once_status::refused) {
+        if (features::has_not_renewed(result) || features::status_of(result) == features::once_status::refused) {
             start_later();
             return;
         }
-        owner_.repeated(*answer, repeat_->answered_by());
+        owner_.repeated(result, repeat_.answered_by());
     } catch (const std::bad_alloc&) {
         const error why = base::no_memory(executed::yes);
         end(&why);

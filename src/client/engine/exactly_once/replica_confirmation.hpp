@@ -7,23 +7,19 @@
 // The owner of the whole request checks its deadline, and then calls give_up(). Requires the engine's lock.
 #pragma once
 
-#include <memory>
-
-#include "client/connection/request.hpp"
 #include "client/engine/replication/replica_wait.hpp"
-#include "features/exactly_once/once_dialogue.hpp"
+#include "client/engine/requests/child_request.hpp"
+#include "client/engine/turns/pause.hpp"
 
 #include <valkeyxx/result.hpp>
 
 namespace valkeyxx::clients {
 
-class replica_confirmation final : private replica_wait::owner {
+class replica_confirmation final : private child_request::parent, private replica_wait::owner, private pause {
   public:
-    class owner {
+    /// The parent of the request as it was sent before.
+    class owner : public child_request::parent {
       public:
-        [[nodiscard]] virtual features::once_dialogue& dialogue() noexcept = 0;
-        /// The request, before it is written: see request::on_write().
-        virtual void prepare(const request& attempt, routing::node_id node, int protocol) noexcept = 0;
         /// Its result, perhaps of another run than before.
         virtual void repeated(reply_view result, routing::node_id by) = 0;
         /// Called once, at the end. @param why  nullptr: enough replicas have it
@@ -33,29 +29,31 @@ class replica_confirmation final : private replica_wait::owner {
         ~owner() = default;
     };
 
-    /// @param like  the request as it was sent before; its bytes must exist until the end
+    /// @param like  the request as it was sent before; it must exist until the end
     replica_confirmation(engine& e, const request& like, int replicas, owner& who);
-    ~replica_confirmation();
 
     void start() noexcept;
     void give_up(giving_up why) noexcept;
     void postpone(io::time_point deadline) noexcept;
 
   private:
-    class step;
-    class delay;
-
     void start_later() noexcept;
-    void repeated(const result<reply_view>& answer) noexcept;
+    void passed() noexcept override;
+    void replied(child_request& repeat, reply_view result) noexcept override;
+    void failed(child_request& repeat, error why) noexcept override;
+    [[nodiscard]] features::once_dialogue* dialogue() noexcept override { return owner_.dialogue(); }
+    void on_write(const request& repeat, routing::node_id to, int protocol) noexcept override {
+        owner_.on_write(repeat, to, protocol);
+    }
     void replicas_counted() noexcept override;
     void end(const error* why) noexcept;
 
     engine& engine_;
     owner& owner_;
+    const request& like_;
     int replicas_;
     replica_wait wait_;
-    std::unique_ptr<step> repeat_;
-    std::unique_ptr<delay> delay_;  // before the next try
+    child_request repeat_{engine_, *this};
 };
 
 }  // namespace valkeyxx::clients

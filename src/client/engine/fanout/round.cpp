@@ -7,36 +7,15 @@
 
 namespace valkeyxx::clients {
 
-class round::part final : public request {
-  public:
-    part(round& of, std::size_t index, bool own_clock) : request{*of.engine_, own_clock}, of_{of}, index_{index} {}
-
-    void on_reply(reply_view reply) noexcept override {
-        of_.owner_->on_reply(index_, reply, of_.engine_->router().at(answered_by()));
-        of_.one_done();
-    }
-    void on_error(error why) noexcept override {
-        of_.owner_->on_error(index_, std::move(why));
-        of_.one_done();
-    }
-    [[nodiscard]] bool under_way() const noexcept { return where() != place::nowhere; }
-
-  private:
-    round& of_;
-    std::size_t index_;
-};
-
-round::round() = default;
-round::~round() = default;
-
 void round::start(engine& e, features::scan_round what, io::time_point deadline, owner& who, bool own_clock) {
     engine_ = &e;
     owner_ = &who;
     parts_.clear();
     what_ = std::move(what);
     parts_.reserve(what_.requests.size());
+    child_request::parent& self = *this;
     for (std::size_t i = 0; i < what_.requests.size(); ++i) {
-        parts_.push_back(std::make_unique<part>(*this, i, own_clock));
+        parts_.push_back(std::make_unique<child_request>(e, self, i, own_clock));
     }
     // From here on, nothing throws.
     const bool only_pause = what_.requests.empty();
@@ -56,7 +35,8 @@ void round::start(engine& e, features::scan_round what, io::time_point deadline,
 
 void round::start_part(std::size_t index, io::time_point deadline) {
     const features::scan_request& r = what_.requests[index];
-    part& p = *parts_[index];
+    child_request& p = *parts_[index];
+    p.set_deadline(deadline);
     command_facts facts = r.command.facts();
     if (!r.node) {
         p.set_command(r.command.bytes(), facts);
@@ -66,7 +46,6 @@ void round::start_part(std::size_t index, io::time_point deadline) {
         } else {
             p.insist_on_primary();
         }
-        p.set_deadline(deadline);
         engine_->submit(p);
         return;
     }
@@ -81,8 +60,17 @@ void round::start_part(std::size_t index, io::time_point deadline) {
     facts.repeatable = true;       // it only reads
     p.set_command(r.command.bytes(), facts);
     p.pin(whom, router.is_replica(whom) && (r.by_replica || engine_->of_service()));
-    p.set_deadline(deadline);
     engine_->submit(p);
+}
+
+void round::replied(child_request& part, reply_view reply) noexcept {
+    owner_->on_reply(part.index(), reply, engine_->router().at(part.answered_by()));
+    one_done();
+}
+
+void round::failed(child_request& part, error why) noexcept {
+    owner_->on_error(part.index(), std::move(why));
+    one_done();
 }
 
 void round::one_done() noexcept {
@@ -98,9 +86,7 @@ connection* round::awaited() noexcept {
 
 void round::give_up(giving_up why) noexcept {
     open_.hold();  // the owner is notified after the loop, not within it
-    for (const auto& p : parts_) {
-        if (p->under_way()) engine_->give_up(*p, why);
-    }
+    for (const auto& p : parts_) p->give_up(why);
     if (scheduled()) {
         turn_runner::cancel(*this);
         static_cast<void>(open_.one_done());  // not the end: hold() was called

@@ -6,14 +6,14 @@
 #include <memory>
 #include <vector>
 
-#include "client/engine/engine.hpp"
 #include "client/engine/fanout/open_parts.hpp"
+#include "client/engine/requests/child_request.hpp"
 #include "client/engine/turns/pause.hpp"
 #include "features/scan/key_scan.hpp"
 
 namespace valkeyxx::clients {
 
-class round final : private pause {
+class round final : private child_request::parent, private pause {
   public:
     /// Called under the engine's lock. Must not call the engine, except to defer a completion.
     class owner {
@@ -29,9 +29,6 @@ class round final : private pause {
         ~owner() = default;
     };
 
-    round();
-    ~round() override;
-
     /// Requires the engine's lock, like all functions below, and that the previous round has ended. If it throws
     /// std::bad_alloc, nothing has started.
     /// @param own_clock  the owner checks the deadline and calls give_up()
@@ -44,16 +41,16 @@ class round final : private pause {
     void give_up(giving_up why) noexcept;
 
   private:
-    class part;
-
     void passed() noexcept override { one_done(); }
+    void replied(child_request& part, reply_view reply) noexcept override;
+    void failed(child_request& part, error why) noexcept override;
     void start_part(std::size_t index, io::time_point deadline);
     void one_done() noexcept;
 
     engine* engine_ = nullptr;
     owner* owner_ = nullptr;
     features::scan_round what_;
-    std::vector<std::unique_ptr<part>> parts_;
+    std::vector<std::unique_ptr<child_request>> parts_;
     open_parts open_;
 };
 

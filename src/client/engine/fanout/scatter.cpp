@@ -6,7 +6,6 @@
 
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
-#include "client/engine/fanout/scatter_part.hpp"
 #include "routing/fanout/joined_error.hpp"
 #include "routing/fanout/owner_split.hpp"
 #include "routing/replication/replication.hpp"
@@ -25,12 +24,13 @@ scatter::scatter(engine& e, request& whole, target to, bool each)
     if (by_itself) how_ = routing::spread_of(facts_);
 }
 
-scatter::~scatter() = default;
-
 void scatter::make_parts(std::size_t count) {
     parts_ = std::make_unique<part[]>(count);
     size_ = count;
-    for (std::size_t i = 0; i < count; ++i) parts_[i].belong_to(*this, i);
+    for (std::size_t i = 0; i < count; ++i) {
+        parts_[i].belong_to(engine_, *this, i);
+        parts_[i].inherit(whole_);
+    }
 }
 
 // Sends a part to this very node. A replica gets reads on a READONLY connection, since it would redirect them to the
@@ -206,9 +206,8 @@ void scatter::add_waits_apart() {
     wait_->asks_apart = true;
 }
 
-std::optional<error> scatter::objection_to_wait(std::size_t index, bool has_reply) const noexcept {
-    const part& p = parts_[index];
-    const destination& to = destinations_[index];
+std::optional<error> scatter::objection_to_wait(const part& p, bool has_reply) const noexcept {
+    const destination& to = destinations_[p.index()];
     const write_tracker& writes = engine_.writes();
     auto why = has_reply ? writes.objection(to.node, *wait_) : writes.objection(to.node);
     if (!why && has_reply) why = writes.objection(p.answered_by(), *wait_);
@@ -235,7 +234,7 @@ void scatter::start() {
 
 void scatter::start_fragments() noexcept {
     open_.begin(size_);
-    if (how_ == routing::spread::slots && !each_) return plain_.start(parts());
+    if (how_ == routing::spread::slots && !each_) return start_plain();
     for (part& p : parts()) engine_.submit(p);
 }
 
@@ -261,7 +260,7 @@ void scatter::start_at_nodes() {
     for (part& p : parts()) {
         if (const destination& to = destinations_[p.index()]; to.node == routing::no_node) {
             p.on_error(not_a_member(to.at));
-        } else if (auto why = wait_ ? objection_to_wait(p.index(), false) : std::nullopt) {
+        } else if (auto why = wait_ ? objection_to_wait(p, false) : std::nullopt) {
             p.on_error(*std::move(why));
         } else {
             engine_.submit(p);
@@ -280,9 +279,7 @@ error scatter::not_a_member(const endpoint& node) const noexcept {
 
 void scatter::give_up(giving_up why) noexcept {
     open_.hold();
-    for (part& p : parts()) {
-        if (p.under_way()) engine_.give_up(p, why);
-    }
+    for (part& p : parts()) p.give_up(why);
     one_done();
 }
 
@@ -294,33 +291,23 @@ bool scatter::unnoticed() const noexcept {
     return std::ranges::all_of(parts(), is_unnoticed);
 }
 
-// The connection still has the entries of these parts when the whole command ends, so that end must not use it. It
-// would only do so for confirmed or exactly-once writes, read_own_writes, cached reads, or siblings that wait for a
-// retry. In all these cases, the parts are tracked before they get their replies.
-request::taken scatter::take_replies(const unread_replies& offered) noexcept {
-    const request::taken done = plain_.take_replies(offered);
-    if (open_.some_done(done.replies)) finish();
-    return done;
-}
-
-void scatter::replied(std::size_t index, reply_view reply) noexcept {
-    const part& p = parts_[index];
+void scatter::replied(part& p, reply_view reply) noexcept {
+    if (p.has_waiting_siblings() && engine_.order().runs_again(p, reply)) return;
     if (wait_) {
-        if (auto why = objection_to_wait(index, true)) return failed(index, *std::move(why));
+        if (auto why = objection_to_wait(p, true)) return failed(p, *std::move(why));
         engine_.writes().reported(p.answered_by());
     }
     if (each_) {
         whole_.on_part(engine_.router().at(p.route.attempt.at()), reply);
     } else {
-        keep(index, reply);
+        keep(p.index(), reply);
     }
     one_done();
 }
 
-void scatter::failed(std::size_t index, error why) noexcept {
-    const part& p = parts_[index];
+void scatter::failed(part& p, error why) noexcept {
     const destination by_slot{};
-    const destination& to = destinations_.empty() ? by_slot : destinations_[index];
+    const destination& to = destinations_.empty() ? by_slot : destinations_[p.index()];
     if (wait_ && to.node != routing::no_node) engine_.writes().reported(to.node);
     const bool knows_only_its_slot = to.at.host.empty() && p.route.attempt.at() != routing::no_node;
     const endpoint& where = knows_only_its_slot ? engine_.router().at(p.route.attempt.at()) : to.at;

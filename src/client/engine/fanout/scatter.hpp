@@ -4,15 +4,15 @@
 #include <cstddef>
 #include <list>
 #include <memory>
+#include <new>
 #include <optional>
 #include <span>
 #include <vector>
 
-#include "client/connection/request.hpp"
 #include "client/engine/exclusive/call_leases.hpp"
 #include "client/engine/fanout/open_parts.hpp"
-#include "client/engine/fanout/plain_parts.hpp"
 #include "client/engine/replication/write_tracker.hpp"
+#include "client/engine/requests/child_request.hpp"
 #include "routing/fanout/fanout.hpp"
 #include "routing/fanout/gather.hpp"
 
@@ -20,25 +20,23 @@
 
 namespace valkeyxx::clients {
 
-class scatter final : public substitute {
+class scatter final : public substitute, private child_request::parent {
   public:
     /// Splits the command as its description requires.
     scatter(engine& e, request& whole, routing::spread how);
     /// Sends the command to the nodes that the caller has chosen.
     /// @param each  the owner gets the reply of each node instead of one joined reply
     scatter(engine& e, request& whole, target to, bool each);
-    ~scatter() override;
 
     [[nodiscard]] std::optional<topology_need> needs() const noexcept override;
     void start() override;
     void give_up(giving_up why) noexcept override;
     void postpone(io::time_point deadline) noexcept override;
     [[nodiscard]] bool unnoticed() const noexcept override;
-    [[nodiscard]] connection* awaited() const noexcept override { return plain_.awaited(); }
+    [[nodiscard]] connection* awaited() const noexcept override;
 
   private:
-    friend class scatter_part;
-    using part = scatter_part;
+    using part = child_request;
 
     // Where a part goes whose keys do not decide that.
     struct destination {
@@ -56,9 +54,12 @@ class scatter final : public substitute {
     void make_parts(std::size_t count);
     void start_at_nodes();
     void start_fragments() noexcept;
-    request::taken take_replies(const unread_replies& offered) noexcept;
-    void keep(std::size_t index, reply_view reply) noexcept;
-    [[nodiscard]] std::span<part> parts() const noexcept;
+    void keep(std::size_t index, reply_view reply) noexcept try {
+        gather_->add(index, reply);
+    } catch (const std::bad_alloc&) {
+        no_memory_ = true;
+    }
+    [[nodiscard]] std::span<part> parts() const noexcept { return {parts_.get(), size_}; }
     void aim_at_nodes();
     void aim_at_shard_of(routing::node_id primary);
     void aim_at_head_of(std::uint16_t slot);
@@ -67,13 +68,24 @@ class scatter final : public substitute {
     void take_apart();
     void begin_wait();
     void add_waits_apart();
-    [[nodiscard]] std::optional<error> objection_to_wait(std::size_t index, bool has_reply) const noexcept;
-    void replied(std::size_t index, reply_view reply) noexcept;
-    void failed(std::size_t index, error why) noexcept;
+    [[nodiscard]] std::optional<error> objection_to_wait(const part& p, bool has_reply) const noexcept;
+    void replied(part& p, reply_view reply) noexcept override;
+    void failed(part& p, error why) noexcept override;
+    [[nodiscard]] void* started() const noexcept override { return whole_.started(); }
     [[nodiscard]] error not_a_member(const endpoint& node) const noexcept;
     void one_done() noexcept;
     [[nodiscard]] std::optional<error> outcome() const;
     void finish() noexcept;
+
+    // For a command that was split by slot: see scatter_plain.cpp.
+    // Starts all parts; those that cannot be plain are tracked.
+    void start_plain() noexcept;
+    // Returns the rest, from the first part that must be tracked.
+    [[nodiscard]] std::span<part> write_plain(std::span<part> rest) const noexcept;
+    request::taken take_replies(const unread_replies& offered) noexcept override;
+    void before_tracking(request& p) noexcept override { p.trace.began = began_; }
+    // Tells the observer of the first `count` replies.
+    void report_answered(const unread_replies& offered, std::size_t count) const noexcept;
 
     engine& engine_;
     request& whole_;
@@ -89,7 +101,9 @@ class scatter final : public substitute {
     std::vector<destination> destinations_;
     std::unique_ptr<part[]> parts_;
     std::size_t size_ = 0;
-    plain_parts plain_{engine_};
+    std::span<part> plain_;               // all parts, if start_plain() has started them
+    mutable std::size_t first_open_ = 0;  // all of these before this one have a result
+    io::time_point began_{};              // when they were started, if the observer wants commands
     std::optional<routing::gather> gather_;
     std::vector<error> errors_;
     bool no_memory_ = false;  // to store the result of a part

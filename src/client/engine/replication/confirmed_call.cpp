@@ -9,38 +9,12 @@
 
 namespace valkeyxx::clients {
 
-class confirmed_call::write final : public request {
-  public:
-    explicit write(confirmed_call& of) : request{of.engine_, true}, of_{of} {}
-
-    void begin() {
-        const request& whole = of_.whole_;
-        prepare(of_.engine_);
-        set_command(whole.bytes(), of_.facts_);
-        stand_for(whole);
-        follow_up(whole.number());
-        set_deadline(whole.deadline());
-        run_on(of_.wait_);
-        if (whole.session() != nullptr) run_on(*whole.session());
-        if (of_.facts_.how == handling::transaction) set_inner_commands(whole.inner_commands());
-    }
-    void on_reply(reply_view reply) noexcept override { of_.replied(reply); }
-    void on_error(error why) noexcept override { of_.failed(std::move(why)); }
-    [[nodiscard]] void* whole_started() noexcept override { return of_.whole_.started(); }
-
-  private:
-    confirmed_call& of_;
-};
-
 confirmed_call::confirmed_call(engine& e, request& whole, const target* to)
     : engine_{e},
       whole_{whole},
       facts_{whole.facts()},
       to_{to != nullptr ? std::optional{*to} : std::nullopt},
-      write_{std::make_unique<write>(*this)},
       wait_{e, *this, whole.own().replicas(), false} {}
-
-confirmed_call::~confirmed_call() = default;
 
 void confirmed_call::start() {
     facts_.how = whole_.facts().how;  // the engine may have looked at the arguments since
@@ -49,39 +23,40 @@ void confirmed_call::start() {
 }
 
 void confirmed_call::send() noexcept try {
-    write_->begin();
+    write_.take_over(whole_, facts_);
+    write_.run_on(wait_);
     if (to_) {
-        engine_.preparer().submit_to(*write_, *to_, false);
+        engine_.preparer().submit_to(write_, *to_, false);
     } else {
-        engine_.submit(*write_);
+        engine_.submit(write_);
     }
 } catch (const std::bad_alloc&) {
-    failed(base::no_memory(executed::no));
+    failed(write_, base::no_memory(executed::no));
 }
 
 void confirmed_call::give_up(giving_up why) noexcept {
     given_up_ = true;
-    if (write_->where() != request::place::nowhere) {
-        engine_.give_up(*write_, why);
+    if (write_.under_way()) {
+        write_.give_up(why);
     } else {
         wait_.give_up(why);
     }
 }
 
 void confirmed_call::postpone(io::time_point deadline) noexcept {
-    write_->postpone(deadline);
+    write_.postpone(deadline);
     wait_.postpone(deadline);
 }
 
 bool confirmed_call::unnoticed() const noexcept {
-    return !has_run_ && is_unnoticed(*write_);
+    return !has_run_ && is_unnoticed(write_);
 }
 
 connection* confirmed_call::awaited() const noexcept {
-    return write_->in_flight_on();
+    return write_.in_flight_on();
 }
 
-void confirmed_call::replied(reply_view reply) noexcept {
+void confirmed_call::replied(child_request& /*write*/, reply_view reply) noexcept {
     // A watched key has changed, or the time to block is over.
     const bool has_not_run = reply.is_null() && (facts_.how == handling::transaction || facts_.how == handling::blocks);
     if (has_not_run) {
@@ -93,7 +68,7 @@ void confirmed_call::replied(reply_view reply) noexcept {
     try {
         reply_ = value{reply};
     } catch (const std::bad_alloc&) {
-        failed(base::no_memory(executed::yes));
+        failed(write_, base::no_memory(executed::yes));
         return;
     }
     wait_.all_written();
@@ -111,16 +86,16 @@ void confirmed_call::replicas_counted() noexcept {
     const bool repeats = has_time && wait_.may_succeed_again() && routing::is_replicated_each_time(facts_);
     ++repeats_;
     if (repeats && whole_.session() == nullptr && repeats_ <= most_repeats &&
-        engine_.dispatcher().may_send_again(*write_, repeats_)) {
+        engine_.dispatcher().may_send_again(write_, repeats_)) {
         wait_.reset();
         send();
         return;
     }
-    failed(engine_.with_circumstances(*write_, *why, executed::yes));
+    failed(write_, engine_.with_circumstances(write_, *why, executed::yes));
 }
 
-void confirmed_call::failed(error why) noexcept {
-    if (has_run_ && why.executed() != executed::yes) why = engine_.with_circumstances(*write_, why, executed::yes);
+void confirmed_call::failed(child_request& /*write*/, error why) noexcept {
+    if (has_run_ && why.executed() != executed::yes) why = engine_.with_circumstances(write_, why, executed::yes);
     end(&why);
     whole_.on_error(std::move(why));
 }

@@ -2,21 +2,19 @@
 // until the replicas have confirmed it. Commands that take effect once use a replica_confirmation instead.
 #pragma once
 
-#include <memory>
 #include <optional>
 
-#include "client/connection/request.hpp"
 #include "client/engine/replication/replica_wait.hpp"
+#include "client/engine/requests/child_request.hpp"
 
 #include <valkeyxx/target.hpp>
 
 namespace valkeyxx::clients {
 
-class confirmed_call final : public substitute, private replica_wait::owner {
+class confirmed_call final : public substitute, private child_request::parent, private replica_wait::owner {
   public:
     /// @param to  nullptr: the keys of the command decide
     confirmed_call(engine& e, request& whole, const target* to);
-    ~confirmed_call() override;
 
     void start() override;
     void give_up(giving_up why) noexcept override;
@@ -25,19 +23,18 @@ class confirmed_call final : public substitute, private replica_wait::owner {
     [[nodiscard]] connection* awaited() const noexcept override;
 
   private:
-    class write;
-
     void send() noexcept;
-    void replied(reply_view reply) noexcept;
+    void replied(child_request& write, reply_view reply) noexcept override;
+    void failed(child_request& write, error why) noexcept override;
+    [[nodiscard]] void* started() const noexcept override { return whole_.started(); }
     void replicas_counted() noexcept override;
-    void failed(error why) noexcept;
     void end(const error* why) noexcept;
 
     engine& engine_;
     request& whole_;
     command_facts facts_;  // of the whole request, before it had a substitute
     std::optional<target> to_;
-    std::unique_ptr<write> write_;
+    child_request write_{engine_, *this};
     replica_wait wait_;
     value reply_;
     int repeats_ = 0;  // since the connection was lost during WAIT, or the primary was replaced

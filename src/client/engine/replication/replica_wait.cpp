@@ -24,38 +24,20 @@ error connection_of_write_ended() noexcept {
 
 }  // namespace
 
-// What the call has at one node. It is also the request of its WAIT.
-class replica_wait::link final : public request {
-  public:
+// What the call has at one node.
+struct replica_wait::link {
     link(replica_wait& of, routing::node_id at, connection_lease& own)
-        : request{of.engine_, true}, node{at}, lease{own}, of_{of} {}
-
-    void send(std::string command, io::time_point until) noexcept {
-        command_ = std::move(command);
-        prepare(of_.engine_);
-        set_command(command_, {.info = &info_of(command_id::wait)});
-        set_deadline(until);
-        follow_up(write_number);
-        pin(node);
-        run_on(of_);
-        uncounted = false;
-        lease.in_wait = true;
-        of_.engine_.submit(*this);
-    }
-    void on_reply(reply_view reply) noexcept override { of_.counted(*this, reply); }
-    void on_error(error why) noexcept override { of_.counted(*this, std::move(why)); }
+        : node{at}, lease{own}, wait{of.engine_, of, of.links_.size()} {}
 
     routing::node_id node;
     connection_lease& lease;
+    child_request wait;
+    std::string command;  // of `wait`
     std::optional<error> problem;
     std::int64_t found = std::numeric_limits<std::int64_t>::max();  // the lowest count
     std::uint64_t write_number = 0;
     bool of_session = false;  // the connection is not ours
     bool uncounted = false;   // there are writes that no WAIT follows yet
-
-  private:
-    replica_wait& of_;
-    std::string command_;
 };
 
 replica_wait::replica_wait(engine& e, owner& who, int replicas, bool own_clock) noexcept
@@ -131,10 +113,15 @@ void replica_wait::ask(link& at) noexcept try {
     const auto limit = left - std::min(left / 4, longest_way);
     const std::string replicas = std::to_string(replicas_);
     const std::string time = std::to_string(std::max<std::int64_t>(limit.count(), 1));  // 0 would be without end
-    std::string command;
-    resp::append_command(command, std::array<std::string_view, 3>{"WAIT", replicas, time});
+    at.command.clear();
+    resp::append_command(at.command, std::array<std::string_view, 3>{"WAIT", replicas, time});
     if (!own_clock_) engine_.timers().add(*this, deadline_);
-    at.send(std::move(command), deadline_);
+    at.wait.follow_up(at.write_number, deadline_, *this);
+    at.wait.set_command(at.command, {.info = &info_of(command_id::wait)});
+    at.wait.pin(at.node);
+    at.uncounted = false;
+    at.lease.in_wait = true;
+    engine_.submit(at.wait);
 } catch (const std::bad_alloc&) {
     at.problem = base::no_memory(executed::yes);
     at.uncounted = false;
@@ -146,7 +133,7 @@ void replica_wait::counted(link& at, const result<reply_view>& answer) noexcept 
     if (!answer) {
         at.problem = answer.error();
         at.uncounted = false;
-    } else if (found < replicas_ && at.deadline() < deadline_) {  // there is more time than it was given
+    } else if (found < replicas_ && at.wait.deadline() < deadline_) {  // there is more time than it was given
         at.uncounted = true;
     } else {
         at.found = std::min(at.found, found);
@@ -162,9 +149,7 @@ void replica_wait::all_written() noexcept {
 void replica_wait::give_up(giving_up why) noexcept {
     ++depth_;
     // NOLINTNEXTLINE(modernize-loop-convert): as in ask_nodes()
-    for (std::size_t i = 0; i < links_.size(); ++i) {
-        if (links_[i]->lease.in_wait) engine_.give_up(*links_[i], why);
-    }
+    for (std::size_t i = 0; i < links_.size(); ++i) links_[i]->wait.give_up(why);
     --depth_;
     end_if_over();
 }

@@ -11,17 +11,18 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <utility>
 #include <vector>
 
-#include "client/connection/request.hpp"
 #include "client/connection/timer_queue.hpp"
 #include "client/engine/exclusive/call_leases.hpp"
+#include "client/engine/requests/child_request.hpp"
 
 #include <valkeyxx/result.hpp>
 
 namespace valkeyxx::clients {
 
-class replica_wait final : public call_leases, private timed {
+class replica_wait final : public call_leases, private child_request::parent, private timed {
   public:
     class owner {
       public:
@@ -65,12 +66,14 @@ class replica_wait final : public call_leases, private timed {
     [[nodiscard]] bool may_succeed_again() const noexcept;
 
   private:
-    class link;
+    struct link;
 
     [[nodiscard]] link* find(routing::node_id node) const noexcept;
     void ask_nodes(bool also_busy) noexcept;
     void ask(link& at) noexcept;
     void counted(link& at, const result<reply_view>& answer) noexcept;
+    void replied(child_request& wait, reply_view reply) noexcept override { counted(*links_[wait.index()], reply); }
+    void failed(child_request& wait, error why) noexcept override { counted(*links_[wait.index()], std::move(why)); }
     void end_if_over() noexcept;
     void return_connections() noexcept;
     void on_due(io::time_point /*now*/) noexcept override { give_up(giving_up::expired); }

@@ -43,10 +43,12 @@ void internal_query::ask(io::time_point deadline) noexcept {
     prepare(owner());
     set_command(what_.bytes, what_.facts);
     set_lease_reason(what_.lease);
+    if (what_.for_primary) insist_on_primary();
     set_deadline(deadline);
     // Queries on exclusive connections may last as long as a command that blocks. And while a node hangs, there is a
-    // query to it nearly all the time: callers look out for the reply to every second one only.
-    awaited_ = what_.lease == routing::lease_reason::none && !std::exchange(in_vain_, false);
+    // query to it nearly all the time: callers look out for the reply to every second one only. Nothing
+    // depends on the time of a reply for_primary().
+    awaited_ = what_.lease == routing::lease_reason::none && !what_.for_primary && !std::exchange(in_vain_, false);
     if (awaited_) owner().dispatcher().expect_answer();
     owner().dispatcher().ask(*this);
 }

@@ -24,9 +24,14 @@ class internal_query final : public request {
         std::string bytes;
         command_facts facts;
         routing::lease_reason lease = routing::lease_reason::none;
+        bool for_primary = false;
     };
     /// For a command whose arguments do not matter to the client: its RESP bytes and its ID.
     static command plain(std::string bytes, command_id what) { return {std::move(bytes), {.info = &info_of(what)}}; }
+    /// The same for a read that follows a REDIRECT, although the node would answer it as a replica.
+    static command for_primary(std::string bytes, command_id what) {
+        return {.bytes = std::move(bytes), .facts = {.info = &info_of(what)}, .for_primary = true};
+    }
     /// CLIENT LIST or CLIENT KILL for one connection of the node, by the ID that the node gave it. Sent on an exclusive
     /// connection, since the shared one may be the silent one.
     static command about_connection(command_id what, std::int64_t client);

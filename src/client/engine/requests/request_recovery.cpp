@@ -13,6 +13,7 @@
 #include "resp/server_error.hpp"
 #include "routing/request_text.hpp"
 #include "routing/retry/needed_version.hpp"
+#include "routing/retry/primary_question.hpp"
 #include "routing/retry/program_error.hpp"
 
 #include <valkeyxx/slot.hpp>
@@ -35,6 +36,10 @@ error error_of_refused_part(const request& r, std::string_view text) {
 }
 
 }  // namespace
+
+// The answer to the question does not matter: the router learns from the REDIRECT, and the next refusal asks again.
+request_recovery::request_recovery(engine& e)
+    : engine_{e}, late_writes_{e}, primary_question_{e, routing::no_node, {}, [](const result<reply_view>&) {}} {}
 
 void request_recovery::track(request& r, connection& on, std::uint64_t position) noexcept {
     r.trace.began = engine_.time_of_call(r);  // a part of a pipeline knows better
@@ -76,7 +81,10 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
     said.of_read = r.facts().info->has(command_flags::readonly) && !r.wants(demand::primary) &&
                    r.route.session == nullptr && !r.own().bounded();
     if (engine_.layout() == detail::layout::one_server) {
-        primary_question_.refused(r, text);
+        if (routing::is_script_at_replica(r.facts(), text) && !primary_question_.under_way()) {
+            primary_question_.ask(internal_query::for_primary(routing::primary_question(r.bytes()), command_id::exists),
+                                  engine_.default_deadline());
+        }
         // A script may have run before one of its writes was refused, but the server is a replica all the same.
         const bool in_script =
             routing::read_program_error(text, slot_count, true).kind == routing::rejection::read_only;
@@ -155,7 +163,7 @@ void request_recovery::blocked_in_vain(request& r, reply_view reply) noexcept {
 
 void request_recovery::unreadable(request& r, const error& why) noexcept {
     // Also if it only reads: the error is about what it has found before the earlier commands.
-    if (r.order.caller != nullptr && r.order.caller->waiting != 0) engine_.order().fail_overtaken(r);
+    if (r.has_waiting_siblings()) engine_.order().fail_overtaken(r);
     engine_.fail(r, why, why == errc::out_of_memory ? executed::yes : executed::unknown);
 }
 
@@ -190,7 +198,7 @@ void request_recovery::lost(std::span<const casualty> all, const connection_end&
     if (avoids_repeats) {
         // Before one of them waits for a retry itself.
         for (const casualty& c : all) {
-            const bool waited_for = c.sent && c.who->order.caller != nullptr && c.who->order.caller->waiting != 0;
+            const bool waited_for = c.sent && c.who->has_waiting_siblings();
             if (waited_for && !c.who->facts().info->has(command_flags::readonly))
                 engine_.order().fail_overtaken(*c.who);
         }

@@ -9,14 +9,14 @@
 
 #include "client/connection/connection_events.hpp"
 #include "client/engine/order/late_writes.hpp"
-#include "client/engine/requests/primary_question.hpp"
+#include "client/engine/requests/internal_query.hpp"
 #include "routing/retry/repeat_rule.hpp"
 
 namespace valkeyxx::clients {
 
 class request_recovery final : public request_events {
   public:
-    explicit request_recovery(engine& e) noexcept : engine_{e}, late_writes_{e}, primary_question_{e} {}
+    explicit request_recovery(engine& e);
 
     void track(request& r, connection& on, std::uint64_t position) noexcept override;
     void rejected(request& r, std::string_view text) noexcept override;
@@ -46,7 +46,7 @@ class request_recovery final : public request_events {
 
     engine& engine_;
     late_writes late_writes_;
-    primary_question primary_question_;
+    internal_query primary_question_;  // see routing/retry/primary_question.hpp
 };
 
 }  // namespace valkeyxx::clients

@@ -1,4 +1,6 @@
-#include "client/engine/fanout/plain_parts.hpp"
+// Sends the parts of a command that was split by slot as plain requests, and takes their replies: see request.hpp.
+// Their bytes are those of a routing::split_command.
+#include "client/engine/fanout/scatter.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -7,14 +9,15 @@
 #include <string_view>
 
 #include "client/connection/plain_io.hpp"
-#include "client/engine/fanout/scatter_part.hpp"
 
 namespace valkeyxx::clients {
 
+namespace {
+
 // For plain_writer::write(). The parts keep the number of the whole command.
-class plain_parts::cursor {
+class part_cursor {
   public:
-    explicit cursor(std::span<scatter_part> rest) noexcept : at_{rest.begin()}, end_{rest.end()} {}
+    explicit part_cursor(std::span<child_request> rest) noexcept : at_{rest.begin()}, end_{rest.end()} {}
 
     [[nodiscard]] bool is_plain() const noexcept { return at_ != end_; }
     [[nodiscard]] request* owner() const noexcept { return &*at_; }
@@ -25,25 +28,23 @@ class plain_parts::cursor {
         at_->move_to(request::place::plain);
         ++at_;
     }
-    [[nodiscard]] std::span<scatter_part> rest() const noexcept { return {at_, end_}; }
+    [[nodiscard]] std::span<child_request> rest() const noexcept { return {at_, end_}; }
 
   private:
-    std::span<scatter_part>::iterator at_;
-    std::span<scatter_part>::iterator end_;
+    std::span<child_request>::iterator at_;
+    std::span<child_request>::iterator end_;
 };
 
-std::span<scatter_part> plain_parts::parts() const noexcept {
-    return {parts_, size_};
-}
+}  // namespace
 
-void plain_parts::start(std::span<scatter_part> all) noexcept {
-    parts_ = all.data();
-    size_ = all.size();
+void scatter::start_plain() noexcept {
+    plain_ = parts();
     if (engine_.report().wants_commands()) began_ = io::clock::now();
-    for (auto rest = write(all); !rest.empty(); rest = write(rest.subspan(1))) engine_.submit(rest.front());
+    for (auto rest = write_plain(plain_); !rest.empty(); rest = write_plain(rest.subspan(1)))
+        engine_.submit(rest.front());
 }
 
-std::span<scatter_part> plain_parts::write(std::span<scatter_part> rest) const noexcept {
+std::span<child_request> scatter::write_plain(std::span<child_request> rest) const noexcept {
     if (rest.empty()) return rest;
     const request& first = rest.front();  // the others differ only in their keys
     if (!first.route.demands.empty() || !detail::is_plain(first.facts(), {})) return rest;
@@ -52,23 +53,26 @@ std::span<scatter_part> plain_parts::write(std::span<scatter_part> rest) const n
     const plain_writer::run all{.kind = protocol::entry_kind::plain_part,
                                 .commands = rest.size(),
                                 .bytes = static_cast<std::size_t>(last.data() - first.bytes().data()) + last.size()};
-    return engine_.writer().write(cursor{rest}, all).rest();
+    return engine_.writer().write(part_cursor{rest}, all).rest();
 }
 
 // A thread reads one connection after the other, as for a pipeline. The event loop reads all. It takes over for a
 // tracked part, and before the deadline, so that only the parts of a slow node time out.
-connection* plain_parts::awaited() const noexcept {
+connection* scatter::awaited() const noexcept {
     constexpr std::chrono::milliseconds least_time_left{50};  // several times as long as a direct read may block
-    const std::span<scatter_part> rest = parts().subspan(first_open_);
-    const auto next = std::ranges::find_if(rest, &scatter_part::under_way);
+    const std::span<child_request> rest = plain_.subspan(first_open_);
+    const auto next = std::ranges::find_if(rest, &child_request::under_way);
     first_open_ += static_cast<std::size_t>(next - rest.begin());
     if (next == rest.end() || next->where() != request::place::plain) return nullptr;
     return next->deadline() - io::clock::now() >= least_time_left ? next->wire.on : nullptr;
 }
 
-request::taken plain_parts::take_replies(const unread_replies& offered) const noexcept {
-    const std::span<scatter_part> own = parts();
-    if (own.front().has_waiting_siblings()) return {};  // then a reply can mean more: see on_reply()
+// The connection still has the entries of these parts when the whole command ends, so that end must not use it. It
+// would only do so for confirmed or exactly-once writes, read_own_writes, cached reads, or siblings that wait for a
+// retry. In all these cases, the parts are tracked before they get their replies.
+request::taken scatter::take_replies(const unread_replies& offered) noexcept {
+    const std::span<child_request> own = plain_;
+    if (own.front().has_waiting_siblings()) return {};  // then a reply can mean more: see replied()
     std::string_view rest = offered.bytes;
     resp::decoder::short_reply reply;
     request::taken done;
@@ -76,9 +80,9 @@ request::taken plain_parts::take_replies(const unread_replies& offered) const no
         if (entry.kind() != protocol::entry_kind::plain_part || !is_among(own, entry.owner)) break;
         const std::size_t size = offered.decoder.parse_short(rest, reply);
         if (size == 0) break;
-        auto& answered = static_cast<scatter_part&>(*entry.owner);
+        auto& answered = static_cast<child_request&>(*entry.owner);
         answered.move_to(request::place::nowhere);
-        answered.keep({rest.data(), reply.data()});
+        keep(answered.index(), {rest.data(), reply.data()});
         rest.remove_prefix(size);
         ++done.replies;
     }
@@ -87,11 +91,12 @@ request::taken plain_parts::take_replies(const unread_replies& offered) const no
     done.request_bytes = offered.request_bytes(offered.due.front().owner->bytes().size(), done.replies);
     if (engine_.report().wants_commands()) report_answered(offered, done.replies);
     engine_.features().answered(offered, done.replies);
+    if (open_.some_done(done.replies)) finish();
     return done;
 }
 
 // They are reported together, unless each has had its start.
-void plain_parts::report_answered(const unread_replies& offered, std::size_t count) const noexcept {
+void scatter::report_answered(const unread_replies& offered, std::size_t count) const noexcept {
     const auto took = io::clock::now() - began_;
     const std::size_t together = engine_.report().wants_starts() ? 1 : count;
     for (std::size_t i = 0; i < count; i += together) {
