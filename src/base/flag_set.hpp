@@ -14,6 +14,7 @@ class flag_set {
 
     constexpr void add(Flag f) noexcept { bits_ |= bit(f); }
     constexpr void remove(Flag f) noexcept { bits_ &= static_cast<bits>(~bit(f)); }
+    constexpr void set(Flag f, bool present) noexcept { present ? add(f) : remove(f); }
     constexpr void keep_only(Flag f) noexcept { bits_ &= bit(f); }
     /// Removes the flag. Returns whether it was there.
     constexpr bool take(Flag f) noexcept {

@@ -8,6 +8,7 @@
 #include "checks.hpp"
 #include "client/discovery/server_kinds.hpp"
 #include "client/engine/engine.hpp"
+#include "client/engine/nodes/all_connections.hpp"
 #include "client/engine/pipeline/batch.hpp"
 #include "client/engine/requests/async_request.hpp"
 #include "client/engine/requests/transaction.hpp"
@@ -272,7 +273,7 @@ stats driven_client::statistics() const {
 
 std::vector<node_stats> driven_client::node_statistics() const {
     const std::unique_lock lock{engine_->mutex()};
-    return engine_->nodes().statistics();
+    return clients::statistics_by_node(*engine_);
 }
 
 void driven_client::check_limits() const {

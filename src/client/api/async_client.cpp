@@ -14,6 +14,7 @@
 #include "client/api/lanes/pipeline_split.hpp"
 #include "client/api/lanes/split_call.hpp"
 #include "client/api/usability.hpp"
+#include "client/engine/nodes/all_connections.hpp"
 #include "client/engine/pipeline/batch.hpp"
 #include "client/engine/pipeline/result_writer.hpp"
 
@@ -294,7 +295,7 @@ void async_client::refresh_topology() {
 void async_client::disconnect() {
     for (const auto& lane : state_->lanes) {
         const clients::engine::call_scope locked{*lane};
-        lane->nodes().disconnect();
+        clients::disconnect_all(*lane);
     }
 }
 

@@ -6,6 +6,7 @@
 #include "base/later.hpp"
 #include "client/api/client_state.hpp"
 #include "client/api/usability.hpp"
+#include "client/engine/nodes/all_connections.hpp"
 #include "client/engine/pipeline/result_writer.hpp"
 #include "client/engine/turns/pause.hpp"
 #include "io/event.hpp"
@@ -86,7 +87,7 @@ stats client::statistics() const {
 
 std::vector<node_stats> client::node_statistics() const {
     const std::lock_guard lock{state_->engine->mutex()};
-    return state_->engine->nodes().statistics();
+    return clients::statistics_by_node(*state_->engine);
 }
 
 cache_stats client::cache_statistics() const {
@@ -121,7 +122,7 @@ void client::refresh_topology() {
 
 void client::disconnect() {
     const clients::engine::turn turn{*state_->engine};
-    state_->engine->nodes().disconnect();
+    clients::disconnect_all(*state_->engine);
 }
 
 std::chrono::milliseconds client::command_timeout() const {

@@ -85,6 +85,8 @@ class node_events {
     virtual void recovered(const connection& c) = 0;
     /// The connection is ready, and the server has reported that it is a replica.
     virtual void at_replica(const connection& c) noexcept = 0;
+    /// A large reply arrives, so other calls may need exclusive connections.
+    virtual void large_reply(const connection& c) noexcept = 0;
     /// The server has sent a push message.
     virtual void pushed(const connection& c, reply_view push) = 0;
 
@@ -110,8 +112,6 @@ class exclusive_events {
     /// An exclusive connection has no more work, or was lost.
     virtual void idle(connection& c) noexcept = 0;
     virtual void lost(connection& c) noexcept = 0;
-    /// A large reply arrives on a connection, so other calls may need exclusive ones.
-    virtual void large_reply(const connection& c) noexcept = 0;
     /// An attempt to connect to the node has ended, successfully or not.
     virtual void connect_over(routing::node_id node) noexcept = 0;
     /// Whether requests wait for an exclusive connection to the node, and there is none whose end would notify them.

@@ -287,7 +287,7 @@ bool connection::parse() noexcept try {
             if (incomplete && in_.long_text_has_begun() && !begin_text()) return false;
             if (incomplete || in_.skips()) {
                 if (latency_.is_answered(mux_.front())) end_measurement();
-                if (receives_large_reply()) context_.exclusive_listener().large_reply(*this);
+                if (receives_large_reply()) context_.node_listener().large_reply(*this);
                 if (liveness_.heard_part(in_.last_read())) pushes_.tell_life();
                 return true;
             }

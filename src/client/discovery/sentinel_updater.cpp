@@ -406,7 +406,8 @@ void sentinel_updater::hold(std::uint64_t round, io::time_point until) {
     if (primary == routing::no_node) return;
     if (held_ != primary) {
         end_hold();
-        engine_.nodes().hold(primary);
+        engine_.nodes().connection_to(primary).park();
+        engine_.exclusive().hold(primary);
         held_ = primary;
         engine_.timers().add(limit_, until);
     } else if (until == io::time_point::max() || limit_.due() <= io::clock::now()) {
@@ -418,7 +419,9 @@ void sentinel_updater::end_hold() {
     timer_queue::remove(limit_);
     announcers_.clear();
     const auto held = std::exchange(held_, routing::no_node);
-    if (held != routing::no_node && !stopped_) engine_.nodes().release(held);
+    if (held == routing::no_node || stopped_) return;
+    engine_.nodes().connection_to(held).unpark();
+    engine_.exclusive().release();
 }
 
 void sentinel_updater::stop() noexcept {

@@ -12,10 +12,28 @@
 #include <valkeyxx/observer.hpp>
 
 namespace valkeyxx::clients {
+namespace {
+
+routing::retry_policy retry_policy_of(const config& c, detail::layout servers) noexcept {
+    return {.max_redirects = c.max_redirects,
+            .max_retries = c.max_retries,
+            .first_delay = c.retry_delay,
+            .max_delay = c.max_retry_delay,
+            .max_slow_delay = c.max_retry_delay * 5 / 2,
+            .retries = c.retries,
+            .pauses = c.pauses,
+            .pause_before = c.pause_before ? &c.pause_before : nullptr,
+            .reads = c.reads,
+            .one_server = servers != detail::layout::cluster,
+            .follow_redirect = servers == detail::layout::one_server};
+}
+
+}  // namespace
 
 engine::engine(io::context& loop, config settings, detail::server_kind servers, drive how, std::uint64_t seed)
     : connection_context{loop, std::move(settings), servers.layout, how, seed},
       times_{this->settings().command_timeout, report().wants_commands()},
+      policy_{retry_policy_of(this->settings(), servers.layout)},
       limits_{*this, client_limit()},
       order_{dispatcher_,
              router(),
@@ -24,7 +42,6 @@ engine::engine(io::context& loop, config settings, detail::server_kind servers, 
               .at_least_once = this->settings().repeat == repeat_policy::at_least_once,
               .recheck = this->settings().retry_delay}},
       topology_{*this, servers} {
-    preparer_.review_client();
     weak_->there = this;
 }
 
@@ -47,6 +64,12 @@ io::time_point engine::deadline_of(const detail::call_options& own, io::time_poi
     return own.has_limit() ? base::later(begin, own.within()) : begin + settings().command_timeout;
 }
 
+routing::retry_policy engine::policy_for(const request& r) const noexcept {
+    routing::retry_policy policy = policy_;
+    if (r.facts().own_retries) policy.retries = static_cast<retry_on>(r.facts().retries);
+    return policy;
+}
+
 void engine::submit_tracked(request& r) noexcept try {
     if (limits_.has_room(1, r.bytes().size()) || limits_.admits(r)) dispatcher_.start(r);
 } catch (const std::bad_alloc&) {
@@ -66,6 +89,13 @@ void engine::refuse_as_is(request& r, error why) noexcept {
     retire_substitute(r);
     if (report().wants_commands()) report().refused(r, why);
     r.on_error(std::move(why));
+}
+
+bool engine::refuse_argument(request& r, std::string why) {
+    r.route.session = nullptr;  // the request has not started there
+    r.route.attempt.reset({});
+    fail(r, error{errc::invalid_argument, std::move(why)}, executed::no);
+    return false;
 }
 
 void engine::fail(request& r, const error& why, executed ran) noexcept {
@@ -116,7 +146,7 @@ void engine::tell_end(request& r, const error* why) noexcept {
     // A write that has failed does not count: its caller expects nothing of it.
     const bool has_run = why == nullptr && r.where() == request::place::in_flight;
     if (r.at_end.take(on_end::tell_write) && has_run && !r.wire.on->reading()) {
-        writes_.written(r, *r.wire.on);
+        if (writes_.written(r, *r.wire.on)) apart_.review();
         if (replica_wait* const wait = confirmation_of(r)) wait->written(r, *r.wire.on);
     }
     if (r.at_end.take(on_end::tell_own_write)) reads_.write_ended(r, why);
@@ -161,6 +191,7 @@ void engine::close() noexcept {
     if (subscriptions_) subscriptions_->close(why);  // before their connections fail, which they would replace
     nodes_.fail_all(why);
     order_.drop_barriers();
+    apart_.close(why);
     exclusive_.close(why);
     turns_.stop();
     nodes_.clear();

@@ -11,6 +11,7 @@
 #include <memory>
 #include <mutex>
 #include <new>
+#include <string>
 #include <utility>
 
 #include "client/connection/connection.hpp"
@@ -54,6 +55,13 @@ struct weak_engine {
     std::atomic<engine*> there = nullptr;  // may only be used while `mutex` is locked
 };
 
+/// What can keep all requests of a client from being plain.
+enum class tracking : std::uint8_t {
+    named_replica = 1,  ///< see routing::router::only_reader()
+    wait = 2,           ///< the client has sent WAIT: see write_tracker
+    apart = 4,          ///< each request has to pass apart_calls::admits() and send()
+};
+
 class engine final : public connection_context {
   public:
     /// @param seed  for all random choices; 0: a different one each time
@@ -80,6 +88,10 @@ class engine final : public connection_context {
     [[nodiscard]] const call_clock& times() const noexcept { return times_; }
     /// For a command with these options that starts at `begin`.
     [[nodiscard]] io::time_point deadline_of(const detail::call_options& own, io::time_point begin) const noexcept;
+
+    /// The policy for retries: of the client, and of a command, which may have its own.
+    [[nodiscard]] const routing::retry_policy& policy() const noexcept { return policy_; }
+    [[nodiscard]] routing::retry_policy policy_for(const request& r) const noexcept;
 
     // All functions below require the lock.
 
@@ -116,6 +128,8 @@ class engine final : public connection_context {
     void submit(request& r) noexcept {
         if (!r.may_be_plain() || !writer_.write(r)) submit_tracked(r);
     }
+    /// While this is not empty, no request is plain.
+    [[nodiscard]] base::flag_set<tracking>& tracks_all_for() noexcept { return tracks_all_for_; }
     /// For a command that starts now.
     [[nodiscard]] io::time_point default_deadline() {
         called(io::clock::now());
@@ -137,6 +151,8 @@ class engine final : public connection_context {
     void refuse_as_is(request& r, error why) noexcept;
     /// Fails a request that has started, and is in no queue.
     void fail(request& r, const error& why, executed ran) noexcept;
+    /// The same with `invalid_argument`, while it is prepared. Returns false.
+    bool refuse_argument(request& r, std::string why);
     /// Ends a request in progress, wherever it is.
     void give_up(request& r, giving_up why) noexcept { give_up_request(*this, r, why); }
     void expire(request& r) noexcept { give_up(r, giving_up::expired); }
@@ -198,6 +214,8 @@ class engine final : public connection_context {
     void end_turn(std::unique_lock<std::mutex>& lock) noexcept override { turns_.end_turn(lock); }
 
     call_clock times_;
+    const routing::retry_policy policy_;
+    base::flag_set<tracking> tracks_all_for_;
     request_limits limits_;
     request_preparer preparer_{*this};
     cache_front cached_{*this};

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "client/engine/engine.hpp"
+#include "client/engine/nodes/all_connections.hpp"
 
 namespace valkeyxx {
 
@@ -33,7 +34,7 @@ bool monitor::alive() const {
 }
 
 std::vector<node_stats> monitor::nodes() const {
-    return asked(of_, [](clients::engine& e) { return e.nodes().statistics(); });
+    return asked(of_, [](clients::engine& e) { return clients::statistics_by_node(e); });
 }
 
 stats monitor::statistics() const {

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/brief_error.hpp"
+
 namespace valkeyxx::routing {
 
 void wait_ledger::record::replace(writes before, writes after) noexcept {
@@ -69,6 +71,32 @@ auto wait_ledger::doubt_at(node_id node, ticket begun, bool own_exclusive) const
 void wait_ledger::reported(node_id node) noexcept {
     nodes_[node].replace(writes::open, writes::reported);
     any_reported_ = true;
+}
+
+std::optional<error> error_for(wait_ledger::doubt why) noexcept {
+    using doubt = wait_ledger::doubt;
+    switch (why) {
+        case doubt::none:
+            break;
+        case doubt::reconnected:
+            return base::brief_error(errc::connection_lost,
+                                     "it only counts for writes on its own connection, but the connection of earlier "
+                                     "writes has ended: write again, or use confirmed_by() on the write");
+        case doubt::other_connection:
+            return base::brief_error(errc::connection_lost,
+                                     "it only counts for writes on its own connection, but the last write ran on an "
+                                     "exclusive one (a session, a blocking command): use confirmed_by() on the write");
+        case doubt::apart:
+            return base::brief_error(
+                errc::connection_lost,
+                "a write ran apart, or during a large transfer, and its connection has ended or is in "
+                "use: write again, or use confirmed_by() on the write");
+        case doubt::retried:
+            return base::brief_error(errc::connection_lost,
+                                     "it only counts for writes before it on its own connection, but a write was "
+                                     "redirected or is retried: send it again, or use confirmed_by() on the write");
+    }
+    return std::nullopt;
 }
 
 }  // namespace valkeyxx::routing

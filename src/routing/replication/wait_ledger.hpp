@@ -10,9 +10,12 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "routing/node_id.hpp"
+
+#include <valkeyxx/error.hpp>
 
 namespace valkeyxx::routing {
 
@@ -97,5 +100,8 @@ class wait_ledger {
     ticket now_ = 0;
     bool any_reported_ = false;
 };
+
+/// The error of a WAIT whose count would mislead; nullopt for `none`.
+[[nodiscard]] std::optional<error> error_for(wait_ledger::doubt why) noexcept;
 
 }  // namespace valkeyxx::routing

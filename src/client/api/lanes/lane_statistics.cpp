@@ -9,6 +9,7 @@
 #include "base/node_condition.hpp"
 #include "base/read_counts.hpp"
 #include "client/engine/engine.hpp"
+#include "client/engine/nodes/all_connections.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -81,7 +82,7 @@ std::vector<node_stats> node_statistics_of(lanes_of_client lanes) {
     std::vector<node_stats> all;
     std::unordered_map<endpoint, std::size_t> places;
     look_at_each(lanes, [&](engine& e) {
-        for (node_stats& one : e.nodes().statistics()) {
+        for (node_stats& one : statistics_by_node(e)) {
             const auto [place, is_new] = places.emplace(one.node, all.size());
             if (is_new) {
                 all.push_back(std::move(one));

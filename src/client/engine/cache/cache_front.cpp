@@ -70,7 +70,7 @@ bool cache_front::answers_request(request& r) {
                                     : "its reply cannot be cached: the command changes its keys, or its reply "
                                       "depends on more than their values";
         r.route.substitute.reset();
-        engine_.preparer().refuse_argument(r, why);
+        engine_.refuse_argument(r, why);
         return true;
     }
     const bool may_be_shared = r.terms().prefers_shared || r.has_free_choice();
@@ -207,15 +207,14 @@ void cache_front::owners_changed() {
 }
 
 // The configuration does not tell whether the clients of a shared cache use the same cluster or service. The nodes do.
-void cache_front::check_shared_cache() {
-    if (engine_.layout() == detail::layout::one_server) return;
+void cache_front::check_shared_cache(const shard_map& topology) {
     std::set<std::string> names;
     // Both, since sentinels do not know run IDs at first, and these change with each restart.
     const auto add = [&names](const node_info& node) {
         if (!node.id.empty()) names.insert(node.id);
         names.insert(node.address.text());
     };
-    for (const shard_info& shard : engine_.topology().current()->shards()) {
+    for (const shard_info& shard : topology.shards()) {
         add(shard.primary);
         std::for_each(shard.replicas.begin(), shard.replicas.end(), add);
     }
@@ -259,11 +258,11 @@ void cache_front::probed(const connection& c, std::uint16_t slot, io::time_point
             break;
         case features::slot_status::slot_leaves:
             engine_.cache()->overwrite_slot(slot);
-            engine_.topology().want(c.node());
+            engine_.updater().want(io::clock::now(), c.node());
             break;
         case features::slot_status::cut_off:
             engine_.cache()->flush(c.node());
-            engine_.topology().want(routing::no_node);
+            engine_.updater().want(io::clock::now());
             return;
     }
     engine_.cache()->confirmed(c.node(), asked);

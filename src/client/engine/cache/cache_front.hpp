@@ -71,7 +71,7 @@ class cache_front final : public cache_events {
     [[nodiscard]] bool may_keep(routing::node_id node, std::uint16_t slot) const noexcept override;
     /// The topology has changed. Both require a cache.
     void owners_changed();
-    void check_shared_cache();
+    void check_shared_cache(const shard_map& topology);
     void close(const error& why) noexcept;
 
     /// Remove everything, the replies that depend on a key, or the reply to a command.

@@ -117,7 +117,7 @@ bool take_effect_once(engine& e, request& r) {
                                                      : substitute_command(e, r, named, asked_for);
     }
     if (why == nullptr) return true;
-    if (asked_for) return e.preparer().refuse_argument(r, std::string{"it cannot take effect exactly once: "} + why);
+    if (asked_for) return e.refuse_argument(r, std::string{"it cannot take effect exactly once: "} + why);
     if (deserves_warning(e, r)) e.once().tell_unsupported(r, why);
     return true;
 }
@@ -126,7 +126,7 @@ void submit_together(engine& e, request& r, std::span<const once_member> command
                      std::vector<request*> observed) noexcept {
     try {
         // Then the group can be sent again.
-        const bool waits_for_memory = (e.dispatcher().policy_for(r).retries & retry_on::resources) != retry_on::nothing;
+        const bool waits_for_memory = (e.policy_for(r).retries & retry_on::resources) != retry_on::nothing;
         substitute_once(e, r, waits_for_memory ? once_form::with_memory : once_form::several, commands,
                         std::move(observed));
     } catch (const std::bad_alloc&) {

@@ -30,8 +30,8 @@ bool has_large_requests(const connection& c) noexcept {
 void apart_calls::review() noexcept {
     std::erase_if(transfers_, [this](const transfer& t) { return !lasts(t); });
     if (transfers_.empty() && std::exchange(runs_loop_, false)) engine_.dispatcher().answer_is_over();
-    const bool needed = has_transfers() || !on_exclusive_.empty() || !held_.empty() || engine_.writes().awaits_write();
-    if (std::exchange(active_, needed) != needed) engine_.preparer().review_client();
+    active_ = has_transfers() || !on_exclusive_.empty() || !held_.empty() || engine_.writes().awaits_write();
+    engine_.tracks_all_for().set(tracking::apart, active_);
 }
 
 // --- large transfers ---
@@ -41,7 +41,8 @@ void apart_calls::watch(const connection& on, std::uint64_t call) noexcept try {
     const auto is_it = [&on](const transfer& t) { return t.node == on.node() && t.reading == on.reading(); };
     if (std::any_of(transfers_.begin(), transfers_.end(), is_it)) return;
     transfers_.push_back({.node = on.node(), .reading = on.reading(), .call = call});
-    if (!std::exchange(active_, true)) engine_.preparer().review_client();
+    active_ = true;
+    engine_.tracks_all_for().add(tracking::apart);
 } catch (const std::bad_alloc&) {
     // Other calls stay on the shared connection.
 }
@@ -94,7 +95,8 @@ void apart_calls::describe(const command_facts& command, routing::call_traits& c
 
 lease_reason apart_calls::way_of(const routing::call_traits& call) const noexcept {
     // The confirmation of a write needs an exclusive connection, too, for which the call would wait while it has one.
-    return routing::way_of(call, engine_.writes().follows_all() || engine_.settings().min_replicas_acknowledging != 0);
+    return routing::way_of(
+        call, engine_.tracks_all_for().has(tracking::wait) || engine_.settings().min_replicas_acknowledging != 0);
 }
 
 bool apart_calls::send_unusual(request& r, const routing::step& s) {

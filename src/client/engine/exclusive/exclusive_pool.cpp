@@ -177,7 +177,6 @@ void exclusive_pool::start(request& r, std::shared_ptr<connection> on, bool aski
 }
 
 void exclusive_pool::forget(request& r) noexcept {
-    if (apart_calls::holds(r)) return engine_.apart().forget(r);
     node_pool& h = pool_of(r.order.waits_for, r.order.waits_in != 0);
     h.queue.erase(h.queue.iterator_to(r));
 }
@@ -238,10 +237,6 @@ void exclusive_pool::idle(connection& c) noexcept {
         }
     }
     serve_queue(h, c.node(), c.reading());
-}
-
-void exclusive_pool::large_reply(const connection& c) noexcept {
-    engine_.apart().large_reply(c);
 }
 
 void exclusive_pool::on_due(io::time_point now) {
@@ -397,7 +392,6 @@ void exclusive_pool::collect(std::vector<std::shared_ptr<connection>>& into) con
 
 void exclusive_pool::close(const error& why) {
     timer_queue::remove(*this);
-    engine_.apart().close(why);
     for (auto& [place, h] : pools_) {
         while (!h.queue.empty()) {
             request& r = h.queue.front();

@@ -50,7 +50,6 @@ class exclusive_pool final : public exclusive_events, private timed {
 
     void idle(connection& c) noexcept override;
     void lost(connection& c) noexcept override;
-    void large_reply(const connection& c) noexcept override;
     /// If the node does not answer, the queued requests return to the engine like those of a lost connection, and are
     /// retried, possibly on another node.
     void connect_over(routing::node_id node) noexcept override;

@@ -172,8 +172,7 @@ std::optional<topology_need> scatter::needs() const noexcept {
 
 // Writes that have followed ASK, or whose slot has moved since, are at other nodes than the topology says.
 void scatter::begin_wait() {
-    const auto others = engine_.writes().begin_wait();
-    engine_.preparer().review_client();
+    const auto others = engine_.writes().begin_wait(engine_.nodes().all());
     wait_ = engine_.writes().now();
     if (each_ || destinations_.empty()) return;
     for (const routing::node_id node : others) {
@@ -209,7 +208,9 @@ void scatter::add_waits_apart() {
 std::optional<error> scatter::objection_to_wait(const part& p, bool has_reply) const noexcept {
     const destination& to = destinations_[p.index()];
     const write_tracker& writes = engine_.writes();
-    auto why = has_reply ? writes.objection(to.node, *wait_) : writes.objection(to.node);
+    auto why = has_reply ? writes.objection(to.node, *wait_) : std::nullopt;
+    if (!has_reply && engine_.nodes().has_waiting_for(to.node))
+        why = routing::error_for(routing::wait_ledger::doubt::retried);
     if (!why && has_reply) why = writes.objection(p.answered_by(), *wait_);
     const bool has_lost_connection =
         to.counts_on && (p.wire.on != to.counts_on.get() || to.counts_on->generation() != to.generation);

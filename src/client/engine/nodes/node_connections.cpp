@@ -2,7 +2,6 @@
 
 #include "client/engine/engine.hpp"
 #include "io/stream.hpp"
-#include "routing/reads/reader_ranking.hpp"
 
 namespace valkeyxx::clients {
 
@@ -70,68 +69,9 @@ bool node_connections::needed(const connection& c) const noexcept {
                                 : engine_.router().serves(c.node());
 }
 
-std::vector<node_stats> node_connections::statistics() const {
-    if (engine_.inherited()) return {};
-    const auto now = io::clock::now();
-    std::vector<node_stats> all(engine_.router().known_nodes());
-    for (routing::node_id node = 0; node < all.size(); ++node) {
-        node_stats& n = all[node];
-        n.node = engine_.router().at(node);
-        n.role = engine_.is_sentinel(node)           ? node_role::sentinel
-                 : !engine_.router().serves(node)    ? node_role::none
-                 : engine_.router().is_primary(node) ? node_role::primary
-                                                     : node_role::replica;
-        n.queued = engine_.order().retries().count_for(node);
-        const node_tally& counted = engine_.tally(node);
-        n.commands = counted.commands;
-        n.errors = counted.errors;
-        n.reconnects = counted.reconnects;
-        const routing::node_status& status = engine_.router().status(node);
-        n.state = status.state();
-        n.latency = std::chrono::ceil<std::chrono::microseconds>(status.latency());
-        n.in_flight_limit = status.limit().value();
-        n.reads = counted.reads;
-        n.read_share = routing::read_share_of(engine_.router(), node);
-        const auto lag = engine_.router().reads_of(node).progress.recent_lag(now);
-        if (lag && n.role == node_role::replica) n.lag = std::chrono::floor<std::chrono::milliseconds>(*lag);
-    }
-    const auto add = [&all](const connection& c) {
-        node_stats& n = all[c.node()];
-        n.connections += c.ready() ? 1 : 0;
-        n.connecting += c.connecting() ? 1 : 0;
-        n.in_flight += c.in_flight();
-        n.queued += c.queued() + c.limit().waiting().size();
-        n.queued_bytes += c.queued_bytes();
-        n.commands += c.untold_requests();
-        n.suspected = n.suspected || c.suspected();
-    };
-    for (const auto& c : connections_) {
-        if (c) add(*c);
-    }
-    engine_.exclusive().look_at(add, [&all](routing::node_id node, std::size_t line) { all[node].queued += line; });
-    std::vector<connection*> links;
-    if (engine_.subscriptions() != nullptr) engine_.subscriptions()->collect_own_connections(links);
-    for (const connection* const c : links) add(*c);
-    // Omits addresses that other nodes have named, but that the client has never used.
-    std::erase_if(all, [](const node_stats& n) {
-        return n.role == node_role::none && n.connections + n.connecting + n.queued == 0 && n.commands + n.errors == 0;
-    });
-    return all;
-}
-
 void node_connections::try_other_addresses(const request& answered) {
     connection& c = *answered.wire.on;
     if (!io::stream::address_of(c.at())) c.renew();
-}
-
-void node_connections::hold(routing::node_id primary) {
-    connection_to(primary).park();
-    engine_.exclusive().hold(primary);
-}
-
-void node_connections::release(routing::node_id primary) {
-    connection_to(primary).unpark();
-    engine_.exclusive().release();
 }
 
 void node_connections::look_at_tracked() {
@@ -179,25 +119,6 @@ void node_connections::close_if_unneeded(routing::node_id node) {
         c->close();
     } else {
         c->fail(error{errc::connection_lost, "the client does not need the node any more"});
-    }
-}
-
-void node_connections::disconnect() {
-    if (engine_.closed()) return;
-    std::vector<std::shared_ptr<connection>> all;
-    for (const auto& c : connections_) {
-        if (c) all.push_back(c);
-    }
-    engine_.exclusive().collect(all);
-    std::vector<connection*> links;
-    if (engine_.subscriptions() != nullptr) engine_.subscriptions()->collect_own_connections(links);
-    for (connection* const c : links) all.push_back(c->shared_from_this());
-    const error why{errc::connection_lost, "dropped by disconnect()"};
-    for (const auto& c : all) {
-        if (!c->ready() && !c->connecting()) continue;
-        c->fail(why, connection::ended_by::user);
-        // Asks the sentinel again, since its announcements were missed meanwhile.
-        if (!engine_.closed() && engine_.updater().asks(c->node())) engine_.updater().gone(c->node());
     }
 }
 

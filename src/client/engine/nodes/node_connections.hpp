@@ -36,6 +36,8 @@ class node_connections {
     [[nodiscard]] connection* connection_at(std::size_t place) const noexcept {
         return place < connections_.size() ? connections_[place].get() : nullptr;  // no_node is behind all of them
     }
+    /// By place_of(); null: never needed.
+    [[nodiscard]] const std::vector<std::shared_ptr<connection>>& all() const noexcept { return connections_; }
     [[nodiscard]] std::shared_ptr<connection> new_exclusive(routing::node_id node, bool reading);
     /// Creates a connection for messages only. Its user calls forget() before destroying it.
     std::shared_ptr<connection> new_link(routing::node_id node);
@@ -55,12 +57,7 @@ class node_connections {
     [[nodiscard]] std::size_t backlog_of(routing::node_id node) const noexcept;
     /// Whether the topology needs the connection.
     [[nodiscard]] bool needed(const connection& c) const noexcept;
-    /// One entry for each node that is or was in use.
-    [[nodiscard]] std::vector<node_stats> statistics() const;
 
-    /// Commands for this primary wait at its connections until release(), since it may have been replaced.
-    void hold(routing::node_id primary);
-    void release(routing::node_id primary);
     /// The server that has just answered the request is of no use. If its node is known by a host name, the client
     /// reconnects, and tries the other addresses of the name first.
     static void try_other_addresses(const request& answered);
@@ -72,8 +69,6 @@ class node_connections {
     /// Closes the ordinary connection to the node, also one that is being made, unless the topology or the updater
     /// needs it.
     void close_if_unneeded(routing::node_id node);
-    /// Closes all connections, as if the servers had closed them. The client reconnects when it needs one.
-    void disconnect();
     /// The client is closed, so a failing connection can end requests, but start none.
     void fail_all(const error& why) noexcept;
     void clear() noexcept { connections_.clear(); }
@@ -82,7 +77,7 @@ class node_connections {
     connection& new_connection(routing::node_id node, bool reading);
 
     engine& engine_;
-    std::vector<std::shared_ptr<connection>> connections_;  // indexed by place_of(); null: never needed
+    std::vector<std::shared_ptr<connection>> connections_;
 };
 
 }  // namespace valkeyxx::clients

@@ -22,7 +22,7 @@ constexpr std::size_t checks_per_probe = 256;
 }  // namespace
 
 routing::command_traits node_gate::traits_of(const request& r) const noexcept {
-    const routing::retry_policy policy = engine_.dispatcher().policy_for(r);
+    const routing::retry_policy policy = engine_.policy_for(r);
     return {.has_keys = r.facts().route == key_route::slot,
             .writes = r.facts().info->has(command_flags::write),
             .only_reads = r.facts().info->has(command_flags::readonly),
@@ -77,7 +77,7 @@ bool node_gate::is_kept_by_probe(request& r, routing::node_id node, io::time_poi
     routing::node_status& status = engine_.router().status(node);
     const retry_queue& waiting = engine_.order().retries();
     const bool fails = fails_fast(status);
-    const bool is_exhausted = r.route.attempt.is_exhausted(engine_.dispatcher().policy());
+    const bool is_exhausted = r.route.attempt.is_exhausted(engine_.policy());
     const bool at_once = !fails && !waiting.holds_for(node) && !r.route.last_error;
     if (!is_exhausted && !waiting.holds_earlier_for(node, r) && status.may_probe(now, at_once)) {
         if (!at_once) r.route.attempt.has_paused(status.last_pause());
@@ -228,7 +228,7 @@ void node_gate::probe_ended(const request& r, const error* why) noexcept {
     } else if (*why == errc::timed_out || *why == errc::cancelled) {
         status.pause_probes(status.last_pause(), now);
     } else {  // it had no retries left
-        probe_failed(found->second, std::max(status.last_pause(), engine_.dispatcher().policy().first_delay));
+        probe_failed(found->second, std::max(status.last_pause(), engine_.policy().first_delay));
     }
     schedule(found->second, now);
 }
@@ -294,7 +294,7 @@ void node_gate::schedule(node_timer& timer, io::time_point now) noexcept {
     io::time_point next = now + between_looks;
     if (timer.node == no_node) {
         if (!awaited) return;
-        next = now + engine_.dispatcher().policy().max_delay;
+        next = now + engine_.policy().max_delay;
     } else {
         const routing::node_status& status = engine_.router().status(timer.node);
         if (!awaited && status.refuses() == routing::refusal_scope::none && !status.limit().applies()) return;
@@ -334,7 +334,7 @@ void node_gate::on_due(node_timer& timer, io::time_point now) {
 // A failed probe is a retry for all that wait. If these are many, they are checked only after several probes.
 void node_gate::fail_impatient(node_timer& timer) {
     const routing::node_status& status = engine_.router().status(timer.node);
-    const routing::retry_policy& policy = engine_.dispatcher().policy();
+    const routing::retry_policy& policy = engine_.policy();
     const std::size_t failures = timer.unchecked_failures;
     const bool is_due = failures * checks_per_probe >= engine_.order().retries().count_for(timer.node) ||
                         failures * 10 >= static_cast<std::size_t>(policy.max_retries);

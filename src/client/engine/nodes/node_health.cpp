@@ -104,7 +104,7 @@ void node_health::suspected(const connection& c) {
     routing::node_status& status = review(c.node());
     if (c.backlog() != 0 || c.has_listener()) status.used(now);
     connection* const shared = engine_.nodes().shared_connection(c.node(), c.reading());
-    if (shared == &c) engine_.reads().leave(*shared);
+    if (shared == &c && engine_.topology().reads_replicas()) engine_.reads().leave(*shared);
     if (c.reading()) return;
     engine_.router().replace_default_node(c.node());
     seek_successor(c.node());
@@ -157,6 +157,10 @@ bool node_health::answers(routing::node_id node) const noexcept {
 void node_health::shared_ended(const connection& c) noexcept {
     if (c.has_carried_commands() || c.has_listener()) engine_.router().status(c.node()).used(io::clock::now());
     engine_.writes().ended(c);
+}
+
+void node_health::large_reply(const connection& c) noexcept {
+    engine_.apart().large_reply(c);
 }
 
 void node_health::pushed(const connection& c, reply_view push) {

@@ -32,6 +32,7 @@ class node_health final : public node_events {
     [[nodiscard]] bool needed(const connection& c) const noexcept override;
     [[nodiscard]] bool answers(routing::node_id node) const noexcept override;
     void shared_ended(const connection& c) noexcept override;
+    void large_reply(const connection& c) noexcept override;
     void pushed(const connection& c, reply_view push) override;
 
   private:

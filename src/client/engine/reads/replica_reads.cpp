@@ -126,7 +126,7 @@ void replica_reads::route(request& r) {
     if (head != routing::no_node && waits_for_replicas(r, head, io::clock::now())) return;
 
     const routing::reader chosen = head != routing::no_node ? choose(r, io::clock::now()) : routing::reader{};
-    if (chosen.node == routing::no_node) return dispatcher.perform(r, tried.start(router, dispatcher.policy()));
+    if (chosen.node == routing::no_node) return dispatcher.perform(r, tried.start(router, engine_.policy()));
     r.route.read = chosen.reason;
     want_samples(head, bound_of(r), chosen.reason);
     dispatcher.perform(r, tried.start_at(chosen.node, chosen.reason == read_reason::replica));
@@ -184,7 +184,7 @@ connection* replica_reads::connection_for_promise(const request& r, routing::nod
 
 // A read leaves only one node in this way: it may be the read itself that takes so long.
 void replica_reads::leave(connection& silent) {
-    if (!silent.ready() || silent.exclusive() || !engine_.topology().reads_replicas()) return;
+    if (!silent.ready() || silent.exclusive()) return;
     const auto now = io::clock::now();
     const error why{errc::timed_out, "the node does not answer, so the read goes to another one"};
     silent.track_plain();

@@ -47,7 +47,8 @@ class replica_reads {
     /// For a read with a promise: the connection to this replica, if the read would be written at once to the one on
     /// which the replica has reported its offset. Otherwise nullptr.
     [[nodiscard]] connection* connection_for_promise(const request& r, routing::node_id replica);
-    /// The connection is suspected. Its reads go to other nodes of their shard, if there are any.
+    /// For a client that reads from replicas: the connection is suspected. Its reads go to other nodes of their shard,
+    /// if there are any.
     void leave(connection& silent);
     /// For on_end::tell_read, if a node has answered.
     void answered(const request& r) noexcept;

@@ -3,40 +3,10 @@
 #include <new>
 #include <utility>
 
-#include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
 #include "routing/replication/replication.hpp"
 
 namespace valkeyxx::clients {
-namespace {
-
-std::optional<error> error_for(routing::wait_ledger::doubt why) noexcept {
-    using doubt = routing::wait_ledger::doubt;
-    switch (why) {
-        case doubt::none:
-            break;
-        case doubt::reconnected:
-            return base::brief_error(errc::connection_lost,
-                                     "it only counts for writes on its own connection, but the connection of earlier "
-                                     "writes has ended: write again, or use confirmed_by() on the write");
-        case doubt::other_connection:
-            return base::brief_error(errc::connection_lost,
-                                     "it only counts for writes on its own connection, but the last write ran on an "
-                                     "exclusive one (a session, a blocking command): use confirmed_by() on the write");
-        case doubt::apart:
-            return base::brief_error(
-                errc::connection_lost,
-                "a write ran apart, or during a large transfer, and its connection has ended or is in "
-                "use: write again, or use confirmed_by() on the write");
-        case doubt::retried:
-            return base::brief_error(errc::connection_lost,
-                                     "it only counts for writes before it on its own connection, but a write was "
-                                     "redirected or is retried: send it again, or use confirmed_by() on the write");
-    }
-    return std::nullopt;
-}
-
-}  // namespace
 
 bool write_tracker::awaits_write() const noexcept {
     return engine_.counters().commands < awaits_until_ && ledger_.has_writes_apart();
@@ -46,13 +16,14 @@ void write_tracker::exclusive_write_begins() noexcept {
     exclusive_writer_ = engine_.driven() == drive::by_waiters ? std::this_thread::get_id() : std::thread::id{};
 }
 
-void write_tracker::written(const request& r, connection& on) noexcept {
-    if (on.exclusive() && r.terms().like_shared) {
+bool write_tracker::written(const request& r, connection& on) noexcept {
+    const bool ran_apart = on.exclusive() && r.terms().like_shared;
+    if (ran_apart) {
         written_apart(r, on);
     } else {
         // A replica_confirmation only repeats what has run before.
-        if (r.facts().how == handling::once_script && on.exclusive() && !r.has_caller()) return;
-        if (!routing::is_replicated(r.facts())) return;
+        if (r.facts().how == handling::once_script && on.exclusive() && !r.has_caller()) return false;
+        if (!routing::is_replicated(r.facts())) return false;
         ledger_.wrote(on.node(), !on.exclusive());
         if (!on.exclusive()) {
             ledger_.wrote_as(on.node(), r.number());
@@ -65,6 +36,7 @@ void write_tracker::written(const request& r, connection& on) noexcept {
     if (by_slot ? router.primary(r.facts().slot) != on.node() : !router.is_primary(on.node())) {
         ledger_.is_not_owner(on.node());
     }
+    return ran_apart;
 }
 
 std::shared_ptr<connection> write_tracker::carrier::open() const noexcept {
@@ -87,7 +59,6 @@ void write_tracker::written_apart(const request& r, connection& on) noexcept {
         ledger_.apart_connection_ended(on.node());
     }
     awaits_until_ = last_started + most_awaited;
-    engine_.apart().review();
 }
 
 void write_tracker::forget_carriers_before(const request& r, routing::node_id node) noexcept {
@@ -129,12 +100,13 @@ void write_tracker::sent_again(const request& r, routing::node_id from, const ro
 }
 
 void write_tracker::assume_writes(const connection& shared) noexcept {
-    if (!follows_all_ && shared.has_carried_commands()) ledger_.may_write(shared.node());
+    if (!engine_.tracks_all_for().has(tracking::wait) && shared.has_carried_commands())
+        ledger_.may_write(shared.node());
 }
 
-void write_tracker::slots_left(routing::node_id node) {
+void write_tracker::slots_left(routing::node_id node, const connection* shared) {
     ledger_.reserve(engine_.router().known_nodes());
-    if (const connection* const shared = engine_.nodes().shared_connection(node)) {
+    if (shared != nullptr) {
         assume_writes(*shared);
         if (shared->backlog() != 0) ledger_.may_write(node);
     }
@@ -146,14 +118,13 @@ void write_tracker::ended(const connection& shared) noexcept {
     ledger_.connection_ended(shared.node());
 }
 
-std::vector<routing::node_id> write_tracker::begin_wait() {
-    const std::size_t nodes = engine_.router().known_nodes();
-    ledger_.reserve(nodes);
-    for (routing::node_id node = 0; !follows_all_ && node < nodes; ++node) {
-        const connection* const shared = engine_.nodes().shared_connection(node);
-        if (shared != nullptr && (shared->has_carried_commands() || shared->backlog() != 0)) ledger_.may_write(node);
+std::vector<routing::node_id> write_tracker::begin_wait(std::span<const std::shared_ptr<connection>> shared) {
+    ledger_.reserve(engine_.router().known_nodes());
+    if (engine_.tracks_all_for().has(tracking::wait)) return ledger_.former_owners();
+    for (const auto& c : shared) {
+        if (c && !c->reading() && (c->has_carried_commands() || c->backlog() != 0)) ledger_.may_write(c->node());
     }
-    follows_all_ = true;
+    engine_.tracks_all_for().add(tracking::wait);
     return ledger_.former_owners();
 }
 
@@ -161,13 +132,9 @@ auto write_tracker::now() const noexcept -> ticket {
     return {.begun = ledger_.begin_wait(), .own_exclusive = exclusive_writer_ == std::this_thread::get_id()};
 }
 
-std::optional<error> write_tracker::objection(routing::node_id node) const noexcept {
-    return engine_.nodes().has_waiting_for(node) ? error_for(routing::wait_ledger::doubt::retried) : std::nullopt;
-}
-
 std::optional<error> write_tracker::objection(routing::node_id node, ticket begun) const noexcept {
     const auto why = ledger_.doubt_at(node, begun.begun, begun.own_exclusive);
-    return why == routing::wait_ledger::doubt::apart && begun.asks_apart ? std::nullopt : error_for(why);
+    return why == routing::wait_ledger::doubt::apart && begun.asks_apart ? std::nullopt : routing::error_for(why);
 }
 
 }  // namespace valkeyxx::clients

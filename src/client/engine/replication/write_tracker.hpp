@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <thread>
 #include <vector>
 
@@ -29,30 +30,27 @@ class write_tracker {
 
     /// Called before a connection is created.
     void reserve(std::size_t nodes) { ledger_.reserve(nodes); }
-    /// Whether written() must be called for writes on shared connections, too.
-    [[nodiscard]] bool follows_all() const noexcept { return follows_all_; }
-    /// The same for a while after a write that ran apart: WAIT counts for it only after a write on the shared
-    /// connection.
+    /// Whether written() must be called for writes on shared connections, as with tracking::wait. That is so for a
+    /// while after a write that ran apart: WAIT counts for it only after a write on the shared connection.
     [[nodiscard]] bool awaits_write() const noexcept;
 
     /// Called by the thread that starts it.
     void exclusive_write_begins() noexcept;
-    /// The write has its reply, from this connection.
-    void written(const request& r, connection& on) noexcept;
+    /// The write has its reply, from this connection. True: it ran apart, so awaits_write() may have changed.
+    [[nodiscard]] bool written(const request& r, connection& on) noexcept;
     /// The node `from` has not run the request, or its reply is lost. `next` is what happens to it now.
     void sent_again(const request& r, routing::node_id from, const routing::step& next);
-    /// The node no longer serves some of its slots.
-    void slots_left(routing::node_id node);
+    /// The node no longer serves some of its slots. @param shared  its connection; nullptr: it has none
+    void slots_left(routing::node_id node, const connection* shared);
     void ended(const connection& shared) noexcept;
 
     /// A WAIT starts. Returns the nodes that it has to ask in addition to its target.
-    [[nodiscard]] std::vector<routing::node_id> begin_wait();
+    /// @param shared  all shared connections; some may be null
+    [[nodiscard]] std::vector<routing::node_id> begin_wait(std::span<const std::shared_ptr<connection>> shared);
     /// Adds the exclusive connections on which a WAIT for the node has to be sent, too. They are free. False: there is
     /// a write that ran apart, and that it cannot count for.
     [[nodiscard]] bool connections_apart(routing::node_id node, std::vector<std::shared_ptr<connection>>& into);
     [[nodiscard]] ticket now() const noexcept;
-    /// Why WAIT must not be sent to the node; nullopt: it may.
-    [[nodiscard]] std::optional<error> objection(routing::node_id node) const noexcept;
     /// Why the count of the node cannot be trusted; nullopt: it can.
     [[nodiscard]] std::optional<error> objection(routing::node_id node, ticket begun) const noexcept;
     void reported(routing::node_id node) noexcept { ledger_.reported(node); }
@@ -81,7 +79,6 @@ class write_tracker {
     // The thread of a synchronous client that has started the last write on an exclusive connection, if that is known.
     std::thread::id exclusive_writer_;
     std::uint64_t awaits_until_ = 0;  // the number of a command
-    bool follows_all_ = false;
 };
 
 }  // namespace valkeyxx::clients

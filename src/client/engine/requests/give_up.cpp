@@ -184,7 +184,7 @@ bool detach(engine& e, request& r) noexcept {
         case request::place::in_flight:
             return r.wire.on->abandon(r);
         case request::place::awaiting_connection:
-            e.exclusive().forget(r);
+            apart_calls::holds(r) ? e.apart().forget(r) : e.exclusive().forget(r);
             return false;
         case request::place::waiting:
         case request::place::awaiting_topology:

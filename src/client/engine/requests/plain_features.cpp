@@ -31,18 +31,4 @@ void plain_features::not_written(request& owner, const command_facts& facts, std
     routing::take_back_choice(engine_.router(), facts.slot, node_connections::node_at(place));
 }
 
-void plain_features::track(request& r, const connection& on, routing::read_reason read) noexcept {
-    const bool had_choice = read != routing::read_reason::none;
-    r.route.read = had_choice ? routing::read_reason::replica : read;  // as before the choice
-    r.route.attempt.reset(engine_.preparer().subject_of(r));
-    r.route.read = read;
-    if (had_choice) {
-        r.route.attempt.start_at(on.node(), on.reading());
-        r.at_end.add(on_end::tell_read);
-    } else {
-        r.route.attempt.was_sent_to(on.node());
-    }
-    if (caches_ && !r.facts().info->has(command_flags::readonly)) r.at_end.add(on_end::tell_cache);
-}
-
 }  // namespace valkeyxx::clients

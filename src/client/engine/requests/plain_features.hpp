@@ -54,9 +54,6 @@ class plain_features {
         if (reads_replicas_) [[unlikely]]
             reads_.answered_plain(offered, count);
     }
-    /// The request gets the state that it would have if it had been tracked from its start.
-    /// @param read  what choose() has noted in it
-    void track(request& r, const connection& on, routing::read_reason read) noexcept;
 
   private:
     void tell_start(request& owner, const command_facts& facts, const connection& on) noexcept;

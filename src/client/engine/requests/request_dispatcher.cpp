@@ -11,26 +11,8 @@
 #include "routing/retry/verdict_error.hpp"
 
 namespace valkeyxx::clients {
-namespace {
 
-routing::retry_policy retry_policy_of(const config& c, detail::layout servers) noexcept {
-    return {.max_redirects = c.max_redirects,
-            .max_retries = c.max_retries,
-            .first_delay = c.retry_delay,
-            .max_delay = c.max_retry_delay,
-            .max_slow_delay = c.max_retry_delay * 5 / 2,
-            .retries = c.retries,
-            .pauses = c.pauses,
-            .pause_before = c.pause_before ? &c.pause_before : nullptr,
-            .reads = c.reads,
-            .one_server = servers != detail::layout::cluster,
-            .follow_redirect = servers == detail::layout::one_server};
-}
-
-}  // namespace
-
-request_dispatcher::request_dispatcher(engine& e) noexcept
-    : engine_{e}, policy_{retry_policy_of(e.settings(), e.layout())}, resolver_{e} {}
+request_dispatcher::request_dispatcher(engine& e) noexcept : engine_{e}, policy_{e.policy()}, resolver_{e} {}
 
 template <class Start>
 bool request_dispatcher::outlives(request& r, Start start) {
@@ -86,14 +68,8 @@ void request_dispatcher::split_or_route(request& r) {
     route(r);
 }
 
-routing::retry_policy request_dispatcher::policy_for(const request& r) const noexcept {
-    routing::retry_policy policy = policy_;
-    if (r.facts().own_retries) policy.retries = static_cast<retry_on>(r.facts().retries);
-    return policy;
-}
-
 bool request_dispatcher::may_send_again(const request& r, int nth) const noexcept {
-    return nth <= policy_.max_retries && (policy_for(r).retries & retry_on::connection) != retry_on::nothing;
+    return nth <= policy_.max_retries && (engine_.policy_for(r).retries & retry_on::connection) != retry_on::nothing;
 }
 
 // Routes a request, for the first time or after a wait.

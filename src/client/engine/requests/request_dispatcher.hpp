@@ -29,10 +29,6 @@ class request_dispatcher final : public slot_order::owner {
         if (starting_ != nullptr) starting_->ended(r);
     }
 
-    /// The policy of the client.
-    [[nodiscard]] const routing::retry_policy& policy() const noexcept { return policy_; }
-    /// The same, or that of the command if it has its own.
-    [[nodiscard]] routing::retry_policy policy_for(const request& r) const noexcept;
     /// Whether the request may be repeated for the nth time, after a lost connection.
     [[nodiscard]] bool may_send_again(const request& r, int nth) const noexcept;
 
@@ -68,7 +64,7 @@ class request_dispatcher final : public slot_order::owner {
     void no_memory(request& r) noexcept override;
 
     engine& engine_;
-    const routing::retry_policy policy_;
+    const routing::retry_policy& policy_;
     command_resolver resolver_;
     starting* starting_ = nullptr;  // the latest one
     std::size_t answers_due_ = 0;

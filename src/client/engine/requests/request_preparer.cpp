@@ -158,14 +158,14 @@ void request_preparer::submit_to(request& r, const target& to, bool each) noexce
     engine_.no_memory(r, executed::no);
 }
 
-void request_preparer::review_client() noexcept {
-    tracks_all_ = engine_.router().only_reader() != routing::no_node || engine_.writes().follows_all() ||
-                  engine_.apart().is_active();
+void request_preparer::review_reader() noexcept {
+    engine_.tracks_all_for().set(tracking::named_replica, engine_.router().only_reader() != routing::no_node);
 }
 
 bool request_preparer::prepare(request& r) {
-    const bool is_special = tracks_all_ || engine_.features().any() || engine_.report().wants_commands() ||
-                            !r.route.demands.empty() || !detail::is_plain(r.facts(), {});
+    const bool is_special = !engine_.tracks_all_for().empty() || engine_.features().any() ||
+                            engine_.report().wants_commands() || !r.route.demands.empty() ||
+                            !detail::is_plain(r.facts(), {});
     if (is_special) {
         apart_calls& apart = engine_.apart();
         if (apart.is_active()) apart.review();
@@ -198,7 +198,7 @@ bool request_preparer::prepare_special(request& r) {
     if (engine_.router().only_reader() != routing::no_node &&
         (r.own().bounded() || routing::may_change_keys(r.facts(), r.bytes()))) {
         engine_.router().read_by_policy();
-        review_client();
+        review_reader();
     }
     if (r.facts().how == handling::without_keys) {
         answer_without_keys(r);
@@ -215,17 +215,18 @@ bool request_preparer::prepare_special(request& r) {
         const auto* const why = r.facts().how == handling::breaks
                                     ? "the client cannot send this command, since it does not have exactly one reply"
                                     : "it changes the state of the connection, which is shared: run it in a session";
-        return refuse_argument(r, why);
+        return engine_.refuse_argument(r, why);
     }
     if (r.facts().how == handling::blocks) prepare_blocking(r, words);
     if (r.own().bounded() && is_bound_to_replica(r)) {
-        return refuse_argument(r,
-                               "at_most_stale() needs a choice of nodes, but its target or session is a replica: "
-                               "leave the target out, or use on_replica()");
+        return engine_.refuse_argument(
+            r,
+            "at_most_stale() needs a choice of nodes, but its target or session is a replica: "
+            "leave the target out, or use on_replica()");
     }
     if (r.facts().how == handling::transaction && engine_.settings().once_prefix != features::usual_once_prefix &&
         features::asks_for_outcome(r.bytes())) {
-        return refuse_argument(r, "with config::once_prefix, find_outcome() cannot be part of a transaction");
+        return engine_.refuse_argument(r, "with config::once_prefix, find_outcome() cannot be part of a transaction");
     }
     engine_.reads().begin_write(r);
     if (engine_.runs_once() || r.facts().how == handling::once || r.facts().how == handling::named_once ||
@@ -255,13 +256,6 @@ bool request_preparer::is_bound_to_replica(const request& r) const noexcept {
     return node != routing::no_node && engine_.router().is_replica(node);
 }
 
-bool request_preparer::refuse_argument(request& r, std::string why) {
-    r.route.session = nullptr;  // the request has not started there
-    r.route.attempt.reset({});
-    engine_.fail(r, error{errc::invalid_argument, std::move(why)}, executed::no);
-    return false;
-}
-
 // The time to block counts from the call. A part has the deadline of the whole command, which includes that time.
 void request_preparer::prepare_blocking(request& r, std::span<const std::string_view> words) {
     // It would hold up its pipeline, so it gets a confirmed_call.
@@ -288,10 +282,10 @@ bool request_preparer::asks_for_confirmation(const request& r) noexcept {
 
 bool request_preparer::choose_substitute(request& r) {
     if (r.facts().how == handling::refreshes) {
-        if (r.route.session != nullptr) return refuse_argument(r, "it cannot run in a session");
+        if (r.route.session != nullptr) return engine_.refuse_argument(r, "it cannot run in a session");
         r.route.substitute = std::make_unique<refresh_call>(engine_, r);
     } else if (routing::asks_for_replicas(r.facts()) && r.route.session == nullptr) {
-        if (!engine_.has_waiters() && engine_.settings().lanes > 1) return refuse_argument(r, wait_needs_slot);
+        if (!engine_.has_waiters() && engine_.settings().lanes > 1) return engine_.refuse_argument(r, wait_needs_slot);
         r.route.substitute = std::make_unique<scatter>(engine_, r, routing::spread::primaries);
     } else if (r.facts().how == handling::names_slot && !r.wants(demand::own_target) && !engine_.one_shard()) {
         r.route.substitute = std::make_unique<scatter>(engine_, r, on_slot(r.facts().slot), false);
@@ -309,7 +303,7 @@ void request_preparer::choose_lease(request& r) noexcept {
 }
 
 void request_preparer::watch_write(request& r) noexcept {
-    const bool is_followed = engine_.writes().follows_all() || engine_.apart().is_active();
+    const bool is_followed = engine_.tracks_all_for().has(tracking::wait) || engine_.apart().is_active();
     if (r.route.substitute || (r.has_free_choice() && !is_followed)) return;
     if (!routing::is_replicated(r.facts())) return;
     r.at_end.add(on_end::tell_write);

@@ -24,8 +24,6 @@ class request_preparer {
     void submit_to(request& r, const target& to, bool each) noexcept;
     /// The request has been admitted. False: it has ended, or waits in apart_calls or joined_reads.
     [[nodiscard]] bool prepare(request& r);
-    /// Fails a request in prepare(). Returns false.
-    bool refuse_argument(request& r, std::string why);
     /// Sets its lease_reason. This and the next are called again if a server has described an unknown command.
     static void choose_lease(request& r) noexcept;
     /// Makes WAIT count for the request, if it is a write.
@@ -33,10 +31,8 @@ class request_preparer {
     /// What its attempt needs to know.
     [[nodiscard]] routing::subject subject_of(const request& r) const noexcept;
 
-    /// Whether anything about the client keeps all requests from being plain.
-    [[nodiscard]] bool tracks_all() const noexcept { return tracks_all_; }
-    /// Called when that may have changed.
-    void review_client() noexcept;
+    /// Called when routing::router::only_reader() may have changed.
+    void review_reader() noexcept;
 
   private:
     // For requests that need more than routing by slot.
@@ -51,7 +47,6 @@ class request_preparer {
     void answer_without_keys(request& r);
 
     engine& engine_;
-    bool tracks_all_ = true;
 };
 
 }  // namespace valkeyxx::clients

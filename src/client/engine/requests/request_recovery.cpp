@@ -50,7 +50,7 @@ void request_recovery::track(request& r, connection& on, std::uint64_t position)
     if (engine_.report().wants_commands()) r.at_end.add(on_end::tell_observer);
     r.room.counted = true;
     if (engine_.features().any()) {
-        engine_.features().track(r, on, read);
+        track_with_features(r, on, read);
     } else {
         r.route.attempt.reset({.route = key_route::slot, .slot = r.facts().slot, .repeatable = r.facts().repeatable});
         r.route.attempt.was_sent_to(on.node());
@@ -59,6 +59,21 @@ void request_recovery::track(request& r, connection& on, std::uint64_t position)
     r.wire.position = position;
     r.move_to(request::place::in_flight);
     if (!r.has_own_clock()) engine_.timers().add(r, r.deadline());
+}
+
+void request_recovery::track_with_features(request& r, const connection& on, routing::read_reason read) noexcept {
+    const bool had_choice = read != routing::read_reason::none;
+    r.route.read = had_choice ? routing::read_reason::replica : read;  // as before the choice
+    r.route.attempt.reset(engine_.preparer().subject_of(r));
+    r.route.read = read;
+    if (had_choice) {
+        r.route.attempt.start_at(on.node(), on.reading());
+        r.at_end.add(on_end::tell_read);
+    } else {
+        r.route.attempt.was_sent_to(on.node());
+    }
+    const bool writes = !r.facts().info->has(command_flags::readonly);
+    if (writes && engine_.settings().cache.enabled) r.at_end.add(on_end::tell_cache);
 }
 
 void request_recovery::rejected(request& r, std::string_view text) noexcept try {
@@ -75,7 +90,7 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
             return;
         }
     }
-    const routing::retry_policy policy = engine_.dispatcher().policy_for(r);
+    const routing::retry_policy policy = engine_.policy_for(r);
     routing::redirect said = routing::read_error_of(r.facts(), text, policy.retries);
     // The connection of a session cannot change to reading from a replica.
     said.of_read = r.facts().info->has(command_flags::readonly) && !r.wants(demand::primary) &&
@@ -103,7 +118,7 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
         engine_.topology().edited();
         engine_.topology().note_departures();
         if (said.kind == routing::rejection::moved) engine_.updater().slot_moved(said.slot);
-        engine_.preparer().review_client();
+        engine_.preparer().review_reader();
     }
     // After ASK, others have followed it to the new node: see request_dispatcher::send_ahead().
     const bool follows_ask = s.asking && !s.lost_script;
@@ -138,7 +153,7 @@ bool request_recovery::must_start_over(request& r, std::string_view text) {
     }
     if (r.order.caller != nullptr) engine_.order().refused(r);
     const routing::node_id from = r.route.attempt.at();
-    const routing::step s = r.route.attempt.start_over(engine_.router(), engine_.dispatcher().policy());
+    const routing::step s = r.route.attempt.start_over(engine_.router(), engine_.policy());
     engine_.writes().sent_again(r, from, s);
     if (s.act != routing::action::send) r.route.last_error = resp::read_server_error(text);
     engine_.dispatcher().perform(r, s);
@@ -156,8 +171,7 @@ void request_recovery::blocked_in_vain(request& r, reply_view reply) noexcept {
     // Requests that wait for a connection get this one first.
     if (r.wire.on->unused()) engine_.exclusive().idle(*r.wire.on);
     engine_.proceed(r, [&] {
-        engine_.dispatcher().perform(r,
-                                     r.route.attempt.next_slice(engine_.router(), engine_.dispatcher().policy_for(r)));
+        engine_.dispatcher().perform(r, r.route.attempt.next_slice(engine_.router(), engine_.policy_for(r)));
     });
 }
 
@@ -249,7 +263,7 @@ void request_recovery::lost(request& r, const routing::loss& how, const connecti
     // else the refused credentials are the better reason
     if (shut_out || !r.route.attempt.was_shut_out()) r.route.last_error = as_lost(end.why);
     if (r.route.attempt.at() != routing::no_node) ++engine_.tally(r.route.attempt.at()).errors;
-    routing::retry_policy policy = engine_.dispatcher().policy_for(r);
+    routing::retry_policy policy = engine_.policy_for(r);
     // A connection that the client itself has closed does not count as a failure of the command.
     const bool own_doing = end.by_user || end.why == errc::client_closed;
     if (own_doing && !how.sent) policy.retries = policy.retries | retry_on::connection;
@@ -257,7 +271,7 @@ void request_recovery::lost(request& r, const routing::loss& how, const connecti
     const routing::step s = shut_out ? r.route.attempt.on_shut_out(engine_.router(), policy)
                                      : r.route.attempt.on_lost(how, engine_.router(), policy);
     engine_.writes().sent_again(r, from, s);
-    if (shut_out) engine_.preparer().review_client();  // a named replica may have lost its reads
+    if (shut_out) engine_.preparer().review_reader();  // a named replica may have lost its reads
     if (s.act == routing::action::wait) {
         ++engine_.counters().retries;
         engine_.report().retried(r, end.why);
@@ -283,7 +297,7 @@ void request_recovery::no_memory(request& r, executed ran) noexcept {
 }
 
 bool request_recovery::may_go_elsewhere(const request& r) const noexcept {
-    return r.route.attempt.may_go_elsewhere(engine_.router(), engine_.dispatcher().policy_for(r));
+    return r.route.attempt.may_go_elsewhere(engine_.router(), engine_.policy_for(r));
 }
 
 }  // namespace valkeyxx::clients

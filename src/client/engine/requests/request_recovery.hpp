@@ -37,6 +37,9 @@ class request_recovery final : public request_events {
         io::time_point until{};
     };
 
+    // The request gets the state that it would have if it had been tracked from its start.
+    // @param read  what plain_features::choose() has noted in it
+    void track_with_features(request& r, const connection& on, routing::read_reason read) noexcept;
     // True: the server has not run the request because the clocks differ, because one before it has not run, or because
     // of its keys. It is sent again.
     [[nodiscard]] bool must_start_over(request& r, std::string_view text);

@@ -100,8 +100,8 @@ void known_topology::edited() {
 
 void known_topology::note_departures() {
     for (const auto& d : engine_.router().take_departures()) {
-        engine_.writes().slots_left(d.from);
         connection* const c = engine_.nodes().shared_connection(d.from);
+        engine_.writes().slots_left(d.from, c);
         if (c == nullptr || (c->backlog() == 0 && c->limit().waiting().empty())) continue;
         engine_.order().slots_left(c->shared_from_this(), d.slots, engine_.counters().commands);
     }
@@ -109,7 +109,8 @@ void known_topology::note_departures() {
 
 void known_topology::changed() {
     edited();
-    if (engine_.cache() != nullptr && engine_.cache()->is_shared()) engine_.cached().check_shared_cache();
+    const bool shares_cache = engine_.cache() != nullptr && engine_.cache()->is_shared();
+    if (shares_cache && engine_.layout() != detail::layout::one_server) engine_.cached().check_shared_cache(*current());
     note_departures();
     why_no_map_.reset();
     if (engine_.report().active() && updater_->reports_topology()) engine_.report().topology_changed(current());

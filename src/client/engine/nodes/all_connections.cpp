@@ -1,0 +1,79 @@
+#include "client/engine/nodes/all_connections.hpp"
+
+#include <chrono>
+#include <memory>
+
+#include "client/engine/engine.hpp"
+#include "routing/reads/reader_ranking.hpp"
+
+namespace valkeyxx::clients {
+
+std::vector<node_stats> statistics_by_node(engine& e) {
+    if (e.inherited()) return {};
+    const auto now = io::clock::now();
+    std::vector<node_stats> all(e.router().known_nodes());
+    for (routing::node_id node = 0; node < all.size(); ++node) {
+        node_stats& n = all[node];
+        n.node = e.router().at(node);
+        n.role = e.is_sentinel(node)           ? node_role::sentinel
+                 : !e.router().serves(node)    ? node_role::none
+                 : e.router().is_primary(node) ? node_role::primary
+                                               : node_role::replica;
+        n.queued = e.order().retries().count_for(node);
+        const node_tally& counted = e.tally(node);
+        n.commands = counted.commands;
+        n.errors = counted.errors;
+        n.reconnects = counted.reconnects;
+        const routing::node_status& status = e.router().status(node);
+        n.state = status.state();
+        n.latency = std::chrono::ceil<std::chrono::microseconds>(status.latency());
+        n.in_flight_limit = status.limit().value();
+        n.reads = counted.reads;
+        n.read_share = routing::read_share_of(e.router(), node);
+        const auto lag = e.router().reads_of(node).progress.recent_lag(now);
+        if (lag && n.role == node_role::replica) n.lag = std::chrono::floor<std::chrono::milliseconds>(*lag);
+    }
+    const auto add = [&all](const connection& c) {
+        node_stats& n = all[c.node()];
+        n.connections += c.ready() ? 1 : 0;
+        n.connecting += c.connecting() ? 1 : 0;
+        n.in_flight += c.in_flight();
+        n.queued += c.queued() + c.limit().waiting().size();
+        n.queued_bytes += c.queued_bytes();
+        n.commands += c.untold_requests();
+        n.suspected = n.suspected || c.suspected();
+    };
+    for (const auto& c : e.nodes().all()) {
+        if (c) add(*c);
+    }
+    e.exclusive().look_at(add, [&all](routing::node_id node, std::size_t line) { all[node].queued += line; });
+    std::vector<connection*> links;
+    if (e.subscriptions() != nullptr) e.subscriptions()->collect_own_connections(links);
+    for (const connection* const c : links) add(*c);
+    // Omits addresses that other nodes have named, but that the client has never used.
+    std::erase_if(all, [](const node_stats& n) {
+        return n.role == node_role::none && n.connections + n.connecting + n.queued == 0 && n.commands + n.errors == 0;
+    });
+    return all;
+}
+
+void disconnect_all(engine& e) {
+    if (e.closed()) return;
+    std::vector<std::shared_ptr<connection>> all;
+    for (const auto& c : e.nodes().all()) {
+        if (c) all.push_back(c);
+    }
+    e.exclusive().collect(all);
+    std::vector<connection*> links;
+    if (e.subscriptions() != nullptr) e.subscriptions()->collect_own_connections(links);
+    for (connection* const c : links) all.push_back(c->shared_from_this());
+    const error why{errc::connection_lost, "dropped by disconnect()"};
+    for (const auto& c : all) {
+        if (!c->ready() && !c->connecting()) continue;
+        c->fail(why, connection::ended_by::user);
+        // Asks the sentinel again, since its announcements were missed meanwhile.
+        if (!e.closed() && e.updater().asks(c->node())) e.updater().gone(c->node());
+    }
+}
+
+}  // namespace valkeyxx::clients

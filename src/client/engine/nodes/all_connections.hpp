@@ -1,0 +1,18 @@
+// What concerns all connections of a client: shared ones, exclusive ones, and those for messages. Requires the engine's
+// lock.
+#pragma once
+
+#include <vector>
+
+#include <valkeyxx/stats.hpp>
+
+namespace valkeyxx::clients {
+
+class engine;
+
+/// One entry for each node that is or was in use.
+[[nodiscard]] std::vector<node_stats> statistics_by_node(engine& e);
+/// Closes all connections, as if the servers had closed them. The client reconnects when it needs one.
+void disconnect_all(engine& e);
+
+}  // namespace valkeyxx::clients
