@@ -24,6 +24,12 @@ bool runs_once(const once_member& c, once_scope which) noexcept {
                                                 (which == once_scope::required && !has_optional_record(*c.facts)));
 }
 
+// A command without keys may be about the writes before it, as WAIT and PUBLISH are.
+routing::order_key keys_concerned_by(const command_facts& command) noexcept {
+    const bool has_keys = command.route == key_route::slot && !command.info->keys.empty();
+    return has_keys ? command.slot : routing::every_slot;
+}
+
 struct slot_groups {
     std::vector<std::size_t> all;  // indexes of its groups
     std::size_t bytes = 0;         // of the last one
@@ -123,6 +129,14 @@ std::vector<once_group> group_once(std::span<const once_member> all, once_scope 
     }
     std::erase_if(groups, [](const once_group& g) { return g.commands.empty(); });
     return groups;
+}
+
+void put_off_commands::add(const command_facts& command) noexcept {
+    keys_.add(keys_concerned_by(command));
+}
+
+bool put_off_commands::are_overtaken_by(const command_facts& later) const noexcept {
+    return keys_.meets(keys_concerned_by(later));
 }
 
 }  // namespace valkeyxx::features

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "features/exactly_once/once_member.hpp"
+#include "routing/apart/apart_rule.hpp"
 
 #include <valkeyxx/error.hpp>
 
@@ -39,5 +40,17 @@ enum class once_scope : std::uint8_t {
 /// Groups the commands for each slot. Commands that cannot be in a group, and those for other slots, are left out.
 /// @param one_server  the server has no cluster mode. If a command has keys of several slots, all count as one slot
 std::vector<once_group> group_once(std::span<const once_member> all, once_scope which, bool one_server);
+
+/// The commands of groups with a `refusal`. They may be sent without a record, unless a later command has overtaken
+/// them.
+class put_off_commands {
+  public:
+    void add(const command_facts& command) noexcept;
+    /// For a command that follows them in their pipeline, and has its result.
+    [[nodiscard]] bool are_overtaken_by(const command_facts& later) const noexcept;
+
+  private:
+    routing::key_marks keys_;
+};
 
 }  // namespace valkeyxx::features

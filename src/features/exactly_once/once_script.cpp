@@ -6,6 +6,7 @@
 #include "base/immortal.hpp"
 #include "command_core/digest.hpp"
 #include "command_core/table.hpp"
+#include "routing/retry/not_offered.hpp"
 
 namespace valkeyxx::features {
 namespace {
@@ -289,6 +290,11 @@ std::string_view the_trimming_script() noexcept {
 
 bool is_order_error(std::string_view error) noexcept {
     return error.starts_with("ONCEORDER ");
+}
+
+bool is_record_refused(const error& why) {
+    return !why.may_have_run() &&
+           (routing::runs_no_scripts(why) || why.text().starts_with("ERR ACL failure in script"));
 }
 
 bool is_gone_error(std::string_view error) noexcept {

@@ -32,6 +32,7 @@
 #include <string>
 #include <string_view>
 
+#include <valkeyxx/error.hpp>
 #include <valkeyxx/value.hpp>
 
 namespace valkeyxx::features {
@@ -97,6 +98,8 @@ std::string_view the_trimming_script() noexcept;
 bool is_order_error(std::string_view error) noexcept;
 /// Whether this is the error for a request that must not run, and whose record the server does not have.
 bool is_gone_error(std::string_view error) noexcept;
+/// Whether the request has not run, since the user has no right to scripts or to its record.
+bool is_record_refused(const error& why);
 /// Whether this error stands for a reply that was left out because of its size.
 bool is_size_error(std::string_view error) noexcept;
 

@@ -3,7 +3,6 @@
 #include <new>
 
 #include "client/engine/engine.hpp"
-#include "routing/retry/not_offered.hpp"
 
 #include <valkeyxx/observer.hpp>
 
@@ -46,8 +45,7 @@ bool once_calls::can_restart_in_order(std::uint64_t requests) const noexcept {
 }
 
 bool once_calls::note_refusal(const request& r, const error& why) noexcept try {
-    if (why.may_have_run() || engine_.settings().min_replicas_acknowledging != 0) return false;
-    if (!routing::runs_no_scripts(why) && !why.text().starts_with("ERR ACL failure in script")) return false;
+    if (engine_.settings().min_replicas_acknowledging != 0 || !features::is_record_refused(why)) return false;
     leaves_out_optional_ = true;
     tell_unsupported(r, no_right);
     return true;

@@ -2,22 +2,14 @@
 //
 // They wait until all other commands of the pipeline have their results. Then they are sent in their order, unless a
 // later command that may concern their keys has overtaken them.
-#include <bitset>
 #include <cstddef>
 
 #include "client/engine/exactly_once/once_calls.hpp"
 #include "client/engine/pipeline/batch.hpp"
 #include "client/engine/pipeline/batch_part.hpp"
-#include "routing/retry/order_key.hpp"
 
 namespace valkeyxx::detail {
 namespace {
-
-// A command without keys may be about the writes before it, as WAIT and PUBLISH are.
-routing::order_key keys_reached_by(const command_facts& command) noexcept {
-    const bool has_keys = command.route == key_route::slot && !command.info->keys.empty();
-    return has_keys ? command.slot : routing::every_slot;
-}
 
 bool is_put_off(const features::once_group* group) noexcept {
     return group != nullptr && group->refusal;
@@ -39,16 +31,14 @@ bool batch::may_resend() const noexcept {
     if (engine_->closed() || deadline_ > usual_deadline_) return false;  // a later timer would end them too late
     if (!engine_->once().can_restart_in_order(requests_at_start_)) return false;
     const io::time_point now = io::clock::now();
-    std::bitset<routing::every_slot + 1> waiting;  // by order_key
+    features::put_off_commands waiting;
     for (std::size_t i = 0; i < size_; ++i) {
-        const routing::order_key keys = keys_reached_by(commands_->entries_[i].facts);
+        const command_facts& command = commands_->entries_[i].facts;
         if (is_put_off(parts_[i].group())) {
             if (parts_[i].deadline() <= now) return false;
-            waiting[keys] = true;
-        } else {
-            const bool has_overtaken =
-                keys == routing::every_slot ? waiting.any() : waiting[keys] || waiting[routing::every_slot];
-            if (has_overtaken) return false;
+            waiting.add(command);
+        } else if (waiting.are_overtaken_by(command)) {
+            return false;
         }
     }
     return true;

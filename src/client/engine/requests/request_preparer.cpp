@@ -19,6 +19,7 @@
 #include "features/caching/cache_rules.hpp"
 #include "features/exactly_once/outcome_request.hpp"
 #include "routing/fanout/fanout.hpp"
+#include "routing/option_rules.hpp"
 #include "routing/replication/replication.hpp"
 #include "routing/request_text.hpp"
 
@@ -41,37 +42,14 @@ io::time_point far_future(io::time_point from) {
 bool request_preparer::adopt(request& r, const detail::call_options& own) noexcept try {
     if (own.once()) r.route.demands.add(demand::exactly_once);
     if (!own.for_this_call()) return true;
-    if (own.has_no_time()) {
-        engine_.refuse(r, error{errc::invalid_argument, "the time for within() is not positive"});
-        return false;
-    }
-    const read_from reads = own.reads_or(engine_.settings().reads);
-    if (reads == read_from::same_zone && engine_.settings().availability_zone.empty()) {
-        engine_.refuse(r, error{errc::invalid_argument, "read_from::same_zone needs config::availability_zone"});
-        return false;
-    }
-    if (own.replicas() > detail::call_options::most_replicas) {
-        engine_.refuse(r,
-                       error{errc::invalid_argument, "the number of replicas for confirmed_by() is not between 0 and " +
-                                                         std::to_string(detail::call_options::most_replicas)});
-        return false;
-    }
-    const bool has_effect = r.facts().how != handling::without_keys && !r.facts().info->has(command_flags::readonly);
-    if (own.replicas() != 0 && has_effect && !routing::is_replicated(r.facts())) {
-        engine_.refuse(
-            r, error{errc::invalid_argument, "replicas do not get this command, so it cannot have confirmed_by()"});
-        return false;
-    }
-    if (own.apart() && routing::asks_for_replicas(r.facts())) {
-        engine_.refuse(
-            r, error{errc::invalid_argument,
-                     "it counts the writes of the shared connection, so it cannot run apart: use confirmed_by()"});
+    if (const auto why = routing::objection_to(own, r.facts(), engine_.settings())) {
+        engine_.refuse(r, *why);
         return false;
     }
     r.route.own = own;
     r.route.demands.add(demand::own_options);
     if (own.has_limit()) r.set_deadline(engine_.deadline_of(own, r.deadline() - engine_.settings().command_timeout));
-    if (own.has_reads() && reads == read_from::primary) {
+    if (own.has_reads() && own.reads_or(engine_.settings().reads) == read_from::primary) {
         r.insist_on_primary();
     } else if (own.has_reads() || own.bounded()) {
         engine_.topology().want_replicas();

@@ -1,132 +1,14 @@
 #include "client/engine/requests/transaction.hpp"
 
-#include <algorithm>
 #include <new>
 
 #include "client/engine/pipeline/result_writer.hpp"
-#include "command_core/script_request.hpp"
 #include "command_core/table.hpp"
 #include "command_core/without_keys.hpp"
-#include "routing/fanout/fanout.hpp"
 #include "routing/request_text.hpp"
 #include "routing/retry/needed_version.hpp"
-#include "routing/retry/repeat_rule.hpp"
 
-#include <valkeyxx/detail/movable_state.hpp>
-#include <valkeyxx/slot.hpp>
-
-namespace valkeyxx {
-namespace {
-
-constexpr std::string_view multi_bytes = "*1\r\n$5\r\nMULTI\r\n";
-constexpr std::string_view exec_bytes = "*1\r\n$4\r\nEXEC\r\n";
-
-// Makes room for `more` elements, so that adding them does not throw.
-template <class Container>
-void make_room(Container& in, std::size_t more) {
-    if (in.capacity() - in.size() < more) in.reserve(std::max(in.size() + more, 2 * in.capacity()));
-}
-
-}  // namespace
-
-transaction::transaction() {
-    clear();
-}
-
-void transaction::clear() {
-    bytes_.reserve(multi_bytes.size() + exec_bytes.size());  // if there is no memory for EXEC, MULTI must not stay
-    bytes_.assign(multi_bytes);
-    bytes_ += exec_bytes;
-    facts_ = {.info = &info_of(command_id::exec), .repeatable = true, .how = handling::transaction};
-    entries_.clear();
-    sent_ = 0;
-    options_.set_once(false);  // it came from a command
-    stage_ = 0;
-    guessed_ = false;
-    impossible_.reset();
-}
-
-void transaction::append(const encoded_command& c) {
-    const command_facts& facts = c.facts();
-    if (facts.how == handling::moved_from) detail::throw_moved_from();
-    if (bytes_.empty()) clear();                                 // the transaction was moved from
-    if (c.options().for_this_call_except(read_from::primary)) {  // where it runs in any case
-        throw exception{error{errc::invalid_argument,
-                              c.name() + " has options of its own (within, read, repeatable, confirmed_by, apart), but "
-                                         "the commands of a transaction run as one: set them for the transaction"}};
-    }
-    if (facts.how == handling::binds || facts.how == handling::breaks || facts.how == handling::uncacheable ||
-        facts.how == handling::named_once || facts.how == handling::refreshes) {
-        throw exception{error{errc::invalid_argument, c.name() + " cannot be part of a transaction"}};
-    }
-    if (facts.how == handling::without_keys) {
-        entries_.push_back({facts.info, false});
-        return;
-    }
-    const std::string_view command = facts.how == handling::script ? script_request{c.bytes()}.whole() : c.bytes();
-    // Everything that can fail comes first. Without EXEC, the transaction would take in the commands of other callers.
-    make_room(bytes_, command.size());
-    make_room(entries_, 1);
-    note_slot(facts);
-    bytes_.resize(bytes_.size() - exec_bytes.size());
-    bytes_ += command;
-    bytes_ += exec_bytes;
-    if (c.options().once()) options_.set_once(true);
-    entries_.push_back({facts.info, true});
-    ++sent_;
-    routing::repeat_rule rule{true, static_cast<routing::repeat_rule::stage>(stage_)};
-    rule.add(routing::second_run_of(facts));
-    stage_ = static_cast<std::uint8_t>(rule.so_far());
-    facts_.repeatable = rule.may_repeat();
-}
-
-void transaction::note_slot(const command_facts& facts) {
-    const std::string name = facts.info->id == command_id::raw ? "a command" : std::string{facts.info->name};
-    switch (facts.route) {
-        case key_route::slot:
-            if (facts_.route != key_route::slot || guessed_) {
-                facts_.route = key_route::slot;
-                facts_.slot = facts.slot;
-                guessed_ = false;
-            } else if (facts_.slot != facts.slot && !impossible_) {
-                impossible_.emplace(errc::cross_slot,
-                                    name + " is for slot " + std::to_string(facts.slot) +
-                                        ", but the transaction is for slot " + std::to_string(facts_.slot) +
-                                        ": a transaction runs on one node; give its keys a common hash tag such "
-                                        "as {user:1}");
-            }
-            break;
-        case key_route::cross_slot:
-            if (!impossible_) {
-                impossible_.emplace(errc::cross_slot, name +
-                                                          " has keys in different slots, but a transaction "
-                                                          "runs on one node");
-            }
-            break;
-        case key_route::unlisted:  // the first argument is probably the key; if not, the server replies with MOVED
-            if (facts_.route != key_route::slot) {
-                facts_.route = key_route::slot;
-                facts_.slot = facts.slot;
-                guessed_ = true;
-            }
-            break;
-        case key_route::named_node:
-            if (!impossible_) {
-                impossible_.emplace(errc::invalid_argument,
-                                    name + " changes the node that runs it, which a transaction cannot name");
-            }
-            break;
-        case key_route::any:
-        case key_route::owners:
-            if (!impossible_ && routing::spread_of(facts) != routing::spread::one) {
-                impossible_.emplace(errc::invalid_argument,
-                                    name + " is for several nodes, but a transaction runs on one");
-            }
-            break;
-    }
-}
-
-namespace detail {
+namespace valkeyxx::detail {
 
 std::optional<error> transaction_access::problem(const transaction& t, const clients::engine& e) {
     return e.one_shard() || t.bytes_.empty() ? std::nullopt : t.impossible_;
@@ -184,5 +66,4 @@ result<pipeline_result> read_transaction(const transaction& t, reply_view reply)
     return error{{.code = errc::out_of_memory, .command = "EXEC", .executed = executed::yes}};
 }
 
-}  // namespace detail
-}  // namespace valkeyxx
+}  // namespace valkeyxx::detail
