@@ -1,6 +1,6 @@
 // The engine of a client: where requests start and end, and the owner of the parts that lead them from one to the
 // other. Synchronous and asynchronous clients differ only in who runs the event loop. docs/internals/architecture.md
-// has a drawing.
+// follows two commands through it.
 //
 // One mutex protects everything below. It is locked for short periods (encoding, routing, decoding), and never while a
 // thread blocks or a completion handler of the user runs.

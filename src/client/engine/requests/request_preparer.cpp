@@ -253,7 +253,7 @@ void request_preparer::prepare_blocking(request& r, std::span<const std::string_
     r.set_deadline(time == std::chrono::milliseconds::max() ? far_future(r.deadline()) : r.deadline() + time);
 }
 
-// The commands of a pipeline have its replica_wait already.
+// The commands of a pipeline have its leases already.
 bool request_preparer::asks_for_confirmation(const request& r) noexcept {
     return r.own().replicas() != 0 && !r.is_part() && r.leases() == nullptr && routing::is_replicated(r.facts());
 }
