@@ -326,7 +326,9 @@ class request : public timed,
     /// Why it does not use the shared connection. Set before it is routed.
     [[nodiscard]] routing::lease_reason lease_reason() const noexcept { return lease_reason_; }
     void set_lease_reason(routing::lease_reason why) noexcept { lease_reason_ = why; }
-    [[nodiscard]] routing::lease_terms terms() const noexcept { return routing::terms_of(lease_reason_); }
+    [[nodiscard, gnu::always_inline]] const routing::lease_terms& terms() const noexcept {
+        return routing::terms_of(lease_reason_);
+    }
     /// Whether a connection is chosen for each attempt, and may be the shared one: see apart_calls::send().
     [[nodiscard]] bool has_free_choice() const noexcept { return route.leases == nullptr && !terms().stands_alone; }
     /// Whether it is sent for another request.

@@ -30,17 +30,19 @@ struct lease_terms {
     bool like_shared = false;
 };
 
-[[nodiscard]] constexpr lease_terms terms_of(lease_reason why) noexcept {
-    constexpr std::array<lease_terms, 7> table{{
-        {.prefers_shared = true, .like_shared = true},  // none
-        {.stands_alone = true},                         // blocking
-        {.stands_alone = true},                         // session
-        {.like_shared = true},                          // apart
-        {.prefers_shared = true, .like_shared = true},  // past_transfer
-        {},                                             // confirmed
-        {.stands_alone = true},                         // probe
-    }};
-    return table[static_cast<std::size_t>(why)];
+/// By lease_reason.
+inline constexpr std::array<lease_terms, 7> terms_of_reasons{{
+    {.prefers_shared = true, .like_shared = true},  // none
+    {.stands_alone = true},                         // blocking
+    {.stands_alone = true},                         // session
+    {.like_shared = true},                          // apart
+    {.prefers_shared = true, .like_shared = true},  // past_transfer
+    {},                                             // confirmed
+    {.stands_alone = true},                         // probe
+}};
+
+[[nodiscard, gnu::always_inline]] constexpr const lease_terms& terms_of(lease_reason why) noexcept {
+    return terms_of_reasons[static_cast<std::size_t>(why)];
 }
 
 /// What is known about a request of a user when it starts.
@@ -51,7 +53,7 @@ struct lease_needs {
     bool apart = false;                         ///< it has apart()
 };
 
-[[nodiscard]] constexpr lease_reason reason_for(const lease_needs& request) noexcept {
+[[nodiscard, gnu::always_inline]] constexpr lease_reason reason_for(const lease_needs& request) noexcept {
     if (request.in_session) return lease_reason::session;
     if (request.how == handling::blocks) return lease_reason::blocking;
     if (request.of_call != lease_reason::none) return request.of_call;

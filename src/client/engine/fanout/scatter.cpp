@@ -24,12 +24,13 @@ scatter::scatter(engine& e, request& whole, target to, bool each)
     if (by_itself) how_ = routing::spread_of(facts_);
 }
 
-void scatter::make_parts(std::size_t count) {
+[[gnu::flatten]] void scatter::make_parts(std::size_t count) {
     parts_ = std::make_unique<part[]>(count);
     size_ = count;
-    for (std::size_t i = 0; i < count; ++i) {
-        parts_[i].belong_to(engine_, *this, i);
-        parts_[i].inherit(whole_);
+    std::size_t index = 0;
+    for (part& p : parts()) {
+        p.belong_to(engine_, *this, index++);
+        p.inherit(whole_);
     }
 }
 

@@ -51,15 +51,15 @@ class child_request final : public request {
         order.caller = whole.order.caller;
         route.own = whole.route.own;
         route.leases = whole.route.leases;
-        route.session = whole.route.session;
         route.demands = whole.route.demands;
-        if (route.session == nullptr) route.demands.remove(demand::own_target);
+        route.demands.remove(demand::own_target);
     }
-    /// The same with the command of `whole`, which was admitted. So it does not fail for lack of room.
+    /// The same with the command and the session of `whole`, which was admitted. So it does not fail for lack of room.
     void take_over(const request& whole, const command_facts& facts) {
         prepare(owner());
         set_command(whole.bytes(), facts);
         inherit(whole);
+        if (whole.session() != nullptr) run_on(*whole.session());
         room.waits = true;
         if (facts.how == handling::transaction) set_inner_commands(whole.inner_commands());
     }

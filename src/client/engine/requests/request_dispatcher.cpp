@@ -84,8 +84,7 @@ void request_dispatcher::route(request& r) {
             engine_.order().wait_until(r, io::clock::now() + policy_.max_delay, false);
             return;
         }
-        request_preparer::choose_lease(r);
-        engine_.preparer().watch_write(r);
+        engine_.preparer().described(r);
         engine_.reads().begin_read(r);
         r.route.attempt.reset(engine_.preparer().subject_of(r));
         split_or_route(r);

@@ -11,6 +11,7 @@
 #include "client/engine/engine.hpp"
 #include "client/engine/exactly_once/once_calls.hpp"
 #include "client/engine/exactly_once/once_choice.hpp"
+#include "client/engine/exclusive/call_leases.hpp"
 #include "client/engine/fanout/scatter.hpp"
 #include "client/engine/replication/confirmed_call.hpp"
 #include "client/engine/topology/refresh_call.hpp"
@@ -35,6 +36,12 @@ constexpr const char* wait_needs_slot =
 // The deadline of a command that may block forever.
 io::time_point far_future(io::time_point from) {
     return from + std::chrono::hours{24 * 365 * 10};
+}
+
+[[gnu::always_inline]] inline void choose_lease(request& r) noexcept {
+    const auto of_call = r.leases() != nullptr ? r.leases()->reason() : routing::lease_reason::none;
+    r.set_lease_reason(routing::reason_for(
+        {.in_session = r.session() != nullptr, .how = r.facts().how, .of_call = of_call, .apart = r.own().apart()}));
 }
 
 }  // namespace
@@ -274,16 +281,14 @@ bool request_preparer::choose_substitute(request& r) {
     return true;
 }
 
-void request_preparer::choose_lease(request& r) noexcept {
-    const auto of_call = r.leases() != nullptr ? r.leases()->reason() : routing::lease_reason::none;
-    r.set_lease_reason(routing::reason_for(
-        {.in_session = r.session() != nullptr, .how = r.facts().how, .of_call = of_call, .apart = r.own().apart()}));
+void request_preparer::described(request& r) noexcept {
+    choose_lease(r);
+    watch_write(r);
 }
 
 void request_preparer::watch_write(request& r) noexcept {
-    const bool is_followed = engine_.tracks_all_for().has(tracking::wait) || engine_.apart().is_active();
-    if (r.route.substitute || (r.has_free_choice() && !is_followed)) return;
-    if (!routing::is_replicated(r.facts())) return;
+    const bool is_followed = engine_.tracks_all_for().has_other_than(tracking::named_replica);
+    if ((!is_followed && r.has_free_choice()) || r.route.substitute || !routing::is_replicated(r.facts())) return;
     r.at_end.add(on_end::tell_write);
     const routing::lease_reason of_connection = r.leases() != nullptr ? r.leases()->reason() : r.lease_reason();
     if (!routing::terms_of(of_connection).like_shared) engine_.writes().exclusive_write_begins();

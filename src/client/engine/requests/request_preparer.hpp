@@ -24,10 +24,8 @@ class request_preparer {
     void submit_to(request& r, const target& to, bool each) noexcept;
     /// The request has been admitted. False: it has ended, or waits in apart_calls or joined_reads.
     [[nodiscard]] bool prepare(request& r);
-    /// Sets its lease_reason. This and the next are called again if a server has described an unknown command.
-    static void choose_lease(request& r) noexcept;
-    /// Makes WAIT count for the request, if it is a write.
-    void watch_write(request& r) noexcept;
+    /// A server has described its command, which the table does not know, so its facts have changed.
+    void described(request& r) noexcept;
     /// What its attempt needs to know.
     [[nodiscard]] routing::subject subject_of(const request& r) const noexcept;
 
@@ -38,6 +36,8 @@ class request_preparer {
     // For requests that need more than routing by slot.
     [[nodiscard]] bool prepare_special(request& r);
     void prepare_blocking(request& r, std::span<const std::string_view> words);
+    // Makes WAIT count for the request, if it is a write.
+    void watch_write(request& r) noexcept;
     // False: the request has failed.
     [[nodiscard]] bool choose_substitute(request& r);
     // Whether the request needs a confirmed_call.
