@@ -3,7 +3,8 @@
 A part is a class to which an accessor of `engine` returns a reference, and which is one of its members. Its code is
 all that is in its header and source file, and in those of the classes that it has as members. It calls another part if
 that code uses the accessor, has a reference or pointer to the class, or calls one of its static functions. A call
-through an interface that the caller declares, such as slot_order::owner, does not count.
+through an interface that the caller declares, such as slot_order::owner, does not count. Neither does
+one of the topology_updater, which client/discovery implements. Objects of a single call, such as a batch, are no parts.
 """
 import itertools
 import re

@@ -4,14 +4,11 @@
 #include <thread>
 
 #include "io/system/system.hpp"
+#include "io/thread_id.hpp"
 
 namespace valkeyxx::io {
 
 using thread = std::thread;
 using system::start_thread;
-
-inline thread::id this_thread_id() noexcept {
-    return std::this_thread::get_id();
-}
 
 }  // namespace valkeyxx::io

@@ -311,7 +311,7 @@ void subscriber_queue::hand_over(std::unique_lock<std::mutex>& lock) {
     const auto any_left = [this] { return can_hand_over(handled_) || can_hand_over(queue_); };
     const bool at_end = handler_ && ended_ && !told_end_;
     if (running_ || stop_ || (!any_left() && !at_end)) return;
-    running_ = std::this_thread::get_id();
+    running_ = io::this_thread_id();
     message current;
     do {
         for (message_queue* const from : {&handled_, &queue_}) {
@@ -406,7 +406,7 @@ void subscriber_queue::close(std::unique_lock<std::mutex>& lock) {
         subscription_hubs::of(*engine_).release(left);
     }
     engine_->flush_soon();  // a handler may be waiting for threads that this wakes
-    if (running_ == std::this_thread::get_id() || handler_call::is_here(*engine_) || engine_->turns().completing_here())
+    if (running_ == io::this_thread_id() || handler_call::is_here(*engine_) || engine_->turns().completing_here())
         return;
     idle_.wait(lock, [this] { return !running_ && handler_calls_ == 0; });
 }

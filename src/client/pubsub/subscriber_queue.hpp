@@ -14,7 +14,6 @@
 #include <mutex>
 #include <new>
 #include <optional>
-#include <thread>
 #include <utility>
 
 #include "client/connection/timer_queue.hpp"
@@ -24,6 +23,7 @@
 #include "client/pubsub/message_source.hpp"
 #include "client/pubsub/subscriber_waiters.hpp"
 #include "features/pubsub/subscriptions.hpp"
+#include "io/thread_id.hpp"
 #include "protocol/consumer_patience.hpp"
 
 #include <valkeyxx/detail/subscriber_wait.hpp>
@@ -228,7 +228,7 @@ class subscriber_queue final : public completion, public std::enable_shared_from
     message_queue handed_over_;                   // messages that the running handler gets
     std::atomic<bool> stop_ = false;              // no handler must be called any more
     std::shared_ptr<subscriber_queue> deferred_;  // a pointer to this object until run() is called
-    std::optional<std::thread::id> running_;      // calls handlers for the event loop
+    std::optional<io::thread_id> running_;        // calls handlers for the event loop
     std::size_t handler_calls_ = 0;               // of threads that take messages
     std::condition_variable idle_;                // none of them is left
 };

@@ -4,21 +4,17 @@
 #include <memory>
 #include <utility>
 
+#include "io/thread_id.hpp"
 #include "machine/machine.hpp"
 
 namespace valkeyxx::io {
 
 class thread {
   public:
-    struct id {
-        const simulation::simulated_thread* of = nullptr;
-        bool operator==(const id&) const = default;
-    };
-
     thread() = default;
     explicit thread(std::shared_ptr<simulation::simulated_thread> started) noexcept : thread_{std::move(started)} {}
 
-    [[nodiscard]] id get_id() const noexcept { return {thread_.get()}; }
+    [[nodiscard]] thread_id get_id() const noexcept { return thread_.get(); }
     [[nodiscard]] bool joinable() const noexcept { return thread_ != nullptr; }
     void join() { std::exchange(thread_, nullptr)->join_until(simulation::time_point::max()); }
     void detach() noexcept { thread_.reset(); }
@@ -29,10 +25,6 @@ class thread {
 
 inline thread start_thread(simulation::task<> body) {
     return thread{simulation::machine::current().start_thread(std::move(body))};
-}
-
-inline thread::id this_thread_id() noexcept {
-    return {simulation::machine::current().this_thread()};
 }
 
 }  // namespace valkeyxx::io

@@ -86,7 +86,7 @@ constexpr auto all_known = std::to_array<known_failure>({
      "a command of a module waits for COMMAND INFO at a silent node, although its own node answers",
      [](const stage& s, const violation& v) {
          return v.what == symptom::failed && s.plan.is_cluster() &&
-                batch_has(s, v, [](const call_record& r) { return r.module_command != nullptr && r.runs() == 0; }) &&
+                batch_has(s, v, [](const call_record& r) { return r.module_command != nullptr && r.failure; }) &&
                 s.history.during(all_nodes, v.call->started - s.settings().command_timeout, *v.call->done) != 0;
      }},
     {"probe_reaches_other_server",

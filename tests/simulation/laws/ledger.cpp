@@ -122,6 +122,7 @@ void ledger::add_calls_in(const call& c, std::vector<call_number>& to) const {
             add(numbers_in(word.substr(mark, 12)).front());
         }
     }
+    if (c.s.given_up) return;  // it may be that of an earlier call
     for (const call_number n : without_number_) {
         if (is_known_by_key(of(n).what, c.word(0)) && c.word(1) == world_.keys.keys()[of(n).key].name) add(n);
     }

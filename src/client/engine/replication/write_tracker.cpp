@@ -13,7 +13,7 @@ bool write_tracker::awaits_write() const noexcept {
 }
 
 void write_tracker::exclusive_write_begins() noexcept {
-    exclusive_writer_ = engine_.driven() == drive::by_waiters ? std::this_thread::get_id() : std::thread::id{};
+    exclusive_writer_ = engine_.driven() == drive::by_waiters ? io::this_thread_id() : io::thread_id{};
 }
 
 bool write_tracker::written(const request& r, connection& on) noexcept {
@@ -129,7 +129,7 @@ std::vector<routing::node_id> write_tracker::begin_wait(std::span<const std::sha
 }
 
 auto write_tracker::now() const noexcept -> ticket {
-    return {.begun = ledger_.begin_wait(), .own_exclusive = exclusive_writer_ == std::this_thread::get_id()};
+    return {.begun = ledger_.begin_wait(), .own_exclusive = exclusive_writer_ == io::this_thread_id()};
 }
 
 std::optional<error> write_tracker::objection(routing::node_id node, ticket begun) const noexcept {

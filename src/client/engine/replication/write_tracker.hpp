@@ -9,10 +9,10 @@
 #include <memory>
 #include <optional>
 #include <span>
-#include <thread>
 #include <vector>
 
 #include "client/connection/request.hpp"
+#include "io/thread_id.hpp"
 #include "routing/replication/wait_ledger.hpp"
 
 namespace valkeyxx::clients {
@@ -77,7 +77,7 @@ class write_tracker {
     routing::wait_ledger ledger_;
     std::vector<carrier> carriers_;
     // The thread of a synchronous client that has started the last write on an exclusive connection, if that is known.
-    std::thread::id exclusive_writer_;
+    io::thread_id exclusive_writer_{};
     std::uint64_t awaits_until_ = 0;  // the number of a command
 };
 

@@ -146,7 +146,7 @@ class leader_follower final : private completion {
     waiters called_;  // if there are any, run() will be called
     io::wake_group group_;
     waiter* driver_ = nullptr;
-    io::thread::id driving_thread_;
+    io::thread_id driving_thread_{};
     io::event driver_left_;
     int guests_ = 0;
     std::condition_variable all_left_;

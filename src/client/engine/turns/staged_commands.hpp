@@ -12,10 +12,10 @@
 #include <atomic>
 #include <cstddef>
 #include <span>
-#include <thread>
 #include <utility>
 
 #include "client/connection/request.hpp"
+#include "io/thread_id.hpp"
 
 namespace valkeyxx::clients {
 
@@ -26,7 +26,7 @@ class staged_commands {
 
     /// Whether this thread may add a command. Does not require the lock.
     [[nodiscard]] bool open_here() const noexcept {
-        return adder_.load(std::memory_order_relaxed) == std::this_thread::get_id() &&
+        return adder_.load(std::memory_order_relaxed) == io::this_thread_id() &&
                added_.load(std::memory_order_relaxed) != most;
     }
     /// Requires open_here(), but not the lock. Another thread may take the command at once.
@@ -40,8 +40,8 @@ class staged_commands {
 
     /// Lets this thread add commands until close(). False: a thread does already, perhaps this one.
     [[nodiscard]] bool open() noexcept {
-        if (adder_.load(std::memory_order_relaxed) != std::thread::id{}) return false;
-        adder_.store(std::this_thread::get_id(), std::memory_order_relaxed);
+        if (adder_.load(std::memory_order_relaxed) != io::thread_id{}) return false;
+        adder_.store(io::this_thread_id(), std::memory_order_relaxed);
         return true;
     }
     /// Requires take() by the same thread.
@@ -52,7 +52,7 @@ class staged_commands {
     [[nodiscard]] std::span<request* const> take() noexcept {
         const std::size_t first = std::exchange(taken_, added_.load(std::memory_order_acquire));
         const auto commands = std::span{commands_}.subspan(first, taken_ - first);
-        if (adder_.load(std::memory_order_relaxed) == std::this_thread::get_id()) rewind();
+        if (adder_.load(std::memory_order_relaxed) == io::this_thread_id()) rewind();
         return commands;
     }
     /// For a forked child: the commands belong to the parent.
@@ -67,7 +67,7 @@ class staged_commands {
         taken_ = 0;
     }
 
-    std::atomic<std::thread::id> adder_{};
+    std::atomic<io::thread_id> adder_{};
     std::atomic<std::size_t> added_ = 0;
     std::size_t taken_ = 0;
     std::array<request*, most> commands_{};

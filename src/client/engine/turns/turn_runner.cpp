@@ -105,8 +105,8 @@ void turn_runner::flush_if_needed() noexcept {
 
 void turn_runner::end_call(std::unique_lock<std::mutex>& lock) noexcept {
     // The turn whose completion this is takes care of the write and of further completions.
-    const bool in_turn = engine_.driven() == drive::by_loop && !completing_.empty() &&
-                         completing_.back().thread == std::this_thread::get_id();
+    const bool in_turn =
+        engine_.driven() == drive::by_loop && !completing_.empty() && completing_.back().thread == io::this_thread_id();
     if (in_turn) return;
     flush_soon();
     // Without an event loop, nothing else runs the completions. If this thread is already running one, the outer call
@@ -220,7 +220,7 @@ void turn_runner::run_completions(std::unique_lock<std::mutex>& lock) {
 void turn_runner::leave_to_loop(std::exception_ptr why) noexcept {
     const std::lock_guard lock{engine_.mutex()};
     const auto here = std::find_if(completing_.rbegin(), completing_.rend(),
-                                   [](const completing& c) { return c.thread == std::this_thread::get_id(); });
+                                   [](const completing& c) { return c.thread == io::this_thread_id(); });
     if (here == completing_.rend() || !here->has_loop) std::terminate();
     io::post_made(engine_.loop(), [&why] { return [why] { std::rethrow_exception(why); }; });
 }
@@ -228,7 +228,7 @@ void turn_runner::leave_to_loop(std::exception_ptr why) noexcept {
 // If a completion closes the client, those that this thread has not run yet must run before the client is gone.
 void turn_runner::take_back_completions() noexcept {
     for (completing& c : completing_) {
-        if (c.thread != std::this_thread::get_id()) continue;
+        if (c.thread != io::this_thread_id()) continue;
         completions_.splice_after(completions_.last(), c.left);
         if (c.replies) c.replies->spare_in_use = true;
     }
@@ -263,7 +263,7 @@ void turn_runner::leave_loop(bool waits) {
 
 bool turn_runner::completing_here() const noexcept {
     return std::any_of(completing_.begin(), completing_.end(),
-                       [](const completing& c) { return c.thread == std::this_thread::get_id(); });
+                       [](const completing& c) { return c.thread == io::this_thread_id(); });
 }
 
 bool turn_runner::completing_anywhere() noexcept {

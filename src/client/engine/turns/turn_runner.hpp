@@ -8,7 +8,6 @@
 #include <exception>
 #include <memory>
 #include <mutex>
-#include <thread>
 #include <utility>
 
 #include "client/connection/completion.hpp"
@@ -17,6 +16,7 @@
 #include "client/engine/turns/pause.hpp"
 #include "client/engine/turns/staged_commands.hpp"
 #include "io/forward.hpp"
+#include "io/thread_id.hpp"
 
 namespace valkeyxx::clients {
 
@@ -91,7 +91,7 @@ class turn_runner {
   private:
     // A thread that is running completions.
     struct completing : boost::intrusive::list_base_hook<> {
-        std::thread::id thread = std::this_thread::get_id();
+        io::thread_id thread = io::this_thread_id();
         std::uint64_t round = 0;
         bool has_loop = true;  // run() of the event loop can throw their exceptions
         completion_queue left;
