@@ -29,6 +29,7 @@
 #include "io/limited_yield.hpp"
 #include "io/socket_watch.hpp"
 #include "io/thread.hpp"
+#include "io/thread_id.hpp"
 
 namespace valkeyxx::clients {
 
