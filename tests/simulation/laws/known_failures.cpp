@@ -80,7 +80,8 @@ constexpr auto all_known = std::to_array<known_failure>({
      [](const stage& s, const violation& v) {
          return v.what == symptom::failed && s.settings().when_down == down_policy::fail &&
                 says(v, "it does not answer (the node is down") &&
-                (v.around & (stalled | unreachable | writes_paused | client_frozen)) != 0;
+                (s.history.during(all_nodes, scheduler::start, v.call->started) &
+                 (stalled | unreachable | writes_paused | client_frozen)) != 0;
      }},
     {"description_waits_for_silent_node",
      "a command of a module waits for COMMAND INFO at a silent node, although its own node answers",

@@ -21,7 +21,7 @@ class option_check {
                                      r.options.confirmed_by == 0 && s.most_confirmations_for(r) == 0 && !r.blocks() &&
                                      r.what != verb::cached_read && r.what != verb::wait;
             for (const sighting& at : r.seen) {
-                if (is_ordinary) shared_.emplace(at.on.get(), r.number);
+                if (is_ordinary) ++ordinary_[at.on.get()];
                 has_drifted_ = has_drifted_ || at.foreign;
             }
         }
@@ -144,10 +144,13 @@ class option_check {
     }
 
     void check_apart(const call_record& r) {
-        const auto on_shared = [this](const sighting& at) { return at.ran && shared_.contains(at.on.get()); };
+        const auto on_shared = [this](const sighting& at) {  // An ordinary command that may have ended a connection is
+                                                             // sent again on an exclusive one.
+            const auto found = ordinary_.find(at.on.get());
+            return at.ran && found != ordinary_.end() && found->second > 2;
+        };
         if (r.what == verb::cached_read) return;  // its GET may be another call's
-        const auto shares = std::find_if(r.seen.begin(), r.seen.end(), on_shared);
-        if (shares == r.seen.end()) return;
+        if (std::none_of(r.seen.begin(), r.seen.end(), on_shared)) return;
         // Ordinary calls pass a large transfer on exclusive connections.
         if (stage_.plan.large_percent != 0) return stage_.found.except(excuse::other_rule);
         const auto& all = stage_.calls.all();
@@ -161,8 +164,7 @@ class option_check {
         if (follows) {
             stage_.found.except(excuse::follows_a_write);
         } else {
-            report(symptom::not_apart, r,
-                   "it has run on the connection of @" + std::to_string(shared_.at(shares->on.get())));
+            report(symptom::not_apart, r, "it has run on the shared connection");
         }
     }
 
@@ -230,7 +232,7 @@ class option_check {
 
     stage& stage_;
     std::vector<std::vector<const call_record*>> appends_;  // by key
-    std::map<const link*, call_number> shared_;             // the connections of ordinary commands
+    std::map<const link*, std::size_t> ordinary_;           // how many ordinary commands each connection has had
     bool has_drifted_ = false;
 };
 

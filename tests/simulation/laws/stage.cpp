@@ -45,7 +45,8 @@ node_set stage::shard_of(const call_record& r) const {
 node_set stage::nodes_for(const call_record& r) const {
     if (r.primary == nobody || (r.is_keyless() && (plan.is_cluster() || r.options.target != aim::none)))
         return all_nodes;
-    return replicas_may_answer(r) ? shard_of(r) : 1U << static_cast<unsigned>(r.primary);
+    return replicas_may_answer(r) || r.options.target == aim::replica ? shard_of(r)
+                                                                      : 1U << static_cast<unsigned>(r.primary);
 }
 
 bool stage::replicas_may_answer(const call_record& r) const {
