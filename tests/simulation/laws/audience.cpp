@@ -51,7 +51,9 @@ void audience::receive(const message& m) {
 bool audience::wait_until_subscribed(time_point deadline) {
     const auto& kinds = stage_.plan.subscriptions;
     return news_.wait_until(deadline, [&] {
-        return std::all_of(kinds.begin(), kinds.end(), [this](channel_kind k) { return of(k).confirmed.has_value(); });
+        return std::all_of(kinds.begin(), kinds.end(), [this](channel_kind k) {
+            return of(k).confirmed && (of(k).gaps.empty() || of(k).gaps.back().to != time_point::max());
+        });
     });
 }
 

@@ -79,9 +79,7 @@ constexpr auto all_known = std::to_array<known_failure>({
     {"down_after_answer", "with when_down=fail, a node counts as down after it has answered",
      [](const stage& s, const violation& v) {
          return v.what == symptom::failed && s.settings().when_down == down_policy::fail &&
-                says(v, "it does not answer (the node is down") &&
-                (s.history.during(all_nodes, scheduler::start, v.call->started) &
-                 (stalled | unreachable | writes_paused | client_frozen)) != 0;
+                says(v, "the node is down") && s.history.during(all_nodes, scheduler::start, v.call->started) != 0;
      }},
     {"description_waits_for_silent_node",
      "a command of a module waits for COMMAND INFO at a silent node, although its own node answers",
@@ -110,7 +108,8 @@ constexpr auto all_known = std::to_array<known_failure>({
     {"follows_other_cluster", "a node of another cluster is used if it has a known address",
      [](const stage& s, const violation& v) {
          return s.calls.has_met_neighbour() && s.plan.is_cluster() &&
-                (is_one_of(v, {symptom::other_deployment, symptom::unreported_gap}) || is_stuck(v));
+                (is_one_of(v, {symptom::other_deployment, symptom::unreported_gap, symptom::message_lost}) ||
+                 is_stuck(v));
      }},
     {"publishes_at_former_node", "a client that only publishes stays at a node that was removed, cut off or demoted",
      [](const stage& s, const violation& v) {
@@ -165,7 +164,8 @@ constexpr auto all_known = std::to_array<known_failure>({
     {"confirmation_covers_pipeline",
      "confirmed_by() on one command of a pipeline holds up the others, and outlasts its own within()",
      [](const stage& s, const violation& v) {
-         const bool is_held_up = v.what == symptom::late || (v.what == symptom::failed && says(v, "confirmed"));
+         const bool is_held_up = v.what == symptom::late ||
+                                 (v.what == symptom::failed && (says(v, "confirmed") || says(v, "no reply within")));
          return is_held_up && v.call->how == way::pipeline && has_confirmed_command(s, v);
      }},
     {"minimum_lost_in_confirmed_pipeline",

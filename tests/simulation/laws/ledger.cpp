@@ -110,6 +110,7 @@ void ledger::add_calls_in(const call& c, std::vector<call_number>& to) const {
     const auto add = [&](call_number n) {
         if (knows(n) && std::find(to.begin(), to.end(), n) == to.end()) to.push_back(n);
     };
+    if (c.word(0) == "COMMAND") return;  // a question about the command
     if (c.s.was_blocked && c.word(0).starts_with("BL")) {
         for (const call_number n : blocked_.at(c.s.connection)) add(n);
         return;

@@ -105,8 +105,8 @@ class comparison {
     }
 
     [[nodiscard]] bool needs_own_connection(const call_record& r) const {
-        return r.how != way::alone || r.options.apart || r.blocks() || stage_.most_confirmations_for(r) != 0 ||
-               stage_.replicas_may_answer(r) || r.is_keyless();
+        return r.how != way::alone || r.options.apart || r.options.confirmed_by != 0 || r.blocks() ||
+               stage_.most_confirmations_for(r) != 0 || stage_.replicas_may_answer(r) || r.is_keyless();
     }
 
     // The round trips of the command itself, and those of one new connection.
@@ -187,13 +187,25 @@ class comparison {
         if ((is_limited && call_.failed_with(errc::timed_out)) || (call_.options.no_retry && met != 0)) {
             return excuse::configured_limit;
         }
-        const bool is_silent =
-            (stage_.history.during(nodes, call_.started - needed, *call_.done) & (delays | writes_paused)) != 0;
-        if (c.when_down == down_policy::fail && (is_silent || (met & unreachable) != 0)) return excuse::node_is_down;
+        if (c.when_down == down_policy::fail && failure_.message().find("the node is down") != std::string::npos &&
+            !has_answered_since_trouble()) {
+            return excuse::node_is_down;
+        }
         if (c.protocol == 2 && (met & (delays | writes_paused)) != 0 && failure_ == errc::connection_lost) {
             return excuse::server_does_not_tell;
         }
         return std::nullopt;
+    }
+
+    // Whether the client had a reply from the node of the key, and nothing has been wrong with any node since.
+    [[nodiscard]] bool has_answered_since_trouble() const {
+        const auto& all = stage_.calls.all();
+        return std::any_of(all.begin(), all.begin() + call_.number, [this](const call_record& r) {
+            const sighting* const run = r.last_run();
+            return r.by == call_.by && r.succeeded() && *r.done <= call_.started && run != nullptr &&
+                   run->by->index() == call_.primary &&
+                   stage_.history.during(all_nodes, run->when + 1us, *call_.done) == 0;
+        });
     }
 
     [[nodiscard]] bool replicas_were_behind() const {

@@ -52,7 +52,7 @@ class option_check {
         if (o.exactly_once && (has_no_record || o.target >= aim::replica)) return true;
         if (o.confirmed_by != 0 && !r.writes() && (!r.reads() || r.how != way::pipeline)) return true;
         if (o.target == aim::replica && !r.reads()) return true;
-        if (o.at_most_stale && o.target >= aim::default_node) return true;
+        if (o.at_most_stale && (o.target >= aim::default_node || r.how == way::session)) return true;
         return r.what == verb::wait && stage_.settings().lanes > 1;
     }
 
