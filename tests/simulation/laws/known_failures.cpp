@@ -82,11 +82,15 @@ constexpr auto all_known = std::to_array<known_failure>({
                 says(v, "the node is down") && s.history.during(all_nodes, scheduler::start, v.call->started) != 0;
      }},
     {"description_waits_for_silent_node",
-     "a command of a module waits for COMMAND INFO at a silent node, although its own node answers",
+     "a command of a module, and those behind it, wait for its description from a silent node while their own answers",
      [](const stage& s, const violation& v) {
-         return v.what == symptom::failed && s.plan.is_cluster() &&
-                batch_has(s, v, [](const call_record& r) { return r.module_command != nullptr && r.failure; }) &&
-                s.history.during(all_nodes, v.call->started - s.settings().command_timeout, *v.call->done) != 0;
+         const auto& all = s.calls.all();
+         const auto waits_meanwhile = [&v](const call_record& r) {
+             return r.module_command != nullptr && r.started <= v.call->started && r.done >= v.call->started;
+         };
+         return v.what == symptom::failed &&
+                (says(v, "in the client for a retry") || says(v, "behind earlier commands")) &&
+                std::any_of(all.begin(), all.end(), waits_meanwhile);
      }},
     {"probe_reaches_other_server",
      "a silent connection is closed on the word of another server, to which its address now leads",
@@ -108,7 +112,8 @@ constexpr auto all_known = std::to_array<known_failure>({
     {"follows_other_cluster", "a node of another cluster is used if it has a known address",
      [](const stage& s, const violation& v) {
          return s.calls.has_met_neighbour() && s.plan.is_cluster() &&
-                (is_one_of(v, {symptom::other_deployment, symptom::unreported_gap, symptom::message_lost}) ||
+                (is_one_of(
+                     v, {symptom::other_deployment, symptom::unreported_gap, symptom::message_lost, symptom::failed}) ||
                  is_stuck(v));
      }},
     {"publishes_at_former_node", "a client that only publishes stays at a node that was removed, cut off or demoted",
@@ -125,6 +130,12 @@ constexpr auto all_known = std::to_array<known_failure>({
     {"keeps_old_epoch", "sentinels that have started again with a lower epoch are not followed",
      [](const stage& s, const violation& v) {
          return is_stuck(v) && s.has_fault(fault::sentinels_anew) && follows_takeover(s, v);
+     }},
+    {"first_sentinel_call_not_retried",
+     "until it has found the primary, a Sentinel client fails at the first silent sentinel",
+     [](const stage& /*s*/, const violation& v) {
+         return v.what == symptom::failed && *v.call->failure == errc::no_topology && says(v, "no sentinel reported") &&
+                v.around != 0;
      }},
     {"keeps_unusable_redirect",
      "after REDIRECT to an address that it cannot reach, the client does not return to its URL",

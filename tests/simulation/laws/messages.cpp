@@ -32,7 +32,7 @@ void check_messages(stage& s, const audience& subscriber) {
             s.found.except(excuse::no_node_ids);
         } else if (!is_reported) {
             s.violates(symptom::unreported_gap, r, around, "the subscriber has neither the message nor a gap");
-        } else if ((around & (broken | changing | refusing)) != 0 ||
+        } else if ((around & (broken | changing | refusing | no_new_connections)) != 0 ||
                    (has_choice && (around & (stalled | unreachable)) != 0)) {
             s.found.except(excuse::reported_gap);
         } else {

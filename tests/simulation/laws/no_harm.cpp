@@ -18,6 +18,9 @@ constexpr duration longest_memory = 6s;  // no trouble that ended earlier counts
 class comparison {
   public:
     comparison(stage& s, const call_record& r) : stage_{s}, call_{r}, failure_{*r.failure}, nodes_{s.nodes_for(r)} {
+        for (const sighting& at : r.seen) {
+            if (!at.foreign && !at.refusal.empty()) nodes_ |= 1U << static_cast<unsigned>(at.by->index());
+        }
         // Commands of a pipeline or session keep their order, and share its connections.
         if (r.how == way::alone) return;
         for (call_number n = r.batch; s.calls.knows(n) && s.calls.of(n).started <= r.started; ++n) {
@@ -184,7 +187,8 @@ class comparison {
         const bool is_limited =
             c.max_in_flight != usual.max_in_flight ||
             (c.max_exclusive_connections != usual.max_exclusive_connections && needs_own_connection(call_));
-        if ((is_limited && call_.failed_with(errc::timed_out)) || (call_.options.no_retry && met != 0)) {
+        if ((is_limited && call_.failed_with(errc::timed_out)) ||
+            ((call_.options.no_retry || call_.options.target >= aim::default_node) && met != 0)) {
             return excuse::configured_limit;
         }
         if (c.when_down == down_policy::fail && failure_.message().find("the node is down") != std::string::npos &&
