@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <initializer_list>
 #include <string>
 
@@ -91,6 +92,14 @@ constexpr auto all_known = std::to_array<known_failure>({
          return v.what == symptom::failed &&
                 (says(v, "in the client for a retry") || says(v, "behind earlier commands")) &&
                 std::any_of(all.begin(), all.end(), waits_meanwhile);
+     }},
+    {"old_failure_ends_new_call",
+     "after the client has not run for a while, a new call gets the failure of an attempt from before",
+     [](const stage& s, const violation& v) {
+         const bool was_away = s.plan.synchronous || (v.around & client_frozen) != 0;
+         return v.what == symptom::failed && was_away &&
+                *v.call->done - v.call->started < std::chrono::milliseconds{10} &&
+                (v.call->failed_with(errc::no_topology) || v.call->failed_with(errc::authentication_failed));
      }},
     {"probe_reaches_other_server",
      "a silent connection is closed on the word of another server, to which its address now leads",

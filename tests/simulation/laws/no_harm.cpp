@@ -176,7 +176,8 @@ class comparison {
         if (((met | since) & changing) != 0) return excuse::replaced_node;
         // WAIT counts only the writes of its own connection.
         if ((met & broken) != 0 ||
-            (call_.what == verb::wait && stage_.history.during(all_nodes, scheduler::start, *call_.done) != 0))
+            (call_.what == verb::wait && failure_.message().find("has ended") != std::string::npos &&
+             stage_.history.during(all_nodes, scheduler::start, *call_.done) != 0))
             return excuse::broken_connection;
         if (before == nullptr && (met & sentinels_unwell) != 0) return excuse::plain_fails_too;
         const bool has_connection =

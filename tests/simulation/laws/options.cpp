@@ -161,7 +161,8 @@ class option_check {
             return was_given_up && !earlier.reads() &&
                    answered.value_or(*earlier.done + 15s) + stage_.plan.think >= r.started;
         });
-        if (follows) {
+        // A part of a call that is still in progress may have been given up on a dead connection.
+        if (follows || (stage_.history.during(all_nodes, r.started, r.started) & broken) != 0) {
             stage_.found.except(excuse::follows_a_write);
         } else {
             report(symptom::not_apart, r, "it has run on the shared connection");

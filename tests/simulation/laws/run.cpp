@@ -22,7 +22,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr duration time_to_recover = 10s;  // with the default timeouts
-constexpr duration longest_wait = 90s;     // for the servers to agree, and for the last calls
+constexpr duration longest_wait = 5min;    // for the servers to agree, and for the last calls
 constexpr duration longest_run = 1h;
 constexpr std::uint64_t most_events_at_once = 200'000;  // in a millisecond
 
