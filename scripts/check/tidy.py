@@ -184,7 +184,10 @@ def units_for(wanted: set[str], builds: list[pathlib.Path], folder: str) -> list
             units.append(Unit("errors" if name in MUST_NOT_COMPILE else "scripts", [name], PLAIN_OPTIONS))
     scan(units, folder)
     generated = f"-iquote{builds[0]}/modules/io"  # chosen_system.hpp
-    headers = [Unit(str(builds[0]), [name], [*PLAIN_OPTIONS, generated])
+    # The simulation's headers in the place of those of src/io are only included by sources that another unit has.
+    simulated = [f"-iquote{ROOT}/tests/simulation", *PLAIN_OPTIONS]
+    headers = [Unit("simulation", [name], simulated) if name.startswith("tests/simulation/")
+               else Unit(str(builds[0]), [name], [*PLAIN_OPTIONS, generated])
                for name in sorted(possible - seen_by(units)) if name.endswith(".hpp")]
     scan(headers, folder)
     return units + headers

@@ -35,8 +35,9 @@ void audience::receive(const message& m) {
     if (m.what == message_kind::gap_began) r.gaps.push_back({.from = m.from});
     if (m.what == message_kind::gap) {
         if (r.gaps.empty() || r.gaps.back().to != time_point::max()) r.gaps.emplace_back();
-        r.gaps.back() = {.from = m.from, .to = m.to};
+        r.gaps.back() = {.from = m.from, .to = m.to, .ends_elsewhere = m.node != r.node};
     }
+    if (m.what == message_kind::subscribed || m.what == message_kind::gap) r.node = m.node;
     if (m.is_message()) {
         const auto numbers = numbers_in(m.payload);
         const bool known = numbers.size() == 1 && stage_.calls.knows(numbers[0]);

@@ -16,9 +16,11 @@ struct reception {
     struct gap {
         time_point from;
         time_point to = time_point::max();
+        bool ends_elsewhere = false;  ///< at another node
     };
 
     std::optional<time_point> confirmed;
+    endpoint node;
     std::vector<gap> gaps;
     std::set<call_number> messages;
 };

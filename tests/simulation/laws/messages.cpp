@@ -1,7 +1,6 @@
 // The laws for subscribers: a message is lost only in a gap that is reported, and a gap has a reason.
 #include <algorithm>
 #include <chrono>
-#include <iterator>
 
 #include "laws/checks.hpp"
 
@@ -24,8 +23,8 @@ void check_messages(stage& s, const audience& subscriber) {
         const time_point from = is_reported ? gap->from : run->when - 1s;
         const conditions around = s.history.during(all_nodes, from, is_reported ? gap->to : run->when + 1s);
         // A subscriber may learn late that its node was replaced.
-        const time_point last_moved = is_reported && gap != got.gaps.begin() ? std::prev(gap)->from : scheduler::start;
-        const bool follows_change = is_reported && (s.history.during(0, last_moved, from) & changing) != 0;
+        const bool follows_change =
+            is_reported && gap->ends_elsewhere && (s.history.during(0, scheduler::start, from) & changing) != 0;
         // In a cluster, any node has the messages of channels and patterns.
         const bool has_choice = s.plan.is_cluster() && kind_of(r) != channel_kind::shard;
         if (subscriber.has_dropped() || (is_reported && s.has_reply_above_limit(from, gap->to))) {

@@ -196,6 +196,8 @@ class comparison {
             !has_answered_since_trouble()) {
             return excuse::node_is_down;
         }
+        if (c.when_down == down_policy::fail && call_.failed_with(errc::no_topology) && met != 0)
+            return excuse::node_is_down;
         if (c.protocol == 2 && (met & (delays | writes_paused)) != 0 && failure_ == errc::connection_lost) {
             return excuse::server_does_not_tell;
         }
