@@ -94,7 +94,7 @@ call_record& calls::enter(call_record r) {
 
 void calls::finish(call_record& r, reply_view reply) {
     if (reply.is_aggregate()) r.reply_size = reply.size();
-    const bool has_text_inside = reply.is_aggregate() && reply.size() != 0 && r.what != verb::exec;
+    const bool has_text_inside = reply.is_aggregate() && !reply.empty() && r.what != verb::exec;
     const reply_view text = !has_text_inside ? reply : reply[r.what == verb::pop ? 1 : 0];
     if (text.kind() == value_kind::integer) {
         r.reply = std::to_string(*text.as_integer());

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <exception>
 #include <memory>
+#include <tuple>
 #include <utility>
 
 #include "faults/faults.hpp"
@@ -193,7 +194,7 @@ outcome run(scenario s, trace::mode m) {
     auto one = std::make_unique<whole_run>(std::move(s), m);
     outcome result = one->go();
     // Threads that have not ended still hold its parts, and the client's locks.
-    if (machine::current().unfinished_threads() != 0) static_cast<void>(one.release());
+    if (machine::current().unfinished_threads() != 0) std::ignore = one.release();
     return result;
 }
 

@@ -61,13 +61,13 @@ class simulated_thread : public std::enable_shared_from_this<simulated_thread> {
 class machine {
   public:
     machine(scheduler& time, network& net, dice& random) noexcept : time_{time}, net_{net}, random_{random} {
-        current_ = this;
+        latest = this;
     }
     machine(const machine&) = delete;
     machine& operator=(const machine&) = delete;
-    ~machine() { current_ = nullptr; }
+    ~machine() { latest = nullptr; }
 
-    [[nodiscard]] static machine& current() noexcept { return *current_; }
+    [[nodiscard]] static machine& current() noexcept { return *latest; }
     [[nodiscard]] scheduler& time() noexcept { return time_; }
     [[nodiscard]] network& net() noexcept { return net_; }
     [[nodiscard]] dice& random() noexcept { return random_; }
@@ -90,7 +90,7 @@ class machine {
     void wake_at(time_point when, simulated_thread& who);
     void run(simulated_thread& who);
 
-    static inline thread_local machine* current_ = nullptr;
+    static inline thread_local machine* latest = nullptr;
 
     scheduler& time_;
     network& net_;
