@@ -152,10 +152,11 @@ constexpr auto all_known = std::to_array<known_failure>({
          return (is_stuck(v) || is_one_of(v, {symptom::failed, symptom::message_lost})) && !s.plan.is_cluster() &&
                 s.plan.servers.remapped && follows_takeover(s, v);
      }},
-    {"waits_at_former_primary", "without a cluster, the user's WAIT also goes to an earlier address of the primary",
+    {"waits_at_former_primary",
+     "the user's WAIT also goes to a former primary, or to an earlier address of the primary",
      [](const stage& s, const violation& v) {
-         return v.call->what == verb::wait && !s.plan.is_cluster() && v.what == symptom::failed &&
-                *v.call->failure == errc::partly_failed;
+         return v.call->what == verb::wait && v.what == symptom::failed && *v.call->failure == errc::partly_failed &&
+                (!s.plan.is_cluster() || says(v, "WAIT cannot be used with replica"));
      }},
     {"session_at_former_primary", "WATCH succeeds at a demoted server, so that each session there fails with REDIRECT",
      [](const stage& s, const violation& v) {
