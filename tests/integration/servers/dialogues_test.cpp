@@ -201,7 +201,7 @@ class real_cluster final : public real_servers {
         for (int i = 0; i < cluster_.size(); ++i) {
             if (&cluster_.node(i) == &leaving) continue;
             const auto answer = cluster_.node(i).admin().call({"CLUSTER", "FORGET", cluster_.id_of(leaving)});
-            // Nodes pass the news on.
+            // The change spreads by gossip.
             if (answer.is_error() && !answer.text.starts_with("ERR Unknown node")) throw admin_error{answer.text};
         }
         leaving.admin()({"CLUSTER", "RESET", "SOFT"});

@@ -1,5 +1,5 @@
-// The background thread of a synchronous client would wait by this. It is not simulated: the client is told that it may
-// open no more files, so its callers do the I/O in turn.
+// The background thread of a synchronous client would wait with this class. It is not simulated: open() fails, so
+// the callers do the I/O in turn.
 #pragma once
 
 #include <chrono>

@@ -91,7 +91,7 @@ class asynchronous_client final : public tested_client {
         const boost::intrusive_ptr<detail::cancel_ticket> ticket{new detail::cancel_ticket};
         client_.try_execute(c, result_callback<value>{std::move(done), ticket});
         machine::current().start_thread([ticket, cancel_after] {
-            machine::current().sleep_for(cancel_after);
+            machine::current().sleep_for(cancel_after);  // the scenario has drawn this time
             ticket->cancel(false);
         });
     }

@@ -70,6 +70,7 @@ void audience::leave() {
     from.punsubscribe();
     from.sunsubscribe();
     from.unsubscribe_keyspace();
+    // No check depends on this time: it lets the client process the confirmations of a healthy node.
     stage_.servers.computer.sleep_for(2 * stage_.plan.round_trip());
     subscriber_.reset();
 }

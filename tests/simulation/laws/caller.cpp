@@ -9,7 +9,7 @@ using namespace std::chrono_literals;
 
 void caller::run_until(const bool& stop) {
     while (true) {
-        stage_.servers.computer.sleep_for(random_.between(duration{}, stage_.plan.think));
+        stage_.servers.computer.sleep_for(random_.between(duration{}, stage_.plan.think));  // think time
         if (stop) return;
         perform(random_.one_of(stage_.plan.activities));
         calls_.wait();

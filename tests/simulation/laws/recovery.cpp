@@ -61,7 +61,7 @@ class examination {
         stage_.servers.computer.sleep_for(1s);  // a new monitor connects
         const std::size_t before = *monitor.seen;
         const call_record& sent = others_.write(verb::append, 0);
-        stage_.servers.computer.sleep_for(stage_.plan.round_trip());
+        stage_.servers.computer.sleep_for(stage_.plan.round_trip());  // the time limit for its report
         attempts_.push_back({.if_not = symptom::cannot_receive, .call = &sent, .has_worked = *monitor.seen != before});
     }
 

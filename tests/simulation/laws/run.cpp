@@ -65,6 +65,7 @@ class whole_run {
         return std::make_shared<credential_source>(
             [this, password](const endpoint& /*node*/, credential_source::answer give) {
                 start_thread([this, password, give = std::move(give)] {
+                    // The latency of the source.
                     world_.computer.sleep_for(world_.random.between(duration{}, duration{2ms}));
                     give(credentials{.password = password, .renew_after = 3s});
                 });
@@ -120,11 +121,12 @@ class whole_run {
     }
 
     void wait_for_recovery() {
-        world_.computer.sleep_for(stage_.plan.servers.calm - scheduler::now());
+        world_.computer.sleep_for(stage_.plan.servers.calm - scheduler::now());  // the length of the faults
         faults_.heal();
         wait_until_servers_agree();
         const config& c = stage_.settings();
         const config usual;
+        // The law gives the client this time, whatever it does in it.
         world_.computer.sleep_for(time_to_recover + std::max(0ms, c.command_timeout - usual.command_timeout) +
                                   2 * (c.connect_timeout - usual.connect_timeout));
     }

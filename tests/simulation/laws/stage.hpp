@@ -45,7 +45,7 @@ struct stage {
     [[nodiscard]] node_set shard_of(const call_record& r) const;
     [[nodiscard]] bool replicas_may_answer(const call_record& r) const;
     [[nodiscard]] bool takes_effect_once(const call_record& r) const;
-    /// How many replicas must have it before its caller is told of success.
+    /// How many replicas must have it before the call may succeed.
     [[nodiscard]] int confirmations_for(const call_record& r) const;
     /// The same if the client gives it a record that it need not have, or confirms its whole transaction.
     [[nodiscard]] int most_confirmations_for(const call_record& r) const;

@@ -70,7 +70,7 @@ class network {
 
     /// If set, it is told of each attempt to connect to a listener, whatever becomes of it.
     std::function<void(const listener&)> on_dial;
-    /// If set, it is told of each connection that is made.
+    /// If set, it is called for each connection that is made.
     std::function<void(const std::shared_ptr<link>&)> on_connect;
 
   private:

@@ -18,7 +18,7 @@ class child_request final : public request {
         /// One of these is called for each submission. It may submit the child again, but must not destroy it.
         virtual void replied(child_request& child, reply_view reply) noexcept = 0;
         virtual void failed(child_request& child, error why) noexcept = 0;
-        /// The observer's value for the call, if it is told of the child.
+        /// What the observer returned for the call; nullptr: the child is not reported as a part of it.
         [[nodiscard]] virtual void* started() const noexcept { return nullptr; }
         // For a child with handling::once_script: as in `request`.
         [[nodiscard]] virtual features::once_dialogue* dialogue() noexcept { return nullptr; }
