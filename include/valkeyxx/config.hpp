@@ -208,9 +208,9 @@ struct config {
     /// URL: limit_blocking=yes|no
     bool limit_blocking = false;
     /// A command that may block for longer is sent for this long at a time, and again while the server has nothing for
-    /// it. So the client notices a node that hangs or was replaced, and a broken connection: the command fails or moves
-    /// when a reply is overdue by `command_timeout`. 0: the server gets the whole time, and the client does not check.
-    /// URL: blocking_check_interval
+    /// it. So the client notices a node that was replaced, and a dead connection: see
+    /// [silence](connections.md#silence). 0: the server gets the whole time, and the client does not check. URL:
+    /// blocking_check_interval
     std::chrono::milliseconds blocking_check_interval{3000};
     /// The number of redirects (MOVED, ASK) in a row that a command follows before it fails with `too_many_redirects`.
     /// URL: max_redirects
@@ -263,7 +263,8 @@ struct config {
     full_policy when_full = full_policy::fail;
     /// The maximum number of unfinished commands for one shard, so that a shard that does not respond cannot use up the
     /// whole limit of the client. Commands that have timed out count until the shard has answered. 0: half of
-    /// `max_in_flight` in a cluster, otherwise all of it.
+    /// `max_in_flight` in a cluster, otherwise all of it. If it is less than `max_in_flight`, up to an eighth of the
+    /// client's limits is kept for the shards that have little in progress.
     /// URL: max_in_flight_per_shard
     std::size_t max_in_flight_per_shard = 0;
     /// The maximum size of the unfinished commands for one shard, in bytes. A single command may exceed it. 0: half of
@@ -298,9 +299,9 @@ struct config {
     /// twice this time.
     /// URL: suspect_after
     std::chrono::milliseconds suspect_after{350};
-    /// An asynchronous client sends a PING on a connection that has been idle for this long. If the reply does not
-    /// arrive within `connect_timeout`, the client replaces the connection before a command needs it. 0: never. A
-    /// synchronous client does nothing between calls; `tcp_keepalive` checks its connections.
+    /// An asynchronous client sends a PING on a connection that has been idle for this long, and replaces it if there
+    /// is no reply. Any client sends a PING before the next command if a connection has had no reply for three times
+    /// this long. 0: neither.
     /// URL: ping_interval
     std::chrono::milliseconds ping_interval{10'000};
 
@@ -360,8 +361,8 @@ struct config {
     /// URL: remap_seeds=yes|no
     bool remap_seeds = false;
 
-    /// The client sends a PING on connections with subscriptions twice in this time, and replaces a connection on which
-    /// nothing has arrived for all of it. At least 2 ms.
+    /// The client sends a PING on connections with subscriptions twice in this time. If nothing has arrived for all of
+    /// it, the subscriptions move to another node if one can serve them: see [gaps](pubsub.md#gaps). At least 2 ms.
     /// URL: subscription_timeout
     std::chrono::milliseconds subscription_timeout{2000};
     /// The connections on which Pub/Sub messages arrive. A subscriber with `overflow::wait` or use_node() always has

@@ -223,6 +223,10 @@ handshake::status handshake::on_hello(reply_view reply) {
     return status::more;
 }
 
+bool handshake::ends_attempt(reply_view reply) const noexcept {
+    return reply.is_error() && !(settings_.for_busy_server && reply.text().starts_with("BUSY "));
+}
+
 handshake::status handshake::on_reply(reply_view reply) {
     const expect expected = expected_.front();
     expected_.pop_front();
@@ -237,10 +241,10 @@ handshake::status handshake::on_reply(reply_view reply) {
             }
             break;
         case expect::ok:
-            if (reply.is_error()) return refused(reply.text());
+            if (ends_attempt(reply)) return refused(reply.text());
             break;
         case expect::said_again:
-            if (reply.is_error() && !fell_back_) return refused(reply.text());
+            if (ends_attempt(reply) && !fell_back_) return refused(reply.text());
             break;
         case expect::named:
             if (reply.is_error() && (refuses_connection(reply.text()) || is_bad_name(reply.text()))) {
@@ -259,7 +263,7 @@ handshake::status handshake::on_reply(reply_view reply) {
             incomplete_ = incomplete_ || (reply.is_error() && is_busy(reply.text()));
             break;
         case expect::command:
-            if (const auto& command = settings_.commands[ran_++]; reply.is_error()) {
+            if (const auto& command = settings_.commands[ran_++]; ends_attempt(reply)) {
                 return command_refused(command, reply.text());
             }
             break;
@@ -268,6 +272,7 @@ handshake::status handshake::on_reply(reply_view reply) {
                 failure_ = error{errc::cannot_connect, "the node is a replica, not the primary"};
                 return status::failed;
             }
+            incomplete_ = incomplete_ || (reply.is_error() && is_busy(reply.text()));
             break;
         case expect::told_role:
             at_replica_ = reply.is_aggregate() && !reply.empty() && is_replica(reply[0].text());

@@ -39,6 +39,9 @@ struct handshake_settings {
     bool must_be_primary = false;
     /// Make the server track the keys that CLIENT CACHING selects, if it supports RESP3: see tracking().
     bool wants_tracking = false;
+    /// The connection is only for commands that need neither a database nor `commands`, such as SCRIPT KILL. So these
+    /// may be refused because a script runs.
+    bool for_busy_server = false;
     bool no_evict = false;  ///< send CLIENT NO-EVICT on
     bool no_touch = false;  ///< send CLIENT NO-TOUCH on
     /// Subscribe to these channels, if the user may and the server supports RESP3: in RESP2, messages could be mistaken
@@ -127,6 +130,8 @@ class handshake {
 
     round resp2_round();
     void run_commands();
+    // For the reply to a command that the configuration requires.
+    [[nodiscard]] bool ends_attempt(reply_view reply) const noexcept;
     status refused(std::string_view by_server);
     status command_refused(const connect_command& command, std::string_view by_server);
 

@@ -33,12 +33,26 @@ std::optional<std::string_view> word(std::string_view line, std::string_view nam
     return value_of(line, name, '=', ' ');
 }
 
-std::optional<std::int64_t> offset_in(std::optional<std::string_view> text) noexcept {
+std::optional<std::int64_t> number_in(std::optional<std::string_view> text) noexcept {
     if (!text) return std::nullopt;
     std::int64_t offset = 0;
     const auto [end, failure] = std::from_chars(text->data(), text->data() + text->size(), offset);
     const bool is_valid = failure == std::errc{} && end == text->data() + text->size() && offset >= 0;
     return is_valid ? std::optional{offset} : std::nullopt;
+}
+
+// In the reply to CLIENT LIST. Empty: the client is not listed. nullopt: the text is no list of clients.
+std::optional<std::string_view> line_of_client(std::string_view text, std::int64_t id) noexcept {
+    while (!text.empty()) {
+        const auto size = std::min(text.find_first_of("\r\n"), text.size());
+        const auto line = text.substr(0, size);
+        text.remove_prefix(std::min(size + 1, text.size()));
+        if (line.empty()) continue;
+        const auto listed = number_in(word(line, "id"));
+        if (!listed) return std::nullopt;
+        if (*listed == id) return line;
+    }
+    return std::string_view{};
 }
 
 std::optional<std::int64_t> offset_at(reply_view reply, std::size_t index) noexcept {
@@ -65,7 +79,11 @@ std::optional<role_facts> read_role(reply_view reply) {
     if (name == "master" || name == "primary")
         return role_facts{.primary = true, .linked = true, .offset = offset_at(reply, 1)};
     if ((name != "slave" && name != "replica") || reply.size() < 4) return std::nullopt;
-    return role_facts{.primary = false, .linked = reply[3].text() == "connected", .offset = offset_at(reply, 4)};
+    return role_facts{
+        .primary = false,
+        .linked = reply[3].text() == "connected",
+        .offset = offset_at(reply, 4),
+        .follows = {std::string{reply[1].text()}, static_cast<std::uint16_t>(reply[2].as_integer().value_or(0))}};
 }
 
 std::optional<role_facts> read_replication_info(reply_view reply) {
@@ -75,14 +93,14 @@ std::optional<role_facts> read_replication_info(reply_view reply) {
     role_facts facts{.history = std::string{field(info, "master_replid").value_or(std::string_view{})}};
     if (name == "master" || name == "primary") {
         facts.primary = facts.linked = true;
-        facts.offset = offset_in(field(info, "master_repl_offset"));
+        facts.offset = number_in(field(info, "master_repl_offset"));
         return facts;
     }
     const auto link = field(info, "master_link_status");
     if ((name != "slave" && name != "replica") || !link) return std::nullopt;
     facts.linked = *link == "up";
     // Not master_repl_offset, which a replica keeps when it has discarded its data. This one is 0 or 1 then.
-    const auto applied = offset_in(field(info, "slave_repl_offset"));
+    const auto applied = number_in(field(info, "slave_repl_offset"));
     const bool is_syncing = field(info, "master_sync_in_progress").value_or("0") != "0";
     if (!is_syncing && (facts.linked || applied > 1)) facts.offset = applied;
     return facts;
@@ -90,11 +108,12 @@ std::optional<role_facts> read_replication_info(reply_view reply) {
 
 std::optional<client_work> read_client_work(reply_view reply, std::int64_t id, std::chrono::seconds connected_for) {
     if (!reply.is_string()) return std::nullopt;
-    std::string_view text = reply.text();
-    while (text.ends_with('\n') || text.ends_with('\r')) text.remove_suffix(1);
+    const auto line = line_of_client(reply.text(), id);
+    if (!line) return std::nullopt;
+    const std::string_view text = *line;
     if (text.empty()) return client_work{};
     const auto flags = word(text, "flags");
-    if (word(text, "id") != std::to_string(id) || !flags || !word(text, "age")) return std::nullopt;
+    if (!flags || !word(text, "age")) return std::nullopt;
     client_work left{.waits = flags->find('b') != std::string_view::npos};
     for (const std::string_view name : {"qbuf", "argv-mem", "obl", "oll"}) {
         const auto amount = word(text, name);
@@ -114,8 +133,9 @@ outlook outlook_of(const client_work& now, const std::optional<client_work>& bef
 }
 
 bool is_same_client(reply_view reply, std::int64_t id, std::chrono::seconds connected_for) noexcept {
-    if (!reply.is_string() || word(reply.text(), "id") != std::to_string(id)) return false;
-    const auto age = word(reply.text(), "age").value_or(std::string_view{});
+    const auto line = reply.is_string() ? line_of_client(reply.text(), id) : std::nullopt;
+    if (!line || line->empty()) return false;
+    const auto age = word(*line, "age").value_or(std::string_view{});
     std::int64_t seconds = 0;
     std::from_chars(age.data(), age.data() + age.size(), seconds);
     // Both sides count whole seconds, and the server starts counting before the connection is ready. Its clock may run

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include <valkeyxx/endpoint.hpp>
 #include <valkeyxx/value.hpp>
 
 namespace valkeyxx::topology {
@@ -28,6 +29,7 @@ struct role_facts {
     /// position, for example during a full synchronization.
     std::optional<std::int64_t> offset = {};
     std::string history = {};  ///< the replication ID of that stream; empty: not reported, as by ROLE
+    endpoint follows = {};     ///< the primary of a replica, from ROLE
 };
 
 /// nullopt: the reply has an unexpected type. Source: https://valkey.io/commands/role

@@ -60,7 +60,7 @@ struct client::state {
             catch_up(lock, now);
         engine->called(now);
         if (engine->timers().bound() <= now) [[unlikely]]
-            engine->timers().run(now);
+            engine->run_timers(now);
         return now;
     }
     [[gnu::noinline]] void catch_up(std::unique_lock<std::mutex>& lock, io::time_point now) {

@@ -8,6 +8,7 @@
 #include <boost/intrusive/list.hpp>
 
 #include "client/connection/request.hpp"
+#include "routing/nodes/shard_reserve.hpp"
 
 namespace valkeyxx::clients {
 
@@ -15,8 +16,14 @@ class admission {
   public:
     using queue = boost::intrusive::list<request>;
 
-    admission(std::size_t most_commands, std::size_t most_bytes) noexcept
-        : most_commands_{most_commands}, most_bytes_{most_bytes}, open_to_{most_commands} {}
+    /// @param for_shards  a part of the limits is a routing::shard_reserve
+    admission(std::size_t most_commands, std::size_t most_bytes, bool for_shards = false) noexcept
+        : most_commands_{most_commands},
+          most_bytes_{most_bytes},
+          unreserved_commands_{most_commands - (for_shards ? routing::shard_reserve::of(most_commands) : 0)},
+          unreserved_bytes_{most_bytes - (for_shards ? routing::shard_reserve::of(most_bytes) : 0)},
+          open_to_{most_commands},
+          freely_open_to_{unreserved_commands_} {}
 
     /// Whether one more command of `size` bytes may start immediately. False if others wait.
     [[nodiscard]] bool open_to(std::size_t size) const noexcept {
@@ -25,6 +32,15 @@ class admission {
     /// The same for several commands of `size` bytes together.
     [[nodiscard]] bool open_to(std::size_t commands, std::size_t size) const noexcept {
         return commands_ + commands <= open_to_ && bytes_ + size <= most_bytes_;
+    }
+    /// The same, without the reserve.
+    [[nodiscard]] bool freely_open_to(std::size_t commands, std::size_t size) const noexcept {
+        return commands_ + commands <= freely_open_to_ && bytes_ + size <= unreserved_bytes_;
+    }
+    /// Whether so many more would need the reserve, if there is one.
+    [[nodiscard]] bool needs_reserve(std::size_t commands, std::size_t size) const noexcept {
+        return (commands_ + commands > unreserved_commands_ && unreserved_commands_ != most_commands_) ||
+               (bytes_ + size > unreserved_bytes_ && unreserved_bytes_ != most_bytes_);
     }
     /// The same for the next one in the queue. A command of any size may start if nothing else is in progress.
     [[nodiscard]] bool takes(std::size_t size) const noexcept {
@@ -56,17 +72,19 @@ class admission {
     }
     void enqueue(request& r) noexcept {
         waiting_.push_back(r);
-        open_to_ = 0;
+        open_to_ = freely_open_to_ = 0;
     }
     void dequeue(request& r) noexcept {
         waiting_.erase(queue::s_iterator_to(r));
-        if (waiting_.empty() && !closed_) open_to_ = most_commands_;
+        if (!waiting_.empty() || closed_) return;
+        open_to_ = most_commands_;
+        freely_open_to_ = unreserved_commands_;
     }
 
     /// From now on, no command may start immediately.
     void close() noexcept {
         closed_ = true;
-        open_to_ = 0;
+        open_to_ = freely_open_to_ = 0;
     }
     /// For a forked child, where no command is in progress. Returns the waiting requests, which belong to the parent.
     [[nodiscard]] queue inherit() noexcept {
@@ -78,7 +96,10 @@ class admission {
   private:
     std::size_t most_commands_;
     std::size_t most_bytes_;
-    std::size_t open_to_;  // commands; 0 while requests wait, and after close()
+    std::size_t unreserved_commands_;
+    std::size_t unreserved_bytes_;
+    std::size_t open_to_;         // commands; 0 while requests wait, and after close()
+    std::size_t freely_open_to_;  // the same without the reserve
     std::size_t commands_ = 0;
     std::size_t bytes_ = 0;
     bool closed_ = false;

@@ -89,17 +89,25 @@ auto connection::progress_now() const noexcept -> progress {
 
 // --- requests ---
 
+// If the reply cannot arrive before the deadline, an element would be lost. So the command waits for a PING instead,
+// which measures the round trip again.
+void connection::ask_if_too_late(const request& blocking) {
+    if (ready() && !queue_.is_parked() && blocking.deadline() - io::clock::now() < round_trip() + round_trip() / 4)
+        ask_first();
+}
+
 void connection::enqueue(request& r, bool asking) {
     queue_.add(r);
     r.route.asking = asking;
-    if (r.waited.reason == wait_reason::none) r.waited.reason = wait_reason::connection;
+    if (r.waited.reason == wait_reason::none)
+        r.waited.reason = suspected() ? wait_reason::earlier : wait_reason::connection;
     // Connects without the usual delay for the updater, which limits its own queries and needs current answers, and for
     // the exclusive_pool, which limits its own connections.
     if (state_ != state::idle) return;
     const bool is_pinned = r.route.pinned != routing::no_node;
-    dial(is_pinned && r.room.counted ? dial_time::at_once
-         : is_pinned || exclusive_   ? dial_time::soon
-                                     : dial_time::after_pause);
+    dial((is_pinned || for_probes_) && r.room.counted ? dial_time::at_once
+         : is_pinned || exclusive_                    ? dial_time::soon
+                                                      : dial_time::after_pause);
 }
 
 void connection::note_end_of_wait(request& r) noexcept {
@@ -129,7 +137,8 @@ void connection::write_queued() noexcept {
 }
 
 void connection::write_or_hold(request& r) {
-    if (queue_.is_parked()) {  // by an earlier transaction
+    if (r.wire.blocking) ask_if_too_late(r);
+    if (queue_.is_parked()) {  // for that, or by an earlier transaction
         enqueue(r, r.route.asking);
     } else if (r.room.counted && !r.route.asking && is_common() && context_.request_listener().held_back(r)) {
         limit_.leave(r.bytes().size());
@@ -145,7 +154,7 @@ void connection::unpark(parked_by reason) {
 
 void connection::give_back(const error& why) {
     for (request* const r : queue_.take_all_and_reserve()) {
-        if (r->route.pinned != routing::no_node) {
+        if (r->route.pinned != routing::no_node && r->detour != routing::detour::taken) {
             queue_.add(*r);
             continue;
         }
@@ -153,6 +162,23 @@ void connection::give_back(const error& why) {
         limit_.leave(r->bytes().size());
         context_.request_listener().unsent(*r, why);
     }
+}
+
+bool connection::waits_in_vain() const noexcept {
+    if (!casts_doubt() || reading_only_ || context_.router().is_primary(node_)) return false;
+    bool is_named = false;
+    for (auto position = mux_.front(); position != next() && !held_; ++position) {
+        const auto kind = mux_.kind_at(position);
+        const request* const r = mux_.owner_at(position);
+        if (r == nullptr || !takes_room(kind)) continue;
+        if (is_plain(kind) || r->route.pinned == routing::no_node) return true;
+        is_named = true;
+    }
+    return !is_named;
+}
+
+bool connection::has_queued_detour() const noexcept {
+    return queue_.any_of([](const request& r) { return r.detour == routing::detour::taken; });
 }
 
 bool connection::has_queued_for_other_node() const noexcept {
@@ -243,6 +269,8 @@ void connection::say(std::string_view bytes) {
         writer_.transactions().after_first([this, later = std::string{bytes}] { say(later); });
         return;
     }
+    // For the requests that follow: submit() does not check a connection that has something to write.
+    if (!is_listener_only()) ask_if_unchecked(io::clock::now());
     out_.reserve(1);
     out_.add_own(bytes, protocol::entry_kind::listener);
     mark();
@@ -255,6 +283,7 @@ void connection::probe(std::string_view key) {
         });
         return;
     }
+    ask_if_unchecked(io::clock::now());  // as in say()
     tracking_.probe(key);
 }
 
@@ -294,9 +323,7 @@ void connection::dial(dial_time when) noexcept try {
 }
 
 void connection::on_due(io::time_point now) noexcept try {
-    if (state_ == state::ready && exclusive_) {
-        writer_.blocking().check(now, liveness_);
-    } else if (state_ == state::ready) {
+    if (state_ == state::ready) {
         liveness_.on_due(now);
     } else if (state_ == state::not_dialled) {
         if (const auto& known = context_.tally(node_).refusal_of(sends_readonly())) {
@@ -343,8 +370,19 @@ std::string connection::why_not_ready() const {
     return connector_.why_not_connected(limit);
 }
 
+// Commands fail at once if the credentials are refused. So a refusal that has lain in the socket during a pause of the
+// process is checked by another attempt.
+void connection::refused(const error& why) {
+    const bool is_old = io::clock::now() - connector_.began() > 2 * context_.connect_timeout_of(node_);
+    has_ignored_refusal_ = is_old && why.which() == errc::authentication_failed && !has_ignored_refusal_;
+    if (!has_ignored_refusal_) return fail(why);
+    while (!mux_.empty()) mux_.match();
+    dial_again();
+}
+
 void connection::became_ready() {
     assert(state_ == state::dialling);
+    has_ignored_refusal_ = false;
     state_ = state::ready;
     timer_queue::remove(*this);
     record_.begin();
@@ -394,6 +432,11 @@ void connection::greet_again() {
         return;
     }
     if (!reading_only_) give_back(base::brief_error(errc::client_closed, repeats_handshake));
+    dial_again();
+}
+
+// The queued requests stay.
+void connection::dial_again() noexcept {
     shut_down();
     limit_.enter(queue_.bytes());
     dial(dial_time::at_once);
@@ -438,7 +481,8 @@ void connection::fail(const error& why, ended_by whom) noexcept {
                              .since = record_.ready_at(),
                              .by_server = whom == ended_by::server,
                              .served = record_.served(),
-                             .by_user = whom == ended_by::user};
+                             .by_user = whom == ended_by::user,
+                             .was_ready = ready()};
     if (state_ == state::ready) liveness_.ask_first_next_time(how.by_server && !mux_.empty());
     casualties all{mux_.size() + queue_.places()};
     while (!mux_.empty()) {

@@ -85,6 +85,10 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] bool ready() const noexcept { return state_ == state::ready; }
     /// Whether the node has left the oldest command unanswered for config::suspect_after, and has sent nothing else.
     [[nodiscard]] bool suspected() const noexcept { return liveness_.suspected(); }
+    /// The same, but not for an exclusive connection whose node answers on another one.
+    [[nodiscard]] bool casts_doubt() const noexcept {
+        return suspected() && (!exclusive_ || liveness_.last_answer() == liveness_check::answer::none);
+    }
     /// The number of requests that are queued or in flight, including those that were given up, but without the
     /// client's own commands.
     [[nodiscard]] std::size_t backlog() const noexcept { return mux_.requests() + queue_.backlog(); }
@@ -108,13 +112,20 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] shard_limit& limit() noexcept { return limit_; }
     [[nodiscard]] const shard_limit& limit() const noexcept { return limit_; }
     /// Whether the connection has no requests and no listener.
-    [[nodiscard]] bool unused() const noexcept { return mux_.empty() && queue_.empty() && !has_listener(); }
+    [[nodiscard]] bool unused() const noexcept {
+        const bool only_wakes = mux_.size() == 1 && mux_.front_kind() == protocol::entry_kind::wake;
+        return (mux_.empty() || only_wakes) && queue_.empty() && !has_listener();
+    }
+    /// Whether the topology has replaced its node, which does not answer. Commands that name the node still wait.
+    [[nodiscard]] bool waits_in_vain() const noexcept;
 
     /// Takes over the request. The next flush() sends it. If this throws std::bad_alloc, request::place says where the
     /// request is.
     void submit(request& r, bool asking) {
         if (may_have_ended() && !exclusive_) [[unlikely]]
-            look_for_end();
+            check_after_rest();
+        if (r.wire.blocking) [[unlikely]]
+            ask_if_too_late(r);
         r.wire.on = this;
         limit_.enter(r.bytes().size());
         try {
@@ -157,8 +168,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     void track_plain() noexcept;
     /// The same if the deadline of a single command has passed. Returns the next such deadline; max(): there is none.
     io::time_point track_overdue(io::time_point now) noexcept;
-    /// Whether look_for_end() must be called before a command is written. If the connection already has something to
-    /// write, it need not be checked.
+    /// Whether check_after_rest() must be called before a command is written. If the connection already has something
+    /// to write, it need not be checked.
     [[nodiscard]] bool may_have_ended() noexcept { return !marked_ && has_rested(); }
     /// Whether nothing was submitted for a while; from now on, this is false. A thread that is busy with other
     /// connections does not notice the end of this one. look_for_end() finds it before a command is lost.
@@ -168,6 +179,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     }
     /// If nothing is in flight, and the peer has closed the connection, closes it here, too. Costs a system call.
     void look_for_end();
+    /// The same, and ask_if_unchecked().
+    void check_after_rest();
     /// Whether the two requests before this one were given up, too, and have no reply yet. Requires that it is in
     /// flight.
     [[nodiscard]] bool follows_given_up(const request& r) const noexcept;
@@ -229,19 +242,22 @@ class connection final : public std::enable_shared_from_this<connection>,
         return state_ == state::ready && out_.empty() && socket_.can_read_directly();
     }
     [[nodiscard]] bool is_read_directly() const noexcept { return socket_.is_read_directly(); }
-    using doubt_by = protocol::liveness::doubt_by;
-    /// The connection is closed unless a sign of life follows within config::connect_timeout. Otherwise the client
-    /// would use a connection forever whose peer hangs or is gone.
-    /// @param from  when that time begins; may be in the future
-    void doubt(doubt_by whom, io::time_point from) noexcept {
-        if (ready()) liveness_.doubt(whom, from);
+    /// A user's command has had no reply in time: see protocol::liveness::timed_out().
+    void timed_out(io::time_point counts_from) noexcept {
+        if (ready()) liveness_.timed_out(counts_from);
     }
+    /// What the server says about this connection: see node_events::ask_about(). Requires suspected().
+    void answered(liveness_check::answer said) noexcept { liveness_.answered(said); }
     /// Sends a PING, and further commands only after its reply. If the server closes the connection then, the commands
     /// are probably the reason.
     void ask_first() { liveness_.ask_first(); }
-    /// The server is working on the commands of this connection, or has paused its clients. Withdraws a doubt that only
-    /// the client's own commands have raised.
-    void reassure() noexcept { liveness_.reassure(); }
+    /// The same if the peer has not answered for three times config::ping_interval, as after a pause of the process.
+    /// If the connection is dead, the commands are then known not to have run.
+    void ask_if_unchecked(io::time_point now) {
+        if (ready() && !queue_.is_parked() && liveness_.is_unchecked(now)) [[unlikely]]
+            ask_first();
+    }
+
     /// Blocks without the lock until data arrives or a short time has passed, then processes the data. False if none
     /// arrived.
     bool read_directly(std::unique_lock<std::mutex>& lock);
@@ -252,6 +268,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     /// Returns the requests that wait for the connection, so that they can go to other nodes. Those that are only for
     /// this node stay.
     void give_back(const error& why);
+    /// Whether requests wait for it that could use the shared connection instead.
+    [[nodiscard]] bool has_queued_detour() const noexcept;
     /// Whether such a request is for a slot that another node serves by now.
     [[nodiscard]] bool has_queued_for_other_node() const noexcept;
     /// The server does not know the script of this request: it has lost all that were sent before the request.
@@ -263,6 +281,11 @@ class connection final : public std::enable_shared_from_this<connection>,
     /// Whether a session or a connection_lease owns the connection, even between its commands.
     void hold(bool held) noexcept { held_ = held; }
     [[nodiscard]] bool held() const noexcept { return held_; }
+    /// It is only for requests with routing::lease_reason::probe. Called before it connects.
+    void keep_for_probes() noexcept { for_probes_ = true; }
+    [[nodiscard]] bool is_for_probes() const noexcept { return for_probes_; }
+    /// Too high if the server was busy when it was measured.
+    [[nodiscard]] io::clock::duration round_trip() const noexcept { return liveness_.round_trip(); }
     /// The ID that the server has given to the connection (CLIENT ID); 0: unknown, as in RESP2.
     [[nodiscard]] std::int64_t client_id() const noexcept { return handshake_.client_id(); }
     [[nodiscard]] io::time_point ready_at() const noexcept { return record_.ready_at(); }
@@ -300,7 +323,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     /// Whether the server tracks keys for this connection and sends invalidations.
     [[nodiscard]] bool tracks() const noexcept { return tracking_.active(); }
     /// Processes data that has arrived, without blocking. Does nothing while a thread reads the connection directly.
-    void look();
+    /// @param most_reads  other connections wait meanwhile
+    void look(int most_reads = reads_in_a_row);
     /// Asks whether the server is there, and still serves this key's slot. Requires tracks().
     void probe(std::string_view key);
 
@@ -329,6 +353,8 @@ class connection final : public std::enable_shared_from_this<connection>,
 
     /// Whether it is the one that all commands for the node share.
     [[nodiscard]] bool is_common() const noexcept { return !reading_only_ && !exclusive_ && !is_listener_only(); }
+    /// The server has refused the handshake.
+    void refused(const error& why);
     /// Replicas of a cluster need READONLY, and so do single ones that would redirect reads: see
     /// handshake_settings::wants_redirect. Sentinels do not know it.
     [[nodiscard]] bool sends_readonly() const noexcept {
@@ -368,6 +394,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] static error lost_by(std::error_code ec) noexcept;
 
   private:
+    static constexpr int reads_in_a_row = 16;  // then other connections get their turn
+
     // not_dialled: did not connect, since the node has just refused the same credentials, or has been down for long.
     // The attempt fails in a moment. dialling: the connector is at work, and then the handshaker.
     enum class state : std::uint8_t { idle, not_dialled, dialling, ready };
@@ -382,12 +410,14 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] std::string why_not_ready() const;
     void became_ready();
     void greet_again();
+    void dial_again() noexcept;
     void ended(std::error_code ec) noexcept;
     void shut_down() noexcept;
-    // The connector, the liveness_check and the blocking_writer share one timer, since only one needs it at a time.
+    // The connector and the liveness_check share one timer, since only one needs it at a time.
     void on_due(io::time_point now) noexcept override;
 
     // Requests.
+    void ask_if_too_late(const request& blocking);
     void enqueue(request& r, bool asking);
     void write(request& r, bool asking) {
         if (r.waited.reason != wait_reason::none) [[unlikely]]
@@ -412,7 +442,8 @@ class connection final : public std::enable_shared_from_this<connection>,
 
     // Replies.
     std::span<char> space() noexcept;
-    bool read_what_came();
+    bool read_what_came(int most_reads);
+    bool received_in_silence(std::size_t bytes) noexcept;
     bool read_held();
     bool end_direct_read(const io::transfer& got);
     bool received(std::size_t bytes) noexcept;
@@ -448,6 +479,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     bool marked_ = false;  // in the flush_queue
     bool held_ = false;
     bool spent_ = false;
+    bool for_probes_ = false;
+    bool has_ignored_refusal_ = false;  // of the last attempt, since it was old
 
     protocol::multiplexer<request> mux_;
     protocol::latency_sample latency_;
@@ -460,9 +493,9 @@ class connection final : public std::enable_shared_from_this<connection>,
     connector connector_{*this, context_, *this, socket_};
     connection_record record_{*this, context_, mux_, out_};
     cache_tracking tracking_{*this, context_, out_};
-    request_writer writer_{*this, context_, *this, mux_, out_, queue_, record_, tracking_};
+    request_writer writer_{*this, context_, liveness_, mux_, out_, queue_, record_, tracking_};
     handshaker handshake_{*this, context_, mux_, socket_, out_, writer_.transactions()};
-    liveness_check liveness_{*this, context_, *this, mux_, out_, queue_, handshake_};
+    liveness_check liveness_{*this, context_, *this, mux_, out_, queue_, handshake_, pushes_};
 };
 
 }  // namespace valkeyxx::clients

@@ -40,7 +40,9 @@ connection_context::connection_context(io::context& loop, config settings, detai
               // Without discovery, all addresses are from the user.
               servers == detail::layout::one_server || servers == detail::layout::sentinels ? nullptr
                                                                                             : config_.address_remap},
-      admission_{config_.max_in_flight, config_.max_bytes_in_flight} {
+      // A user who allows one shard the whole limit wants no room kept for others.
+      admission_{config_.max_in_flight, config_.max_bytes_in_flight,
+                 !one_shard() && config_.max_in_flight_per_shard < config_.max_in_flight} {
     if (config_.tls.enabled) start_tls(tls_, config_.tls);
     if (config_.sentinel_tls && config_.sentinel_tls->enabled) start_tls(sentinel_tls_, *config_.sentinel_tls);
     if (config_.cache.enabled) cache_ = std::make_unique<reply_cache>(config_, servers_);

@@ -27,6 +27,7 @@ struct connection_end {
     bool by_server;          ///< closed by the server, which will not read anything more
     bool served = false;     ///< the server has answered a command, or a PING
     bool by_user = false;    ///< closed by disconnect()
+    bool was_ready = false;
 };
 
 /// What happens to a request on a connection, apart from a reply that ends it.
@@ -52,6 +53,8 @@ class request_events {
     virtual void no_memory(request& r, executed ran) noexcept = 0;
     /// Whether another node can get the request if its connection ends before the reply.
     [[nodiscard]] virtual bool may_go_elsewhere(const request& r) const noexcept = 0;
+    /// Whether it goes on if its connection ends before it is sent.
+    [[nodiscard]] virtual bool may_be_retried(const request& r) const noexcept = 0;
 
   protected:
     ~request_events() = default;
@@ -77,12 +80,16 @@ class node_events {
     virtual void measured(connection& c, io::clock::duration latency, std::size_t in_flight) noexcept = 0;
     /// A shared connection that was ready is being closed, for any reason.
     virtual void shared_ended(const connection& c) noexcept = 0;
-    /// A command has blocked for long, and nothing shows that its node still works.
+    /// A command has blocked for long, or users wait on a silent connection. Nothing shows that the node still works.
     virtual void may_be_replaced(const connection& c) = 0;
-    /// The node leaves commands unanswered: for the first time, still, or not any more.
+    /// The node leaves commands unanswered; not for exclusive connections.
     virtual void suspected(const connection& c) = 0;
-    virtual void still_silent(connection& c, io::time_point now) = 0;
+    /// A connection is ready, or answers again.
     virtual void recovered(const connection& c) = 0;
+    /// Asks the node about a silent connection. connection::answered() follows, if it is still silent then.
+    virtual void ask_about(connection& c, io::time_point now) = 0;
+    /// The node works, but the connection is dead and is about to be closed.
+    virtual void found_dead(const connection& c) = 0;
     /// The connection is ready, and the server has reported that it is a replica.
     virtual void at_replica(const connection& c) noexcept = 0;
     /// A large reply arrives, so other calls may need exclusive connections.

@@ -12,8 +12,6 @@
 namespace valkeyxx::clients {
 namespace {
 
-constexpr int reads_in_a_row = 16;  // then other connections get their turn
-
 // There may be no memory for the text either.
 error no_room_for_reply(std::size_t arrived) noexcept try {
     return error{errc::out_of_memory, "there is not enough memory for the reply, of which " + std::to_string(arrived) +
@@ -25,15 +23,15 @@ error no_room_for_reply(std::size_t arrived) noexcept try {
 }  // namespace
 
 void connection::on_readable() {
-    if (!read_what_came()) return;
+    if (!read_what_came(reads_in_a_row)) return;
     if (out_.review_delay()) mark();
     if (!paused()) socket_.await_readable();
 }
 
-void connection::look() {
+void connection::look(int most_reads) {
     if (state_ != state::ready || !socket_.may_read()) return;
     // Data that TLS has already taken from the socket does not complete a wait that is pending.
-    if (read_what_came() && !paused() && (!socket_.awaits_readable() || socket_.stream().may_hold_more()))
+    if (read_what_came(most_reads) && !paused() && (!socket_.awaits_readable() || socket_.stream().may_hold_more()))
         socket_.await_readable();
 }
 
@@ -45,6 +43,11 @@ void connection::look_for_end() {
     look();  // there may be messages before the end
     if (before == generation() && !has_listener() && socket_.stream().has_ended())
         ended(std::make_error_code(std::errc::connection_reset));
+}
+
+void connection::check_after_rest() {
+    look_for_end();
+    ask_if_unchecked(context_.called_at());
 }
 
 void connection::resume() {
@@ -68,15 +71,29 @@ std::span<char> connection::space() noexcept {
 
 // Bytes were read into space(). False: the connection has ended.
 inline bool connection::received(std::size_t bytes) noexcept {
+    if (suspected()) [[unlikely]]
+        return received_in_silence(bytes);
     if (in_.reads_text()) [[unlikely]]
         return text_arrived(bytes);
     in_.commit(bytes);
     return bytes == 0 || parse();
 }
 
+// The beginning of a reply ends the suspicion before the reply is handled, which may send other commands to the node.
+[[gnu::noinline]] bool connection::received_in_silence(std::size_t bytes) noexcept {
+    const auto goes_on = [this, before = generation()] {
+        or_fail([this] { liveness_.look_for_recovery(); });
+        return before == generation();
+    };
+    if (in_.reads_text()) return text_arrived(bytes) && goes_on();
+    if (bytes != 0 && in_.empty() && !in_.skips()) liveness_.heard_beginning();
+    in_.commit(bytes);
+    return bytes == 0 || (goes_on() && parse() && goes_on());
+}
+
 // False: the connection has ended, or is paused.
-bool connection::read_what_came() {
-    for (int i = 0; i < reads_in_a_row; ++i) {
+bool connection::read_what_came(int most_reads) {
+    for (int i = 0; i < most_reads; ++i) {
         const auto free = space();
         if (free.empty()) [[unlikely]]
             return false;
@@ -188,6 +205,7 @@ inline void connection::take(reply_view reply) {
         }
         case protocol::entry_kind::sign:
             record_.answered_first();
+            liveness_.answered_first();
             unpark(parked_by::question);
             return;
         case protocol::entry_kind::asking:
@@ -198,6 +216,7 @@ inline void connection::take(reply_view reply) {
         case protocol::entry_kind::auth:
             handshake_.auth_reply(reply);
             return;
+        case protocol::entry_kind::wake:
         case protocol::entry_kind::hello:  // the reply to AUTH has arrived before it
             return;
         case protocol::entry_kind::listener:
@@ -220,6 +239,7 @@ inline void connection::take(reply_view reply) {
 }
 
 void connection::blocking_reply(request* whose, reply_view reply) {
+    liveness_.end_block();
     if (whose == nullptr || !reply.is_null()) {
         answer(whose, reply);
         return;
@@ -252,7 +272,9 @@ inline bool connection::take_plain() noexcept {
 }
 
 [[gnu::noinline]] void connection::end_measurement() noexcept {
-    const auto sample = latency_.end(io::clock::now());
+    const auto now = io::clock::now();
+    const auto sample = latency_.end(now);
+    if (liveness_.has_missed_look(now)) return measure_latency();
     context_.node_listener().measured(*this, sample.latency, sample.in_flight);
 }
 
@@ -410,6 +432,7 @@ bool connection::get_past_reply() {
 
 void connection::refuse_reply() {
     const auto entry = mux_.match();
+    if (entry.kind() == protocol::entry_kind::blocking) liveness_.end_block();
     if (entry.kind() == protocol::entry_kind::large && !mux_.sent(entry)) out_.give_back();
     if (entry.owner != nullptr) {
         limit_.leave(entry.owner->bytes().size());

@@ -15,6 +15,12 @@ class push_listener {
     virtual void on_lost(const error& why) noexcept = 0;
     /// There was a sign of life: see protocol::liveness. If it was a message, on_push() follows.
     virtual void on_life() noexcept = 0;
+    /// It is time to send a PING: twice in config::subscription_timeout.
+    virtual void on_ping_due() = 0;
+    /// The connection has been silent for config::subscription_timeout. Called repeatedly; the connection stays open.
+    virtual void on_silence() noexcept = 0;
+    /// Whether a user wants messages that only this connection brings.
+    [[nodiscard]] virtual bool has_users() const noexcept = 0;
     /// Whether a reply is a push message in the form of RESP2, which has no type of its own for them.
     [[nodiscard]] virtual bool is_push(reply_view reply) const noexcept = 0;
     /// False: the listener does not know this kind of push. If this throws std::bad_alloc, the connection is closed.

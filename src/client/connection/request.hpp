@@ -89,6 +89,8 @@ class substitute : public retirable<std::unique_ptr<substitute>> {
     substitute& operator=(const substitute&) = delete;
     virtual ~substitute() = default;
 
+    /// Whether they cannot start before the client has its first topology.
+    [[nodiscard]] virtual bool needs_topology() const noexcept { return true; }
     /// nullopt: any topology will do.
     [[nodiscard]] virtual std::optional<topology_need> needs() const noexcept { return std::nullopt; }
     /// Starts them. Requires such a topology.
@@ -393,6 +395,7 @@ class request : public timed,
         route.leases = nullptr;
         lease_reason_ = routing::lease_reason::none;
         route.read = routing::read_reason::none;
+        detour = routing::detour::none;
         route.demands.keep_only(demand::own_target);
         order.early_reply.reset();
         order.barrier = order.late_write = 0;
@@ -424,6 +427,7 @@ class request : public timed,
   public:
     base::flag_set<on_end> at_end;
     room_state room;
+    routing::detour detour = routing::detour::none;
     wire_state wire;
     wait_state waited;
     trace_state trace;

@@ -112,6 +112,7 @@ void cluster_updater::start(io::time_point now) {
     if (lanes_) lanes_->refresh_begins();
     ballot_ = topology::ballot{epoch_, adopted_.covered_slots() == 0 ? nullptr : &adopted_};
     problems_.clear();
+    busy_ = routing::no_node;
     worst_ = errc::no_topology;
     server_code_.clear();
     unreadable_ = false;
@@ -217,6 +218,7 @@ void cluster_updater::failed(probe& p, const error& why) {
     --open_;
     const endpoint& at = engine_.router().at(p.node());
     engine_.report().tell(&observer::refresh_failed, at, why);
+    if (routing::is_busy(why)) busy_ = p.node();
     if (routing::is_no_cluster(why)) {
         worst_ = errc::not_a_cluster;
         node_connections::try_other_addresses(p.question());
@@ -286,6 +288,7 @@ void cluster_updater::give_up() {
         problem_ = may_pass ? text : std::string{};
         engine_.topology().missing(why, may_pass);
         if (lanes_) lanes_->tell_no_map(why, may_pass, problem_);
+        if (busy_ != routing::no_node) engine_.order().release_all();  // SCRIPT KILL can go there
         return;
     }
     engine_.topology().refresh_failed(policy_.began(), why, may_pass);

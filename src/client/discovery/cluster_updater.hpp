@@ -36,6 +36,9 @@ class cluster_updater final : public node_watching_updater, private timed {
     [[nodiscard]] bool busy() const noexcept override { return policy_.running(); }
     void stop() noexcept override;
     [[nodiscard]] std::string problem() const override { return problem_; }
+    [[nodiscard]] routing::node_id busy_node() const noexcept override {
+        return policy_.running() ? routing::no_node : busy_;
+    }
     void slot_moved(std::uint16_t slot) noexcept override;
     /// The engine is the first lane of a client, whose other lanes get each topology from it. Called before it is used.
     void share_with(std::shared_ptr<topology_exchange> lanes) noexcept;
@@ -85,6 +88,7 @@ class cluster_updater final : public node_watching_updater, private timed {
     std::string server_code_;  // of the first refusal by a server
     routing::node_id informed_ = routing::no_node;
     routing::node_id last_asked_ = routing::no_node;
+    routing::node_id busy_ = routing::no_node;
     std::uint32_t asked_at_ = 0;  // the router's tick when this refresh began
     std::size_t open_ = 0;        // probes of this refresh without a result
     int failures_ = 0;            // consecutive refreshes that failed at every node

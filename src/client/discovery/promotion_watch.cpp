@@ -37,8 +37,11 @@ void promotion_watch::on_due(io::time_point now) {
         if (v.ask_at > now) return false;
         const subscription_service* const messages = engine_.subscriptions();
         const bool receives = messages != nullptr && messages->receives_from(v.primary);
-        return !engine_.router().is_primary(v.primary) || !is_in_use(v.primary, now) ||
-               engine_.nodes().answers(v.primary) || receives || engine_.refusal_of(v.primary, now) != nullptr;
+        // A connection that is idle does not notice that its node hangs.
+        const bool answers =
+            (receives || engine_.nodes().answers(v.primary)) && !engine_.health().is_silent(v.primary, now);
+        return !engine_.router().is_primary(v.primary) || !is_in_use(v.primary, now) || answers ||
+               engine_.refusal_of(v.primary, now) != nullptr;
     });
     if (lost_primaries_.empty()) return;
     for (lost_primary& v : lost_primaries_) {

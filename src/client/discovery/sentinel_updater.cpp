@@ -257,9 +257,10 @@ void sentinel_updater::role_answered(const endpoint& of, const result<reply_view
         role_told(of, !role ? is::not_told : role->primary ? is::primary : is::replica, {});
         return;
     }
-    // A node that refuses the client is there. Commands get its refusal themselves.
+    // A node that refuses the client, or runs a script, is there. Commands get its refusal themselves.
     const errc why = answer.error().which();
-    const bool may_not_ask = why == errc::access_denied || why == errc::authentication_failed;
+    const bool may_not_ask =
+        why == errc::access_denied || why == errc::authentication_failed || routing::is_busy(answer.error());
     role_told(of, may_not_ask ? is::not_told : is::unreachable, answer.error().text());
 }
 
@@ -321,7 +322,8 @@ void sentinel_updater::give_up(io::time_point now) {
                              discovery_.problems() + ")",
                      .server_code = refusal_ ? std::string{refusal_->server_code()} : std::string{}}};
     engine_.topology().refresh_failed(last_start_, why, !shut_out || discovery_.may_pass());
-    if (!engine_.router().ready() && !discovery_.may_pass()) engine_.topology().missing(why);
+    const bool was_paused = engine_.gate().resumed_at() > last_start_;  // then the sentinels have not had their time
+    if (!engine_.router().ready() && !discovery_.may_pass() && !was_paused) engine_.topology().missing(why);
 }
 
 // Another round follows within listening_period, except between the calls of a synchronous client. What the sentinels

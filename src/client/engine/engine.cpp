@@ -6,6 +6,7 @@
 #include "base/brief_error.hpp"
 #include "base/later.hpp"
 #include "client/engine/exactly_once/once_calls.hpp"
+#include "client/engine/nodes/all_connections.hpp"
 #include "client/engine/replication/replica_wait.hpp"
 
 #include <valkeyxx/monitor.hpp>
@@ -152,6 +153,16 @@ void engine::tell_end(request& r, const error* why) noexcept {
     if (r.at_end.take(on_end::tell_own_write)) reads_.write_ended(r, why);
     if (r.at_end.take(on_end::tell_read) && has_run) reads_.answered(r);
     if (r.at_end.take(on_end::tell_observer)) report().ended(r, why);
+}
+
+void engine::read_arrived() noexcept {
+    read_arrived_replies(*this);
+}
+
+// A reply that has arrived while the process did not run is delivered, although its deadline has passed.
+[[gnu::noinline]] void engine::run_timers(io::time_point now) noexcept {
+    if (has_due(now - too_late)) read_arrived();
+    timers().run(now);
 }
 
 void engine::resumed(io::time_point now) noexcept {

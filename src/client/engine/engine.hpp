@@ -183,6 +183,12 @@ class engine final : public connection_context {
     [[nodiscard, gnu::always_inline]] bool quiet() noexcept {
         return !dispatcher_.expects_answers() && !updater().busy() && order_.idle() && !authentication().has_pending();
     }
+    /// See read_arrived_replies().
+    void read_arrived() noexcept;
+    /// Runs the timers that are due.
+    void run_timers(io::time_point now) noexcept;
+    /// A timer or a thread that is later than this has not been running.
+    static constexpr std::chrono::milliseconds too_late{20};
     [[nodiscard]] bool has_due(io::time_point now) noexcept { return !timers().empty() && timers().earliest() <= now; }
 
     // --- the client ---

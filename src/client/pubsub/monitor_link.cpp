@@ -21,7 +21,7 @@ constexpr auto longest_delay = 1000ms;
 }  // namespace
 
 monitor_link::monitor_link(monitor_hub& hub, routing::node_id node)
-    : hub_{hub}, node_{node}, life_{hub.owner().settings().subscription_timeout}, delays_{first_delay, longest_delay} {}
+    : hub_{hub}, node_{node}, delays_{first_delay, longest_delay} {}
 
 monitor_link::~monitor_link() {
     detach();
@@ -68,8 +68,6 @@ void monitor_link::ask() {
     state_ = state::asking;
     asked_ = true;
     say(monitor_bytes);
-    life_.begin(io::clock::now());
-    hub_.owner().timers().add(*this, life_.due());
 }
 
 void monitor_link::on_ready(int /*protocol*/) noexcept {
@@ -122,31 +120,16 @@ bool monitor_link::on_reply(reply_view reply) noexcept {
     return true;
 }
 
-void monitor_link::on_due(io::time_point now) {
-    switch (state_) {
-        case state::waiting:
-            open();
-            return;
-        case state::opening:
-            return;
-        case state::refused:
-            ask();
-            return;
-        case state::asking:
-        case state::live:
-            break;
+void monitor_link::on_ping_due() {
+    if (live()) say(hub_.ping());
+}
+
+void monitor_link::on_due(io::time_point /*now*/) {
+    if (state_ == state::waiting) {
+        open();
+    } else if (state_ == state::refused) {
+        ask();
     }
-    switch (life_.look(now, !connection_->paused())) {
-        case protocol::heartbeat::finding::well:
-            break;
-        case protocol::heartbeat::finding::ask:
-            say(hub_.ping());
-            break;
-        case protocol::heartbeat::finding::gone:
-            connection_->fail(base::brief_error(errc::connection_lost, "the node has stopped answering"));
-            return;
-    }
-    hub_.owner().timers().add(*this, life_.due());
 }
 
 }  // namespace valkeyxx::clients

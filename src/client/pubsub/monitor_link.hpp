@@ -8,7 +8,6 @@
 
 #include "client/connection/connection.hpp"
 #include "client/connection/timer_queue.hpp"
-#include "protocol/heartbeat.hpp"
 #include "routing/retry/backoff.hpp"
 
 namespace valkeyxx::clients {
@@ -43,7 +42,10 @@ class monitor_link final : private push_listener, private timed {
     void say(std::string_view bytes);
     void on_ready(int protocol) noexcept override;
     void on_lost(const error& why) noexcept override;
-    void on_life() noexcept override { life_.heard(io::clock::now()); }
+    void on_life() noexcept override {}
+    void on_ping_due() override;
+    void on_silence() noexcept override {}  // no other node has its commands
+    [[nodiscard]] bool has_users() const noexcept override { return live(); }
     [[nodiscard]] bool is_push(reply_view reply) const noexcept override;
     bool on_push(reply_view reply) override;
     bool on_reply(reply_view reply) noexcept override;
@@ -55,7 +57,7 @@ class monitor_link final : private push_listener, private timed {
     bool asked_ = false;                  // the next reply is that to MONITOR; the others are those to PING
     std::deque<io::time_point> said_at_;  // of the commands without a reply
     io::time_point sure_{};
-    protocol::heartbeat life_;
+
     routing::backoff delays_;
     std::shared_ptr<connection> connection_;
 };

@@ -79,6 +79,11 @@ class subscription_hub final : public message_source, private timed {
 
     void ready(subscription_link& by) noexcept;
     void lost(subscription_link& by, bool alive, const error& why) noexcept;
+    void silent(const subscription_link& by) noexcept {
+        subscriptions_.link_silent(by.node());
+        settle();
+    }
+    [[nodiscard]] bool needs(const subscription_link& link) const noexcept { return subscriptions_.needs(link.node()); }
     void pinged(const subscription_link& by) noexcept {
         attempt([&] { subscriptions_.pinged(by.node(), io::clock::now()); });
     }

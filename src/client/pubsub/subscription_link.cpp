@@ -21,7 +21,7 @@ constexpr std::array unsubscribe_verbs{"UNSUBSCRIBE"sv, "PUNSUBSCRIBE"sv, "SUNSU
 }  // namespace
 
 subscription_link::subscription_link(subscription_hub& hub, routing::node_id node, bool shared)
-    : hub_{hub}, node_{node}, shared_{shared}, life_{hub.owner().settings().subscription_timeout} {}
+    : hub_{hub}, node_{node}, shared_{shared} {}
 
 subscription_link::~subscription_link() {
     detach();
@@ -39,7 +39,6 @@ void subscription_link::attach() {
 }
 
 void subscription_link::detach() noexcept {
-    timer_queue::remove(*this);
     due_ = 0;
     if (!connection_) return;
     connection_->set_listener(nullptr, !shared_);
@@ -80,12 +79,8 @@ void subscription_link::give_up() noexcept {
 
 void subscription_link::close() noexcept {
     state_ = state::closed;
-    if (shared_ && connection_ && connection_->paused()) {
-        // Commands need the connection to be read again. Not here, since one of its replies may be on the call stack.
-        timer_queue::remove(*this);
-    } else {
-        detach();
-    }
+    // Commands need a paused connection to be read again. Not here, since one of its replies may be on the call stack.
+    if (!shared_ || !connection_ || !connection_->paused()) detach();
 }
 
 void subscription_link::resume() {
@@ -108,13 +103,11 @@ void subscription_link::on_ready(int protocol) noexcept {
         return;
     }
     state_ = state::ready;
-    life_.begin(io::clock::now());
-    schedule();
+    heard_ = io::clock::now();
     hub_.ready(*this);
 }
 
 void subscription_link::on_lost(const error& why) noexcept {
-    timer_queue::remove(*this);
     // Commands may restore the connection when no subscription needs it any more.
     if (shared_) detach();
     if (state_ == state::closed) return;
@@ -123,31 +116,21 @@ void subscription_link::on_lost(const error& why) noexcept {
 }
 
 void subscription_link::on_life() noexcept {
-    if (state_ == state::ready) life_.heard(io::clock::now());
+    heard_ = io::clock::now();
+    silent_ = false;
 }
 
-void subscription_link::schedule() {
-    hub_.owner().timers().add(*this, life_.due());
+void subscription_link::on_ping_due() {
+    if (ready()) ping();
 }
 
-void subscription_link::on_due(io::time_point now) {
-    switch (life_.look(now, !connection_->paused())) {
-        case protocol::heartbeat::finding::well:
-            break;
-        case protocol::heartbeat::finding::ask:
-            ping();
-            break;
-        case protocol::heartbeat::finding::gone:
-            // The server may be busy with a command. The connection then decides itself: see liveness_check.
-            if (shared_ && connection_->backlog() != 0) {
-                life_.excuse(now);
-                break;
-            }
-            silent_ = true;
-            connection_->fail(base::brief_error(errc::connection_lost, "the node has stopped answering"));
-            return;
-    }
-    schedule();
+void subscription_link::on_silence() noexcept {
+    silent_ = true;
+    if (ready()) hub_.silent(*this);
+}
+
+bool subscription_link::has_users() const noexcept {
+    return ready() && hub_.needs(*this);
 }
 
 void subscription_link::ping() {

@@ -7,8 +7,6 @@
 #include <vector>
 
 #include "client/connection/connection.hpp"
-#include "client/connection/timer_queue.hpp"
-#include "protocol/heartbeat.hpp"
 
 #include <valkeyxx/message.hpp>
 
@@ -16,11 +14,13 @@ namespace valkeyxx::clients {
 
 class subscription_hub;
 
-class subscription_link final : private push_listener, private timed {
+class subscription_link final : private push_listener {
   public:
     /// @param shared  use the connection for commands, if it uses RESP3
     subscription_link(subscription_hub& hub, routing::node_id node, bool shared);
-    ~subscription_link() override;
+    subscription_link(const subscription_link&) = delete;
+    subscription_link& operator=(const subscription_link&) = delete;
+    ~subscription_link();
 
     [[nodiscard]] routing::node_id node() const noexcept { return node_; }
     void open();
@@ -34,7 +34,7 @@ class subscription_link final : private push_listener, private timed {
     [[nodiscard]] bool opening() const noexcept { return state_ == state::opening; }
     [[nodiscard]] bool well() const noexcept { return ready() && !connection_->suspected(); }
     /// When data last arrived.
-    [[nodiscard]] io::time_point heard() const noexcept { return life_.last_heard(); }
+    [[nodiscard]] io::time_point heard() const noexcept { return heard_; }
     [[nodiscard]] connection* on() const noexcept { return connection_.get(); }
 
     void say(bool subscribe, channel_kind kind, const std::vector<std::string_view>& names);
@@ -50,22 +50,24 @@ class subscription_link final : private push_listener, private timed {
 
     void attach();
     void detach() noexcept;
-    void schedule();
+
     void on_ready(int protocol) noexcept override;
     void on_lost(const error& why) noexcept override;
     void on_life() noexcept override;
     [[nodiscard]] bool is_push(reply_view reply) const noexcept override;
     bool on_push(reply_view reply) override;
     bool on_reply(reply_view reply) noexcept override;
-    void on_due(io::time_point now) override;
+    void on_ping_due() override;
+    void on_silence() noexcept override;
+    [[nodiscard]] bool has_users() const noexcept override;
 
     subscription_hub& hub_;
     routing::node_id node_;
     bool shared_;
-    bool silent_ = false;  // the link was closed because no data arrived
+    bool silent_ = false;  // since the last call of on_silence()
     state state_ = state::closed;
     std::size_t due_ = 0;  // replies to commands of say() and ping()
-    protocol::heartbeat life_;
+    io::time_point heard_{};
     std::shared_ptr<connection> connection_;
     std::string bytes_;
 };

@@ -15,6 +15,13 @@ namespace {
 
 // A command that is sent this soon after its call is sent as the user wrote it.
 constexpr std::chrono::milliseconds no_delay{10};
+// An eighth of a call's time is kept for delays in client and server, within these bounds.
+constexpr std::chrono::milliseconds least_slack{4};
+constexpr std::chrono::milliseconds most_slack{50};
+// A deadline that is further away stands for "never".
+constexpr std::chrono::hours longest_cut{24 * 365};
+// How late an idle server may notice that a time to block is over, with a margin.
+constexpr std::chrono::milliseconds servers_delay{250};
 
 template <class Words>
 std::string request_from(const Words& words) {
@@ -100,24 +107,43 @@ auto blocking_call::ask_for_ids() -> attempt {
     return first;
 }
 
-auto blocking_call::send(time_point now) -> attempt {
+auto blocking_call::margin(time_point deadline) const noexcept -> time_point::duration {
+    return std::clamp<time_point::duration>((deadline - begun_) / 8, least_slack, most_slack) + round_trip_ / 4;
+}
+
+auto blocking_call::time_until(time_point deadline, time_point now) const noexcept -> milliseconds {
+    return std::chrono::floor<milliseconds>(deadline - now - margin(deadline) - round_trip_);
+}
+
+auto blocking_call::send(time_point now, const time_limit& limit) -> attempt {
+    round_trip_ = std::min(round_trip_, limit.round_trip);
     if (from_ == start::unknown) return ask_for_ids();
     has_blocked_ = true;
     goes_on_from_.reset();
     milliseconds time = whole_;
     const auto passed = std::chrono::floor<milliseconds>(now - begun_);
     if (whole_ != milliseconds::max() && passed > no_delay) time = std::max(whole_ - passed, milliseconds{1});
-    if (time_at_ != 0 && slice_.count() != 0 && from_ != start::now && time > slice_ + slice_ / 4) {
-        time = slice_;
-        goes_on_from_ = now + slice_ - slice_ / 10;  // the clocks of client and server may run at different speeds
+    const milliseconds wanted = time;
+    const milliseconds fitting = std::max(time_until(limit.deadline, now), milliseconds{1});
+    // A slice that ends shortly before the deadline would leave too little time for another one.
+    const bool has_several = time > slice_ + slice_ / 4 && fitting >= slice_ + servers_delay;
+    if (time_at_ != 0 && slice_.count() != 0 && from_ != start::now && has_several) time = slice_;
+
+    if (time_at_ != 0 && fitting < longest_cut) time = std::min(time, fitting);
+    if (time != wanted) {
+        reply_due_ = now + time;
+        goes_on_from_ = reply_due_ - time / 10;  // the clocks of client and server may run at different speeds
     }
     auto words = with_ids();
     const bool as_written = time == whole_ && words[time_at_] != "0.001";  // see time_text()
     const std::string text = as_written ? std::string{} : time_text(time);
     if (!as_written) words[time_at_] = text;
+    // The PING leaves half of the margin for a command that was late, and half for itself.
+    const bool is_urgent = time <= fitting && fitting - time < servers_delay;
     return {.questions = {},
             .command = request_from(words),
-            .blocks_for = time == milliseconds::max() ? std::nullopt : std::optional{time}};
+            .blocks_for = time == milliseconds::max() ? std::nullopt : std::optional{time},
+            .wake_at = is_urgent ? std::optional{now + time + margin(limit.deadline) / 2} : std::nullopt};
 }
 
 std::string blocking_call::time_text(milliseconds time) const {
@@ -146,8 +172,14 @@ void blocking_call::answered(reply_view reply) {
     }
 }
 
-bool blocking_call::goes_on(time_point now) const noexcept {
-    return goes_on_from_ && now >= *goes_on_from_;
+auto blocking_call::after_null(time_point now, time_point deadline) noexcept -> sequel {
+    if (!goes_on_from_ || now < *goes_on_from_) return sequel::result;
+    if (!has_blocked_) return sequel::next_slice;
+    if (now > reply_due_) round_trip_ = std::min(round_trip_, now - reply_due_);
+    const auto is_over_at = [this](time_point t) { return std::chrono::ceil<milliseconds>(t - begun_) > whole_; };
+    if (is_over_at(now)) return sequel::result;
+    if (time_until(deadline, now) > milliseconds{0} && from_ != start::now) return sequel::next_slice;
+    return is_over_at(deadline) ? sequel::result : sequel::timed_out;
 }
 
 }  // namespace valkeyxx::features

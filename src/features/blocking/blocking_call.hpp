@@ -3,13 +3,16 @@
 // A silent connection proves nothing while the server may block. So the server gets at most one slice of the time, and
 // the command is sent again after each null reply, until its time is over: see decision 029.
 //
+// An element that the server sends at the deadline would be lost with the connection. So the server gets a time that
+// ends before it.
+//
 // XREAD with `$` would miss entries between two attempts. Its first attempt therefore does not block, and asks for the
 // last ID of each such stream. All later attempts read from these IDs. It asks with XREVRANGE; if the user may not run
 // that, a second attempt asks with XREAD itself.
 //
 //   blocking_call call{info, request, now, 3s};
-//   const auto next = call.send(now);   // write next.questions, then next.command
-//   if (reply.is_null() && call.goes_on(later)) ...  // send it again
+//   const auto next = call.send(now, limit);   // write next.questions, then next.command
+//   if (reply.is_null() && call.after_null(later, deadline) == sequel::next_slice) ...  // send it again
 #pragma once
 
 #include <chrono>
@@ -40,13 +43,24 @@ class blocking_call {
         std::vector<std::string> questions;  ///< to send before the command; their replies are for answered()
         std::string command;
         std::optional<milliseconds> blocks_for;  ///< nullopt: without limit
+        /// Set if its time ends shortly before the deadline. An idle server notices that up to 100 ms late, unless a
+        /// command arrives. So a PING has to follow at this time.
+        std::optional<time_point> wake_at = {};
     };
-    [[nodiscard]] attempt send(time_point now);
+    struct time_limit {
+        time_point deadline;
+        time_point::duration round_trip;  ///< of the connection; may be too high
+    };
+    [[nodiscard]] attempt send(time_point now, const time_limit& limit);
     /// The reply to the next question of the last attempt.
     void answered(reply_view reply);
-    /// Whether a null reply only means that the last attempt is over. If it comes early, somebody has ended the call
-    /// (CLIENT UNBLOCK).
-    [[nodiscard]] bool goes_on(time_point now) const noexcept;
+    /// What a null reply means.
+    enum class sequel : std::uint8_t {
+        result,      ///< the command's own time is over, or somebody has ended it (CLIENT UNBLOCK)
+        next_slice,  ///< only the last attempt is over
+        timed_out,   ///< the deadline leaves no time for another one
+    };
+    [[nodiscard]] sequel after_null(time_point now, time_point deadline) noexcept;
 
     /// Whether each `$` has been replaced with an ID, so that the command is safe to repeat.
     [[nodiscard]] bool reads_from_ids() const noexcept { return from_ == start::ids; }
@@ -68,6 +82,10 @@ class blocking_call {
     [[nodiscard]] attempt ask_for_ids();
     [[nodiscard]] std::vector<std::string_view> with_ids() const;
     [[nodiscard]] std::string time_text(milliseconds time) const;
+    // What is kept before the deadline for delays, apart from the round trip.
+    [[nodiscard]] time_point::duration margin(time_point deadline) const noexcept;
+    // The longest time to block after which the reply arrives before the deadline; may be negative.
+    [[nodiscard]] milliseconds time_until(time_point deadline, time_point now) const noexcept;
 
     std::vector<std::string_view> words_;
     std::size_t time_at_;  // position in words_; 0: unknown
@@ -75,6 +93,8 @@ class blocking_call {
     milliseconds whole_;  // max(): without limit
     milliseconds slice_;
     time_point begun_;
+    time_point reply_due_{};  // of the last attempt, without the round trip
+    time_point::duration round_trip_ = time_point::duration::max();
     std::optional<time_point> goes_on_from_;  // a null reply from this time on does not end the call
     std::vector<stream> streams_;             // those with `$`
     std::size_t next_answer_ = 0;

@@ -191,6 +191,10 @@ void subscriptions::link_lost(routing::node_id node, bool alive, time_point now)
     steps_.push_back({.what = step::act::suspect, .node = node});
 }
 
+void subscriptions::link_silent(routing::node_id node) noexcept {
+    if (const auto found = links_.find(node); found != links_.end()) found->second.bad = true;
+}
+
 bool subscriptions::pushed(routing::node_id node, bool subscribed, channel_kind kind, std::string_view name) {
     const item_id id = find(kind, name);
     if (id == no_item) return !subscribed;
@@ -240,6 +244,7 @@ void subscriptions::finished(routing::node_id node) {
     link& l = links_[node];
     const auto done = l.said.finish();
     l.failures = 0;
+    l.bad = false;
     l.delay = {};
     l.sure = done.at;
     if (done.subscribe) return;
@@ -547,6 +552,13 @@ bool subscriptions::takes(item_id id, routing::node_id node) const noexcept {
     const item& i = items_[id];
     const place* const p = i.wanted() ? place_at(i.places, node) : nullptr;
     return p != nullptr && p->how == standing::confirmed;
+}
+
+bool subscriptions::needs(routing::node_id node) const noexcept {
+    return std::any_of(items_.begin(), items_.end(), [node](const item& i) {
+        const place* const p = place_at(i.places, node);
+        return p != nullptr && p->wanted;
+    });
 }
 
 bool subscriptions::waits_for_link() const noexcept {

@@ -104,6 +104,8 @@ class subscriptions {
     /// @param alive  the node has closed the connection, but may accept a new one, so the client reconnects at once.
     ///               Otherwise the node is silent, or could not be reached
     void link_lost(routing::node_id node, bool alive, time_point now);
+    /// A ready link has been silent for long. It stays open, but what another node can serve moves there.
+    void link_silent(routing::node_id node) noexcept;
     /// A push confirms or ends a subscription. False: it does not fit, and the link must be closed.
     [[nodiscard]] bool pushed(routing::node_id node, bool subscribed, channel_kind kind, std::string_view name);
     /// A reply that is no push. Returns whether it ends the oldest command.
@@ -131,6 +133,8 @@ class subscriptions {
     [[nodiscard]] item_id find(channel_kind kind, std::string_view name) const;
     /// Whether to accept messages for the item from `node`.
     [[nodiscard]] bool takes(item_id id, routing::node_id node) const noexcept;
+    /// Whether a subscription is wanted from this node, and has been sent to it.
+    [[nodiscard]] bool needs(routing::node_id node) const noexcept;
     /// Who gets a message that takes() accepts.
     [[nodiscard]] delivery delivery_of(item_id id, routing::node_id node, std::string_view channel,
                                        const routing::router& routes) const noexcept {
@@ -169,7 +173,7 @@ class subscriptions {
     struct place {
         routing::node_id node;
         standing how;
-        bool wanted = true;  // set and read by look_at()
+        bool wanted = true;  // set by look_at()
     };
 
     struct item {
@@ -202,7 +206,7 @@ class subscriptions {
     struct link {
         enum class state : std::uint8_t { closed, opening, ready };
         state is = state::closed;
-        bool bad = false;   // it was silent or could not be reached, and has not been ready since
+        bool bad = false;   // it was silent or could not be reached, and has not answered since
         bool lost = false;  // and the time of the next attempt is not set yet
         int failures = 0;
         duration delay{};  // the last delay before a retry

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "command_core/table.hpp"
 #include "routing/apart/lease_reason.hpp"
 #include "routing/retry/order_key.hpp"
 
@@ -21,6 +22,10 @@ inline constexpr std::size_t least_large_transfer = std::size_t{512} * 1024;
 /// Whether it is such a command, and may have an effect. This includes PUBLISH, and commands that the client does not
 /// know.
 [[nodiscard]] bool may_have_effect(const command_facts& command) noexcept;
+/// Whether it is meant for a server that is busy with a script, and refuses nearly all other commands.
+[[nodiscard]] inline bool stops_script(const command_facts& command) noexcept {
+    return command.info->id == command_id::script_kill || command.info->id == command_id::function_kill;
+}
 /// The commands that it must not overtake. Also in a cluster, one without keys may reach every slot of its node.
 [[nodiscard]] inline order_key keys_reached_by(const command_facts& command) noexcept {
     return order_key_of(command, true);

@@ -16,7 +16,14 @@ enum class lease_reason : std::uint8_t {
     apart,          ///< it has apart()
     past_transfer,  ///< its pipeline or split command began during a large transfer
     confirmed,      ///< WAIT follows it on the same connection
-    probe,          ///< the client asks about another connection, which may be the shared one
+    probe,  ///< it must get through while other connections are silent: a question about one of them, or SCRIPT KILL
+};
+
+/// Whether a request uses an exclusive connection only to pass a large transfer.
+enum class detour : std::uint8_t {
+    none,
+    taken,
+    declined,  ///< that connection was refused, or was not ready before the shared one was free
 };
 
 struct lease_terms {

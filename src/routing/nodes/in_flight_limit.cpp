@@ -17,8 +17,16 @@ void in_flight_limit::came_back() noexcept {
     limit_ = first_after_return;
 }
 
+bool in_flight_limit::timed_out(std::uint64_t oldest, std::uint64_t next) noexcept {
+    const bool has_queue = oldest > oldest_ && oldest < next_;
+    oldest_ = oldest;
+    next_ = next;
+    return has_queue;
+}
+
 // The node first works off what it has. The next command then shows the latency without a queue.
 bool in_flight_limit::too_late(duration allowed, time_point now) noexcept {
+    if (std::max(allowed, latest_) / 2 < distance_) return false;
     reached_at_ = now;
     if (is_overloaded()) return false;
     reason_ = reason::overload;
@@ -28,12 +36,20 @@ bool in_flight_limit::too_late(duration allowed, time_point now) noexcept {
     return true;
 }
 
-// Small steps, so that a few commands with other deadlines do not set the limit for all.
+// Small steps, so that a few commands with other deadlines do not set the limit for all. Deadlines that not even a
+// single command can meet count only if there are no others.
 void in_flight_limit::offered(duration allowed) noexcept {
-    allowed_ = std::clamp(allowed, allowed_ - allowed_ / 5, allowed_ + allowed_ / 4);
+    if (allowed_ <= unqueued_ && allowed / 2 > unqueued_) {
+        allowed_ = allowed;
+        distance_ = unqueued_;
+    } else if (allowed > unqueued_) {
+        allowed_ = std::clamp(allowed, allowed_ - allowed_ / 5, allowed_ + allowed_ / 4);
+    }
 }
 
 void in_flight_limit::answered(duration latency, std::size_t in_flight) noexcept {
+    latest_ = latency;
+    distance_ = std::min(distance_, latency);
     if (reason_ == reason::return_of_node) limit_ = std::max(limit_, 2 * in_flight);
     if (!is_overloaded() || in_flight == 0) return;
     latency = std::max(latency, duration{1});
@@ -69,7 +85,10 @@ bool in_flight_limit::is_in_time(duration allowed, duration left, std::size_t in
 }
 
 void in_flight_limit::relax(std::size_t in_flight, time_point now) noexcept {
-    if (!is_overloaded() || (has_room(in_flight) && now - reached_at_ >= calm_after)) end();
+    if (!is_overloaded()) return end();
+    const bool has_queue = expected_ == duration{} || latest_ - distance_ > (allowed_ - distance_) / share_of_queue / 4;
+    const duration calm = has_queue ? calm_after : std::min<duration>(calm_round_trips * latest_, calm_after);
+    if (has_room(in_flight) && now - reached_at_ >= calm) end();
 }
 
 }  // namespace valkeyxx::routing

@@ -5,7 +5,7 @@
 // its own side, where it can drop commands. docs/internals/decisions/034-latency-limits-what-is-in-flight.md has more.
 //
 //   in_flight_limit limit;
-//   limit.too_late(allowed, now);          // commands time out: from now on one at a time
+//   limit.too_late(allowed, now);          // the node has a queue: from now on one at a time
 //   if (limit.has_room(in_flight)) send();
 //   limit.answered(latency, in_flight);    // once for each round trip: the limit grows or shrinks
 #pragma once
@@ -23,7 +23,9 @@ class in_flight_limit {
 
     /// What a node that has just come back gets at first.
     static constexpr std::size_t first_after_return = 16;
-    /// A node is not overloaded any more if no command has had to wait for this long.
+    /// A node is not overloaded any more if no command has had to wait for this long; if its queue is gone, for so many
+    /// round trips.
+    static constexpr int calm_round_trips = 3;
     static constexpr std::chrono::seconds calm_after{1};
 
     [[nodiscard]] bool applies() const noexcept { return reason_ != reason::none; }
@@ -39,7 +41,13 @@ class in_flight_limit {
 
     /// The node is back, and commands have waited for it. The limit doubles with each round trip.
     void came_back() noexcept;
-    /// Commands with so much time have timed out at the node. Returns false if that is not new.
+    /// Commands have timed out in a row. Returns whether that shows a queue: since the last time, the node has answered
+    /// some of the commands that it had, but not all. One that only stands still answers none, and then all.
+    /// @param oldest  the position of the oldest command without a reply
+    /// @param next    the position that the next command will get
+    [[nodiscard]] bool timed_out(std::uint64_t oldest, std::uint64_t next) noexcept;
+    /// The queue of the node is too long for commands with so much time. Returns true if that begins a limit. It does
+    /// not if the node is only too far away for them.
     bool too_late(duration allowed, time_point now) noexcept;
     /// A command with so much time is to be sent. Latencies are judged by the time that most commands have.
     void offered(duration allowed) noexcept;
@@ -54,6 +62,10 @@ class in_flight_limit {
   private:
     enum class reason : std::uint8_t { none, return_of_node, overload };
 
+    duration distance_ = duration::max();  // the lowest latency, also without a limit
+    duration latest_{};
+    std::uint64_t oldest_ = 0;  // at the last timeout
+    std::uint64_t next_ = 0;
     duration allowed_{};   // the median of offered(), roughly
     duration unqueued_{};  // the latency without this client's own queue at the node
     duration expected_{};  // the latency at the present limit

@@ -53,6 +53,13 @@ class node_dialling {
     [[nodiscard]] const error& why() const noexcept { return *why_; }
 
     void answered() noexcept { failing_ = false; }
+    /// A connection that was silent has answered. Another one may be made at once, and attempts that have begun
+    /// before say nothing if they fail.
+    void came_back(time_point now) noexcept {
+        came_back_at_ = now;
+        answered();
+        ended_idle();
+    }
     /// A connection of any kind has been of use until now.
     void worked(time_point now) noexcept { worked_at_ = now; }
 
@@ -64,7 +71,7 @@ class node_dialling {
     /// A connection could not be made, or was lost before it was useful.
     void failed(const failure& at, const error& why, base::random& dice) {
         why_ = why;
-        if (failing_ && at.began < failed_at_) return;
+        if ((failing_ && at.began < failed_at_) || at.began < came_back_at_) return;
         failing_ = true;
         pause(at.now, dice);
         const auto age = at.now - down_since(at.outage);
@@ -96,6 +103,7 @@ class node_dialling {
     time_point failed_at_{};
     time_point not_before_{};
     time_point worked_at_ = time_point::min();
+    time_point came_back_at_ = time_point::min();
     std::optional<error> why_;
     std::uint32_t under_way_ = 0;
     bool failing_ = false;

@@ -1,6 +1,6 @@
 // All that a client knows about how one node is doing, and what follows from it for a command.
 //
-//                       commands time out in a row, or silence
+//                       its queue is too long, or silence
 //        +---------+ -----------------------------------------> +------+
 //        | healthy |                                            | slow |
 //        +---------+ <----------------------------------------- +------+
@@ -104,7 +104,7 @@ class node_status {
 
     [[nodiscard]] in_flight_limit& limit() noexcept { return limit_; }
     [[nodiscard]] const in_flight_limit& limit() const noexcept { return limit_; }
-    /// Commands with so much time have timed out in a row. Returns true if that begins a limit.
+    /// See in_flight_limit::too_late().
     bool too_late(duration allowed, time_point now) noexcept { return !is_probed() && limit_.too_late(allowed, now); }
     /// @param in_flight  users' commands when the measured one was sent; 0: it was one of the client's own
     void answered(duration latency, std::size_t in_flight) noexcept;

@@ -130,8 +130,12 @@ bool may_confirm_later(const error& why) {
            (why == errc::server_error && why.text().starts_with("ERR WAIT cannot be used with replica instances"));
 }
 
+bool is_busy(const error& why) noexcept {
+    return why.server_code() == "BUSY";
+}
+
 bool may_answer_later(const error& why) {
-    return why.server_code() == "BUSY" || passes_by_itself(why);
+    return is_busy(why) || passes_by_itself(why);
 }
 
 }  // namespace valkeyxx::routing

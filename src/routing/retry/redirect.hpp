@@ -71,4 +71,7 @@ bool may_confirm_later(const error& why);
 /// script.
 bool may_answer_later(const error& why);
 
+/// Whether the server has refused a command, or a handshake, because it runs a script.
+[[nodiscard]] bool is_busy(const error& why) noexcept;
+
 }  // namespace valkeyxx::routing

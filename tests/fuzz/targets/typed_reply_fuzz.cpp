@@ -111,9 +111,12 @@ void join_replies(std::string_view input) {
 void read_last_id(std::string_view input) {
     const auto xread = raw("XREAD", "BLOCK", "0", "STREAMS", "s", "$");
     features::blocking_call call{info_of(command_id::xread), xread.encoded().bytes(), {}, std::chrono::seconds{3}};
-    require(call.send({}).questions.size() == 1, "the client asks for the ID");
+    const features::blocking_call::time_limit limit{
+        .deadline = features::blocking_call::time_point{std::chrono::hours{1}}, .round_trip = {}};
+    require(call.send({}, limit).questions.size() == 1, "the client asks for the ID");
     call.answered(fuzz::read_reply(input));
-    require(!call.reads_from_ids() || call.send({}).questions.empty(), "the client asks no more once it has the ID");
+    require(!call.reads_from_ids() || call.send({}, limit).questions.empty(),
+            "the client asks no more once it has the ID");
 }
 
 struct reader {

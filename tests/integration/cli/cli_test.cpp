@@ -232,8 +232,10 @@ TEST(cli_exec, reports_what_the_user_must_write_differently) {
 
 TEST(cli_exec, gives_up_at_the_deadline) {
     const auto from = std::chrono::steady_clock::now();
-    expect_failure(exec({"--deadline", "3s", "BLPOP", "deadline:l", "0"}),
-                   "BLPOP at 127.0.0.1:", ": no reply within the deadline (the command may have run)");
+    // The end of the message depends on whether the server has been punctual.
+    const auto blocked = exec({"--deadline", "3s", "BLPOP", "deadline:l", "0"});
+    expect_failure(blocked, "BLPOP at 127.0.0.1:", "");
+    EXPECT_NE(blocked.err.find(" within the deadline"), std::string::npos) << blocked.err;
     fake_server silent{fake_server::script{{}}};
     expect_failure(cli({"exec", "--url", url_of(silent.port()), "--deadline", "200ms", "GET", "k"}),
                    "GET at 127.0.0.1:" + std::to_string(silent.port()) + ": no connection within", "");

@@ -62,6 +62,39 @@ TEST_P(blocked_at_server, command_goes_on_over_many_slices_on_one_connection) {
     EXPECT_GE(clock.elapsed(), 440ms);
 }
 
+TEST_P(blocked_at_server, command_ends_at_the_server_before_its_deadline) {
+    settings.blocking_check_interval = 0s;
+    proxy.set([](toxics& t) { t.delay = stretched(100ms); });
+    server().admin()({"CONFIG", "SET", "hz", "1"});  // it notices timeouts up to a second late by itself
+    client c{settings};
+    int in_a_row = 0;
+    int connections = 0;
+    // A busy machine can make the reply late, which closes the connection.
+    poll_until(
+        "three timeouts in a row at which no element can be lost",
+        [&] {
+            const auto nothing = c.try_execute(blpop({"q"}, 0s).within(stretched(700ms)));
+            EXPECT_TRUE(!nothing && nothing.error() == errc::timed_out);
+            in_a_row = !nothing && nothing.error().executed() == executed::no ? in_a_row + 1 : 0;
+            if (in_a_row == 1) connections = proxy.accepted();
+            return in_a_row == 3;
+        },
+        60s);
+    server().admin()({"CONFIG", "SET", "hz", "10"});
+    EXPECT_EQ(proxy.accepted(), connections);
+}
+
+TEST_P(blocked_at_server, command_takes_no_element_if_its_deadline_is_shorter_than_the_round_trip) {
+    proxy.set([](toxics& t) { t.delay = 100ms; });
+    server().admin()({"RPUSH", "q", "x", "y"});
+    client c{settings};
+    ASSERT_TRUE(c.execute(blpop({"q"}, 1s)));
+    const auto late = c.try_execute(blpop({"q"}, 1s).within(150ms));
+    ASSERT_FALSE(late);
+    EXPECT_EQ(late.error().executed(), executed::no) << late.error();
+    EXPECT_TRUE(c.execute(blpop({"q"}, 1s)));
+}
+
 TEST_P(blocked_at_server, command_ends_or_is_sent_again_if_a_proxy_forgets_its_connection) {
     settings.command_timeout = stretched(1s);
     async_client c{settings};

@@ -294,13 +294,13 @@ TEST(looked_up_command, is_retried_only_after_the_failures_that_it_names) {
     EXPECT_EQ(attempts, 1);
 }
 
-// The node that is asked does not answer. Another one has the key.
-TEST(unanswered_command_lookup, delays_nothing_after_the_deadline_of_its_command) {
+// The node that is asked, since it serves the first argument, does not answer.
+TEST(unanswered_command_lookup, delays_no_command_for_another_node) {
     fake_node asked{[](const fake_node::request& r) -> answer {
         return answer{resp::status("OK")}.after(is_command(r, "COMMAND") ? 1h : 0h);
     }};
     fake_node home{[](const fake_node::request&) -> answer { return resp::status("OK"); }};
-    const std::string slots = resp::array({slots_at(0, 99, asked.port()), slots_at(100, 16383, home.port())});
+    const std::string slots = resp::array({slots_at(0, 99, home.port()), slots_at(100, 16383, asked.port())});
     asked.tell(slots);
     home.tell(slots);
     config patient = parse_url(asked.url()).value();
@@ -308,19 +308,15 @@ TEST(unanswered_command_lookup, delays_nothing_after_the_deadline_of_its_command
     patient.suspect_after = stretched(10s);
     all_faces client{patient};
     client.connect();
-    const endpoint first{"127.0.0.1", asked.server().port()};
-    ASSERT_TRUE(client.waiting.set_default_node(first));
-    ASSERT_TRUE(client.started.set_default_node(first));
     const auto unanswered = raw("X.SET", "k", "v").within(50ms);
     client.each(unanswered, [](const auto& r) {
         ASSERT_FALSE(r);
         EXPECT_EQ(r.error().which(), errc::timed_out) << r.error().message();
     });
-    auto written = client.started.try_execute(unanswered, boost::asio::use_future);
-    auto read = client.started.try_execute(raw("STRLEN", "k"), boost::asio::use_future);
-    EXPECT_FALSE(written.get());
-    EXPECT_TRUE(read.get());
-    EXPECT_EQ(home.count("X.SET"), 0);
+    EXPECT_EQ(asked.count("X.SET"), 0);
+    // The same command for another node does not wait for that answer.
+    const std::string elsewhere = key_for_each_slot("k")[0];
+    client.each(raw("X.SET", elsewhere, "v"), [](const auto& r) { EXPECT_TRUE(r) << r.error().message(); });
 }
 
 }  // namespace

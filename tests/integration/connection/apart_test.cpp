@@ -14,6 +14,7 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "support/world.hpp"
 #include "testing/proxy/fault_proxy.hpp"
+#include "testing/scripted/fake_server.hpp"
 #include "testing/servers/server.hpp"
 
 #include <valkeyxx/asio.hpp>
@@ -193,6 +194,45 @@ TEST_F(apart, calls_pass_a_large_request) {
     server.admin()({"CLIENT", "KILL", "ID", std::to_string(other)});
     EXPECT_EQ(c.execute(get("a")), "5");
     EXPECT_EQ(proxy.accepted(), 2);
+}
+
+TEST_F(apart, calls_do_not_wait_for_a_new_connection_once_the_transfer_is_over) {
+    client c{settings};
+    upload large_set{c, proxy};
+    fake_server never_greets{fake_server::handler{[](const fake_server::request&) { return answer::silence(); }}};
+    proxy.lead_to(never_greets.port());
+    auto single = std::async(std::launch::async, [&c] { return c.execute(incr("single")); });
+    auto several = std::async(std::launch::async, [&c] {
+        pipeline all;
+        for (int i = 0; i < 100; ++i) all.add(rpush("list", std::to_string(i)));
+        return c.execute(all).ok();
+    });
+    poll_until("both to connect", [&c] { return c.node_statistics().front().connecting == 2; });
+    large_set.end();
+    EXPECT_EQ(single.get(), 1);
+    EXPECT_TRUE(several.get());
+    EXPECT_EQ(c.execute(lrange("list", 98, 99)), (std::vector<std::string>{"98", "99"}));
+    EXPECT_EQ(c.statistics().retries, 0U);
+}
+
+TEST_F(apart, calls_wait_for_the_shared_connection_if_the_password_is_refused_now) {
+    server.admin()({"ACL", "SETUSER", "app", "reset", "on", ">monday", "~*", "+@all"});
+    settings.username = "app";
+    settings.password = "monday";
+    settings.max_retries = 0;
+    client c{settings};
+    upload large_set{c, proxy};
+    server.admin()({"ACL", "SETUSER", "app", ">tuesday", "<monday"});
+    auto single = std::async(std::launch::async, [&c] { return c.execute(incr("single")); });
+    auto several = std::async(std::launch::async, [&c] {
+        pipeline all;
+        for (int i = 0; i < 10; ++i) all.add(incr("n"));
+        return c.execute(all).ok();
+    });
+    poll_until("all to be behind the upload", [&c] { return c.node_statistics().front().in_flight == 12; });
+    large_set.end();
+    EXPECT_EQ(single.get(), 1);
+    EXPECT_TRUE(several.get());
 }
 
 TEST_F(apart, calls_pass_a_large_pipeline) {

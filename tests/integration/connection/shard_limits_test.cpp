@@ -14,6 +14,7 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/faults/paused_node.hpp"
 #include "integration/fixtures/faults/suspicion_world.hpp"
 #include "testing/protocol/resp_text.hpp"
 #include "testing/scripted/fake_server.hpp"
@@ -61,6 +62,24 @@ TEST_F(shard_limits, hanging_shard_takes_no_more_than_its_share) {
     EXPECT_EQ(client.execute(incr(stuck), asio::use_future).get(), 11);
     EXPECT_EQ(full, 45);
     EXPECT_EQ(other, 0);
+}
+
+TEST_F(shard_limits, several_hanging_shards_leave_room_for_the_others) {
+    valkey_server& second = nodes().primary(2);
+    const std::string also_stuck = key_served_by(nodes(), second, "k:");
+    for (const bool by_bytes : {false, true}) {
+        SCOPED_TRACE(by_bytes ? "bytes" : "commands");
+        settings.max_in_flight = by_bytes ? 100'000 : 96;
+        settings.max_bytes_in_flight = by_bytes ? 4000 : 1'000'000;
+        async_cluster client{settings};
+        for (const std::string& key : {stuck, also_stuck, free}) client.execute(get(key), asio::use_future).get();
+        const paused_node one{victim};
+        const paused_node other{second};
+        for (const std::string& key : {stuck, also_stuck}) {
+            for (int i = 0; i < 200; ++i) client.execute(get(key), [](const auto& /*outcome*/) {});
+        }
+        EXPECT_TRUE(client.try_execute(get(free), asio::use_future).get());
+    }
 }
 
 TEST_F(shard_limits, pipeline_ends_though_its_first_part_fills_the_shard) {

@@ -271,6 +271,42 @@ TEST_F(suspicion, that_proves_right_moves_everything_to_the_new_primary_and_neve
     EXPECT_EQ(client.node_for(counter)->port, successor.port());
 }
 
+TEST_F(suspicion, reaches_calls_that_have_a_connection_to_themselves) {
+    settings.command_timeout = 1h;
+    valkey_server& victim = nodes().primary(0);
+    valkey_server& successor = nodes().replica(0);
+    const std::string key = key_served_by(nodes(), victim, "k:");
+    cluster reads{settings};
+    cluster writes{settings};
+    cluster with_session{settings};
+    session own = with_session.new_session();
+    own.execute(get(key));
+    writes.execute(set(key, "v").confirmed_by(1));
+    calm_down(reads, [&] { reads.execute(get(key).apart()); });
+    victim.pause();
+    auto read = std::async(std::launch::async, [&] { return reads.execute(get(key).apart()); });
+    auto in_session = std::async(std::launch::async, [&] { return own.try_execute(get(key)); });
+    auto written = std::async(std::launch::async, [&] { return writes.try_execute(incr(key).confirmed_by(1)); });
+    successor.admin()({"CLUSTER", "FAILOVER", "TAKEOVER"});
+    EXPECT_EQ(read.get(), "v");
+    EXPECT_EQ(in_session.get().error(), errc::connection_lost);
+    EXPECT_EQ(written.get().error(), errc::connection_lost);
+}
+
+TEST_F(suspicion, does_not_end_a_slow_command_that_names_a_replica) {
+    async_cluster client{settings};
+    valkey_server& replica = nodes().replica(0);
+    const auto there = on(endpoint{"127.0.0.1", replica.port()});
+    client.execute(raw("TIME"), there, asio::use_future).get();
+    replica.pause();
+    auto slow = client.try_execute(raw("TIME"), there, asio::use_future);
+    poll_until("the suspicion", [&] { return seen->first(replica) != clock::time_point{}; });
+    poll_until("some refreshes",
+               [&, before = client.statistics().refreshes] { return client.statistics().refreshes > before + 1; });
+    replica.resume();
+    EXPECT_TRUE(slow.get());
+}
+
 TEST_F(suspicion, ends_what_was_in_flight_when_the_node_is_replaced_and_not_at_the_deadline) {
     settings.command_timeout = stretched(60s);
     async_cluster client{settings};

@@ -98,7 +98,7 @@ TEST_P(pubsub_fault, killed_connection_is_made_again_at_once) {
     EXPECT_EQ(feed.statistics().live, 2U);
 }
 
-TEST_P(pubsub_fault, silence_is_noticed_within_the_configured_time) {
+TEST_P(pubsub_fault, dead_connection_is_noticed_within_the_configured_time) {
     fault_proxy proxy{one().port()};
     config c = settings_of_one(proxy.port());
     c.subscription_timeout = stretched(2s);
@@ -110,13 +110,12 @@ TEST_P(pubsub_fault, silence_is_noticed_within_the_configured_time) {
     // As long as the server answers, nothing happens.
     EXPECT_EQ(text_of(feed.next(3 * c.subscription_timeout)), "nothing");
     const auto silent = clock::now();
-    proxy.set([](toxics& t) { t.blackhole_up = t.blackhole_down = true; });
+    proxy.forget_open(true, true);
     const auto began = await(feed, message_kind::gap_began);
     // Where this program does not get to run in time, it allows for that, within limits.
     EXPECT_LE(clock::now() - silent, 5 * c.subscription_timeout / 2 + stretched(3s));
     EXPECT_GE(began.from, silent - c.subscription_timeout - stretched(3s));
     EXPECT_LE(began.from, silent);
-    proxy.set([](toxics& t) { t.blackhole_up = t.blackhole_down = false; });
     const stopwatch since;
     const auto gap = await(feed, message_kind::gap);
     EXPECT_LT(since.elapsed(), stretched(10s));

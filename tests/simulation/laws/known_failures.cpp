@@ -34,89 +34,11 @@ bool follows_takeover(const stage& s, const violation& v) {
     return !takeovers.empty() && takeovers.front().when <= v.call->done.value_or(time_point::max());
 }
 
-bool is_limited(const violation& v) {
-    return says(v, "for a slow node") || says(v, "the node is too slow");
-}
-
-bool ends_in_silence(const violation& v) {
-    return v.what == symptom::failed && says(v, "the node has stopped answering") &&
-           (v.around & (stalled | unreachable | writes_paused | client_frozen)) != 0;
-}
-
-// Of another call, shortly before the end of this one.
-bool follows_timeout(const stage& s, const violation& v) {
-    const auto& all = s.calls.all();
-    return std::any_of(all.begin(), all.end(), [&](const call_record& r) {
-        return r.failure && *r.failure == errc::timed_out && r.deadline < *v.call->done &&
-               r.deadline > *v.call->done - 3 * s.settings().connect_timeout;
-    });
-}
-
 bool is_stuck(const violation& v) {
     return is_one_of(v, {symptom::cannot_call, symptom::cannot_publish, symptom::cannot_receive, symptom::never_ends});
 }
 
 constexpr auto all_known = std::to_array<known_failure>({
-    // --- silence ---
-    {"reply_dropped_after_freeze", "a caller that wakes after its deadline does not read the reply in its socket",
-     [](const stage& /*s*/, const violation& v) {
-         return v.what == symptom::reply_dropped && (v.around & client_frozen) != 0;
-     }},
-    {"blocking_call_ends_in_stall",
-     "the check of a blocking call's slices ends it while its server stalls or is paused",
-     [](const stage& /*s*/, const violation& v) {
-         return v.what == symptom::failed && v.call->blocks() && *v.call->failure == errc::connection_lost &&
-                (v.around & (stalled | unreachable | writes_paused | client_frozen)) != 0;
-     }},
-    {"subscriber_leaves_busy_server", "a subscriber closes a silent connection although no other node can serve it",
-     [](const stage& /*s*/, const violation& v) {
-         return v.what == symptom::message_lost && (v.around & (stalled | unreachable | client_frozen)) != 0;
-     }},
-    {"own_check_ends_patient_call",
-     "a timeout of the client's own query closes a connection on which a user's call still has time",
-     [](const stage& s, const violation& v) { return ends_in_silence(v) && !follows_timeout(s, v); }},
-    {"timeout_ends_patient_call", "a timeout of one call closes a connection on which another one still has time",
-     [](const stage& s, const violation& v) { return ends_in_silence(v) && follows_timeout(s, v); }},
-    {"down_after_answer", "with when_down=fail, a node counts as down after it has answered",
-     [](const stage& s, const violation& v) {
-         return v.what == symptom::failed && s.settings().when_down == down_policy::fail &&
-                says(v, "the node is down") && s.history.during(all_nodes, scheduler::start, v.call->started) != 0;
-     }},
-    {"description_waits_for_silent_node",
-     "a command of a module, and those behind it, wait for its description from a silent node while their own answers",
-     [](const stage& s, const violation& v) {
-         const auto& all = s.calls.all();
-         const auto waits_meanwhile = [&v](const call_record& r) {
-             return r.module_command != nullptr && r.started <= v.call->started && r.done >= v.call->started;
-         };
-         return v.what == symptom::failed &&
-                (says(v, "in the client for a retry") || says(v, "behind earlier commands")) &&
-                std::any_of(all.begin(), all.end(), waits_meanwhile);
-     }},
-    {"old_failure_ends_new_call",
-     "after the client has not run for a while, a new call gets the failure of an attempt from before",
-     [](const stage& s, const violation& v) {
-         const bool was_away = s.plan.synchronous || (v.around & client_frozen) != 0;
-         return v.what == symptom::failed && was_away &&
-                *v.call->done - v.call->started < std::chrono::milliseconds{10} &&
-                (v.call->failed_with(errc::no_topology) || v.call->failed_with(errc::authentication_failed));
-     }},
-    {"probe_reaches_other_server",
-     "a silent connection is closed on the word of another server, to which its address now leads",
-     [](const stage& s, const violation& v) {
-         return v.what == symptom::failed && says(v, "although the node works") && !s.plan.is_cluster() &&
-                follows_takeover(s, v);
-     }},
-    // --- alarms ---
-    {"limit_outlasts_its_cause", "the limit for a slow node makes calls fail after the node has become quick again",
-     [](const stage& /*s*/, const violation& v) {
-         return v.what == symptom::failed && is_limited(v) &&
-                (v.around & (stalled | unreachable | writes_paused | client_frozen | refusing | broken)) != 0;
-     }},
-    {"limit_without_cause", "the deadlines of some calls make a node count as slow, and other calls fail",
-     [](const stage& s, const violation& v) {
-         return v.what == symptom::failed && is_limited(v) && follows_timeout(s, v);
-     }},
     // --- identity ---
     {"follows_other_cluster", "a node of another cluster is used if it has a known address",
      [](const stage& s, const violation& v) {
@@ -136,9 +58,10 @@ constexpr auto all_known = std::to_array<known_failure>({
                             (!s.plan.is_cluster() && !s.plan.has_sentinels());
          return is_one_of(v, {symptom::cannot_receive, symptom::unreported_gap}) && stays && follows_takeover(s, v);
      }},
-    {"keeps_old_epoch", "sentinels that have started again with a lower epoch are not followed",
+    {"keeps_old_epoch", "sentinels that have started again with a lower epoch are followed late, or never",
      [](const stage& s, const violation& v) {
-         return is_stuck(v) && s.has_fault(fault::sentinels_anew) && follows_takeover(s, v);
+         const bool is_slow = v.what == symptom::failed && says(v, "which takes a majority");
+         return s.has_fault(fault::sentinels_anew) && (is_slow || (is_stuck(v) && follows_takeover(s, v)));
      }},
     {"first_sentinel_call_not_retried",
      "until it has found the primary, a Sentinel client fails at the first silent sentinel",
@@ -156,7 +79,8 @@ constexpr auto all_known = std::to_array<known_failure>({
      "the user's WAIT also goes to a former primary, or to an earlier address of the primary",
      [](const stage& s, const violation& v) {
          return v.call->what == verb::wait && v.what == symptom::failed && *v.call->failure == errc::partly_failed &&
-                (!s.plan.is_cluster() || says(v, "WAIT cannot be used with replica"));
+                (!s.plan.is_cluster() || says(v, "WAIT cannot be used with replica") ||
+                 s.has_fault(fault::restart_elsewhere));
      }},
     {"session_at_former_primary", "WATCH succeeds at a demoted server, so that each session there fails with REDIRECT",
      [](const stage& s, const violation& v) {
@@ -243,6 +167,18 @@ constexpr auto all_known = std::to_array<known_failure>({
          return v.what == symptom::never_ends &&
                 s.settings().max_exclusive_connections != config{}.max_exclusive_connections &&
                 std::any_of(all.begin(), all.end(), waits);
+     }},
+    {"keys_asked_one_at_a_time",
+     "commands of a module whose keys only the server can find take a round trip each, also in a pipeline",
+     [](const stage& s, const violation& v) {
+         const auto& all = s.calls.all();
+         const auto is_earlier = [&v](const call_record& r) {
+             return r.module_command != nullptr && std::string_view{r.module_command} == "SIM.MOVABLE" &&
+                    r.number < v.call->number && r.done > v.call->started;
+         };
+         return v.what == symptom::failed && s.plan.is_cluster() &&
+                (says(v, "in the client for a retry") || says(v, "behind earlier commands")) &&
+                std::count_if(all.begin(), all.end(), is_earlier) > 1;
      }},
     {"retry_mixed_in_group", "commands that share an exactly-once record do not each get their own retry()",
      [](const stage& s, const violation& v) {

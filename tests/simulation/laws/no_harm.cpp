@@ -173,7 +173,7 @@ class comparison {
         // In Valkey 8.0.1, a blocking command that a pause has held up loses its time limit.
         if (call_.blocks() && (met & writes_paused) != 0 && failure_ == errc::timed_out) return excuse::plain_fails_too;
         if (confirmations_ != 0 && replicas_were_behind()) return excuse::plain_fails_too;
-        if (((met | since) & changing) != 0) return excuse::replaced_node;
+        if (((met | since) & changing) != 0 || has_left_former_primary()) return excuse::replaced_node;
         // WAIT counts only the writes of its own connection.
         if ((met & broken) != 0 ||
             (call_.what == verb::wait && failure_.message().find("has ended") != std::string::npos &&
@@ -204,15 +204,30 @@ class comparison {
         return std::nullopt;
     }
 
-    // Whether the client had a reply from the node of the key, and nothing has been wrong with any node since.
+    // Whether the client had a reply from the node of the key, and nothing has been wrong with any node since. Each
+    // lane keeps its own state of a node, which is that of its shared connection.
     [[nodiscard]] bool has_answered_since_trouble() const {
+        if (call_.is_keyless() && stage_.plan.is_cluster()) return false;  // it needs other nodes, too
         const auto& all = stage_.calls.all();
         return std::any_of(all.begin(), all.begin() + call_.number, [this](const call_record& r) {
             const sighting* const run = r.last_run();
-            return r.by == call_.by && r.succeeded() && *r.done <= call_.started && run != nullptr &&
-                   run->by->index() == call_.primary &&
+            const bool by_same_key = r.key == call_.key && !call_.is_keyless() && call_.how < way::session;
+            const bool is_same_lane = !needs_own_connection(r) && (stage_.settings().lanes == 1 || by_same_key);
+            // PUBLISH works while the cluster is down.
+            return r.by == call_.by && is_same_lane && !r.publishes() && r.succeeded() && *r.done <= call_.started &&
+                   run != nullptr && run->when <= *r.done && run->by->index() == call_.primary &&
                    stage_.history.during(all_nodes, run->when + 1us, *call_.done) == 0;
         });
+    }
+
+    // Its silent connection, or that of an earlier write, was at a server that has been replaced, and the address leads
+    // to the new one.
+    [[nodiscard]] bool has_left_former_primary() const {
+        const auto& takeovers = stage_.servers.nodes.takeovers();
+        const auto says = [this](const char* words) { return failure_.message().find(words) != std::string::npos; };
+        return !stage_.plan.is_cluster() && !stage_.plan.has_sentinels() && !takeovers.empty() &&
+               takeovers.front().when < call_.started && call_.seen.empty() &&
+               (says("although the node works") || says("an earlier write for its slot was given up"));
     }
 
     [[nodiscard]] bool replicas_were_behind() const {

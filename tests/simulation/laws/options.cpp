@@ -158,7 +158,7 @@ class option_check {
             const bool was_given_up =
                 earlier.by == r.by && earlier.failure && earlier.failure->may_have_run() && *earlier.done <= *r.done;
             const auto answered = earlier.seen.empty() ? std::nullopt : earlier.seen.back().reply_arrived();
-            return was_given_up && !earlier.reads() &&
+            return was_given_up && (!earlier.reads() || earlier.how == way::transaction) &&
                    answered.value_or(*earlier.done + 15s) + stage_.plan.think >= r.started;
         });
         // A part of a call that is still in progress may have been given up on a dead connection.

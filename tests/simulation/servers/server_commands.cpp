@@ -68,25 +68,25 @@ void auth(call& c) {
 void ok(call& c) {
     reply::simple(c.out, "OK");
 }
-// LIST ID and KILL ID, of one client.
+// LIST ID of some clients, and KILL ID of one.
 void other_client(call& c) {
-    const bool list = c.word(1) == "LIST";
-    std::int64_t id = 0;
-    std::from_chars(c.word(3).data(), c.word(3).data() + c.word(3).size(), id);
-    link* const other = c.n.client(id);
-    if (!list) {
-        reply::integer(c.out, other != nullptr ? 1 : 0);
-        if (other != nullptr) other->close_by_server();
-        return;
-    }
-    std::string line;
-    if (other != nullptr) {
+    std::string lines;
+    for (std::size_t word = 3; word < c.words.size(); ++word) {
+        std::int64_t id = 0;
+        std::from_chars(c.word(word).data(), c.word(word).data() + c.word(word).size(), id);
+        link* const other = c.n.client(id);
+        if (c.word(1) == "KILL") {
+            reply::integer(c.out, other != nullptr ? 1 : 0);
+            if (other != nullptr) other->close_by_server();
+            return;
+        }
+        if (other == nullptr) continue;
         const auto age = std::chrono::floor<std::chrono::seconds>(scheduler::now() - other->state().since).count();
-        line = "id=" + std::to_string(id) + " age=" + std::to_string(age) +
-               " flags=" + (other->state().blocked ? "b" : "N") + " qbuf=" + std::to_string(other->unanswered()) +
-               " argv-mem=0 obl=0 oll=0\n";
+        lines += "id=" + std::to_string(id) + " age=" + std::to_string(age) +
+                 " flags=" + (other->state().blocked ? "b" : "N") + " qbuf=" + std::to_string(other->unanswered()) +
+                 " argv-mem=0 obl=0 oll=0\n";
     }
-    reply::verbatim(c.out, line, c.s.protocol);
+    reply::verbatim(c.out, lines, c.s.protocol);
 }
 // What has no effect here is taken note of.
 void client(call& c) {

@@ -34,6 +34,7 @@ struct path {
 
 in_flight_limit overloaded(duration allowed) {
     in_flight_limit limit;
+    limit.answered(100us, 1);
     limit.too_late(allowed, start);
     return limit;
 }
@@ -105,6 +106,47 @@ TEST(in_flight_limit, keeps_trying_a_node_that_is_too_slow_for_every_command) {
     EXPECT_EQ(limit.value(), 1U);
     EXPECT_TRUE(limit.is_in_time(200ms, 200ms, 0));
     EXPECT_FALSE(limit.is_in_time(200ms, 50ms, 0));
+}
+
+TEST(in_flight_limit, takes_timeouts_for_a_queue_only_if_the_node_answers_meanwhile) {
+    in_flight_limit limit;
+    for (unsigned next = 10; next < 100; ++next) EXPECT_FALSE(limit.timed_out(7, next)) << "it stands still";
+    EXPECT_FALSE(limit.timed_out(99, 110)) << "it has answered everything, and stands still again";
+    EXPECT_TRUE(limit.timed_out(100, 111));
+}
+
+TEST(in_flight_limit, does_not_begin_because_a_node_is_too_far_away_for_a_deadline) {
+    in_flight_limit limit;
+    EXPECT_FALSE(limit.too_late(20ms, start)) << "the distance is not known yet";
+    limit.answered(100ms, 1);
+    limit.answered(130ms, 50);
+    for (const duration allowed : {20ms, 100ms, 150ms}) EXPECT_FALSE(limit.too_late(allowed, start));
+    limit.answered(210ms, 500);
+    EXPECT_TRUE(limit.too_late(150ms, start)) << "most of the latency is a queue";
+}
+
+TEST(in_flight_limit, is_not_set_by_deadlines_that_no_command_can_meet) {
+    auto limit = overloaded(20ms);
+    const path far{.network = 100ms, .each = 1us};
+    for (int trip = 0; trip < 8; ++trip) {
+        for (int i = 0; i < 50; ++i) limit.offered(i == 25 ? 5s : 20ms);
+        far.run(limit, 1);
+    }
+    EXPECT_GT(limit.value(), 1000U);
+    limit.end();
+    EXPECT_FALSE(limit.too_late(20ms, start)) << "it has learned the new distance";
+}
+
+TEST(in_flight_limit, ends_within_a_few_round_trips_when_the_queue_is_gone) {
+    const auto applies_after = [](duration latency, duration time) {
+        auto limit = overloaded(200ms);
+        limit.answered(latency, 1);
+        limit.relax(0, start + time);
+        return limit.applies();
+    };
+    EXPECT_TRUE(applies_after(1ms, 2ms));
+    EXPECT_FALSE(applies_after(1ms, 3ms));
+    EXPECT_TRUE(applies_after(50ms, 900ms)) << "other clients keep the node busy";
 }
 
 TEST(in_flight_limit, ends_when_it_has_not_been_reached_for_a_while) {

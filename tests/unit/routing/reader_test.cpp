@@ -197,7 +197,10 @@ TEST_F(reader_test, is_not_a_slow_primary) {
 }
 
 TEST_F(reader_test, is_not_a_node_whose_commands_time_out_unless_that_holds_for_all) {
-    const auto overload = [this](int port) { ASSERT_TRUE(r.status(id(port)).too_late(100ms, start)); };
+    const auto overload = [this](int port) {
+        r.status(id(port)).limit().answered(1ms, 1);
+        ASSERT_TRUE(r.status(id(port)).too_late(100ms, start));
+    };
     overload(11);
     EXPECT_EQ(reads(read_from::prefer_replica, 4), (ports{{12, 4}}));
     overload(12);
@@ -275,6 +278,7 @@ TEST_F(reader_test, does_not_get_all_reads_of_a_replica_that_is_behind_as_soon_a
     EXPECT_EQ(reads(read_from::prefer_replica, 8), (ports{{12, 8}}));
     EXPECT_EQ(read_share_of(r, id(11)), 0);
     takes(11, 1ms);
+    r.status(id(12)).limit().answered(1ms, 1);
     ASSERT_TRUE(r.status(id(12)).too_late(100ms, start));
     EXPECT_EQ(read_share_of(r, id(11)), 1) << "no other replica can take its reads";
 }

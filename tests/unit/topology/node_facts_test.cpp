@@ -57,6 +57,14 @@ TEST(node_facts, says_what_a_server_has_left_to_do_for_a_client) {
     }
 }
 
+TEST(node_facts, finds_a_client_among_others) {
+    const std::string blocked = entry("flags=N", "flags=b");
+    const std::string other = "id=70" + entry("qbuf=0", "qbuf=5").substr(4);
+    EXPECT_EQ(work(bulk(other + blocked + other)), client_work{.waits = true});
+    EXPECT_EQ(work(bulk(other + other)), client_work{}) << "it is not known any more";
+    EXPECT_EQ(work(bulk(other + "?\n")), std::nullopt);
+}
+
 TEST(node_facts, a_younger_client_with_the_same_id_is_another_one) {
     using std::chrono::seconds;
     const std::string blocked = bulk(entry("flags=N", "flags=b"));  // for 9 s
@@ -77,9 +85,7 @@ TEST(node_facts, of_a_client_nothing_is_known_by_an_answer_of_another_shape) {
     for (const char* amount : {"qbuf=", "qbuf=-1", "qbuf=5x", "qbuf=99999999999999999999"}) {
         EXPECT_EQ(work(bulk(entry("qbuf=0", amount))), std::nullopt) << amount;
     }
-    std::string other = entry();
-    other.replace(0, 4, "id=8");
-    EXPECT_EQ(work(bulk(other)), std::nullopt);
+
     EXPECT_EQ(work(bulk("?")), std::nullopt);
     EXPECT_EQ(work(array({})), std::nullopt);
     EXPECT_EQ(work(integer(0)), std::nullopt);

@@ -93,7 +93,7 @@ void look_around(clients::engine& engine, clients::leader_follower& others, std:
     lock.lock();
     others.wake_driver_again();
     const auto now = io::clock::now();
-    if (!engine.timers().empty() && engine.timers().earliest() <= now) engine.timers().run(now);
+    if (engine.has_due(now)) engine.run_timers(now);
     engine.flush_soon();
 }
 

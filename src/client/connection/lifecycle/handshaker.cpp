@@ -60,6 +60,7 @@ void handshaker::shake_hands(const credentials& with) {
     auto settings = handshake_without_secrets(context_, owner_.node(), owner_.reading());
     settings.readonly = owner_.sends_readonly();
     settings.wants_tracking = owner_.wants_tracking();
+    settings.for_busy_server = owner_.is_for_probes();
     settings.words = context_.connect_state_of(owner_.node()).words.next();
     settings.username = with.username;
     settings.password = with.password;
@@ -88,6 +89,7 @@ void handshaker::authorize(const result<credentials>& answer) {
 
 void handshaker::send(const protocol::handshake::round& round) {
     assert(round.replies > 0 || round.bytes.empty());
+    sent_at_ = io::clock::now();
     // Which byte belongs to which reply matters only for requests.
     for (int i = 0; i < round.replies; ++i) {
         out_.add_own(i == 0 ? round.bytes : std::string_view{}, protocol::entry_kind::handshake);
@@ -107,7 +109,7 @@ bool handshaker::handshake_reply(reply_view reply) {
             stage_ = stage::none;
             return true;
         case protocol::handshake::status::failed:
-            owner_.fail(refusal(handshake_->failure()));
+            owner_.refused(refusal(handshake_->failure()));
             break;
     }
     return false;
@@ -127,6 +129,7 @@ error handshaker::refusal(const error& why) const {
 }
 
 const protocol::handshake& handshaker::accept(io::time_point now) {
+    round_trip_ = now - sent_at_;
     protocol_ = handshake_->protocol();
     server_ = handshake_->server();
     client_id_ = handshake_->client_id();

@@ -42,6 +42,8 @@ class handshaker {
     [[nodiscard]] int protocol() const noexcept { return protocol_; }
     [[nodiscard]] protocol::server_version server() const noexcept { return server_; }
     [[nodiscard]] std::int64_t client_id() const noexcept { return client_id_; }
+    /// From the last commands of the handshake to their replies.
+    [[nodiscard]] io::clock::duration round_trip() const noexcept { return round_trip_; }
     /// Whether the channels of a sentinel were subscribed.
     [[nodiscard]] bool subscribed() const noexcept { return subscribed_; }
     /// A new connection may get what the server has refused to this one for the moment.
@@ -77,6 +79,8 @@ class handshaker {
     std::optional<credentials> newer_;    // new credentials, for use after the session
     io::clock::duration repeat_after_{};  // grows while the handshakes stay incomplete
     io::time_point repeat_at_{};
+    io::time_point sent_at_{};
+    io::clock::duration round_trip_{};
     std::int64_t client_id_ = 0;
     protocol::server_version server_;
     int protocol_ = 0;

@@ -1,11 +1,14 @@
-// Checks whether the node of a ready connection still answers, and closes an idle connection that is not needed.
-// protocol::liveness decides; this class performs the decisions.
+// Watches a ready connection of any kind for silence, sends its PINGs, and closes it when that helps or when it is idle
+// and not needed. protocol::liveness decides; this class performs the decisions.
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
+#include <optional>
 
 #include "client/connection/connection_context.hpp"
 #include "client/connection/lifecycle/handshaker.hpp"
+#include "client/connection/receiving/push_dispatcher.hpp"
 #include "client/connection/sending/request_queue.hpp"
 #include "client/connection/sending/send_buffer.hpp"
 #include "client/connection/timer_queue.hpp"
@@ -17,47 +20,84 @@ namespace valkeyxx::clients {
 
 class liveness_check {
   public:
+    using answer = protocol::liveness::answer;
+
     /// @param timer  that of the connection
     liveness_check(connection& owner, connection_context& context, timed& timer,
                    const protocol::multiplexer<request>& mux, send_buffer& out, request_queue& queue,
-                   const handshaker& handshake) noexcept
-        : owner_{owner}, context_{context}, timer_{timer}, mux_{mux}, out_{out}, queue_{queue}, handshake_{handshake} {}
+                   const handshaker& handshake, push_dispatcher& pushes) noexcept
+        : owner_{owner},
+          context_{context},
+          timer_{timer},
+          mux_{mux},
+          out_{out},
+          queue_{queue},
+          handshake_{handshake},
+          pushes_{pushes} {}
 
     /// Commands are in flight from now on.
     void watch() noexcept {
         if (!life_.watched()) [[unlikely]]
             begin_watch();
     }
-    /// The timer is due. Not for exclusive connections.
+    /// A command that blocks has been written.
+    struct block {
+        std::uint64_t position;
+        std::optional<io::time_point> until;    ///< nullopt: it has no limit
+        std::optional<io::time_point> wake_at;  ///< see features::blocking_call::attempt
+    };
+    void begin_block(const block& command, io::time_point now) noexcept;
+    /// It has its reply.
+    void end_block() noexcept;
+
+    /// The timer is due.
     void on_due(io::time_point now);
-    /// For exclusive connections: whether there was no sign of life since the last call.
-    [[nodiscard]] bool finds_silence() noexcept;
+    /// Whether the process has not run when it should have looked. Then what is read now may have arrived long ago.
+    [[nodiscard]] bool has_missed_look(io::time_point now) const noexcept { return look_at_ < now - interval(); }
 
     // See protocol::liveness.
     void heard() noexcept { life_.heard(); }
+    void heard_beginning() noexcept { life_.heard_beginning(); }
     bool heard_part(std::size_t bytes) noexcept { return life_.heard_part(bytes); }
-    void doubt(protocol::liveness::doubt_by whom, io::time_point from) noexcept { life_.doubt(whom, from); }
-    void reassure() noexcept { life_.reassure(); }
     [[nodiscard]] bool suspected() const noexcept { return life_.suspected(); }
+    [[nodiscard]] answer last_answer() const noexcept { return life_.last_answer(); }
+    void timed_out(io::time_point counts_from) noexcept;
+    void answered(answer said) noexcept { life_.answered(said, io::clock::now()); }
+    /// Data was read from a connection that is suspected.
+    void look_for_recovery();
 
     /// See connection::ask_first(). If the connection is not ready, on_ready() does it.
     void ask_first();
     void ask_first_next_time(bool wanted) noexcept { asks_first_ = wanted; }
-    void on_ready() {
-        if (asks_first_) ask_first();
-    }
+    void answered_first() noexcept;
+    /// That of the handshake, or of the last PING of ask_first().
+    [[nodiscard]] io::clock::duration round_trip() const noexcept { return round_trip_; }
+    /// Whether the peer has not answered for so long that the connection may be dead without notice.
+    [[nodiscard]] bool is_unchecked(io::time_point now) const noexcept;
+    void on_ready();
 
     /// The connection has ended.
-    void reset() noexcept { life_.reset(); }
+    void reset() noexcept;
 
   private:
+    using stake = protocol::liveness::stake;
+    static constexpr io::time_point never = io::time_point::max();
+
     void begin_watch() noexcept;
-    void look_for_life(io::time_point now);
+    void set_timer(io::time_point now) noexcept;
+    void ping(io::time_point now);
+    void look(io::time_point now);
     void look_at_queue(io::time_point now);
     void rest(io::time_point now);
-    void ask_for_life(io::time_point now);
-    [[nodiscard]] bool others_can_answer() const noexcept;
-    void silent(io::time_point now, bool replaceable);
+    void silent(io::time_point now, io::clock::duration late);
+    void recovered();
+    void close();
+    [[nodiscard]] bool has_calls_behind_check() const noexcept;
+    [[nodiscard]] bool may_leave(const request& read) const noexcept;
+    [[nodiscard]] stake at_stake() const noexcept;
+    [[nodiscard]] io::clock::duration interval() const noexcept;
+    [[nodiscard]] io::clock::duration between_pings() const noexcept;
+    [[nodiscard]] protocol::liveness::situation situation(io::clock::duration late) const noexcept;
 
     connection& owner_;
     connection_context& context_;
@@ -66,9 +106,16 @@ class liveness_check {
     send_buffer& out_;
     request_queue& queue_;
     const handshaker& handshake_;
+    push_dispatcher& pushes_;
     protocol::liveness life_;
     protocol::queue_forecast forecast_;
+    std::optional<block> block_;
+    io::time_point look_at_ = never;
+    io::time_point ping_at_ = never;
+    io::time_point asked_at_{};
+    io::clock::duration round_trip_{};
     bool asks_first_ = false;  // PING before the first command of the next stream
+    bool has_put_off_ping_ = false;
 };
 
 }  // namespace valkeyxx::clients

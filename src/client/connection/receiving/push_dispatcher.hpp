@@ -18,6 +18,8 @@ class push_dispatcher {
         dedicated_ = dedicated;
     }
     [[nodiscard]] bool has_listener() const noexcept { return listener_ != nullptr; }
+    /// Requires has_listener().
+    [[nodiscard]] push_listener& listener() const noexcept { return *listener_; }
     [[nodiscard]] bool is_dedicated() const noexcept { return dedicated_; }
 
     void tell_ready(int protocol) noexcept {

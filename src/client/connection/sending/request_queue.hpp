@@ -18,6 +18,7 @@ enum class parked_by : std::uint8_t {
     question = 8,     ///< connection::ask_first()
     greeting = 16,    ///< an incomplete handshake is to be repeated
     last_reply = 32,  ///< the server is about to close the connection
+    silence = 64,     ///< see protocol::liveness::holds_back()
 };
 
 /// Each request knows its index, in request::wire_state::position.

@@ -12,7 +12,6 @@
 #include "client/connection/sending/request_queue.hpp"
 #include "client/connection/sending/send_buffer.hpp"
 #include "client/connection/sending/transaction_writer.hpp"
-#include "client/connection/timer_queue.hpp"
 #include "protocol/known_scripts.hpp"
 #include "protocol/multiplexer.hpp"
 
@@ -22,9 +21,9 @@ class request_writer {
   public:
     static constexpr std::string_view asking_bytes = "*1\r\n$6\r\nASKING\r\n";
 
-    /// @param timer  that of the connection
-    request_writer(connection& owner, connection_context& context, timed& timer, protocol::multiplexer<request>& mux,
-                   send_buffer& out, request_queue& queue, connection_record& record, cache_tracking& tracking) noexcept
+    request_writer(connection& owner, connection_context& context, liveness_check& life,
+                   protocol::multiplexer<request>& mux, send_buffer& out, request_queue& queue,
+                   connection_record& record, cache_tracking& tracking) noexcept
         : owner_{owner},
           mux_{mux},
           out_{out},
@@ -32,7 +31,7 @@ class request_writer {
           tracking_{tracking},
           once_prefix_{context.settings().once_prefix},
           transactions_{owner, context, out, queue},
-          blocking_{owner, context, timer, mux, out} {}
+          blocking_{owner, life, mux, out} {}
 
     /// Whether the request needs write(). Otherwise the send_buffer takes it as it is.
     [[nodiscard, gnu::always_inline]] static bool is_needed_for(const request& r, bool asking) noexcept {

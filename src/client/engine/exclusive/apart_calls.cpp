@@ -21,63 +21,12 @@ constexpr std::chrono::milliseconds usual_look{100};
 // How long a node is asked to close such a connection, if it does not answer.
 constexpr std::chrono::minutes longest_kill{1};
 
-bool has_large_requests(const connection& c) noexcept {
-    return c.limit().bytes() >= routing::least_large_transfer;
-}
-
 }  // namespace
 
 void apart_calls::review() noexcept {
-    std::erase_if(transfers_, [this](const transfer& t) { return !lasts(t); });
-    if (transfers_.empty() && std::exchange(runs_loop_, false)) engine_.dispatcher().answer_is_over();
-    active_ = has_transfers() || !on_exclusive_.empty() || !held_.empty() || engine_.writes().awaits_write();
-    engine_.tracks_all_for().set(tracking::apart, active_);
-}
-
-// --- large transfers ---
-
-void apart_calls::watch(const connection& on, std::uint64_t call) noexcept try {
-    if (!engine_.has_waiters() || engine_.nodes().shared_connection(on.node(), on.reading()) != &on) return;
-    const auto is_it = [&on](const transfer& t) { return t.node == on.node() && t.reading == on.reading(); };
-    if (std::any_of(transfers_.begin(), transfers_.end(), is_it)) return;
-    transfers_.push_back({.node = on.node(), .reading = on.reading(), .call = call});
-    active_ = true;
-    engine_.tracks_all_for().add(tracking::apart);
-} catch (const std::bad_alloc&) {
-    // Other calls stay on the shared connection.
-}
-
-// The parts of a split command count together.
-void apart_calls::watch_if_large(const request& r, const routing::step& s) {
-    const connection& on = engine_.nodes().connection_to(s.node, s.reading);
-    const std::size_t before = r.is_part() ? on.limit().bytes() : 0;
-    if (before + r.bytes().size() >= routing::least_large_transfer) watch(on, r.number());
-}
-
-void apart_calls::large_pipeline() noexcept {
-    for (routing::node_id node = 0; engine_.has_waiters() && node < engine_.router().known_nodes(); ++node) {
-        for (const bool reading : {false, true}) {
-            const connection* const on = engine_.nodes().shared_connection(node, reading);
-            if (on != nullptr && has_large_requests(*on)) watch(*on, 0);
-        }
-    }
-}
-
-// A request counts until its reply arrives: the socket accepts megabytes long before the server has them.
-bool apart_calls::lasts(const transfer& t) const noexcept {
-    const connection* const on = engine_.nodes().shared_connection(t.node, t.reading);
-    return on != nullptr && (has_large_requests(*on) || on->receives_large_reply());
-}
-
-bool apart_calls::meets_transfer(const command_facts& command) const noexcept {
-    const bool has_slot = command.route == key_route::slot;
-    return std::any_of(transfers_.begin(), transfers_.end(), [&](const transfer& t) {
-        if (t.reading) return command.info->has(command_flags::readonly);
-        const connection& on = *engine_.nodes().shared_connection(t.node);
-        // If the shard is full, its limits decide what happens to the call.
-        return (!has_slot || engine_.router().primary(command.slot) == t.node) && on.limit().waiting().empty() &&
-               on.limit().takes(on.backlog(), 0, 0);
-    });
+    transfers_.review();
+    follows_writes_ = !on_exclusive_.empty() || !held_.empty() || engine_.writes().awaits_write();
+    engine_.tracks_all_for().set(tracking::apart, is_active());
 }
 
 // --- the way of a call ---
@@ -104,16 +53,18 @@ bool apart_calls::send_unusual(request& r, const routing::step& s) {
     if (r.leases() != nullptr) return send_with_lease(r, s);
     if (s.apart) return false;
     // The way of a pipeline was chosen at its start.
-    if (!r.has_caller() && (r.own().apart() || has_transfers())) {
+    if (!r.has_caller() && (r.own().apart() || !transfers_.empty())) {
         routing::call_traits call{.asked = r.own().apart()};
         describe(r.facts(), call);
         const lease_reason way = way_of(call);
-        if (way == lease_reason::apart || (way == lease_reason::past_transfer && passes_transfer(r, s))) {
+        const bool passes = way == lease_reason::past_transfer && transfers_.is_passed_by(r, s);
+        if (passes) r.detour = routing::detour::taken;
+        if (passes || way == lease_reason::apart) {
             send_exclusively(r, s);
             return true;
         }
     }
-    watch_if_large(r, s);
+    transfers_.note_request(r, s);
     return false;
 }
 
@@ -123,29 +74,16 @@ bool apart_calls::send_with_lease(request& r, const routing::step& s) {
     if (s.asking) return false;
     connection_lease& lease = r.leases()->lease_for(s.node);
     if (r.terms().prefers_shared && !lease.on && lease.queued == 0 && !lease.declined) {
-        lease.declined = !passes_transfer(r, s);
+        lease.declined = !transfers_.is_passed_by(r, s);
     }
     if (lease.declined) {
-        watch_if_large(r, s);
+        transfers_.note_request(r, s);
         engine_.nodes().connection_to(s.node, s.reading).submit(r, false);
     } else {
+        if (r.terms().prefers_shared && r.detour == routing::detour::none) r.detour = routing::detour::taken;
         send_exclusively(r, s);
     }
     return true;
-}
-
-bool apart_calls::passes_transfer(const request& r, const routing::step& s) {
-    const auto is_in_way = [&](const transfer& t) {
-        return t.node == s.node && t.reading == s.reading && t.call != r.number() && lasts(t);
-    };
-    const bool has_transfer = std::any_of(transfers_.begin(), transfers_.end(), is_in_way);
-    const bool passes = routing::passes_transfer(
-        {.has_transfer = has_transfer,
-         .has_connection = has_transfer && engine_.exclusive().has_connection_for(r, s.node, s.reading),
-         .has_failed = r.route.last_error.has_value()});
-    // If the transfer was given up, no thread waits for it. It must go on while they read other connections.
-    if (passes && !std::exchange(runs_loop_, true)) engine_.dispatcher().expect_answer();
-    return passes;
 }
 
 void apart_calls::send_exclusively(request& r, const routing::step& s) {
@@ -200,7 +138,7 @@ bool apart_calls::given_up(const request& r, giving_up why) noexcept try {
     return false;
 }
 
-// Nothing else watches the connection, so it counts until it has answered everything.
+// The connection counts until it has answered everything.
 bool apart_calls::keeps_open(const connection& on) noexcept {
     doubtful_connection* const known = find(on_exclusive_, on);
     if (known != nullptr) known->writes.add(routing::no_slot, on.next() - 1);
@@ -216,9 +154,11 @@ bool apart_calls::must_wait(const request& r) const noexcept {
     const routing::order_key keys = routing::keys_reached_by(facts);
     // In a cluster, a write that was given up holds up no other shard.
     const bool has_node = !engine_.one_shard() && r.route.attempt.has_slot();
+    const routing::node_id node = has_node ? engine_.router().primary(facts.slot) : r.route.pinned;
+    const bool is_anywhere =
+        !has_node && (engine_.one_shard() || node == routing::no_node || !engine_.router().is_primary(node));
     const auto precedes = [&](const doubtful_connection& d) {
-        return d.writes.precede(keys) && !d.is_answered() &&
-               (!has_node || engine_.router().primary(facts.slot) == d.node);
+        return d.writes.precede(keys) && !d.is_answered() && (is_anywhere || node == d.node);
     };
     return (held_keys_ && held_keys_->meets(has_node ? facts.slot : keys)) ||
            std::any_of(on_exclusive_.begin(), on_exclusive_.end(), precedes);
@@ -292,6 +232,7 @@ void apart_calls::on_due(io::time_point now) {
 
 void apart_calls::close(const error& why) noexcept {
     timer_queue::remove(*this);
+    transfers_.close();
     on_exclusive_.clear();
     while (!held_.empty()) {
         request& r = held_.front();

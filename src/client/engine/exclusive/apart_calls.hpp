@@ -18,26 +18,21 @@
 #include <boost/intrusive/list.hpp>
 
 #include "client/connection/connection.hpp"
+#include "client/engine/exclusive/large_transfers.hpp"
 #include "routing/apart/apart_rule.hpp"
 
 namespace valkeyxx::clients {
 
 class apart_calls final : private timed {
   public:
-    explicit apart_calls(engine& e) noexcept : engine_{e} {}
+    explicit apart_calls(engine& e) noexcept : engine_{e}, transfers_{e} {}
 
     /// Whether each request has to pass admits() and send().
-    [[nodiscard]] bool is_active() const noexcept { return active_; }
+    [[nodiscard]] bool is_active() const noexcept { return follows_writes_ || !transfers_.empty(); }
     /// Finds out what has ended since the last call.
     void review() noexcept;
 
-    // --- large transfers ---
-
-    /// A large reply has begun to arrive.
-    void large_reply(const connection& on) noexcept { watch(on, 0); }
-    /// A large pipeline has been written.
-    void large_pipeline() noexcept;
-    [[nodiscard]] bool has_transfers() const noexcept { return !transfers_.empty(); }
+    [[nodiscard]] large_transfers& transfers() noexcept { return transfers_; }
 
     // --- the way of a call ---
 
@@ -46,8 +41,8 @@ class apart_calls final : private timed {
     /// @param asked     the call has apart()
     template <class Commands>
     [[nodiscard]] routing::lease_reason reason_for(const Commands& commands, bool asked) const noexcept {
-        const auto meets = [this](const auto& command) { return meets_transfer(command.facts); };
-        if (!asked && (!has_transfers() || std::ranges::none_of(commands, meets))) return routing::lease_reason::none;
+        const auto meets = [this](const auto& command) { return transfers_.are_before(command.facts); };
+        if (!asked && (transfers_.empty() || std::ranges::none_of(commands, meets))) return routing::lease_reason::none;
         routing::call_traits call{.asked = asked};
         for (const auto& command : commands) describe(command.facts, call);
         return way_of(call);
@@ -56,7 +51,7 @@ class apart_calls final : private timed {
     [[nodiscard]] bool admits(request& r) noexcept;
     /// For a request that is about to be sent. False: the caller sends it as usual.
     [[nodiscard]] bool send(request& r, const routing::step& s) {
-        const bool is_usual = !active_ && r.lease_reason() == routing::lease_reason::none && !r.is_part() &&
+        const bool is_usual = !is_active() && r.lease_reason() == routing::lease_reason::none && !r.is_part() &&
                               r.bytes().size() < routing::least_large_transfer;
         return !is_usual && send_unusual(r, s);
     }
@@ -75,12 +70,6 @@ class apart_calls final : private timed {
     void close(const error& why) noexcept;
 
   private:
-    // A shared connection that may carry a large transfer.
-    struct transfer {
-        routing::node_id node;
-        bool reading;
-        std::uint64_t call;  // the number of the call whose requests these are; 0: unknown
-    };
     // A connection with writes that were given up.
     struct doubtful_connection {
         std::weak_ptr<connection> on;
@@ -100,17 +89,12 @@ class apart_calls final : private timed {
     // Without a size, so that a request can be erased from whichever it is in.
     using line = boost::intrusive::list<request, boost::intrusive::constant_time_size<false>>;
 
-    void watch(const connection& on, std::uint64_t call) noexcept;
-    void watch_if_large(const request& r, const routing::step& s);
-    [[nodiscard]] bool lasts(const transfer& t) const noexcept;
-    // Whether the command would probably be sent behind a large transfer.
-    [[nodiscard]] bool meets_transfer(const command_facts& command) const noexcept;
     // Adds a command to what is known about its call.
     void describe(const command_facts& command, routing::call_traits& call) const noexcept;
     [[nodiscard]] routing::lease_reason way_of(const routing::call_traits& call) const noexcept;
     [[nodiscard]] bool send_unusual(request& r, const routing::step& s);
     [[nodiscard]] bool send_with_lease(request& r, const routing::step& s);
-    [[nodiscard]] bool passes_transfer(const request& r, const routing::step& s);
+
     void send_exclusively(request& r, const routing::step& s);
 
     [[nodiscard]] static doubtful_connection* find(doubts& in, const connection& on) noexcept;
@@ -121,15 +105,14 @@ class apart_calls final : private timed {
     void on_due(io::time_point now) override;
 
     engine& engine_;
-    std::vector<transfer> transfers_;
+    large_transfers transfers_;
     doubts on_shared_;
     doubts on_exclusive_;
     line held_;
     line released_;                                // within release_held()
     std::optional<routing::key_marks> held_keys_;  // set while requests wait
-    bool active_ = false;
-    bool runs_loop_ = false;  // see request_dispatcher::expect_answer()
-    bool has_gap_ = false;    // there was no memory to record a write that was given up
+    bool follows_writes_ = false;                  // that ran apart
+    bool has_gap_ = false;                         // there was no memory to record a write that was given up
 };
 
 }  // namespace valkeyxx::clients

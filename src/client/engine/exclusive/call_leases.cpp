@@ -23,6 +23,13 @@ bool call_leases::may_send(std::uint16_t slot, routing::node_id node) {
     return true;
 }
 
+void call_leases::decline(routing::node_id node) noexcept {
+    const auto found = leases_.find(node);
+    if (found == leases_.end() || (found->second.on && found->second.on->ready())) return;
+    found->second.declined = true;
+    engine_.exclusive().give_back(found->second);
+}
+
 void call_leases::give_back() noexcept {
     if (engine_.inherited()) return;
     for (auto& [node, lease] : leases_) {

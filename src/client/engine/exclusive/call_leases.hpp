@@ -28,6 +28,8 @@ class call_leases {
     /// Whether a command for the slot may be sent to the node for the first time: no earlier one may still be at
     /// another.
     [[nodiscard]] bool may_send(std::uint16_t slot, routing::node_id node);
+    /// The call uses the shared connection to the node after all, unless its own is ready.
+    void decline(routing::node_id node) noexcept;
     /// Requires that no request is in progress.
     void give_back() noexcept;
 

@@ -15,6 +15,9 @@ namespace {
 
 constexpr std::string_view unwatch_bytes = "*1\r\n$7\r\nUNWATCH\r\n";
 
+// A probe must not use a connection that has died together with the one that it asks about.
+constexpr auto probe_idle_timeout = protocol::liveness::longest_between_questions + std::chrono::seconds{1};
+
 bool keeps_pause(const request& r) noexcept {
     return r.route.pinned == routing::no_node;
 }
@@ -36,6 +39,7 @@ std::vector<exclusive_pool::member>::iterator exclusive_pool::node_pool::find(co
 }
 
 void exclusive_pool::send(request& r, routing::node_id node, bool reading, bool asking) {
+    if (r.lease_reason() == routing::lease_reason::probe) return send_probe(r, node, reading);
     connection_lease* const lease = lease_of(r, node);
     if (lease != nullptr && lease->on) {
         if (r.session() != nullptr) {
@@ -60,6 +64,25 @@ void exclusive_pool::send(request& r, routing::node_id node, bool reading, bool 
     }
 }
 
+// It waits neither for room nor behind other requests. A user's probe does not keep the pause after a failure either.
+void exclusive_pool::send_probe(request& r, routing::node_id node, bool reading) {
+    node_pool& h = pool_of(node, reading);
+    const auto is_unused = [](const member& s) {
+        return s.on->is_for_probes() && (s.on->connecting() ? s.on->queued() == 0 : !s.taken);
+    };
+    if (const auto found = std::find_if(h.members.begin(), h.members.end(), is_unused); found != h.members.end()) {
+        found->taken = true;
+        start(r, found->on, false);
+    } else if (const auto& d = engine_.dialling_of(node); r.room.counted || d.may_dial(io::clock::now(), false)) {
+        auto on = add_member(h, node, reading);
+        on->keep_for_probes();
+        ++h.for_probes;
+        start(r, std::move(on), false);
+    } else {
+        engine_.recovery().unsent(r, error{d.why()});
+    }
+}
+
 bool exclusive_pool::send_in_session(request& r, routing::node_id node, bool asking) {
     const connection_lease& lease = r.session()->lease();
     connection& on = *lease.on;
@@ -68,6 +91,7 @@ bool exclusive_pool::send_in_session(request& r, routing::node_id node, bool ask
         if (on.node() != node || on.spent() || !on.ready()) return false;
         start(r, lease.on, asking);
     } else if (on.ready()) {
+        if (!r.session()->in_multi()) on.ask_if_unchecked(engine_.called_at());
         on.submit(r, lease.asking);
     } else {
         engine_.fail(r, error{errc::connection_lost, "the session's connection was lost: begin a new session"},
@@ -94,7 +118,7 @@ void exclusive_pool::enqueue(node_pool& h, request& r, routing::node_id node, bo
 
 bool exclusive_pool::is_full_for(const request& r) const noexcept {
     const auto found = pools_.find(node_connections::place_of(r.order.waits_for, r.order.waits_in != 0));
-    return found != pools_.end() && found->second.members.size() >= engine_.settings().max_exclusive_connections;
+    return found != pools_.end() && found->second.counted() >= engine_.settings().max_exclusive_connections;
 }
 
 bool exclusive_pool::has_queued(const call_leases& whose, routing::node_id node) {
@@ -137,13 +161,14 @@ void exclusive_pool::lend(connection& c, connection_lease& to) noexcept {
 }
 
 exclusive_pool::member* exclusive_pool::node_pool::free() noexcept {
-    const auto found =
-        std::find_if(members.begin(), members.end(), [](const member& s) { return !s.taken && s.on->ready(); });
+    const auto found = std::find_if(members.begin(), members.end(), [](const member& s) {
+        return !s.taken && s.on->ready() && !s.on->is_for_probes();
+    });
     return found == members.end() ? nullptr : &*found;
 }
 
 bool exclusive_pool::may_grow(const node_pool& h, const request& r, routing::node_id node, io::time_point now) const {
-    return h.members.size() < engine_.settings().max_exclusive_connections &&
+    return h.counted() < engine_.settings().max_exclusive_connections &&
            engine_.dialling_of(node).may_dial(now, keeps_pause(r));
 }
 
@@ -153,22 +178,28 @@ std::shared_ptr<connection> exclusive_pool::take(node_pool& from, const request&
         free->taken = true;
         return free->on;
     }
-    if (!may_grow(from, r, node, now)) return nullptr;
-    from.members.push_back({.on = engine_.nodes().new_exclusive(node, reading), .taken = true});
-    if (node == held_ && !reading) from.members.back().on->park();
-    return from.members.back().on;
+    return may_grow(from, r, node, now) ? add_member(from, node, reading) : nullptr;
+}
+
+std::shared_ptr<connection> exclusive_pool::add_member(node_pool& to, routing::node_id node, bool reading) {
+    to.members.push_back({.on = engine_.nodes().new_exclusive(node, reading), .taken = true});
+    if (node == held_ && !reading) to.members.back().on->park();
+    return to.members.back().on;
 }
 
 void exclusive_pool::start(request& r, std::shared_ptr<connection> on, bool asking) {
     connection& c = *on;
-    pool_of(c).find(c)->reason = r.lease_reason();
+    member& own = *pool_of(c).find(c);
+    own.reason = r.lease_reason();
+    const bool in_doubt = std::exchange(own.in_doubt, false);
     try {
         if (connection_lease* const lease = lease_of(r, c.node())) {
             lease->on = on;
             lease->asking = asking;
             c.hold(true);
         }
-        if (r.route.attempt.is_suspect()) c.ask_first();
+        if (in_doubt || r.route.attempt.is_suspect()) c.ask_first();
+        c.ask_if_unchecked(io::clock::now());
         c.submit(r, asking);
     } catch (const std::bad_alloc&) {
         if (c.unused()) c.fail(base::brief_error(errc::client_closed, "there was no memory for its command"));
@@ -232,11 +263,33 @@ void exclusive_pool::idle(connection& c) noexcept {
     if (found == h.members.end()) return;
     if (std::exchange(found->taken, false)) {
         found->idle_since = io::clock::now();
-        if (!scheduled() && !engine_.closed()) {
-            engine_.timers().add(*this, found->idle_since + engine_.settings().exclusive_idle_timeout);
-        }
+        const auto until = end_of(*found);
+        if ((!scheduled() || until < due()) && !engine_.closed()) engine_.timers().add(*this, until);
     }
     serve_queue(h, c.node(), c.reading());
+}
+
+io::time_point exclusive_pool::end_of(const member& idle) const noexcept {
+    return idle.idle_since +
+           (idle.on->is_for_probes() ? probe_idle_timeout : engine_.settings().exclusive_idle_timeout);
+}
+
+void exclusive_pool::close_idle(routing::node_id node) {
+    for (const bool reading : {false, true}) {
+        while (const member* const idle = pool_of(node, reading).free()) {
+            const auto on = idle->on;
+            on->fail(base::brief_error(errc::client_closed, "another connection to the node was dead"));
+            if (on->ready()) break;  // a thread reads it, and closes it afterwards
+        }
+    }
+}
+
+void exclusive_pool::doubt_idle(routing::node_id node) noexcept {
+    for (const bool reading : {false, true}) {
+        const auto found = pools_.find(node_connections::place_of(node, reading));
+        if (found == pools_.end()) continue;
+        for (member& s : found->second.members) s.in_doubt = s.in_doubt || !s.taken;
+    }
 }
 
 void exclusive_pool::on_due(io::time_point now) {
@@ -245,7 +298,7 @@ void exclusive_pool::on_due(io::time_point now) {
     for (const auto& [place, h] : pools_) {
         for (const member& s : h.members) {
             if (s.taken) continue;
-            const auto until = s.idle_since + engine_.settings().exclusive_idle_timeout;
+            const auto until = end_of(s);
             if (until <= now) {
                 old.push_back(s.on);
             } else {
@@ -261,6 +314,7 @@ void exclusive_pool::lost(connection& c) noexcept {
     node_pool& h = pool_of(c);
     const auto found = h.find(c);
     if (found == h.members.end()) return;
+    if (c.is_for_probes()) --h.for_probes;
     engine_.turns().retire(std::exchange(found->on, nullptr));
     h.members.erase(found);
     if (!engine_.closed()) serve_queue(h, c.node(), c.reading());
@@ -304,7 +358,7 @@ bool exclusive_pool::has_stranded_requests(routing::node_id node) const noexcept
     for (const bool reading : {false, true}) {
         const auto found = pools_.find(node_connections::place_of(node, reading));
         if (found == pools_.end() || found->second.queue.empty()) continue;
-        if (found->second.members.size() < engine_.settings().max_exclusive_connections) return true;
+        if (found->second.counted() < engine_.settings().max_exclusive_connections) return true;
     }
     return false;
 }
@@ -378,7 +432,8 @@ void exclusive_pool::close_unneeded() {
             // block on a node that hangs and was replaced. Nothing else would show that it waits in vain.
             const bool may_stay = !engine_.of_service() && s.on->held() && !routing::terms_of(s.reason).like_shared;
             const bool replaced = !s.on->reading() && !may_stay;
-            if ((!s.taken || replaced) && !engine_.nodes().needed(*s.on)) unneeded.push_back(s.on);
+            if (((!s.taken || replaced) && !engine_.nodes().needed(*s.on)) || s.on->waits_in_vain())
+                unneeded.push_back(s.on);
         }
     }
     for (const auto& c : unneeded) c->fail(why);

@@ -2,8 +2,8 @@
 // in a connection_lease. Any other connection is free again as soon as it has answered its request.
 //
 // They are created when needed, reused, and closed after config::exclusive_idle_timeout.
-// config::max_exclusive_connections limits them for each node; further requests wait in a queue. Everything here
-// requires the engine's lock.
+// config::max_exclusive_connections limits them for each node; further requests wait in a queue. Probes have
+// connections of their own, which do not count, and are closed soon. Everything here requires the engine's lock.
 #pragma once
 
 #include <cstddef>
@@ -28,6 +28,10 @@ class exclusive_pool final : public exclusive_events, private timed {
     void send(request& r, routing::node_id node, bool reading, bool asking);
     /// Whether send() would find a connection for it immediately.
     [[nodiscard]] bool has_connection_for(const request& r, routing::node_id node, bool reading);
+    /// Whether one is ready for it, too.
+    [[nodiscard]] bool has_free(routing::node_id node, bool reading) {
+        return pool_of(node, reading).free() != nullptr;
+    }
     /// Whether the connection is ready, and has no user.
     [[nodiscard]] bool is_free(const connection& c);
     /// Gives this very connection to a lease. Requires is_free().
@@ -55,6 +59,10 @@ class exclusive_pool final : public exclusive_events, private timed {
     void connect_over(routing::node_id node) noexcept override;
     [[nodiscard]] bool has_stranded_requests(routing::node_id node) const noexcept override;
 
+    /// Closes the connections to the node that have no user, except those for probes.
+    void close_idle(routing::node_id node);
+    /// Those connections send PING before their next command.
+    void doubt_idle(routing::node_id node) noexcept;
     /// Closes connections to nodes that have left the topology.
     void close_unneeded();
     /// Calls `use` with each connection, and `queue` with each node and the number of its queued requests.
@@ -74,16 +82,20 @@ class exclusive_pool final : public exclusive_events, private timed {
     struct member {
         std::shared_ptr<connection> on;
         bool taken = false;
+        bool in_doubt = false;           // see doubt_idle()
         routing::lease_reason reason{};  // of its last user
         io::time_point idle_since{};     // unless it is taken
     };
     struct node_pool {  // of one node; reads from replicas have their own
         std::vector<member> members;
         boost::intrusive::list<request> queue;
+        std::size_t for_probes = 0;  // how many of the members
 
         [[nodiscard]] std::vector<member>::iterator find(const connection& c);
         /// The first free connection, so that those behind it stay idle if fewer suffice; nullptr if there is none.
         [[nodiscard]] member* free() noexcept;
+        /// The number of members that count towards config::max_exclusive_connections.
+        [[nodiscard]] std::size_t counted() const noexcept { return members.size() - for_probes; }
     };
 
     [[nodiscard]] node_pool& pool_of(routing::node_id node, bool reading);
@@ -91,6 +103,9 @@ class exclusive_pool final : public exclusive_events, private timed {
     [[nodiscard]] std::shared_ptr<connection> take(node_pool& from, const request& r, routing::node_id node,
                                                    bool reading, io::time_point now);
     [[nodiscard]] bool may_grow(const node_pool& h, const request& r, routing::node_id node, io::time_point now) const;
+    void send_probe(request& r, routing::node_id node, bool reading);
+    [[nodiscard]] std::shared_ptr<connection> add_member(node_pool& to, routing::node_id node, bool reading);
+    [[nodiscard]] io::time_point end_of(const member& idle) const noexcept;
     void send_back(node_pool& h, const error& why);
     void send_back_moved();
     static void drop_ended(node_pool& h);

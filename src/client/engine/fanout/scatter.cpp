@@ -84,7 +84,17 @@ void scatter::take_apart() {
     for (part& p : parts()) p.run_on(leases);
 }
 
+// A command that stops a script goes to the seed that reports no topology because of one; otherwise `no_node`.
+routing::node_id scatter::busy_seed() const noexcept {
+    if (engine_.router().ready() || !routing::stops_script(facts_)) return routing::no_node;
+    const routing::node_id seed = engine_.updater().busy_node();
+    if (seed == routing::no_node || how_ != routing::spread::one) return seed;
+    const auto& named = to_->nodes();
+    return named.size() == 1 && named.front() == engine_.router().at(seed) ? seed : routing::no_node;
+}
+
 void scatter::aim_at_nodes() {
+    if (const routing::node_id seed = busy_seed(); seed != routing::no_node) return pin_to(seed);
     auto& router = engine_.router();
     const auto shards = [this](const std::vector<routing::node_id>& heads) {
         for (routing::node_id head : heads) aim_at_shard_of(head);
@@ -147,9 +157,11 @@ void scatter::aim_at_nodes() {
 // No server corrects a choice of nodes that an outdated topology has made.
 std::optional<topology_need> scatter::needs() const noexcept {
     // WAIT concerns only nodes that the client has used.
-    if (how_ == routing::spread::slots || routing::asks_for_replicas(facts_)) return std::nullopt;
-    // The caller of `each` sees which nodes have answered. A service goes on without its sentinels.
-    topology_need need{.since = called_ - topology::age::most_for_all_nodes, .or_known = each_ || engine_.of_service()};
+    if (how_ == routing::spread::slots || routing::asks_for_replicas(facts_) || !needs_topology()) return std::nullopt;
+    // The caller of `each` sees which nodes have answered. A service goes on without its sentinels. A node
+    // that runs a script reports no topology.
+    topology_need need{.since = called_ - topology::age::most_for_all_nodes,
+                       .or_known = each_ || engine_.of_service() || routing::stops_script(facts_)};
     if (how_ != routing::spread::one) return need;
     const bool has_keys = facts_.route == key_route::slot && facts_.how != handling::names_slot;
     const auto is_member = [this](const endpoint& at) { return engine_.router().member_at(at) != routing::no_node; };

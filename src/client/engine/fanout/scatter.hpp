@@ -28,6 +28,7 @@ class scatter final : public substitute, private child_request::parent {
     /// @param each  the owner gets the reply of each node instead of one joined reply
     scatter(engine& e, request& whole, target to, bool each);
 
+    [[nodiscard]] bool needs_topology() const noexcept override { return busy_seed() == routing::no_node; }
     [[nodiscard]] std::optional<topology_need> needs() const noexcept override;
     void start() override;
     void give_up(giving_up why) noexcept override;
@@ -61,6 +62,7 @@ class scatter final : public substitute, private child_request::parent {
     }
     [[nodiscard]] std::span<part> parts() const noexcept { return {parts_.get(), size_}; }
     void aim_at_nodes();
+    [[nodiscard]] routing::node_id busy_seed() const noexcept;
     void aim_at_shard_of(routing::node_id primary);
     void aim_at_head_of(std::uint16_t slot);
     void aim_at_reader();

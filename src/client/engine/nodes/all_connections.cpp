@@ -41,7 +41,7 @@ std::vector<node_stats> statistics_by_node(engine& e) {
         n.queued += c.queued() + c.limit().waiting().size();
         n.queued_bytes += c.queued_bytes();
         n.commands += c.untold_requests();
-        n.suspected = n.suspected || c.suspected();
+        n.suspected = n.suspected || c.casts_doubt();
     };
     for (const auto& c : e.nodes().all()) {
         if (c) add(*c);
@@ -55,6 +55,22 @@ std::vector<node_stats> statistics_by_node(engine& e) {
         return n.role == node_role::none && n.connections + n.connecting + n.queued == 0 && n.commands + n.errors == 0;
     });
     return all;
+}
+
+void read_arrived_replies(engine& e) noexcept try {
+    constexpr int most_reads = 1024;  // enough to empty any socket
+    if (e.closed()) return;
+    std::vector<std::shared_ptr<connection>> waiting;
+    const auto add = [&waiting](connection& c) {
+        if (c.ready() && c.awaits_reply()) waiting.push_back(c.shared_from_this());
+    };
+    for (const auto& c : e.nodes().all()) {
+        if (c) add(*c);
+    }
+    e.exclusive().look_at(add, [](routing::node_id /*node*/, std::size_t /*queued*/) {});
+    for (const auto& c : waiting) c->look(most_reads);
+} catch (const std::bad_alloc&) {
+    // The calls time out.
 }
 
 void disconnect_all(engine& e) {

@@ -12,6 +12,9 @@ class engine;
 
 /// One entry for each node that is or was in use.
 [[nodiscard]] std::vector<node_stats> statistics_by_node(engine& e);
+/// Processes the replies that lie in the sockets. Called before deadlines are handled that may have passed unnoticed.
+void read_arrived_replies(engine& e) noexcept;
+
 /// Closes all connections, as if the servers had closed them. The client reconnects when it needs one.
 void disconnect_all(engine& e);
 

@@ -104,8 +104,7 @@ void node_connections::close_unneeded() {
         } else if (engine_.of_service() && !needed(*c) && !c->reading()) {
             // The old primary still accepts writes. They are lost when a sentinel turns it into a replica.
             c->fail(error{errc::connection_lost, "another node has taken over as the primary"});
-        } else if (c->suspected() && !c->reading() && !engine_.router().is_primary(c->node())) {
-            // It was replaced because it did not answer. The commands on it need not wait any longer.
+        } else if (c->waits_in_vain()) {
             c->fail(error{errc::connection_lost, "the node did not answer and was replaced"});
         }
     }

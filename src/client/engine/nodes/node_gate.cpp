@@ -241,7 +241,14 @@ void node_gate::probe_failed(node_timer& timer, routing::duration pause) noexcep
     schedule(timer, now);
 }
 
-void node_gate::too_late(connection& on, routing::duration allowed) {
+// A request that has spent most of its time in the client says little about the node.
+void node_gate::timed_out(connection& on, const request& r) {
+    const auto allowed = engine_.time_allowed(r);
+    if (r.waited.reason != wait_reason::none && std::chrono::milliseconds{r.waited.left_ms} < allowed / 2) return;
+    if (engine_.router().status(on.node()).limit().timed_out(on.oldest(), on.next())) falls_behind(on, allowed);
+}
+
+void node_gate::falls_behind(connection& on, routing::duration allowed) {
     if (!engine_.settings().limit_by_latency) return;
     node_timer& timer = timer_of(on.node());
     const auto now = io::clock::now();

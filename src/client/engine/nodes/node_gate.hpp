@@ -30,8 +30,10 @@ class node_gate {
 
     /// A request with on_end::tell_node has ended. @param why  nullptr: it has a reply
     void probe_ended(const request& r, const error* why) noexcept;
-    /// On this shared connection, commands with so much time have timed out in a row, or are going to.
-    void too_late(connection& on, routing::duration allowed);
+    /// On this shared connection, the request has timed out, as have those before it.
+    void timed_out(connection& on, const request& r);
+    /// Its node has a queue that is too long for commands with so much time.
+    void falls_behind(connection& on, routing::duration allowed);
 
     /// Whether requests may wait for room in the limit of a node.
     [[nodiscard]] bool has_waiting() const noexcept { return !limited_.empty(); }

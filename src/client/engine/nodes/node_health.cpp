@@ -59,7 +59,7 @@ void node_health::ended(const connection& c) noexcept {
 }
 
 void node_health::falls_behind(connection& c, io::clock::duration allowed) {
-    engine_.gate().too_late(c, allowed);
+    engine_.gate().falls_behind(c, allowed);
 }
 
 void node_health::measured(connection& c, io::clock::duration latency, std::size_t in_flight) noexcept {
@@ -142,8 +142,17 @@ void node_health::seek_successor(routing::node_id node) {
     if (may_be_succeeded(node)) engine_.updater().primary_down(node, now);
 }
 
-void node_health::may_be_replaced(const connection& /*c*/) {
-    engine_.topology().want(routing::no_node);
+void node_health::may_be_replaced(const connection& c) {
+    if (c.suspected() && !c.reading()) {
+        node_down(c.node());
+    } else {
+        engine_.topology().want(routing::no_node);
+    }
+}
+
+// What has forgotten one connection has probably forgotten the idle ones, too.
+void node_health::found_dead(const connection& c) {
+    engine_.exclusive().close_idle(c.node());
 }
 
 bool node_health::needed(const connection& c) const noexcept {
@@ -157,10 +166,11 @@ bool node_health::answers(routing::node_id node) const noexcept {
 void node_health::shared_ended(const connection& c) noexcept {
     if (c.has_carried_commands() || c.has_listener()) engine_.router().status(c.node()).used(io::clock::now());
     engine_.writes().ended(c);
+    engine_.exclusive().doubt_idle(c.node());  // the node's machine may have restarted
 }
 
 void node_health::large_reply(const connection& c) noexcept {
-    engine_.apart().large_reply(c);
+    engine_.apart().transfers().note_reply(c);
 }
 
 void node_health::pushed(const connection& c, reply_view push) {

@@ -17,6 +17,11 @@ class node_health final : public node_events {
     /// A node that users need could not be reached, or is silent.
     void node_down(routing::node_id node);
 
+    /// Whether a connection to the node is silent, and the node has not answered the question about it either.
+    [[nodiscard]] bool is_silent(routing::node_id node, io::time_point now) const noexcept {
+        return stalled_.has_no_answer_from(node, now);
+    }
+
     void connects_again(const connection& c) override { primary_unreachable(c); }
     void disconnected(const connection& c, const error& why) noexcept override;
     void ended(const connection& c) noexcept override;
@@ -24,7 +29,8 @@ class node_health final : public node_events {
     void falls_behind(connection& c, io::clock::duration allowed) override;
     void may_be_replaced(const connection& c) override;
     void suspected(const connection& c) override;
-    void still_silent(connection& c, io::time_point now) override { stalled_.check(c, now); }
+    void ask_about(connection& c, io::time_point now) override { stalled_.ask_about(c, now); }
+    void found_dead(const connection& c) override;
     void recovered(const connection& c) override;
     void at_replica(const connection& c) noexcept override;
 

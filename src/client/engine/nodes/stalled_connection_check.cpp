@@ -3,9 +3,8 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
-#include <memory>
 #include <optional>
-#include <utility>
+#include <vector>
 
 #include "client/engine/engine.hpp"
 #include "client/engine/requests/internal_query.hpp"
@@ -15,80 +14,116 @@
 
 namespace valkeyxx::clients {
 
-// Asks one node about its connections, one at a time: about those for reads from replicas, or about the others.
+// Asks one node: about its connections for reads from replicas, or about the others.
 class stalled_connection_check::question final {
   public:
     question(engine& e, const connection& about)
-        : query_{e, about.node(), {}, [this](const auto& answer) { told(answer); }, about.reading()} {}
+        : settings_{e.settings()},
+          query_{e, about.node(), {}, [this](const auto& reply) { told(reply); }, about.reading()} {}
 
-    [[nodiscard]] bool is_for(const connection& c) const noexcept {
-        return query_.node() == c.node() && query_.route.by_reader == c.reading();
+    void add(connection& c) {
+        std::erase_if(subjects_, [](const subject& s) { return !s.still_silent(); });
+        const bool is_known =
+            std::any_of(subjects_.begin(), subjects_.end(), [&c](const subject& s) { return s.on.lock().get() == &c; });
+        if (!is_known)
+            subjects_.push_back({.on = c.weak_from_this(), .generation = c.generation(), .oldest = c.oldest()});
     }
-    [[nodiscard]] bool may_be_asked() const noexcept { return !query_.under_way() && tells_; }
 
-    void ask(connection& about, io::time_point now, io::time_point deadline) {
-        about_ = about.weak_from_this();
-        generation_ = about.generation();
-        oldest_ = about.oldest();
-        client_ = about.client_id();
-        connected_for_ = std::chrono::floor<std::chrono::seconds>(now - about.ready_at());
-        query_.ask(internal_query::about_connection(command_id::client_list, client_), deadline);
+    void ask(io::time_point now) {
+        if (query_.under_way() || now - asked_at_ < settings_.suspect_after * 3 / 4) return;
+        std::vector<std::int64_t> clients;
+        for (subject& s : subjects_) {
+            const auto c = s.on.lock();
+            s.connected_for = std::chrono::floor<std::chrono::seconds>(now - c->ready_at());
+            if (c->client_id() != 0) clients.push_back(c->client_id());
+        }
+        // A PING at least shows whether the node answers.
+        asks_for_list_ = !clients.empty() && now >= refused_until_;
+        auto what = asks_for_list_ ? internal_query::about_connections(command_id::client_list, clients)
+                                   : internal_query::command{.bytes = "*1\r\n$4\r\nPING\r\n",
+                                                             .facts = {.info = &info_of(command_id::ping)},
+                                                             .lease = routing::lease_reason::probe};
+        asked_at_ = now;
+        is_answered_ = false;
+        query_.ask(std::move(what), now + settings_.connect_timeout);
+    }
+
+    [[nodiscard]] bool has_no_answer(io::time_point now) const noexcept {
+        return !is_answered_ && now - asked_at_ < settings_.connect_timeout + 2 * settings_.suspect_after &&
+               std::any_of(subjects_.begin(), subjects_.end(), [](const subject& s) { return s.still_silent(); });
     }
 
   private:
-    void told(const result<reply_view>& answer) {
-        if (!answer) {
-            // A running script or loading data is temporary. Otherwise the user lacks the permission (NOPERM), or the
-            // server does not know the command.
-            const error& why = answer.error();
-            if (why == errc::server_error) tells_ = routing::may_answer_later(why);
-            return;
+    using answer = protocol::liveness::answer;
+    // The user may get the right. Each refusal is an entry in the server's ACL LOG.
+    static constexpr std::chrono::seconds refusal_lasts{60};
+
+    struct subject {
+        std::weak_ptr<connection> on;
+        std::uint64_t generation = 0;
+        std::uint64_t oldest = 0;
+        std::optional<std::chrono::seconds> connected_for{};  // at the last question; nullopt: it has come later
+        std::optional<topology::client_work> work{};          // as last reported
+
+        [[nodiscard]] bool still_silent() const noexcept {
+            const auto c = on.lock();
+            return c && c->generation() == generation && c->suspected() && c->oldest() == oldest;
         }
-        const auto work = topology::read_client_work(*answer, client_, connected_for_);
-        tells_ = work.has_value();
-        const auto c = about_.lock();
-        if (!tells_ || !c || c->generation() != generation_) return;
-        const auto before = std::exchange(last_, seen{client_, *work});
-        const bool same = before && before->client == client_;
-        switch (topology::outlook_of(*work, same ? std::optional{before->work} : std::nullopt)) {
-            case topology::outlook::replies:
-                c->reassure();
-                break;
-            case topology::outlook::nothing:
-                // The oldest command was sent before the question. It has reached the node by now, or never will.
-                if (c->oldest() == oldest_) c->doubt(connection::doubt_by::server, io::clock::now());
-                break;
-            case topology::outlook::unclear:  // an existing doubt remains
-                break;
+    };
+
+    void told(const result<reply_view>& reply) {
+        // A refused handshake is no answer: while no other connection can be made, closing one does not help.
+        is_answered_ =
+            reply || (reply.error() == errc::server_error && reply.error().which() != errc::authentication_failed);
+        const bool is_busy = !reply && is_answered_ && routing::may_answer_later(reply.error());
+        if (!reply && is_answered_ && !is_busy && asks_for_list_) refused_until_ = io::clock::now() + refusal_lasts;
+        for (subject& s : subjects_) {
+            if (!s.connected_for || !s.still_silent()) continue;
+            const auto c = s.on.lock();
+            c->answered(!is_answered_ ? answer::none
+                        : is_busy     ? answer::works
+                        : reply       ? read(*reply, c->client_id(), s)
+                                      : answer::does_not_tell);
         }
     }
 
-    struct seen {
-        std::int64_t client;
-        topology::client_work work;
-    };
+    // The oldest command was sent before the question. It has reached the node by now, or never will.
+    [[nodiscard]] answer read(reply_view reply, std::int64_t client, subject& s) const {
+        if (!asks_for_list_ || client == 0) return answer::does_not_tell;
+        const auto before = std::exchange(s.work, topology::read_client_work(reply, client, *s.connected_for));
+        switch (s.work ? topology::outlook_of(*s.work, before) : topology::outlook::unclear) {
+            case topology::outlook::replies:
+                return answer::works;
+            case topology::outlook::nothing:
+                return answer::owes_nothing;
+            case topology::outlook::unclear:
+                break;
+        }
+        return answer::does_not_tell;
+    }
 
+    const config& settings_;
     internal_query query_;
-    std::weak_ptr<connection> about_;
-    std::uint64_t generation_ = 0;
-    std::uint64_t oldest_ = 0;
-    std::int64_t client_ = 0;
-    std::chrono::seconds connected_for_{};
-    std::optional<seen> last_;
-    bool tells_ = true;
+    std::vector<subject> subjects_;
+    io::time_point asked_at_{};
+    io::time_point refused_until_{};
+    bool asks_for_list_ = false;
+    bool is_answered_ = true;
 };
 
 stalled_connection_check::stalled_connection_check(engine& e) noexcept : engine_{e} {}
 stalled_connection_check::~stalled_connection_check() = default;
 
-void stalled_connection_check::check(connection& c, io::time_point now) {
-    if (c.client_id() == 0 || engine_.is_sentinel(c.node())) return;
-    auto found = std::find_if(questions_.begin(), questions_.end(), [&c](const auto& q) { return q->is_for(c); });
-    if (found == questions_.end()) {
-        questions_.push_back(std::make_unique<question>(engine_, c));
-        found = questions_.end() - 1;
-    }
-    if ((*found)->may_be_asked()) (*found)->ask(c, now, now + engine_.settings().connect_timeout);
+void stalled_connection_check::ask_about(connection& c, io::time_point now) {
+    auto& asking = questions_[{c.node(), c.reading()}];
+    if (!asking) asking = std::make_unique<question>(engine_, c);
+    asking->add(c);
+    asking->ask(now);
+}
+
+bool stalled_connection_check::has_no_answer_from(routing::node_id node, io::time_point now) const noexcept {
+    const auto found = questions_.find({node, false});
+    return found != questions_.end() && found->second && found->second->has_no_answer(now);
 }
 
 }  // namespace valkeyxx::clients

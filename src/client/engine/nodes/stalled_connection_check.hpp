@@ -1,13 +1,13 @@
-// Finds out whether a silent connection is dead or its node is busy. A firewall or proxy that forgets a connection
-// notifies neither end, and everything that is written to the connection is lost.
+// Asks a node whether its silent connections are dead, or whether it is busy. A firewall or proxy that forgets a
+// connection notifies neither end, and everything that is written to the connection is lost.
 //
-// The client asks the node on another connection for the state of the silent one (CLIENT LIST ID). If the node has no
-// work left for it, the replies are lost. If it has work left (paused clients, a running script), or does not answer
-// either, the client keeps waiting.
+// One CLIENT LIST ID on another connection covers all of them. This class only asks: protocol::liveness decides what
+// follows. Requires the engine's lock.
 #pragma once
 
+#include <map>
 #include <memory>
-#include <vector>
+#include <utility>
 
 #include "io/clock.hpp"
 #include "routing/node_id.hpp"
@@ -22,15 +22,17 @@ class stalled_connection_check {
     explicit stalled_connection_check(engine& e) noexcept;
     ~stalled_connection_check();
 
-    /// Asks the node about `c`, unless a question to it is in progress or it has refused to answer. Then calls
-    /// c.doubt() if no reply will come, or c.reassure() if one may. Requires the engine's lock, and that `c` is ready.
-    void check(connection& c, io::time_point now);
+    /// From now on, the questions to its node include `c`, until its silence ends. Asks now, unless a question is in
+    /// progress or has just been asked. Requires c.suspected().
+    void ask_about(connection& c, io::time_point now);
+    /// Whether the node has left a recent question unanswered.
+    [[nodiscard]] bool has_no_answer_from(routing::node_id node, io::time_point now) const noexcept;
 
   private:
     class question;
 
     engine& engine_;
-    std::vector<std::unique_ptr<question>> questions_;  // for each node that has had a silent connection
+    std::map<std::pair<routing::node_id, bool>, std::unique_ptr<question>> questions_;  // by node and reading()
 };
 
 }  // namespace valkeyxx::clients

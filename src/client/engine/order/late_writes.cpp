@@ -31,9 +31,9 @@ class late_writes::connection_killer final : private timed {
           client_{of.client_id},
           since_{of.since},
           until_{until},
-          list_{e, of.node, internal_query::about_connection(command_id::client_list, client_),
+          list_{e, of.node, internal_query::about_connections(command_id::client_list, {&client_, 1}),
                 [this](const auto& answer) { listed(answer); }},
-          kill_{e, of.node, internal_query::about_connection(command_id::client_kill, client_),
+          kill_{e, of.node, internal_query::about_connections(command_id::client_kill, {&client_, 1}),
                 [this](const auto& answer) { killed(answer); }} {}
 
     [[nodiscard]] std::uint32_t number() const noexcept { return number_; }

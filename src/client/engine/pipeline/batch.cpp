@@ -146,7 +146,7 @@ void batch::start(clients::engine& e, const pipeline& commands, io::time_point d
         start_each();
     }
     if (commands.bytes() >= routing::least_large_transfer) [[unlikely]]
-        e.apart().large_pipeline();
+        e.apart().transfers().note_pipeline();
     if (!own_clock && !open_.all_done()) e.timers().add(*this, deadline_);
     one_done();
 }

@@ -178,7 +178,7 @@ void replica_reads::want_samples(routing::node_id head, bound most, read_reason 
 connection* replica_reads::connection_for_promise(const request& r, routing::node_id replica) {
     connection* const c = engine_.nodes().shared_connection(replica, true);
     if (c == nullptr) return nullptr;
-    if (c->may_have_ended()) c->look_for_end();
+    if (c->may_have_ended()) c->check_after_rest();
     return c->is_open_to(1, r.bytes().size()) ? c : nullptr;
 }
 

@@ -70,18 +70,29 @@ bool command_resolver::resolve(request& r) {
         const auto* sub = words.size() > 1 ? found.known->subcommand(words[1]) : nullptr;
         return resolve_by(sub != nullptr ? *sub : *found.known, r, words);
     }
-    if (!found.asked && io::clock::now() >= found.unknown_until) {
-        internal_query& info = question(command_id::command_info, request_of({"COMMAND", "INFO", name}),
-                                        [this, name](const auto& answer) { described(name, answer); });
-        found.asked = true;
-        info.ask(engine_.default_deadline());
-    }
-    if (!found.asked) {
+    if (io::clock::now() >= found.unknown_until) ask_for_description(name, whom_to_ask(guess));
+    if (found.asked.empty() || io::clock::now() < found.unknown_until) {
         r.facts() = guess;
         return true;
     }
     found.waiting.insert(r.facts().slot);
     return false;
+}
+
+// The node that will probably get the command, so that the command does not depend on any other.
+routing::node_id command_resolver::whom_to_ask(const command_facts& guess) const noexcept {
+    const routing::router& router = engine_.router();
+    const bool has_choice = guess.route == key_route::slot && !engine_.one_shard();
+    const routing::node_id node = has_choice ? router.primary(guess.slot) : routing::no_node;
+    return node != routing::no_node && !router.status(node).is_down() ? node : routing::no_node;
+}
+
+void command_resolver::ask_for_description(const std::string& name, routing::node_id whom) {
+    if (entries_[name].asked.contains(whom)) return;
+    internal_query& info = question(whom, command_id::command_info, request_of({"COMMAND", "INFO", name}),
+                                    [this, name, whom](const auto& answer) { described(name, whom, answer); });
+    entries_[name].asked.insert(whom);
+    info.ask(engine_.default_deadline());
 }
 
 bool command_resolver::resolve_by(const described_command& known, request& r,
@@ -115,7 +126,7 @@ bool command_resolver::resolve_by(const described_command& known, request& r,
     if (words.size() > info.words) note_key(facts, words[info.words]);
     std::vector<std::string_view> all{"COMMAND", "GETKEYS"};
     all.insert(all.end(), words.begin(), words.end());
-    internal_query& getkeys = question(command_id::command_getkeys, request_of(std::move(all)),
+    internal_query& getkeys = question(whom_to_ask(facts), command_id::command_getkeys, request_of(std::move(all)),
                                        [this, number = r.number(), slot = r.facts().slot, facts](const auto& keys) {
                                            keys_found(number, slot, facts, keys);
                                        });
@@ -126,16 +137,21 @@ bool command_resolver::resolve_by(const described_command& known, request& r,
     return true;
 }
 
-internal_query& command_resolver::question(command_id what, std::string bytes, internal_query::handler tell) {
+internal_query& command_resolver::question(routing::node_id whom, command_id what, std::string bytes,
+                                           internal_query::handler tell) {
     std::erase_if(queries_, [](const auto& q) { return q->idle(); });
-    queries_.push_back(std::make_unique<internal_query>(
-        engine_, routing::no_node, internal_query::plain(std::move(bytes), what), std::move(tell)));
+    queries_.push_back(std::make_unique<internal_query>(engine_, whom, internal_query::plain(std::move(bytes), what),
+                                                        std::move(tell)));
     return *queries_.back();
 }
 
-void command_resolver::described(const std::string& name, const result<reply_view>& answer) {
+void command_resolver::described(const std::string& name, routing::node_id by, const result<reply_view>& answer) {
     entry& e = entries_[name];
-    e.asked = false;
+    e.asked.erase(by);
+    if (e.known) return;
+    const bool is_declined = !answer && answer.error().which() == errc::access_denied;
+    if (!answer && !is_declined && by != routing::no_node && !engine_.closed())
+        return ask_for_description(name, routing::no_node);
     if (answer && answer->size() == 1) {
         std::string spaced = name;
         std::replace(spaced.begin(), spaced.end(), '|', ' ');

@@ -35,16 +35,18 @@ class command_resolver {
   private:
     struct entry {
         std::unique_ptr<const described_command> known;
-        bool asked = false;               // the reply has not arrived yet
-        io::time_point unknown_until{};   // no server knew it, or the look-up failed
-        std::set<std::uint16_t> waiting;  // the slots of requests that wait for the reply
+        std::set<routing::node_id> asked;  // whose replies have not arrived yet; `no_node`: any node
+        io::time_point unknown_until{};    // no server knew it, or the look-up failed
+        std::set<std::uint16_t> waiting;   // the slots of requests that wait for the reply
     };
 
     /// Routes a command whose description is known. Asks the server for the keys if only the server can find them.
     bool resolve_by(const described_command& known, request& r, const std::vector<std::string_view>& words);
     // For a new question. Its ask() may report a failure before it returns.
-    internal_query& question(command_id what, std::string bytes, internal_query::handler tell);
-    void described(const std::string& name, const result<reply_view>& answer);
+    internal_query& question(routing::node_id whom, command_id what, std::string bytes, internal_query::handler tell);
+    [[nodiscard]] routing::node_id whom_to_ask(const command_facts& guess) const noexcept;
+    void ask_for_description(const std::string& name, routing::node_id whom);
+    void described(const std::string& name, routing::node_id by, const result<reply_view>& answer);
     // @param guess  the facts if the answer is of no use
     void keys_found(std::uint64_t number, std::uint16_t slot, command_facts guess, const result<reply_view>& answer);
 

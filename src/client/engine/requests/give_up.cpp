@@ -36,8 +36,8 @@ void forsake(engine& e, connection& on, const request& r, giving_up why) {
     const auto doubtful = doubtful_from(e, r);
     if (on.exclusive()) {
         on.fail(base::brief_error(errc::timed_out, "a command had no reply within its deadline"));
-    } else {
-        on.doubt(r.room.counted ? connection::doubt_by::command : connection::doubt_by::question, doubtful);
+    } else if (r.room.counted) {
+        on.timed_out(doubtful);
     }
     // A silent node may have been replaced. (A command of the client's own is followed by another one anyway.)
     const auto now = io::clock::now();
@@ -115,14 +115,15 @@ void end_early(engine& e, request& r, giving_up why, bool& may_have_run) {
     const bool joined = r.where() == request::place::joined;
     const bool queued = r.where() == request::place::queued;
     const bool written = r.where() == request::place::in_flight;
-    const bool delayed = written && r.wire.on->delays_write();
+    const bool delayed = written ? r.wire.on->delays_write() : queued && r.wire.on->ready() && r.wire.on->suspected();
+    const bool too_late = queued && r.wire.blocking && r.wire.on->ready();  // see connection::ask_if_too_late()
     const bool sent = written && r.wire.on->has_sent(r);
     routing::node_id awaited = r.where() == request::place::waiting ? r.order.waits_for : routing::no_node;
     if (joined && !cancelled) awaited = joined_read_is_late(e, r);
     if (sent && !cancelled && r.room.counted && !r.wire.on->exclusive() && r.wire.on->follows_given_up(r) &&
         !r.wire.on->has_unusually_little_time(r)) {
         may_have_run = true;
-        e.gate().too_late(*r.wire.on, e.time_allowed(r));
+        e.gate().timed_out(*r.wire.on, r);
     }
     may_have_run = detach(e, r);
     r.move_to(request::place::nowhere);
@@ -132,7 +133,7 @@ void end_early(engine& e, request& r, giving_up why, bool& may_have_run) {
     if (queued && !cancelled && r.room.counted) {
         const auto doubtful = doubtful_from(e, r);
         // If there is a connection, the request has waited for another reply, such as that of MULTI.
-        r.wire.on->doubt(connection::doubt_by::command, doubtful);
+        r.wire.on->timed_out(doubtful);
         // Else the node may be at another address now.
         if (doubtful <= io::clock::now()) e.updater().want(io::clock::now());
     }
@@ -157,8 +158,9 @@ void end_early(engine& e, request& r, giving_up why, bool& may_have_run) {
         e.fail(r, error{errc::no_topology, no_map}, ran);
         return;
     }
-    std::string text = queued                     ? "no connection"
-                       : delayed && !may_have_run ? "the node did not answer earlier commands"
+    std::string text = delayed && !may_have_run   ? "the node did not answer earlier commands"
+                       : too_late                 ? "not sent, since no reply could arrive"
+                       : queued                   ? "no connection"
                        : written && !may_have_run ? "the connection accepted no more data"
                                                   : "no reply";
     if (joined) text += " to an identical cached read";

@@ -1,9 +1,9 @@
 #include "client/engine/requests/internal_query.hpp"
 
-#include <array>
 #include <new>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
@@ -11,11 +11,11 @@
 
 namespace valkeyxx::clients {
 
-auto internal_query::about_connection(command_id what, std::int64_t client) -> command {
-    const std::string_view verb = what == command_id::client_kill ? "KILL" : "LIST";
-    const std::string number = std::to_string(client);
+auto internal_query::about_connections(command_id what, std::span<const std::int64_t> clients) -> command {
+    std::vector<std::string> words{"CLIENT", what == command_id::client_kill ? "KILL" : "LIST", "ID"};
+    for (const std::int64_t client : clients) words.push_back(std::to_string(client));
     std::string bytes;
-    resp::append_command(bytes, std::array<std::string_view, 4>{"CLIENT", verb, "ID", number});
+    resp::append_command(bytes, std::vector<std::string_view>{words.begin(), words.end()});
     return {std::move(bytes), {.info = &info_of(what)}, routing::lease_reason::probe};
 }
 

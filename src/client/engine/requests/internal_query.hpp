@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <span>
 #include <string>
 #include <utility>
 
@@ -32,9 +33,9 @@ class internal_query final : public request {
     static command for_primary(std::string bytes, command_id what) {
         return {.bytes = std::move(bytes), .facts = {.info = &info_of(what)}, .for_primary = true};
     }
-    /// CLIENT LIST or CLIENT KILL for one connection of the node, by the ID that the node gave it. Sent on an exclusive
-    /// connection, since the shared one may be the silent one.
-    static command about_connection(command_id what, std::int64_t client);
+    /// CLIENT LIST for connections of the node, or CLIENT KILL for one, by the IDs that the node gave them. Sent on a
+    /// connection for probes, since any other may be silent, too.
+    static command about_connections(command_id what, std::span<const std::int64_t> clients);
 
     /// @param whom     `no_node`: any node
     /// @param reading  on the connection for reads from replicas

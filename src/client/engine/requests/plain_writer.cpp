@@ -19,7 +19,7 @@ void note_written(request& r, std::uint64_t number, connection& on) noexcept {
 
 // For a connection that may_have_ended(). If it has, the engine handles that before this returns.
 [[gnu::noinline]] bool is_still_open(connection& c) noexcept try {
-    c.look_for_end();
+    c.check_after_rest();
     return c.is_open_to(1, 0);
 } catch (const std::bad_alloc&) {
     return false;
@@ -80,7 +80,7 @@ bool plain_writer::write(request& r) noexcept {
 
 [[gnu::always_inline]] inline connection* plain_writer::connection_for(std::size_t place, std::size_t commands,
                                                                        std::size_t bytes) const noexcept {
-    if (!engine_.tracks_all_for().empty() || !engine_.limits().has_room(commands, bytes)) return nullptr;
+    if (!engine_.tracks_all_for().empty() || !engine_.limits().has_plenty_of_room(commands, bytes)) return nullptr;
     if (!engine_.order().idle()) return nullptr;
     connection* const on = engine_.nodes().connection_at(place);
     return on != nullptr && on->is_open_to(commands, bytes) ? on : nullptr;

@@ -41,7 +41,8 @@ void request_dispatcher::dispatch(request& r, slot_order::origin from) {
     }
     connection& c = engine_.nodes().connection_to(node);
     const bool has_waited_here = from == slot_order::origin::got_room && &c == r.wire.on;
-    if (has_waited_here || c.has_room(r) || engine_.limits().shard_admits(r, c)) [[likely]]
+    if (has_waited_here || (c.has_room(r) && !engine_.limits().is_nearly_full()) || engine_.limits().shard_admits(r, c))
+        [[likely]]
         send(r, {.act = routing::action::send, .node = node});
 }
 
@@ -91,7 +92,7 @@ void request_dispatcher::route(request& r) {
     } else if (!r.route.substitute) {
         if (r.route.attempt.reads()) return engine_.reads().route(r);
         perform(r, r.route.attempt.start(router, policy_));
-    } else if (!router.ready()) {
+    } else if (!router.ready() && r.route.substitute->needs_topology()) {
         perform(r, {.act = routing::action::wait, .refresh = true, .delay = policy_.max_delay});
     } else if (!engine_.topology().keeps(r)) {
         r.move_to(request::place::scattered);
@@ -120,6 +121,11 @@ void request_dispatcher::perform(request& r, const routing::step& s) {
 
 void request_dispatcher::send(request& r, const routing::step& s) {
     assert(r.where() == request::place::nowhere && !r.route.substitute && s.node != routing::no_node);
+    if (r.detour == routing::detour::taken) r.detour = routing::detour::none;  // each attempt chooses again
+    if (routing::stops_script(r.facts()) && needs_own_way(r, s)) [[unlikely]] {
+        r.set_lease_reason(routing::lease_reason::probe);
+        return engine_.exclusive().send(r, s.node, s.reading, false);
+    }
     if (!engine_.router().status(s.node).is_open() && engine_.gate().keeps(r, s)) [[unlikely]]
         return;
     if (s.reading && r.route.attempt.has_promise()) [[unlikely]]
@@ -135,6 +141,15 @@ void request_dispatcher::send(request& r, const routing::step& s) {
     } else {
         engine_.nodes().connection_to(s.node, s.reading).submit(r, s.asking);
     }
+}
+
+// The script may have come on the shared connection, which the server then does not read. And a busy server refuses the
+// handshake of a new one, if that has SELECT.
+bool request_dispatcher::needs_own_way(const request& r, const routing::step& s) const noexcept {
+    if (r.session() != nullptr || r.has_caller()) return false;
+    const connection* const shared = engine_.nodes().shared_connection(s.node, s.reading);
+    return r.lease_reason() == routing::lease_reason::probe || shared == nullptr || !shared->is_open_to(1, 0) ||
+           shared->in_flight() != 0;
 }
 
 // It must not wait for a connection to the replica: the next one may lead to a server that has other data.

@@ -43,6 +43,8 @@ class request_dispatcher final : public slot_order::owner {
     void split_or_route(request& r);
     // Every tracked request leaves here for a node.
     void send(request& r, const routing::step& s);
+    // For a command that stops a script.
+    [[nodiscard]] bool needs_own_way(const request& r, const routing::step& s) const noexcept;
     void send_promised(request& r, const routing::step& s);
     void send_apart(request& r, const routing::step& s);
     void send_ahead(request& r, const routing::step& s);

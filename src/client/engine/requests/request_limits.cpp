@@ -104,9 +104,37 @@ bool request_limits::waits_behind_others(request& r) {
     return true;
 }
 
+auto request_limits::held_by(routing::node_id node) const noexcept -> amount {
+    const connection* const c = engine_.nodes().shared_connection(node);
+    const retry_queue& waiting = engine_.order().retries();
+    return {.commands = (c != nullptr ? c->backlog() : 0) + waiting.count_for(node),
+            .bytes = (c != nullptr ? c->limit().bytes() : 0) + waiting.bytes_for(node)};
+}
+
 bool request_limits::shard_takes(const connection& c, const request& r) const noexcept {
-    return c.limit().takes(c.backlog() + engine_.order().retries().count_for(c.node()), r.bytes().size(),
-                           engine_.order().retries().bytes_for(c.node()));
+    const amount own = held_by(c.node());
+    return c.limit().takes(own.commands, r.bytes().size(), own.bytes - c.limit().bytes()) &&
+           (own.commands == 0 || leaves_room_for_others(c, r));
+}
+
+bool request_limits::leaves_room_for_others(const connection& c, const request& r) const noexcept {
+    const amount more = r.room.counted ? amount{0, 0} : amount{1, r.bytes().size()};
+    if (!admission_.needs_reserve(more.commands, more.bytes)) return true;
+    const routing::router& router = engine_.router();
+    std::size_t shards = 1;
+    for (routing::node_id node = 0; node < router.known_nodes(); ++node)
+        shards += node != c.node() && router.is_primary(node) ? 1 : 0;
+    routing::shard_reserve commands{engine_.settings().max_in_flight, shards};
+    routing::shard_reserve bytes{engine_.settings().max_bytes_in_flight, shards};
+    for (routing::node_id node = 0; node < router.known_nodes(); ++node) {
+        if (node == c.node() || !router.is_primary(node)) continue;
+        const amount other = held_by(node);
+        commands.keep_for(other.commands);
+        bytes.keep_for(other.bytes);
+    }
+    const amount own = held_by(c.node());
+    return commands.takes(admission_.commands() + more.commands, own.commands + 1) &&
+           bytes.takes(admission_.bytes() + more.bytes, own.bytes + r.bytes().size());
 }
 
 bool request_limits::shard_queue_moves(connection& c) const noexcept {
@@ -135,10 +163,11 @@ std::size_t request_limits::waiting() const noexcept {
 }
 
 std::string request_limits::load_of(const connection& c) const {
-    return std::to_string(c.backlog() + engine_.order().retries().count_for(c.node())) + " commands of " +
-           std::to_string(c.limit().bytes() + engine_.order().retries().bytes_for(c.node())) +
+    const amount own = held_by(c.node());
+    return std::to_string(own.commands) + " commands of " + std::to_string(own.bytes) +
            " bytes are in progress for the shard of " + c.at().text() +
-           " (see config::max_in_flight_per_shard and max_bytes_in_flight_per_shard)";
+           " (see config::max_in_flight_per_shard and max_bytes_in_flight_per_shard)" +
+           (admission_.needs_reserve(1, 0) ? ", and the rest of config::max_in_flight is kept for other shards" : "");
 }
 
 std::string request_limits::load() const {

@@ -20,6 +20,12 @@ class request_limits {
     [[nodiscard]] bool has_room(std::size_t commands, std::size_t bytes) const noexcept {
         return admission_.open_to(commands, bytes);
     }
+    /// The same whichever shards they are for.
+    [[nodiscard]] bool has_plenty_of_room(std::size_t commands, std::size_t bytes) const noexcept {
+        return admission_.freely_open_to(commands, bytes);
+    }
+    /// Whether the requests in progress use room that may be kept for some shards.
+    [[nodiscard]] bool is_nearly_full() const noexcept { return admission_.needs_reserve(0, 0); }
     /// For a request for which the client may have no room. False: it has failed, or waits.
     [[nodiscard]] bool admits(request& r);
     /// From now on the request counts towards the limits of the client.
@@ -61,7 +67,14 @@ class request_limits {
 
   private:
     void wait_for_room(request& r, connection& c);
+    struct amount {
+        std::size_t commands;
+        std::size_t bytes;
+    };
+    // What is in progress for the shard of this primary.
+    [[nodiscard]] amount held_by(routing::node_id node) const noexcept;
     [[nodiscard]] bool shard_takes(const connection& c, const request& r) const noexcept;
+    [[nodiscard]] bool leaves_room_for_others(const connection& c, const request& r) const noexcept;
     // Whether the next request in the queue can be sent. Its slot may have moved to another node meanwhile.
     [[nodiscard]] bool shard_queue_moves(connection& c) const noexcept;
     [[nodiscard]] bool any_shard_queue_moves() const noexcept;

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
 #include "client/engine/exactly_once/once_calls.hpp"
 #include "features/exactly_once/once_dialogue.hpp"
@@ -161,12 +162,19 @@ bool request_recovery::must_start_over(request& r, std::string_view text) {
 }
 
 void request_recovery::blocked_in_vain(request& r, reply_view reply) noexcept {
-    if (!r.wire.blocking || !r.wire.blocking->goes_on(io::clock::now())) {
+    using sequel = features::blocking_call::sequel;
+    const sequel next = r.wire.blocking ? r.wire.blocking->after_null(io::clock::now(), r.deadline()) : sequel::result;
+    if (next == sequel::result) {
         r.at_end.remove(on_end::tell_write);
         engine_.replied(r, reply);
         return;
     }
     r.move_to(request::place::nowhere);
+    if (next == sequel::timed_out) {
+        engine_.fail(r, base::brief_error(errc::timed_out, "the server had nothing for it within the deadline"),
+                     executed::no);
+        return;
+    }
     r.route.last_error.reset();
     // Requests that wait for a connection get this one first.
     if (r.wire.on->unused()) engine_.exclusive().idle(*r.wire.on);
@@ -256,6 +264,7 @@ void request_recovery::lost(request& r, const routing::loss& how, const connecti
                      how.sent ? executed::unknown : executed::no);
         return;
     }
+    if (r.detour == routing::detour::taken && !end.was_ready) return leave_detour(r);
     if (r.room.counted && r.route.attempt.at() != routing::no_node) {
         engine_.router().status(r.route.attempt.at()).used(io::clock::now());
     }
@@ -268,8 +277,11 @@ void request_recovery::lost(request& r, const routing::loss& how, const connecti
     const bool own_doing = end.by_user || end.why == errc::client_closed;
     if (own_doing && !how.sent) policy.retries = policy.retries | retry_on::connection;
     const routing::node_id from = r.route.attempt.at();
-    const routing::step s = shut_out ? r.route.attempt.on_shut_out(engine_.router(), policy)
-                                     : r.route.attempt.on_lost(how, engine_.router(), policy);
+    routing::step s = shut_out ? r.route.attempt.on_shut_out(engine_.router(), policy)
+                               : r.route.attempt.on_lost(how, engine_.router(), policy);
+    // Other calls need not wait because this one gets no connection of its own.
+    const bool has_no_order = r.terms().stands_alone || r.lease_reason() == routing::lease_reason::apart;
+    if (!how.sent && has_no_order && from != routing::no_node && engine_.nodes().answers(from)) s.own_reason = true;
     engine_.writes().sent_again(r, from, s);
     if (shut_out) engine_.preparer().review_reader();  // a named replica may have lost its reads
     if (s.act == routing::action::wait) {
@@ -288,12 +300,24 @@ void request_recovery::lost(request& r, const routing::loss& how, const connecti
     if (engine_.order().gate(r, slot_order::origin::lost)) engine_.dispatcher().perform(r, s);
 }
 
+// Nothing has failed for the request: it only wanted to be faster than on the shared connection.
+void request_recovery::leave_detour(request& r) {
+    r.detour = routing::detour::declined;
+    if (r.leases() != nullptr) r.leases()->decline(r.route.attempt.at());
+    r.route.attempt.not_sent();
+    engine_.dispatcher().perform(r, r.route.attempt.start(engine_.router(), engine_.policy()));
+}
+
 bool request_recovery::held_back(request& r) {
     return !engine_.order().gate(r, slot_order::origin::connection_ready);
 }
 
 void request_recovery::no_memory(request& r, executed ran) noexcept {
     engine_.no_memory(r, ran);
+}
+
+bool request_recovery::may_be_retried(const request& r) const noexcept {
+    return r.route.pinned == routing::no_node && engine_.dispatcher().may_send_again(r, 1);
 }
 
 bool request_recovery::may_go_elsewhere(const request& r) const noexcept {

@@ -27,6 +27,7 @@ class request_recovery final : public request_events {
     void unreadable(request& r, const error& why) noexcept override;
     void no_memory(request& r, executed ran) noexcept override;
     [[nodiscard]] bool may_go_elsewhere(const request& r) const noexcept override;
+    [[nodiscard]] bool may_be_retried(const request& r) const noexcept override;
 
     [[nodiscard]] late_writes& lost_writes() noexcept { return late_writes_; }
 
@@ -46,6 +47,7 @@ class request_recovery final : public request_events {
     // One entry for each request that was sent.
     [[nodiscard]] std::vector<routing::unanswered> which_may_repeat(std::span<const casualty> all) const;
     void lost(request& r, const routing::loss& how, const connection_end& end, late_number& late);
+    void leave_detour(request& r);
 
     engine& engine_;
     late_writes late_writes_;

@@ -28,12 +28,27 @@ bool leader_follower::wait_and_leave(std::unique_lock<std::mutex>& lock, waiter&
         }
         if (w.done_) break;
         const auto now = io::clock::now();
-        if (now >= deadline || (w.cancelled_ != nullptr && w.cancelled_())) break;
+        if (w.cancelled_ != nullptr && w.cancelled_()) break;
+        if (now >= deadline) [[unlikely]] {
+            if (look_last_time(lock, w, now, deadline)) return true;
+            break;
+        }
         overdue = engine_.has_due(now);
     }
     if (!met_others && sleepers_.empty()) meetings_ = 0;
     if (!sleepers_.empty()) pass_on();
     return w.done_;
+}
+
+// The reply may lie in the socket, above all after a pause of the process. True: as for sleep().
+[[gnu::noinline]] bool leader_follower::look_last_time(std::unique_lock<std::mutex>& lock, waiter& w,
+                                                       io::time_point now, io::time_point deadline) {
+    engine_.read_arrived();
+    if (!engine_.at_rest()) engine_.flush_soon();
+    if (w.done_ || now < deadline + engine::too_late) return false;
+    // The thread that reads this connection has been paused, too.
+    const connection* const own = w.awaited();
+    return own != nullptr && own->is_read_directly() && sleep(lock, w, now + engine::too_late);
 }
 
 // True: `w` is finished, and the lock is released.

@@ -129,6 +129,7 @@ class leader_follower final : private completion {
     void run() override;
     void wake(waiters& finished, std::size_t most) noexcept;
     bool sleep(std::unique_lock<std::mutex>& lock, waiter& w, io::time_point deadline);
+    bool look_last_time(std::unique_lock<std::mutex>& lock, waiter& w, io::time_point now, io::time_point deadline);
     void drive(std::unique_lock<std::mutex>& lock, waiter& w, io::time_point deadline);
     void pass_on() noexcept;
     void begin_thread();

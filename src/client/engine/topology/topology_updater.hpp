@@ -71,6 +71,8 @@ class topology_updater {
     virtual void gone(routing::node_id /*node*/) {}
     /// A node has sent a push message.
     virtual void heard(routing::node_id /*from*/, reply_view /*push*/) {}
+    /// A node that has refused the last refresh because it runs a script; `no_node` if there is none.
+    [[nodiscard]] virtual routing::node_id busy_node() const noexcept { return routing::no_node; }
     /// Why there is no topology, or, according to the sentinels, no primary; empty: unknown.
     [[nodiscard]] virtual std::string problem() const { return {}; }
 

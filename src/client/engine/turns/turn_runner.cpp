@@ -279,7 +279,7 @@ void turn_runner::arm_timer() noexcept {
             if (ec) return;  // the timer was set again, or the client is closed
             const engine::turn piece{*self};
             armed_ = io::time_point::max();
-            self->timers().run(io::clock::now());
+            self->run_timers(io::clock::now());
         });
     } catch (const std::bad_alloc&) {
         armed_ = io::time_point::max();

@@ -132,6 +132,10 @@ class connection {
     [[nodiscard]] bool has_data() const { return watched_ && !replies_.empty(); }
     void arrived();
     void leave_watch();
+    /// Without waiting for the loop.
+    void look() {
+        if (!read_directly_) read();
+    }
 
   private:
     void read();
@@ -223,6 +227,10 @@ class engine {
     [[nodiscard]] static bool quiet() { return true; }
     [[nodiscard]] static bool at_rest() { return false; }
     void called(io::time_point /*now*/) {}
+    static constexpr std::chrono::milliseconds too_late{20};
+    void read_arrived() {
+        for (connection& c : connections_) c.look();
+    }
     [[nodiscard]] static bool has_due(io::time_point /*now*/) { return false; }
     connection& at(std::size_t i) { return connections_[i]; }
     watched_connections& watched() { return watched_; }
