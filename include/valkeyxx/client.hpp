@@ -214,6 +214,8 @@ class client {
     void refresh_topology();
     /// `config::command_timeout`.
     [[nodiscard]] std::chrono::milliseconds command_timeout() const;
+    /// `config::confirmed_by`.
+    [[nodiscard]] int confirmed_by() const;
     /// Fails with `client_closed` or `after_fork` if all calls do. Asks no server.
     result<void> usable() const;
     [[nodiscard]] stats statistics() const;

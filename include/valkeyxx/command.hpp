@@ -306,10 +306,11 @@ class command {
     /// The same write, but it succeeds only when so many replicas (at most 30) have it, so that a failover to one of
     /// them does not lose it. Example: `set("user:1", "Ada").confirmed_by(1)`
     ///
-    /// If too few confirm it within the deadline, it fails with `timed_out`, and `executed()` is `yes`. It runs on an
-    /// exclusive connection, so it delays no other call and has no defined order relative to them. A run that changes
-    /// nothing (SADD of a member that exists) has nothing to confirm, and succeeds. Has no effect on reads. Other
-    /// commands that replicas do not get (PUBLISH, CONFIG SET) fail with `invalid_argument`.
+    /// It replaces `config::confirmed_by`; 0 does not wait. If too few confirm it within the deadline, it fails with
+    /// `timed_out`; `executed()` is `yes`, and `may_have_run()` is true. A run that changes nothing (SADD of a member
+    /// that exists) confirms earlier writes only if they are confirmed writes of this client. Has no effect on reads.
+    /// Other commands that replicas do not get (PUBLISH, CONFIG SET), and commands after MULTI in a session, fail with
+    /// `invalid_argument`.
     [[nodiscard]] command confirmed_by(int replicas) const& { return command{*this}.replicated_to(replicas); }
     [[nodiscard]] command confirmed_by(int replicas) && { return std::move(replicated_to(replicas)); }
 

@@ -218,10 +218,13 @@ struct config {
     /// Whether the client repeats a command whose reply was lost.
     /// URL: repeat=at_most_once|at_least_once|exactly_once
     repeat_policy repeat = repeat_policy::at_most_once;
-    /// For commands that take effect exactly once, as if they had confirmed_by(): the caller gets the reply only after
-    /// so many replicas have confirmed the write, so that a failover does not lose it. It takes two more round trips.
-    /// If too few confirm it within the deadline, the command fails with `timed_out`, and `executed()` is `yes`. 0:
-    /// does not wait.
+    /// Each write succeeds only when so many replicas (at most 30) have it, so that a failover to one of them does not
+    /// lose it. Pops without a destination (LPOP, BLPOP), and the release of a lock with a lease, do not wait. A call
+    /// can have its own number: see command::confirmed_by(). 0: no write waits.
+    /// URL: confirmed_by
+    int confirmed_by = 0;
+    /// The same, but only for commands that take effect exactly once. For them it is a minimum, which confirmed_by(0)
+    /// does not remove. 0: none.
     /// URL: min_replicas_acknowledging
     int min_replicas_acknowledging = 0;
     /// The beginning of the keys under which servers keep the records of commands that take effect exactly once.
@@ -287,7 +290,7 @@ struct config {
     /// URL: max_reply_values
     std::size_t max_reply_values = 16'777'216;
     /// The maximum number of exclusive connections to a node. Each blocking command (BLPOP, XREAD BLOCK ...), each
-    /// session and each call with confirmed_by() or apart() uses one. If all are in use, a command waits for one until
+    /// session and each call with apart() uses one. If all are in use, a command waits for one until
     /// its deadline, and the log reports it. At least 1. URL: max_exclusive_connections
     std::size_t max_exclusive_connections = 256;
     /// An exclusive connection is closed when it has not been used for this long. A synchronous client closes it in its

@@ -90,6 +90,7 @@ class error {
         std::string server_code = {};              ///< the server's error code, if it is not the first word of `text`
         std::string refused = {};                  ///< for a transaction: the command that the server rejected
         std::optional<std::size_t> position = {};  ///< for a command of a pipeline or transaction: its index there
+        bool unconfirmed = false;                  ///< a write that has run, and that too few replicas have confirmed
     };
 
     explicit error(parts p);
@@ -117,8 +118,9 @@ class error {
     [[nodiscard]] const std::string& node() const noexcept;
     [[nodiscard]] int attempts() const noexcept;  ///< how often the client tried to send the command
     [[nodiscard]] enum executed executed() const noexcept;
-    /// True if the command may have run although its reply was lost.
-    [[nodiscard]] bool may_have_run() const noexcept { return executed() == executed::unknown; }
+    /// True if the command may have taken effect although it has failed: its reply was lost, or it has run and too few
+    /// replicas have confirmed it. Do not send it again then, unless a second run does no harm.
+    [[nodiscard]] bool may_have_run() const noexcept;
 
     /// For `partly_failed`: the error of each node or slot that failed. Otherwise empty.
     [[nodiscard]] std::span<const error> causes() const noexcept;

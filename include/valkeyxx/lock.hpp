@@ -30,7 +30,7 @@ struct lock_options {
     /// Starts the lease again whenever a third of it has passed. Requires a lease. A `lock` uses a thread for that.
     bool renew = false;
     /// So many replicas (at most 30) must have the lock, and each extension, before it counts. If these are all
-    /// replicas of the shard, a failover does not give the lock to a second holder.
+    /// replicas of the shard, a failover does not give the lock to a second holder. 0: `config::confirmed_by`.
     int confirmed_by = 0;
     /// Each acquisition gets a fencing_number().
     bool fencing = false;

@@ -64,6 +64,7 @@ class metrics final : public observer {
     void refresh_failed(const endpoint& node, const error& why) override;
     void primary_switched(std::string_view service, const endpoint& from, const endpoint& to) override;
     void subscription_changed(const subscription_event& what) override;
+    void writes_confirmed(const endpoint& node, std::size_t writes, std::chrono::nanoseconds took) override;
     void happened(const client_event& what) override;
 
   private:

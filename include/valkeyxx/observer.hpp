@@ -211,6 +211,11 @@ class observer {
 
     virtual void subscription_changed(const subscription_event& /*what*/) {}
 
+    /// One WAIT has confirmed so many writes at this primary.
+    /// @param took  from when the first of them was sent; for a write with a connection of its own, from its reply
+    virtual void writes_confirmed(const endpoint& /*node*/, std::size_t /*writes*/, std::chrono::nanoseconds /*took*/) {
+    }
+
     /// All other events. The included observers count and log them by name.
     virtual void happened(const client_event& /*what*/) {}
 };
@@ -264,6 +269,7 @@ class observers final : public observer {
     void refresh_failed(const endpoint& node, const error& why) override;
     void primary_switched(std::string_view service, const endpoint& from, const endpoint& to) override;
     void subscription_changed(const subscription_event& what) override;
+    void writes_confirmed(const endpoint& node, std::size_t writes, std::chrono::nanoseconds took) override;
     void happened(const client_event& what) override;
 
   private:

@@ -61,8 +61,8 @@ class pipeline {
     /// With false, a command that gets a redirect (MOVED, ASK) fails with that error and does not run, instead of being
     /// sent to the other node. The client still learns from it where the slot is now. clear() does not change this.
     void follow_redirects(bool follow) noexcept { follows_ = follow; }
-    /// Each write succeeds only when so many replicas have it; see command::confirmed_by(). The pipeline uses one
-    /// exclusive connection to each node, and asks once for all its writes there. clear() does not change this.
+    /// Each write succeeds only when so many replicas have it; see command::confirmed_by(). With 0, only the
+    /// writes wait that ask for it themselves. clear() does not change this.
     void confirmed_by(int replicas) noexcept { options_.set_replicas(replicas); }
     /// With true, the pipeline uses one exclusive connection to each node; see command::apart(). Its commands keep
     /// their order within each slot. clear() does not change this.
@@ -114,7 +114,7 @@ class pipeline {
     std::vector<entry> entries_;
     std::vector<target> targets_;
     detail::call_options options_;      // for all commands
-    detail::call_options own_options_;  // the most replicas that a command asks for, and whether one is apart
+    detail::call_options own_options_;  // whether a command is apart
     bool follows_ = true;
     bool all_plain_ = true;  // none has a target, and each is detail::is_plain()
     bool once_ = false;      // one of them takes effect exactly once

@@ -85,6 +85,7 @@ class transaction {
     std::uint32_t sent_ = 0;  // how many of them are sent
     detail::call_options options_;
     std::uint8_t stage_ = 0;           // state of routing::repeat_rule
+    bool has_writes_ = false;          // to which config::confirmed_by applies
     bool guessed_ = false;             // facts_.slot is only inferred
     std::optional<error> impossible_;  // the error that a cluster client returns
 };

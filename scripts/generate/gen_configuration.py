@@ -29,7 +29,7 @@ UNITS = ((60_000, "min"), (1000, "s"), (1, "ms"))
 STRUCTS = {"config": "", "tls_options": "tls.", "cache_options": "cache."}
 # The rows of each table, in their order. The page has the headings, and the order of the tables.
 GROUPS = {
-    "first": "seeds cluster username password tls command_timeout connect_timeout reads repeat",
+    "first": "seeds cluster username password tls command_timeout connect_timeout reads repeat confirmed_by",
     "connections": """database client_name framework protocol on_connect no_evict no_touch credentials proxy
         address_remap remap_seeds""",
     "tls": """tls.enabled tls.ca_file tls.ca_directory tls.ca_certificates tls.certificate_file tls.certificate

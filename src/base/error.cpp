@@ -96,7 +96,7 @@ std::string circumstances(const error::parts& p) {
     const char* outcome = nullptr;
     if (p.executed == executed::unknown) outcome = "the command may have run";
     // An error reply already says what happened to the command.
-    if (p.executed == executed::yes && !is_answer(p.code)) outcome = "the command has run";
+    if (p.executed == executed::yes && (!is_answer(p.code) || p.unconfirmed)) outcome = "the command has run";
     if (outcome != nullptr) all += (all.empty() ? "" : "; ") + std::string{outcome};
     return all.empty() ? all : " (" + all + ")";
 }
@@ -129,7 +129,7 @@ struct error::details {
     /// If an allocation fails, the error has only its code and `executed`.
     static std::shared_ptr<const details> of(parts p) {
         const auto code = static_cast<std::size_t>(p.code);
-        const auto ran = static_cast<std::size_t>(p.executed);
+        const auto ran = static_cast<std::size_t>(p.unconfirmed ? executed::unknown : p.executed);
         try {
             return std::make_shared<const details>(std::move(p));
         } catch (const std::bad_alloc&) {
@@ -213,6 +213,10 @@ std::optional<std::size_t> error::position() const noexcept {
     return get().known.position;
 }
 
+bool error::may_have_run() const noexcept {
+    return executed() == executed::unknown || (executed() == executed::yes && get().known.unconfirmed);
+}
+
 error error::with(std::string command, std::string node, int attempts, enum executed executed) const {
     parts p{.code = which(), .executed = executed};
     try {
@@ -222,7 +226,7 @@ error error::with(std::string command, std::string node, int attempts, enum exec
         p.attempts = attempts;
         p.executed = executed;
     } catch (const std::bad_alloc&) {
-        p = {.code = which(), .executed = executed};
+        p = {.code = which(), .executed = executed, .unconfirmed = get().known.unconfirmed};
     }
     return error{std::move(p)};
 }

@@ -12,7 +12,6 @@ void pipeline::append(std::string_view bytes, const command_facts& facts, const 
     bytes_.append_in_room(bytes, false);
     all_plain_ = all_plain_ && detail::is_plain(facts, options);
     once_ = once_ || options.once();
-    own_options_.set_replicas(std::max(own_options_.replicas(), options.replicas()));
     if (options.apart()) own_options_.set_apart();
 }
 

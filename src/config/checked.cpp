@@ -7,6 +7,7 @@
 #include "base/unix_socket.hpp"
 #include "config/proxy_url.hpp"
 
+#include <valkeyxx/detail/call_options.hpp>
 #include <valkeyxx/error.hpp>
 
 namespace valkeyxx::detail {
@@ -139,6 +140,9 @@ config checked(config settings, layout servers) {
     if (settings.tcp_keepalive > 32767s) refuse("config::tcp_keepalive is more than 32767 s");
     if (settings.tcp_user_timeout < 0ms) refuse("config::tcp_user_timeout is negative");
     if (settings.tcp_user_timeout > 24h) refuse("config::tcp_user_timeout is more than 24 h");
+    if (settings.confirmed_by < 0 || settings.confirmed_by > call_options::most_replicas) {
+        refuse("config::confirmed_by is not between 0 and " + std::to_string(call_options::most_replicas));
+    }
     if (settings.min_replicas_acknowledging < 0) refuse("config::min_replicas_acknowledging is negative");
     if (settings.once_prefix.empty()) refuse("config::once_prefix is empty");
     if (settings.once_prefix.find('{') != std::string::npos) {

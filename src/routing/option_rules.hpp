@@ -24,7 +24,7 @@ namespace valkeyxx::routing {
                                                  std::to_string(detail::call_options::most_replicas)};
     }
     const bool has_effect = command.how != handling::without_keys && !command.info->has(command_flags::readonly);
-    if (own.replicas() != 0 && has_effect && !is_replicated(command)) {
+    if (own.replicas() != 0 && has_effect && !may_be_replicated(command)) {
         return error{errc::invalid_argument, "replicas do not get this command, so it cannot have confirmed_by()"};
     }
     if (own.apart() && asks_for_replicas(command)) {

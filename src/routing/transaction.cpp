@@ -6,6 +6,7 @@
 #include "command_core/script_request.hpp"
 #include "command_core/table.hpp"
 #include "routing/fanout/fanout.hpp"
+#include "routing/replication/confirmation_rules.hpp"
 #include "routing/retry/repeat_rule.hpp"
 
 #include <valkeyxx/config.hpp>
@@ -39,6 +40,7 @@ void transaction::clear() {
     sent_ = 0;
     options_.set_once(false);  // it came from a command
     stage_ = 0;
+    has_writes_ = false;
     guessed_ = false;
     impossible_.reset();
 }
@@ -69,6 +71,7 @@ void transaction::append(const encoded_command& c) {
     bytes_ += command;
     bytes_ += exec_bytes;
     if (c.options().once()) options_.set_once(true);
+    has_writes_ = has_writes_ || (routing::is_confirmed_by_default(facts) && !c.options().unconfirmed());
     entries_.push_back({facts.info, true});
     ++sent_;
     routing::repeat_rule rule{true, static_cast<routing::repeat_rule::stage>(stage_)};

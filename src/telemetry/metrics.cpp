@@ -65,6 +65,7 @@ struct metrics::state {
     void forget_gone();
     levels look_at_clients();  // must not hold the lock
     void write_commands(exposition& out) const;
+    void write_confirmations(exposition& out) const;
     void write_connections(exposition& out) const;
     void write_topology(exposition& out) const;
     static void write_levels(exposition& out, const levels& now);
@@ -171,7 +172,7 @@ void metrics::command_ended(const ended_command& what) {
     tally.durations[static_cast<std::size_t>(what.what)].add(what.took, what.count);
     if (what.why == nullptr || what.of == scope::part) return;  // errors count once, for the whole command
     tally.errors.add(telemetry::kind_of(*what.why));
-    if (what.why->may_have_run()) ++state_->may_have_run;
+    if (what.why->executed() == executed::unknown) ++state_->may_have_run;
 }
 
 void metrics::unverified(const endpoint& node) {
@@ -225,6 +226,13 @@ void metrics::subscription_changed(const subscription_event& what) {
     if (what.what == message_kind::gap_began) ++state_->gaps;
     if (what.what == message_kind::gap) ++state_->gaps_ended;
     if (what.what == message_kind::refused) ++state_->refusals;
+}
+
+void metrics::writes_confirmed(const endpoint& node, std::size_t writes, std::chrono::nanoseconds took) {
+    const std::lock_guard lock{state_->mutex};
+    node_tally& tally = state_->nodes.of(node);
+    tally.confirmations.add(took);
+    tally.confirmed_writes += writes;
 }
 
 void metrics::happened(const client_event& what) {
@@ -332,6 +340,19 @@ void metrics::state::write_commands(exposition& out) const {
     out.sample({{"kind", "ask"}}, ask);
     out.family("valkeyxx_retries_total", "counter", "Retries, by the error code of the reply, or lost.");
     for (const auto& [kind, count] : retries.all()) out.sample({{"kind", kind}}, count);
+}
+
+void metrics::state::write_confirmations(exposition& out) const {
+    out.family("valkeyxx_confirmation_duration_seconds", "histogram",
+               "Time from sending the first write of a group until replicas have confirmed the group.");
+    nodes.each([&](const std::string& node, const node_tally& t) {
+        if (t.confirmed_writes != 0) out.histogram({{"node", node}}, t.confirmations);
+    });
+    out.family("valkeyxx_confirmed_writes_total", "counter",
+               "Writes that replicas have confirmed. Divided by the number of groups, this is the size of a group.");
+    nodes.each([&](const std::string& node, const node_tally& t) {
+        if (t.confirmed_writes != 0) out.sample({{"node", node}}, t.confirmed_writes);
+    });
 }
 
 void metrics::state::write_connections(exposition& out) const {
@@ -455,6 +476,7 @@ std::string metrics::prometheus_text() {
         const std::lock_guard lock{state_->mutex};
         state_->nodes.forget(std::chrono::steady_clock::now(), state_->options.forget_after);
         state_->write_commands(out);
+        state_->write_confirmations(out);
         state_->write_connections(out);
         state_->write_topology(out);
     }

@@ -144,6 +144,10 @@ void observers::subscription_changed(const subscription_event& what) {
     pass_on(all_, &observer::subscription_changed, what);
 }
 
+void observers::writes_confirmed(const endpoint& node, std::size_t writes, std::chrono::nanoseconds took) {
+    pass_on(all_, &observer::writes_confirmed, node, writes, took);
+}
+
 void observers::happened(const client_event& what) {
     pass_on(all_, &observer::happened, what);
 }

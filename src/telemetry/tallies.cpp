@@ -39,6 +39,8 @@ named_counts& named_counts::operator+=(const named_counts& others) {
 
 node_tally& node_tally::operator+=(const node_tally& other) {
     for (std::size_t i = 0; i < durations.size(); ++i) durations[i] += other.durations[i];
+    confirmations += other.confirmations;
+    confirmed_writes += other.confirmed_writes;
     errors += other.errors;
     events += other.events;
     connects += other.connects;

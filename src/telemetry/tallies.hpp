@@ -38,6 +38,8 @@ struct node_tally {
     static constexpr std::size_t classes = 6;  // of commands
 
     std::array<duration_histogram, classes> durations{};
+    duration_histogram confirmations{};  // one for each group of writes
+    std::uint64_t confirmed_writes = 0;
     named_counts errors{};
     named_counts events{};  // client_event
     std::uint64_t connects = 0;

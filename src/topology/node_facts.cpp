@@ -86,6 +86,25 @@ std::optional<role_facts> read_role(reply_view reply) {
         .follows = {std::string{reply[1].text()}, static_cast<std::uint16_t>(reply[2].as_integer().value_or(0))}};
 }
 
+int replica_offsets::count_from(std::int64_t offset) const noexcept {
+    return static_cast<int>(
+        std::ranges::count_if(acknowledged, [offset](std::int64_t each) { return each >= offset; }));
+}
+
+std::optional<replica_offsets> read_replica_offsets(reply_view reply) {
+    const auto role = read_replication_info(reply);
+    if (!role || !role->primary || !role->offset) return std::nullopt;
+    const std::string_view info = reply.text();
+    replica_offsets facts{.history = field(info, "repl_backlog_active") == "0" ? "" : role->history,
+                          .produced = *role->offset};
+    while (const auto line = field(info, "slave" + std::to_string(facts.acknowledged.size()))) {
+        const bool is_online = value_of(*line, "state", '=', ',') == "online";
+        facts.acknowledged.push_back(is_online ? number_in(value_of(*line, "offset", '=', ',')).value_or(0) : 0);
+    }
+    std::erase(facts.acknowledged, 0);  // also that of a replica which is still loading the data
+    return facts;
+}
+
 std::optional<role_facts> read_replication_info(reply_view reply) {
     if (!reply.is_string()) return std::nullopt;
     const std::string_view info = reply.text();

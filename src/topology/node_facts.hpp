@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <valkeyxx/endpoint.hpp>
 #include <valkeyxx/value.hpp>
@@ -36,6 +37,20 @@ struct role_facts {
 std::optional<role_facts> read_role(reply_view reply);
 /// nullopt: the reply does not say the role. Source: https://valkey.io/commands/info
 std::optional<role_facts> read_replication_info(reply_view reply);
+
+/// What a primary knows about its replicas, from INFO REPLICATION.
+struct replica_offsets {
+    /// The replication ID. Empty while there is no backlog: then the ID changes when the first replica connects.
+    std::string history = {};
+    std::int64_t produced = 0;                    ///< the primary's own offset
+    std::vector<std::int64_t> acknowledged = {};  ///< by each replica that is online
+
+    /// How many replicas have everything up to this offset.
+    [[nodiscard]] int count_from(std::int64_t offset) const noexcept;
+};
+
+/// nullopt: the node is no primary, or the reply lacks its offset.
+std::optional<replica_offsets> read_replica_offsets(reply_view reply);
 
 /// What the server still has to do for a client, from CLIENT LIST ID.
 struct client_work {

@@ -7,13 +7,23 @@
 #include "testing/scripted/reply_access.hpp"
 
 namespace valkeyxx::testing {
+namespace {
+
+// For INFO: as many replicas as a write can ask for, and each has everything.
+std::string offsets_of_replicas() {
+    std::string text = "master_repl_offset:1\r\n";
+    for (int i = 0; i < 30; ++i) text += "slave" + std::to_string(i) + ":state=online,offset=1\r\n";
+    return text;
+}
+
+}  // namespace
 
 answer scripted_node::respond(int connection, const command_words& request) {
     client_state& from = clients_[connection + 1];
     from.id = connection + 1;
     const unwrapped_request inside = unwrapper_.unwrap(request);
     const bool has_ended = from.is_silent || from.is_closed;
-    // The client sends an exactly-once write again before it waits for replicas.
+    // An exactly-once write that is sent again gets its first reply.
     if (const auto known = answered_once_.find(inside.identity); known != answered_once_.end() && !has_ended) {
         return reply_access::to_answer(known->second, from.resp3);
     }
@@ -88,7 +98,7 @@ reply scripted_node::respond_to_upkeep(client_state& from, const command_words& 
     }
     if (is("PING")) return words.size() > 1 ? reply{words[1]} : reply::status("PONG");
     if (is("ROLE")) return reply::array({"master", 0, reply::array({})});
-    if (is("INFO")) return "run_id:" + id + "\r\nrole:master\r\n";
+    if (is("INFO")) return "run_id:" + id + "\r\nrole:master\r\n" + offsets_of_replicas();
     if (is("CLUSTER INFO"))
         return "cluster_state:ok\r\ncluster_slots_assigned:16384\r\ncluster_known_nodes:1\r\ncluster_size:1\r\ncluster_"
                "current_epoch:1\r\n";

@@ -30,6 +30,7 @@ class call_options {
     constexpr void set_replicas(int count) noexcept {
         const auto stored = static_cast<unsigned>(count >= 0 && count <= most_replicas ? count : most_replicas + 1);
         nodes_ = static_cast<std::uint8_t>(reads() | stored << reads_bits);
+        set(no_replicas, count == 0);
     }
     constexpr void set_repeatable(bool yes = true) noexcept { set(repeats, yes); }
     constexpr void set_apart(bool yes = true) noexcept { set(own_connection, yes); }
@@ -41,7 +42,7 @@ class call_options {
     constexpr void set_named() noexcept { set(named_once, true); }
 
     [[nodiscard]] constexpr bool any() const noexcept { return std::bit_cast<std::uint32_t>(*this) != 0; }
-    /// The same, apart from caching.
+    /// The same, apart from caching, exactly_once() and confirmed_by(0).
     [[nodiscard]] constexpr bool for_this_call() const noexcept {
         return !within_.is_zero() || nodes_ != 0 ||
                (flags_ & (repeats | no_time | own_connection | staleness_bound)) != 0;
@@ -68,6 +69,8 @@ class call_options {
     }
     /// How many replicas must confirm the write.
     [[nodiscard]] constexpr int replicas() const noexcept { return nodes_ >> reads_bits; }
+    /// Whether it has confirmed_by(0), so that config::confirmed_by does not apply.
+    [[nodiscard]] constexpr bool unconfirmed() const noexcept { return (flags_ & no_replicas) != 0; }
     /// Whether it has at_most_stale(). The time is `command_facts::kept_for`.
     [[nodiscard]] constexpr bool bounded() const noexcept { return (flags_ & staleness_bound) != 0; }
     [[nodiscard]] constexpr bool once() const noexcept { return (flags_ & effective_once) != 0; }
@@ -83,6 +86,7 @@ class call_options {
     static constexpr std::uint8_t named_once = 16;
     static constexpr std::uint8_t own_connection = 32;
     static constexpr std::uint8_t staleness_bound = 64;
+    static constexpr std::uint8_t no_replicas = 128;
     static constexpr unsigned reads_bits = 3;
     static constexpr unsigned reads_mask = (1U << reads_bits) - 1;
 

@@ -23,6 +23,7 @@ struct cache_aside_options {
     /// invalidation a moment later.
     bool client_cache = false;
     /// So many replicas must confirm an invalidation. Only with all replicas of the shard can no failover undo it.
+    /// 0: `config::confirmed_by`.
     int confirmed_by = 0;
     /// How long callers wait for a loader before one more of them loads. Longer than a usual load.
     std::chrono::milliseconds load_lease{3000};

@@ -35,8 +35,8 @@ struct rate_limiter_options {
     outage_policy when_down = outage_policy::refuse;
     /// How long a call waits for the server before `when_down` decides, instead of `config::command_timeout`.
     std::chrono::milliseconds timeout = std::chrono::seconds{1};
-    /// So many replicas (at most 30) must have a request before it is allowed, which takes a second round trip. If
-    /// these are all replicas of the shard, a failover forgets nothing.
+    /// So many replicas (at most 30) must have a request before it is allowed. If these are all replicas of the
+    /// shard, a failover forgets nothing. 0: `config::confirmed_by`.
     int confirmed_by = 0;
     /// How long the server remembers a `rate_request::id`; at least twice `timeout` in any case.
     std::chrono::milliseconds remember_ids_for = std::chrono::minutes{1};

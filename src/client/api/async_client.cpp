@@ -303,6 +303,10 @@ std::chrono::milliseconds async_client::command_timeout() const {
     return state_->engine->settings().command_timeout;
 }
 
+int async_client::confirmed_by() const {
+    return state_->engine->settings().confirmed_by;
+}
+
 result<void> async_client::usable() const {
     return state_ ? clients::usability_of(*state_->engine) : detail::moved_from();
 }

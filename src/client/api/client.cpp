@@ -129,6 +129,10 @@ std::chrono::milliseconds client::command_timeout() const {
     return state_->engine->settings().command_timeout;
 }
 
+int client::confirmed_by() const {
+    return state_->engine->settings().confirmed_by;
+}
+
 result<void> client::usable() const {
     return state_ ? clients::usability_of(*state_->engine) : detail::moved_from();
 }

@@ -105,9 +105,9 @@ void connection::enqueue(request& r, bool asking) {
     // the exclusive_pool, which limits its own connections.
     if (state_ != state::idle) return;
     const bool is_pinned = r.route.pinned != routing::no_node;
-    dial((is_pinned || for_probes_) && r.room.counted ? dial_time::at_once
-         : is_pinned || exclusive_                    ? dial_time::soon
-                                                      : dial_time::after_pause);
+    dial((is_pinned || is_for_probes()) && r.room.counted ? dial_time::at_once
+         : is_pinned || exclusive_                        ? dial_time::soon
+                                                          : dial_time::after_pause);
 }
 
 void connection::note_end_of_wait(request& r) noexcept {
@@ -140,7 +140,8 @@ void connection::write_or_hold(request& r) {
     if (r.wire.blocking) ask_if_too_late(r);
     if (queue_.is_parked()) {  // for that, or by an earlier transaction
         enqueue(r, r.route.asking);
-    } else if (r.room.counted && !r.route.asking && is_common() && context_.request_listener().held_back(r)) {
+    } else if (r.room.counted && !r.route.asking && (is_common() || is_for_commits()) &&
+               context_.request_listener().held_back(r)) {
         limit_.leave(r.bytes().size());
     } else {
         write(r, r.route.asking);
@@ -264,6 +265,12 @@ void connection::tell(std::string_view bytes) {
     mark();
 }
 
+void connection::ask_replicas(std::string_view bytes) {
+    out_.reserve(1);
+    out_.add_own(bytes, protocol::entry_kind::replicas);
+    mark();
+}
+
 void connection::say(std::string_view bytes) {
     if (writer_.transactions().is_in_first()) [[unlikely]] {
         writer_.transactions().after_first([this, later = std::string{bytes}] { say(later); });
@@ -382,7 +389,7 @@ void connection::refused(const error& why) {
 
 void connection::became_ready() {
     assert(state_ == state::dialling);
-    has_ignored_refusal_ = false;
+    has_ignored_refusal_ = has_writes_ = false;
     state_ = state::ready;
     timer_queue::remove(*this);
     record_.begin();
@@ -502,6 +509,7 @@ void connection::fail(const error& why, ended_by whom) noexcept {
     const bool is_news = whom != ended_by::user && why != errc::client_closed;
     if (!context_.closed() && !is_listener_only() && is_news) context_.node_listener().disconnected(*this, why);
     pushes_.tell_lost(why);
+    if (asks_replicas_ != nullptr) asks_replicas_->lost(why);
     all.tell(context_, how);
     if (dialled_in_vain || (exclusive_ && context_.exclusive_listener().has_stranded_requests(node_)))
         context_.exclusive_listener().connect_over(node_);

@@ -17,6 +17,7 @@
 #include <memory>
 #include <mutex>
 #include <new>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -35,6 +36,7 @@
 #include "client/connection/receiving/cache_tracking.hpp"
 #include "client/connection/receiving/push_dispatcher.hpp"
 #include "client/connection/receiving/reply_reader.hpp"
+#include "client/connection/replica_listener.hpp"
 #include "client/connection/reply_source.hpp"
 #include "client/connection/request.hpp"
 #include "client/connection/retired.hpp"
@@ -48,6 +50,7 @@
 #include "protocol/liveness.hpp"
 #include "protocol/multiplexer.hpp"
 #include "routing/apart/apart_rule.hpp"
+#include "routing/replication/replication.hpp"
 
 #include <valkeyxx/credentials.hpp>
 
@@ -82,12 +85,14 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] const endpoint& peer() const noexcept { return connector_.peer(); }
     [[nodiscard]] bool reading() const noexcept { return reading_only_; }
     [[nodiscard]] bool exclusive() const noexcept { return exclusive_; }
+    /// Whether it is exclusive, and not shared by the calls of a commit_group.
+    [[nodiscard]] bool has_one_user() const noexcept { return exclusive_ && !is_for_commits(); }
     [[nodiscard]] bool ready() const noexcept { return state_ == state::ready; }
     /// Whether the node has left the oldest command unanswered for config::suspect_after, and has sent nothing else.
     [[nodiscard]] bool suspected() const noexcept { return liveness_.suspected(); }
-    /// The same, but not for an exclusive connection whose node answers on another one.
+    /// The same, but not for a connection with one user whose node answers on another one.
     [[nodiscard]] bool casts_doubt() const noexcept {
-        return suspected() && (!exclusive_ || liveness_.last_answer() == liveness_check::answer::none);
+        return suspected() && (!has_one_user() || liveness_.last_answer() == liveness_check::answer::none);
     }
     /// The number of requests that are queued or in flight, including those that were given up, but without the
     /// client's own commands.
@@ -104,6 +109,9 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] std::uint64_t untold_requests() const noexcept { return record_.untold_requests(); }
     /// Whether users' commands were written since the connection became ready, apart from those that were refused.
     [[nodiscard]] bool has_carried_commands() const noexcept { return ready() && record_.has_carried_commands(); }
+    /// Whether one of them may have been a write, since the last call of take_writes().
+    [[nodiscard]] bool has_carried_writes() const noexcept { return has_writes_; }
+    [[nodiscard]] bool take_writes() noexcept { return std::exchange(has_writes_, false); }
     /// The server has refused a user's command without running it.
     void count_refusal() noexcept { record_.count_without_effect(); }
     /// Whether there is room for the request, and no other request waits for it. False if the request exceeds the limit
@@ -149,6 +157,7 @@ class connection final : public std::enable_shared_from_this<connection>,
         if (mux_.is_full() || !out_.try_copy(r.bytes())) return false;
         mux_.add_in_room(&r, size, protocol::entry_kind::plain);
         limit_.enter(size);
+        if (!r.facts().info->has(command_flags::readonly)) has_writes_ = true;
         mark();
         return true;
     }
@@ -162,6 +171,7 @@ class connection final : public std::enable_shared_from_this<connection>,
         const auto added = mux_.end_fill(sink.entries());
         out_.commit(added.bytes);
         limit_.enter(added.bytes);
+        has_writes_ = has_writes_ || sink.has_writes();
         return added;
     }
     /// Has all plain requests tracked.
@@ -239,7 +249,9 @@ class connection final : public std::enable_shared_from_this<connection>,
     /// Whether a thread may read this connection directly: it is ready, has nothing left to write, and no other thread
     /// waits for it.
     [[nodiscard, gnu::always_inline]] bool can_read_directly() const noexcept {
-        return state_ == state::ready && out_.empty() && socket_.can_read_directly();
+        // A confirmed write may wait for the WAIT of another connection.
+        return state_ == state::ready && out_.empty() && socket_.can_read_directly() &&
+               (asks_replicas_ == nullptr || !mux_.empty());
     }
     [[nodiscard]] bool is_read_directly() const noexcept { return socket_.is_read_directly(); }
     /// A user's command has had no reply in time: see protocol::liveness::timed_out().
@@ -281,9 +293,13 @@ class connection final : public std::enable_shared_from_this<connection>,
     /// Whether a session or a connection_lease owns the connection, even between its commands.
     void hold(bool held) noexcept { held_ = held; }
     [[nodiscard]] bool held() const noexcept { return held_; }
-    /// It is only for requests with routing::lease_reason::probe. Called before it connects.
-    void keep_for_probes() noexcept { for_probes_ = true; }
-    [[nodiscard]] bool is_for_probes() const noexcept { return for_probes_; }
+    /// What an exclusive connection is for. Only those for calls count towards config::max_exclusive_connections.
+    enum class purpose : std::uint8_t { calls, probes, commits };
+    /// Called before it connects.
+    void keep_for(purpose what) noexcept { purpose_ = what; }
+    [[nodiscard]] purpose kept_for() const noexcept { return purpose_; }
+    [[nodiscard]] bool is_for_probes() const noexcept { return purpose_ == purpose::probes; }
+    [[nodiscard]] bool is_for_commits() const noexcept { return purpose_ == purpose::commits; }
     /// Too high if the server was busy when it was measured.
     [[nodiscard]] io::clock::duration round_trip() const noexcept { return liveness_.round_trip(); }
     /// The ID that the server has given to the connection (CLIENT ID); 0: unknown, as in RESP2.
@@ -309,6 +325,21 @@ class connection final : public std::enable_shared_from_this<connection>,
     void tell(std::string_view bytes);
     /// Closes the connection without reporting an error. Requires that it has no requests.
     void close() noexcept;
+
+    // --- for confirmed writes ---
+
+    /// nullptr removes the listener.
+    void set_replica_listener(replica_listener* who) noexcept { asks_replicas_ = who; }
+    [[nodiscard]] replica_listener* replicas_asked_by() const noexcept { return asks_replicas_; }
+    /// Whether a command that is written now follows all requests that were submitted.
+    [[nodiscard]] bool has_written_all() const noexcept { return ready() && !queue_.is_parked() && queue_.empty(); }
+    /// Writes a command of that listener. Requires has_written_all().
+    void ask_replicas(std::string_view bytes);
+    /// The reply to the last of them is not due before `until`.
+    /// @param wake_at  when to send a PING behind it
+    void last_question_blocks(io::time_point until, std::optional<io::time_point> wake_at) noexcept {
+        liveness_.begin_block({.position = next() - 1, .until = until, .wake_at = wake_at}, io::clock::now());
+    }
 
     // --- for watched_connections ---
 
@@ -430,6 +461,8 @@ class connection final : public std::enable_shared_from_this<connection>,
             r.wire.position = out_.add_large(r);
         }
         r.move_to(request::place::in_flight);
+        if (!r.facts().info->has(command_flags::readonly) && !has_writes_) [[unlikely]]
+            has_writes_ = r.room.counted && routing::may_be_replicated(r.facts());
         mark();
         if (context_.report().wants_starts()) [[unlikely]]
             context_.report().sent(r, connector_.peer());
@@ -470,6 +503,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     connection_context& context_;
     std::shared_ptr<void> keep_alive_;  // handlers in the event loop keep the connection alive, and this the context
     flush_queue& dirty_;
+    replica_listener* asks_replicas_ = nullptr;
     io::time_point used_at_{};
     endpoint at_;
     routing::node_id node_;
@@ -479,7 +513,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     bool marked_ = false;  // in the flush_queue
     bool held_ = false;
     bool spent_ = false;
-    bool for_probes_ = false;
+    bool has_writes_ = false;
+    purpose purpose_ = purpose::calls;
     bool has_ignored_refusal_ = false;  // of the last attempt, since it was old
 
     protocol::multiplexer<request> mux_;

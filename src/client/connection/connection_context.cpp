@@ -81,6 +81,7 @@ void connection_context::replied_once(request& r, reply_view result) noexcept {
         refusal = result[1].text();  // without what came with it
     }
     if (refusal) return request_listener().rejected(r, *refusal);
+    if (r.is_confirmed()) return confirm(r, result);
     finished(r, nullptr);
     r.on_reply(result);
 }

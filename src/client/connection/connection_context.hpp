@@ -206,6 +206,8 @@ class connection_context : public std::enable_shared_from_this<connection_contex
             request_listener().rejected(r, reply.text());
         } else if (r.facts().how == handling::once_script) [[unlikely]] {
             replied_once(r, reply);
+        } else if (r.is_confirmed()) [[unlikely]] {
+            confirm(r, reply);
         } else {
             finished(r, nullptr);
             r.on_reply(reply);
@@ -215,6 +217,7 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     void replied_once(request& r, reply_view result) noexcept;
     /// The same for a long bulk string whose memory the result may take over.
     void replied(request& r, std::string text) {
+        if (r.is_confirmed()) return confirm(r, detail::text_reply{text});
         finished(r, nullptr);
         r.on_text(std::move(text));
     }
@@ -242,6 +245,8 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     /// The first call after a long_rest is about to start its commands.
     virtual void resumed(io::time_point now) noexcept = 0;
     virtual void end_turn(std::unique_lock<std::mutex>& lock) = 0;
+    /// The reply to a confirmed write has arrived, and is no error.
+    virtual void confirm(request& write, reply_view reply) noexcept = 0;
     /// Does what request::at_end says, except for the timers.
     virtual void tell_end(request& r, const error* why) noexcept = 0;
 

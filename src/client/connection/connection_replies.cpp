@@ -176,6 +176,10 @@ inline void connection::take(reply_view reply) {
         case protocol::entry_kind::request:
             answer(entry.owner, reply);
             return;
+        case protocol::entry_kind::replicas:
+            liveness_.end_block_at(position);
+            if (asks_replicas_ != nullptr) asks_replicas_->answered(reply);
+            return;
         case protocol::entry_kind::last_id:
             writer_.blocking().last_id_reply(reply);
             return;

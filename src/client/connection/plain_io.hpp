@@ -34,12 +34,20 @@ class plain_sink {
         detail::copy_padded(to, bytes, true);
         return true;
     }
+    /// Called for each request that was added.
+    [[gnu::always_inline]] void note(const command_facts& command) noexcept {
+        common_flags_ &= static_cast<std::uint32_t>(command.info->flags);
+    }
+    [[nodiscard]] bool has_writes() const noexcept {
+        return !has(static_cast<command_flags>(common_flags_), command_flags::readonly);
+    }
     [[nodiscard]] const protocol::multiplexer<request>::filler& entries() const noexcept { return entries_; }
 
   private:
     protocol::multiplexer<request>::filler entries_;
     char* out_ = nullptr;
     char* end_ = nullptr;
+    std::uint32_t common_flags_ = ~std::uint32_t{0};
 };
 
 /// What a connection offers to the plain request that its next reply belongs to.

@@ -123,7 +123,7 @@ enum class on_end : std::uint8_t {
     tell_observer = 2,     ///< the observer gets its end
     tell_cache = 4,        ///< it has changed keys, or others may wait for it: see joined_reads
     tell_starter = 8,      ///< see `starting`
-    tell_write = 16,       ///< to the write_tracker, and to its call_leases
+    tell_write = 16,       ///< to the write_tracker
     tell_node = 32,        ///< it is the probe of its node: see node_gate
     tell_read = 64,        ///< replicas were allowed to answer it: see replica_reads
     tell_own_write = 128,  ///< later reads must see it: see replica_reads
@@ -158,6 +158,8 @@ class request : public timed,
         awaiting_shard,       ///< for room in its shard's limits, before it is first sent
         awaiting_topology,    ///< in the topology_queue, before it is first sent
         joined,               ///< in joined_reads, before it is first sent
+        awaiting_turn,        ///< in confirmed_writes, before it is sent
+        confirming,           ///< in a replica_wait, with its reply
     };
 
     /// The replies to MULTI and to the commands after it, which arrive before that to EXEC.
@@ -214,6 +216,7 @@ class request : public timed,
         std::uint32_t left_ms = 0;        ///< until its deadline, when it was written after a wait
         std::uint16_t failed_probes = 0;  ///< the count of its node when it began to wait: see retry_queue
         wait_reason reason = wait_reason::none;
+        bool has_run = false;  ///< it has had a reply, and has waited for replicas
     };
 
     /// For the observer.
@@ -317,7 +320,14 @@ class request : public timed,
         route.demands.add(demand::replica);
     }
     void refuse_redirects() noexcept { route.demands.add(demand::no_redirects); }
+    /// As command::confirmed_by().
+    void need_replicas(int count) noexcept {
+        route.own = own();
+        route.own.set_replicas(count);
+        route.demands.add(demand::own_options);
+    }
 
+    [[nodiscard]] bool is_confirmed() const noexcept { return wants(demand::own_options) && route.own.replicas() != 0; }
     [[nodiscard]] bool wants(demand what) const noexcept { return route.demands.has(what); }
     /// What its command says about its own execution.
     [[nodiscard]] detail::call_options own() const noexcept {
@@ -355,10 +365,17 @@ class request : public timed,
 
     [[nodiscard]] place where() const noexcept { return place_; }
     void move_to(place next) noexcept { place_ = next; }
-    /// nullptr if it is not in flight.
+    /// Whether it waits in the queue of a commit_group.
+    [[nodiscard]] bool is_in_group() const noexcept { return place_ == place::awaiting_turn && !is_linked(); }
+    /// Whether it is on its way to a node, and has no reply.
+    [[nodiscard]] bool has_left() const noexcept {
+        return place_ == place::in_flight || place_ == place::queued || is_in_group();
+    }
+    /// nullptr if it is not in flight, and does not wait for replicas.
     [[nodiscard]] connection* in_flight_on() const noexcept {
         if (place_ == place::plain || place_ == place::in_flight) [[likely]]
             return wire.on;
+        if (place_ == place::confirming) return wire.on;
         return place_ == place::scattered ? route.substitute->awaited() : nullptr;
     }
 

@@ -7,7 +7,8 @@
 #include "base/later.hpp"
 #include "client/engine/exactly_once/once_calls.hpp"
 #include "client/engine/nodes/all_connections.hpp"
-#include "client/engine/replication/replica_wait.hpp"
+#include "features/exactly_once/once_script.hpp"
+#include "routing/replication/confirmation_rules.hpp"
 
 #include <valkeyxx/monitor.hpp>
 #include <valkeyxx/observer.hpp>
@@ -102,7 +103,11 @@ bool engine::refuse_argument(request& r, std::string why) {
 void engine::fail(request& r, const error& why, executed ran) noexcept {
     assert(!r.is_linked());
     if (ran == executed::no && r.route.attempt.may_have_run()) ran = executed::unknown;
-    error whole = with_circumstances(r, why, ran);
+    // Without its record, the client cannot tell whether the server still has the effect of a write that has run.
+    const bool is_unconfirmed = r.waited.has_run && !features::is_gone_error(why.text());
+    if (r.waited.has_run) ran = is_unconfirmed ? executed::yes : executed::unknown;
+    error whole = with_circumstances(r, is_unconfirmed ? routing::unconfirmed(why) : why, ran);
+    if (r.is_confirmed() && whole.may_have_run()) commits_.in_doubt(r, nullptr);
     retire_substitute(r);
     finished(r, &whole);
     r.on_error(std::move(whole));
@@ -120,7 +125,7 @@ error engine::with_circumstances(const request& r, const error& why, executed ra
         return why.with(r.name(), sent ? router().at(r.route.attempt.at()).text() : std::string{},
                         r.route.attempt.sends(), ran);
     } catch (const std::bad_alloc&) {
-        return error{{.code = why.which(), .executed = ran}};
+        return error{{.code = why.which(), .executed = ran, .unconfirmed = why.may_have_run()}};
     }
 }
 
@@ -140,16 +145,22 @@ void engine::end_substitute(request& whole, const error* why) noexcept {
     finished(whole, why);
 }
 
+void engine::has_run(request& write) noexcept {
+    write.waited.has_run = true;
+    if (write.at_end.take(on_end::tell_node)) gate_.probe_ended(write, nullptr);
+    if (write.at_end.take(on_end::tell_write) && !write.wire.on->reading() && writes_.written(write, *write.wire.on))
+        apart_.review();
+    if (write.has_waiting_siblings()) order_.fail_overtaken(write);
+}
+
 void engine::tell_end(request& r, const error* why) noexcept {
     if (r.at_end.take(on_end::tell_starter)) dispatcher_.ended(r);
     if (r.at_end.take(on_end::tell_node)) gate_.probe_ended(r, why);
     if (r.at_end.take(on_end::tell_cache)) cached_.ended(r, why);
     // A write that has failed does not count: its caller expects nothing of it.
     const bool has_run = why == nullptr && r.where() == request::place::in_flight;
-    if (r.at_end.take(on_end::tell_write) && has_run && !r.wire.on->reading()) {
-        if (writes_.written(r, *r.wire.on)) apart_.review();
-        if (replica_wait* const wait = confirmation_of(r)) wait->written(r, *r.wire.on);
-    }
+    if (r.at_end.take(on_end::tell_write) && has_run && !r.wire.on->reading() && writes_.written(r, *r.wire.on))
+        apart_.review();
     if (r.at_end.take(on_end::tell_own_write)) reads_.write_ended(r, why);
     if (r.at_end.take(on_end::tell_read) && has_run) reads_.answered(r);
     if (r.at_end.take(on_end::tell_observer)) report().ended(r, why);
@@ -203,6 +214,7 @@ void engine::close() noexcept {
     nodes_.fail_all(why);
     order_.drop_barriers();
     apart_.close(why);
+    commits_.close(why);
     exclusive_.close(why);
     turns_.stop();
     nodes_.clear();

@@ -26,6 +26,7 @@
 #include "client/engine/nodes/node_health.hpp"
 #include "client/engine/order/slot_order.hpp"
 #include "client/engine/reads/replica_reads.hpp"
+#include "client/engine/replication/confirmed_writes.hpp"
 #include "client/engine/replication/write_tracker.hpp"
 #include "client/engine/requests/call_clock.hpp"
 #include "client/engine/requests/give_up.hpp"
@@ -106,6 +107,7 @@ class engine final : public connection_context {
     [[nodiscard]] request_dispatcher& dispatcher() noexcept { return dispatcher_; }
     [[nodiscard]] replica_reads& reads() noexcept { return reads_; }
     [[nodiscard]] node_gate& gate() noexcept { return gate_; }
+    [[nodiscard]] confirmed_writes& commits() noexcept { return commits_; }
     [[nodiscard]] node_connections& nodes() noexcept { return nodes_; }
     [[nodiscard]] apart_calls& apart() noexcept { return apart_; }
     [[nodiscard]] exclusive_pool& exclusive() noexcept { return exclusive_; }
@@ -170,6 +172,8 @@ class engine final : public connection_context {
     /// Called before a request with a substitute gets its result. The substitute is destroyed later, since it is on the
     /// stack.
     void end_substitute(request& whole, const error* why) noexcept;
+    /// A write has its reply, and goes on to wait for replicas.
+    void has_run(request& write) noexcept;
     /// Adds the command's name, its node and the number of attempts to an error.
     [[nodiscard]] error with_circumstances(const request& r, const error& why, executed ran) const noexcept;
 
@@ -215,6 +219,7 @@ class engine final : public connection_context {
     // The request fails. A substitute that was never started must not stay in it: the owner may destroy the request
     // without the lock, or after the engine.
     void retire_substitute(request& r) noexcept;
+    void confirm(request& write, reply_view reply) noexcept override { commits_.replied(write, reply); }
     void tell_end(request& r, const error* why) noexcept override;
     void resumed(io::time_point now) noexcept override;
     void end_turn(std::unique_lock<std::mutex>& lock) noexcept override { turns_.end_turn(lock); }
@@ -234,6 +239,7 @@ class engine final : public connection_context {
     node_connections nodes_{*this};
     apart_calls apart_{*this};
     exclusive_pool exclusive_{*this};
+    confirmed_writes commits_{*this};
     node_health health_{*this};
     node_gate gate_{*this};
     request_recovery recovery_{*this};

@@ -1,6 +1,7 @@
 #include <valkeyxx/patterns/detail/text_cache.hpp>
 
 #include "patterns/cache_aside/cache.hpp"
+#include "patterns/common/client_defaults.hpp"
 
 #include <valkeyxx/async_client.hpp>
 
@@ -12,11 +13,13 @@ struct cache_aside_state : patterns::caching::cache {
 };
 
 text_cache::text_cache(client& servers, cache_aside_options options)
-    : cache_{std::make_shared<cache_aside_state>(patterns::runner_for(servers), std::move(options))} {}
+    : cache_{std::make_shared<cache_aside_state>(patterns::runner_for(servers),
+                                                 patterns::with_defaults_of(servers, std::move(options)))} {}
 
 text_cache::text_cache(async_client& servers, cache_aside_options options)
     : loop_{&servers.context()},
-      cache_{std::make_shared<cache_aside_state>(patterns::runner_for(servers), std::move(options))} {}
+      cache_{std::make_shared<cache_aside_state>(patterns::runner_for(servers),
+                                                 patterns::with_defaults_of(servers, std::move(options)))} {}
 
 text_cache::~text_cache() {
     cache_->tasks().close();

@@ -1,5 +1,6 @@
 #include <valkeyxx/patterns/rate_limiter.hpp>
 
+#include "patterns/common/client_defaults.hpp"
 #include "patterns/common/runner.hpp"
 #include "patterns/limiter/token_bucket.hpp"
 
@@ -31,7 +32,8 @@ struct detail::limiter_state {
 };
 
 rate_limiter::rate_limiter(client& c, std::string name, const rate_limiter_options& options)
-    : state_{std::make_shared<detail::limiter_state>(patterns::runner_for(c), std::move(name), options)} {}
+    : state_{std::make_shared<detail::limiter_state>(patterns::runner_for(c), std::move(name),
+                                                     patterns::with_defaults_of(c, options))} {}
 
 result<rate_decision> rate_limiter::try_take(std::string_view subject, const rate_request& request) const {
     if (!state_) return detail::moved_from();
@@ -42,7 +44,9 @@ result<rate_decision> rate_limiter::try_take(std::string_view subject, const rat
 }
 
 async_rate_limiter::async_rate_limiter(async_client& c, std::string name, const rate_limiter_options& options)
-    : client_{&c}, state_{std::make_shared<detail::limiter_state>(patterns::runner_for(c), std::move(name), options)} {}
+    : client_{&c},
+      state_{std::make_shared<detail::limiter_state>(patterns::runner_for(c), std::move(name),
+                                                     patterns::with_defaults_of(c, options))} {}
 
 boost::asio::io_context& async_rate_limiter::loop() const {
     return client_->context();

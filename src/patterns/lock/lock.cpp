@@ -6,6 +6,7 @@
 
 #include "base/immortal.hpp"
 #include "io/context.hpp"
+#include "patterns/common/client_defaults.hpp"
 #include "patterns/lock/lock_owner.hpp"
 
 #include <valkeyxx/async_client.hpp>
@@ -19,7 +20,8 @@ using patterns::locking::lock_owner;
 struct basic_lock::state {
     template <class Client>
     state(Client& c, std::string name, const lock_options& options)
-        : owner{std::make_shared<lock_owner>(patterns::runner_for(c), std::move(name), options, c.command_timeout())} {}
+        : owner{std::make_shared<lock_owner>(patterns::runner_for(c), std::move(name),
+                                             patterns::with_defaults_of(c, options), c.command_timeout())} {}
     state(const state&) = delete;
     ~state() { owner->close(); }
 

@@ -15,7 +15,7 @@ enum class lease_reason : std::uint8_t {
     session,        ///< it needs the state of its session's connection
     apart,          ///< it has apart()
     past_transfer,  ///< its pipeline or split command began during a large transfer
-    confirmed,      ///< WAIT follows it on the same connection
+    confirmed,      ///< of a connection that confirmed writes share; no request has it
     probe,  ///< it must get through while other connections are silent: a question about one of them, or SCRIPT KILL
 };
 
@@ -44,7 +44,7 @@ inline constexpr std::array<lease_terms, 7> terms_of_reasons{{
     {.stands_alone = true},                         // session
     {.like_shared = true},                          // apart
     {.prefers_shared = true, .like_shared = true},  // past_transfer
-    {},                                             // confirmed
+    {.like_shared = true},                          // confirmed
     {.stands_alone = true},                         // probe
 }};
 
@@ -56,7 +56,7 @@ inline constexpr std::array<lease_terms, 7> terms_of_reasons{{
 struct lease_needs {
     bool in_session = false;
     handling how = handling::ordinary;
-    lease_reason of_call = lease_reason::none;  ///< of the pipeline, split command or confirmed write that it is for
+    lease_reason of_call = lease_reason::none;  ///< of the pipeline or split command that it is for
     bool apart = false;                         ///< it has apart()
 };
 

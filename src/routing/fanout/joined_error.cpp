@@ -31,7 +31,8 @@ std::string reasons(std::span<const error> errors) {
 
 error joined_error(std::span<const error> errors, std::size_t parts) {
     const error& first = errors.front();
-    if (parts == 1) return first;
+    const auto is_unconfirmed = [](const error& e) { return e.executed() == executed::yes && e.may_have_run(); };
+    if (parts == 1 || std::all_of(errors.begin(), errors.end(), is_unconfirmed)) return first;
     const bool all = errors.size() == parts;
     const bool same = std::all_of(errors.begin(), errors.end(), [&](const error& e) {
         return e.which() == first.which() && e.server_code() == first.server_code();

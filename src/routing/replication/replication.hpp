@@ -17,6 +17,11 @@ inline bool is_replicated(const command_facts& command) noexcept {
     return info.has(command_flags::write) || (runs_program(command) && !info.has(command_flags::readonly));
 }
 
+/// The same, or the client does not know the command.
+inline bool may_be_replicated(const command_facts& command) noexcept {
+    return is_replicated(command) || command.info == &info_of(command_id::raw);
+}
+
 /// Whether a second run is passed on, too. Otherwise it may change nothing, and WAIT after it does not wait for the
 /// effect of the first run.
 inline bool is_replicated_each_time(const command_facts& command) noexcept {

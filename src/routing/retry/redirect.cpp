@@ -125,9 +125,8 @@ bool passes_by_itself(const error& why) {
     }
 }
 
-bool may_confirm_later(const error& why) {
-    return passes_by_itself(why) ||
-           (why == errc::server_error && why.text().starts_with("ERR WAIT cannot be used with replica instances"));
+bool is_wait_at_replica(const error& why) noexcept {
+    return why == errc::server_error && why.text().starts_with("ERR WAIT cannot be used with replica instances");
 }
 
 bool is_busy(const error& why) noexcept {

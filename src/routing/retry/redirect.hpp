@@ -65,8 +65,8 @@ bool is_waited_out(const error& why, retry_on retries);
 /// Whether another attempt may succeed after this error: a server has refused it for a temporary reason, the connection
 /// was lost or could not be made, or a watched key was changed. This does not say whether the command has run.
 bool passes_by_itself(const error& why);
-/// The same for WAIT after a write, if both are sent again: the server may have become a replica.
-bool may_confirm_later(const error& why);
+/// Whether a replica has refused WAIT.
+bool is_wait_at_replica(const error& why) noexcept;
 /// Whether a server that has replied with this error may answer later. This includes servers that are busy with a
 /// script.
 bool may_answer_later(const error& why);

@@ -19,7 +19,6 @@
 #include "support/server_report.hpp"
 
 #include <valkeyxx/asio.hpp>
-#include <valkeyxx/command_stream.hpp>
 
 namespace valkeyxx::testing::confirmed_writes_test {
 namespace {
@@ -29,6 +28,8 @@ using namespace commands;
 namespace asio = boost::asio;
 
 struct confirmed_writes : replication_test {
+    confirmed_writes() { settings.blocking_check_interval = 50ms; }
+
     static std::string at_replica(const valkey_server& replica, const std::string& name) {
         auto ask = replica.admin();
         ask({"READONLY"});
@@ -39,6 +40,13 @@ struct confirmed_writes : replication_test {
         ASSERT_FALSE(r);
         EXPECT_EQ(r.error(), errc::timed_out) << r.error();
         EXPECT_EQ(r.error().executed(), executed::yes) << r.error();
+        EXPECT_TRUE(r.error().may_have_run()) << r.error();
+    }
+    /// And until a client that wrote it has had the reply: it asks again only after that.
+    void wait_until_key_is(const std::string& text) const {
+        poll_until("the writes to run", [&] { return home.admin()({"GET", key}) == text; });
+        poll_until("two more WAITs",
+                   [this, before = calls_of(home, "wait")] { return calls_of(home, "wait") > before + 1; });
     }
 
     const std::chrono::milliseconds brief = stretched(1500ms);  // for calls that cannot be confirmed
@@ -124,7 +132,7 @@ TEST_F(confirmed_writes, of_a_pipeline_succeed_while_another_primary_hangs) {
     EXPECT_TRUE(done[here]) << done[here].error();
 }
 
-TEST_F(confirmed_writes, of_pipelines_keep_their_order_and_share_one_connection_and_one_wait) {
+TEST_F(confirmed_writes, of_pipelines_keep_their_order_and_share_their_waits) {
     settings.max_exclusive_connections = 1;
     async_cluster c{settings};
     forget_counts(nodes());
@@ -141,7 +149,7 @@ TEST_F(confirmed_writes, of_pipelines_keep_their_order_and_share_one_connection_
         const auto done = each.get();
         for (std::size_t i = 0; i < done.size(); i += 2) ASSERT_EQ(done.get<std::int64_t>(i).value(), ++count);
     }
-    EXPECT_EQ(calls_of(home, "wait"), 5);
+    EXPECT_LT(calls_of(home, "wait"), 25);
     EXPECT_EQ(at_replica(other_replica, elsewhere), "500");
 }
 
@@ -174,7 +182,7 @@ TEST_F(confirmed_writes, are_repeated_after_a_lost_wait_only_if_that_is_safe) {
     home_replica.pause();
     auto overwritten = c.try_execute(set("{" + key + "}", "1").confirmed_by(1), asio::use_future);
     auto counted = c.try_execute(incr(key).confirmed_by(1), asio::use_future);
-    wait_for_blocked(home, 2);
+    wait_until_key_is("1");
     cut_clients(home);
     const auto lost = counted.get();
     ASSERT_FALSE(lost);
@@ -232,10 +240,9 @@ TEST_F(confirmed_writes, end_when_they_are_cancelled_or_their_client_is_closed) 
     auto cancelled = c.execute(batch, asio::bind_cancellation_slot(stop.slot(), asio::use_future));
     auto closed = c.execute(batch, asio::use_future);
     auto single = c.try_execute(incr(key).confirmed_by(1), asio::use_future);
-    wait_for_blocked(home, 3);
+    wait_until_key_is("3");
     asio::post(c.context(), [&] { stop.emit(asio::cancellation_type::terminal); });
     EXPECT_EQ(cancelled.get().failure(0), errc::cancelled);
-    wait_for_blocked(home, 2);
     c.close();
     EXPECT_EQ(closed.get().failure(0), errc::client_closed);
     const auto ended = single.get();
@@ -256,13 +263,11 @@ TEST_F(confirmed_writes, are_refused_where_they_would_mislead) {
     }
     transaction t;
     EXPECT_THROW(t.add(incr(key).confirmed_by(1)), exception);
-    bool made = false;
-    const auto next = [&]() -> std::optional<command<std::int64_t>> {
-        if (std::exchange(made, true)) return std::nullopt;
-        return incr(key).confirmed_by(1);
-    };
-    execute_stream(c, next,
-                   [](std::size_t, const result<std::int64_t>& r) { EXPECT_EQ(r.error(), errc::invalid_argument); });
+    session own = c.new_session();
+    own.execute("WATCH", key);
+    own.execute("MULTI");
+    EXPECT_EQ(own.try_execute(raw("INCR", key).confirmed_by(1)).error(), errc::invalid_argument);
+    EXPECT_EQ(own.execute("EXEC").size(), 0U);
     EXPECT_EQ(c.execute(get(key)), std::nullopt);
 }
 

@@ -69,7 +69,8 @@ TEST_F(replica_confirmation, pipeline_that_runs_again_at_a_new_primary_keeps_its
         const paused_node silent{nodes().replica(0)};
         old.admin()({"CLIENT", "KILL", "TYPE", "replica"});  // else it would find the writes in its socket
         auto running = client.execute(std::move(batch), boost::asio::use_future);
-        wait_for_blocked(old, 3);  // the calls have run, and wait for the replica
+        poll_until("the calls to run", [&] { return old.admin()({"LLEN", key}) == "2500"; });
+        wait_for_blocked(old, 1);
         old.kill9();
         return running;
     }();

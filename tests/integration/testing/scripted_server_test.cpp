@@ -64,6 +64,11 @@ TEST_P(scripted, hides_what_clients_send_by_themselves) {
               (std::vector<command_words>{{"GET", "a"}, {"GET", "b"}, {"INCR", "c"}, {"INCR", "d"}}));
 }
 
+TEST_P(scripted, confirms_a_write_that_blocks) {
+    server.expect("BLMOVE", "job");
+    EXPECT_EQ(c.execute(raw<std::string>("BLMOVE", "{q}a", "{q}b", "LEFT", "LEFT", 1).confirmed_by(2)), "job");
+}
+
 TEST_P(scripted, lets_a_test_answer_those_by_name) {
     server.allow("HELLO", reply::error("WRONGPASS no"));
     server.allow("AUTH", reply::error("WRONGPASS no"));

@@ -26,6 +26,7 @@ call_options caller::draw_options() {
     if (random_.percent(share.read)) o.read = static_cast<read_from>(random_.below(5));
     if (random_.percent(share.at_most_stale)) o.at_most_stale = ms(0, 1000);
     if (random_.percent(share.confirmed)) o.confirmed_by = stage_.plan.servers.replicas > 1 ? random_.between(1, 2) : 1;
+    o.unconfirmed = o.confirmed_by == 0 && random_.percent(share.unconfirmed);
     o.apart = random_.percent(share.apart);
     o.exactly_once = random_.percent(share.exactly_once);
     o.repeatable = !o.exactly_once && random_.percent(share.repeatable);  // the later one would decide
@@ -64,8 +65,7 @@ call_record caller::draw_blocking() {
 void caller::perform(activity what) {
     switch (what) {
         case activity::command:
-            calls_.start(random_.percent(5) ? draw(verb::echo, 0) : draw_data_command(any_key()));
-            return;
+            return command();
         case activity::burst:
             return burst();
         case activity::pipeline:
@@ -94,12 +94,31 @@ void caller::perform(activity what) {
     }
 }
 
+// A caller may repeat a write that was not confirmed. The second attempt changes nothing.
+void caller::command() {
+    const call_record& first = calls_.run(random_.percent(5) ? draw(verb::echo, 0) : draw_data_command(any_key()));
+    if (first.succeeded() || stage_.confirmations_for(first) == 0) return;
+    call_record again = draw(verb::remove_nothing, first.key);
+    again.about = first.number;
+    calls_.start(std::move(again));
+}
+
 void caller::burst() {
     const auto size = random_.between<std::size_t>(2, stage_.plan.longest_burst);
     // So many tokens would make each read slow.
     call_record each = draw_data_command(size > 30 ? 1 + 2 * random_.below(stage_.data_keys() / 2) : any_key());
     each.burst = static_cast<call_number>(stage_.calls.all().size() + 1);
-    for (std::size_t i = 0; i < size; ++i) calls_.start(each);
+    const bool is_mixed = random_.percent(30);  // of reads, and of writes with and without confirmation
+    for (std::size_t i = 0; i < size; ++i) {
+        call_record next = each;
+        if (is_mixed && each.writes() && random_.percent(60)) {
+            next.options.confirmed_by = draw_options().confirmed_by;
+            next.options.unconfirmed = next.options.confirmed_by == 0 && random_.percent(50);
+            if (random_.percent(40)) next.what = verb::read;
+            if (next.reads()) next.module_command = nullptr;
+        }
+        calls_.start(std::move(next));
+    }
 }
 
 void caller::pipeline() {
@@ -157,13 +176,19 @@ void caller::session() {
 
 // MULTI, one write and EXEC as single commands.
 void caller::own_transaction(std::size_t key, tested_session& in, call_number session) {
+    call_number write = 0;
     for (const verb what : {verb::multi, write_for(key), verb::exec}) {
         call_record r = draw(what, key);
+        const int replicas = r.options.confirmed_by;
         r.how = r.writes() ? way::queued : way::session;
         r.batch = session;
+        r.about = write;
         r.options.cancelled_after.reset();
         if (!r.writes()) r.options = {};
-        if (!calls_.run(std::move(r), &in).succeeded()) return;
+        if (what == verb::exec) r.options.confirmed_by = replicas;
+        const call_record& sent = calls_.run(std::move(r), &in);
+        if (!sent.succeeded()) return;
+        if (sent.writes()) write = sent.number;
     }
 }
 
@@ -175,7 +200,7 @@ void caller::write_and_wait() {
     wait.what = verb::wait;
     wait.key = key;
     wait.blocks_for = 200ms;
-    wait.batch = write.number;
+    wait.about = write.number;
     calls_.start(std::move(wait));
 }
 

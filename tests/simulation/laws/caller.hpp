@@ -18,6 +18,7 @@ class caller {
 
   private:
     void perform(activity what);
+    void command();
     void burst();
     void pipeline();
     void transaction(std::size_t key, tested_session* in, call_number session);

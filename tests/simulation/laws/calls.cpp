@@ -12,7 +12,7 @@ command<value> with_options(command<value> c, const call_options& o) {
     if (o.within) c = std::move(c).within(*o.within);
     if (o.read) c = std::move(c).read(*o.read);
     if (o.at_most_stale) c = std::move(c).at_most_stale(*o.at_most_stale);
-    if (o.confirmed_by != 0) c = std::move(c).confirmed_by(o.confirmed_by);
+    if (o.confirmed_by != 0 || o.unconfirmed) c = std::move(c).confirmed_by(o.confirmed_by);
     if (o.apart) c = std::move(c).apart();
     if (o.exactly_once) c = std::move(c).exactly_once();
     if (o.repeatable) c = std::move(c).repeatable();
@@ -56,6 +56,8 @@ command<value> calls::command_for(const call_record& r) const {
             }
             case verb::append:
                 return raw(r.module_command != nullptr ? r.module_command : "APPEND", key, mark + ";");
+            case verb::remove_nothing:
+                return raw("SREM", key, mark);
             case verb::push:
                 return raw("RPUSH", key, mark);
             case verb::pop:
@@ -157,7 +159,7 @@ void calls::start_on_each_primary(call_record r) {
 
 void calls::start_pipeline(std::vector<call_record> commands, const call_options& whole) {
     pipeline batch;
-    if (whole.confirmed_by != 0) batch.confirmed_by(whole.confirmed_by);
+    if (whole.confirmed_by != 0 || whole.unconfirmed) batch.confirmed_by(whole.confirmed_by);
     batch.apart(whole.apart);
     const bool apart = whole.apart || std::any_of(commands.begin(), commands.end(),
                                                   [](const call_record& r) { return r.options.apart; });
@@ -173,6 +175,7 @@ void calls::start_pipeline(std::vector<call_record> commands, const call_options
         }
         one.options.apart = apart;
         one.options.confirmed_by = std::max(one.options.confirmed_by, whole.confirmed_by);
+        one.options.unconfirmed = one.options.unconfirmed || whole.unconfirmed;
         entered.push_back(&one);
     }
     client_.start(batch, finisher(std::move(entered)));
@@ -181,7 +184,7 @@ void calls::start_pipeline(std::vector<call_record> commands, const call_options
 void calls::start_transaction(std::vector<call_record> commands, const call_options& whole, tested_session* in) {
     transaction batch;
     if (whole.within) batch.within(*whole.within);
-    if (whole.confirmed_by != 0) batch.confirmed_by(whole.confirmed_by);
+    if (whole.confirmed_by != 0 || whole.unconfirmed) batch.confirmed_by(whole.confirmed_by);
     if (whole.repeatable) batch.repeatable();
     batch.apart(whole.apart);
     const bool once =
@@ -195,6 +198,7 @@ void calls::start_transaction(std::vector<call_record> commands, const call_opti
         one.options.exactly_once = once;
         one.options.within = whole.within;
         one.options.confirmed_by = whole.confirmed_by;
+        one.options.unconfirmed = whole.unconfirmed;
         one.options.repeatable = whole.repeatable;
         one.options.apart = whole.apart;
         one.deadline = deadline_for(one, stage_.settings());

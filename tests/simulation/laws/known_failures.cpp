@@ -25,10 +25,6 @@ bool batch_has(const stage& s, const violation& v, Test test) {
                        [&](const call_record& r) { return r.batch == v.call->batch && test(r); });
 }
 
-bool has_confirmed_command(const stage& s, const violation& v) {
-    return batch_has(s, v, [](const call_record& r) { return r.options.confirmed_by != 0; });
-}
-
 bool follows_takeover(const stage& s, const violation& v) {
     const auto& takeovers = s.servers.nodes.takeovers();
     return !takeovers.empty() && takeovers.front().when <= v.call->done.value_or(time_point::max());
@@ -87,57 +83,16 @@ constexpr auto all_known = std::to_array<known_failure>({
          return v.what == symptom::failed && v.call->how >= way::session && says(v, "REDIRECT") &&
                 follows_takeover(s, v);
      }},
-    // --- confirmed writes ---
-    {"blocked_write_not_confirmed", "WAIT does not cover a write that had to wait for its element",
-     [](const stage& /*s*/, const violation& v) {
-         return v.what == symptom::too_few_replicas && v.call->last_run() != nullptr && v.call->last_run()->had_blocked;
-     }},
-    {"confirmed_inside_multi", "confirmed_by() on a command after MULTI puts WAIT into the transaction",
-     [](const stage& s, const violation& v) {
-         return batch_has(s, v,
-                          [](const call_record& r) { return r.how == way::queued && r.options.confirmed_by != 0; }) &&
-                (v.call->how == way::queued || v.call->what == verb::exec);
-     }},
-    {"confirmed_writes_out_of_order", "each confirmed write takes a connection of its own",
-     [](const stage& /*s*/, const violation& v) {
-         return v.what == symptom::out_of_order && v.call->options.confirmed_by != 0;
-     }},
-    {"unconfirmed_seems_not_run", "may_have_run() is false for a write that has run and was not confirmed",
-     [](const stage& /*s*/, const violation& v) {
-         return v.what == symptom::seems_not_to_have_run && v.call->failure->executed() == executed::yes;
-     }},
-    {"confirmation_covers_pipeline",
-     "confirmed_by() on one command of a pipeline holds up the others, and outlasts its own within()",
-     [](const stage& s, const violation& v) {
-         const bool is_held_up = v.what == symptom::late ||
-                                 (v.what == symptom::failed && (says(v, "confirmed") || says(v, "no reply within")));
-         return is_held_up && v.call->how == way::pipeline && has_confirmed_command(s, v);
-     }},
-    {"minimum_lost_in_confirmed_pipeline",
-     "min_replicas_acknowledging has no effect in a pipeline in which another command has confirmed_by()",
-     [](const stage& s, const violation& v) {
-         return v.what == symptom::too_few_replicas && v.call->how == way::pipeline &&
-                v.call->options.confirmed_by == 0 && has_confirmed_command(s, v);
-     }},
-    {"wait_ignores_confirmed_write", "the user's WAIT after a confirmed write also counts replicas that do not have it",
-     [](const stage& s, const violation& v) {
-         return v.what == symptom::too_few_replicas && v.call->what == verb::wait &&
-                s.most_confirmations_for(s.calls.of(v.call->batch)) != 0;
-     }},
     // --- options together ---
     {"asking_inside_multi",
      "a session that has followed ASK sends ASKING after the user's MULTI, which adds replies to those of EXEC",
      [](const stage& s, const violation& v) {
          return v.what == symptom::wrong_reply && v.call->what == verb::exec && s.has_fault(fault::migrate);
      }},
-    {"cached_read_at_replica", "a cached read goes to a replica if its pipeline runs apart or is confirmed",
-     [](const stage& s, const violation& v) {
+    {"cached_read_at_replica", "a cached read goes to a replica if its pipeline runs apart",
+     [](const stage& /*s*/, const violation& v) {
          return is_one_of(v, {symptom::read_at_replica, symptom::stale}) && v.call->what == verb::cached_read &&
-                (v.call->options.apart || has_confirmed_command(s, v));
-     }},
-    {"apart_ignored_beside_confirmed", "reads from replicas do not run apart if their pipeline is confirmed",
-     [](const stage& s, const violation& v) {
-         return v.what == symptom::not_apart && v.call->reads() && has_confirmed_command(s, v);
+                v.call->options.apart;
      }},
     {"refused_in_part",
      "at_most_stale() with a target of several nodes is refused for the replicas and sent to the primaries",
@@ -179,6 +134,17 @@ constexpr auto all_known = std::to_array<known_failure>({
          return v.what == symptom::failed && s.plan.is_cluster() &&
                 (says(v, "in the client for a retry") || says(v, "behind earlier commands")) &&
                 std::count_if(all.begin(), all.end(), is_earlier) > 1;
+     }},
+    {"unknown_command_ignores_its_slot",
+     "an unknown command with on_slot() has no order: it is overtaken, and waits for given-up writes of any shard",
+     [](const stage& s, const violation& v) {
+         const auto is_open = [&v](const call_record& r) {
+             return r.module_command != nullptr && r.options.target == aim::slot && r.started <= v.call->started &&
+                    r.done > v.call->started;
+         };
+         const bool is_held_up = v.what == symptom::failed && says(v, "an earlier write for its slot was given up");
+         return (is_held_up || v.what == symptom::out_of_order) &&
+                std::any_of(s.calls.all().begin(), s.calls.all().end(), is_open);
      }},
     {"retry_mixed_in_group", "commands that share an exactly-once record do not each get their own retry()",
      [](const stage& s, const violation& v) {

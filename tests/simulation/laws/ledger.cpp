@@ -16,6 +16,7 @@ std::string options_text(const call_options& o) {
     if (o.read) text += " read " + std::to_string(static_cast<int>(*o.read));
     if (o.at_most_stale) text += " at_most_stale " + std::to_string(o.at_most_stale->count()) + " ms";
     if (o.confirmed_by != 0) text += " confirmed_by " + std::to_string(o.confirmed_by);
+    if (o.unconfirmed) text += " confirmed_by 0";
     if (o.apart) text += " apart";
     if (o.exactly_once) text += " exactly_once";
     if (o.repeatable) text += " repeatable";
@@ -85,7 +86,7 @@ void ledger::finish(call_record& r, std::optional<error> failure) {
     if (r.done) world_.judgement.fail("a command was completed twice: " + describe(r));
     r.done = scheduler::now();
     r.failure = std::move(failure);
-    if (r.writes() || r.what == verb::wait) r.replicas_with_it = replicas_with(r.writes() ? r : of(r.batch));
+    if (r.writes() || r.about != 0) r.replicas_with_it = replicas_with(r.about != 0 ? of(r.about) : r);
     std::erase(without_number_, r.number);
     world_.net.observed().add(fingerprint::event::reply, r.number, r.failure ? r.failure->message() : r.reply);
     if (r.by != party::other_client) world_.log([&] { return "done: " + describe(r); });
@@ -160,8 +161,9 @@ void ledger::answered(const call& c, std::string_view reply) {
 }
 
 std::string ledger::describe(const call_record& r) const {
-    static constexpr std::array verbs{"GETRANGE", "cached GET", "MGET", "SET",  "APPEND", "RPUSH", "BLPOP", "BLMOVE",
-                                      "PUBLISH",  "SPUBLISH",   "ECHO", "PING", "WAIT",   "WATCH", "MULTI", "EXEC"};
+    static constexpr std::array verbs{"GETRANGE", "cached GET", "MGET",   "SET",     "APPEND",   "SREM",
+                                      "RPUSH",    "BLPOP",      "BLMOVE", "PUBLISH", "SPUBLISH", "ECHO",
+                                      "PING",     "WAIT",       "WATCH",  "MULTI",   "EXEC"};
     static constexpr std::array ways{"", " in pipeline @", " in transaction @", " in session @",
                                      " queued in session @"};
     std::string text = "@" + std::to_string(r.number) + " " +

@@ -30,9 +30,10 @@ enum class verb : std::uint8_t {
     read_many,    ///< MGET, across slots
     set,
     append,
-    push,  ///< RPUSH
-    pop,   ///< BLPOP
-    move,  ///< BLMOVE
+    remove_nothing,  ///< SREM of a member that is not there
+    push,            ///< RPUSH
+    pop,             ///< BLPOP
+    move,            ///< BLMOVE
     publish,
     shard_publish,
     echo,
@@ -54,6 +55,7 @@ struct call_options {
     std::optional<read_from> read;
     std::optional<std::chrono::milliseconds> at_most_stale;
     int confirmed_by = 0;
+    bool unconfirmed = false;  ///< confirmed_by(0)
     bool apart = false;
     bool exactly_once = false;
     bool repeatable = false;
@@ -89,10 +91,10 @@ struct call_record {
     const char* module_command = nullptr;  ///< in the place of APPEND
     call_options options;                  ///< with those that its pipeline or transaction has
     duration blocks_for{};                 ///< pop, move and wait; 0: without end
-    call_number batch =
-        0;  ///< the first command of its pipeline, transaction or session; of WAIT, the write; or itself
-    call_number burst = 0;  ///< the first command of its burst
-    int primary = nobody;   ///< of its key when it started
+    call_number batch = 0;                 ///< the first command of its pipeline, transaction or session; or itself
+    call_number about = 0;                 ///< of WAIT, EXEC and remove_nothing: the write before it
+    call_number burst = 0;                 ///< the first command of its burst
+    int primary = nobody;                  ///< of its key when it started
 
     time_point started;
     time_point deadline;
@@ -100,7 +102,7 @@ struct call_record {
     std::optional<error> failure;
     std::string reply;           ///< as text; of a pop, the element
     std::size_t reply_size = 0;  ///< of an array
-    int replicas_with_it = 0;    ///< when its caller got the result
+    int replicas_with_it = 0;    ///< it, or the write that it is `about`, when its caller got the result
     std::vector<sighting> seen;
 
     [[nodiscard]] bool succeeded() const noexcept { return done && !failure; }

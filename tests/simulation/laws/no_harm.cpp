@@ -108,8 +108,11 @@ class comparison {
     }
 
     [[nodiscard]] bool needs_own_connection(const call_record& r) const {
-        return r.how != way::alone || r.options.apart || r.options.confirmed_by != 0 || r.blocks() ||
-               stage_.most_confirmations_for(r) != 0 || stage_.replicas_may_answer(r) || r.is_keyless();
+        const bool may_follow_confirmed =
+            (r.burst != 0 || r.what == verb::cached_read) && (stage_.settings().confirmed_by != 0 || stage_.settings().min_replicas_acknowledging != 0 ||
+                             stage_.plan.shares.confirmed != 0);
+        return may_follow_confirmed || r.how != way::alone || r.options.apart || r.options.confirmed_by != 0 ||
+               r.blocks() || stage_.most_confirmations_for(r) != 0 || stage_.replicas_may_answer(r) || r.is_keyless();
     }
 
     // The round trips of the command itself, and those of one new connection.
@@ -250,9 +253,11 @@ class comparison {
 void check_order_of_bursts(stage& s) {
     std::map<call_number, const call_record*> last;  // by burst
     for (const call_record& r : s.calls.all()) {
-        if (r.burst == 0 || r.what != verb::append || r.options.apart || !r.succeeded() || r.runs() != 1) continue;
+        const bool has_order = r.what == verb::append || (r.what == verb::read && !s.replicas_may_answer(r));
+        if (r.burst == 0 || !has_order || r.options.apart || !r.succeeded() || r.runs() != 1) continue;
         const call_record* const before = std::exchange(last[r.burst], &r);
-        if (before == nullptr || r.last_run()->when >= before->last_run()->when) continue;
+        if (before == nullptr || (r.reads() && before->reads()) || r.last_run()->when >= before->last_run()->when)
+            continue;
         const conditions around = s.history.during(s.nodes_for(r), before->started - longest_memory, *before->done);
         if ((around & (changing | broken | refusing)) != 0) {
             s.found.except((around & changing) != 0 ? excuse::replaced_node : excuse::broken_connection);

@@ -50,7 +50,8 @@ class option_check {
         const call_options& o = r.options;
         const bool has_no_record = r.how >= way::session || r.module_command != nullptr || r.blocks() || r.is_keyless();
         if (o.exactly_once && (has_no_record || o.target >= aim::replica)) return true;
-        if (o.confirmed_by != 0 && !r.writes() && (!r.reads() || r.how != way::pipeline)) return true;
+        if (o.confirmed_by != 0 && !r.writes() && !r.reads() && r.what != verb::exec) return true;
+        if (o.confirmed_by != 0 && r.how == way::queued) return true;
         if (o.target == aim::replica && !r.reads()) return true;
         if (o.at_most_stale && (o.target >= aim::default_node || r.how == way::session)) return true;
         return r.what == verb::wait && stage_.settings().lanes > 1;
@@ -81,6 +82,8 @@ class option_check {
 
     // When the client had the result of the command, at the latest.
     [[nodiscard]] time_point result_due(const call_record& r) const {
+        // A command of a pipeline may share the record of another one.
+        if (stage_.settings().min_replicas_acknowledging != 0) return r.deadline;
         const bool is_one_request =
             r.succeeded() && r.seen.size() == 1 && !r.is_keyless() && r.what != verb::cached_read;
         const auto arrived =

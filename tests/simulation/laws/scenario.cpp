@@ -125,6 +125,7 @@ void draw_configuration(scenario& s, dice& random) {
     if (random.percent(12)) c.protocol = 2;
     if (random.percent(25)) c.repeat = random.percent(70) ? repeat_policy::exactly_once : repeat_policy::at_least_once;
     if (p.replicas != 0 && random.percent(15)) c.min_replicas_acknowledging = 1;
+    if (p.replicas != 0 && random.percent(25)) c.confirmed_by = p.replicas > 1 ? random.between(1, 2) : 1;
     if (random.percent(10)) c.when_down = down_policy::fail;
     if (random.percent(10)) c.retries = retry_on::everything;
     if (random.percent(10)) c.max_exclusive_connections = random.between<std::size_t>(1, 4);
@@ -155,8 +156,8 @@ void draw_callers(scenario& s, dice& random) {
     }
     if (s.activities.empty()) s.activities.push_back(static_cast<activity>(random.below(activity_kinds)));
     option_shares& o = s.shares;
-    for (int* const option : {&o.within, &o.read, &o.at_most_stale, &o.confirmed, &o.apart, &o.exactly_once,
-                              &o.repeatable, &o.no_retry, &o.cancelled, &o.target, &o.module}) {
+    for (int* const option : {&o.within, &o.read, &o.at_most_stale, &o.confirmed, &o.unconfirmed, &o.apart,
+                              &o.exactly_once, &o.repeatable, &o.no_retry, &o.cancelled, &o.target, &o.module}) {
         if (random.percent(35)) *option = random.between(5, 60);
     }
     if (s.synchronous) o.cancelled = 0;

@@ -35,6 +35,7 @@ struct option_shares {
     int read = 0;
     int at_most_stale = 0;
     int confirmed = 0;
+    int unconfirmed = 0;
     int apart = 0;
     int exactly_once = 0;
     int repeatable = 0;

@@ -65,17 +65,20 @@ bool stage::takes_effect_once(const call_record& r) const {
 }
 
 int stage::most_confirmations_for(const call_record& r) const {
+    if (r.reads() && r.how != way::transaction && r.how != way::session) return 0;
     const bool may_be_recorded = r.options.exactly_once || settings().repeat == repeat_policy::exactly_once;
     const int of_records = may_be_recorded && r.how < way::session ? settings().min_replicas_acknowledging : 0;
-    return r.reads() && r.how != way::transaction && r.how != way::session
-               ? 0
-               : std::max(r.options.confirmed_by, of_records);
+    const bool may_write = r.writes() || r.reads() || r.what == verb::exec;
+    const int of_client = may_write && !r.options.unconfirmed ? settings().confirmed_by : 0;
+    return std::max(r.options.confirmed_by != 0 ? r.options.confirmed_by : of_client, of_records);
 }
 
 int stage::confirmations_for(const call_record& r) const {
-    if (!r.writes()) return 0;
+    if ((!r.writes() && r.what != verb::exec) || r.how == way::queued) return 0;
+    const bool opts_out = (r.what == verb::exec ? calls.of(r.about) : r).options.unconfirmed || r.what == verb::pop;
+    const int asked = r.options.confirmed_by != 0 || opts_out ? r.options.confirmed_by : settings().confirmed_by;
     const bool is_recorded = takes_effect_once(r) && (r.what == verb::append || r.what == verb::push);
-    return std::max(r.options.confirmed_by, is_recorded ? settings().min_replicas_acknowledging : 0);
+    return std::max(asked, is_recorded ? settings().min_replicas_acknowledging : 0);
 }
 
 }  // namespace valkeyxx::simulation::laws

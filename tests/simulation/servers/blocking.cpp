@@ -48,15 +48,8 @@ std::optional<std::string> take_element(call& c) {
 }
 
 std::int64_t replicas_with(world& w, const node& primary, std::int64_t offset) {
-    std::int64_t count = 0;
-    for (std::size_t i = 0; i < w.nodes.size(); ++i) {
-        node& other = w.nodes.at(static_cast<int>(i));
-        if (other.primary != primary.index() || !other.runs() || other.group != primary.group) continue;
-        w.nodes.replicate(other);
-        const bool follows = other.linked && !other.loading() && other.stream.now.id == primary.stream.now.id;
-        if (follows && other.stream.now.offset >= offset) ++count;
-    }
-    return count;
+    return std::ranges::count_if(acknowledged_offsets(w, primary),
+                                 [offset](std::int64_t each) { return each >= offset; });
 }
 
 void tell_count(call& c, std::int64_t replicas) {
@@ -80,6 +73,18 @@ void look_at_replicas(world& w, node& n, const std::weak_ptr<link>& waiting, dur
 }
 
 }  // namespace
+
+std::vector<std::int64_t> acknowledged_offsets(world& w, const node& primary) {
+    std::vector<std::int64_t> all;
+    for (std::size_t i = 0; i < w.nodes.size(); ++i) {
+        node& other = w.nodes.at(static_cast<int>(i));
+        if (other.primary != primary.index() || !other.runs() || other.group != primary.group) continue;
+        w.nodes.replicate(other);
+        const bool follows = other.linked && !other.loading() && other.stream.now.id == primary.stream.now.id;
+        if (follows) all.push_back(other.stream.now.offset);
+    }
+    return all;
+}
 
 void push(call& c) {
     append_element(c, c.keys[0], c.word(2));

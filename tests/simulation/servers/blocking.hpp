@@ -2,6 +2,9 @@
 // stays the first unanswered one of its connection, and runs again when its wait is over.
 #pragma once
 
+#include <cstdint>
+#include <vector>
+
 #include "servers/server_commands.hpp"
 
 namespace valkeyxx::simulation::blocking {
@@ -12,6 +15,8 @@ void push(call& c);
 void pop(call& c);
 /// BLMOVE from the left to the right.
 void move(call& c);
+/// Of the replicas that are online.
+std::vector<std::int64_t> acknowledged_offsets(world& w, const node& primary);
 /// WAIT and WAITAOF. Each server has every write on its disk at once, as with `appendfsync always`.
 void wait(call& c);
 /// CLIENT PAUSE of writes, and CLIENT UNPAUSE.

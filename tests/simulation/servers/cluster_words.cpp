@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "network/announced.hpp"
+#include "servers/blocking.hpp"
 #include "servers/replies.hpp"
 #include "world.hpp"
 
@@ -150,7 +151,7 @@ std::string replication_id(std::uint64_t id) {
     return digits;
 }
 
-std::string replication_section(const world& w, const node& n) {
+std::string replication_section(world& w, const node& n) {
     std::string text = "# Replication\r\n";
     const auto add = [&text](const char* name, const std::string& value) {
         text.append(name).append(":").append(value).append("\r\n");
@@ -167,6 +168,14 @@ std::string replication_section(const world& w, const node& n) {
         const bool receives = n.linked && n.stream.now.id == w.nodes.at(n.primary).stream.now.id;
         add("slave_read_repl_offset", receives ? std::to_string(w.nodes.at(n.primary).stream.now.offset) : offset);
         add("slave_repl_offset", offset);
+    }
+    if (n.acts_as_primary()) {
+        std::size_t index = 0;
+        // A real stream has the primary's PINGs, so a replica that follows it is never at 0.
+        for (const std::int64_t each : blocking::acknowledged_offsets(w, n)) {
+            add(("slave" + std::to_string(index++)).c_str(),
+                "state=online,offset=" + std::to_string(std::max<std::int64_t>(each, 1)));
+        }
     }
     add("master_replid", replication_id(n.stream.now.id));
     add("master_replid2", replication_id(n.is_primary() ? n.stream.promoted_at.id : 0));
@@ -205,7 +214,7 @@ void role(const world& w, const node& n, std::string& out) {
     reply::integer(out, n.stream.now.offset);
 }
 
-void information(const world& w, const node& n, int protocol, std::string& out) {
+void information(world& w, const node& n, int protocol, std::string& out) {
     std::string text = std::string{"# Server\r\nvalkey_version:8.0.1\r\nserver_mode:"} +
                        (w.settings.single ? "standalone" : "cluster") + "\r\navailability_zone:" + n.zone() +
                        "\r\n\r\n" + replication_section(w, n);
@@ -214,7 +223,7 @@ void information(const world& w, const node& n, int protocol, std::string& out) 
     reply::verbatim(out, text, protocol);
 }
 
-void replication_information(const world& w, const node& n, int protocol, std::string& out) {
+void replication_information(world& w, const node& n, int protocol, std::string& out) {
     reply::verbatim(out, replication_section(w, n), protocol);
 }
 

@@ -16,8 +16,8 @@ namespace valkeyxx::simulation::words {
 std::string address_of(const world& w, const node& n, int target);
 
 void role(const world& w, const node& n, std::string& out);
-void information(const world& w, const node& n, int protocol, std::string& out);
-void replication_information(const world& w, const node& n, int protocol, std::string& out);
+void information(world& w, const node& n, int protocol, std::string& out);
+void replication_information(world& w, const node& n, int protocol, std::string& out);
 /// CLUSTER <word>; false if it is not known.
 bool cluster(world& w, node& n, const server_session& s, std::string_view word, std::string& out);
 

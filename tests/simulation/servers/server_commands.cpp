@@ -153,6 +153,12 @@ void get_range(call& c) {
     reply::bulk(c.out, c.n.read(c.keys[0]));
 }
 
+// No key has the member, so nothing is passed on to the replicas.
+void remove_member(call& c) {
+    executed(c, 0);
+    reply::integer(c.out, 0);
+}
+
 bool exists(const call& c) {
     return !c.keys.empty() && !c.n.read(c.keys[0]).empty();
 }
@@ -280,6 +286,7 @@ constexpr auto known_commands = std::to_array<known_command>({
     {"DISCARD", transactions::discard, always | while_busy},
     {"EVAL", scripts::run, numbered_keys | while_stale | may_replicate},
     {"EVALSHA", scripts::run, numbered_keys | while_stale | may_replicate},
+    {"SREM", remove_member, first_key | writes},
     {"GETRANGE", get_range, first_key | reads},
     {"EXISTS", count_key, first_key | reads},
     {"PTTL", time_to_live, first_key | reads},

@@ -53,6 +53,8 @@ TEST(checked_config, refuses_values_just_outside_their_limits) {
         [](config& c) { c.sentinel_connect_timeout = -1ms; },
         [](config& c) { c.sentinel_command_timeout = -1ms; },
         [](config& c) { c.max_retries = -1; },
+        [](config& c) { c.confirmed_by = -1; },
+        [](config& c) { c.confirmed_by = 31; },
         [](config& c) { c.min_replicas_acknowledging = -1; },
         [](config& c) { c.once_prefix = ""; },
         [](config& c) { c.once_prefix = "{app}:"; },

@@ -45,7 +45,7 @@ TEST(lease_terms, keep_no_order_for_blocking_commands_sessions_and_probes) {
 }
 
 TEST(lease_terms, give_calls_that_run_apart_the_guarantees_of_the_shared_connection) {
-    EXPECT_EQ(with(&lease_terms::like_shared), (reasons{none, apart, past_transfer}));
+    EXPECT_EQ(with(&lease_terms::like_shared), (reasons{none, apart, past_transfer, confirmed}));
 }
 
 }  // namespace

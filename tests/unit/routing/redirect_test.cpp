@@ -155,13 +155,13 @@ TEST(read_redirect, redirect_names_the_primary_without_a_slot) {
     }
 }
 
-TEST(may_confirm_later, server_that_became_a_replica_is_not_the_last_word) {
+TEST(refusal_of_wait, shows_whether_the_server_has_become_a_replica) {
     const auto refused = [](const char* text) { return error{errc::server_error, text}; };
-    EXPECT_TRUE(may_confirm_later(refused("UNBLOCKED force unblock from blocking operation, instance state changed")));
-    EXPECT_TRUE(may_confirm_later(refused("ERR WAIT cannot be used with replica instances. Please also note that")));
-    EXPECT_TRUE(may_confirm_later(error{errc::connection_lost, "reset"}));
-    EXPECT_FALSE(may_confirm_later(refused("NOPERM User u has no permissions to run the 'wait' command")));
-    EXPECT_FALSE(may_confirm_later(refused("UNBLOCKED client unblocked via CLIENT UNBLOCK")));
+    EXPECT_TRUE(passes_by_itself(refused("UNBLOCKED force unblock from blocking operation, instance state changed")));
+    EXPECT_TRUE(is_wait_at_replica(refused("ERR WAIT cannot be used with replica instances. Please also note that")));
+    EXPECT_TRUE(passes_by_itself(error{errc::connection_lost, "reset"}));
+    EXPECT_FALSE(passes_by_itself(refused("NOPERM User u has no permissions to run the 'wait' command")));
+    EXPECT_FALSE(passes_by_itself(refused("UNBLOCKED client unblocked via CLIENT UNBLOCK")));
 }
 
 TEST(may_answer_later, what_keeps_a_server_busy_passes_and_a_missing_right_does_not) {

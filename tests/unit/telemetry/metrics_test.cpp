@@ -227,6 +227,31 @@ TEST(metrics, count_connections_topologies_and_subscriptions) {
     EXPECT_EQ(m.prometheus_text().find("hush"), std::string::npos);
 }
 
+TEST(metrics, count_confirmed_writes_and_time_each_group_once) {
+    metrics m;
+    m.connected(c, 3);
+    m.writes_confirmed(a, 30, 3ms);
+    m.writes_confirmed(a, 2, 1ms);
+    m.writes_confirmed(b, 1, 1ms);
+    const auto text = parsed(m);
+    const exposition_parser::label_set at_a{{"node", "10.0.0.1:6379"}};
+    EXPECT_EQ(text.sum("valkeyxx_confirmed_writes_total", at_a), 32);
+    EXPECT_EQ(text.sum("valkeyxx_confirmation_duration_seconds_count", at_a), 2);
+    EXPECT_DOUBLE_EQ(text.sum("valkeyxx_confirmation_duration_seconds_sum", at_a), 0.004);
+    EXPECT_EQ(text.sum("valkeyxx_confirmation_duration_seconds_bucket", {{"le", "0.0025"}}), 2);
+    EXPECT_EQ(text.values_of("valkeyxx_confirmed_writes_total", "node"),
+              (std::set<std::string>{"10.0.0.1:6379", "10.0.0.2:6379"}));
+}
+
+TEST(metrics, keep_the_confirmations_of_a_node_that_has_left) {
+    metrics m{{.forget_after = 0s}};
+    m.writes_confirmed(a, 5, 1ms);
+    EXPECT_EQ(parsed(m).sum("valkeyxx_confirmed_writes_total", {{"node", "10.0.0.1:6379"}}), 5);
+    const auto later = parsed(m);
+    EXPECT_EQ(later.sum("valkeyxx_confirmed_writes_total", {{"node", "gone"}}), 5);
+    EXPECT_EQ(later.sum("valkeyxx_confirmation_duration_seconds_count", {{"node", "gone"}}), 1);
+}
+
 TEST(metrics, without_commands_want_none_and_say_nothing_of_them) {
     metrics m{{.commands = false}};
     EXPECT_FALSE(m.wants_commands());
@@ -257,6 +282,7 @@ TEST(metrics, are_those_of_the_documentation) {
     m.command_ended(e);
     m.connected(a, 3);
     m.retried("GET", "TRYAGAIN");
+    m.writes_confirmed(a, 1, 1ms);
     const auto text = parsed(m);
     std::ifstream page{VALKEYXX_DOCS "/reference/metrics.md"};
     ASSERT_TRUE(page);

@@ -49,11 +49,13 @@ auto liveness_check::situation(io::clock::duration late) const noexcept -> proto
     return s;
 }
 
-// The looks notice the reply to an idle connection's PING up to two intervals late.
+// The looks notice the reply to an idle connection's PING up to two intervals late. Exclusive ones send none.
 bool liveness_check::is_unchecked(io::time_point now) const noexcept {
     const config& c = context_.settings();
     const auto unheard = now - life_.checked_at();
-    return c.ping_interval > 0ms && unheard > 3 * c.ping_interval && unheard > c.ping_interval + 3 * c.suspect_after;
+    const int pings = owner_.exclusive() ? 1 : 3;
+    return c.ping_interval > 0ms && unheard > pings * c.ping_interval &&
+           unheard > (owner_.exclusive() ? 0ms : c.ping_interval) + 3 * c.suspect_after;
 }
 
 void liveness_check::set_timer(io::time_point now) noexcept {
@@ -224,7 +226,8 @@ bool liveness_check::may_leave(const request& read) const noexcept {
 auto liveness_check::at_stake() const noexcept -> stake {
     if (owner_.has_listener() && pushes_.listener().has_users()) return stake::users;
     // A session cannot go on without its connection.
-    if (owner_.held() && (owner_.backlog() != 0 || !owner_.reading())) return stake::users;
+    if (owner_.held() && owner_.has_one_user() && (owner_.backlog() != 0 || !owner_.reading())) return stake::users;
+    if (owner_.replicas_asked_by() != nullptr && owner_.replicas_asked_by()->has_writes()) return stake::users;
     for (std::size_t i = 0; i != mux_.size(); ++i) {
         const auto& entry = mux_.at_front(i);
         if (entry.owner == nullptr || entry.kind() == protocol::entry_kind::question) continue;
@@ -255,12 +258,12 @@ void liveness_check::silent(io::time_point now, io::clock::duration late) {
     const auto generation = owner_.generation();
     const auto is_still_silent = [&] { return generation == owner_.generation() && suspected(); };
     if (life_.holds_back()) queue_.park(parked_by::silence);
-    if (next == verdict::suspect && !owner_.exclusive()) node.suspected(owner_);
+    if (next == verdict::suspect && !owner_.has_one_user()) node.suspected(owner_);
     if (!is_still_silent()) return;
     if (next == verdict::wait && found.at_stake == stake::users && last_answer() == answer::none)
         node.may_be_replaced(owner_);
     // Shared connections are often silent for a moment, and then those of all clients are.
-    const bool may_ask = next == verdict::wait || owner_.exclusive() || owner_.is_listener_only();
+    const bool may_ask = next == verdict::wait || owner_.has_one_user() || owner_.is_listener_only();
     if (is_still_silent() && may_ask && found.at_stake >= stake::given_up && life_.wants_answer(now))
         node.ask_about(owner_, now);
     if (is_still_silent() && owner_.has_listener() && life_.silent_for(now) >= found.limit)
@@ -284,7 +287,7 @@ void liveness_check::look_for_recovery() {
 // Attempts to connect that have failed during the silence say nothing any more.
 void liveness_check::recovered() {
     if (!owner_.paused()) context_.dialling_of(owner_.node()).came_back(io::clock::now());
-    if (!owner_.exclusive()) context_.report().tell(&observer::recovered, owner_.at());
+    if (!owner_.has_one_user()) context_.report().tell(&observer::recovered, owner_.at());
     context_.node_listener().recovered(owner_);
     if (queue_.is_parked(parked_by::silence)) owner_.unpark(parked_by::silence);
 }

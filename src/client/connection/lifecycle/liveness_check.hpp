@@ -49,6 +49,10 @@ class liveness_check {
     void begin_block(const block& command, io::time_point now) noexcept;
     /// It has its reply.
     void end_block() noexcept;
+    /// The same if it has this position.
+    void end_block_at(std::uint64_t position) noexcept {
+        if (block_ && block_->position == position) end_block();
+    }
 
     /// The timer is due.
     void on_due(io::time_point now);

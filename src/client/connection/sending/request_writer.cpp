@@ -99,8 +99,8 @@ bool request_writer::abandon(request& r) noexcept {
 
 bool request_writer::withdraw(request& r) noexcept {
     const std::uint64_t position = r.wire.position;
-    // An exclusive connection has one command at a time. For a cached read, the cache expects certain replies.
-    if (owner_.exclusive() || mux_.kind_at(position) == protocol::entry_kind::cached) return false;
+    // A connection with one user has one command at a time. For a cached read, the cache expects certain replies.
+    if (owner_.has_one_user() || mux_.kind_at(position) == protocol::entry_kind::cached) return false;
     // Later requests rely on the script being known to the server.
     const auto whole_script = r.bytes().size() - script_request::digest_size;
     if (r.facts().how == handling::script && mux_.unsent(position) >= whole_script) return false;

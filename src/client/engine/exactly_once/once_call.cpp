@@ -10,7 +10,6 @@
 #include "client/engine/engine.hpp"
 #include "client/engine/exactly_once/once_calls.hpp"
 #include "features/exactly_once/once_replies.hpp"
-#include "routing/replication/replication.hpp"
 #include "routing/request_text.hpp"
 #include "routing/retry/needed_version.hpp"
 
@@ -87,6 +86,8 @@ once_call::~once_call() {
 void once_call::start() {
     engine_.limits().count_substitute_of(whole_);
     call_.inherit(whole_);
+    const int least = std::min(engine_.settings().min_replicas_acknowledging, detail::call_options::most_replicas);
+    if (least > call_.own().replicas()) call_.need_replicas(least);
     call_.insist_on_primary();  // a group may begin with a read, and the record is written in any case
     engine_.order().once_calls().enter(place_);
     call_.set_command(dialogue_.request().bytes(), call_.facts());
@@ -100,20 +101,15 @@ void once_call::leave_order() noexcept {
 }
 
 void once_call::give_up(giving_up why) noexcept {
-    if (confirmation_) {
-        confirmation_->give_up(why);
-    } else {
-        sent_->give_up(why);
-    }
+    sent_->give_up(why);
 }
 
 void once_call::postpone(io::time_point deadline) noexcept {
     sent_->postpone(deadline);
-    if (confirmation_) confirmation_->postpone(deadline);
 }
 
 bool once_call::unnoticed() const noexcept {
-    return !confirmation_ && is_unnoticed(*sent_);
+    return is_unnoticed(*sent_);
 }
 
 connection* once_call::awaited() const noexcept {
@@ -139,7 +135,6 @@ void once_call::replied(child_request& child, reply_view result) noexcept {
         return whole_.on_reply(result);
     }
     if (call_.has_waiting_siblings()) engine_.order().fail_overtaken(call_);
-    place_.answered = true;
     const auto status = features::status_of(result);
     if (!status) {
         fail(base::brief_error(errc::unexpected_reply, "the script that runs it once has returned something else"));
@@ -153,49 +148,12 @@ void once_call::replied(child_request& child, reply_view result) noexcept {
             &observer::happened,
             {.name = "found_done", .level = log_level::debug, .node = &engine_.router().at(answered_by_)});
     }
-    const int replicas = replicas_for(result);
     try {
         engine_.once().eviction.check(answered_by_);
-        if (replicas != 0) {
-            repeated(result, answered_by_);
-            confirmation_ = std::make_unique<replica_confirmation>(engine_, call_, replicas, *this);
-            confirmation_->start();
-            return;
-        }
     } catch (const std::bad_alloc&) {
-        if (replicas != 0) {
-            fail(base::no_memory(executed::yes));
-            return;
-        }
+        // The next call checks it.
     }
     deliver(features::reply_in(result));
-}
-
-int once_call::replicas_for(reply_view result) noexcept {
-    if (replica_wait* const of_whole = confirmation_of(call_)) {  // the pipeline or split command waits for them
-        of_whole->require(engine_.settings().min_replicas_acknowledging);
-        if (features::has_not_renewed(result)) {
-            of_whole->cannot_confirm(answered_by_,
-                                     base::brief_error(errc::server_error, "the server refuses writes now"));
-        }
-        return 0;
-    }
-    const bool changed_nothing = features::status_of(result) == features::once_status::refused ||
-                                 (is_single() && features::reply_in(result).is_error());
-    return changed_nothing ? 0 : std::max(engine_.settings().min_replicas_acknowledging, whole_.own().replicas());
-}
-
-void once_call::repeated(reply_view result, routing::node_id by) {
-    reply_ = value{features::reply_in(result)};
-    answered_by_ = by;
-    dialogue_.answered(by);
-}
-
-// Without its record, the client cannot tell whether the server still has its effect.
-void once_call::confirmed(const error* why) noexcept {
-    if (why == nullptr) return deliver(reply_);
-    const executed ran = features::is_gone_error(why->text()) ? executed::unknown : executed::yes;
-    fail(engine_.with_circumstances(call_, *why, ran));
 }
 
 void once_call::deliver(reply_view reply) noexcept {
@@ -224,8 +182,7 @@ void once_call::make_record_optional() noexcept {
 bool once_call::does_without_record(const error& why) noexcept {
     const bool is_for_one_command = !dialogue_.beside_refusal().view().is_null();  // of a transaction
     if (optional_since_ == 0 || is_for_one_command || !engine_.once().note_refusal(whole_, why)) return false;
-    // Later commands of its pipeline may have run. And only a whole request can wait for replicas.
-    if (whole_.has_caller() || whole_.own().replicas() != 0) return false;
+    if (whole_.has_caller()) return false;  // later commands of its pipeline may have run
     if (!engine_.once().can_restart_in_order(optional_since_)) return false;
     try {
         auto again = std::make_unique<child_request>(engine_, *this);
@@ -247,15 +204,16 @@ void once_call::failed(child_request& child, error why) noexcept {
     const value& beside = dialogue_.beside_refusal();
     const bool by_server = !why.server_code().empty();
     try {
-        if (dialogue_.form() == features::once_form::transaction && by_server) {
+        if (call_.waited.has_run) {
+            if (call_.order.early_reply && features::is_group(dialogue_.form()))
+                keep_replies(features::reply_in(*call_.order.early_reply));
+        } else if (dialogue_.form() == features::once_form::transaction && by_server) {
             // If an error comes instead of the replies to a transaction, none of its commands has run.
             if (why.executed() == executed::yes) why = engine_.with_circumstances(call_, why, executed::no);
             const auto nth = static_cast<std::size_t>(beside.view().as_integer().value_or(0));
             if (nth != 0 && nth <= commands_.size()) why = why.refusing(std::string{info_of(commands_[nth - 1]).name});
-        } else if (beside.size() == commands_.size() && !why.may_have_run()) {
-            std::vector<resp::node> room;
-            whole_.order.early_reply = std::make_unique<value>(
-                features::as_from_commands(commands_, true, beside, dialogue_.protocol(), room));
+        } else if (!why.may_have_run()) {
+            keep_replies(beside);
         }
     } catch (const std::bad_alloc&) {
         // The error lacks the name, or the reads fail with the writes.
@@ -265,6 +223,13 @@ void once_call::failed(child_request& child, error why) noexcept {
         trim_record();
     }
     fail(std::move(why));
+}
+
+void once_call::keep_replies(reply_view replies) {
+    if (replies.size() != commands_.size()) return;
+    std::vector<resp::node> room;
+    whole_.order.early_reply =
+        std::make_unique<value>(features::as_from_commands(commands_, true, replies, dialogue_.protocol(), room));
 }
 
 void once_call::trim_record() noexcept {

@@ -6,7 +6,6 @@
 #include <span>
 #include <vector>
 
-#include "client/engine/exactly_once/replica_confirmation.hpp"
 #include "client/engine/order/once_order.hpp"
 #include "client/engine/requests/child_request.hpp"
 #include "features/exactly_once/once_dialogue.hpp"
@@ -14,10 +13,10 @@
 
 namespace valkeyxx::clients {
 
-class once_call final : public substitute, public replica_confirmation::owner {
+class once_call final : public substitute, public child_request::parent {
   public:
-    /// @param whole     gets the reply; for several commands, the array of replies. If the server has refused the
-    ///                  writes of a group, `order.early_reply` has the replies to its reads when it gets the error
+    /// @param whole     gets the reply; for several commands, the array of replies. If the writes of a group were
+    ///                  refused or not confirmed, `order.early_reply` has the replies when it gets the error
     /// @param commands  in the slot of `whole`, unless its route is not key_route::slot; copied
     /// @param observed  the requests whose attempts the observer is told of
     /// @param name      of the record, as the user has chosen it; nullptr: the client chooses one
@@ -43,13 +42,10 @@ class once_call final : public substitute, public replica_confirmation::owner {
     void failed(child_request& child, error why) noexcept override;
     [[nodiscard]] void* started() const noexcept override { return whole_.started(); }
     [[nodiscard]] std::span<request* const> stands_for() const noexcept override;
-    // How many replicas this call has to wait for.
-    [[nodiscard]] int replicas_for(reply_view result) noexcept;
     void deliver(reply_view reply) noexcept;
     features::once_dialogue* dialogue() noexcept override { return &dialogue_; }
     void on_write(const request& attempt, routing::node_id node, int protocol) noexcept override;
-    void repeated(reply_view result, routing::node_id by) override;
-    void confirmed(const error* why) noexcept override;
+    void keep_replies(reply_view replies);
     // True: the whole request has been sent without a record.
     [[nodiscard]] bool does_without_record(const error& why) noexcept;
     void fail(error why) noexcept;
@@ -72,8 +68,6 @@ class once_call final : public substitute, public replica_confirmation::owner {
     child_request* sent_ = &call_;               // the later of these
     once_order::place place_;
     routing::node_id answered_by_ = routing::no_node;
-    std::unique_ptr<replica_confirmation> confirmation_;  // while the client waits for replicas
-    value reply_;                                         // meanwhile
 };
 
 }  // namespace valkeyxx::clients

@@ -33,19 +33,28 @@ void apart_calls::review() noexcept {
 
 void apart_calls::describe(const command_facts& command, routing::call_traits& call) const noexcept {
     call.add(command);
-    if (on_shared_.empty() && !has_gap_) return;
+    call.behind_given_up = call.behind_given_up || follows_given_up(command);
+}
+
+bool apart_calls::follows_given_up(const command_facts& command) const noexcept {
+    if (on_shared_.empty()) return has_gap_;
     const routing::order_key keys = routing::keys_reached_by(command);
     const auto precedes = [keys](const doubtful_connection& d) {
         return d.writes.precede(keys) && d.open() && !d.is_answered();
     };
-    call.behind_given_up =
-        call.behind_given_up || has_gap_ || std::any_of(on_shared_.begin(), on_shared_.end(), precedes);
+    return has_gap_ || std::any_of(on_shared_.begin(), on_shared_.end(), precedes);
 }
 
 lease_reason apart_calls::way_of(const routing::call_traits& call) const noexcept {
-    // The confirmation of a write needs an exclusive connection, too, for which the call would wait while it has one.
-    return routing::way_of(
-        call, engine_.tracks_all_for().has(tracking::wait) || engine_.settings().min_replicas_acknowledging != 0);
+    // A commit_group keeps the order with the shared connection only.
+    const config& settings = engine_.settings();
+    const bool confirms = settings.confirmed_by != 0 || settings.min_replicas_acknowledging != 0;
+    return routing::way_of(call, confirms || engine_.tracks_all_for().has(tracking::wait));
+}
+
+bool apart_calls::runs_apart(const request& r) const noexcept {
+    if (r.leases() != nullptr) return r.leases()->reason() == lease_reason::apart;
+    return r.own().apart() && !r.has_caller() && !follows_given_up(r.facts());
 }
 
 bool apart_calls::send_unusual(request& r, const routing::step& s) {
@@ -112,9 +121,9 @@ auto apart_calls::find(doubts& in, const connection& on) noexcept -> doubtful_co
 bool apart_calls::given_up(const request& r, giving_up why) noexcept try {
     connection& on = *r.wire.on;
     const bool is_write = r.room.counted && routing::may_have_effect(r.facts());
-    if (on.exclusive() && !r.terms().like_shared) return false;
-    if (!is_write) return on.exclusive() && keeps_open(on);
-    doubts& all = on.exclusive() ? on_exclusive_ : on_shared_;
+    if (on.has_one_user() && !r.terms().like_shared) return false;
+    if (!is_write) return on.has_one_user() && keeps_open(on);
+    doubts& all = on.has_one_user() ? on_exclusive_ : on_shared_;
     doubtful_connection* known = find(all, on);
     if (known == nullptr) {
         on_shared_.remove_if([](const doubtful_connection& d) { return !d.open() || d.is_answered(); });
@@ -126,7 +135,7 @@ bool apart_calls::given_up(const request& r, giving_up why) noexcept try {
         known = &all.back();
     }
     known->writes.add(routing::keys_reached_by(r.facts()), r.wire.position);
-    if (!on.exclusive()) return false;
+    if (!on.has_one_user()) return false;
     const auto now = io::clock::now();
     known->close_at = now + engine_.settings().connect_timeout;
     if (!scheduled()) engine_.timers().add(*this, now + usual_look);

@@ -47,6 +47,10 @@ class apart_calls final : private timed {
         for (const auto& command : commands) describe(command.facts, call);
         return way_of(call);
     }
+    /// Whether send() would choose an exclusive connection because of apart().
+    [[nodiscard]] bool runs_apart(const request& r) const noexcept;
+    /// Whether a write for its keys was given up on a connection that calls share, and has no reply yet.
+    [[nodiscard]] bool follows_given_up(const command_facts& command) const noexcept;
     /// For a request that has been prepared. False: it waits here, and is dispatched later.
     [[nodiscard]] bool admits(request& r) noexcept;
     /// For a request that is about to be sent. False: the caller sends it as usual.

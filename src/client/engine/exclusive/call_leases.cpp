@@ -16,8 +16,7 @@ bool call_leases::may_send(std::uint16_t slot, routing::node_id node) {
     routing::node_id& last = sent_to_.try_emplace(slot, node).first->second;
     if (const auto before = last != node ? leases_.find(last) : leases_.end(); before != leases_.end()) {
         const connection_lease& lease = before->second;
-        const std::size_t waits = lease.in_wait ? 1 : 0;
-        if (lease.on ? lease.on->backlog() > waits : engine_.exclusive().has_queued(*this, last)) return false;
+        if (lease.on ? lease.on->backlog() != 0 : engine_.exclusive().has_queued(*this, last)) return false;
     }
     last = node;
     return true;

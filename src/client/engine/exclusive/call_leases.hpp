@@ -11,20 +11,16 @@
 
 namespace valkeyxx::clients {
 
-class replica_wait;
-
-class call_leases {
+class call_leases final {
   public:
     call_leases(engine& e, routing::lease_reason why) noexcept : engine_{e}, reason_{why} {}
     call_leases(const call_leases&) = delete;
     call_leases& operator=(const call_leases&) = delete;
-    virtual ~call_leases() = default;
+    ~call_leases() = default;
 
     [[nodiscard]] routing::lease_reason reason() const noexcept { return reason_; }
-    /// For lease_reason::confirmed; otherwise nullptr.
-    [[nodiscard]] virtual replica_wait* confirmation() noexcept { return nullptr; }
     /// Gives back its connection if that is of no more use. The reference is valid as long as this object.
-    [[nodiscard]] virtual connection_lease& lease_for(routing::node_id node);
+    [[nodiscard]] connection_lease& lease_for(routing::node_id node);
     /// Whether a command for the slot may be sent to the node for the first time: no earlier one may still be at
     /// another.
     [[nodiscard]] bool may_send(std::uint16_t slot, routing::node_id node);
@@ -33,18 +29,11 @@ class call_leases {
     /// Requires that no request is in progress.
     void give_back() noexcept;
 
-  protected:
-    engine& engine_;
-
   private:
+    engine& engine_;
     std::map<routing::node_id, connection_lease> leases_;
     std::unordered_map<std::uint16_t, routing::node_id> sent_to_;  // by slot
     routing::lease_reason reason_;
 };
-
-/// What waits for the replicas of the request's call; nullptr: nothing does.
-[[nodiscard]] inline replica_wait* confirmation_of(const request& r) noexcept {
-    return r.leases() != nullptr ? r.leases()->confirmation() : nullptr;
-}
 
 }  // namespace valkeyxx::clients

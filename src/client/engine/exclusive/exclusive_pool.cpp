@@ -22,10 +22,10 @@ bool keeps_pause(const request& r) noexcept {
     return r.route.pinned == routing::no_node;
 }
 
-// nullptr: it needs a connection only until its reply. A call has a lease in a session, too, for its WAIT.
+// nullptr: it needs a connection only until its reply.
 connection_lease* lease_of(const request& r, routing::node_id node) {
-    connection_lease* const of_call = r.leases() != nullptr ? &r.leases()->lease_for(node) : nullptr;
-    return r.session() != nullptr ? &r.session()->lease() : of_call;
+    if (r.session() != nullptr) return &r.session()->lease();
+    return r.leases() != nullptr ? &r.leases()->lease_for(node) : nullptr;
 }
 
 }  // namespace
@@ -75,8 +75,8 @@ void exclusive_pool::send_probe(request& r, routing::node_id node, bool reading)
         start(r, found->on, false);
     } else if (const auto& d = engine_.dialling_of(node); r.room.counted || d.may_dial(io::clock::now(), false)) {
         auto on = add_member(h, node, reading);
-        on->keep_for_probes();
-        ++h.for_probes;
+        on->keep_for(connection::purpose::probes);
+        ++h.uncounted;
         start(r, std::move(on), false);
     } else {
         engine_.recovery().unsent(r, error{d.why()});
@@ -127,14 +127,14 @@ bool exclusive_pool::has_queued(const call_leases& whose, routing::node_id node)
 }
 
 std::string exclusive_pool::limit_text() const {
-    return "blocking commands, sessions, confirmed writes and calls apart use all " +
+    return "blocking commands, sessions and calls apart use all " +
            std::to_string(engine_.settings().max_exclusive_connections) +
            " exclusive connections to the node (see config::max_exclusive_connections)";
 }
 
 // Drops free connections that the server has closed, up to the first one that is still open.
-void exclusive_pool::drop_ended(node_pool& h) {
-    for (const member* next = h.free(); next != nullptr && next->on->has_rested(); next = h.free()) {
+void exclusive_pool::drop_ended(node_pool& h, connection::purpose what) {
+    for (const member* next = h.free(what); next != nullptr && next->on->has_rested(); next = h.free(what)) {
         const auto on = next->on;
         on->look_for_end();
         if (on->ready()) return;
@@ -155,15 +155,40 @@ bool exclusive_pool::is_free(const connection& c) {
 
 void exclusive_pool::lend(connection& c, connection_lease& to) noexcept {
     member& own = *pool_of(c).find(c);
-    own.taken = true;
     to.on = own.on;
+    to.borrowed = c.is_for_commits();
+    if (to.borrowed) return;
+    own.taken = true;
     c.hold(true);
 }
 
-exclusive_pool::member* exclusive_pool::node_pool::free() noexcept {
-    const auto found = std::find_if(members.begin(), members.end(), [](const member& s) {
-        return !s.taken && s.on->ready() && !s.on->is_for_probes();
-    });
+bool exclusive_pool::can_lend_for_commits(const request& r, routing::node_id node) const noexcept {
+    if (engine_.dialling_of(node).may_dial(io::clock::now(), keeps_pause(r))) return true;
+    const auto found = pools_.find(node_connections::place_of(node, false));
+    return found != pools_.end() && std::ranges::any_of(found->second.members, [](const member& s) {
+               return s.is_free_for(connection::purpose::commits);
+           });
+}
+
+std::shared_ptr<connection> exclusive_pool::lend_for_commits(routing::node_id node) {
+    node_pool& h = pool_of(node, false);
+    drop_ended(h, connection::purpose::commits);
+    member* own = h.free(connection::purpose::commits);
+    if (own == nullptr) {
+        add_member(h, node, false)->keep_for(connection::purpose::commits);
+        ++h.uncounted;
+        own = &h.members.back();
+        own->reason = routing::lease_reason::confirmed;
+    }
+    own->on->ask_if_unchecked(engine_.called_at());
+    own->taken = true;
+    own->on->hold(true);
+    return own->on;
+}
+
+exclusive_pool::member* exclusive_pool::node_pool::free(connection::purpose what) noexcept {
+    const auto found =
+        std::find_if(members.begin(), members.end(), [what](const member& s) { return s.is_free_for(what); });
     return found == members.end() ? nullptr : &*found;
 }
 
@@ -189,16 +214,14 @@ std::shared_ptr<connection> exclusive_pool::add_member(node_pool& to, routing::n
 
 void exclusive_pool::start(request& r, std::shared_ptr<connection> on, bool asking) {
     connection& c = *on;
-    member& own = *pool_of(c).find(c);
-    own.reason = r.lease_reason();
-    const bool in_doubt = std::exchange(own.in_doubt, false);
+    pool_of(c).find(c)->reason = r.lease_reason();
     try {
         if (connection_lease* const lease = lease_of(r, c.node())) {
             lease->on = on;
             lease->asking = asking;
             c.hold(true);
         }
-        if (in_doubt || r.route.attempt.is_suspect()) c.ask_first();
+        if (r.route.attempt.is_suspect()) c.ask_first();
         c.ask_if_unchecked(io::clock::now());
         c.submit(r, asking);
     } catch (const std::bad_alloc&) {
@@ -214,7 +237,7 @@ void exclusive_pool::forget(request& r) noexcept {
 
 void exclusive_pool::give_back(connection_lease& lease, bool stays_open) noexcept {
     const auto on = std::exchange(lease.on, nullptr);
-    if (!on) return;
+    if (!on || std::exchange(lease.borrowed, false)) return;
     on->hold(false);
     if (!on->ready()) return;  // it was lost, or is still connecting and becomes idle later
     if (stays_open) return;
@@ -275,20 +298,13 @@ io::time_point exclusive_pool::end_of(const member& idle) const noexcept {
 }
 
 void exclusive_pool::close_idle(routing::node_id node) {
-    for (const bool reading : {false, true}) {
-        while (const member* const idle = pool_of(node, reading).free()) {
+    using enum connection::purpose;
+    for (const auto& [reading, what] : {std::pair{false, calls}, {false, commits}, {true, calls}}) {
+        while (const member* const idle = pool_of(node, reading).free(what)) {
             const auto on = idle->on;
             on->fail(base::brief_error(errc::client_closed, "another connection to the node was dead"));
             if (on->ready()) break;  // a thread reads it, and closes it afterwards
         }
-    }
-}
-
-void exclusive_pool::doubt_idle(routing::node_id node) noexcept {
-    for (const bool reading : {false, true}) {
-        const auto found = pools_.find(node_connections::place_of(node, reading));
-        if (found == pools_.end()) continue;
-        for (member& s : found->second.members) s.in_doubt = s.in_doubt || !s.taken;
     }
 }
 
@@ -298,7 +314,7 @@ void exclusive_pool::on_due(io::time_point now) {
     for (const auto& [place, h] : pools_) {
         for (const member& s : h.members) {
             if (s.taken) continue;
-            const auto until = end_of(s);
+            const auto until = s.on->backlog() == 0 ? end_of(s) : now + probe_idle_timeout;  // see lend()
             if (until <= now) {
                 old.push_back(s.on);
             } else {
@@ -314,7 +330,7 @@ void exclusive_pool::lost(connection& c) noexcept {
     node_pool& h = pool_of(c);
     const auto found = h.find(c);
     if (found == h.members.end()) return;
-    if (c.is_for_probes()) --h.for_probes;
+    if (c.kept_for() != connection::purpose::calls) --h.uncounted;
     engine_.turns().retire(std::exchange(found->on, nullptr));
     h.members.erase(found);
     if (!engine_.closed()) serve_queue(h, c.node(), c.reading());

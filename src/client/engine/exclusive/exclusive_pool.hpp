@@ -34,8 +34,12 @@ class exclusive_pool final : public exclusive_events, private timed {
     }
     /// Whether the connection is ready, and has no user.
     [[nodiscard]] bool is_free(const connection& c);
-    /// Gives this very connection to a lease. Requires is_free().
+    /// Gives this very connection to a lease. Requires is_free(), unless it is for commits: those are shared.
     void lend(connection& c, connection_lease& to) noexcept;
+    /// Whether a connection for a commit_group is free, or may be opened now for this request.
+    [[nodiscard]] bool can_lend_for_commits(const request& r, routing::node_id node) const noexcept;
+    /// Requires that. The group returns it with give_back().
+    [[nodiscard]] std::shared_ptr<connection> lend_for_commits(routing::node_id node);
     /// Removes the request from the queue.
     void forget(request& r) noexcept;
     /// The session has ended. Others may use its connection again.
@@ -61,8 +65,6 @@ class exclusive_pool final : public exclusive_events, private timed {
 
     /// Closes the connections to the node that have no user, except those for probes.
     void close_idle(routing::node_id node);
-    /// Those connections send PING before their next command.
-    void doubt_idle(routing::node_id node) noexcept;
     /// Closes connections to nodes that have left the topology.
     void close_unneeded();
     /// Calls `use` with each connection, and `queue` with each node and the number of its queued requests.
@@ -82,20 +84,23 @@ class exclusive_pool final : public exclusive_events, private timed {
     struct member {
         std::shared_ptr<connection> on;
         bool taken = false;
-        bool in_doubt = false;           // see doubt_idle()
         routing::lease_reason reason{};  // of its last user
         io::time_point idle_since{};     // unless it is taken
+
+        [[nodiscard]] bool is_free_for(connection::purpose what) const noexcept {
+            return !taken && on->ready() && on->kept_for() == what;
+        }
     };
     struct node_pool {  // of one node; reads from replicas have their own
         std::vector<member> members;
         boost::intrusive::list<request> queue;
-        std::size_t for_probes = 0;  // how many of the members
+        std::size_t uncounted = 0;  // members that are not for calls
 
         [[nodiscard]] std::vector<member>::iterator find(const connection& c);
         /// The first free connection, so that those behind it stay idle if fewer suffice; nullptr if there is none.
-        [[nodiscard]] member* free() noexcept;
+        [[nodiscard]] member* free(connection::purpose what = connection::purpose::calls) noexcept;
         /// The number of members that count towards config::max_exclusive_connections.
-        [[nodiscard]] std::size_t counted() const noexcept { return members.size() - for_probes; }
+        [[nodiscard]] std::size_t counted() const noexcept { return members.size() - uncounted; }
     };
 
     [[nodiscard]] node_pool& pool_of(routing::node_id node, bool reading);
@@ -108,7 +113,7 @@ class exclusive_pool final : public exclusive_events, private timed {
     [[nodiscard]] io::time_point end_of(const member& idle) const noexcept;
     void send_back(node_pool& h, const error& why);
     void send_back_moved();
-    static void drop_ended(node_pool& h);
+    static void drop_ended(node_pool& h, connection::purpose what = connection::purpose::calls);
     // False: the session is still open, and needs another connection.
     [[nodiscard]] bool send_in_session(request& r, routing::node_id node, bool asking);
     void start(request& r, std::shared_ptr<connection> on, bool asking);

@@ -56,6 +56,7 @@ void session_binding::replied(const request& r, reply_view reply) noexcept {
         return;
     }
     in_multi_ = r.facts().info->id == command_id::multi || (in_multi_ && !ends_multi(*r.facts().info));
+    has_queued_write_ = has_queued_write_ && in_multi_;
     switch (r.facts().info->id) {
         case command_id::watch:
             lease_.watching = true;
@@ -77,9 +78,10 @@ void session_binding::failed(const request& r, const error& why) noexcept {
     if (why.executed() != executed::no && !only_watches(*r.facts().info)) {
         harmless_ = harmless_ && r.facts().repeatable && r.facts().how != handling::transaction;
     }
-    if (why == errc::server_error && lease_.on && lease_.on->ready()) {  // an error reply
+    if ((why == errc::server_error || r.waited.has_run) && lease_.on && lease_.on->ready()) {  // there was a reply
         state_ = state::bound;
         in_multi_ = in_multi_ && !ends_multi(*r.facts().info);
+        has_queued_write_ = has_queued_write_ && in_multi_;
         if (r.facts().how == handling::transaction) lease_.watching = false;
         return;
     }

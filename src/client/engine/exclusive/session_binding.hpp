@@ -35,6 +35,9 @@ class session_binding {
     [[nodiscard]] bool harmless() const noexcept { return harmless_; }
     /// After the user's own MULTI, until EXEC or DISCARD.
     [[nodiscard]] bool in_multi() const noexcept { return in_multi_; }
+    /// Whether a command after that MULTI would have been confirmed.
+    [[nodiscard]] bool has_queued_write() const noexcept { return has_queued_write_; }
+    void note_queued_write() noexcept { has_queued_write_ = true; }
 
   private:
     enum class state : std::uint8_t { open, bound, broken, ended };
@@ -43,6 +46,7 @@ class session_binding {
     state state_ = state::open;
     bool busy_ = false;  // a command is in progress
     bool in_multi_ = false;
+    bool has_queued_write_ = false;
     bool harmless_ = true;
 };
 

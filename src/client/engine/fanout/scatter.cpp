@@ -195,7 +195,8 @@ void scatter::begin_wait() {
     add_waits_apart();
 }
 
-// WAIT counts for the writes of its own connection. So it is also sent on those of writes that ran apart.
+// WAIT counts for the writes of its own connection. So it is also sent on those of writes that ran apart, or
+// were confirmed.
 void scatter::add_waits_apart() {
     std::vector<routing::node_id> nodes;
     std::vector<std::shared_ptr<connection>> all;
@@ -204,6 +205,12 @@ void scatter::add_waits_apart() {
         if (node == routing::no_node || std::find(nodes.begin(), nodes.end(), node) != nodes.end()) continue;
         nodes.push_back(node);
         if (!engine_.writes().connections_apart(node, all)) return;
+        const commit_group* const group = engine_.commits().group_of(node);
+        if (group == nullptr) continue;
+        for (const auto& link : group->links()) {
+            const auto on = link->on()->shared_from_this();
+            if (on->ready() && !link->is_lost() && std::ranges::find(all, on) == all.end()) all.push_back(on);
+        }
     }
     for (const auto& on : all) {
         const routing::node_id node = on->node();

@@ -27,7 +27,7 @@ routing::command_traits node_gate::traits_of(const request& r) const noexcept {
             .writes = r.facts().info->has(command_flags::write),
             .only_reads = r.facts().info->has(command_flags::readonly),
             .was_refused = r.route.attempt.was_refused(),
-            .shared = r.terms().prefers_shared && !r.route.attempt.is_suspect(),
+            .shared = r.terms().prefers_shared && !r.is_confirmed() && !r.route.attempt.is_suspect(),
             .retries = policy.max_retries == 0 ? retry_on::nothing : policy.retries};
 }
 

@@ -35,6 +35,9 @@ routing::node_status& node_health::review(routing::node_id node) noexcept {
         open.shared = open.shared || (c != nullptr && c->ready());
         open.silent = open.silent || (c != nullptr && c->suspected());
     }
+    if (const commit_group* const group = engine_.commits().group_of(node)) {
+        for (const auto& link : group->links()) open.silent = open.silent || link->on()->suspected();
+    }
     const bool has_changed = status.review(open, engine_.order().retries().holds_for(node));
     if (connection* const c = engine_.nodes().shared_connection(node)) {
         c->limit().restrict(!status.is_open());
@@ -166,7 +169,6 @@ bool node_health::answers(routing::node_id node) const noexcept {
 void node_health::shared_ended(const connection& c) noexcept {
     if (c.has_carried_commands() || c.has_listener()) engine_.router().status(c.node()).used(io::clock::now());
     engine_.writes().ended(c);
-    engine_.exclusive().doubt_idle(c.node());  // the node's machine may have restarted
 }
 
 void node_health::large_reply(const connection& c) noexcept {

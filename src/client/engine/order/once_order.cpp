@@ -41,9 +41,7 @@ const request* once_order::before_in_any_slot(const request& r) const noexcept {
     for (const auto& [of, latest] : latest_) {
         if (of.whose != r.order.caller) continue;
         for (const place* p = latest; p != nullptr; p = p->previous_) {
-            const auto where = p->call->where();
-            const bool has_left = where == request::place::in_flight || where == request::place::queued;
-            if (has_left && !p->answered && p->whole->number() < r.number()) return p->call;
+            if (p->call->has_left() && p->whole->number() < r.number()) return p->call;
         }
     }
     return nullptr;
@@ -54,7 +52,7 @@ const request* once_order::before_across_slots(const request& r) const noexcept 
     const bool only_reads = r.facts().how != handling::once_script && r.facts().info->has(command_flags::readonly);
     const auto found = only_reads ? latest_.end() : latest_.find({r.order.caller, routing::every_slot});
     for (const place* p = found != latest_.end() ? found->second : nullptr; p != nullptr; p = p->previous_) {
-        if (!p->answered && p->whole->number() < r.number()) return p->call;
+        if (!p->is_answered() && p->whole->number() < r.number()) return p->call;
     }
     return nullptr;
 }
@@ -73,7 +71,7 @@ const request* once_order::before(const request& r) const noexcept {
     } else if (r.facts().info->has(command_flags::readonly)) {
         return nullptr;
     }
-    while (p != nullptr && p->answered) p = p->previous_;
+    while (p != nullptr && p->is_answered()) p = p->previous_;
     return p != nullptr ? p->call : nullptr;
 }
 

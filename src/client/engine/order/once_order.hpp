@@ -25,8 +25,9 @@ class once_order {
         const request* call = nullptr;
         const request* whole = nullptr;  ///< in whose place the call is sent
         features::once_request* sent = nullptr;
-        bool answered = false;  ///< it has a reply, but replicas still have to confirm it
 
+        /// It has a reply, but replicas still have to confirm it.
+        [[nodiscard]] bool is_answered() const noexcept { return call->where() == request::place::confirming; }
         [[nodiscard]] bool entered() const noexcept { return whose_ != nullptr; }
 
       private:

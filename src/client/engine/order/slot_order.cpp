@@ -107,9 +107,7 @@ bool slot_order::is_kept_by_retries(request& r) {
 bool slot_order::is_kept_by_siblings(request& r) {
     if (!r.has_caller() || !r.route.attempt.is_ordered()) return false;
     if (const request* const earlier = once_.empty() ? nullptr : once_.before(r)) {
-        const bool has_left =
-            earlier->where() == request::place::in_flight || earlier->where() == request::place::queued;
-        if (has_left) r.order.barrier = barriers_.add(owner_.connection_of(*earlier), true);
+        if (earlier->has_left()) r.order.barrier = barriers_.add(owner_.connection_of(*earlier), true);
     }
     if (barriers_.empty()) return false;
     r.order.barrier = barriers_.before(r, primary_for(r));
@@ -118,7 +116,7 @@ bool slot_order::is_kept_by_siblings(request& r) {
     return true;
 }
 
-// A pipeline with confirmed_by() has connections of its own, for which there are no barriers when a slot moves. So a
+// A pipeline with apart() has connections of its own, for which there are no barriers when a slot moves. So a
 // command that starts late, after it has waited for room, asks whether earlier ones are still at another node.
 bool slot_order::is_kept_by_own_connections(request& r, const routing::step& next) {
     const bool on_own_connection = r.leases() != nullptr && !r.terms().stands_alone && !next.reading && !next.asking;

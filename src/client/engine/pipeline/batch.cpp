@@ -10,6 +10,7 @@
 #include "client/engine/exactly_once/once_calls.hpp"
 #include "client/engine/pipeline/batch_part.hpp"
 #include "client/engine/pipeline/batch_report.hpp"
+#include "routing/replication/confirmation_rules.hpp"
 #include "routing/replication/replication.hpp"
 
 namespace valkeyxx {
@@ -47,11 +48,22 @@ void batch::prepare(std::size_t index) noexcept {
         p.run_on(*leases_);
 }
 
+call_options batch::options_of(std::size_t index) const noexcept {
+    const auto& entry = commands_->entries_[index];
+    const call_options all = commands_->options_;
+    call_options options = entry.options;
+    const bool is_for_all = all.replicas() > options.replicas() || (all.unconfirmed() && options.replicas() == 0);
+    if (is_for_all && routing::may_be_replicated(entry.facts)) options.set_replicas(all.replicas());
+    if (all.apart() || commands_->own_options_.apart()) options.set_apart();
+    return options;
+}
+
+int batch::replicas_for(std::size_t index) const noexcept {
+    return routing::replicas_for(commands_->entries_[index].facts, options_of(index), engine_->settings().confirmed_by);
+}
+
 bool batch::adopt_options(std::size_t index) noexcept {
-    call_options options = commands_->entries_[index].options;
-    options.set_replicas(replicas_for(index));
-    if (commands_->options_.apart() || commands_->own_options_.apart()) options.set_apart();
-    if (!engine_->preparer().adopt(parts_[index], options)) return false;
+    if (!engine_->preparer().adopt(parts_[index], options_of(index))) return false;
     deadline_ = std::min(deadline_, parts_[index].deadline());
     return true;
 }
@@ -59,7 +71,7 @@ bool batch::adopt_options(std::size_t index) noexcept {
 void batch::submit(std::size_t index) noexcept {
     const auto& entry = commands_->entries_[index];
     part& p = parts_[index];
-    if (entry.options.any() || leases_) [[unlikely]] {
+    if (entry.options.any() || commands_->options_.any() || leases_) [[unlikely]] {
         if (!adopt_options(index)) return;
     }
     if (entry.target != 0) [[unlikely]] {
@@ -153,31 +165,27 @@ void batch::start(clients::engine& e, const pipeline& commands, io::time_point d
 
 // All commands use the same leases, so that they keep their order.
 bool batch::choose_connections(bool stream) noexcept {
-    const int replicas = std::max(commands_->options_.replicas(), commands_->own_options_.replicas());
     const bool asked = commands_->options_.apart() || commands_->own_options_.apart();
-    auto reason = routing::lease_reason::none;
-    if (replicas == 0 && !stream) {
-        engine_->apart().review();
-        reason = engine_->apart().reason_for(commands_->entries_, asked);
-        if (reason == routing::lease_reason::none) return true;
-    } else if (replicas == 0 && !asked) {
-        return true;
-    }
     std::optional<error> why;
-    if (stream) {
-        why = base::brief_error(errc::invalid_argument,
-                                replicas != 0
-                                    ? "a command stream cannot keep its order with confirmed_by(): use a pipeline"
-                                    : "a command stream cannot keep its order with apart(): use a pipeline");
-    } else if (replicas > call_options::most_replicas) {
+    if (commands_->options_.replicas() > call_options::most_replicas) {
         why = base::brief_error(errc::invalid_argument,
                                 "the number of replicas for confirmed_by() is not between 0 and 30");
+    } else if (stream) {
+        if (!asked) return true;
+        why = base::brief_error(errc::invalid_argument,
+                                "a command stream cannot keep its order with apart(): use a pipeline");
     } else {
+        engine_->apart().review();
+        const routing::lease_reason reason = engine_->apart().reason_for(commands_->entries_, asked);
+        const auto is_confirmed = [this](const auto& entry) {
+            return entry.options.replicas() != 0 || commands_->options_.replicas() != 0;
+        };
+        if (reason == routing::lease_reason::none ||
+            (reason == routing::lease_reason::past_transfer && std::ranges::any_of(commands_->entries_, is_confirmed)))
+            return true;
         try {
-            clients::replica_wait::owner& self = *this;
-            leases_ = replicas != 0 ? std::make_unique<clients::replica_wait>(*engine_, self, replicas, false)
-                                    : std::make_unique<clients::call_leases>(*engine_, reason);
-            stage_ = stage::before_replicas;
+            leases_ = std::make_unique<clients::call_leases>(*engine_, reason);
+            stage_ = stage::with_leases;
             return true;
         } catch (const std::bad_alloc&) {
             why = base::no_memory(executed::no);
@@ -190,40 +198,10 @@ bool batch::choose_connections(bool stream) noexcept {
     return false;
 }
 
-int batch::replicas_for(std::size_t index) const noexcept {
-    const auto& entry = commands_->entries_[index];
-    return std::max(entry.options.replicas(), routing::is_replicated(entry.facts) ? commands_->options_.replicas() : 0);
-}
-
-void batch::await_replicas() noexcept {
-    stage_ = stage::replicas;
-    open_.begin(0);
-    if (clients::replica_wait* const wait = leases_->confirmation()) {
-        deadline_ = std::max(usual_deadline_, wait->deadline());
-        return wait->all_written();
-    }
+void batch::return_connections() noexcept {
     leases_->give_back();
     stage_ = stage::last;
-    one_done();
-}
-
-void batch::replicas_counted() noexcept {
-    for (std::size_t i = 0; i < size_; ++i) {
-        const part& p = parts_[i];
-        const int replicas = replicas_for(i);
-        const bool is_write = routing::is_replicated(commands_->entries_[i].facts);
-        if (replicas == 0 || !is_write || p.leases() == nullptr || out_.failed(i)) continue;
-        const part& sent = p.group() != nullptr ? parts_[p.group()->commands.front()] : p;
-        const auto why = leases_->confirmation()->failure(sent.answered_by(), replicas);
-        if (!why) continue;
-        try {
-            const std::string name = request_name(*commands_->entries_[i].facts.info, p.bytes());
-            out_.store(i, why->with(name, std::string{why->node()}, 1, executed::yes));
-        } catch (const std::bad_alloc&) {
-            out_.store(i, *why);
-        }
-    }
-    stage_ = stage::last;
+    open_.begin(0);
     one_done();
 }
 
@@ -263,10 +241,6 @@ void batch::postpone(io::clock::duration by) noexcept {
 }
 
 void batch::expire(io::time_point now) noexcept {
-    if (stage_ == stage::replicas) {
-        if (deadline_ <= now || engine_->inherited()) leases_->confirmation()->give_up(clients::giving_up::expired);
-        return;
-    }
     open_.hold();  // the owner is notified after the loop, not within it
     track_all();
     auto next = io::time_point::max();
@@ -291,7 +265,6 @@ void batch::cancel() noexcept {
         if (parts_[i].under_way()) engine_->give_up(parts_[i], clients::giving_up::cancelled);
     }
     one_done();
-    if (stage_ == stage::replicas) leases_->confirmation()->give_up(clients::giving_up::cancelled);
 }
 
 bool batch::unnoticed() noexcept {

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "client/engine/engine.hpp"
+#include "client/engine/exclusive/call_leases.hpp"
 #include "client/engine/fanout/open_parts.hpp"
 #include "client/engine/pipeline/result_writer.hpp"
-#include "client/engine/replication/replica_wait.hpp"
 #include "features/exactly_once/once_groups.hpp"
 
 #include <valkeyxx/pipeline.hpp>
@@ -18,9 +18,7 @@
 namespace valkeyxx::detail {
 
 /// The pipeline_result keeps it between executions, so that its requests are not allocated again.
-class batch final : private clients::timed,
-                    private clients::plain_writer::listener,
-                    private clients::replica_wait::owner {
+class batch final : private clients::timed, private clients::plain_writer::listener {
   public:
     /// Called once, under the engine's lock, when every command has its result.
     class owner {
@@ -86,12 +84,13 @@ class batch final : private clients::timed,
     // Requires the held state.
     void fail_refused() noexcept;
     void start_each() noexcept;
-    // For confirmed_by(), apart() and large transfers of others. False: the commands have failed.
+    // For apart() and large transfers of others. False: the commands have failed.
     [[nodiscard]] bool choose_connections(bool stream) noexcept;
+    // Those of the command, with those of the pipeline.
+    [[nodiscard]] call_options options_of(std::size_t index) const noexcept;
     // How many replicas must confirm the command.
     [[nodiscard]] int replicas_for(std::size_t index) const noexcept;
-    void await_replicas() noexcept;
-    void replicas_counted() noexcept override;
+    void return_connections() noexcept;
     // Returns the index of the first command that must be tracked.
     [[nodiscard]] std::size_t write_plain(std::size_t first) noexcept;
     void written(clients::connection& on, std::size_t requests) noexcept override;
@@ -131,7 +130,7 @@ class batch final : private clients::timed,
     std::vector<features::once_group> groups_;
     std::uint64_t requests_at_start_ = 0;           // once_calls::requests_so_far() when the groups had started
     std::unique_ptr<clients::call_leases> leases_;  // nullptr: it uses the shared connections
-    enum class stage : std::uint8_t { last, replicas, before_replicas, before_resending };
+    enum class stage : std::uint8_t { last, with_leases, before_resending };
     stage stage_ = stage::last;
     std::vector<plain_share> shares_;  // only for nodes that have got plain requests
 };

@@ -15,8 +15,8 @@ inline void batch::one_done() noexcept {
 
 inline void batch::ended(std::size_t requests) noexcept {
     if (!open_.some_done(requests)) return;
-    if (stage_ >= stage::before_replicas) [[unlikely]]
-        return stage_ == stage::before_replicas ? await_replicas() : resend_refused();
+    if (stage_ != stage::last) [[unlikely]]
+        return stage_ == stage::with_leases ? return_connections() : resend_refused();
     engine_->order().end_caller();
     clients::timer_queue::remove(*this);
     owner_->batch_done();
@@ -48,8 +48,7 @@ class batch::part final : public clients::request {
     void on_reply(reply_view reply) noexcept override {
         if (order.caller->waiting != 0 && of_->engine_->order().runs_again(*this, reply)) [[unlikely]]
             return;
-        if (clients::replica_wait* const wait = confirmation_of(*this)) [[unlikely]]
-            wait->ask_idle_nodes();
+
         if (group_ != nullptr) [[unlikely]] {
             group_request{*of_, *group_}.replied(reply);
         } else {
@@ -58,7 +57,7 @@ class batch::part final : public clients::request {
     }
     void on_error(error why) noexcept override {
         if (order.caller->waiting != 0 && why.executed() == executed::yes) of_->engine_->order().fail_overtaken(*this);
-        if (clients::replica_wait* const wait = confirmation_of(*this)) wait->ask_idle_nodes();
+
         if (group_ != nullptr) {
             group_request{*of_, *group_}.failed(why);
         } else {

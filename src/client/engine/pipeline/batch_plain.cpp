@@ -69,7 +69,7 @@ void batch::start_each() noexcept {
 }
 
 std::size_t batch::write_plain(std::size_t first) noexcept {
-    if (!commands_->follows_ || caller_->once != 0 || leases_) return first;
+    if (!commands_->follows_ || caller_->once != 0 || leases_ || commands_->options_.replicas() != 0) return first;
     try {
         shares_.reserve(2 * engine_->router().known_nodes());  // see node_connections::place_of()
     } catch (const std::bad_alloc&) {

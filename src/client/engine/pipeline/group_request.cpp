@@ -1,5 +1,6 @@
 #include "client/engine/pipeline/group_request.hpp"
 
+#include <algorithm>
 #include <new>
 #include <utility>
 #include <vector>
@@ -35,6 +36,11 @@ void batch::group_request::submit() noexcept {
     if (group_.spans_slots) sent.facts().route = key_route::cross_slot;
     const bool has_options = of_.commands_->entries_[group_.commands.front()].options.for_this_call();
     if (has_options && !of_.adopt_options(group_.commands.front())) return;
+    if (sent.is_confirmed() || e.settings().confirmed_by != 0 || of_.commands_->options_.replicas() != 0) {
+        int replicas = 0;
+        for (const auto index : group_.commands) replicas = std::max(replicas, of_.replicas_for(index));
+        sent.need_replicas(replicas);
+    }
     std::vector<features::once_member> members;
     std::vector<clients::request*> observed;
     try {
@@ -63,17 +69,20 @@ void batch::group_request::failed(const error& why) noexcept {
     if (!of_.puts_off(group_, why)) store_failure(why);
 }
 
-// The server may have run the reads, and refused the writes.
+// The server may have run the reads and refused the writes, or have run all commands without confirmation.
 void batch::group_request::store_failure(const error& why) noexcept {
-    const auto of_reads = std::move(first().order.early_reply);
-    auto reply = of_reads ? of_reads->view().begin() : reply_view::iterator{};
+    const auto replies = std::move(first().order.early_reply);
+    const bool have_run = why.may_have_run();
+    const bool all_wait = of_.engine_->settings().min_replicas_acknowledging != 0;
+    auto reply = replies ? replies->view().begin() : reply_view::iterator{};
     for (const auto index : group_.commands) {
-        if (of_reads && facts_of(index).info->has(command_flags::readonly)) {
+        const bool reads = facts_of(index).info->has(command_flags::readonly);
+        if (replies && (reads || (have_run && ((*reply).is_error() || (!all_wait && of_.replicas_for(index) == 0))))) {
             store(index, *reply);
         } else {
             store(index, why, why.executed());
         }
-        if (of_reads) ++reply;
+        if (replies) ++reply;
     }
 }
 

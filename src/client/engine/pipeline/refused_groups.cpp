@@ -19,7 +19,7 @@ bool is_put_off(const features::once_group* group) noexcept {
 
 bool batch::puts_off(features::once_group& group, const error& why) noexcept {
     if (!group.is_optional || !engine_->once().note_refusal(parts_[group.commands.front()], why)) return false;
-    // The next pipeline of a stream may have run, and replicas may have been asked.
+    // The next pipeline of a stream may have run, and the connections of a lease have been returned.
     if (caller_ != &own_caller_ || leases_) return false;
     group.refusal = why;
     stage_ = stage::before_resending;

@@ -1,216 +1,306 @@
 #include "client/engine/replication/replica_wait.hpp"
 
 #include <algorithm>
-#include <array>
+#include <cassert>
 #include <chrono>
-#include <cstdint>
-#include <limits>
 #include <new>
-#include <string>
+#include <string_view>
 #include <utility>
 
 #include "base/brief_error.hpp"
-#include "client/engine/engine.hpp"
+#include "client/connection/connection.hpp"
 #include "resp/encoder.hpp"
-#include "routing/replication/replication.hpp"
+#include "resp/server_error.hpp"
+#include "routing/replication/confirmation_rules.hpp"
 #include "routing/retry/redirect.hpp"
+
+#include <valkeyxx/observer.hpp>
 
 namespace valkeyxx::clients {
 namespace {
 
-error connection_of_write_ended() noexcept {
-    return base::brief_error(errc::connection_lost, "the connection was lost after its reply");
-}
+using namespace std::chrono_literals;
+using routing::doubtful_writes;
+
+constexpr std::string_view info_bytes = "*2\r\n$4\r\nINFO\r\n$11\r\nREPLICATION\r\n";
+constexpr int more_than_any_has = 1000;  // replicas
+
+constexpr auto pause_if_busy = 50ms;
 
 }  // namespace
 
-// What the call has at one node.
-struct replica_wait::link {
-    link(replica_wait& of, routing::node_id at, connection_lease& own)
-        : node{at}, lease{own}, wait{of.engine_, of, of.links_.size()} {}
-
-    routing::node_id node;
-    connection_lease& lease;
-    child_request wait;
-    std::string command;  // of `wait`
-    std::optional<error> problem;
-    std::int64_t found = std::numeric_limits<std::int64_t>::max();  // the lowest count
-    std::uint64_t write_number = 0;
-    bool of_session = false;  // the connection is not ours
-    bool uncounted = false;   // there are writes that no WAIT follows yet
-};
-
-replica_wait::replica_wait(engine& e, owner& who, int replicas, bool own_clock) noexcept
-    : call_leases{e, routing::lease_reason::confirmed}, owner_{who}, replicas_{replicas}, own_clock_{own_clock} {}
-
-replica_wait::~replica_wait() = default;
-
-auto replica_wait::find(routing::node_id node) const noexcept -> link* {
-    const auto found = std::find_if(links_.begin(), links_.end(), [node](const auto& l) { return l->node == node; });
-    return found != links_.end() ? found->get() : nullptr;
+replica_wait* replica_wait::of(const connection& c) noexcept {
+    return static_cast<replica_wait*>(c.replicas_asked_by());
 }
 
-// A connection stays until WAIT has counted its writes.
-connection_lease& replica_wait::lease_for(routing::node_id node) {
-    link* const at = find(node);
-    if (at == nullptr)
-        return links_.emplace_back(std::make_unique<link>(*this, node, call_leases::lease_for(node)))->lease;
-    const connection* const on = at->lease.on.get();
-    if (on == nullptr || on->connecting() || at->lease.in_wait) return at->lease;
-    if (!on->ready() && std::exchange(at->uncounted, false)) at->problem = connection_of_write_ended();
-    return at->uncounted ? at->lease : call_leases::lease_for(node);
+void replica_wait::attach(std::shared_ptr<connection> to) noexcept {
+    on_ = std::move(to);
+    on_->set_replica_listener(this);
 }
 
-void replica_wait::written(const request& r, connection& on) noexcept {
-    link& at = *find(on.node());
-    if (r.session() != nullptr) {
-        at.lease.on = on.shared_from_this();
-        at.of_session = true;
+std::shared_ptr<connection> replica_wait::detach() noexcept {
+    assert(count_ == 0);
+    on_->set_replica_listener(nullptr);
+    stop();
+    due_ = 0;
+    is_lost_ = false;
+    return std::exchange(on_, nullptr);
+}
+
+void replica_wait::stop() noexcept {
+    timer_queue::remove(*this);
+    doubts_.lost(name_);
+    lowest_ = rounds_ = last_count_ = 0;
+    needs_offsets_ = prompts_ = false;
+    offsets_.reset();
+}
+
+bool replica_wait::is_idle() const noexcept {
+    return is_lost_ || (lowest_ == 0 && due_ == 0 && on_->backlog() == 0 && !on_->connecting());
+}
+
+// --- writes ---
+
+void replica_wait::need(int replicas, io::time_point deadline) noexcept {
+    if (lowest_ == 0 && context_.report().active()) began_ = io::clock::now();
+    lowest_ = replicas;
+    first_deadline_ = deadline;
+}
+
+void replica_wait::keep(request& write, reply_view reply) {
+    if (kept_.size() >= 2 * count_ + 64) close_gaps();
+    kept k{.write = &write, .large = nullptr};
+    if (const std::string_view text = reply.text(); !reply.is_aggregate() && text.size() <= k.text.size()) {
+        k.node = *reply.node();
+        k.node.at = 0;
+        std::copy(text.begin(), text.end(), k.text.begin());
+    } else {
+        k.large = std::make_unique<value>(reply);
     }
-    at.uncounted = true;
-    at.write_number = r.number();
-    // A command that blocks may have no deadline.
-    const bool blocks = r.facts().how == handling::blocks;
-    const auto usual = io::clock::now() + engine_.settings().command_timeout;
-    deadline_ = std::max(deadline_, blocks ? std::min(r.deadline(), usual) : r.deadline());
-    if (r.may_have_run_before() && !routing::is_replicated_each_time(r.facts())) {
-        cannot_confirm(on.node(), base::brief_error(errc::connection_lost,
-                                                    "it was repeated after a lost reply, and WAIT does not count for "
-                                                    "its first run"));
+    const bool blocks = write.facts().how == handling::blocks;
+    if (blocks) k.until = io::clock::now() + context_.settings().command_timeout;
+    if (blocks || (write.may_have_run_before() && !routing::is_covered_by_wait(write.facts(), reply))) {
+        k.offset = kept::unknown;
+        needs_offsets_ = true;
+    }
+    k.is_script_at_replica = write.route.pinned != routing::no_node && context_.router().is_replica(on_->node()) &&
+                             routing::runs_program(write.facts());
+    kept_.push_back(std::move(k));
+    write.wire.position = kept_.size() - 1;
+    write.move_to(request::place::confirming);
+    ++count_;
+    bytes_ += write.bytes().size();
+    expect(write);
+}
+
+auto replica_wait::take(std::size_t index) noexcept -> kept {
+    kept k = std::move(kept_[index]);
+    kept_[index].write = nullptr;
+    --count_;
+    bytes_ -= k.write->bytes().size();
+    k.write->move_to(request::place::nowhere);
+    return k;
+}
+
+void replica_wait::forget(request& write) noexcept {
+    assert(write.where() == request::place::confirming && kept_[write.wire.position].write == &write);
+    write.order.early_reply = take(write.wire.position).large;
+}
+
+void replica_wait::owe(const request& write, std::uint64_t next_number) noexcept {
+    owed_at_ = io::clock::now();
+    doubts_.add(name_, {routing::keys_behind(write.facts(), context_.one_shard()), write.own().replicas()}, next_number,
+                owed_at_);
+}
+
+bool replica_wait::has_write_for(routing::order_key keys) const noexcept {
+    return std::ranges::any_of(kept_, [&](const kept& k) {
+        return k.write != nullptr &&
+               routing::may_share_keys(routing::keys_behind(k.write->facts(), context_.one_shard()), keys);
+    });
+}
+
+void replica_wait::close_gaps() noexcept {
+    std::erase_if(kept_, [](const kept& k) { return k.write == nullptr; });
+    for (std::size_t i = 0; i < kept_.size(); ++i) kept_[i].write->wire.position = i;
+}
+
+void replica_wait::fail(std::size_t index, const error& why, bool may_pass) noexcept {
+    request& write = *kept_[index].write;
+    forget(write);
+    owner_.not_confirmed(write, why, may_pass);
+}
+
+void replica_wait::fail_all(const error& why, bool may_pass) noexcept {
+    stop();
+    for (std::size_t i = 0; i < kept_.size(); ++i) {
+        if (kept_[i].write != nullptr) fail(i, why, may_pass);
     }
 }
 
-void replica_wait::cannot_confirm(routing::node_id node, const error& why) noexcept {
-    if (link* const at = find(node); at != nullptr && !at->problem) at->problem = why;
+void replica_wait::lost(const error& why) noexcept {
+    is_lost_ = true;
+    due_ = 0;
+    const bool by_itself = why == errc::connection_lost || context_.closed();
+    fail_all(by_itself ? why : base::brief_error(errc::connection_lost, "the connection was closed after its reply"),
+             true);
 }
 
-void replica_wait::require(int replicas) noexcept {
-    least_ = std::max(least_, replicas);
-    replicas_ = std::max(replicas_, replicas);
+// --- asking ---
+
+bool replica_wait::can_ask() const noexcept {
+    return lowest_ != 0 && due_ == 0 && !scheduled() && on_->has_written_all();
 }
 
-void replica_wait::ask_nodes(bool also_busy) noexcept {
-    ++depth_;
-    // NOLINTNEXTLINE(modernize-loop-convert): a failure may send a request to another node, which adds a link
-    for (std::size_t i = 0; i < links_.size(); ++i) {
-        link& at = *links_[i];
-        if (at.uncounted && !at.lease.in_wait && (also_busy || !at.lease.on || at.lease.on->backlog() == 0)) ask(at);
+// The first WAIT follows writes that have no replies yet. It ends before the connection would be suspected, and early
+// enough to give a count for the error. A server may notice its end 100 ms late.
+io::clock::duration replica_wait::slice(io::time_point now) const noexcept {
+    const config& settings = context_.settings();
+    if (prompts_) return 1ms * (1 << std::min(rounds_ - 1, 5));
+    if (rounds_ == 0) return std::min<io::clock::duration>(settings.suspect_after, first_deadline_ - now) / 2;
+    io::time_point last = now;
+    for (const kept& k : kept_) last = k.write != nullptr ? std::max(last, k.deadline()) : last;
+    io::clock::duration most = io::clock::duration{settings.command_timeout} / 2;  // the user's WAIT may follow it
+    if (settings.blocking_check_interval != 0ms)
+        most = std::min<io::clock::duration>(most, settings.blocking_check_interval);
+    return doubts_.wanted_on(name_) != 0 ? most : std::min(most, last - now);
+}
+
+void replica_wait::ask() noexcept {
+    const auto self = on_;
+    self->or_fail([this] { send(io::clock::now()); });
+}
+
+void replica_wait::send(io::time_point now) {
+    const auto time = std::max(std::chrono::ceil<std::chrono::milliseconds>(slice(now)), 1ms);  // 0 would be no limit
+    const std::string replicas = std::to_string(prompts_ ? more_than_any_has : lowest_);
+    const std::string limit = std::to_string(time.count());
+    command_.clear();
+    resp::append_command(command_, std::array<std::string_view, 3>{"WAIT", replicas, limit});
+    wait_error_.reset();
+    info_error_.reset();
+    has_info_ = needs_offsets_;
+    if (has_info_) on_->ask_replicas(info_bytes);
+    on_->ask_replicas(command_);
+    // An idle server notices the end of the time only when data arrives.
+    if (rounds_ != 0) on_->last_question_blocks(now + time, prompts_ ? std::optional{now + time + 1ms} : std::nullopt);
+    if (has_info_) on_->ask_replicas(info_bytes);
+    due_ = has_info_ ? 3 : 1;
+}
+
+// --- answers ---
+
+void replica_wait::answered(reply_view reply) {
+    assert(due_ != 0);
+    --due_;
+    if (has_info_ && due_ != 1) {
+        read_offsets(reply);
+    } else if (reply.is_error()) {
+        wait_error_ = resp::read_server_error(reply.text());
+    } else {
+        found_ = static_cast<int>(std::clamp<std::int64_t>(reply.as_integer().value_or(0), 0, more_than_any_has));
     }
-    --depth_;
-    end_if_over();
+    if (due_ == 0) end_round();
 }
 
-// The reply tells how many replicas have the writes. So it must arrive before the deadline.
-void replica_wait::ask(link& at) noexcept try {
-    if (engine_.inherited() || engine_.closed()) at.problem = engine_.end_reason();
-    if (!at.problem && (!at.lease.on || !at.lease.on->ready())) at.problem = connection_of_write_ended();
-    if (at.problem) {
-        at.uncounted = false;
+void replica_wait::read_offsets(reply_view reply) {
+    if (reply.is_error()) {
+        info_error_ = resp::read_server_error(reply.text());
         return;
     }
-    constexpr std::chrono::milliseconds longest_way{250};  // servers notice the end of the time up to 100 ms late
-    const auto left = std::chrono::floor<std::chrono::milliseconds>(deadline_ - io::clock::now());
-    const auto limit = left - std::min(left / 4, longest_way);
-    const std::string replicas = std::to_string(replicas_);
-    const std::string time = std::to_string(std::max<std::int64_t>(limit.count(), 1));  // 0 would be without end
-    at.command.clear();
-    resp::append_command(at.command, std::array<std::string_view, 3>{"WAIT", replicas, time});
-    if (!own_clock_) engine_.timers().add(*this, deadline_);
-    at.wait.follow_up(at.write_number, deadline_, *this);
-    at.wait.set_command(at.command, {.info = &info_of(command_id::wait)});
-    at.wait.pin(at.node);
-    at.uncounted = false;
-    at.lease.in_wait = true;
-    engine_.submit(at.wait);
-} catch (const std::bad_alloc&) {
-    at.problem = base::no_memory(executed::yes);
-    at.uncounted = false;
-}
-
-void replica_wait::counted(link& at, const result<reply_view>& answer) noexcept {
-    at.lease.in_wait = false;
-    const std::int64_t found = answer ? answer->as_integer().value_or(0) : 0;
-    if (!answer) {
-        at.problem = answer.error();
-        at.uncounted = false;
-    } else if (found < replicas_ && at.wait.deadline() < deadline_) {  // there is more time than it was given
-        at.uncounted = true;
-    } else {
-        at.found = std::min(at.found, found);
+    auto now = topology::read_replica_offsets(reply);
+    if (!now || (offsets_ && !offsets_->history.empty() && offsets_->history != now->history)) {
+        info_error_ = error{errc::connection_lost, "the server is no longer the primary that has run it"};
+        return;
     }
-    ask_nodes(all_written_);
+    offsets_ = std::move(now);
+    for (kept& k : kept_) k.offset = k.offset == kept::unknown ? offsets_->produced : k.offset;
 }
 
-void replica_wait::all_written() noexcept {
-    all_written_ = true;
-    ask_nodes(true);
-}
-
-void replica_wait::give_up(giving_up why) noexcept {
-    ++depth_;
-    // NOLINTNEXTLINE(modernize-loop-convert): as in ask_nodes()
-    for (std::size_t i = 0; i < links_.size(); ++i) links_[i]->wait.give_up(why);
-    --depth_;
-    end_if_over();
-}
-
-void replica_wait::postpone(io::time_point deadline) noexcept {
-    deadline_ = std::max(deadline_, deadline);
-}
-
-void replica_wait::end_if_over() noexcept {
-    if (!all_written_ || depth_ != 0) return;
-    if (std::any_of(links_.begin(), links_.end(), [](const auto& l) { return l->lease.in_wait; })) return;
-    all_written_ = false;
-    return_connections();
-    owner_.replicas_counted();
-}
-
-void replica_wait::return_connections() noexcept {
-    if (engine_.inherited()) return;
-    timer_queue::remove(*this);
-    for (const auto& at : links_) {
-        if (at->of_session) at->lease.on.reset();
+void replica_wait::end_round() {
+    const auto now = io::clock::now();
+    const auto is_busy = [](const std::optional<error>& why) { return why && routing::is_busy(*why); };
+    if (is_busy(wait_error_) || is_busy(info_error_)) {
+        found_ = 0;  // so no write is confirmed
+        info_error_.reset();
+        context_.timers().add(*this, now + pause_if_busy);
+    } else if (wait_error_) {
+        return refused(*std::exchange(wait_error_, std::nullopt));
     }
-    give_back();
-}
-
-// The links stay, since one of them may be on the stack.
-void replica_wait::reset() noexcept {
-    return_connections();
-    for (const auto& at : links_) {
-        at->problem.reset();
-        at->found = std::numeric_limits<std::int64_t>::max();
-        at->uncounted = false;
-    }
-}
-
-std::optional<error> replica_wait::failure(routing::node_id node, int replicas) const noexcept {
-    const int wanted = std::max(replicas, least_);
-    for (const auto& at : links_) {
-        if ((node != routing::no_node && at->node != node) || (!at->problem && at->found >= wanted)) continue;
-        const errc code = at->problem ? at->problem->which() : errc::timed_out;
-        try {
-            const std::string text = at->problem
-                                         ? "the write has run, but no replica has confirmed it: " + at->problem->text()
-                                         : std::to_string(at->found) + " of " + std::to_string(wanted) +
-                                               " replicas have confirmed the write within the deadline";
-            return error{{.code = code,
-                          .text = text,
-                          .node = engine_.router().at(at->node).text(),
-                          .executed = executed::yes,
-                          .server_code = at->problem ? std::string{at->problem->server_code()} : std::string{}}};
-        } catch (const std::bad_alloc&) {
-            return error{{.code = code, .executed = executed::yes}};
+    if (!doubts_.empty()) doubts_.counted(name_, found_);
+    std::size_t confirmed = 0;
+    for (std::size_t i = 0; i < kept_.size(); ++i) {
+        if (kept_[i].write == nullptr) continue;
+        if (is_confirmed(kept_[i], now)) {
+            const kept k = take(i);
+            ++confirmed;
+            owner_.confirmed(*k.write, k.reply());
+        } else if (info_error_ && kept_[i].offset != kept::by_wait) {
+            const bool has_changed = *info_error_ == errc::connection_lost;
+            fail(i, has_changed ? *info_error_ : routing::needs_info(*info_error_), has_changed);
+        } else if (kept_[i].deadline() <= now) {
+            owner_.overdue(*kept_[i].write);
         }
     }
-    return std::nullopt;
+    if (confirmed != 0 && context_.report().active()) {
+        context_.report().tell(&observer::writes_confirmed, on_->at(), confirmed, now - began_);
+    }
+    if (!is_lost_) plan_next_round(now);
 }
 
-bool replica_wait::may_succeed_again() const noexcept {
-    return !engine_.closed() && std::any_of(links_.begin(), links_.end(), [](const auto& l) {
-        return l->problem && routing::may_confirm_later(*l->problem);
-    });
+void replica_wait::refused(const error& why) {
+    if (!routing::is_wait_at_replica(why)) return fail_all(why, routing::passes_by_itself(why));
+    // A script for which the caller has chosen a replica has not changed anything.
+    for (std::size_t i = 0; i < kept_.size(); ++i) {
+        if (kept_[i].write == nullptr || !kept_[i].is_script_at_replica) continue;
+        const kept k = take(i);
+        owner_.confirmed(*k.write, k.reply());
+    }
+    fail_all(error{{.code = why.which(), .text = "the server has become a replica", .server_code = "ERR"}}, true);
+}
+
+bool replica_wait::is_confirmed(kept& k, io::time_point now) noexcept {
+    const request& write = *k.write;
+    const int replicas = write.own().replicas();
+    if (found_ < replicas) return false;
+    const bool is_covered = k.offset == kept::by_wait && routing::is_covered_by_wait(write.facts(), k.reply());
+    if (is_covered && doubts_.empty()) [[likely]]
+        return true;
+    const doubtful_writes::write what{routing::keys_behind(write.facts(), context_.one_shard()), replicas};
+    if (k.offset == kept::by_wait && !is_covered) {  // it may have changed nothing, because of another write
+        if (!doubts_.latest_for(what, now) && !owner_.has_other_write(*this, what.keys)) return true;
+        k.offset = kept::unknown;
+    }
+    if (!is_covered && info_error_ && *info_error_ == errc::server_error) {
+        const auto since = doubts_.latest_for(what, now);
+        const bool is_own_doubt = write.facts().how == handling::blocks || write.may_have_run_before();
+        if (is_own_doubt || (since && now - *since < doubtful_writes::longest)) return false;
+    } else if (!is_covered) {
+        if (k.offset == kept::unknown || !has_info_ || info_error_ || offsets_->count_from(k.offset) < replicas)
+            return false;
+    }
+    doubts_.proved(what, write.number());
+    return true;
+}
+
+void replica_wait::plan_next_round(io::time_point now) noexcept {
+    close_gaps();
+    if (!doubts_.empty() && now - owed_at_ > doubtful_writes::longest) doubts_.lost(name_);
+    const int asked = std::exchange(lowest_, doubts_.wanted_on(name_));
+    first_deadline_ = io::time_point::max();
+    const bool had_offsets = std::exchange(needs_offsets_, false);
+    for (const kept& k : kept_) {
+        expect(*k.write);
+        needs_offsets_ = needs_offsets_ || k.offset != kept::by_wait;
+    }
+    const bool has_prompted = std::exchange(prompts_, had_offsets && needs_offsets_ && found_ >= lowest_);
+    if (lowest_ == 0 || lowest_ > asked) {
+        rounds_ = 0;
+        prompts_ = false;
+    } else {
+        rounds_ = prompts_ && !has_prompted ? 1 : rounds_ + 1;
+    }
+    last_count_ = found_ < lowest_ ? found_ : 0;
 }
 
 }  // namespace valkeyxx::clients

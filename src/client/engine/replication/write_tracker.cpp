@@ -21,8 +21,6 @@ bool write_tracker::written(const request& r, connection& on) noexcept {
     if (ran_apart) {
         written_apart(r, on);
     } else {
-        // A replica_confirmation only repeats what has run before.
-        if (r.facts().how == handling::once_script && on.exclusive() && !r.has_caller()) return false;
         if (!routing::is_replicated(r.facts())) return false;
         ledger_.wrote(on.node(), !on.exclusive());
         if (!on.exclusive()) {
@@ -46,19 +44,24 @@ std::shared_ptr<connection> write_tracker::carrier::open() const noexcept {
 
 void write_tracker::written_apart(const request& r, connection& on) noexcept {
     constexpr std::uint64_t most_awaited = 10'000;  // commands; a client that only reads gets plain requests again
-    const std::uint64_t last_started = engine_.counters().commands;
     forget_carriers_before(r, on.node());
+    if (routing::is_replicated_each_time(r.facts())) ledger_.wrote_as(on.node(), r.number());
+    carried_by(on);
+    if (!on.is_for_commits()) awaits_until_ = engine_.counters().commands + most_awaited;
+}
+
+void write_tracker::carried_by(connection& on) noexcept {
+    const std::uint64_t last_started = engine_.counters().commands;
     forget_ended_carriers();
     std::erase_if(carriers_, [&on](const carrier& c) { return c.open().get() == &on; });
-    if (routing::is_replicated_each_time(r.facts())) ledger_.wrote_as(on.node(), r.number());
     ledger_.wrote_apart(on.node(), last_started);
+    if (!on.ready()) return ledger_.apart_connection_ended(on.node());
     try {
         carriers_.push_back(
             {.on = on.weak_from_this(), .generation = on.generation(), .node = on.node(), .until = last_started});
     } catch (const std::bad_alloc&) {
         ledger_.apart_connection_ended(on.node());
     }
-    awaits_until_ = last_started + most_awaited;
 }
 
 void write_tracker::forget_carriers_before(const request& r, routing::node_id node) noexcept {
@@ -80,7 +83,7 @@ bool write_tracker::connections_apart(routing::node_id node, std::vector<std::sh
     bool has_all = ledger_.can_ask_apart(node);
     for (const carrier& c : carriers_) {
         if (c.node != node) continue;
-        if (auto on = c.open(); engine_.exclusive().is_free(*on)) {
+        if (auto on = c.open(); on->is_for_commits() || engine_.exclusive().is_free(*on)) {
             into.push_back(std::move(on));
         } else if (is_needed) {
             has_all = false;
@@ -100,7 +103,7 @@ void write_tracker::sent_again(const request& r, routing::node_id from, const ro
 }
 
 void write_tracker::assume_writes(const connection& shared) noexcept {
-    if (!engine_.tracks_all_for().has(tracking::wait) && shared.has_carried_commands())
+    if (!engine_.tracks_all_for().has(tracking::wait) && shared.has_carried_commands() && shared.has_carried_writes())
         ledger_.may_write(shared.node());
 }
 
@@ -122,7 +125,8 @@ std::vector<routing::node_id> write_tracker::begin_wait(std::span<const std::sha
     ledger_.reserve(engine_.router().known_nodes());
     if (engine_.tracks_all_for().has(tracking::wait)) return ledger_.former_owners();
     for (const auto& c : shared) {
-        if (c && !c->reading() && (c->has_carried_commands() || c->backlog() != 0)) ledger_.may_write(c->node());
+        if (c && !c->reading() && ((c->has_carried_commands() && c->has_carried_writes()) || c->backlog() != 0))
+            ledger_.may_write(c->node());
     }
     engine_.tracks_all_for().add(tracking::wait);
     return ledger_.former_owners();

@@ -1,7 +1,8 @@
 // Tells a routing::wait_ledger where the writes of a client run, so that WAIT and WAITAOF do not mislead.
 //
-// Plain commands cost nothing until the client's first WAIT: any command on a shared connection counts as a write.
-// From then on each command has a request, and only writes count. Requires the engine's lock.
+// Plain commands cost nothing until the client's first WAIT: any command on a shared connection that is no read
+// counts as a write. From then on each command has a request, and only writes that have run count. Requires the
+// engine's lock.
 #pragma once
 
 #include <cstddef>
@@ -38,6 +39,10 @@ class write_tracker {
     void exclusive_write_begins() noexcept;
     /// The write has its reply, from this connection. True: it ran apart, so awaits_write() may have changed.
     [[nodiscard]] bool written(const request& r, connection& on) noexcept;
+    /// The exclusive connection has carried writes. It may have ended.
+    void carried_by(connection& on) noexcept;
+    /// Whether there are such writes that no later one on a shared connection covers.
+    [[nodiscard]] bool has_writes_apart() const noexcept { return ledger_.has_writes_apart(); }
     /// The node `from` has not run the request, or its reply is lost. `next` is what happens to it now.
     void sent_again(const request& r, routing::node_id from, const routing::step& next);
     /// The node no longer serves some of its slots. @param shared  its connection; nullptr: it has none
@@ -47,8 +52,8 @@ class write_tracker {
     /// A WAIT starts. Returns the nodes that it has to ask in addition to its target.
     /// @param shared  all shared connections; some may be null
     [[nodiscard]] std::vector<routing::node_id> begin_wait(std::span<const std::shared_ptr<connection>> shared);
-    /// Adds the exclusive connections on which a WAIT for the node has to be sent, too. They are free. False: there is
-    /// a write that ran apart, and that it cannot count for.
+    /// Adds the exclusive connections on which a WAIT for the node has to be sent, too. False: there is a write
+    /// that ran apart, and that it cannot count for.
     [[nodiscard]] bool connections_apart(routing::node_id node, std::vector<std::shared_ptr<connection>>& into);
     [[nodiscard]] ticket now() const noexcept;
     /// Why the count of the node cannot be trusted; nullopt: it can.

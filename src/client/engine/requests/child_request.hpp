@@ -1,5 +1,5 @@
-// A request that the engine sends for a call of the user: a part of a split command, a step of a scan, the script or
-// the write that stands for a command, or the WAIT after it. Its parent gets the result. Requires the engine's lock.
+// A request that the engine sends for a call of the user: a part of a split command, a step of a scan, or the script
+// that stands for a command. Its parent gets the result. Requires the engine's lock.
 #pragma once
 
 #include <cstddef>
@@ -62,15 +62,6 @@ class child_request final : public request {
         if (whole.session() != nullptr) run_on(*whole.session());
         room.waits = true;
         if (facts.how == handling::transaction) set_inner_commands(whole.inner_commands());
-    }
-    /// It completes the command with this number, which has run. So it has neither its caller nor its options, and
-    /// does not fail for lack of room.
-    void follow_up(std::uint64_t number, io::time_point deadline, call_leases& leases) noexcept {
-        prepare(owner());
-        become_part(number);
-        set_deadline(deadline);
-        room.waits = true;
-        run_on(leases);
     }
 
     [[nodiscard]] std::size_t index() const noexcept { return index_; }

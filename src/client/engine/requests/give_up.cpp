@@ -24,17 +24,17 @@ io::time_point doubtful_from(const engine& e, const request& r) noexcept {
 // take an element from a list (BLPOP) that is then lost. On a shared connection, the reply is discarded.
 void forsake(engine& e, connection& on, const request& r, giving_up why) {
     // The other requests of its call go on there, and the connection is closed when the lease ends.
-    if (r.leases() != nullptr && r.has_caller() && !r.terms().stands_alone && on.exclusive()) {
+    if (r.leases() != nullptr && r.has_caller() && !r.terms().stands_alone && on.has_one_user()) {
         if (why == giving_up::expired) e.updater().want(io::clock::now());
         return;
     }
     if (why == giving_up::cancelled) {
         // The caller wanted this, so it says nothing about the node.
-        if (on.exclusive()) on.fail(base::brief_error(errc::client_closed, "its command was cancelled"));
+        if (on.has_one_user()) on.fail(base::brief_error(errc::client_closed, "its command was cancelled"));
         return;
     }
     const auto doubtful = doubtful_from(e, r);
-    if (on.exclusive()) {
+    if (on.has_one_user()) {
         on.fail(base::brief_error(errc::timed_out, "a command had no reply within its deadline"));
     } else if (r.room.counted) {
         on.timed_out(doubtful);
@@ -77,6 +77,8 @@ void end_early(engine& e, request& r, giving_up why, bool& may_have_run) {
         r.route.substitute->give_up(why);
         return;
     }
+    if (r.where() == request::place::confirming) return e.commits().give_up(r, why);
+    if (r.where() == request::place::awaiting_turn) r.waited.reason = wait_reason::earlier;
     const bool cancelled = why == giving_up::cancelled;
     const auto no_room = [cancelled](const std::string& crowd) {
         const auto* const what = cancelled ? "cancelled while it waited for room: " : "no room within the deadline: ";
@@ -128,6 +130,7 @@ void end_early(engine& e, request& r, giving_up why, bool& may_have_run) {
     may_have_run = detach(e, r);
     r.move_to(request::place::nowhere);
     if (may_have_run && !cancelled) e.order().timed_out(r);
+    if (may_have_run && r.is_confirmed()) e.commits().in_doubt(r, r.wire.on);
     const bool stays_open = may_have_run && e.apart().given_up(r, why);
     if (written && !stays_open) forsake(e, *r.wire.on, r, why);
     if (queued && !cancelled && r.room.counted) {
@@ -192,6 +195,10 @@ bool detach(engine& e, request& r) noexcept {
         case request::place::awaiting_topology:
             e.order().remove(r);
             return false;
+        case request::place::awaiting_turn:
+        case request::place::confirming:
+            e.commits().forget(r);
+            return false;
         case request::place::joined:
             e.cached().joined().leave(r);
             return false;
@@ -243,8 +250,11 @@ bool is_unnoticed(const request& r) noexcept {
             return reads || r.route.substitute->unnoticed();
         case request::place::queued:
         case request::place::awaiting_connection:
+        case request::place::awaiting_turn:
         case request::place::waiting:
-            return reads || !r.route.attempt.may_have_run();
+            return reads || (!r.route.attempt.may_have_run() && !r.waited.has_run);
+        case request::place::confirming:
+            return false;
     }
     return false;
 }

@@ -1,5 +1,6 @@
-// What the features of a client mean for its plain requests: a cache, reads from replicas, a policy for repeats, and an
-// observer that wants starts. request_preparer does the same for tracked requests. Requires the engine's lock.
+// What the features of a client mean for its plain requests: a cache, reads from replicas, a policy for repeats,
+// confirmed writes, and an observer that wants starts. request_preparer does the same for tracked requests. Requires
+// the engine's lock.
 //
 // The owner of a plain request may be a part of a pipeline, which has no command yet. Sinks may be open, so nothing
 // here uses a connection or ends a request.
@@ -22,6 +23,9 @@ class plain_features {
 
     /// Whether the client has one. Otherwise only answered() may be called.
     [[nodiscard]] bool any() const noexcept { return any_; }
+    /// Whether the client has config::confirmed_by, or has had a confirmed write.
+    [[nodiscard]] bool has_confirmed_writes() const noexcept { return confirms_; }
+    void note_confirmed_write() noexcept { confirms_ = any_ = true; }
     /// False: an observer, other lanes or other clients must learn of a command within its call.
     [[nodiscard]] bool allows_staging() const noexcept { return !traces_ && !tracks_writes_; }
 
@@ -32,6 +36,7 @@ class plain_features {
         owner.route.read = routing::read_reason::none;
         if (context_.closed() || facts.how != handling::ordinary || (traces_ && routing::runs_program(facts)))
             return none;
+        if (confirms_ && concerns_commits(facts)) return none;
         if (!facts.info->has(command_flags::readonly)) {
             if (tracks_writes_ || (runs_once_ && !facts.repeatable) || cached_.has_reads_before(facts)) return none;
         } else if (reads_replicas_) {
@@ -56,6 +61,7 @@ class plain_features {
     }
 
   private:
+    [[nodiscard]] bool concerns_commits(const command_facts& facts) const noexcept;
     void tell_start(request& owner, const command_facts& facts, const connection& on) noexcept;
 
     engine& engine_;
@@ -71,7 +77,8 @@ class plain_features {
     // Reads on other connections depend on the end of a write. Those for a cache of the client's own follow it on its
     // connection.
     const bool tracks_writes_;
-    const bool any_;
+    bool confirms_;
+    bool any_;
 };
 
 }  // namespace valkeyxx::clients

@@ -74,6 +74,7 @@ class plain_writer final : private timed {
                     break;
                 }
             }
+            sinks[place].sink.note(next.facts());
             if constexpr (HasFeatures) features_.written(*next.owner(), next.facts(), next.bytes(), *sinks[place].on);
             next.advance(number, *sinks[place].on);
         }

@@ -1,6 +1,7 @@
 #include "client/engine/requests/request_dispatcher.hpp"
 
 #include <cassert>
+#include <chrono>
 #include <memory>
 #include <new>
 
@@ -41,8 +42,9 @@ void request_dispatcher::dispatch(request& r, slot_order::origin from) {
     }
     connection& c = engine_.nodes().connection_to(node);
     const bool has_waited_here = from == slot_order::origin::got_room && &c == r.wire.on;
-    if (has_waited_here || (c.has_room(r) && !engine_.limits().is_nearly_full()) || engine_.limits().shard_admits(r, c))
-        [[likely]]
+    const bool has_room = c.has_room(r) && !engine_.limits().is_nearly_full() &&
+                          (!r.is_confirmed() || !engine_.limits().may_fill_a_shard());
+    if (has_waited_here || has_room || engine_.limits().shard_admits(r, c)) [[likely]]
         send(r, {.act = routing::action::send, .node = node});
 }
 
@@ -88,12 +90,15 @@ void request_dispatcher::route(request& r) {
         engine_.preparer().described(r);
         engine_.reads().begin_read(r);
         r.route.attempt.reset(engine_.preparer().subject_of(r));
-        split_or_route(r);
+        if (!engine_.limits().waits_behind_others(r)) split_or_route(r);
     } else if (!r.route.substitute) {
         if (r.route.attempt.reads()) return engine_.reads().route(r);
         perform(r, r.route.attempt.start(router, policy_));
     } else if (!router.ready() && r.route.substitute->needs_topology()) {
         perform(r, {.act = routing::action::wait, .refresh = true, .delay = policy_.max_delay});
+    } else if (routing::asks_for_replicas(r.facts()) && engine_.commits().has_queued_before(r)) {
+        // It has to follow those writes on their connections.
+        engine_.order().wait_until(r, io::clock::now() + std::chrono::milliseconds{1}, true);
     } else if (!engine_.topology().keeps(r)) {
         r.move_to(request::place::scattered);
         r.route.substitute->start();
@@ -130,6 +135,8 @@ void request_dispatcher::send(request& r, const routing::step& s) {
         return;
     if (s.reading && r.route.attempt.has_promise()) [[unlikely]]
         return send_promised(r, s);
+    if (engine_.features().has_confirmed_writes() && send_for_commit(r, s)) [[unlikely]]
+        return;
     if (engine_.apart().send(r, s)) return;
     const bool leased = r.leases() != nullptr && !s.reading;
     if (r.terms().stands_alone || (leased && !s.asking)) [[unlikely]] {
@@ -141,6 +148,20 @@ void request_dispatcher::send(request& r, const routing::step& s) {
     } else {
         engine_.nodes().connection_to(s.node, s.reading).submit(r, s.asking);
     }
+}
+
+// False: it is no confirmed write, and need not follow one. Or it has a connection of its own.
+bool request_dispatcher::send_for_commit(request& r, const routing::step& s) {
+    const bool has_own_connection = r.terms().stands_alone || s.apart || engine_.apart().runs_apart(r);
+    if (s.reading && r.is_confirmed() && !has_own_connection) {  // the replica that it names may have been promoted
+        engine_.exclusive().send(r, s.node, true, false);
+        return true;
+    }
+    if (has_own_connection || !r.has_caller() || !s.asking) return engine_.commits().send(r, s, has_own_connection);
+    const auto apart = engine_.order().sending_apart(r);  // as in send_ahead()
+    if (!engine_.commits().send(r, s, false)) return false;
+    engine_.order().sent_apart(connection_of(r), apart);
+    return true;
 }
 
 // The script may have come on the shared connection, which the server then does not read. And a busy server refuses the
@@ -189,7 +210,8 @@ void request_dispatcher::send_ahead(request& r, const routing::step& s) {
 // --- for slot_order ---
 
 slot_order::source request_dispatcher::route_and_follow(request& r) {
-    const bool in_flight = outlives(r, [&] { route(r); }) && r.where() == request::place::in_flight;
+    const bool in_flight =
+        outlives(r, [&] { route(r); }) && (r.where() == request::place::in_flight || r.is_in_group());
     return in_flight ? connection_of(r) : nullptr;
 }
 
@@ -211,6 +233,8 @@ late_write request_dispatcher::first_attempt_of(const request& r, routing::node_
 }
 
 slot_order::source request_dispatcher::connection_of(const request& r) const noexcept {
+    if (r.is_in_group()) return engine_.commits().source_of(r.order.waits_for);
+    if (r.wire.on->is_for_commits()) return engine_.commits().source_of(r.wire.on->node());
     return r.wire.on->shared_from_this();
 }
 

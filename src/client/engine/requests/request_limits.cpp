@@ -64,7 +64,8 @@ void request_limits::count_substitute_of(request& whole) noexcept {
 bool request_limits::shard_admits(request& r, connection& c) {
     if (c.limit().waiting().empty() && shard_takes(c, r)) return true;
     // A shard that answers will soon have room again.
-    const bool waits = engine_.settings().when_full == full_policy::wait || (r.room.waits && !c.suspected());
+    const bool waits =
+        engine_.settings().when_full == full_policy::wait || (r.room.waits && !c.suspected() && !is_stalled(r, c));
     if (waits && !engine_.closed()) {
         wait_for_room(r, c);
     } else {
@@ -107,12 +108,32 @@ bool request_limits::waits_behind_others(request& r) {
 auto request_limits::held_by(routing::node_id node) const noexcept -> amount {
     const connection* const c = engine_.nodes().shared_connection(node);
     const retry_queue& waiting = engine_.order().retries();
-    return {.commands = (c != nullptr ? c->backlog() : 0) + waiting.count_for(node),
-            .bytes = (c != nullptr ? c->limit().bytes() : 0) + waiting.bytes_for(node)};
+    amount all{.commands = (c != nullptr ? c->backlog() : 0) + waiting.count_for(node),
+               .bytes = (c != nullptr ? c->limit().bytes() : 0) + waiting.bytes_for(node)};
+    if (const commit_group* const group = engine_.commits().group_of(node)) {
+        all.commands += group->commands();
+        all.bytes += group->bytes();
+    }
+    return all;
+}
+
+bool request_limits::may_fill_a_shard() const noexcept {
+    const config& limits = engine_.settings();
+    return admission_.commands() > limits.max_in_flight_per_shard / 2 ||
+           admission_.bytes() > limits.max_bytes_in_flight_per_shard / 2;
+}
+
+bool request_limits::is_stalled(const request& r, const connection& c) const noexcept {
+    const commit_group* const group = r.is_confirmed() ? engine_.commits().group_of(c.node()) : nullptr;
+    return group != nullptr && group->is_stalled();
 }
 
 bool request_limits::shard_takes(const connection& c, const request& r) const noexcept {
-    const amount own = held_by(c.node());
+    amount own = held_by(c.node());
+    if (own.commands != 0 && is_stalled(r, c)) {  // the rest is for reads
+        own.commands += routing::shard_reserve::of(engine_.settings().max_in_flight_per_shard);
+        own.bytes += routing::shard_reserve::of(engine_.settings().max_bytes_in_flight_per_shard);
+    }
     return c.limit().takes(own.commands, r.bytes().size(), own.bytes - c.limit().bytes()) &&
            (own.commands == 0 || leaves_room_for_others(c, r));
 }
@@ -144,7 +165,9 @@ bool request_limits::shard_queue_moves(connection& c) const noexcept {
     const bool elsewhere = r.route.attempt.has_slot() && !r.route.attempt.reads() &&
                            engine_.router().primary(r.route.attempt.slot()) != c.node();
     // The requests before it are redirected to the new node, too, and must not be overtaken.
-    return elsewhere ? c.backlog() == 0 : shard_takes(c, r);
+    if (!elsewhere) return shard_takes(c, r);
+    const commit_group* const group = engine_.commits().group_of(c.node());
+    return c.backlog() == 0 && (group == nullptr || !group->has_unanswered());
 }
 
 bool request_limits::any_shard_queue_moves() const noexcept {

@@ -26,6 +26,8 @@ class request_limits {
     }
     /// Whether the requests in progress use room that may be kept for some shards.
     [[nodiscard]] bool is_nearly_full() const noexcept { return admission_.needs_reserve(0, 0); }
+    /// Whether the client has so much in progress that one shard may be near its limits.
+    [[nodiscard]] bool may_fill_a_shard() const noexcept;
     /// For a request for which the client may have no room. False: it has failed, or waits.
     [[nodiscard]] bool admits(request& r);
     /// From now on the request counts towards the limits of the client.
@@ -66,6 +68,8 @@ class request_limits {
     void inherit() noexcept;
 
   private:
+    // Whether it is a confirmed write, and others wait for the replicas of that node in vain.
+    [[nodiscard]] bool is_stalled(const request& r, const connection& c) const noexcept;
     void wait_for_room(request& r, connection& c);
     struct amount {
         std::size_t commands;

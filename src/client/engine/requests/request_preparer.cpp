@@ -13,7 +13,6 @@
 #include "client/engine/exactly_once/once_choice.hpp"
 #include "client/engine/exclusive/call_leases.hpp"
 #include "client/engine/fanout/scatter.hpp"
-#include "client/engine/replication/confirmed_call.hpp"
 #include "client/engine/topology/refresh_call.hpp"
 #include "command_core/blocking.hpp"
 #include "command_core/without_keys.hpp"
@@ -21,6 +20,7 @@
 #include "features/exactly_once/outcome_request.hpp"
 #include "routing/fanout/fanout.hpp"
 #include "routing/option_rules.hpp"
+#include "routing/replication/confirmation_rules.hpp"
 #include "routing/replication/replication.hpp"
 #include "routing/request_text.hpp"
 
@@ -48,7 +48,7 @@ io::time_point far_future(io::time_point from) {
 
 bool request_preparer::adopt(request& r, const detail::call_options& own) noexcept try {
     if (own.once()) r.route.demands.add(demand::exactly_once);
-    if (!own.for_this_call()) return true;
+    if (!own.for_this_call() && !own.unconfirmed()) return true;
     if (const auto why = routing::objection_to(own, r.facts(), engine_.settings())) {
         engine_.refuse(r, *why);
         return false;
@@ -128,15 +128,7 @@ void request_preparer::submit_to(request& r, const target& to, bool each) noexce
         default:
             break;
     }
-    if (!asks_for_confirmation(r)) {
-        r.route.substitute = std::make_unique<scatter>(engine_, r, to, each);
-    } else if (!each) {
-        r.route.substitute = std::make_unique<confirmed_call>(engine_, r, &to);
-    } else {
-        engine_.refuse(r,
-                       error{errc::invalid_argument, "confirmed_by() needs one result for all nodes: use execute()"});
-        return;
-    }
+    r.route.substitute = std::make_unique<scatter>(engine_, r, to, each);
     r.facts().route = key_route::any;  // the parts have routes of their own
     engine_.submit(r);
 } catch (const std::bad_alloc&) {
@@ -166,6 +158,8 @@ bool request_preparer::prepare(request& r) {
 bool request_preparer::prepare_special(request& r) {
     if (r.facts().how == handling::once_script) {  // sent in place of another request, which was prepared
         engine_.once().note_script();
+        if (r.is_confirmed()) engine_.features().note_confirmed_write();
+        if (r.wants(demand::for_group)) engine_.commits().begin_write(r);
         choose_lease(r);
         watch_write(r);
         r.route.attempt.reset(subject_of(r));
@@ -213,6 +207,9 @@ bool request_preparer::prepare_special(request& r) {
         features::asks_for_outcome(r.bytes())) {
         return engine_.refuse_argument(r, "with config::once_prefix, find_outcome() cannot be part of a transaction");
     }
+    if ((r.is_confirmed() || engine_.settings().confirmed_by != 0) && !choose_replicas(r)) return false;
+    if (engine_.features().has_confirmed_writes() && !r.facts().info->has(command_flags::readonly))
+        engine_.commits().begin_write(r);
     engine_.reads().begin_write(r);
     if (engine_.runs_once() || r.facts().how == handling::once || r.facts().how == handling::named_once ||
         r.wants(demand::exactly_once)) {
@@ -243,7 +240,7 @@ bool request_preparer::is_bound_to_replica(const request& r) const noexcept {
 
 // The time to block counts from the call. A part has the deadline of the whole command, which includes that time.
 void request_preparer::prepare_blocking(request& r, std::span<const std::string_view> words) {
-    // It would hold up its pipeline, so it gets a confirmed_call.
+    // On the connection of its pipeline, it would hold up the other commands.
     if (!r.is_part() && !r.route.substitute) r.route.leases = nullptr;
     const detail::call_options own = r.own();
     const auto now = io::clock::now();
@@ -260,9 +257,24 @@ void request_preparer::prepare_blocking(request& r, std::span<const std::string_
     r.set_deadline(time == std::chrono::milliseconds::max() ? far_future(r.deadline()) : r.deadline() + time);
 }
 
-// The commands of a pipeline have its leases already.
-bool request_preparer::asks_for_confirmation(const request& r) noexcept {
-    return r.own().replicas() != 0 && !r.is_part() && r.leases() == nullptr && routing::is_replicated(r.facts());
+// After the user's MULTI, commands are only queued. Their EXEC is confirmed.
+bool request_preparer::choose_replicas(request& r) {
+    const bool has_asked = r.is_confirmed();
+    // A group has the facts of only one of its commands, and the number for all.
+    int replicas = r.wants(demand::for_group)
+                       ? r.own().replicas()
+                       : routing::replicas_for(r.facts(), r.own(), engine_.settings().confirmed_by);
+    if (session_binding* const session = r.session(); session != nullptr && session->in_multi() && replicas != 0) {
+        const bool is_exec = r.facts().info->id == command_id::exec;
+        if (has_asked && !is_exec) {
+            return engine_.refuse_argument(r, "after MULTI it is only queued: use confirmed_by() on the EXEC");
+        }
+        if (!is_exec) session->note_queued_write();
+        if (!has_asked && !(is_exec && session->has_queued_write())) replicas = 0;
+    }
+    if (replicas != 0 || has_asked) r.need_replicas(replicas);
+    if (replicas != 0) engine_.features().note_confirmed_write();
+    return true;
 }
 
 bool request_preparer::choose_substitute(request& r) {
@@ -274,20 +286,20 @@ bool request_preparer::choose_substitute(request& r) {
         r.route.substitute = std::make_unique<scatter>(engine_, r, routing::spread::primaries);
     } else if (r.facts().how == handling::names_slot && !r.wants(demand::own_target) && !engine_.one_shard()) {
         r.route.substitute = std::make_unique<scatter>(engine_, r, on_slot(r.facts().slot), false);
-    } else if (asks_for_confirmation(r)) {
-        r.route.substitute = std::make_unique<confirmed_call>(engine_, r, nullptr);
     }
     if (r.route.substitute) r.facts().route = key_route::any;  // the substitute has a route of its own
     return true;
 }
 
 void request_preparer::described(request& r) noexcept {
+    if (r.is_confirmed() && !routing::may_be_replicated(r.facts())) r.need_replicas(0);
     choose_lease(r);
     watch_write(r);
 }
 
 void request_preparer::watch_write(request& r) noexcept {
-    const bool is_followed = engine_.tracks_all_for().has_other_than(tracking::named_replica);
+    const bool is_followed = engine_.tracks_all_for().has_other_than(tracking::named_replica) ||
+                             (engine_.features().has_confirmed_writes() && !r.is_confirmed());
     if ((!is_followed && r.has_free_choice()) || r.route.substitute || !routing::is_replicated(r.facts())) return;
     r.at_end.add(on_end::tell_write);
     const routing::lease_reason of_connection = r.leases() != nullptr ? r.leases()->reason() : r.lease_reason();

@@ -40,8 +40,8 @@ class request_preparer {
     void watch_write(request& r) noexcept;
     // False: the request has failed.
     [[nodiscard]] bool choose_substitute(request& r);
-    // Whether the request needs a confirmed_call.
-    [[nodiscard]] static bool asks_for_confirmation(const request& r) noexcept;
+    // Sets how many replicas must confirm it. False: the request has failed.
+    [[nodiscard]] bool choose_replicas(request& r);
     [[nodiscard]] bool is_bound_to_replica(const request& r) const noexcept;
     // Answers a command for any number of keys that has none.
     void answer_without_keys(request& r);

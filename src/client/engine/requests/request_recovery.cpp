@@ -150,7 +150,7 @@ bool request_recovery::must_start_over(request& r, std::string_view text) {
     if (const auto now = features::read_clock_error(text)) {
         engine_.once().learn_clock(r.route.attempt.at(), *now - io::unix_time());
     } else if (!has_changed && (!features::is_order_error(text) || r.order.caller == nullptr)) {
-        return false;  // without a caller, it is part of a replica_confirmation, which decides itself
+        return false;
     }
     if (r.order.caller != nullptr) engine_.order().refused(r);
     const routing::node_id from = r.route.attempt.at();
@@ -300,10 +300,25 @@ void request_recovery::lost(request& r, const routing::loss& how, const connecti
     if (engine_.order().gate(r, slot_order::origin::lost)) engine_.dispatcher().perform(r, s);
 }
 
+void request_recovery::repeat(request& r, const error& why) {
+    late_number none{};
+    const connection_end end{.why = why, .node = routing::no_node, .client_id = 0, .since = {}, .by_server = true};
+    lost(r, {.sent = true, .bytes = r.bytes().size()}, end, none);
+}
+
 // Nothing has failed for the request: it only wanted to be faster than on the shared connection.
 void request_recovery::leave_detour(request& r) {
     r.detour = routing::detour::declined;
     if (r.leases() != nullptr) r.leases()->decline(r.route.attempt.at());
+    start_again(r);
+}
+
+void request_recovery::put_off(request& r) {
+    engine_.dispatcher().perform(
+        r, {.act = routing::action::wait, .own_reason = true, .delay = engine_.settings().max_retry_delay});
+}
+
+void request_recovery::start_again(request& r) {
     r.route.attempt.not_sent();
     engine_.dispatcher().perform(r, r.route.attempt.start(engine_.router(), engine_.policy()));
 }

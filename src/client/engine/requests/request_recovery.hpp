@@ -31,6 +31,13 @@ class request_recovery final : public request_events {
 
     [[nodiscard]] late_writes& lost_writes() noexcept { return late_writes_; }
 
+    /// Sends a write again that has run, since its confirmation has failed.
+    void repeat(request& r, const error& why);
+    /// The same after a pause, if the server cannot confirm it at the moment.
+    void put_off(request& r);
+    /// Routes a request again that was stopped just before its connection.
+    void start_again(request& r);
+
   private:
     // The number in late_writes_ for all requests of one lost connection. Requested when the first of them needs it.
     struct late_number {

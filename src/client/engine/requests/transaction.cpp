@@ -19,7 +19,9 @@ bool transaction_access::prepare(const transaction& t, clients::request& r, clie
     if (t.bytes_.empty()) known.how = handling::moved_from;  // so the engine refuses it
     r.set_command(t.bytes_, known);
     r.set_inner_commands(t.sent_);
-    return e.preparer().adopt(r, t.options_);
+    call_options options = t.options_;
+    if (!t.has_writes_ && options.replicas() == 0 && e.settings().confirmed_by != 0) options.set_replicas(0);
+    return e.preparer().adopt(r, options);
 }
 
 result<pipeline_result> read_transaction(const transaction& t, reply_view reply) noexcept try {

@@ -102,6 +102,8 @@ void known_topology::note_departures() {
     for (const auto& d : engine_.router().take_departures()) {
         connection* const c = engine_.nodes().shared_connection(d.from);
         engine_.writes().slots_left(d.from, c);
+        if (const commit_group* const group = engine_.commits().group_of(d.from); group && group->has_unanswered())
+            engine_.order().slots_left(engine_.commits().source_of(d.from), d.slots, engine_.counters().commands);
         if (c == nullptr || (c->backlog() == 0 && c->limit().waiting().empty())) continue;
         engine_.order().slots_left(c->shared_from_this(), d.slots, engine_.counters().commands);
     }
@@ -115,8 +117,9 @@ void known_topology::changed() {
     why_no_map_.reset();
     if (engine_.report().active() && updater_->reports_topology()) engine_.report().topology_changed(current());
     engine_.nodes().close_unneeded();
-    engine_.order().release_all();
     engine_.exclusive().close_unneeded();
+    engine_.commits().topology_changed();
+    engine_.order().release_all();
     updater_->map_changed(io::clock::now());
     if (engine_.subscriptions() != nullptr) engine_.subscriptions()->map_changed();
 }

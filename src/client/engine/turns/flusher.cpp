@@ -11,7 +11,7 @@ namespace {
 
 [[gnu::always_inline]] inline bool requests_wait_in(engine& e) noexcept {
     return e.limits().has_waiting() || e.order().has_barriers() || e.gate().has_waiting() ||
-           e.cached().joined().has_ended();
+           e.cached().joined().has_ended() || e.commits().is_active();
 }
 
 }  // namespace
@@ -22,7 +22,8 @@ bool flusher::has_waiting() const noexcept {
 
 [[gnu::noinline]] bool flusher::can_resume() const noexcept {
     return engine_.limits().can_admit() || engine_.order().can_pass_barriers() || engine_.gate().can_resume() ||
-           (engine_.cached().joined().has_ended() && engine_.cached().joined().can_resume());
+           (engine_.cached().joined().has_ended() && engine_.cached().joined().can_resume()) ||
+           (engine_.commits().is_active() && engine_.commits().can_step());
 }
 
 void flusher::flush() noexcept {
@@ -44,11 +45,21 @@ void flusher::flush() noexcept {
     } while (requests_wait_in(engine_) && can_resume());
 }
 
+void flusher::send_ahead() noexcept {
+    engine_.commits().send_ahead();
+    while (!dirty_.empty()) {
+        connection& next = dirty_.front();
+        dirty_.pop_front();
+        next.flush_marked();
+    }
+}
+
 [[gnu::noinline]] void flusher::resume() noexcept {
     engine_.order().pass_barriers();
     engine_.gate().resume();
     engine_.cached().joined().resume();
     engine_.limits().admit_waiting();
+    if (engine_.commits().is_active()) engine_.commits().step();
 }
 
 // The event loop may already know of replies on other connections, and their callbacks will start commands for the same

@@ -107,7 +107,11 @@ void turn_runner::end_call(std::unique_lock<std::mutex>& lock) noexcept {
     // The turn whose completion this is takes care of the write and of further completions.
     const bool in_turn =
         engine_.driven() == drive::by_loop && !completing_.empty() && completing_.back().thread == io::this_thread_id();
-    if (in_turn) return;
+    if (in_turn) {
+        if (engine_.commits().has_enough()) [[unlikely]]
+            output_.send_ahead();
+        return;
+    }
     flush_soon();
     // Without an event loop, nothing else runs the completions. If this thread is already running one, the outer call
     // runs the new ones, too.

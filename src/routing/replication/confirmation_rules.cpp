@@ -1,0 +1,113 @@
+#include "routing/replication/confirmation_rules.hpp"
+
+#include <new>
+#include <string>
+
+#include "command_core/module_table.hpp"
+#include "routing/replication/replication.hpp"
+
+namespace valkeyxx::routing {
+
+bool is_pop_without_destination(const command_facts& command) noexcept {
+    switch (command.info->id) {
+        case command_id::lpop:
+        case command_id::rpop:
+        case command_id::lmpop:
+        case command_id::blpop:
+        case command_id::brpop:
+        case command_id::blmpop:
+        case command_id::spop:
+        case command_id::zpopmin:
+        case command_id::zpopmax:
+        case command_id::zmpop:
+        case command_id::bzpopmin:
+        case command_id::bzpopmax:
+        case command_id::bzmpop:
+            return true;
+        default:
+            return command.info->id == module_id("JSON.ARRPOP");
+    }
+}
+
+bool is_confirmed_by_default(const command_facts& command) noexcept {
+    return may_be_replicated(command) && !is_pop_without_destination(command);
+}
+
+int replicas_for(const command_facts& command, detail::call_options own, int of_client) noexcept {
+    if (own.replicas() != 0) return may_be_replicated(command) ? own.replicas() : 0;
+    return of_client != 0 && !own.unconfirmed() && is_confirmed_by_default(command) ? of_client : 0;
+}
+
+bool is_covered_by_wait(const command_facts& command, reply_view reply) noexcept {
+    if (command.how == handling::blocks) return false;
+    if (is_replicated_each_time(command)) return true;
+    switch (command.info->id) {
+        case command_id::incr:
+        case command_id::incrby:
+        case command_id::incrbyfloat:
+        case command_id::decr:
+        case command_id::decrby:
+        case command_id::append:
+        case command_id::getset:
+        case command_id::hincrby:
+        case command_id::hincrbyfloat:
+        case command_id::hmset:
+        case command_id::hset:
+        case command_id::lpush:
+        case command_id::rpush:
+            return true;
+        case command_id::lmove:
+        case command_id::rpoplpush:
+        case command_id::xadd:
+            return !reply.is_null();
+        case command_id::del:
+        case command_id::unlink:
+        case command_id::setnx:
+        case command_id::hsetnx:
+        case command_id::hdel:
+        case command_id::sadd:
+        case command_id::srem:
+        case command_id::zadd:
+        case command_id::zrem:
+        case command_id::xack:
+            return reply.kind() == value_kind::integer && reply.as_integer().value_or(0) > 0;
+        case command_id::set:  // with a condition; with GET, the reply is a bulk string
+            return reply.kind() == value_kind::simple_string;
+        default:
+            return false;
+    }
+}
+
+order_key keys_behind(const command_facts& command, bool one_shard) noexcept {
+    return command.route == key_route::slot ? order_key_of(command, one_shard) : every_slot;
+}
+
+error needs_info(const error& refusal) noexcept try {
+    return error{{.code = refusal.which(),
+                  .text = "WAIT may not count for this write, and the server refuses INFO (" + refusal.text() +
+                          "): give the user the right +info",
+                  .server_code = std::string{refusal.server_code()}}};
+} catch (const std::bad_alloc&) {
+    return refusal;
+}
+
+error too_few_replicas(int answered, int wanted) {
+    return error{{.code = errc::timed_out,
+                  .text = std::to_string(answered) + " of " + std::to_string(wanted) +
+                          " replicas have confirmed the write within the deadline",
+                  .executed = executed::yes,
+                  .unconfirmed = true}};
+}
+
+error unconfirmed(const error& why) noexcept try {
+    if (why.executed() == executed::yes && why.may_have_run()) return why;
+    return error{{.code = why.which(),
+                  .text = "the write was not confirmed: " + why.text(),
+                  .executed = executed::yes,
+                  .server_code = std::string{why.server_code()},
+                  .unconfirmed = true}};
+} catch (const std::bad_alloc&) {
+    return error{{.code = why.which(), .executed = executed::yes, .unconfirmed = true}};
+}
+
+}  // namespace valkeyxx::routing

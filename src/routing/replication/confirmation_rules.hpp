@@ -1,0 +1,36 @@
+// Which writes wait for replicas, and whether WAIT says anything about them. See decision 030.
+#pragma once
+
+#include "routing/retry/order_key.hpp"
+
+#include <valkeyxx/command.hpp>
+#include <valkeyxx/error.hpp>
+#include <valkeyxx/value.hpp>
+
+namespace valkeyxx::routing {
+
+/// Whether the command removes an element and only returns it. If it failed after its run, the element would be gone.
+[[nodiscard]] bool is_pop_without_destination(const command_facts& command) noexcept;
+/// Whether config::confirmed_by applies to the command, unless its options say something else.
+[[nodiscard]] bool is_confirmed_by_default(const command_facts& command) noexcept;
+
+/// How many replicas must have the command before it succeeds.
+/// @param of_client  config::confirmed_by
+[[nodiscard]] int replicas_for(const command_facts& command, detail::call_options own, int of_client) noexcept;
+
+/// Whether a run with this reply has certainly been passed on to the replicas. Since Redis 7.2, WAIT only waits for
+/// such runs of its own connection, and never for a command that had to block.
+[[nodiscard]] bool is_covered_by_wait(const command_facts& command, reply_view reply) noexcept;
+
+/// The keys that the command may change, or depend on. One without keys, such as PUBLISH, may be about any write.
+/// @param one_shard  the server has no cluster mode
+[[nodiscard]] order_key keys_behind(const command_facts& command, bool one_shard) noexcept;
+
+/// The error of a write that cannot be confirmed without INFO. @param refusal  of INFO
+[[nodiscard]] error needs_info(const error& refusal) noexcept;
+/// The error of a write that has run, and that too few replicas have confirmed in time.
+[[nodiscard]] error too_few_replicas(int answered, int wanted);
+/// The error of a write that has run, and whose confirmation has failed for this reason.
+[[nodiscard]] error unconfirmed(const error& why) noexcept;
+
+}  // namespace valkeyxx::routing
