@@ -14,6 +14,7 @@ from pathlib import Path
 SYNC_OPS = (1000, 3000)
 BATCH_OPS = (20000, 60000)
 SLOW_OPS = {"cmget100": (2000, 6000), "service": (2000, 6000), "tls_reconnect": (4, 12), "tls_new_client": (1, 3)}
+INCR_OPS = (5120, 15360)
 
 
 class Costs:
@@ -38,10 +39,14 @@ class Costs:
             self.measures[name] = measure
 
     def of(self, case, only=()):
-        """Costs per operation by name; all, unless `only` names some. With several threads they depend on chance."""
-        if case.scenario.shape == "threads":
+        """Costs per operation by name; all, unless `only` names some. With several threads they depend on chance.
+
+        Behind the proxy that delays, counting would take minutes.
+        """
+        if case.scenario.shape == "threads" or case.scenario.servers == "distant":
             return {}
-        short, long = SLOW_OPS.get(case.scenario.name, SYNC_OPS if case.scenario.width == 1 else BATCH_OPS)
+        batches = INCR_OPS if case.scenario.name.startswith("incr") else BATCH_OPS
+        short, long = SLOW_OPS.get(case.scenario.name, SYNC_OPS if case.scenario.width == 1 else batches)
         found = {}
         for name, measure in self.measures.items():
             if only and name not in only:

@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "c_client.hpp"
+#include "increments.hpp"
 #include "service.hpp"
 #include "threads.hpp"
 
@@ -87,6 +88,64 @@ const registration pipelines{
     "hiredis", {"pipe100", "pipe1000", "pipe1000_1k", "cpipe1000", "cmget100"}, run_c_pipeline<hiredis_api>};
 const registration async_scenarios{
     "hiredis", {"async64", "async1024", "casync64", "casync1024"}, run_c_async<hiredis_api>};
+
+/// Confirmed writes by hand: each node gets its part of a batch and one WAIT, and then all replies are read.
+void run_batches_with_wait(job& j, const increments& load, std::size_t size) {
+    const auto contexts = hiredis_api::connect(j);
+    std::vector<std::vector<std::uint32_t>> keys(contexts.size());
+    const auto append = [&](std::size_t at, auto... words) {
+        std::array bytes{std::string_view{words}.data()...};
+        const std::array sizes{std::string_view{words}.size()...};
+        if (redisAppendCommandArgv(contexts[at].get(), sizeof...(words), bytes.data(), sizes.data()) != REDIS_OK)
+            die("a command could not be queued");
+    };
+    const auto next = [&](std::size_t at) {
+        c_reply<hiredis_api> r{hiredis_api::next(contexts[at].get())};
+        if (!r) die(contexts[at]->errstr);
+        return r;
+    };
+    const auto batch = [&] {
+        for (std::size_t i = 0; i < size; ++i) {
+            const std::uint32_t key = j.pick();
+            const std::size_t at = j.what.cluster ? owner_of(slot_of(load.key(key))) : 0;
+            append(at, std::string_view{load.is_read(key) ? "GET" : "INCR"}, load.key(key));
+            keys[at].push_back(key);
+        }
+        for (std::size_t at = 0; at < keys.size(); ++at) {
+            if (keys[at].empty()) continue;
+            append(at, "WAIT", "1", "60000");
+            if (!hiredis_api::flush(contexts[at].get())) die("a batch could not be sent");
+        }
+        for (std::size_t at = 0; at < keys.size(); ++at) {
+            if (keys[at].empty()) continue;
+            for (const std::uint32_t key : keys[at]) {
+                const auto r = next(at);
+                const bool right = load.is_read(key) ? c_gets<hiredis_api>::is_right(j, key, *r) : r->integer > 0;
+                if (!right) j.wrong_reply(key);
+            }
+            if (next(at)->integer < 1) die("no replica has confirmed a batch");
+            keys[at].clear();
+        }
+    };
+
+    batch();
+    j.clock.start();
+    while (j.clock.running()) {
+        batch();
+        j.clock.completed(size);
+    }
+    j.clock.stop();
+}
+
+void run_with_wait(job& j) {
+    const increments load{j};
+    if (j.what.shape == shape::threads)
+        in_threads(j, [&load](job& part) { run_batches_with_wait(part, load, 1); });
+    else
+        run_batches_with_wait(j, load, j.what.width);
+}
+
+const registration confirmed_by_hand{"hiredis+wait", increment_scenarios, run_with_wait};
 
 #ifdef VALKEYXX_BENCH_HIREDIS_TLS
 

@@ -19,7 +19,8 @@ constexpr const char* usage =
     "usage: valkeyxx_bench --client NAME --scenario S --standalone PORT --cluster P1,P2,P3 [--seconds X | --ops N]\n"
     "       valkeyxx_bench --preload --standalone PORT --cluster P1,P2,P3\n"
     "       valkeyxx_bench --list\n"
-    "Some scenarios need --replicated PRIMARY,REPLICA, or --tls PORT,P1,P2,P3 and --authority FILE.";
+    "Some scenarios need --replicated PRIMARY,REPLICA, --shards P1,P2,P3, --distant PORT,\n"
+    "or --tls PORT,P1,P2,P3 and --authority FILE.";
 
 struct arguments {
     std::string client;
@@ -65,6 +66,10 @@ arguments parse_arguments(int argc, char** argv) {
             parse_ports(value(), a.servers.cluster);
         else if (option == "--replicated")
             parse_ports(value(), a.servers.replicated);
+        else if (option == "--shards")
+            parse_ports(value(), a.servers.shards);
+        else if (option == "--distant")
+            a.servers.distant = parse<std::uint16_t>(value());
         else if (option == "--tls")
             parse_ports(value(), a.servers.tls);
         else if (option == "--authority")
@@ -86,8 +91,8 @@ arguments parse_arguments(int argc, char** argv) {
 // For the runner and for people: the scenarios, then who can run them, then with which version of their library.
 void print_list() {
     for (const scenario& s : all_scenarios())
-        std::printf("scenario %s %s %zu %s %s\n", s.name.data(), name_of(s.shape).data(), s.width,
-                    s.cluster ? "cluster" : "standalone", title_of(s).c_str());
+        std::printf("scenario %s %s %zu %s %s\n", s.name.data(), name_of(s.shape).data(), s.width, servers_of(s).data(),
+                    title_of(s).c_str());
     for (const driver_entry& d : all_drivers()) std::printf("driver %s %s\n", d.client.data(), d.scenario.data());
     for (const peer_entry& p : all_peer_versions()) std::printf("version %s %s\n", p.client.data(), p.version.data());
     std::printf("missing %s\n", VALKEYXX_BENCH_MISSING);

@@ -24,7 +24,8 @@ MARGIN = 20
 # Options, observers and other ways to get a result are compared with the plain client, not with raw.
 VARIANTS = {"valkeyxx+metrics", "valkeyxx+log", "valkeyxx+visit", "valkeyxx+take", "valkeyxx+coroutine",
             "valkeyxx+awaitable", "valkeyxx+nodelay", "valkeyxx+interval", "valkeyxx+cache", "valkeyxx+once",
-            "valkeyxx+tracing", "valkeyxx+replicas", "valkeyxx+pipeline", "asio-post"}
+            "valkeyxx+tracing", "valkeyxx+replicas", "valkeyxx+pipeline", "asio-post",
+            "hiredis+wait", "valkeyxx+confirmed", "valkeyxx+once+confirmed"}
 
 Summary = dict[str, Any]  # as summarize() in report.py returns it
 

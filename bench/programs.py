@@ -6,6 +6,8 @@ import subprocess
 from dataclasses import dataclass
 from pathlib import Path
 
+# Each scenario has at most one of these clients, with which the others are compared.
+BASELINES = ("raw", "hiredis+wait")
 RUN_LIMIT = 120  # seconds above the asked-for length; a run under callgrind takes ten on a slow machine
 
 
@@ -14,7 +16,7 @@ class Scenario:
     name: str
     shape: str  # see scenarios.hpp
     width: int  # commands in a batch or in flight
-    cluster: bool
+    servers: str  # see servers_of() in scenarios.cpp
     title: str
 
 
@@ -47,8 +49,7 @@ def read_catalogue(programs):
         text = subprocess.run([program, "--list"], capture_output=True, text=True, check=True).stdout
         for kind, *words in (line.split() for line in text.splitlines()):
             if kind == "scenario":
-                scenarios[words[0]] = Scenario(words[0], words[1], int(words[2]), words[3] == "cluster",
-                                               " ".join(words[4:]))
+                scenarios[words[0]] = Scenario(words[0], words[1], int(words[2]), words[3], " ".join(words[4:]))
             elif kind == "driver":
                 drivers.setdefault((words[1], words[0]), program)
             elif kind == "version":
@@ -56,7 +57,7 @@ def read_catalogue(programs):
             elif kind == "missing":
                 missing.update(words)
     clients = list(dict.fromkeys(client for _, client in drivers))
-    clients.sort(key=lambda c: (c != "raw", c != "valkeyxx", c))
+    clients.sort(key=lambda c: (c not in BASELINES, c != "valkeyxx", c))
     cases = [Case(s, c, drivers[s.name, c]) for s in scenarios.values() for c in clients if (s.name, c) in drivers]
     return Catalogue(cases, versions, sorted(missing))
 
@@ -80,6 +81,7 @@ class Runner:
     def run(self, case, *, seconds=None, ops=None, wrapper=(), environment=None):
         """Result of one run of that length; `wrapper` is a command line to run the program under."""
         length = ["--ops", str(ops)] if ops else ["--seconds", str(seconds)]
+        self.servers.provide(case.scenario.servers)
         cpu = {"s": self.server_cpu, "x": self.other_cpu}.get(self.placement(case.scenario))
         done = subprocess.run(
             [*wrapper, case.program, "--client", case.client, "--scenario", case.scenario.name, *self._ports(),
@@ -93,6 +95,7 @@ class Runner:
 
     def _ports(self):
         words = ["--standalone", str(self.servers.standalone), "--authority", str(self.servers.authority)]
-        for name in ("cluster", "replicated", "tls"):
-            words += [f"--{name}", ",".join(map(str, getattr(self.servers, name)))]
+        for name in ("cluster", "replicated", "shards", "distant", "tls"):
+            if ports := getattr(self.servers, name):
+                words += [f"--{name}", ",".join(map(str, ports))]
         return words

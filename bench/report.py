@@ -3,8 +3,8 @@
 from statistics import median
 
 COLUMNS = [  # title, key in a summary, format
-    ("ops/s", "ops_per_second", "{:,.0f}"), ("ops/raw", "ops_ratio", "{:.2f}"), ("±%", "ops_ratio_spread", "{:.0f}"),
-    ("CPU µs/op", "cpu_us", "{:.3f}"), ("CPU/raw", "cpu_ratio", "{:.2f}"), ("±%", "cpu_ratio_spread", "{:.0f}"),
+    ("ops/s", "ops_per_second", "{:,.0f}"), ("ops/base", "ops_ratio", "{:.2f}"), ("±%", "ops_ratio_spread", "{:.0f}"),
+    ("CPU µs/op", "cpu_us", "{:.3f}"), ("CPU/base", "cpu_ratio", "{:.2f}"), ("±%", "cpu_ratio_spread", "{:.0f}"),
     ("Ir/op", "instructions", "{:,.0f}"), ("allocs/op", "allocations", "{:.3f}"),
     ("syscalls/op", "system_calls", "{:.4f}"), ("switches/op", "switches", "{:.2f}"), ("p50 µs", "p50_us", "{:.1f}"), ("p99 µs", "p99_us", "{:.1f}"),
 ]
@@ -16,15 +16,15 @@ def spread(values):
     return 100 * median(abs(v - middle) for v in values) / middle if middle else 0.0
 
 
-def summarize(case, placement, runs, raw_runs, costs):
-    """Medians of one case. Ratios are taken within each round, where raw ran moments before: drift cancels out."""
+def summarize(case, placement, runs, base_runs, costs):
+    """Medians of one case. Ratios are taken within each round, moments after the baseline: drift cancels out."""
     summary = {"scenario": case.scenario.name, "title": case.scenario.title, "shape": case.scenario.shape,
                "width": case.scenario.width, "client": case.client, "placement": placement,
                **{k: median(r[k] for r in runs) for k in ("ops_per_second", "cpu_us", "user_us", "system_us", "switches", "p50_us",
                                                           "p99_us", "p999_us")}, **costs}
-    if raw_runs:
+    if base_runs:
         for name, key in (("ops_ratio", "ops_per_second"), ("cpu_ratio", "cpu_us")):
-            ratios = [r[key] / raw[key] for r, raw in zip(runs, raw_runs) if raw[key]]
+            ratios = [r[key] / base[key] for r, base in zip(runs, base_runs) if base[key]]
             if ratios:
                 summary[name], summary[name + "_spread"] = median(ratios), spread(ratios)
     return summary | {"runs": runs}
@@ -45,9 +45,10 @@ def table(summaries):
 
 def notes(catalogue, costs, placements):
     """What a reader must know to believe the table, above all what is not in it."""
-    text = ["Quote ratios to raw, not ops/s: servers and clients share a machine. A time ratio within 15 % is a tie;",
+    text = ["Quote ratios, not ops/s: servers and clients share a machine. A time ratio within 15 % is a tie;",
             "instructions, allocations and system calls per operation are repeatable. ±%: a ratio's median deviation.",
-            "raw: hand-written socket loop that checks every value, and the limit to compare with."]
+            "base: raw, a hand-written socket loop that checks every value, and the limit to compare with;",
+            "for incr*, hiredis+wait, which sends batches with one WAIT each."]
     if "f" in placements:
         text.append("at: f = this machine has one CPU for servers and clients, so nothing is pinned.")
     else:

@@ -23,7 +23,7 @@ sys.dont_write_bytecode = True  # no __pycache__ in the source folder
 
 from costs import Costs
 from plots import write_plots
-from programs import Runner, find_programs, read_catalogue
+from programs import BASELINES, Runner, find_programs, read_catalogue
 from report import notes, summarize, table
 from servers import Servers
 from steal import TRIES, quietest
@@ -37,7 +37,7 @@ def arguments():
     p.add_argument("--rounds", type=int, default=5, help="timed runs of each case (%(default)s)")
     p.add_argument("--seconds", type=float, default=1.0, help="length of a timed run (%(default)s)")
     p.add_argument("--only", action="append", default=[], metavar="PATTERN",
-                   help="scenario or client:scenario, with * and ?; may be repeated. raw always runs along")
+                   help="scenario or client:scenario, with * and ?; may be repeated. the baseline always runs along")
     p.add_argument("--max-steal", type=float, default=100, metavar="PERCENT",
                    help=f"run a scenario's round again, {TRIES} times in all at most, if the host of this virtual "
                         "machine took more of its CPU time")
@@ -52,13 +52,13 @@ def arguments():
 
 
 def choose(cases, patterns):
-    """The cases asked for, and raw in each of their scenarios: without it there is no ratio."""
+    """The cases asked for, and the baseline of each of their scenarios: without it there is no ratio."""
     if not patterns:
         return cases
     wanted = [c for c in cases if any(fnmatchcase(c.scenario.name, p) or fnmatchcase(f"{c.client}:{c.scenario.name}", p)
                                       for p in patterns)]
     scenarios = {c.scenario for c in wanted}
-    return [c for c in cases if c in wanted or (c.client == "raw" and c.scenario in scenarios)]
+    return [c for c in cases if c in wanted or (c.client in BASELINES and c.scenario in scenarios)]
 
 
 def progress(text):
@@ -81,14 +81,16 @@ def timed_runs(runner, cases, a):
 def measure(servers, catalogue, cases, cpus, a):
     runner = Runner(servers, *cpus)
     runner.preload(cases[0].program)
+    for case in cases:
+        servers.provide(case.scenario.servers)
     runs = timed_runs(runner, cases, a)
 
     costs = Costs(runner, a.bin, callgrind=not a.no_callgrind, strace=not a.no_strace)
     summaries = []
     for case in cases:
         progress(f"costs of {case.client} {case.scenario.name}")
-        raw = next((runs[c] for c in cases if c.client == "raw" and c.scenario == case.scenario), [])
-        summaries.append(summarize(case, runner.placement(case.scenario), runs[case], raw, costs.of(case)))
+        base = next((runs[c] for c in cases if c.client in BASELINES and c.scenario == case.scenario), [])
+        summaries.append(summarize(case, runner.placement(case.scenario), runs[case], base, costs.of(case)))
 
     print(table(summaries))
     print()

@@ -21,6 +21,26 @@ constexpr scenario with_replica(scenario s) {
     return s;
 }
 
+constexpr scenario increments(std::string_view name, std::size_t width, shape how = shape::async) {
+    return with_replica({name, how, width, false, true, 16, false, 0, "INCR"});
+}
+
+constexpr scenario in_shards(scenario s) {
+    s.cluster = true;
+    return s;
+}
+
+constexpr scenario with_half_gets(scenario s) {
+    s.half_gets = true;
+    s.command = "INCR or GET";
+    return s;
+}
+
+constexpr scenario distant(scenario s) {
+    s.distant = true;
+    return s;
+}
+
 constexpr std::array table{
     scenario{"get16", shape::sync, 1, false, false, 16},
     scenario{"set16", shape::sync, 1, false, true, 16},
@@ -55,6 +75,17 @@ constexpr std::array table{
     with_replica({"replica_get16", shape::sync, 1, false, false, 16}),
     with_replica({"replica_set16", shape::sync, 1, false, true, 16}),
     with_replica({"replica_async1024", shape::async, 1024, false, false, 16}),
+    increments("incr1", 1),
+    increments("incr32", 32),
+    increments("incr256", 256),
+    increments("incr_threads32", 32, shape::threads),
+    in_shards(increments("incr32_shards", 32)),
+    in_shards(increments("incr256_shards", 256)),
+    with_half_gets(increments("incr32_gets", 32)),
+    with_half_gets(increments("incr256_gets", 256)),
+    distant(increments("incr1_1ms", 1)),
+    distant(increments("incr32_1ms", 32)),
+    distant(increments("incr256_1ms", 256)),
     over_tls({"tls_get16", shape::sync, 1, false, false, 16}),
     over_tls({"tls_async1", shape::async, 1, false, false, 16}),
     over_tls({"tls_async64", shape::async, 64, false, false, 16}),
@@ -87,6 +118,12 @@ std::string_view name_of(shape s) {
     die("a shape without a name");
 }
 
+std::string_view servers_of(const scenario& s) {
+    if (s.distant) return "distant";
+    if (s.replica) return s.cluster ? "shards" : "replicated";
+    return s.cluster ? "cluster" : "standalone";
+}
+
 std::string title_of(const scenario& s) {
     const std::string command{!s.command.empty() ? s.command : s.writes ? "SET" : "GET"};
     const std::string many = std::to_string(s.width) + " ";
@@ -103,7 +140,7 @@ std::string title_of(const scenario& s) {
             title = many + command + " in flight";
             break;
         case shape::threads:
-            title = many + "threads";
+            title = many + "threads" + (s.command.empty() ? "" : " with " + command);
             break;
         case shape::connect:
             title = command;
@@ -113,7 +150,8 @@ std::string title_of(const scenario& s) {
     if (s.lanes != 0) title += ", " + std::to_string(s.lanes) + (s.lanes == 1 ? " lane" : " lanes");
     if (s.value_size >= 1024) title += ", " + std::to_string(s.value_size / 1024) + " KiB values";
     if (s.cluster) title += ", " + std::to_string(cluster_nodes) + " nodes";
-    if (s.replica) title += ", a replica";
+    if (s.replica) title += s.cluster ? ", a replica each" : ", a replica";
+    if (s.distant) title += ", round trips of 1 ms";
     if (s.tls) title += ", TLS";
     return title;
 }

@@ -28,11 +28,15 @@ struct scenario {
     std::size_t lanes = 0;
     std::string_view command = {};  // for the title, if it is not a plain GET or SET
     bool tls = false;
-    bool replica = false;  // the one server has a replica
+    bool replica = false;    // each primary has a replica
+    bool half_gets = false;  // in a scenario of INCRs: every other key gets a GET instead
+    bool distant = false;    // client and replica reach the primary with a round trip of 1 ms
 };
 
 std::span<const scenario> all_scenarios();
 std::string_view name_of(shape s);
+/// Which servers it needs, as the runner names them.
+std::string_view servers_of(const scenario& s);
 /// What the scenario does, for tables and plots: "64 GET in flight, 3 nodes".
 std::string title_of(const scenario& s);
 

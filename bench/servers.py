@@ -2,6 +2,7 @@
 
 The one that stands alone is a cluster of one primary, so that cluster clients can use it too. All clients have the same
 server, and its check of the slot costs each of them the same. Each server has a second port for TLS.
+provide() starts the servers that only a few scenarios need.
 """
 
 import ctypes
@@ -12,6 +13,7 @@ import signal
 import socket
 import ssl
 import subprocess
+import sys
 import tempfile
 import time
 from pathlib import Path
@@ -19,6 +21,7 @@ from pathlib import Path
 PORTS = range(10000, 22768)  # below it, even the default bus port (port + 10000) is out of reach of client sockets
 SLOTS = [(0, 5460), (5461, 10922), (10923, 16383)]  # as owner_of() in slots.hpp
 START_LIMIT = 30  # seconds
+ROUND_TRIP = 0.001  # seconds, to the distant primary
 PR_SET_PDEATHSIG = 1
 
 libc = ctypes.CDLL(None, use_errno=True)
@@ -85,6 +88,7 @@ class Servers:
     def __init__(self, cpu):
         self.cpu = cpu  # all servers run on this one; None leaves them to the kernel
         self.processes = []
+        self.shards, self.distant = [], []  # see provide()
 
     def __enter__(self):
         self.folder = tempfile.mkdtemp(prefix="valkeyxx-bench-")
@@ -94,12 +98,8 @@ class Servers:
                                           check=True).stdout.strip()
             self._make_certificates()
             ports = free_ports(18)
-            nodes = list(zip(ports[:6], ports[6:12]))  # (port, port of its cluster bus)
+            nodes = self._start_all(ports)
             self.standalone, self.cluster, self.replicated, self.tls = ports[0], ports[1:4], ports[4:6], ports[12:16]
-            for (port, bus), tls in zip(nodes, ports[12:]):
-                self._start(port, bus, tls)
-            for port, _ in nodes:
-                until(lambda: self._answers(port), f"the server on port {port} answers")
             call(self.standalone, "CLUSTER", "ADDSLOTSRANGE", SLOTS[0][0], SLOTS[-1][1])
             self._join(nodes[1:4])
             self._replicate(*nodes[4:])
@@ -129,6 +129,42 @@ class Servers:
         until(is_announced, "the primary announces its replica")
         until(lambda: call(replica, "DBSIZE") == call(primary, "DBSIZE"), "the replica has all keys")
 
+    def provide(self, name: str) -> None:
+        """Starts `shards` or `distant`, unless they run. All other servers run from the beginning."""
+        if name == "shards" and not self.shards:
+            ports = free_ports(18)
+            nodes = self._start_all(ports)
+            self._join(nodes)
+            for port, _ in nodes:
+                until(lambda: self._is_whole(port, 6), f"node {port} sees the whole cluster")
+            for (primary, _), (replica, _) in zip(nodes[:3], nodes[3:]):
+                call(replica, "CLUSTER", "REPLICATE", call(primary, "CLUSTER", "MYID"))
+            self.shards = ports[:3]
+        elif name == "distant" and not self.distant:
+            proxy, *ports = free_ports(7)
+            primary, replica = self._start_all(ports)
+            self._spawn([sys.executable, "-B", Path(__file__).with_name("delaying_proxy.py"), str(proxy),
+                         str(primary[0]), str(ROUND_TRIP)])
+            until(lambda: self._answers(proxy), "the proxy answers")
+            # Clients and the replica connect to the port that the primary announces.
+            call(primary[0], "CONFIG", "SET", "cluster-announce-port", proxy)
+            self._replicate(primary, replica)
+            self.distant = [proxy]
+        else:
+            return
+        for port in getattr(self, name):
+            until(lambda: "state=online" in call(port, "INFO", "replication"), f"node {port} has its replica")
+
+    def _start_all(self, ports: list[int]) -> list[tuple[int, int]]:
+        """Starts a server for every three ports. Returns the port of each, and that of its cluster bus."""
+        count = len(ports) // 3
+        nodes = list(zip(ports[:count], ports[count:2 * count]))
+        for (port, bus), tls in zip(nodes, ports[2 * count:]):
+            self._start(port, bus, tls)
+        for port, _ in nodes:
+            until(lambda: self._answers(port), f"the server on port {port} answers")
+        return nodes
+
     def _make_certificates(self) -> None:
         """`authority` is the servers' own certificate. `all_authorities` has those of the system as well."""
         self.authority, self.key, self.all_authorities = (Path(self.folder, n) for n in ("own.crt", "key", "all.crt"))
@@ -141,25 +177,27 @@ class Servers:
     def _replicate(self, primary: tuple[int, int], replica: tuple[int, int]) -> None:
         call(primary[0], "CLUSTER", "ADDSLOTSRANGE", SLOTS[0][0], SLOTS[-1][1])
         call(replica[0], "CLUSTER", "MEET", "127.0.0.1", *primary)
-        until(lambda: all(self._is_whole(port, 2) for port in self.replicated), "the replica knows its primary")
+        until(lambda: all(self._is_whole(port, 2) for port, _ in (primary, replica)), "the replica knows its primary")
         call(replica[0], "CLUSTER", "REPLICATE", call(primary[0], "CLUSTER", "MYID"))
 
     def _start(self, port, bus, tls):
         folder = os.path.join(self.folder, str(port))
         os.mkdir(folder)
+        self._spawn(
+            [self.binary, "--port", str(port), "--bind", "127.0.0.1", "--dir", folder, "--save", "",
+             "--appendonly", "no", "--daemonize", "no", "--logfile", os.path.join(folder, "log"),
+             "--cluster-enabled", "yes", "--cluster-port", str(bus), "--repl-diskless-sync-delay", "0",
+             "--repl-ping-replica-period", "1", "--tls-port", str(tls), "--tls-cert-file", self.authority,
+             "--tls-key-file", self.key, "--tls-auth-clients", "no"])
 
+    def _spawn(self, words):
         def in_child():
             libc.prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
             if self.cpu is not None:
                 os.sched_setaffinity(0, {self.cpu})
 
         self.processes.append(subprocess.Popen(
-            [self.binary, "--port", str(port), "--bind", "127.0.0.1", "--dir", folder, "--save", "",
-             "--appendonly", "no", "--daemonize", "no", "--logfile", os.path.join(folder, "log"),
-             "--cluster-enabled", "yes", "--cluster-port", str(bus), "--repl-diskless-sync-delay", "0",
-             "--repl-ping-replica-period", "1", "--tls-port", str(tls), "--tls-cert-file", self.authority,
-             "--tls-key-file", self.key, "--tls-auth-clients", "no"],
-            preexec_fn=in_child, start_new_session=True,  # Ctrl-C is for the runner, which then ends the servers
+            words, preexec_fn=in_child, start_new_session=True,  # Ctrl-C is for the runner, which ends the servers
             stdin=subprocess.DEVNULL))
 
     def _answers(self, port):
