@@ -4,6 +4,7 @@
 #include <array>
 #include <cmath>
 #include <optional>
+#include <utility>
 
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
@@ -96,6 +97,10 @@ void bench::add_load_options() {
     app_.add_option("--rate", rate_, "Operations per second; latency is then measured from the scheduled start")
         ->type_name("OPS")
         ->check(CLI::Validator{check_positive, "", "number"});
+    app_.add_option("--confirmed-by", plan_.confirmed_by,
+                    "A write succeeds only when so many replicas have it (default: confirmed_by of the URL, or 0)")
+        ->type_name("N")
+        ->check(CLI::Range{0, 30});
 }
 
 void bench::add_amount_options() {
@@ -131,10 +136,13 @@ bench_plan bench::plan() const {
 }
 
 int bench::run() const {
-    const auto plan = this->plan();
+    auto plan = this->plan();
     std::optional<plot_file> plot;
     if (plan.over_time) plot.emplace(plot_);
-    const auto report = measure(plan, connection_.settings());
+    auto settings = connection_.settings();
+    if (app_.count("--confirmed-by") == 0) plan.confirmed_by = settings.confirmed_by;
+    settings.confirmed_by = plan.confirmed_by;
+    const auto report = measure(plan, std::move(settings));
     write_result(json_ ? to_json(plan, report) : to_text(plan, report));
     if (plot) plot->write(to_svg(title_of(plan), report));
     return report.tally.errors == 0 && report.prepared ? 0 : 1;

@@ -67,6 +67,9 @@ std::string title_of(const bench_plan& plan) {
     }
     out << "; " << plan.keys << " keys";
     if (plan.command != bench_command::incr) out << ", values of " << plan.size << " bytes";
+    if (plan.confirmed_by > 0 && plan.command != bench_command::get) {
+        out << "; writes confirmed by " << plan.confirmed_by << (plan.confirmed_by == 1 ? " replica" : " replicas");
+    }
     if (plan.rate > 0) out << "; " << std::setprecision(10) << plan.rate << " operations per second requested";
     return out.str();
 }
@@ -91,6 +94,7 @@ std::string to_json(const bench_plan& plan, const bench_report& r) {
         {"reconnects", r.reconnects},
         {"incr_acknowledged", r.tally.incr_acknowledged},
         {"incr_keys", {{"prefix", plan.prefix + "counter:"}, {"count", plan.keys}}},
+        {"confirmed_by", plan.confirmed_by},
     };
     return json_line(all);
 }

@@ -40,9 +40,9 @@ TEST(cli_bench, reports_all_fields_in_every_mode_for_every_command) {
                                    "7", "--keys", "20", "--size", "33", "--requests", "500", "--prefix", prefix});
             std::vector<std::string> names;
             for (const auto& [name, _] : r.items()) names.push_back(name);
-            EXPECT_EQ(names, (std::vector<std::string>{"cpu_us_per_op", "errors", "incr_acknowledged", "incr_keys",
-                                                       "latency_us", "longest_gap_ms", "ops", "ops_per_second",
-                                                       "reconnects", "redirects", "refreshes"}));
+            EXPECT_EQ(names, (std::vector<std::string>{"confirmed_by", "cpu_us_per_op", "errors", "incr_acknowledged",
+                                                       "incr_keys", "latency_us", "longest_gap_ms", "ops",
+                                                       "ops_per_second", "reconnects", "redirects", "refreshes"}));
             EXPECT_EQ(r["ops"], 500);
             EXPECT_GT(r["ops_per_second"], 0);
             EXPECT_EQ(r["errors"], (json{{"total", 0}, {"may_have_run", 0}, {"by_kind", json::object()}}));
@@ -56,6 +56,7 @@ TEST(cli_bench, reports_all_fields_in_every_mode_for_every_command) {
             EXPECT_EQ(r["redirects"], (json{{"moved", 0}, {"ask", 0}}));
             EXPECT_TRUE(r["refreshes"].is_number_unsigned());
             EXPECT_EQ(r["reconnects"], 0);
+            EXPECT_EQ(r["confirmed_by"], 0);
             EXPECT_EQ(r["incr_keys"], (json{{"prefix", prefix + "counter:"}, {"count", 20}}));
             EXPECT_EQ(r["incr_acknowledged"], counted(prefix, 20));
             if (command == "incr") {
@@ -63,6 +64,50 @@ TEST(cli_bench, reports_all_fields_in_every_mode_for_every_command) {
             }
         }
     }
+}
+
+TEST(cli_bench, lets_replicas_confirm_writes_in_every_mode) {
+    for (const std::string mode : {"sync", "pipeline", "async"}) {
+        SCOPED_TRACE(mode);
+        const auto prefix = "confirmed:" + mode + ":";
+        const auto waits = calls("wait", false);
+        const auto r = report({"--mode", mode, "--command", "incr", "--keys", "20", "--requests", "500", "--prefix",
+                               prefix, "--confirmed-by", "1"});
+        EXPECT_EQ(r["confirmed_by"], 1);
+        EXPECT_EQ(counted(prefix, 20), 500);
+        EXPECT_GT(calls("wait", false), waits);
+    }
+}
+
+TEST(cli_bench, takes_confirmed_by_from_the_url_unless_the_option_is_given) {
+    arguments line{"bench",     "--url", url_of(bench_cluster().node(0).port()) + "?confirmed_by=1",
+                   "--command", "set",   "--requests",
+                   "50"};
+    const auto before = calls("wait", false);
+    const auto confirmed = cli(line);
+    EXPECT_EQ(confirmed.exit_code, 0) << confirmed.err;
+    EXPECT_NE(confirmed.out.find("; writes confirmed by 1 replica\n"), std::string::npos) << confirmed.out;
+    const auto waits = calls("wait", false);
+    EXPECT_GT(waits, before);
+
+    line.insert(line.end(), {"--confirmed-by", "0"});
+    const auto plain = cli(line);
+    EXPECT_EQ(plain.exit_code, 0) << plain.err;
+    EXPECT_EQ(plain.out.find("confirmed"), std::string::npos) << plain.out;
+    EXPECT_EQ(calls("wait", false), waits);
+
+    expect_failure(bench({"--confirmed-by", "31"}), "--confirmed-by", "--help)");
+}
+
+TEST(cli_bench, counts_writes_that_too_few_replicas_confirm_as_errors_that_may_have_run) {
+    const auto run = bench({"--command", "incr", "--keys", "20", "--requests", "4", "--prefix",
+                            "unconfirmed:", "--confirmed-by", "2", "--deadline", "1500ms", "--json"});
+    EXPECT_EQ(run.exit_code, 1);
+    const auto r = parsed(run.out);
+    EXPECT_EQ(r["incr_acknowledged"], 0);
+    EXPECT_EQ(r["errors"]["by_kind"], (json{{"timed_out", 4}}));
+    EXPECT_GT(counted("unconfirmed:", 20), 0);
+    EXPECT_GE(r["errors"]["may_have_run"], counted("unconfirmed:", 20));
 }
 
 TEST(cli_bench, mixes_gets_sets_and_incrs_six_to_three_to_one) {
