@@ -43,6 +43,10 @@ def quantile(share: str, classes: str, by: str = "") -> str:
 
 DATA = "read|write|script|transaction|other"  # all classes but `blocking`, whose commands wait for other clients
 
+CONFIRMED = rate('valkeyxx_confirmed_writes_total{node!="gone"}', "node")
+GROUPS = rate('valkeyxx_confirmation_duration_seconds_count{node!="gone"}', "node")
+GROUP_TIMES = rate('valkeyxx_confirmation_duration_seconds_bucket{node!="gone"}', "node, le")
+
 ROWS = {
     "Traffic": [
         Panel("Commands by class", "Completed commands per second. A command for several nodes counts once for each "
@@ -99,6 +103,17 @@ ROWS = {
         Panel("Share of reads", "The part of its turns that a node gets. It is 0 while the node is left out, and grows "
               "after it has recovered. The lowest value of all programs.", "percentunit",
               {"{{node}}": "min by (node) (valkeyxx_node_read_share)"}),
+    ],
+    "Confirmed writes": [
+        Panel("Confirmed writes", "Writes per second that enough replicas have confirmed, by primary.", "ops",
+              {"{{node}}": CONFIRMED}),
+        Panel("Time to confirmation", "Time from sending the first write of a group until replicas have confirmed the "
+              "group. 50 % and 99 % of the groups took at most this long. If it grows while the latency of the primary "
+              "does not, check its replicas.", "s",
+              {"{{node}}: 50 %": f"histogram_quantile(0.5, {GROUP_TIMES})",
+               "{{node}}: 99 %": f"histogram_quantile(0.99, {GROUP_TIMES})"}),
+        Panel("Size of groups", "How many writes share one WAIT, on average. The more do, the less each of them costs.",
+              "short", {"{{node}}": f"{CONFIRMED} / {GROUPS}"}),
     ],
     "Connections": [
         Panel("Open connections", "Connections that are ready, including those of sessions and subscriptions.", "short",
