@@ -1,7 +1,7 @@
 # The short names for what people and CI do here; each recipe is one script.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo playground test check long docs quick chaos patterns repeat fuzz fleet simulation-coverage package compilers platforms servers boost opentelemetry bench bench-compile bench-isolation bench-replicas format tidy install-deps clean
+.PHONY: help demo playground test check long docs quick chaos failovers patterns repeat fuzz fleet simulation-coverage package compilers platforms servers boost opentelemetry bench bench-compile bench-isolation bench-replicas format tidy install-deps clean
 
 help: ## Show this list
 	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/  make \1\t\2/p' $(MAKEFILE_LIST) | expand -t 24
@@ -29,6 +29,9 @@ quick: ## Build what you changed and run the tests that would notice, in about t
 
 chaos: ## Break real servers for two minutes and check every reply; SECONDS=, SEED=
 	@scripts/test/chaos.sh "$(or $(SECONDS),120)" $(SEED)
+
+failovers: ## Kill primaries with stalled replicas 20 times under load, and count lost and doubled writes; ROUNDS=
+	@scripts/test/failovers.sh "$(or $(ROUNDS),20)"
 
 patterns: ## Run lock, limiter, consumer and cache under random faults for ten minutes; SECONDS=, ONLY="lock cache"
 	@scripts/test/patterns.sh "$(or $(SECONDS),600)" $(ONLY)
