@@ -43,7 +43,7 @@ audit_result audit(cluster& client, const std::vector<write>& writes,
     for (auto& [key, c] : counters) c.value = batch.add(commands::get(key));
     const auto done = client.execute(batch);
 
-    audit_result found{.sets = sets.size(), .counters = counters.size()};
+    audit_result found{.sets = sets.size()};
     for (const auto& [set, handle] : sets) {
         const auto value = done[handle].value();
         if (!value && may_be_lost(*set)) {

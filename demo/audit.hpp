@@ -12,7 +12,6 @@ namespace valkeyxx::demo {
 
 struct audit_result {
     std::size_t sets = 0;        ///< acknowledged ones that were looked up
-    std::size_t counters = 0;    ///< that were looked up
     std::size_t increments = 0;  ///< acknowledged ones
     std::int64_t lost_sets = 0;  ///< excused ones
     std::int64_t lost_increments = 0;

@@ -30,7 +30,8 @@ void move_money_once(narrator& out, testing::deployment& servers, const std::str
 /// A replica stops applying writes: reads from it are stale, unless they must see own writes or have a bound.
 void read_fresh_values(narrator& out, testing::deployment& servers, const std::string& seed);
 
-/// The primary that is also the seed is killed while another client writes; `client` looks afterwards what is there.
+/// The primary that is also the seed is killed while its replica lags and two other clients write, one of them with
+/// confirmation. `client` looks afterwards what is there. The primary is started again.
 void survive_failover(narrator& out, testing::deployment& servers, const std::string& seed, cluster& client);
 
 /// Other servers, watched by sentinels, lose their primary; they are noted in `left`.

@@ -1,4 +1,4 @@
-// Chapter: money moves while connections break and a primary is replaced.
+// Chapter: money moves while connections break.
 #include <algorithm>
 #include <array>
 #include <atomic>
@@ -60,8 +60,7 @@ void move_money_once(narrator& out, testing::deployment& servers, const std::str
         out.tell("left out: exactly-once transactions need Valkey, or Redis 7.0");
         return;
     }
-    auto settings = parse_url(seed + "?repeat=exactly_once&command_timeout=30s").value();
-    cluster client{settings};
+    cluster client{seed + "?repeat=exactly_once&confirmed_by=1&command_timeout=30s"};
     client.execute(set(giver, std::to_string(at_first)));
     client.execute(set(taker, "0"));
     client.execute(set(books, "0"));

@@ -1,4 +1,4 @@
-// Chapter: a primary dies under load.
+// Chapter: a primary dies under load, while its replica lags.
 #include <algorithm>
 
 #include "demo/audit.hpp"
@@ -14,11 +14,15 @@ namespace {
 using namespace std::chrono_literals;
 using testing::poll_until;
 
+constexpr auto safe_options = "repeat=exactly_once&confirmed_by=1";
+
 // What happened when.
 struct timeline {
+    clock::time_point stall;     // replication is about to stall
     clock::time_point kill;      // SIGKILL is about to be sent
     clock::time_point dead;      // the process is gone
     clock::time_point promoted;  // the nodes name another primary
+    clock::time_point restart;   // the old primary is about to be started again
 };
 
 void write_more(const writer& load, std::size_t count) {
@@ -53,56 +57,45 @@ write wait_for_write(const writer& load, const std::function<bool(const write&)>
     return *found;
 }
 
-// Requires that there is one.
-const write& last_of(const std::vector<write>& writes, const std::function<bool(const write&)>& wanted) {
-    return *std::find_if(writes.rbegin(), writes.rend(),
-                         [&](const write& w) { return w.is_acknowledged() && wanted(w); });
+std::size_t count_of(const writer& load, write::outcome how) {
+    return static_cast<std::size_t>(std::ranges::count(load.writes(), how, &write::how));
 }
 
-std::string count_of(const std::vector<write>& writes, write::outcome how) {
-    return std::to_string(std::count_if(writes.begin(), writes.end(), [how](const write& w) { return w.how == how; }));
+std::vector<std::string> row_of(const std::string& settings, const writer& load, const audit_result& found) {
+    return {settings,
+            std::to_string(found.sets),
+            std::to_string(found.lost_sets),
+            std::to_string(found.increments),
+            std::to_string(found.lost_increments),
+            std::to_string(count_of(load, write::outcome::may_have_run)),
+            std::to_string(count_of(load, write::outcome::failed))};
 }
 
-void tell_outcomes(narrator& out, const writer& load) {
-    const auto& writes = load.writes();
-    out.tell(std::to_string(writes.size()) + " writes: " + count_of(writes, write::outcome::acknowledged) +
-             " acknowledged, " + count_of(writes, write::outcome::failed) + " failed, " +
-             count_of(writes, write::outcome::may_have_run) + " may have run; " +
-             std::to_string(load.statistics().retries) + " attempts were retries");
-    for (const auto& one : writes) {
+void tell_problems(narrator& out, const writer& load) {
+    for (const auto& one : load.writes()) {
         if (!one.is_acknowledged()) out.tell("not acknowledged: " + one.problem);
     }
-}
-
-void tell_audit(narrator& out, const audit_result& found) {
-    out.tell("read back: " + counted(found.sets, "acknowledged SET") + " and " + counted(found.counters, "counter") +
-             " with " + counted(found.increments, "acknowledged INCR"));
-    if (found.lost_sets == 0 && found.lost_increments == 0) {
-        out.tell("all of them are there, and no counter counted twice");
-        return;
-    }
-    out.stress(
-        "the server lost " + counted(static_cast<std::size_t>(found.lost_sets), "SET") + " and " +
-        counted(static_cast<std::size_t>(found.lost_increments), "INCR") +
-        " which the old primary had acknowledged within its last second: replication is asynchronous, and Valkey "
-        "promises no more; everything else is there, and no counter counted twice");
 }
 
 }  // namespace
 
 void survive_failover(narrator& out, testing::deployment& servers, const std::string& seed, cluster& client) {
-    out.chapter("A primary dies under load");
+    out.chapter("A primary dies under load, while its replica lags");
     const endpoint address = servers.primary_of(key_at_seed);
     const auto map = client.topology();
     const auto concerned = [&](const write& w) { return map->shard_of(w.slot())->primary.address == address; };
 
-    writer load{seed};
-    out.tell(
-        "one thread writes through the synchronous client: SETs, every 5th command an INCR, 1 ms apart; when one "
-        "waits, the others wait as well");
-    write_more(load, 300);
+    writer plain{seed, "plain:"};
+    writer safe{seed + '?' + safe_options, "safe:"};
+    out.tell("two clients write SETs, and every 5th time an INCR: a plain one with the defaults, and a safe one with " +
+             std::string{safe_options});
+    write_more(plain, 300);
+    write_more(safe, 100);
 
     timeline t;
+    t.stall = clock::now();
+    servers.stall_replication(key_at_seed);
+    write_more(plain, 100);
     t.kill = clock::now();
     servers.kill(address);
     t.dead = clock::now();
@@ -110,26 +103,40 @@ void survive_failover(narrator& out, testing::deployment& servers, const std::st
     t.promoted = clock::now();
     // What is acknowledged right after the kill was written before it: no heir is elected within a second.
     const auto old_news = t.dead + 500ms;
-    const auto first = wait_for_write(load, [&](const write& w) { return concerned(w) && w.ended > old_news; });
-    write_more(load, 300);
-    load.stop();
+    const auto is_at_heir = [&](const write& w) { return concerned(w) && w.ended > old_news; };
+    const auto first_plain = wait_for_write(plain, is_at_heir);
+    t.restart = clock::now();
+    servers.revive(address);
+    const auto first_safe = wait_for_write(safe, is_at_heir);
+    write_more(safe, 300);
+    plain.stop();
+    safe.stop();
 
-    const auto last = last_of(load.writes(), [&](const write& w) { return concerned(w) && w.ended <= old_news; });
-
-    const auto after = [&](clock::time_point when) { return "+" + to_text(when - t.kill); };
+    const auto after = [&](clock::time_point when) { return "+" + to_text(when - t.stall); };
     out.table({{"time", "event"},
-               {"+0.00 s", "SIGKILL to " + address.text() + ", a primary and the client's only seed"},
+               {"+0.00 s", "the replica of " + address.text() + " gets no more writes"},
+               {after(t.kill), "SIGKILL to " + address.text() + ", a primary and the clients' only seed"},
                {after(t.promoted), "the nodes report that " + heir.text() + " has replaced it"},
-               {after(first.ended), "the first write to its slots is acknowledged again"}});
-    out.tell("this call took " + to_text(first.ended - first.started) +
-             " with all its retries; the old primary's last acknowledgement was " + to_text(first.ended - last.ended) +
-             " earlier");
-    tell_outcomes(out, load);
+               {after(first_plain.ended), "the plain client writes to its slots again"},
+               {after(t.restart), "the old primary is started again, and becomes the replica"},
+               {after(first_safe.ended), "the safe client writes to its slots again: it has waited for a replica"}});
+    tell_problems(out, plain);
+    tell_problems(out, safe);
 
-    const auto may_be_lost = [&](const write& w) {
-        return concerned(w) && w.ended > t.kill - 1s && w.ended < old_news;
+    const auto was_not_replicated = [&](const write& w) {
+        return concerned(w) && w.ended > t.stall && w.ended <= old_news;
     };
-    tell_audit(out, audit(client, load.writes(), may_be_lost));
+    const auto of_plain = audit(client, plain.writes(), was_not_replicated);
+    const auto of_safe = audit(client, safe.writes(), [](const write&) { return false; });
+    out.table({{"client", "acknowledged SETs", "lost", "acknowledged INCRs", "lost", "may have run", "failed"},
+               row_of("plain", plain, of_plain),
+               row_of("safe", safe, of_safe)});
+    require(of_plain.lost_sets > 0, "the failover lost no write of the plain client, so it proves nothing");
+    require(safe.acknowledged() == safe.writes().size(), "a write of the safe client failed");
+    out.stress("the safe client lost nothing, and no INCR counted twice");
+    out.tell(
+        "that holds if each primary has exactly one replica, which takes over when it fails, the servers evict no "
+        "keys, and no primary fails while its slots move");
 }
 
 }  // namespace valkeyxx::demo

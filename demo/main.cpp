@@ -48,6 +48,7 @@ std::string run(narrator& out, demo::traces& left) {
              demo::to_text(std::chrono::steady_clock::now() - from));
     try {
         tell_story(out, servers);
+        left.note(servers);  // one of them has been started again
         demo::check_interrupt();
         demo::follow_sentinels(out, left);
         return {};

@@ -2,6 +2,7 @@
 #include "demo/writer.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include <valkeyxx/commands/strings.hpp>
 
@@ -11,9 +12,9 @@ namespace {
 
 using namespace std::chrono_literals;
 
-config settings_of(const std::string& seed) {
-    auto settings = parse_url(seed).value();
-    settings.command_timeout = 15s;
+config settings_of(const std::string& url) {
+    auto settings = parse_url(url).value();
+    settings.command_timeout = 30s;
     return settings;
 }
 
@@ -35,11 +36,13 @@ void take_outcome(write& of, const result<R>& r) {
 
 }  // namespace
 
-writer::writer(const std::string& seed) : client_{settings_of(seed)}, thread_{[this] { run(); }} {}
+writer::writer(const std::string& url, std::string prefix)
+    : client_{settings_of(url)}, prefix_{std::move(prefix)}, thread_{[this] { run(); }} {}
 
 void writer::run() {
     for (int n = 1; !stopping_; ++n) {
         auto one = nth_write(n);
+        one.key.insert(0, prefix_);
         one.started = clock::now();
         if (one.is_incr()) {
             take_outcome(one, client_.try_execute(commands::incr(one.key)));

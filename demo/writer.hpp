@@ -19,6 +19,7 @@ using clock = std::chrono::steady_clock;
 
 /// One command and its outcome.
 struct write {
+    /// `may_have_run`: its reply was lost, or it has run and no replica has confirmed it. `failed`: it has no effect.
     enum class outcome : std::uint8_t { acknowledged, failed, may_have_run };
 
     std::string key;
@@ -37,8 +38,8 @@ struct write {
 /// repeat unasked. One after the other, with a pause of 1 ms.
 class writer {
   public:
-    /// Starts. The client it makes gives each command 15 s.
-    explicit writer(const std::string& seed);
+    /// Starts. The client it makes gives each command 30 s. Its keys begin with `prefix`.
+    writer(const std::string& url, std::string prefix);
     writer(const writer&) = delete;
     writer& operator=(const writer&) = delete;
     ~writer() { stop(); }
@@ -51,13 +52,13 @@ class writer {
     void stop();
     /// To be called after stop().
     [[nodiscard]] const std::vector<write>& writes() const { return writes_; }
-    [[nodiscard]] stats statistics() const { return client_.statistics(); }
 
   private:
     void run();
     void record(write done);
 
     cluster client_;
+    std::string prefix_;
     std::atomic<bool> stopping_{false};
     mutable std::mutex mutex_;
     std::vector<write> writes_;
