@@ -11,7 +11,7 @@ using namespace std::string_view_literals;
 
 // Errors with which a server may refuse a PING. (It may refuse a subscription with them, too, but then has confirmed
 // nothing of it.)
-constexpr std::array refusals_of_ping{"LOADING"sv, "MASTERDOWN"sv, "NOPERM"sv, "NOAUTH"sv};
+constexpr std::array refusals_of_ping{"BUSY"sv, "LOADING"sv, "MASTERDOWN"sv, "MISCONF"sv, "NOPERM"sv, "NOAUTH"sv};
 
 bool may_be_of_ping(std::string_view error) {
     return std::any_of(refusals_of_ping.begin(), refusals_of_ping.end(),

@@ -472,6 +472,16 @@ TEST_F(subscribing, words_that_fit_nothing_break_the_link) {
     EXPECT_EQ(pong(2), verdict::broken) << "neither confirmed nor refused";
 }
 
+TEST_F(subscribing, refusal_of_the_ping_ends_a_confirmed_unsubscription) {
+    for (const char* const refusal : {"MISCONF x", "BUSY x", "LOADING x"}) {
+        const auto name = channel_of(true);
+        unwant(live(2, channel_kind::shard, name));
+        EXPECT_TRUE(push(2, false, channel_kind::shard, name));
+        EXPECT_EQ(reply(2, refusal), verdict::over) << refusal;
+        done();
+    }
+}
+
 TEST_F(subscribing, ping_may_be_refused_without_harm) {
     live(2, channel_kind::channel, channel_of(true));
     s_.pinged(node(2), now_);
