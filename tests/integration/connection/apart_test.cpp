@@ -170,6 +170,17 @@ TEST_F(apart, waits_for_a_full_pool) {
     EXPECT_TRUE(c.try_execute(get("a").apart()));
 }
 
+TEST_F(apart, pipeline_leaves_its_connection_to_its_command_that_blocks) {
+    settings.max_exclusive_connections = 1;
+    client c{settings};
+    pipeline p;
+    p.add(rpush("jobs", "first").apart());
+    const auto job = p.add(raw<std::vector<std::string>>("BLPOP", "jobs", 1));
+    const auto done = c.execute(p);
+    ASSERT_TRUE(done[job]) << done[job].error().message();
+    EXPECT_EQ(done[job]->back(), "first");
+}
+
 // --- during a large transfer ---
 
 TEST_F(apart, calls_pass_a_large_request) {

@@ -15,6 +15,11 @@
 
 namespace valkeyxx {
 namespace detail {
+namespace {
+
+constexpr auto blocks = [](const auto& entry) { return entry.facts.how == handling::blocks; };
+
+}  // namespace
 
 void batch_deleter::operator()(batch* b) const noexcept {
     delete b;
@@ -159,6 +164,10 @@ void batch::start(clients::engine& e, const pipeline& commands, io::time_point d
     }
     if (commands.bytes() >= routing::least_large_transfer) [[unlikely]]
         e.apart().transfers().note_pipeline();
+    if (leases_ && std::ranges::any_of(commands.entries_, blocks)) [[unlikely]] {
+        first_leased_ = 0;
+        stage_ = stage::with_blocking;
+    }
     if (!own_clock && !open_.all_done()) e.timers().add(*this, deadline_);
     one_done();
 }
@@ -203,6 +212,15 @@ void batch::return_connections() noexcept {
     stage_ = stage::last;
     open_.begin(0);
     one_done();
+}
+
+// A command that blocks takes a connection of its own. It may wait for one of these, and for ever.
+void batch::return_connections_early() noexcept {
+    for (; first_leased_ < size_; ++first_leased_) {
+        if (parts_[first_leased_].under_way() && !blocks(commands_->entries_[first_leased_])) return;
+    }
+    stage_ = stage::last;
+    leases_->give_back();
 }
 
 void* batch::started() noexcept {

@@ -91,6 +91,7 @@ class batch final : private clients::timed, private clients::plain_writer::liste
     // How many replicas must confirm the command.
     [[nodiscard]] int replicas_for(std::size_t index) const noexcept;
     void return_connections() noexcept;
+    void return_connections_early() noexcept;
     // Returns the index of the first command that must be tracked.
     [[nodiscard]] std::size_t write_plain(std::size_t first) noexcept;
     void written(clients::connection& on, std::size_t requests) noexcept override;
@@ -130,7 +131,8 @@ class batch final : private clients::timed, private clients::plain_writer::liste
     std::vector<features::once_group> groups_;
     std::uint64_t requests_at_start_ = 0;           // once_calls::requests_so_far() when the groups had started
     std::unique_ptr<clients::call_leases> leases_;  // nullptr: it uses the shared connections
-    enum class stage : std::uint8_t { last, with_leases, before_resending };
+    std::size_t first_leased_ = 0;  // for stage::with_blocking: no command before this one needs them any more
+    enum class stage : std::uint8_t { last, with_leases, with_blocking, before_resending };
     stage stage_ = stage::last;
     std::vector<plain_share> shares_;  // only for nodes that have got plain requests
 };

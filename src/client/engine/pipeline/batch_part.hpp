@@ -14,6 +14,8 @@ inline void batch::one_done() noexcept {
 }
 
 inline void batch::ended(std::size_t requests) noexcept {
+    if (stage_ == stage::with_blocking) [[unlikely]]
+        return_connections_early();
     if (!open_.some_done(requests)) return;
     if (stage_ != stage::last) [[unlikely]]
         return stage_ == stage::with_leases ? return_connections() : resend_refused();
