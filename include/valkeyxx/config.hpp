@@ -344,7 +344,7 @@ struct config {
     /// URL: refresh_interval
     std::chrono::milliseconds refresh_interval{350};
     /// Refresh the topology regularly, at this interval. 0: when something indicates a change, and also about every 5 s
-    /// if `reads` is not `primary`, or a cluster client has subscriptions or monitors (nobody announces all changes);
+    /// if `reads` is not `primary`, or a cluster client publishes, subscribes or monitors (some changes are silent);
     /// sentinels: every 10 s, or 1 s without `sentinel_events`. A synchronous client refreshes only during calls.
     /// Requires `auto_refresh`.
     /// URL: refresh_every

@@ -64,6 +64,10 @@ bool is_busy(std::string_view refusal) {
 
 }  // namespace
 
+bool is_refused_for_now(reply_view reply) {
+    return reply.is_error() && is_busy(reply.text());
+}
+
 bool needs_no_password(std::string_view refusal) noexcept {
     return refusal.starts_with("ERR AUTH <password> called without any password configured") ||
            refusal.starts_with("ERR Client sent AUTH, but no password is set");
@@ -94,6 +98,7 @@ handshake::round handshake::start() {
     want_redirect(r);
     want_tracking(r);
     say_where(r, expect::said_again);
+    ask_for_id(r);
     return r;
 }
 
@@ -144,6 +149,32 @@ void handshake::stop_tracking() {
     round r;
     append(r, {"CLIENT", "TRACKING", "OFF"});
     expected_.push_back(expect::ok);
+    pending_ = std::move(r);
+}
+
+// Optional: without it, the slots are asked for.
+void handshake::ask_for_id(round& r) {
+    if (settings_.members == nullptr || settings_.words != greeting::all) return;
+    append(r, {"CLUSTER", "MYID"});
+    expected_.push_back(expect::node_id);
+}
+
+// After a fallback to RESP2, this is called twice. Only the second reply counts.
+void handshake::on_node_id(reply_view reply) {
+    constexpr std::size_t id_size = 40;
+    const std::string_view text = reply.text();
+    const bool is_id = !reply.is_error() && text.size() == id_size;
+    node_id_ = is_id ? text : "";
+    is_anonymous_ = !is_id && !is_refused_for_now(reply) && !text.starts_with("NOPERM ");
+}
+
+// A node that is new, or has no slots, is in no topology. But it knows the nodes that are.
+void handshake::ask_for_slots() {
+    has_checked_identity_ = true;
+    if (is_anonymous_ || settings_.members->is_known(node_id_)) return;
+    round r;
+    append(r, {"CLUSTER", "SLOTS"});
+    expected_.push_back(expect::slots);
     pending_ = std::move(r);
 }
 
@@ -201,6 +232,7 @@ handshake::round handshake::resp2_round() {
     if (!fell_back_) say_who(r);  // otherwise it was sent with HELLO
     ask_favours(r);               // again after a fallback: before AUTH they were refused
     want_redirect(r);
+    ask_for_id(r);
     return r;
 }
 
@@ -255,12 +287,12 @@ handshake::status handshake::on_reply(reply_view reply) {
             if (reply.is_error() && refuses_connection(reply.text())) return refused(reply.text());
             break;
         case expect::optional:
-            incomplete_ = incomplete_ || (reply.is_error() && is_busy(reply.text()));
+            incomplete_ = incomplete_ || is_refused_for_now(reply);
             break;
         case expect::tracking:
             tracking_ = !reply.is_error() && protocol_ == 3;
             if (reply.is_error() && protocol_ == 3) not_tracking_ = reply.text();
-            incomplete_ = incomplete_ || (reply.is_error() && is_busy(reply.text()));
+            incomplete_ = incomplete_ || is_refused_for_now(reply);
             break;
         case expect::command:
             if (const auto& command = settings_.commands[ran_++]; ends_attempt(reply)) {
@@ -272,10 +304,19 @@ handshake::status handshake::on_reply(reply_view reply) {
                 failure_ = error{errc::cannot_connect, "the node is a replica, not the primary"};
                 return status::failed;
             }
-            incomplete_ = incomplete_ || (reply.is_error() && is_busy(reply.text()));
+            incomplete_ = incomplete_ || is_refused_for_now(reply);
             break;
         case expect::told_role:
             at_replica_ = reply.is_aggregate() && !reply.empty() && is_replica(reply[0].text());
+            break;
+        case expect::node_id:
+            on_node_id(reply);
+            break;
+        case expect::slots:
+            is_unidentified_ = is_refused_for_now(reply);
+            if (is_unidentified_ && !settings_.commands.empty()) return refused(reply.text());
+            failure_ = settings_.members->objection_to(reply, node_id_);
+            if (failure_) return status::failed;
             break;
         case expect::subscribe:
             if (reply.is_error()) break;
@@ -286,6 +327,7 @@ handshake::status handshake::on_reply(reply_view reply) {
             break;
     }
     if (expected_.empty() && tracking_ && server_.misplaces_invalidations()) stop_tracking();
+    if (expected_.empty() && settings_.members != nullptr && !has_checked_identity_) ask_for_slots();
     if (expected_.empty() && !settings_.commands.empty() && !std::exchange(sent_commands_, true)) run_commands();
     if (expected_.empty() && has_to_listen()) listen();
     return expected_.empty() ? status::done : status::more;

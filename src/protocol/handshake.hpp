@@ -24,6 +24,21 @@
 
 namespace valkeyxx::protocol {
 
+/// Decides whether a node belongs to the client's cluster.
+class membership {
+  public:
+    /// Whether a node needs no further check. @param id  its reply to CLUSTER MYID; empty: it has not told it
+    [[nodiscard]] virtual bool is_known(std::string_view id) const noexcept = 0;
+    /// Why a node that is not known must not be used; nullopt: it may. @param slots  its reply to CLUSTER SLOTS
+    [[nodiscard]] virtual std::optional<error> objection_to(reply_view slots, std::string_view id) = 0;
+
+  protected:
+    ~membership() = default;
+};
+
+/// Whether the reply says that the server is busy, loads its data or cannot save. It may accept the command later.
+[[nodiscard]] bool is_refused_for_now(reply_view reply);
+
 /// What the handshake sends.
 struct handshake_settings {
     std::string username = {};     ///< empty: the server's default user
@@ -50,6 +65,8 @@ struct handshake_settings {
     /// Commands at the end of the handshake, which must succeed.
     std::span<const connect_command> commands = {};
     greeting words = greeting::all;
+    /// Refuse a node to which it objects, before `commands` are sent. nullptr: any node will do.
+    membership* members = nullptr;
 };
 
 /// AUTH with user and password, or for the default user with the password alone.
@@ -91,11 +108,17 @@ class handshake {
     [[nodiscard]] server_version server() const noexcept { return server_; }
     /// Whether the server has reported that it is a replica, once done. Known if `wants_redirect` is set.
     [[nodiscard]] bool at_replica() const noexcept { return at_replica_; }
+    /// The reply to CLUSTER MYID; empty: there was none.
+    [[nodiscard]] const std::string& node_id() const noexcept { return node_id_; }
+    /// The server does not know that command, as a proxy may. It is not checked.
+    [[nodiscard]] bool is_anonymous() const noexcept { return is_anonymous_; }
+    /// The server could not say yet whether it is a member.
+    [[nodiscard]] bool is_unidentified() const noexcept { return is_unidentified_; }
     /// Whether the server tracks keys, once done.
     [[nodiscard]] bool tracking() const noexcept { return tracking_; }
     /// Why the server does not track keys, if the settings want it to.
     [[nodiscard]] const std::string& why_not_tracking() const noexcept { return not_tracking_; }
-    /// Why the handshake failed: the server's error, or `cannot_connect` if the node is a replica and must not be.
+    /// Why the handshake failed: the server's error, or `cannot_connect` if it is not the node that is wanted.
     [[nodiscard]] const error& failure() const { return *failure_; }
 
   private:
@@ -110,6 +133,8 @@ class handshake {
         role,
         told_role,  ///< the role, or an error
         tracking,
+        node_id,
+        slots,
         command,    ///< of the configuration
         subscribe,  ///< an error; no reply if it was accepted
         listened,
@@ -127,6 +152,9 @@ class handshake {
     void want_redirect(round& r);
     void want_tracking(round& r);
     void stop_tracking();
+    void ask_for_id(round& r);
+    void on_node_id(reply_view reply);
+    void ask_for_slots();
 
     round resp2_round();
     void run_commands();
@@ -151,6 +179,10 @@ class handshake {
     bool sent_commands_ = false;
     std::size_t ran_ = 0;  // of the commands
     bool at_replica_ = false;
+    bool is_unidentified_ = false;
+    bool is_anonymous_ = false;
+    bool has_checked_identity_ = false;
+    std::string node_id_;
     std::string not_tracking_ = "RESP2 does not support invalidation messages";
 };
 

@@ -116,22 +116,21 @@ bool router::take_over(const shard_map& map, std::uint32_t asked, node_id by) {
         n.role = role::none;
         n.shard = no_shard;
     }
-    const auto add = [this, by](const node_info& info) {
+    // A node and its replacement may announce the same name. It then stands for the primary.
+    std::unordered_map<node_id, const node_info*> described;
+    const auto add = [&](const node_info& info, bool leads) {
         const node_id id = by == no_node ? named(info.address) : named(info.address, by);
-        if (id != no_node) {
-            nodes_[id].cluster_id = info.id;
-            if (!info.availability_zone.empty()) nodes_[id].zone = info.availability_zone;
-        }
+        if (id != no_node && (leads || !described.contains(id))) described[id] = &info;
         return id;
     };
     shard_of_.fill(no_shard);
     for (const shard_info& info : map.shards()) {
-        const node_id primary = add(info.primary);
+        const node_id primary = add(info.primary, true);
         if (primary == no_node) continue;
         const auto index = add_shard(primary);
         group& added = shards_[index];
         for (const node_info& replica : info.replicas) {
-            const node_id id = add(replica);
+            const node_id id = add(replica, false);
             if (id != no_node && nodes_[id].role == role::none && id != primary) added.replicas.push_back(id);
         }
         // Clients start their round robin at different nodes.
@@ -140,6 +139,9 @@ bool router::take_over(const shard_map& map, std::uint32_t asked, node_id by) {
         for (const slot_range& range : info.slots) {
             std::fill(shard_of_.begin() + range.first, shard_of_.begin() + range.last + 1, index);
         }
+    }
+    for (node_id id = 0; id < nodes_.size(); ++id) {
+        if (const auto found = described.find(id); found != described.end()) describe(id, *found->second);
     }
     const bool confirmed = std::all_of(newer.begin(), newer.end(),
                                        [this](const auto& moved) { return primary(moved.first) == moved.second; });
@@ -163,6 +165,7 @@ bool router::take_over(const shard_map& map, std::uint32_t asked, node_id by) {
     for (std::size_t i = 0; i < before.size(); ++i) note_successor(heads_before[i], before[i], heirs[i]);
     if (default_led && !is_primary(default_)) default_ = head_of(default_);
     if (awaited_default_ != no_node && serves(awaited_default_)) set_default_node(awaited_default_);
+    identity_ = topology::cluster_identity{map};
     ++adoptions_;
     told_by_ = by;
     return confirmed;
@@ -234,6 +237,21 @@ void router::redirected(node_id to) {
     }
     ++tick_;
     promote(0, to);
+}
+
+void router::describe(node_id node, const node_info& info) {
+    const std::string former = std::exchange(nodes_[node].cluster_id, info.id);
+    if (!info.id.empty() && former != info.id) reassigned_.push_back(node);
+    if (!info.availability_zone.empty()) nodes_[node].zone = info.availability_zone;
+}
+
+void router::forget_replica(node_id node) noexcept {
+    member& leaving = nodes_[node];
+    if (leaving.role != role::replica) return;
+    std::erase(shards_[leaving.shard].replicas, node);
+    leaving.successor = heads_[leaving.shard];
+    leaving.role = role::none;
+    leaving.shard = no_shard;
 }
 
 bool router::reads_where_named(node_id refused_by, node_id primary) {

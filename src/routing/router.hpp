@@ -24,6 +24,7 @@
 #include "routing/reads/node_reads.hpp"
 #include "routing/slot_set.hpp"
 #include "topology/age.hpp"
+#include "topology/cluster_identity.hpp"
 
 #include <valkeyxx/config.hpp>
 #include <valkeyxx/shard_map.hpp>
@@ -74,6 +75,8 @@ class router {
     void moved(std::uint16_t slot, node_id to);
     /// For a single shard: its primary reports that `to` has replaced it.
     void redirected(node_id to);
+    /// For a single shard: a former primary is no replica of it any more.
+    void forget_replica(node_id node) noexcept;
     /// The single server in the configuration was a replica from the start. It answers all reads until the first write,
     /// or until redirected() is called for another command.
     void begin_at_replica(node_id named) noexcept { named_replica_ = named; }
@@ -146,6 +149,13 @@ class router {
     /// The node that has reported the last of them; `no_node`: none.
     [[nodiscard]] node_id told_by() const noexcept { return told_by_; }
 
+    /// The nodes of the last topology, unless another cluster is expected.
+    [[nodiscard]] topology::cluster_identity& identity() noexcept { return identity_; }
+    /// The ID of the node that a topology has last named at this address; empty: none has.
+    [[nodiscard]] const std::string& id_of(node_id node) const noexcept { return nodes_[node].cluster_id; }
+    /// The addresses that have got an ID, or another one, since the last call.
+    [[nodiscard]] std::vector<node_id> take_reassigned() noexcept { return std::exchange(reassigned_, {}); }
+
     /// How old the topology is.
     [[nodiscard]] topology::age& age() noexcept { return age_; }
     /// When the sentinels of a service were asked that have last confirmed its primary. Their answers are only adopted
@@ -197,6 +207,7 @@ class router {
     };
 
     bool take_over(const shard_map& map, std::uint32_t asked, node_id by);
+    void describe(node_id node, const node_info& info);
     void give(std::uint16_t slot, node_id to);
     void note_departure(std::uint16_t slot, node_id from);
     std::uint16_t shard_with_primary(node_id node);
@@ -216,6 +227,8 @@ class router {
     std::array<std::uint16_t, slot_count> shard_of_{};
     std::array<std::uint32_t, slot_count> moved_at_{};  // tick of the last MOVED of each slot
     std::vector<departure> departures_;
+    std::vector<node_id> reassigned_;
+    topology::cluster_identity identity_;
     std::string own_zone_;
     std::uint32_t tick_ = 0;
     node_id default_ = no_node;

@@ -26,8 +26,8 @@ ballot::outcome ballot::add(view v) {
     const view& last = views_.back();
     if (sure(last)) return outcome::enough;
     // The view is doubtful but says nothing new. During an outage all nodes report a failing cluster, so there is no
-    // point in asking each of them.
-    if (says_nothing_new(last)) return outcome::enough;
+    // point in asking each of them. But a node that is cut off would not know of a failover.
+    if (says_nothing_new(last) && !(last.facts && last.facts->is_cut_off)) return outcome::enough;
     return views_.size() < most_votes ? outcome::ask_more : outcome::enough;
 }
 
@@ -44,7 +44,7 @@ std::size_t ballot::support(const view& v) const noexcept {
 const view* ballot::winner() const noexcept {
     const view* best = nullptr;
     const auto worth = [this](const view& v) {
-        return std::tuple{sure(v), epoch_of(v), !v.facts || v.facts->ok, support(v)};
+        return std::tuple{!v.may_be_foreign, sure(v), epoch_of(v), !v.facts || v.facts->ok, support(v)};
     };
     for (const view& v : views_) {
         if (best == nullptr || worth(v) > worth(*best)) best = &v;

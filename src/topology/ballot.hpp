@@ -23,6 +23,7 @@ struct view {
     shard_map map;
     std::optional<cluster_facts> facts;  ///< nullopt: the node does not report them, and is trusted
     std::uint32_t told_by = 0;           ///< the caller's number of the node, not used by the ballot
+    bool may_be_foreign = false;         ///< see cluster_identity::relation::unclear. Any other view is better
 };
 
 class ballot {
@@ -46,7 +47,7 @@ class ballot {
   private:
     [[nodiscard]] std::uint64_t epoch_of(const view& v) const noexcept { return v.facts ? v.facts->epoch : epoch_; }
     [[nodiscard]] bool sure(const view& v) const noexcept {
-        return !v.facts || (v.facts->ok && v.facts->epoch >= epoch_);
+        return !v.may_be_foreign && (!v.facts || (v.facts->ok && v.facts->epoch >= epoch_));
     }
     [[nodiscard]] bool says_nothing_new(const view& v) const noexcept;
     [[nodiscard]] std::size_t support(const view& v) const noexcept;

@@ -4,6 +4,8 @@
 #include <charconv>
 #include <string>
 
+#include "resp/field.hpp"
+
 namespace valkeyxx::topology {
 namespace {
 
@@ -70,6 +72,9 @@ std::optional<cluster_facts> read_cluster_info(reply_view reply) {
     cluster_facts facts{.ok = *state == "ok"};
     const auto [end, failure] = std::from_chars(epoch->data(), epoch->data() + epoch->size(), facts.epoch);
     if (failure != std::errc{} || end != epoch->data() + epoch->size()) return std::nullopt;
+    const bool suspects = number_in(field(reply.text(), "cluster_slots_pfail")).value_or(0) != 0;
+    facts.has_left = number_in(field(reply.text(), "cluster_slots_assigned")) == 0;
+    facts.is_cut_off = facts.has_left || (!facts.ok && suspects);
     return facts;
 }
 
@@ -84,6 +89,12 @@ std::optional<role_facts> read_role(reply_view reply) {
         .linked = reply[3].text() == "connected",
         .offset = offset_at(reply, 4),
         .follows = {std::string{reply[1].text()}, static_cast<std::uint16_t>(reply[2].as_integer().value_or(0))}};
+}
+
+bool says_replica(reply_view reply) noexcept {
+    if (!reply.is_aggregate() || reply.empty()) return false;
+    const auto role = (reply.kind() == value_kind::map ? resp::field(reply, "role") : reply[0]).text();
+    return role == "slave" || role == "replica";
 }
 
 int replica_offsets::count_from(std::int64_t offset) const noexcept {

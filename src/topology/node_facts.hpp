@@ -17,6 +17,10 @@ namespace valkeyxx::topology {
 struct cluster_facts {
     bool ok = false;  ///< cluster_state: the node sees a majority of the primaries (and every slot, if configured)
     std::uint64_t epoch = 0;  ///< cluster_current_epoch: the greatest config epoch that the node knows
+    /// It has left the cluster, or does not reach most primaries. Others agree on a failure, and this node only
+    /// suspects.
+    bool is_cut_off = false;
+    bool has_left = false;  ///< it knows no slots, as after CLUSTER RESET
 };
 
 /// nullopt: the reply does not contain them (an error, such as NOPERM). Source: https://valkey.io/commands/cluster-info
@@ -35,6 +39,8 @@ struct role_facts {
 
 /// nullopt: the reply has an unexpected type. Source: https://valkey.io/commands/role
 std::optional<role_facts> read_role(reply_view reply);
+/// Whether the reply to HELLO or ROLE is that of a replica.
+bool says_replica(reply_view reply) noexcept;
 /// nullopt: the reply does not say the role. Source: https://valkey.io/commands/info
 std::optional<role_facts> read_replication_info(reply_view reply);
 

@@ -20,6 +20,7 @@ std::vector<endpoint> sentinel_discovery::begin(time_point now, const std::vecto
     open_.clear();
     called_in_.clear();
     silent_.clear();
+    foreign_.clear();
     heard_.clear();
     verified_.clear();
     refused_.clear();
@@ -67,6 +68,11 @@ bool sentinel_discovery::answered(const endpoint& sentinel, sentinel_report says
         failed(sentinel, why);
         return false;
     }
+    if (is_foreign(sentinel, says)) {
+        if (running_ && contains(open_, sentinel)) foreign_.push_back(sentinel);
+        failed(sentinel, "it belongs to another deployment: it knows other sentinels and servers than the client does");
+        return false;
+    }
     const bool expected = running_ && std::erase(open_, sentinel) > 0;
     roster_.identify(sentinel, says.id);
     testimony t{.by = sentinel, .voter = says.id.empty() ? sentinel.text() : says.id, .unfit = reason_against(says)};
@@ -78,7 +84,7 @@ bool sentinel_discovery::answered(const endpoint& sentinel, sentinel_report says
     if (t.report.primary) may_pass_ = true;
     if (t.unfit.empty()) {
         if (!first_claim_) first_claim_ = now;
-        if (!found_) call_in(t.report.peers);
+        if (!found_ || (!verdict_.empty() && roster_.is_seed(sentinel))) call_in(t.report.peers);
     } else {
         complain(sentinel.text() + ": " + t.unfit);
     }
@@ -91,7 +97,11 @@ bool sentinel_discovery::answered(const endpoint& sentinel, sentinel_report says
 
 void sentinel_discovery::call_in(const std::vector<commands::sentinel_peer>& peers) {
     const auto before = roster_.seats();
-    roster_.learn(peers);
+    if (found_) {
+        roster_.add(peers);  // this sentinel may be outdated, and name former addresses of the others
+    } else {
+        roster_.learn(peers);
+    }
     for (const auto& seat : roster_.seats()) {
         const bool known =
             std::any_of(before.begin(), before.end(), [&](const auto& other) { return other.at == seat.at; });
@@ -99,6 +109,41 @@ void sentinel_discovery::call_in(const std::vector<commands::sentinel_peer>& pee
         open_.push_back(seat.at);
         called_in_.push_back(seat.at);
     }
+}
+
+// Many deployments give their service the same name. An outdated sentinel of this one still knows its former peers.
+bool sentinel_discovery::is_foreign(const endpoint& sentinel, const sentinel_report& says) const {
+    if (!found_ || !says.primary || says.id.empty() || !roster_.is_seed(sentinel) || !roster_.has_ids()) return false;
+    const auto is_known_sentinel = [this](const commands::sentinel_peer& peer) { return roster_.has_id(peer.id); };
+    const auto is_known_server = [this](const endpoint& at, const std::string& id) {
+        const auto is_it = [&](const auto& r) { return r.at == at || (!id.empty() && r.id == id); };
+        return at == found_->primary || (!id.empty() && id == found_->id) ||
+               std::any_of(found_->replicas.begin(), found_->replicas.end(), is_it);
+    };
+    return !roster_.has_id(says.id) && std::none_of(says.peers.begin(), says.peers.end(), is_known_sentinel) &&
+           !is_known_server(*says.primary, says.state.id);
+}
+
+// After a round without a primary. While a known sentinel monitors the service, it decides where the primary is.
+void sentinel_discovery::judge_url(time_point now) {
+    const bool is_monitored =
+        std::any_of(heard_.begin(), heard_.end(), [](const auto& t) { return t.report.primary.has_value(); });
+    const auto& seats = roster_.seats();
+    const url_findings found{
+        .addresses =
+            static_cast<std::size_t>(std::count_if(seats.begin(), seats.end(), [](auto& s) { return s.seed; })),
+        .same = is_monitored ? 1U : 0U,
+        .other = foreign_.size(),
+        .has_entry_point = std::any_of(seats.begin(), seats.end(), [](auto& s) { return s.seed && !s.is_named; }),
+        .is_other_by_name =
+            std::any_of(foreign_.begin(), foreign_.end(), [](auto& at) { return is_host_name(at.host); }),
+        .learned = primary_answers_ ? standing::works : standing::silent};
+    if (!url_.starts_again(found, now)) return;
+    replacement_ = foreign_.front();
+    roster_.keep_seeds();
+    found_.reset();
+    contradiction_.reset();
+    confirmed_by_most_ = false;
 }
 
 void sentinel_discovery::failed(const endpoint& sentinel, const std::string& why) {
@@ -217,7 +262,7 @@ sentinel_discovery::step sentinel_discovery::next(time_point now) {
         return {.what = what::wait, .until = *first_claim_ + rules_.patience};
     }
     if (const auto other = successor(now)) return conclude(*other);
-    return give_up(all);
+    return give_up(all, now);
 }
 
 // The node that has replaced the known primary according to most sentinels, or to all that answer, although it cannot
@@ -240,6 +285,7 @@ sentinel_discovery::step sentinel_discovery::conclude(const claim& c) {
     if (by_most || !confirmed_by_most_) confirmed_at_ = asked_at_;
     confirmed_by_most_ = confirmed_by_most_ || by_most;
     verdict_.clear();
+    url_ = {};
     settle(&c);
     if (found_ == finding) return {.what = what::keep};
     found_ = std::move(finding);
@@ -257,12 +303,13 @@ std::string sentinel_discovery::reason_against(const claim& c, const claim& newe
            ", which takes a majority, or the agreement of all that answer for " + std::to_string(doubt) + " s";
 }
 
-sentinel_discovery::step sentinel_discovery::give_up(const std::vector<claim>& all) {
+sentinel_discovery::step sentinel_discovery::give_up(const std::vector<claim>& all, time_point now) {
     for (const claim& c : all) {
         if (!contains(refused_, c.primary)) complain(reason_against(c, all.front()));
     }
     settle(nullptr);
     verdict_ = problems_;
+    judge_url(now);
     return {.what = what::give_up};
 }
 

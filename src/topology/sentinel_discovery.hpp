@@ -19,6 +19,7 @@
 
 #include "topology/sentinel_reply.hpp"
 #include "topology/sentinel_roster.hpp"
+#include "topology/url_rule.hpp"
 
 namespace valkeyxx::topology {
 
@@ -96,14 +97,20 @@ class sentinel_discovery {
     /// Processes an answer, also a late one to an earlier round. Returns true if it reports a newer failover than the
     /// round that is over: another round is needed.
     bool answered(const endpoint& sentinel, sentinel_report says, time_point now);
-    /// More sentinels to ask after an answer: those that it names, if no primary is known yet. Otherwise a client that
-    /// knows only one sentinel would believe it even if it is cut off.
+    /// More sentinels to ask after an answer: those that it names, if the last round has found no primary. Otherwise
+    /// a client that reaches only one sentinel would believe it even if it is cut off, or never find a majority.
     std::vector<endpoint> take_called_in() { return std::exchange(called_in_, {}); }
     void failed(const endpoint& sentinel, const std::string& why);
     void role_told(const endpoint& node, role is, const std::string& why = {});
 
     /// The next step. Call this after each event, and when the time to wait is over.
     step next(time_point now);
+
+    /// The client still has a working connection to found()->primary, or not. Call this before next().
+    void set_primary_answers(bool answers) noexcept { primary_answers_ = answers; }
+    /// The sentinel of another deployment that the URL leads to, if the last round has decided to use that one. The
+    /// next round is like that of a new client. Returned once.
+    std::optional<endpoint> take_replacement() { return std::exchange(replacement_, std::nullopt); }
 
     /// What was adopted last; nullopt if nothing was yet.
     [[nodiscard]] const std::optional<sentinel_finding>& found() const noexcept { return found_; }
@@ -144,9 +151,11 @@ class sentinel_discovery {
     void note_insistence(const std::vector<claim>& all, time_point now);
     [[nodiscard]] std::string reason_against(const claim& c, const claim& newest) const;
     step conclude(const claim& c);
-    step give_up(const std::vector<claim>& all);
+    step give_up(const std::vector<claim>& all, time_point now);
     void settle(const claim* believed);
     void call_in(const std::vector<commands::sentinel_peer>& peers);
+    [[nodiscard]] bool is_foreign(const endpoint& sentinel, const sentinel_report& says) const;
+    void judge_url(time_point now);
     void complain(const std::string& text);
 
     rules rules_;
@@ -173,6 +182,10 @@ class sentinel_discovery {
         time_point since;
     };
     std::optional<contradiction> contradiction_;
+    url_rule url_;
+    std::vector<endpoint> foreign_;  // addresses of the URL that have led to another deployment in this round
+    std::optional<endpoint> replacement_;
+    bool primary_answers_ = false;
     bool running_ = false;
     bool may_pass_ = false;
 };

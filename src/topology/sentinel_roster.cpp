@@ -57,6 +57,7 @@ void sentinel_roster::move_to_front(const endpoint& at) {
 void sentinel_roster::learn(const std::vector<commands::sentinel_peer>& peers) {
     for (const auto& peer : peers) {
         if (const auto there = find(peer.address); there != seats_.end()) {
+            there->is_named = true;
             // It has restarted with another ID. Others may still list the old one, as down.
             if (!there->seed && !peer.id.empty() && !peer.flags.s_down) there->id = peer.id;
             continue;
@@ -68,6 +69,35 @@ void sentinel_roster::learn(const std::vector<commands::sentinel_peer>& peers) {
         } else if (!moved->seed) {
             moved->at = peer.address;  // it has moved to another address
         }
+    }
+}
+
+void sentinel_roster::add(const std::vector<commands::sentinel_peer>& peers) {
+    for (const auto& peer : peers) {
+        const bool is_seed_too = std::any_of(seats_.begin(), seats_.end(),
+                                             [&](const seat& s) { return s.seed && !s.id.empty() && s.id == peer.id; });
+        if (!is_seed_too && seats_.size() < most && find(peer.address) == seats_.end())
+            seats_.push_back({.at = peer.address, .id = peer.id});
+    }
+}
+
+bool sentinel_roster::is_seed(const endpoint& at) const noexcept {
+    return std::any_of(seats_.begin(), seats_.end(), [&](const seat& s) { return s.seed && s.at == at; });
+}
+
+bool sentinel_roster::has_ids() const noexcept {
+    return std::any_of(seats_.begin(), seats_.end(), [](const seat& s) { return !s.id.empty(); });
+}
+
+bool sentinel_roster::has_id(std::string_view id) const noexcept {
+    return !id.empty() && std::any_of(seats_.begin(), seats_.end(), [&](const seat& s) { return s.id == id; });
+}
+
+void sentinel_roster::keep_seeds() noexcept {
+    std::erase_if(seats_, [](const seat& s) { return !s.seed; });
+    for (seat& s : seats_) {
+        s.id.clear();
+        s.is_named = false;
     }
 }
 

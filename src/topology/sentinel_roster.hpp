@@ -17,9 +17,10 @@ class sentinel_roster {
     static constexpr std::size_t most = 32;
 
     struct seat {
-        endpoint at;          ///< as the user or another sentinel wrote it
-        std::string id = {};  ///< the sentinel's own ID, once it is known
-        bool seed = false;    ///< from the configuration: never forgotten
+        endpoint at;            ///< as the user or another sentinel wrote it
+        std::string id = {};    ///< the sentinel's own ID, once it is known
+        bool seed = false;      ///< from the configuration: never forgotten
+        bool is_named = false;  ///< other sentinels know one at this address
     };
 
     explicit sentinel_roster(const std::vector<endpoint>& seeds);
@@ -39,6 +40,14 @@ class sentinel_roster {
     void move_to_front(const endpoint& at);
     /// Adds the sentinels that another one names, and takes over their IDs.
     void learn(const std::vector<commands::sentinel_peer>& peers);
+    /// The same, but known sentinels keep their addresses and IDs.
+    void add(const std::vector<commands::sentinel_peer>& peers);
+    [[nodiscard]] bool is_seed(const endpoint& at) const noexcept;
+    [[nodiscard]] bool has_ids() const noexcept;
+    /// Whether a sentinel has this ID.
+    [[nodiscard]] bool has_id(std::string_view id) const noexcept;
+    /// Forgets all that was learned.
+    void keep_seeds() noexcept;
     /// Removes a sentinel that does not answer and that no other sentinel names any more. Seeds stay.
     void forget(const endpoint& at);
 

@@ -45,7 +45,8 @@ bool is_any_of(const command_words& words, std::initializer_list<std::string_vie
 bool is_upkeep(const command_words& words) {
     return is_any_of(words,
                      {"HELLO", "AUTH", "SELECT", "READONLY", "ASKING", "PING", "ROLE", "INFO", "WAIT", "SENTINEL"}) ||
-           is_any_of(words, {"CLUSTER INFO", "CLUSTER SLOTS", "CLUSTER NODES", "COMMAND INFO", "COMMAND GETKEYS"}) ||
+           is_any_of(words, {"CLUSTER INFO", "CLUSTER SLOTS", "CLUSTER NODES", "CLUSTER MYID", "COMMAND INFO",
+                             "COMMAND GETKEYS"}) ||
            is_any_of(words, {"CLIENT SETINFO", "CLIENT SETNAME", "CLIENT CAPA", "CLIENT NO-EVICT", "CLIENT NO-TOUCH",
                              "CLIENT TRACKING", "CLIENT CACHING", "CLIENT LIST", "CLIENT KILL"}) ||
            trims_record(words);

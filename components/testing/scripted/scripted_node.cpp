@@ -103,6 +103,7 @@ reply scripted_node::respond_to_upkeep(client_state& from, const command_words& 
         return "cluster_state:ok\r\ncluster_slots_assigned:16384\r\ncluster_known_nodes:1\r\ncluster_size:1\r\ncluster_"
                "current_epoch:1\r\n";
     if (is("CLUSTER SLOTS")) return reply::array({reply::array({0, 16383, reply::array({"127.0.0.1", port_, id})})});
+    if (is("CLUSTER MYID")) return id;
     if (is("CLUSTER NODES"))
         return id + " 127.0.0.1:" + std::to_string(port_) + "@0 myself,master - 0 0 1 connected 0-16383\n";
     if (is("COMMAND INFO")) return reply::array({std::nullopt});

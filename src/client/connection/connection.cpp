@@ -421,6 +421,18 @@ void connection::replace() {
     }
 }
 
+void connection::leave_server(const error& why) {
+    const auto before = generation();
+    if (has_listener()) pushes_.listener().on_wrong_server();
+    give_back(why);
+    if (before != generation()) return;
+    if (is_listener_only() || (mux_.empty() && !held_)) {
+        fail(why);
+    } else {
+        renew();
+    }
+}
+
 void connection::end_for_renewal() noexcept {
     if (!spent_ && !queue_.is_parked(parked_by::renewal)) {
         fail(base::brief_error(errc::client_closed, repeats_handshake));

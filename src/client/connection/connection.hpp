@@ -157,7 +157,10 @@ class connection final : public std::enable_shared_from_this<connection>,
         if (mux_.is_full() || !out_.try_copy(r.bytes())) return false;
         mux_.add_in_room(&r, size, protocol::entry_kind::plain);
         limit_.enter(size);
-        if (!r.facts().info->has(command_flags::readonly)) has_writes_ = true;
+        if (!r.facts().info->has(command_flags::readonly)) {
+            has_writes_ = true;
+            last_plain_write_ = r.facts().info->id;
+        }
         mark();
         return true;
     }
@@ -172,6 +175,7 @@ class connection final : public std::enable_shared_from_this<connection>,
         out_.commit(added.bytes);
         limit_.enter(added.bytes);
         has_writes_ = has_writes_ || sink.has_writes();
+        if (sink.only_publishes()) last_plain_write_ = command_id::spublish;
         return added;
     }
     /// Has all plain requests tracked.
@@ -215,6 +219,9 @@ class connection final : public std::enable_shared_from_this<connection>,
             queue_.park(parked_by::renewal);
         }
     }
+    /// The same if its address is known to lead to another server now, or if no messages reach this one. Called when
+    /// no reply is on the stack. Requires ready().
+    void leave_server(const error& why);
     /// The session may go on, but must close the connection with end_for_renewal() when it leaves it.
     [[nodiscard]] bool spent() const noexcept { return spent_ || handshake_.may_get_more(); }
     /// Closes the connection. If that is because of renew(), and the name of the server has several addresses, this one
@@ -304,6 +311,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] io::clock::duration round_trip() const noexcept { return liveness_.round_trip(); }
     /// The ID that the server has given to the connection (CLIENT ID); 0: unknown, as in RESP2.
     [[nodiscard]] std::int64_t client_id() const noexcept { return handshake_.client_id(); }
+    /// The result of its handshake. Requires ready().
+    [[nodiscard]] const handshaker& greeting() const noexcept { return handshake_; }
     [[nodiscard]] io::time_point ready_at() const noexcept { return record_.ready_at(); }
     /// The position of the oldest command without a reply.
     [[nodiscard]] std::uint64_t oldest() const noexcept { return mux_.front(); }
@@ -384,6 +393,11 @@ class connection final : public std::enable_shared_from_this<connection>,
 
     /// Whether it is the one that all commands for the node share.
     [[nodiscard]] bool is_common() const noexcept { return !reading_only_ && !exclusive_ && !is_listener_only(); }
+    /// Tells the engine if the last plain write since the last call was SPUBLISH. It knows of tracked ones.
+    void report_publishing() {
+        if (std::exchange(last_plain_write_, command_id::raw) == command_id::spublish) [[unlikely]]
+            context_.node_listener().publishes(*this);
+    }
     /// The server has refused the handshake.
     void refused(const error& why);
     /// Replicas of a cluster need READONLY, and so do single ones that would redirect reads: see
@@ -514,6 +528,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     bool held_ = false;
     bool spent_ = false;
     bool has_writes_ = false;
+    command_id last_plain_write_ = command_id::raw;
     purpose purpose_ = purpose::calls;
     bool has_ignored_refusal_ = false;  // of the last attempt, since it was old
 

@@ -8,6 +8,7 @@
 #include "client/connection/request.hpp"
 #include "io/clock.hpp"
 #include "routing/node_id.hpp"
+#include "topology/cluster_identity.hpp"
 
 namespace valkeyxx::clients {
 
@@ -92,6 +93,10 @@ class node_events {
     virtual void found_dead(const connection& c) = 0;
     /// The connection is ready, and the server has reported that it is a replica.
     virtual void at_replica(const connection& c) noexcept = 0;
+    /// The server belongs to this cluster, which is not the client's. The connection is about to be closed.
+    virtual void met_other_cluster(const connection& c, const topology::cluster_identity& its) = 0;
+    /// The connection carries plain requests that publish.
+    virtual void publishes(const connection& c) = 0;
     /// A large reply arrives, so other calls may need exclusive connections.
     virtual void large_reply(const connection& c) noexcept = 0;
     /// The server has sent a push message.

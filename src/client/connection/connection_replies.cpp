@@ -48,6 +48,7 @@ void connection::look_for_end() {
 void connection::check_after_rest() {
     look_for_end();
     ask_if_unchecked(context_.called_at());
+    report_publishing();
 }
 
 void connection::resume() {
@@ -208,6 +209,7 @@ inline void connection::take(reply_view reply) {
             return;
         }
         case protocol::entry_kind::sign:
+            if (handshake_.is_unidentified() && !handshake_.identify(reply)) return;
             record_.answered_first();
             liveness_.answered_first();
             unpark(parked_by::question);

@@ -41,6 +41,10 @@ class plain_sink {
     [[nodiscard]] bool has_writes() const noexcept {
         return !has(static_cast<command_flags>(common_flags_), command_flags::readonly);
     }
+    [[nodiscard]] bool only_publishes() const noexcept {
+        const auto common = static_cast<command_flags>(common_flags_);
+        return has(common, command_flags::pubsub) && !has(common, command_flags::readonly);
+    }
     [[nodiscard]] const protocol::multiplexer<request>::filler& entries() const noexcept { return entries_; }
 
   private:

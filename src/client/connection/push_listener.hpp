@@ -19,6 +19,8 @@ class push_listener {
     virtual void on_ping_due() = 0;
     /// The connection has been silent for config::subscription_timeout. Called repeatedly; the connection stays open.
     virtual void on_silence() noexcept = 0;
+    /// Messages may have passed the server by, for an unknown time. on_lost() follows.
+    virtual void on_wrong_server() noexcept {}
     /// Whether a user wants messages that only this connection brings.
     [[nodiscard]] virtual bool has_users() const noexcept = 0;
     /// Whether a reply is a push message in the form of RESP2, which has no type of its own for them.

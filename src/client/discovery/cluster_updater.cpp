@@ -67,17 +67,16 @@ class cluster_updater::probe final {
 cluster_updater::cluster_updater(engine& e)
     : node_watching_updater{e},
       engine_{e},
-      policy_{std::chrono::duration_cast<io::clock::duration>(e.settings().refresh_interval)} {
-    for (const endpoint& seed : e.settings().seeds) {
-        seeds_.push_back(e.settings().remap_seeds ? e.router().named(seed) : e.router().intern(seed));
-    }
-}
+      policy_{std::chrono::duration_cast<io::clock::duration>(e.settings().refresh_interval)},
+      url_{e},
+      cut_off_{e} {}
 
 cluster_updater::~cluster_updater() = default;
 
 void cluster_updater::want(io::time_point now, routing::node_id informed, reason why) {
     if (stopped_) return;
-    if (!engine_.settings().auto_refresh && engine_.router().ready() && !demanded_) return;
+    if (!engine_.settings().auto_refresh && engine_.router().ready() && !demanded_ && !url_.has_met_other_cluster())
+        return;
     if (informed != routing::no_node) informed_ = informed;
     if (policy_.want(now, engine_.router().random(), why)) {
         carry_out([&] { start(now); });
@@ -111,6 +110,7 @@ void cluster_updater::start(io::time_point now) {
     asked_at_ = engine_.router().tick();
     if (lanes_) lanes_->refresh_begins();
     ballot_ = topology::ballot{epoch_, adopted_.covered_slots() == 0 ? nullptr : &adopted_};
+    url_.begin(now);
     problems_.clear();
     busy_ = routing::no_node;
     worst_ = errc::no_topology;
@@ -127,7 +127,7 @@ std::vector<routing::node_id> cluster_updater::by_preference() {
     auto& router = engine_.router();
     std::vector<routing::node_id> all;
     if (engine_.settings().dynamic_seeds) all = router.members();
-    for (routing::node_id seed : seeds_) {
+    for (routing::node_id seed : url_.seeds()) {
         if (std::find(all.begin(), all.end(), seed) == all.end()) all.push_back(seed);
     }
     for (std::size_t i = all.size(); i > 1; --i) std::swap(all[i - 1], all[router.random().below(i)]);
@@ -139,7 +139,11 @@ std::vector<routing::node_id> cluster_updater::by_preference() {
     };
     std::stable_sort(all.begin(), all.end(), [&](auto a, auto b) { return rank(a) < rank(b); });
     informed_ = routing::no_node;
-    mix_in_seeds(all);
+    if (url_.prefers_seeds()) {
+        std::stable_partition(all.begin(), all.end(), [this](routing::node_id n) { return !url_.is_seed(n); });
+    } else {
+        mix_in_seeds(all);
+    }
     return all;
 }
 
@@ -150,7 +154,7 @@ void cluster_updater::mix_in_seeds(std::vector<routing::node_id>& all) const {
     std::vector<routing::node_id> seeds;
     std::vector<routing::node_id> others;
     for (routing::node_id n : all) {
-        (std::find(seeds_.begin(), seeds_.end(), n) != seeds_.end() ? seeds : others).push_back(n);
+        (url_.is_seed(n) ? seeds : others).push_back(n);
     }
     const auto again = seeds;
     const bool seed_first = !all.empty() && !seeds.empty() && seeds.back() == all.back();
@@ -169,6 +173,7 @@ void cluster_updater::mix_in_seeds(std::vector<routing::node_id>& all) const {
 void cluster_updater::limit_connects(std::vector<routing::node_id>& all) const {
     std::size_t connects = 0;
     const auto is_one_too_many = [&](routing::node_id n) {
+        if (url_.is_in_doubt() && url_.is_seed(n)) return false;
         return !engine_.nodes().answers(n) && ++connects > most_connects;
     };
     all.erase(all.begin(), std::remove_if(all.rbegin(), all.rend(), is_one_too_many).base());
@@ -194,9 +199,22 @@ void cluster_updater::answered(probe& p, reply_view slots) {
     }
     if (map->covered_slots() == 0) {
         node_connections::try_other_addresses(p.question());  // the node is outside of the cluster
-        failed(p, error{errc::no_topology, "it knows no node that serves slots"});
+        failed(p, error{errc::no_topology, std::string{topology::of_no_cluster}});
         return;
     }
+    using relation = topology::cluster_identity::relation;
+    const handshaker& greeting = p.question().wire.on->greeting();
+    const topology::cluster_identity its{*map, greeting.node_id()};
+    const relation related = greeting.is_anonymous() ? relation::same : engine_.router().identity().relation_to(its);
+    if (related == relation::other) {
+        url_.met_other_cluster(p.node(), its);
+        p.question().wire.on->renew();
+        failed(p, error{errc::no_topology, std::string{topology::of_other_cluster}});
+        return;
+    }
+    const bool is_cut_off = p.facts() && p.facts()->is_cut_off;
+    if (is_cut_off && !engine_.router().serves(p.node())) node_connections::try_other_addresses(p.question());
+    url_.answered(p.node(), !is_cut_off && related == relation::same);
     if (engine_.settings().require_full_coverage && map->covered_slots() < slot_count) {
         failed(p, error{errc::no_topology, "it knows the nodes of " + std::to_string(map->covered_slots()) +
                                                " of the " + std::to_string(slot_count) +
@@ -205,7 +223,8 @@ void cluster_updater::answered(probe& p, reply_view slots) {
     }
     --open_;
     carry_out([&] {
-        if (ballot_.add({*std::move(map), p.facts(), p.node()}) == topology::ballot::outcome::enough) {
+        if (ballot_.add({*std::move(map), p.facts(), p.node(), related == relation::unclear}) ==
+            topology::ballot::outcome::enough) {
             candidates_.clear();
             open_ = 0;
         }
@@ -226,6 +245,7 @@ void cluster_updater::failed(probe& p, const error& why) {
     unreadable_ = unreadable_ || why.which() == errc::protocol_error;
     carry_out([&] {
         note_refusal(why);
+        url_.failed(p.node(), why);
         problems_ += (problems_.empty() ? "" : "; ") + at.text() + ": " + why.text();
         go_on(io::clock::now());
     });
@@ -244,12 +264,24 @@ void cluster_updater::go_on(io::time_point now) {
     if (!candidates_.empty()) {
         ask_next(now);
     } else if (open_ == 0) {
-        if (const topology::view* chosen = ballot_.winner()) {
+        if (url_.end(now)) {
+            begin_anew(now);
+        } else if (const topology::view* chosen = ballot_.winner()) {
             adopt(*chosen);
         } else {
             give_up();
         }
     }
+}
+
+// The router keeps the old topology until there is one of the other cluster.
+void cluster_updater::begin_anew(io::time_point now) {
+    adopted_ = {};
+    epoch_ = 0;
+    failures_ = 0;
+    policy_.done();
+    timer_queue::remove(*this);
+    demand(now);
 }
 
 void cluster_updater::adopt(const topology::view& chosen) {
@@ -306,6 +338,7 @@ void cluster_updater::finish() noexcept {
     candidates_.clear();
     timer_queue::remove(*this);
     auto next = policy_.next().value_or(io::time_point::max());
+    next = std::min(next, url_.due(io::clock::now()));
     if (const auto every = engine_.settings().refresh_every; every.count() != 0) {
         next = std::min(next, io::clock::now() + every);
     } else if (engine_.topology().reads_replicas()) {

@@ -8,7 +8,9 @@
 #include <vector>
 
 #include "client/connection/request.hpp"
+#include "client/discovery/cut_off_check.hpp"
 #include "client/discovery/node_watching_updater.hpp"
+#include "client/discovery/seed_check.hpp"
 #include "topology/ballot.hpp"
 #include "topology/refresh_policy.hpp"
 
@@ -40,6 +42,10 @@ class cluster_updater final : public node_watching_updater, private timed {
         return policy_.running() ? routing::no_node : busy_;
     }
     void slot_moved(std::uint16_t slot) noexcept override;
+    void met_other_cluster(routing::node_id node, const topology::cluster_identity& its) override {
+        url_.met_other_cluster(node, its);
+    }
+    void relies_on(routing::node_id node, topology::reliance how) override { cut_off_.relies_on(node, how); }
     /// The engine is the first lane of a client, whose other lanes get each topology from it. Called before it is used.
     void share_with(std::shared_ptr<topology_exchange> lanes) noexcept;
 
@@ -67,6 +73,7 @@ class cluster_updater final : public node_watching_updater, private timed {
     void failed(probe& p, const error& why);
     void note_refusal(const error& why);
     void go_on(io::time_point now);
+    void begin_anew(io::time_point now);
     void adopt(const topology::view& chosen);
     void give_up();
     void finish() noexcept;
@@ -78,7 +85,8 @@ class cluster_updater final : public node_watching_updater, private timed {
     topology::ballot ballot_;
     std::vector<std::unique_ptr<probe>> probes_;  // sent in this refresh
     std::vector<routing::node_id> candidates_;    // nodes that may still be asked; the last one is next
-    std::vector<routing::node_id> seeds_;
+    seed_check url_;
+    cut_off_check cut_off_;
     shard_map adopted_;        // as the cluster has reported it: with its own addresses, and without changes by MOVED
     std::uint64_t epoch_ = 0;  // of the newest adopted view
     std::string problems_;     // the errors of all nodes that were asked

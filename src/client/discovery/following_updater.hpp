@@ -8,6 +8,7 @@
 #include <string>
 
 #include "client/connection/timer_queue.hpp"
+#include "client/discovery/cut_off_check.hpp"
 #include "client/discovery/node_watching_updater.hpp"
 #include "client/discovery/topology_exchange.hpp"
 
@@ -32,6 +33,10 @@ class following_updater final : public node_watching_updater, private timed {
     [[nodiscard]] bool busy() const noexcept override { return false; }
     void stop() noexcept override;
     void slot_moved(std::uint16_t slot) noexcept override;
+    void met_other_cluster(routing::node_id /*node*/, const topology::cluster_identity& /*its*/) override {
+        demand(io::clock::now());
+    }
+    void relies_on(routing::node_id node, topology::reliance how) override { cut_off_.relies_on(node, how); }
     [[nodiscard]] bool reports_topology() const noexcept override { return false; }
     [[nodiscard]] std::string problem() const override { return problem_; }
 
@@ -47,6 +52,7 @@ class following_updater final : public node_watching_updater, private timed {
     void on_due(io::time_point now) noexcept override;
 
     engine& engine_;
+    cut_off_check cut_off_{engine_};
     std::shared_ptr<topology_exchange> all_;
     std::size_t lane_ = 0;
     std::uint32_t noted_ = 0;  // the last tick for topology_exchange::note_tick()

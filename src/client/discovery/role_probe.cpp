@@ -11,10 +11,6 @@ namespace {
 // The user may get the right. Each refusal is an entry in the server's ACL LOG.
 constexpr std::chrono::seconds info_refused_for{60};
 
-internal_query::command role_command() {
-    return internal_query::plain("*1\r\n$4\r\nROLE\r\n", command_id::role);
-}
-
 internal_query::command replication_command() {
     return internal_query::plain("*2\r\n$4\r\nINFO\r\n$11\r\nREPLICATION\r\n", command_id::info);
 }
@@ -28,14 +24,18 @@ bool is_declined(const error& why) {
 
 }  // namespace
 
+internal_query::command role_probe::command() {
+    return internal_query::plain("*1\r\n$4\r\nROLE\r\n", command_id::role);
+}
+
 role_probe::role_probe(engine& e, owner& who, routing::node_id whom, bool reading)
-    : owner_{who}, query_{e, whom, role_command(), [this](const auto& answer) { told(answer); }, reading} {}
+    : owner_{who}, query_{e, whom, command(), [this](const auto& answer) { told(answer); }, reading} {}
 
 void role_probe::ask(io::time_point now, io::clock::duration limit, asks what) {
     asked_at_ = now;
     const bool with_info = what == asks::with_history && may_ask_for_history(now);
     if (with_info == has_asked_info_) return query_.ask(now + limit);
-    auto other = with_info ? replication_command() : role_command();
+    auto other = with_info ? replication_command() : command();
     has_asked_info_ = with_info;
     query_.ask(std::move(other), now + limit);
 }

@@ -74,6 +74,8 @@ class sentinel_queries::sentinel_query final {
     }
     void complain(const error& why) {
         complain(why.text());
+        is_silent_ =
+            is_silent_ || why == errc::cannot_connect || why == errc::connection_lost || why == errc::timed_out;
         if (!refusal_ && !why.server_code().empty()) refusal_ = why;
     }
     void all_answered() noexcept {
@@ -88,7 +90,8 @@ class sentinel_queries::sentinel_query final {
                               .report = std::move(report_),
                               .problem = problem_,
                               .refusal = refusal_,
-                              .listening = of_.listens()});
+                              .listening = of_.listens(),
+                              .is_silent = std::exchange(is_silent_, false)});
         } catch (const std::bad_alloc&) {
             of_.reader_.lost_answer();
         }
@@ -104,7 +107,8 @@ class sentinel_queries::sentinel_query final {
     std::size_t open_ = 0;
     std::uint64_t round_ = 0;
     bool answered_ = false;  // the last queries
-    bool lost_ = false;      // there was no memory to read an answer
+    bool is_silent_ = false;
+    bool lost_ = false;  // there was no memory to read an answer
 };
 
 sentinel_queries::sentinel_queries(engine& e, std::string service, reader& told)

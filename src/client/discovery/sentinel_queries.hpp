@@ -28,6 +28,7 @@ struct sentinel_answer {
     std::string problem = {};           ///< empty: all answers have arrived, and `report` is valid
     std::optional<error> refusal = {};  ///< the sentinel's error reply, if that is the problem
     bool listening = false;             ///< announcements are being received from at least one sentinel
+    bool is_silent = false;             ///< the problem is that it was not reached
 };
 
 class sentinel_queries final {

@@ -106,6 +106,7 @@ void sentinel_updater::start(io::time_point now) {
     if (now - last_start_ > deaf_period / 2) first_recent_round_ = round_;
     pace_.asked();
     refusal_.reset();
+    has_silent_ = false;
     engine_.topology().refresh_started();
     last_start_ = now;
     earliest_ = now + topology::refresh_gap(engine_.settings().refresh_interval, engine_.router().random());
@@ -178,6 +179,7 @@ void sentinel_updater::told(sentinel_answer answer) {
     } else {
         const error why = answer.refusal ? *answer.refusal : error{errc::no_topology, answer.problem};
         const bool worse = answer.refusal && answer.refusal->which() == errc::authentication_failed;
+        has_silent_ = has_silent_ || answer.is_silent;
         if (worse || (answer.refusal && !refusal_)) refusal_ = answer.refusal;
         engine_.report().tell(&observer::refresh_failed, answer.sentinel, why);
         discovery_.failed(answer.sentinel, answer.problem);
@@ -191,6 +193,8 @@ void sentinel_updater::told(sentinel_answer answer) {
 
 void sentinel_updater::advance(io::time_point now) {
     using what = sentinel_discovery::what;
+    const routing::node_id primary = engine_.router().primary(0);
+    discovery_.set_primary_answers(primary != routing::no_node && engine_.nodes().answers(primary));
     const auto step = discovery_.next(now);
     const auto round = round_;  // commands that continue may start the next one
     switch (step.what) {
@@ -322,8 +326,15 @@ void sentinel_updater::give_up(io::time_point now) {
                              discovery_.problems() + ")",
                      .server_code = refusal_ ? std::string{refusal_->server_code()} : std::string{}}};
     engine_.topology().refresh_failed(last_start_, why, !shut_out || discovery_.may_pass());
-    const bool was_paused = engine_.gate().resumed_at() > last_start_;  // then the sentinels have not had their time
-    if (!engine_.router().ready() && !discovery_.may_pass() && !was_paused) engine_.topology().missing(why);
+    // One that was not reached may know the service, or its address may lead to another one next time.
+    if (!engine_.router().ready() && !discovery_.may_pass()) engine_.topology().missing(why, has_silent_ && !shut_out);
+    if (const auto sentinel = discovery_.take_replacement()) {
+        const error news{errc::no_topology, "the URL leads to other sentinels than before, which the client uses now"};
+        engine_.report().tell(
+            &observer::happened,
+            {.name = "deployment_replaced", .level = log_level::warning, .node = &*sentinel, .why = &news});
+        ask_again(now + least_pause, now);
+    }
 }
 
 // Another round follows within listening_period, except between the calls of a synchronous client. What the sentinels

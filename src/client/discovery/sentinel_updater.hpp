@@ -110,6 +110,7 @@ class sentinel_updater final : public node_watching_updater, private timed, priv
     bool begins_again_ = false;                 // the current round was cancelled
     bool unadopted_ = false;                    // the last result is not in use yet
     bool unanswered_ = false;                   // no sentinel that knows the service has answered in the last round
+    bool has_silent_ = false;                   // a sentinel could not be reached in this round
     bool stopped_ = false;
 };
 

@@ -136,9 +136,9 @@ void monitor_hub::on_due(io::time_point now) {
     }
 }
 
-// Nodes do not announce a new node, or a new role, to a client that only listens.
+// Nodes do not announce a new node, or a new role, to a client that only listens. A REDIRECT is followed then, too.
 void monitor_hub::watch_topology(io::time_point now) {
-    if (engine_.one_shard()) return;
+    if (engine_.of_service()) return;
     const bool due = refresh_at_ && now >= *refresh_at_;
     if (!refresh_at_ || due) {
         refresh_at_ = now + topology::refresh_gap(features::subscriptions::refresh_every, engine_.router().random());

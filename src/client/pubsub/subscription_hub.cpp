@@ -305,9 +305,24 @@ void subscription_hub::perform(const subscriptions::step& s) {
         case act::refresh:
             engine_.topology().want(s.node);
             break;
+        case act::check:
+            check(s.node);
+            break;
         case act::suspect:
             if (engine_.refusal_of(s.node, io::clock::now()) == nullptr) engine_.health().node_down(s.node);
             break;
+    }
+}
+
+// Behind a load balancer, only the link itself reaches its server for sure. In RESP2, it cannot ask.
+void subscription_hub::check(routing::node_id node) {
+    const auto link = links_.find(node);
+    const bool can_ask = engine_.layout() == detail::layout::one_server && link != links_.end() &&
+                         link->second->ready() && link->second->on()->protocol() == 3;
+    if (!can_ask) {
+        engine_.updater().relies_on(node, topology::reliance::listening);
+    } else if (link->second->well() && !paused_) {
+        link->second->ask_for_role();
     }
 }
 
@@ -398,7 +413,11 @@ void subscription_hub::tell_member(member& m, const subscriptions::notice& n) co
 
 void subscription_hub::ready(subscription_link& by) noexcept {
     if (paused_) by.pause();
-    attempt([&] { subscriptions_.link_ready(by.node(), io::clock::now()); });
+    attempt([&] {
+        subscriptions_.link_ready(by.node(), io::clock::now());
+        // The connection that asks in its place is opened now, while the address leads to the same server.
+        if (engine_.layout() == detail::layout::one_server && by.on()->protocol() != 3) check(by.node());
+    });
     settle();
 }
 
@@ -407,10 +426,16 @@ void subscription_hub::lost(subscription_link& by, bool alive, const error& why)
     last_problem_ = why;
     attempt([&] {
         last_problem_ = why.with({}, engine_.router().at(by.node()).text(), 0, executed::no);
-        subscriptions_.link_lost(by.node(), alive, io::clock::now());
+        if (by.is_at_wrong_server()) subscriptions_.link_misled(by.node());
+        subscriptions_.link_lost(by.node(), alive && !by.is_at_wrong_server(), io::clock::now());
+        if (!by.is_at_wrong_server()) engine_.updater().disconnected(by.node());
     });
     settle();
     if (why.which() == errc::authentication_failed) shut_out(*last_problem_);
+}
+
+void subscription_hub::at_replica(const subscription_link& by) noexcept {
+    attempt([&] { engine_.updater().listens_at_replica(by.node()); });
 }
 
 void subscription_hub::no_map(const error& why) noexcept {

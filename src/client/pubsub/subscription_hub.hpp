@@ -87,6 +87,7 @@ class subscription_hub final : public message_source, private timed {
     void pinged(const subscription_link& by) noexcept {
         attempt([&] { subscriptions_.pinged(by.node(), io::clock::now()); });
     }
+    void at_replica(const subscription_link& by) noexcept;
     void message(const subscription_link& by, channel_kind kind, std::string_view name, std::string_view channel,
                  std::string_view payload);
     /// A push of another kind.
@@ -131,6 +132,7 @@ class subscription_hub final : public message_source, private timed {
     [[nodiscard]] valkeyxx::message event_of(const features::subscriptions::notice& n) const;
     [[nodiscard]] bool is_echo(audience& to, channel_kind kind, const subscription_link& by, std::uint64_t print);
     void perform(const features::subscriptions::step& s);
+    void check(routing::node_id node);
     void tell(const features::subscriptions::notice& n) noexcept;
     void tell_member(member& m, const features::subscriptions::notice& n) const noexcept;
     void tell_watcher(const features::subscriptions::notice& n) const;

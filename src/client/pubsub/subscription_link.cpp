@@ -8,6 +8,7 @@
 #include "client/pubsub/subscription_hub.hpp"
 #include "features/pubsub/subscription_push.hpp"
 #include "resp/encoder.hpp"
+#include "topology/node_facts.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -61,7 +62,7 @@ void subscription_link::open() {
     if (connection_ && !shared_ && connection_->reading() != reading) detach();
     if (!connection_) attach();
     state_ = state::opening;
-    silent_ = false;
+    silent_ = is_at_wrong_server_ = false;
     if (connection_->ready()) {
         on_ready(connection_->protocol());
     } else {
@@ -134,7 +135,15 @@ bool subscription_link::has_users() const noexcept {
 }
 
 void subscription_link::ping() {
-    connection_->say(encoded_ping);
+    ask(encoded_ping);
+}
+
+void subscription_link::ask_for_role() {
+    ask("*2\r\n$5\r\nHELLO\r\n$1\r\n3\r\n");
+}
+
+void subscription_link::ask(std::string_view bytes) {
+    connection_->say(bytes);
     ++due_;
     hub_.pinged(*this);
 }
@@ -175,6 +184,7 @@ bool subscription_link::on_push(reply_view reply) {
 }
 
 bool subscription_link::on_reply(reply_view reply) noexcept {
+    if (reply.kind() == value_kind::map && topology::says_replica(reply)) hub_.at_replica(*this);
     const bool last = hub_.replied(*this, reply.is_error() ? std::optional{reply.text()} : std::nullopt);
     if (last && due_ != 0) --due_;  // 0: the link has left the connection
     return last;

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "client/connection/connection.hpp"
@@ -40,6 +41,10 @@ class subscription_link final : private push_listener {
     void say(bool subscribe, channel_kind kind, const std::vector<std::string_view>& names);
     /// Requires ready().
     void ping();
+    /// The same with HELLO, which tells the role of the server. Requires RESP3.
+    void ask_for_role();
+    /// See push_listener::on_wrong_server().
+    [[nodiscard]] bool is_at_wrong_server() const noexcept { return is_at_wrong_server_; }
     /// Requires ready().
     void pause() noexcept { connection_->pause(); }
     /// Ends the pause, if there is one. Also for links that were closed during it. No reply may be on the call stack.
@@ -48,6 +53,7 @@ class subscription_link final : private push_listener {
   private:
     enum class state : std::uint8_t { closed, opening, ready };
 
+    void ask(std::string_view bytes);
     void attach();
     void detach() noexcept;
 
@@ -59,12 +65,14 @@ class subscription_link final : private push_listener {
     bool on_reply(reply_view reply) noexcept override;
     void on_ping_due() override;
     void on_silence() noexcept override;
+    void on_wrong_server() noexcept override { is_at_wrong_server_ = true; }
     [[nodiscard]] bool has_users() const noexcept override;
 
     subscription_hub& hub_;
     routing::node_id node_;
     bool shared_;
     bool silent_ = false;  // since the last call of on_silence()
+    bool is_at_wrong_server_ = false;
     state state_ = state::closed;
     std::size_t due_ = 0;  // replies to commands of say() and ping()
     io::time_point heard_{};

@@ -163,7 +163,7 @@ void subscriptions::link_ready(routing::node_id node, time_point now) {
     link& l = links_[node];
     l.is = link::state::ready;
     l.bad = false;
-    l.sure = l.unused_since = now;
+    l.sure = l.ready_at = l.unused_since = now;
     mark_waiting(l);
 }
 
@@ -189,6 +189,10 @@ void subscriptions::link_lost(routing::node_id node, bool alive, time_point now)
     if (alive) return;
     want_refresh_ = true;
     steps_.push_back({.what = step::act::suspect, .node = node});
+}
+
+void subscriptions::link_misled(routing::node_id node) noexcept {
+    if (const auto found = links_.find(node); found != links_.end()) found->second.sure = found->second.ready_at;
 }
 
 void subscriptions::link_silent(routing::node_id node) noexcept {
@@ -328,8 +332,8 @@ void subscriptions::settle(routing::router& routes, time_point now) {
                           .items = std::move(items)});
     }
     close_unused(now);
+    plan_check(routes, now);
     if (std::exchange(want_refresh_, false)) {
-        refresh_at_ = now + topology::refresh_gap(refresh_every, routes.random());
         steps_.push_back({.what = step::act::refresh, .node = std::exchange(informed_, routing::no_node)});
     }
 }
@@ -339,9 +343,19 @@ void subscriptions::watch_topology(routing::router& routes, time_point now) {
     if (std::exchange(adoptions_, routes.adoptions()) != routes.adoptions()) {
         maps_.add(now, routes.told_by());
         look_at_all_ = true;
-        refresh_at_ = now + topology::refresh_gap(refresh_every, routes.random());
     }
-    if (watches_topology() && now >= refresh_at_) want_refresh_ = true;
+    if (one_server_ && now >= check_at_) look_at_all_ = true;  // a command may have got a REDIRECT
+}
+
+// After the other steps: it may send a command, whose reply is expected after theirs.
+void subscriptions::plan_check(routing::router& routes, time_point now) {
+    if (!watches_topology()) {
+        check_at_ = time_point::max();
+    } else if (now >= check_at_ || check_at_ == time_point::max()) {
+        const routing::node_id node = one_server_ ? routes.primary(0) : named_home_ ? routing::no_node : home_;
+        if (now >= check_at_) steps_.push_back({.what = step::act::check, .node = node});
+        check_at_ = now + topology::refresh_gap(refresh_every, routes.random());
+    }
 }
 
 void subscriptions::pace(link& l, base::random& dice, time_point now) noexcept {
@@ -474,6 +488,10 @@ auto subscriptions::known_before_move(item& i, const std::vector<routing::node_i
     const bool told_late = moved && !(i.dismissed && routes.is_primary(i.nodes.front()));
     if (told_late && one_server_) {
         known = routes.confirmed_at();
+        // Without sentinels, nobody knows since when a server that still answers has been a replica.
+        const auto former = links_.find(i.nodes.front());
+        if (!known && former != links_.end() && former->second.is == link::state::ready)
+            known = former->second.ready_at;
     } else if (told_late) {
         known = maps_before_.last();
         for (const routing::node_id node : i.nodes) {
@@ -538,7 +556,7 @@ auto subscriptions::due() const -> std::optional<time_point> {
     const auto note = [&](time_point t) { soonest = soonest ? std::min(*soonest, t) : t; };
     if (look_at_all_) note({});
     if (!retries_.empty()) note(retries_.begin()->first);
-    if (watches_topology()) note(refresh_at_);
+    if (watches_topology()) note(check_at_);
     for (const auto& [node, l] : links_) {
         if (l.is == link::state::closed && !l.waiting.empty()) note(l.retry_at);
         if (l.is == link::state::ready && l.places == 0 && l.said.empty()) note(l.unused_since + linger);

@@ -47,7 +47,7 @@ class subscriptions {
     using duration = clock::duration;
     using item_id = subscription_dialogue::item_id;
     static constexpr item_id no_item = 0xFFFFFFFF;
-    /// While there are subscriptions, the topology is requested at this interval, and up to half of it more: see
+    /// While there are subscriptions, their nodes are checked at this interval, and up to half of it more: see
     /// topology::refresh_gap(). Nodes do not announce planned changes to a client that only listens, and a node that
     /// has left the cluster still answers PINGs.
     static constexpr std::chrono::seconds refresh_every{5};
@@ -61,6 +61,7 @@ class subscriptions {
             subscribe,    ///< send SUBSCRIBE and a PING; `items` have one kind and, for shard channels, one slot
             unsubscribe,  ///< the same with UNSUBSCRIBE
             refresh,      ///< request a new topology, from `node` first if it is set
+            check,        ///< check that `node` is the right one; `no_node`: the primaries of the shard channels
             suspect,      ///< `node` is silent or cannot be reached, and may have been replaced
         };
         act what = act::open;
@@ -104,6 +105,8 @@ class subscriptions {
     /// @param alive  the node has closed the connection, but may accept a new one, so the client reconnects at once.
     ///               Otherwise the node is silent, or could not be reached
     void link_lost(routing::node_id node, bool alive, time_point now);
+    /// The link is about to be lost, since messages may have passed its server by at any time.
+    void link_misled(routing::node_id node) noexcept;
     /// A ready link has been silent for long. It stays open, but what another node can serve moves there.
     void link_silent(routing::node_id node) noexcept;
     /// A push confirms or ends a subscription. False: it does not fit, and the link must be closed.
@@ -213,6 +216,7 @@ class subscriptions {
         // Everything that the node sent before this time has been read: the time of the last PING that was answered.
         // Data that is read now may be older, and come from a node that has gone since.
         time_point sure{};
+        time_point ready_at{};
         time_point retry_at{};
         time_point unused_since{};
         std::size_t places = 0;
@@ -255,8 +259,9 @@ class subscriptions {
     void mark(item_id id) noexcept;
     void mark_waiting(link& l);
     void pace(link& l, base::random& dice, time_point now) noexcept;
-    [[nodiscard]] bool watches_topology() const noexcept { return wishes_ != 0 && adoptions_ != 0 && !one_server_; }
+    [[nodiscard]] bool watches_topology() const noexcept { return wishes_ != 0 && adoptions_ != 0; }
     void watch_topology(routing::router& routes, time_point now);
+    void plan_check(routing::router& routes, time_point now);
     void choose_home(routing::router& routes);
     [[nodiscard]] routing::node_id best_home(routing::router& routes) const;
     [[nodiscard]] bool may_be_home(routing::node_id node, const routing::router& routes) const;
@@ -303,7 +308,7 @@ class subscriptions {
     std::uint64_t adoptions_ = 0;
     topology_times maps_;
     topology_times maps_before_;  // without the one that is new in the running settle()
-    time_point refresh_at_{};
+    time_point check_at_ = time_point::max();
     bool look_at_all_ = false;
     bool want_refresh_ = false;
     routing::node_id informed_ = routing::no_node;

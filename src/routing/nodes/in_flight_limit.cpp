@@ -79,7 +79,7 @@ void in_flight_limit::answered(duration latency, std::size_t in_flight) noexcept
 bool in_flight_limit::is_in_time(duration allowed, duration left, std::size_t in_flight) const noexcept {
     if (!is_overloaded()) return true;
     // Only a command that is sent can show that the node has become faster.
-    if (expected_ >= allowed) return in_flight == 0 && left >= allowed / 2;
+    if (expects_too_late(allowed)) return in_flight == 0 && left >= allowed / 2;
     const duration margin = std::min(std::max(expected_ / 2, allowed / 10), (allowed - expected_) / 2);
     return left >= expected_ + margin;
 }

@@ -34,6 +34,8 @@ class in_flight_limit {
     /// 0: there is no limit.
     [[nodiscard]] std::size_t value() const noexcept { return applies() ? limit_ : 0; }
     [[nodiscard]] bool has_room(std::size_t in_flight) const noexcept { return !applies() || in_flight < limit_; }
+    /// Whether the last replies have taken longer than this, even without a wait in the client.
+    [[nodiscard]] bool expects_too_late(duration allowed) const noexcept { return expected_ >= allowed; }
     /// Whether a command that is sent now can expect its reply in time. Always true unless is_overloaded().
     /// @param allowed  the time from its call to its deadline
     /// @param left     the part of it that has not passed yet

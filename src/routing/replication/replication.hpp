@@ -29,6 +29,12 @@ inline bool is_replicated_each_time(const command_facts& command) noexcept {
     return again == second_run::overwrites || again == second_run::skipped;
 }
 
+/// Whether it may publish a message, and yet succeed at a node that is a replica or has left the cluster.
+inline bool publishes_anywhere(const command_facts& command) noexcept {
+    return command.info->id == command_id::publish || command.info->id == command_id::spublish ||
+           (command.route == key_route::any && is_replicated(command) && !command.info->has(command_flags::write));
+}
+
 /// WAIT and WAITAOF.
 inline bool asks_for_replicas(const command_facts& command) noexcept {
     return command.info->id == command_id::wait || command.info->id == command_id::waitaof;

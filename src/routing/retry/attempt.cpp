@@ -185,6 +185,8 @@ step attempt::on_error(const redirect& r, router& routes, const retry_policy& po
         return s;
     }
     if (r.kind == rejection::none) return finish(verdict::reply);
+    if (so_far_.from_now && r.kind == rejection::redirect)
+        return refuse_replica(r.target ? &*r.target : nullptr, routes, policy);
     if (so_far_.from_now) return r.by_cluster() ? refuse_redirect(r, routes) : finish(verdict::refused, true);
     if (r.kind == rejection::redirect && r.of_read &&
         routes.reads_where_named(at_, r.target ? routes.named(*r.target, at_) : no_node)) {

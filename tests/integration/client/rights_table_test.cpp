@@ -232,6 +232,7 @@ std::map<std::string, check> all_checks() {
         {"client|no-touch", {one, [touching] { return use(touching); }}},
         {"cluster|slots", {cluster_nodes, [] { return use_cluster(); }}},
         {"cluster|info", {cluster_nodes, [] { return use_cluster(); }}},
+        {"cluster|myid", {cluster_nodes, [] { return use_cluster(); }}},
         {"asking", {cluster_nodes, [] { return use_cluster(); }}},
         {"client|capa", {one, plainly}},
         {"sentinel|get-master-addr-by-name", {sentinels, use_sentinels}},

@@ -94,6 +94,7 @@ TEST(sentinel_client, says_why_there_is_no_primary) {
     EXPECT_NE(failure(unknown).find("No such master with that name"), std::string::npos) << failure(unknown);
     config nowhere = config_for(three());
     nowhere.seeds = {{"127.0.0.1", next_port()}, {"127.0.0.1", next_port()}};  // where nobody is
+    nowhere.command_timeout = stretched(300ms);                                // it tries until then
     EXPECT_NE(failure(nowhere).find(nowhere.seeds[1].text()), std::string::npos) << failure(nowhere);
     config no_sentinel = config_for(three());
     no_sentinel.seeds = {{"127.0.0.1", server().port()}};

@@ -368,11 +368,11 @@ TEST_F(reused_sentinel_address, is_ignored_if_it_was_learnt) {
     expect_ours_for_rounds(c, 0, 5);
 }
 
-TEST_F(reused_sentinel_address, counts_if_it_is_configured) {
+TEST_F(reused_sentinel_address, is_ignored_if_other_configured_ones_answer) {
     client c{sentinels.settings(often)};
     expect_ours_for_rounds(c, 2, 2);
     sentinels.give_third_address_away(new_primary().port());
-    poll_until("the client to follow that sentinel", [&] { return c.execute(commands::get("whose")) == "theirs"; });
+    expect_ours_for_rounds(c, 2, 5);
 }
 
 // --- commands that wait for an exclusive connection

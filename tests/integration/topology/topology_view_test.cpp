@@ -240,7 +240,7 @@ TEST_F(topology_view, node_that_does_not_answer_gets_company) {
         c.command_timeout = stretched(10s);  // less than the time for one question
         EXPECT_EQ(cluster{c}.execute(get("k")), std::to_string(b.port()));
     }
-    EXPECT_GE(a.asked(), 1);
+    EXPECT_GE(a.count("CLUSTER"), 1);
 }
 
 TEST_F(topology_view, thousand_commands_that_are_sent_on_ask_once) {

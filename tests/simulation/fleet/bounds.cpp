@@ -81,6 +81,7 @@ std::vector<std::string> broken_bounds(const summary& s) {
     if (100 * s.later_failed > 100 - working_percent) {
         broken.push_back(few + "commands fail that start " + limit + " or more after the servers work");
     }
+    if (s.useful && *s.useful < 0.8) broken.emplace_back("the useful replies are less than 80 % of the capacity");
     if (s.unfinished != 0) broken.push_back(std::to_string(s.unfinished) + " commands are never completed");
     return broken;
 }

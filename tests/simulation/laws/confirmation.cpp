@@ -23,9 +23,8 @@ void check_confirmed_write(stage& s, const call_record& r, int wanted) {
         if (r.runs() != 0 && !r.failure->may_have_run()) {
             s.violates(symptom::seems_not_to_have_run, r, 0, "it has run, and may_have_run() is false");
         }
-    } else if ((r.blocks() && r.reply.empty()) || (r.what == verb::exec && r.reply_size == 0)) {
-        s.found.except(excuse::changed_nothing);
-    } else if (r.what == verb::remove_nothing && !follows_a_run(s, r)) {
+    } else if ((r.blocks() && r.reply.empty()) || (r.what == verb::exec && r.reply_size == 0) ||
+               (r.what == verb::remove_nothing && !follows_a_run(s, r))) {
         s.found.except(excuse::changed_nothing);
     } else if (r.replicas_with_it < wanted) {
         s.violates(symptom::too_few_replicas, r, 0, std::to_string(r.replicas_with_it) + " replicas have it");

@@ -33,6 +33,7 @@ enum class excuse : std::uint8_t {
     url_leads_there,
     no_node_ids,
     reported_gap,
+    monitor_stays,
     // Options.
     may_be_refused,
     other_rule,
@@ -41,7 +42,7 @@ enum class excuse : std::uint8_t {
     // Confirmation.
     changed_nothing,
 };
-inline constexpr std::size_t excuse_count = 17;
+inline constexpr std::size_t excuse_count = 18;
 
 struct excuse_name {
     law of;
@@ -60,6 +61,7 @@ inline constexpr std::array<excuse_name, excuse_count> excuse_names{{
     {law::recovery, "URL leads there"},
     {law::recovery, "no node IDs"},
     {law::recovery, "reported gap"},
+    {law::recovery, "monitor stays"},
     {law::options, "options that do not fit"},
     {law::options, "another rule applies"},
     {law::options, "follows a write"},

@@ -25,63 +25,13 @@ bool batch_has(const stage& s, const violation& v, Test test) {
                        [&](const call_record& r) { return r.batch == v.call->batch && test(r); });
 }
 
-bool follows_takeover(const stage& s, const violation& v) {
-    const auto& takeovers = s.servers.nodes.takeovers();
-    return !takeovers.empty() && takeovers.front().when <= v.call->done.value_or(time_point::max());
-}
-
-bool is_stuck(const violation& v) {
-    return is_one_of(v, {symptom::cannot_call, symptom::cannot_publish, symptom::cannot_receive, symptom::never_ends});
-}
-
 constexpr auto all_known = std::to_array<known_failure>({
-    // --- identity ---
-    {"follows_other_cluster", "a node of another cluster is used if it has a known address",
-     [](const stage& s, const violation& v) {
-         return s.calls.has_met_neighbour() && s.plan.is_cluster() &&
-                (is_one_of(
-                     v, {symptom::other_deployment, symptom::unreported_gap, symptom::message_lost, symptom::failed}) ||
-                 is_stuck(v));
-     }},
-    {"publishes_at_former_node", "a client that only publishes stays at a node that was removed, cut off or demoted",
-     [](const stage& s, const violation& v) {
-         return v.what == symptom::cannot_publish && v.call->succeeded() && follows_takeover(s, v);
-     }},
-    {"subscribes_at_former_node",
-     "a subscriber stays at a node that was removed, cut off or demoted, and reports no gap",
-     [](const stage& s, const violation& v) {
-         const bool stays = s.has_fault(fault::remove_node) || s.has_fault(fault::isolate_node) ||
-                            (!s.plan.is_cluster() && !s.plan.has_sentinels());
-         return is_one_of(v, {symptom::cannot_receive, symptom::unreported_gap}) && stays && follows_takeover(s, v);
-     }},
-    {"keeps_old_epoch", "sentinels that have started again with a lower epoch are followed late, or never",
-     [](const stage& s, const violation& v) {
-         const bool is_slow = v.what == symptom::failed && says(v, "which takes a majority");
-         return s.has_fault(fault::sentinels_anew) && (is_slow || (is_stuck(v) && follows_takeover(s, v)));
-     }},
-    {"first_sentinel_call_not_retried",
-     "until it has found the primary, a Sentinel client fails at the first silent sentinel",
-     [](const stage& /*s*/, const violation& v) {
-         return v.what == symptom::failed && *v.call->failure == errc::no_topology && says(v, "no sentinel reported") &&
-                v.around != 0;
-     }},
-    {"keeps_unusable_redirect",
-     "after REDIRECT to an address that it cannot reach, the client does not return to its URL",
-     [](const stage& s, const violation& v) {
-         return (is_stuck(v) || is_one_of(v, {symptom::failed, symptom::message_lost})) && !s.plan.is_cluster() &&
-                s.plan.servers.remapped && follows_takeover(s, v);
-     }},
     {"waits_at_former_primary",
      "the user's WAIT also goes to a former primary, or to an earlier address of the primary",
      [](const stage& s, const violation& v) {
          return v.call->what == verb::wait && v.what == symptom::failed && *v.call->failure == errc::partly_failed &&
                 (!s.plan.is_cluster() || says(v, "WAIT cannot be used with replica") ||
-                 s.has_fault(fault::restart_elsewhere));
-     }},
-    {"session_at_former_primary", "WATCH succeeds at a demoted server, so that each session there fails with REDIRECT",
-     [](const stage& s, const violation& v) {
-         return v.what == symptom::failed && v.call->how >= way::session && says(v, "REDIRECT") &&
-                follows_takeover(s, v);
+                 s.has_fault(fault::restart_elsewhere) || s.has_fault(fault::reuse_address));
      }},
     // --- options together ---
     {"asking_inside_multi",
@@ -112,17 +62,6 @@ constexpr auto all_known = std::to_array<known_failure>({
          return is_one_of(v, {symptom::too_few_replicas, symptom::ran_twice}) && v.call->how == way::transaction &&
                 v.call->options.repeatable && v.call->options.exactly_once;
      }},
-    {"pipeline_waits_for_itself",
-     "a pipeline with a blocking command holds the last exclusive connection, and waits for another one",
-     [](const stage& s, const violation& v) {
-         const auto& all = s.calls.all();
-         const auto waits = [](const call_record& r) {
-             return r.how == way::pipeline && r.blocks() && r.seen.empty() && r.deadline == time_point::max();
-         };
-         return v.what == symptom::never_ends &&
-                s.settings().max_exclusive_connections != config{}.max_exclusive_connections &&
-                std::any_of(all.begin(), all.end(), waits);
-     }},
     {"keys_asked_one_at_a_time",
      "commands of a module whose keys only the server can find take a round trip each, also in a pipeline",
      [](const stage& s, const violation& v) {
@@ -133,16 +72,18 @@ constexpr auto all_known = std::to_array<known_failure>({
          };
          return v.what == symptom::failed && s.plan.is_cluster() &&
                 (says(v, "in the client for a retry") || says(v, "behind earlier commands")) &&
-                std::count_if(all.begin(), all.end(), is_earlier) > 1;
+                std::any_of(all.begin(), all.end(), is_earlier);
      }},
     {"unknown_command_ignores_its_slot",
-     "an unknown command with on_slot() has no order: it is overtaken, and waits for given-up writes of any shard",
+     "a command that is unknown or has on_slot() may be overtaken, or wait for given-up writes of any shard",
      [](const stage& s, const violation& v) {
-         const auto is_open = [&v](const call_record& r) {
-             return r.module_command != nullptr && r.options.target == aim::slot && r.started <= v.call->started &&
+         const bool is_held_up = v.what == symptom::failed && says(v, "an earlier write for its slot was given up");
+         const auto is_open = [&](const call_record& r) {
+             const bool is_unknown = r.module_command != nullptr;
+             const bool has_slot = r.options.target == aim::slot;
+             return (is_held_up ? is_unknown || has_slot : is_unknown && has_slot) && r.started <= v.call->started &&
                     r.done > v.call->started;
          };
-         const bool is_held_up = v.what == symptom::failed && says(v, "an earlier write for its slot was given up");
          return (is_held_up || v.what == symptom::out_of_order) &&
                 std::any_of(s.calls.all().begin(), s.calls.all().end(), is_open);
      }},

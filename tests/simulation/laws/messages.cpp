@@ -5,6 +5,21 @@
 #include "laws/checks.hpp"
 
 namespace valkeyxx::simulation::laws {
+namespace {
+
+// The subscriber of a single server may reach the new primary by the address that it had before.
+bool is_first_after_takeover(const stage& s, const reception& got, const reception::gap& gap) {
+    if (s.plan.is_cluster() || s.plan.has_sentinels()) return false;
+    const auto& takeovers = s.servers.nodes.takeovers();
+    return std::any_of(takeovers.begin(), takeovers.end(), [&](const auto& change) {
+        const auto is_earlier = [&](const reception::gap& other) {
+            return change.when < other.to && other.to < gap.to;
+        };
+        return change.when < gap.to && std::none_of(got.gaps.begin(), got.gaps.end(), is_earlier);
+    });
+}
+
+}  // namespace
 
 void check_messages(stage& s, const audience& subscriber) {
     using namespace std::chrono_literals;
@@ -23,8 +38,8 @@ void check_messages(stage& s, const audience& subscriber) {
         const time_point from = is_reported ? gap->from : run->when - 1s;
         const conditions around = s.history.during(all_nodes, from, is_reported ? gap->to : run->when + 1s);
         // A subscriber may learn late that its node was replaced.
-        const bool follows_change =
-            is_reported && gap->ends_elsewhere && (s.history.during(0, scheduler::start, from) & changing) != 0;
+        const bool follows_change = is_reported && (gap->ends_elsewhere || is_first_after_takeover(s, got, *gap)) &&
+                                    (s.history.during(0, scheduler::start, from) & changing) != 0;
         // In a cluster, any node has the messages of channels and patterns.
         const bool has_choice = s.plan.is_cluster() && kind_of(r) != channel_kind::shard;
         if (subscriber.has_dropped() || (is_reported && s.has_reply_above_limit(from, gap->to))) {
@@ -33,6 +48,8 @@ void check_messages(stage& s, const audience& subscriber) {
             s.found.except(excuse::replaced_node);  // the node that took the message may not have passed it on
         } else if (!is_reported && s.neighbour && !s.plan.is_cluster()) {
             s.found.except(excuse::no_node_ids);
+        } else if (!is_reported && has_url_led_to_neighbour(s)) {
+            s.found.except(excuse::url_leads_there);
         } else if (!is_reported) {
             s.violates(symptom::unreported_gap, r, around, "the subscriber has neither the message nor a gap");
         } else if (follows_change || (around & (broken | changing | refusing | no_new_connections)) != 0 ||

@@ -109,8 +109,9 @@ class comparison {
 
     [[nodiscard]] bool needs_own_connection(const call_record& r) const {
         const bool may_follow_confirmed =
-            (r.burst != 0 || r.what == verb::cached_read) && (stage_.settings().confirmed_by != 0 || stage_.settings().min_replicas_acknowledging != 0 ||
-                             stage_.plan.shares.confirmed != 0);
+            (r.burst != 0 || r.what == verb::cached_read) &&
+            (stage_.settings().confirmed_by != 0 || stage_.settings().min_replicas_acknowledging != 0 ||
+             stage_.plan.shares.confirmed != 0);
         return may_follow_confirmed || r.how != way::alone || r.options.apart || r.options.confirmed_by != 0 ||
                r.blocks() || stage_.most_confirmations_for(r) != 0 || stage_.replicas_may_answer(r) || r.is_keyless();
     }
@@ -175,7 +176,7 @@ class comparison {
         if ((met & refusing) != 0 || plain_done_ > call_.deadline) return excuse::plain_fails_too;
         // In Valkey 8.0.1, a blocking command that a pause has held up loses its time limit.
         if (call_.blocks() && (met & writes_paused) != 0 && failure_ == errc::timed_out) return excuse::plain_fails_too;
-        if (confirmations_ != 0 && replicas_were_behind()) return excuse::plain_fails_too;
+        if (confirmations_ != 0 && (replicas_were_behind() || has_too_few_replicas())) return excuse::plain_fails_too;
         if (((met | since) & changing) != 0 || has_left_former_primary()) return excuse::replaced_node;
         // WAIT counts only the writes of its own connection.
         if ((met & broken) != 0 ||
@@ -199,9 +200,13 @@ class comparison {
             !has_answered_since_trouble()) {
             return excuse::node_is_down;
         }
-        if (c.when_down == down_policy::fail && call_.failed_with(errc::no_topology) && met != 0)
+        if (c.when_down == down_policy::fail && call_.failed_with(errc::no_topology) &&
+            (met != 0 || (stage_.plan.has_sentinels() && stage_.has_fault(fault::forget))))
             return excuse::node_is_down;
-        if (c.protocol == 2 && (met & (delays | writes_paused)) != 0 && failure_ == errc::connection_lost) {
+        const bool is_given_up =
+            failure_ == errc::connection_lost ||
+            (call_.what == verb::wait && failure_.message().find("has stopped answering") != std::string::npos);
+        if (c.protocol == 2 && (met & (delays | writes_paused)) != 0 && is_given_up) {
             return excuse::server_does_not_tell;
         }
         return std::nullopt;
@@ -228,9 +233,39 @@ class comparison {
     [[nodiscard]] bool has_left_former_primary() const {
         const auto& takeovers = stage_.servers.nodes.takeovers();
         const auto says = [this](const char* words) { return failure_.message().find(words) != std::string::npos; };
-        return !stage_.plan.is_cluster() && !stage_.plan.has_sentinels() && !takeovers.empty() &&
-               takeovers.front().when < call_.started && call_.seen.empty() &&
+        if (stage_.plan.is_cluster() || stage_.plan.has_sentinels() || takeovers.empty() ||
+            takeovers.front().when >= call_.started)
+            return false;
+        // Each lane learns of the change by itself, and a replica accepts WATCH and PING.
+        if (stage_.settings().lanes > 1 && (call_.how == way::session ? says("REDIRECT") : call_.is_keyless()))
+            return true;
+        // A REDIRECT may name an address that cannot be used.
+        if ((says("no connection within") || says("not connected within")) &&
+            !says(stage_.settings().seeds.front().host.c_str()) && is_after_redirect())
+            return true;
+        return call_.seen.empty() &&
                (says("although the node works") || says("an earlier write for its slot was given up"));
+    }
+
+    // Whether another call has got a REDIRECT just before.
+    [[nodiscard]] bool is_after_redirect() const {
+        const auto is_recent = [this](const sighting& at) {
+            return at.refusal.starts_with("REDIRECT") && at.when < *call_.done &&
+                   call_.started - at.when < stage_.settings().connect_timeout;
+        };
+        const auto& all = stage_.calls.all();
+        return std::any_of(all.begin(), all.end(),
+                           [&](const call_record& r) { return std::any_of(r.seen.begin(), r.seen.end(), is_recent); });
+    }
+
+    // A former primary may have joined another shard.
+    [[nodiscard]] bool has_too_few_replicas() const {
+        const auto& nodes = stage_.servers.nodes;
+        if (!nodes.at(call_.primary).is_primary()) return false;
+        int followers = 0;
+        for (int i = 0; i < static_cast<int>(nodes.size()); ++i)
+            followers += nodes.at(i).primary == call_.primary ? 1 : 0;
+        return followers < confirmations_;
     }
 
     [[nodiscard]] bool replicas_were_behind() const {

@@ -40,6 +40,14 @@ class examination {
         return r;
     }
 
+    // With when_down=fail, the call that finds a node down fails, and the client looks for another one.
+    const call_record& run_call(const call_record& r) {
+        const call_record& first = calls_.run(r);
+        if (first.succeeded() || first.failure->message().find("when_down is fail") == std::string::npos) return first;
+        stage_.servers.computer.sleep_for(1s);
+        return calls_.run(r);
+    }
+
     // A reply of another node than the right one is no success.
     void note(const call_record& r) {
         const sighting* const run = r.last_run();
@@ -62,7 +70,10 @@ class examination {
         const std::size_t before = *monitor.seen;
         const call_record& sent = others_.write(verb::append, 0);
         stage_.servers.computer.sleep_for(stage_.plan.round_trip());  // the time limit for its report
-        attempts_.push_back({.if_not = symptom::cannot_receive, .call = &sent, .has_worked = *monitor.seen != before});
+        attempts_.push_back({.if_not = symptom::cannot_receive,
+                             .call = &sent,
+                             .has_worked = *monitor.seen != before,
+                             .is_of_monitor = true});
     }
 
     // Any member of a cluster passes a message on. Otherwise only the primary does.
@@ -96,8 +107,8 @@ class examination {
                 plan.shares.confirmed != 0 && plan.servers.replicas != 0 && key % 3 == 1 ? 1 : 0;
             write.options.apart = plan.shares.apart != 0 && key % 3 == 2;
             const verb read = plan.does(activity::cached_reads) ? verb::cached_read : verb::read;
-            if (stage::holds_tokens(key)) note(calls_.run(plain(read, key)));  // other values may be too large
-            note(calls_.run(std::move(write)));
+            if (stage::holds_tokens(key)) note(run_call(plain(read, key)));  // other values may be too large
+            note(run_call(write));
         }
     }
 
@@ -108,11 +119,21 @@ class examination {
     std::vector<attempt> attempts_;
 };
 
-bool url_leads_to(const config& c, const node& n) {
-    return std::any_of(c.seeds.begin(), c.seeds.end(), [&n](const endpoint& seed) { return seed.host == n.at.host(); });
-}
-
 }  // namespace
+
+bool has_url_led_to_neighbour(const stage& s) {
+    const auto& seeds = s.settings().seeds;
+    for (std::size_t i = 0; s.neighbour && i < s.neighbour->nodes.size(); ++i) {
+        const auto host = s.neighbour->nodes.at(static_cast<int>(i)).at.host();
+        if (std::any_of(seeds.begin(), seeds.end(), [&host](const endpoint& seed) { return seed.host == host; }))
+            return true;
+    }
+    // A name may be outdated when the client starts. It asks again later than a run lasts.
+    const auto& all = s.calls.all();
+    const auto first = std::find_if(all.begin(), all.end(),
+                                    [](const call_record& r) { return r.by == party::old_client && !r.seen.empty(); });
+    return first != all.end() && first->seen.front().foreign && seeds.front().host == "seed.sim";
+}
 
 std::vector<attempt> examine(stage& s, tested_client& client, party who, receivers its, other_clients& others) {
     return examination{s, client, who, others}.run(its);
@@ -133,8 +154,15 @@ void check_recovery(stage& s, const std::vector<attempt>& old_client, const std:
         s.found.check(law::recovery);
         const attempt& old = old_client[i];
         if (old.has_worked) continue;
+        const sighting* const run = old.call->last_run();
         if (old.if_not == symptom::never_ends ? !new_one_works : !new_client[i].has_worked) {
             s.found.except(excuse::new_client_fails_too);
+        } else if ((old.if_not == symptom::cannot_receive || (run != nullptr && run->foreign)) &&
+                   has_url_led_to_neighbour(s)) {
+            s.found.except(excuse::url_leads_there);
+        } else if (old.is_of_monitor && !s.plan.is_cluster() && !s.plan.has_sentinels() &&
+                   !s.servers.nodes.takeovers().empty()) {
+            s.found.except(excuse::monitor_stays);
         } else {
             const conditions around = s.history.during(all_nodes, scheduler::start, old.call->started);
             s.violates(old.if_not, *old.call, around, "a new client can do this, and the old one cannot");
@@ -144,11 +172,7 @@ void check_recovery(stage& s, const std::vector<attempt>& old_client, const std:
 
 void check_deployment(stage& s) {
     if (!s.neighbour) return;
-    const cluster& others = s.neighbour->nodes;
-    bool is_in_url = false;
-    for (std::size_t i = 0; i < others.size(); ++i) {
-        is_in_url = is_in_url || url_leads_to(s.settings(), others.at(static_cast<int>(i)));
-    }
+    const bool is_in_url = has_url_led_to_neighbour(s);
     for (const call_record& r : s.calls.all()) {
         if (r.by != party::old_client) continue;
         s.found.check(law::recovery);

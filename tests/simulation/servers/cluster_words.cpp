@@ -91,11 +91,16 @@ void slots(const world& w, node& n, std::string& out) {
 std::string info(const world& w, const node& n) {
     std::size_t assigned = 0;
     std::size_t failed = 0;
+    std::size_t suspected = 0;
     std::vector<bool> owns(n.sees.peers().size());
     for (const range& r : ranges(w, n.sees)) {
         const std::size_t size = r.last - r.first + 1U;
         assigned += size;
-        if (n.sees.of(r.owner).failed) failed += size;
+        if (n.sees.of(r.owner).failed) {
+            failed += size;
+        } else if (n.isolated && r.owner != n.index()) {
+            suspected += size;
+        }
         owns[static_cast<std::size_t>(r.owner)] = true;
     }
     const auto primary = n.is_primary() ? n.epoch : n.sees.of(n.primary).epoch;
@@ -104,8 +109,8 @@ std::string info(const world& w, const node& n) {
         text.append("\r\n").append(name).append(":").append(std::to_string(value));
     };
     add("cluster_slots_assigned", assigned);
-    add("cluster_slots_ok", assigned - failed);
-    add("cluster_slots_pfail", 0);
+    add("cluster_slots_ok", assigned - failed - suspected);
+    add("cluster_slots_pfail", suspected);
     add("cluster_slots_fail", failed);
     add("cluster_known_nodes", n.sees.peers().size());
     add("cluster_size", static_cast<std::size_t>(std::count(owns.begin(), owns.end(), true)));

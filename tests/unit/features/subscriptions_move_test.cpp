@@ -120,7 +120,7 @@ TEST_F(subscribing, stale_farewell_says_nothing_of_the_subscription_that_is_on_i
     EXPECT_TRUE(s_.live(id));
 }
 
-TEST_F(subscribing, topology_is_requested_now_and_then_while_somebody_listens) {
+TEST_F(subscribing, node_is_checked_now_and_then_while_somebody_listens) {
     const auto id = live(2, channel_kind::channel, "news");
     for (int i = 0; i < 3; ++i) {
         const auto before = now_;
@@ -129,13 +129,13 @@ TEST_F(subscribing, topology_is_requested_now_and_then_while_somebody_listens) {
         EXPECT_GE(now_ - before, 5s);
         EXPECT_LE(now_ - before, 7500ms);
         settle();
-        EXPECT_EQ(done(), lines{"refresh"}) << "nobody reports planned changes";
+        EXPECT_EQ(done(), lines{"check h:2"}) << "nobody reports planned changes";
     }
     now_ += 4s;
     routes_.adopt(map(1, 2, {3}), routes_.tick());
     settle();
     ASSERT_TRUE(s_.due());
-    EXPECT_GE(*s_.due() - now_, 5s) << "it has just come, for whatever reason";
+    EXPECT_LE(*s_.due() - now_, 3500ms) << "a topology does not show that the node is cut off";
     unwant(id);
     EXPECT_TRUE(push(2, false, channel_kind::channel, "news"));
     pong(2);

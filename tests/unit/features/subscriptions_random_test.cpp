@@ -385,7 +385,7 @@ class world {
     }
 
     void perform(const subscriptions::step& step) {
-        if (step.what == act::refresh || step.what == act::suspect) return;
+        if (step.what == act::refresh || step.what == act::check || step.what == act::suspect) return;
         server& at = servers_[number(step.node)];
         switch (step.what) {
             case act::open:

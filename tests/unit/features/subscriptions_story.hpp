@@ -145,7 +145,7 @@ class subscribing : public ::testing::Test {
 
   private:
     std::string text_of(const subscriptions::step& step) {
-        static constexpr const char* words[] = {"open", "close", "", "un", "refresh", "suspect"};
+        static constexpr const char* words[] = {"open", "close", "", "un", "refresh", "check", "suspect"};
         std::string text = words[static_cast<std::size_t>(step.what)];
         if (step.what == act::subscribe || step.what == act::unsubscribe) {
             static constexpr const char* verbs[] = {"subscribe", "psubscribe", "ssubscribe"};

@@ -37,6 +37,20 @@ struct router_test : ::testing::Test {
     void moved(std::uint16_t slot, int port) { r.moved(slot, r.intern(at(port))); }
 };
 
+TEST(router, takes_an_address_that_two_nodes_announce_for_that_of_the_primary) {
+    const node_info former{.id = "former", .address = at(1)};
+    const node_info heir{.id = "heir", .address = at(1)};
+    router r{1};
+    const auto reassigned_by = [&r](const node_info& primary, const node_info& replica) {
+        r.adopt(shard_map{{{.primary = primary, .replicas = {replica}, .slots = {{0, 99}}}}}, r.tick());
+        EXPECT_EQ(r.id_of(r.primary(0)), primary.id);
+        return r.take_reassigned().size();
+    };
+    EXPECT_EQ(reassigned_by(former, heir), 1U);
+    EXPECT_EQ(reassigned_by(former, heir), 0U);
+    EXPECT_EQ(reassigned_by(heir, former), 1U);
+}
+
 TEST(router, knows_nothing_at_first) {
     router r{1};
     EXPECT_FALSE(r.ready());

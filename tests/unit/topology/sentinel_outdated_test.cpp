@@ -59,8 +59,10 @@ TEST_F(outdated, learned_address_without_an_id_must_name_a_known_sentinel) {
     EXPECT_TRUE(known.roster().objection(baz, "", {{.address = {"10.0.0.9", 1}, .id = "foo"}}).empty());
 }
 
-TEST_F(outdated, configured_address_counts_with_any_id) {
-    known.answered(foo, report_of(c, 9, {}, "restarted"), now);
+TEST_F(outdated, configured_address_counts_with_any_id_if_it_names_a_known_sentinel) {
+    auto report = report_of(c, 9, {}, "restarted");
+    report.peers.push_back({.address = bar, .id = "bar"});
+    known.answered(foo, report, now);
     EXPECT_EQ(known.next(now).node, c);
 }
 

@@ -9,6 +9,7 @@
 
 #include "client/connection/connection.hpp"
 #include "protocol/second_auth.hpp"
+#include "topology/cluster_reply.hpp"
 #include "topology/sentinel_event.hpp"
 
 namespace valkeyxx::clients {
@@ -62,6 +63,7 @@ void handshaker::shake_hands(const credentials& with) {
     settings.wants_tracking = owner_.wants_tracking();
     settings.for_busy_server = owner_.is_for_probes();
     settings.words = context_.connect_state_of(owner_.node()).words.next();
+    if (!context_.one_shard()) settings.members = this;
     settings.username = with.username;
     settings.password = with.password;
     handshake_.emplace(settings);
@@ -115,10 +117,33 @@ bool handshaker::handshake_reply(reply_view reply) {
     return false;
 }
 
+bool handshaker::is_known(std::string_view id) const noexcept {
+    return context_.router().identity().empty() || context_.router().identity().has(id);
+}
+
+std::optional<error> handshaker::objection_to(reply_view slots, std::string_view id) {
+    const auto map = topology::read_cluster_slots(slots, context_.router().host_of(owner_.node()));
+    if (!map) return std::nullopt;  // it does not tell
+    if (slots.empty()) return error{errc::cannot_connect, std::string{topology::of_no_cluster}};
+    const topology::cluster_identity its{*map, id};
+    if (context_.router().identity().relation_to(its) == topology::cluster_identity::relation::same)
+        return std::nullopt;
+    context_.node_listener().met_other_cluster(owner_, its);
+    return error{errc::cannot_connect, std::string{topology::of_other_cluster}};
+}
+
+bool handshaker::identify(reply_view slots) {
+    is_unidentified_ = protocol::is_refused_for_now(slots);
+    const auto why = objection_to(slots, node_id_);
+    if (why) owner_.fail(*why);
+    return !why;
+}
+
 // If another attempt would fail in the same way, the waiting commands fail at once (authentication_failed). With a
 // credential_source they are retried, since it may have better credentials by then. A user who may not run the commands
 // of the handshake is treated like a refused one. If that may be READONLY, there are other nodes for the reads.
 error handshaker::refusal(const error& why) const {
+    if (why == errc::cannot_connect && !context_.one_shard()) return why;  // the client refuses the node
     const bool may_not = why.which() == errc::access_denied;
     const bool shut_out = why.which() == errc::authentication_failed || may_not;
     const bool final =
@@ -134,7 +159,11 @@ const protocol::handshake& handshaker::accept(io::time_point now) {
     server_ = handshake_->server();
     client_id_ = handshake_->client_id();
     subscribed_ = handshake_->listening();
-    if (handshake_->at_replica()) context_.node_listener().at_replica(owner_);
+    node_id_ = handshake_->node_id();
+    is_anonymous_ = handshake_->is_anonymous();
+    is_unidentified_ = handshake_->is_unidentified() && !owner_.is_listener_only();
+    at_replica_ = handshake_->at_replica();
+    if (at_replica_) context_.node_listener().at_replica(owner_);
     auto& words = context_.connect_state_of(owner_.node()).words;
     words.worked(handshake_->words());
     incomplete_ = handshake_->incomplete() || words.checks();
@@ -197,7 +226,7 @@ void handshaker::reset() noexcept {
     stage_ = stage::none;
     handshake_.reset();
     newer_.reset();
-    incomplete_ = false;
+    incomplete_ = is_unidentified_ = false;
     client_id_ = 0;
 }
 

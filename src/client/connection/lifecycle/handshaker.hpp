@@ -4,6 +4,8 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
+#include <string_view>
 
 #include "client/connection/connection_context.hpp"
 #include "client/connection/sending/send_buffer.hpp"
@@ -16,7 +18,7 @@
 
 namespace valkeyxx::clients {
 
-class handshaker {
+class handshaker final : private protocol::membership {
   public:
     handshaker(connection& owner, connection_context& context, protocol::multiplexer<request>& mux,
                connection_socket& socket, send_buffer& out, transaction_writer& transactions) noexcept
@@ -51,6 +53,17 @@ class handshaker {
     /// Whether the handshake was incomplete, and it is time for another one, also if the connection is in constant use.
     [[nodiscard]] bool may_get_more() const noexcept { return incomplete_ && io::clock::now() >= repeat_at_; }
 
+    /// Whether the server was a replica then, as far as it has told.
+    [[nodiscard]] bool at_replica() const noexcept { return at_replica_; }
+    /// The ID of the node in its cluster; empty: it was not asked, or has not told it.
+    [[nodiscard]] const std::string& node_id() const noexcept { return node_id_; }
+    /// See protocol::handshake::is_anonymous().
+    [[nodiscard]] bool is_anonymous() const noexcept { return is_anonymous_; }
+    /// The node was too busy to say to which cluster it belongs. It is asked again before commands are sent.
+    [[nodiscard]] bool is_unidentified() const noexcept { return is_unidentified_; }
+    /// The answer to that question. False: the connection was closed.
+    [[nodiscard]] bool identify(reply_view slots);
+
     // --- changed credentials ---
 
     void authenticate_again();
@@ -68,6 +81,8 @@ class handshaker {
     void send(const protocol::handshake::round& round);
     [[nodiscard]] error refusal(const error& why) const;
     void say_auth(const credentials& with);
+    [[nodiscard]] bool is_known(std::string_view id) const noexcept override;
+    [[nodiscard]] std::optional<error> objection_to(reply_view slots, std::string_view id) override;
 
     connection& owner_;
     connection_context& context_;
@@ -82,11 +97,15 @@ class handshaker {
     io::time_point sent_at_{};
     io::clock::duration round_trip_{};
     std::int64_t client_id_ = 0;
+    std::string node_id_;
     protocol::server_version server_;
     int protocol_ = 0;
     stage stage_ = stage::none;
     bool subscribed_ = false;
     bool incomplete_ = false;
+    bool at_replica_ = false;
+    bool is_anonymous_ = false;
+    bool is_unidentified_ = false;
     bool outdated_ = false;  // the credentials have changed since they were requested
 };
 

@@ -17,6 +17,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr std::string_view ping_bytes = "*1\r\n$4\r\nPING\r\n";
+constexpr std::string_view slots_bytes = "*2\r\n$7\r\nCLUSTER\r\n$5\r\nSLOTS\r\n";
 
 }  // namespace
 
@@ -51,6 +52,7 @@ auto liveness_check::situation(io::clock::duration late) const noexcept -> proto
 
 // The looks notice the reply to an idle connection's PING up to two intervals late. Exclusive ones send none.
 bool liveness_check::is_unchecked(io::time_point now) const noexcept {
+    if (handshake_.is_unidentified()) return true;
     const config& c = context_.settings();
     const auto unheard = now - life_.checked_at();
     const int pings = owner_.exclusive() ? 1 : 3;
@@ -85,7 +87,7 @@ void liveness_check::ask_first() {
     asks_first_ = !owner_.ready();
     if (asks_first_) return;
     out_.reserve(1);
-    out_.add_own(ping_bytes, protocol::entry_kind::sign);
+    out_.add_own(handshake_.is_unidentified() ? slots_bytes : ping_bytes, protocol::entry_kind::sign);
     queue_.park(parked_by::question);
     owner_.mark();
     asked_at_ = io::clock::now();
@@ -178,9 +180,12 @@ void liveness_check::look(io::time_point now) {
     const auto found = life_.look(now, mux_.front(), !owner_.paused() && !mux_.empty());
     if (found == protocol::liveness::finding::recovered) recovered();
     if (generation != owner_.generation()) return;
+    owner_.report_publishing();
+    if (generation != owner_.generation()) return;
     if (mux_.empty()) return rest(now);
     if (found == protocol::liveness::finding::silent) return silent(now, now - planned);
     if (owner_.exclusive()) return;
+    if (handshake_.is_unidentified()) owner_.ask_if_unchecked(now);
     look_at_queue(now);
     if (!owner_.has_listener() && handshake_.may_get_more()) queue_.park(parked_by::greeting);
 }

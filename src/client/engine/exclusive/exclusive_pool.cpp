@@ -74,10 +74,7 @@ void exclusive_pool::send_probe(request& r, routing::node_id node, bool reading)
         found->taken = true;
         start(r, found->on, false);
     } else if (const auto& d = engine_.dialling_of(node); r.room.counted || d.may_dial(io::clock::now(), false)) {
-        auto on = add_member(h, node, reading);
-        on->keep_for(connection::purpose::probes);
-        ++h.uncounted;
-        start(r, std::move(on), false);
+        start(r, add_member(h, node, reading, connection::purpose::probes), false);
     } else {
         engine_.recovery().unsent(r, error{d.why()});
     }
@@ -175,8 +172,7 @@ std::shared_ptr<connection> exclusive_pool::lend_for_commits(routing::node_id no
     drop_ended(h, connection::purpose::commits);
     member* own = h.free(connection::purpose::commits);
     if (own == nullptr) {
-        add_member(h, node, false)->keep_for(connection::purpose::commits);
-        ++h.uncounted;
+        add_member(h, node, false, connection::purpose::commits);
         own = &h.members.back();
         own->reason = routing::lease_reason::confirmed;
     }
@@ -203,13 +199,17 @@ std::shared_ptr<connection> exclusive_pool::take(node_pool& from, const request&
         free->taken = true;
         return free->on;
     }
-    return may_grow(from, r, node, now) ? add_member(from, node, reading) : nullptr;
+    return may_grow(from, r, node, now) ? add_member(from, node, reading, connection::purpose::calls) : nullptr;
 }
 
-std::shared_ptr<connection> exclusive_pool::add_member(node_pool& to, routing::node_id node, bool reading) {
+std::shared_ptr<connection> exclusive_pool::add_member(node_pool& to, routing::node_id node, bool reading,
+                                                       connection::purpose what) {
     to.members.push_back({.on = engine_.nodes().new_exclusive(node, reading), .taken = true});
-    if (node == held_ && !reading) to.members.back().on->park();
-    return to.members.back().on;
+    const auto& on = to.members.back().on;
+    on->keep_for(what);
+    if (what != connection::purpose::calls) ++to.uncounted;
+    if (node == held_ && !reading && !on->is_for_probes()) on->park();
+    return on;
 }
 
 void exclusive_pool::start(request& r, std::shared_ptr<connection> on, bool asking) {
@@ -262,7 +262,9 @@ void exclusive_pool::hold(routing::node_id node) noexcept {
     held_ = node;
     const auto found = pools_.find(node_connections::place_of(node, false));
     if (found == pools_.end()) return;
-    for (const member& s : found->second.members) s.on->park();
+    for (const member& s : found->second.members) {
+        if (!s.on->is_for_probes()) s.on->park();
+    }
 }
 
 void exclusive_pool::release() {

@@ -52,7 +52,8 @@ class exclusive_pool final : public exclusive_events, private timed {
     [[nodiscard]] std::string limit_text() const;
     /// Whether requests of the call wait for a connection to the node.
     [[nodiscard]] bool has_queued(const call_leases& whose, routing::node_id node);
-    /// Requests for the node wait at their connections until release(). Only one node is held at a time.
+    /// Requests for the node, except probes, wait at their connections until release(). Only one node is held at a
+    /// time.
     void hold(routing::node_id node) noexcept;
     void release();
 
@@ -109,7 +110,8 @@ class exclusive_pool final : public exclusive_events, private timed {
                                                    bool reading, io::time_point now);
     [[nodiscard]] bool may_grow(const node_pool& h, const request& r, routing::node_id node, io::time_point now) const;
     void send_probe(request& r, routing::node_id node, bool reading);
-    [[nodiscard]] std::shared_ptr<connection> add_member(node_pool& to, routing::node_id node, bool reading);
+    std::shared_ptr<connection> add_member(node_pool& to, routing::node_id node, bool reading,
+                                           connection::purpose what);
     [[nodiscard]] io::time_point end_of(const member& idle) const noexcept;
     void send_back(node_pool& h, const error& why);
     void send_back_moved();

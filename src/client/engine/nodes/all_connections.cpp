@@ -7,6 +7,21 @@
 #include "routing/reads/reader_ranking.hpp"
 
 namespace valkeyxx::clients {
+namespace {
+
+std::vector<std::shared_ptr<connection>> all_connections(engine& e) {
+    std::vector<std::shared_ptr<connection>> all;
+    for (const auto& c : e.nodes().all()) {
+        if (c) all.push_back(c);
+    }
+    e.exclusive().collect(all);
+    std::vector<connection*> links;
+    if (e.subscriptions() != nullptr) e.subscriptions()->collect_own_connections(links);
+    for (connection* const c : links) all.push_back(c->shared_from_this());
+    return all;
+}
+
+}  // namespace
 
 std::vector<node_stats> statistics_by_node(engine& e) {
     if (e.inherited()) return {};
@@ -74,16 +89,16 @@ void read_arrived_replies(engine& e) noexcept try {
     // The calls time out.
 }
 
+void leave_server(engine& e, routing::node_id node, const error& why,
+                  const std::function<bool(const connection&)>& which) {
+    for (const auto& c : all_connections(e)) {
+        if (!e.closed() && c->node() == node && c->ready() && which(*c)) c->leave_server(why);
+    }
+}
+
 void disconnect_all(engine& e) {
     if (e.closed()) return;
-    std::vector<std::shared_ptr<connection>> all;
-    for (const auto& c : e.nodes().all()) {
-        if (c) all.push_back(c);
-    }
-    e.exclusive().collect(all);
-    std::vector<connection*> links;
-    if (e.subscriptions() != nullptr) e.subscriptions()->collect_own_connections(links);
-    for (connection* const c : links) all.push_back(c->shared_from_this());
+    const auto all = all_connections(e);
     const error why{errc::connection_lost, "dropped by disconnect()"};
     for (const auto& c : all) {
         if (!c->ready() && !c->connecting()) continue;

@@ -2,12 +2,17 @@
 // lock.
 #pragma once
 
+#include <functional>
 #include <vector>
 
+#include "routing/node_id.hpp"
+
+#include <valkeyxx/error.hpp>
 #include <valkeyxx/stats.hpp>
 
 namespace valkeyxx::clients {
 
+class connection;
 class engine;
 
 /// One entry for each node that is or was in use.
@@ -15,6 +20,9 @@ class engine;
 /// Processes the replies that lie in the sockets. Called before deadlines are handled that may have passed unnoticed.
 void read_arrived_replies(engine& e) noexcept;
 
+/// Calls connection::leave_server() for those connections to the node that are ready, and that `which` selects.
+void leave_server(engine& e, routing::node_id node, const error& why,
+                  const std::function<bool(const connection&)>& which);
 /// Closes all connections, as if the servers had closed them. The client reconnects when it needs one.
 void disconnect_all(engine& e);
 

@@ -71,7 +71,7 @@ bool node_connections::needed(const connection& c) const noexcept {
 
 void node_connections::try_other_addresses(const request& answered) {
     connection& c = *answered.wire.on;
-    if (!io::stream::address_of(c.at())) c.renew();
+    if (!io::stream::address_of(c.at()) || topology::has_expired(c.ready_at(), io::clock::now())) c.renew();
 }
 
 void node_connections::look_at_tracked() {

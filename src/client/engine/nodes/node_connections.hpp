@@ -58,8 +58,8 @@ class node_connections {
     /// Whether the topology needs the connection.
     [[nodiscard]] bool needed(const connection& c) const noexcept;
 
-    /// The server that has just answered the request is of no use. If its node is known by a host name, the client
-    /// reconnects, and tries the other addresses of the name first.
+    /// The server that has just answered the request is of no use. The client reconnects: at once if the node has a
+    /// host name, whose other addresses are tried first; otherwise when topology::has_expired().
     static void try_other_addresses(const request& answered);
     /// Processes the invalidations that have arrived on any connection.
     void look_at_tracked();

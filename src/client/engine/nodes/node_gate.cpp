@@ -108,6 +108,8 @@ bool node_gate::is_kept_by_limit(request& r, routing::node_id node, io::time_poi
         hold(r, node);
         return true;
     }
+    // No later command could show that the node has become faster.
+    if (in_flight == 0 && limit.expects_too_late(allowed) && !engine_.order().retries().holds_for(node)) return false;
     if (limit.is_in_time(allowed, r.deadline() - now, in_flight)) return false;
     r.route.attempt.not_sent();
     engine_.fail(r, too_late_to_send(engine_, r, now), executed::no);

@@ -78,6 +78,7 @@ void node_health::disconnected(const connection& c, const error& why) noexcept t
     if (c.exclusive() && engine_.nodes().answers(c.node())) return;  // only this connection was closed
     engine_.router().set_health(c.node(), routing::health::silent);
     if (c.reading()) return;
+    if (!c.is_for_probes()) engine_.updater().disconnected(c.node());
     if (engine_.updater().asks(c.node())) engine_.updater().gone(c.node());
     engine_.router().replace_default_node(c.node());
     if (why.which() == errc::authentication_failed) return;  // the node runs and need not be replaced
@@ -120,6 +121,7 @@ void node_health::recovered(const connection& c) {
 }
 
 void node_health::at_replica(const connection& c) noexcept {
+    if (engine_.counters().connects == 1) engine_.updater().began_at_replica();
     // With several lanes, a write in one of them would not tell the others to read from the primary, too.
     const bool sees_all_writes = engine_.has_waiters() || engine_.settings().lanes == 1;
     const config& own = engine_.settings();
@@ -164,6 +166,14 @@ bool node_health::needed(const connection& c) const noexcept {
 
 bool node_health::answers(routing::node_id node) const noexcept {
     return engine_.nodes().answers(node);
+}
+
+void node_health::met_other_cluster(const connection& c, const topology::cluster_identity& its) {
+    engine_.updater().met_other_cluster(c.node(), its);
+}
+
+void node_health::publishes(const connection& c) {
+    engine_.updater().relies_on(engine_.one_shard() ? c.node() : routing::no_node, topology::reliance::publishing);
 }
 
 void node_health::shared_ended(const connection& c) noexcept {

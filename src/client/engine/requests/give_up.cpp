@@ -161,6 +161,10 @@ void end_early(engine& e, request& r, giving_up why, bool& may_have_run) {
         e.fail(r, error{errc::no_topology, no_map}, ran);
         return;
     }
+    if (const auto& missing = e.topology().why_missing(); missing && !no_map.empty() && !e.router().ready()) {
+        e.fail(r, *missing, ran);  // no sentinel was reached
+        return;
+    }
     std::string text = delayed && !may_have_run   ? "the node did not answer earlier commands"
                        : too_late                 ? "not sent, since no reply could arrive"
                        : queued                   ? "no connection"

@@ -207,6 +207,11 @@ bool request_preparer::prepare_special(request& r) {
         features::asks_for_outcome(r.bytes())) {
         return engine_.refuse_argument(r, "with config::once_prefix, find_outcome() cannot be part of a transaction");
     }
+    if (routing::publishes_anywhere(r.facts()) && engine_.router().ready()) [[unlikely]] {
+        const bool has_own_node = r.facts().route == key_route::slot && !engine_.one_shard();
+        engine_.updater().relies_on(has_own_node ? routing::no_node : engine_.router().default_node(),
+                                    topology::reliance::publishing);
+    }
     if ((r.is_confirmed() || engine_.settings().confirmed_by != 0) && !choose_replicas(r)) return false;
     if (engine_.features().has_confirmed_writes() && !r.facts().info->has(command_flags::readonly))
         engine_.commits().begin_write(r);

@@ -96,20 +96,12 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
     // The connection of a session cannot change to reading from a replica.
     said.of_read = r.facts().info->has(command_flags::readonly) && !r.wants(demand::primary) &&
                    r.route.session == nullptr && !r.own().bounded();
-    if (engine_.layout() == detail::layout::one_server) {
-        if (routing::is_script_at_replica(r.facts(), text) && !primary_question_.under_way()) {
-            primary_question_.ask(internal_query::for_primary(routing::primary_question(r.bytes()), command_id::exists),
-                                  engine_.default_deadline());
-        }
-        // A script may have run before one of its writes was refused, but the server is a replica all the same.
-        const bool in_script =
-            routing::read_program_error(text, slot_count, true).kind == routing::rejection::read_only;
-        // The probes of a node that keeps refusing make one connection a second.
-        const bool is_new = io::clock::now() - r.wire.on->ready_at() < topology::between_connects.least;
-        const bool is_known =
-            is_new && engine_.router().status(r.wire.on->node()).has_refused_for_long(io::clock::now());
-        if ((in_script || said.kind == routing::rejection::read_only) && !is_known) r.wire.on->renew();
+    if (engine_.layout() == detail::layout::one_server && routing::is_script_at_replica(r.facts(), text) &&
+        !primary_question_.under_way()) {
+        primary_question_.ask(internal_query::for_primary(routing::primary_question(r.bytes()), command_id::exists),
+                              engine_.default_deadline());
     }
+    if (is_at_wrong_server(*r.wire.on, said, text)) r.wire.on->renew();
     const routing::node_id from = r.route.attempt.at();
     const auto before = engine_.router().tick();
     if (said.kind != routing::rejection::none && r.room.counted) r.wire.on->count_refusal();
@@ -143,6 +135,25 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
     engine_.dispatcher().perform(r, s);
 } catch (const std::bad_alloc&) {
     engine_.no_memory(r, executed::unknown);  // the error may mean that the command ran in part
+}
+
+// Whether the refusal suggests that the address of the connection leads to another server by now.
+bool request_recovery::is_at_wrong_server(const connection& on, const routing::redirect& said, std::string_view text) {
+    using routing::rejection;
+    const bool is_single = engine_.layout() == detail::layout::one_server;
+    // A script may have run before one of its writes was refused, but the server is a replica all the same.
+    const bool is_read_only =
+        said.kind == rejection::read_only ||
+        (is_single && routing::read_program_error(text, slot_count, true).kind == rejection::read_only);
+    if (!is_read_only && said.kind != rejection::moved && said.kind != rejection::redirect) return false;
+    const auto now = io::clock::now();
+    routing::router& router = engine_.router();
+    const bool is_old = topology::has_expired(on.ready_at(), now);
+    const bool keeps_refusing = router.status(on.node()).has_refused_for_long(now);
+    if (is_single && is_read_only) return is_old || !keeps_refusing;
+    if (!is_old || on.reading()) return false;
+    if (engine_.of_service()) return keeps_refusing;  // until then, the sentinels are expected to name another address
+    return said.target && router.named(*said.target, on.node()) == on.node();
 }
 
 bool request_recovery::must_start_over(request& r, std::string_view text) {

@@ -39,6 +39,7 @@ class request_recovery final : public request_events {
     void start_again(request& r);
 
   private:
+    [[nodiscard]] bool is_at_wrong_server(const connection& on, const routing::redirect& said, std::string_view text);
     // The number in late_writes_ for all requests of one lost connection. Requested when the first of them needs it.
     struct late_number {
         std::uint32_t number = 0;

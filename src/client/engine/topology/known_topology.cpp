@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "client/engine/engine.hpp"
+#include "client/engine/nodes/all_connections.hpp"
 #include "routing/fanout/fanout.hpp"
 
 #include <valkeyxx/observer.hpp>
@@ -116,12 +117,26 @@ void known_topology::changed() {
     note_departures();
     why_no_map_.reset();
     if (engine_.report().active() && updater_->reports_topology()) engine_.report().topology_changed(current());
+    leave_former_nodes();
     engine_.nodes().close_unneeded();
     engine_.exclusive().close_unneeded();
     engine_.commits().topology_changed();
     engine_.order().release_all();
     updater_->map_changed(io::clock::now());
     if (engine_.subscriptions() != nullptr) engine_.subscriptions()->map_changed();
+}
+
+// A name or a load balancer may have passed to another node, while the connections to the former one are still open.
+// Sentinels report an ID that changes with each start of a server, and does so late.
+void known_topology::leave_former_nodes() {
+    for (const routing::node_id node : engine_.router().take_reassigned()) {
+        if (engine_.one_shard()) continue;
+        leave_server(engine_, node, error{errc::client_closed, "another node has this address now"},
+                     [&](const connection& c) {
+                         const std::string& id = c.greeting().node_id();
+                         return !id.empty() && id != engine_.router().id_of(node);
+                     });
+    }
 }
 
 void known_topology::missing(const error& why, bool may_pass) {

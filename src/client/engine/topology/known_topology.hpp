@@ -65,6 +65,7 @@ class known_topology {
 
   private:
     void adopt_seeds();
+    void leave_former_nodes();
 
     engine& engine_;
     bool replicas_wanted_;

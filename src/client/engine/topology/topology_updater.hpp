@@ -12,6 +12,8 @@
 
 #include "io/clock.hpp"
 #include "routing/node_id.hpp"
+#include "topology/cluster_identity.hpp"
+#include "topology/url_rule.hpp"
 
 #include <valkeyxx/value.hpp>
 
@@ -58,6 +60,16 @@ class topology_updater {
     virtual void primary_down(routing::node_id /*primary*/, io::time_point /*now*/) {}
     /// An attempt to connect to the node has failed.
     virtual void unreachable(routing::node_id /*node*/) {}
+    /// The same, or a connection to it was lost.
+    virtual void disconnected(routing::node_id /*node*/) {}
+    /// The address of the node has led to this cluster, which is not the client's.
+    virtual void met_other_cluster(routing::node_id /*node*/, const topology::cluster_identity& /*its*/) {}
+    /// The client's first connection has reached a replica.
+    virtual void began_at_replica() noexcept {}
+    /// The client uses the node in a way that succeeds at a wrong node, too. `no_node`: the primaries of some slots.
+    virtual void relies_on(routing::node_id /*node*/, topology::reliance /*how*/) {}
+    /// A connection for messages has found that its server is a replica.
+    virtual void listens_at_replica(routing::node_id /*node*/) {}
     /// A replica reports that it is a primary. This may need confirmation.
     virtual void hint(io::time_point /*now*/) {}
     /// Whether the updater sends queries to this node, which is not part of the topology. Its connection is then kept.
@@ -76,9 +88,10 @@ class topology_updater {
     /// Why there is no topology, or, according to the sentinels, no primary; empty: unknown.
     [[nodiscard]] virtual std::string problem() const { return {}; }
 
-  protected:
     /// The time limit for a query to a node, unless `config::connect_timeout` is shorter.
     static constexpr std::chrono::milliseconds longest_question{1000};
+
+  protected:
     /// How often to check again while a replica is missing: neither nodes nor sentinels announce its return.
     static constexpr std::chrono::seconds replicas_come_back_within{5};
 };

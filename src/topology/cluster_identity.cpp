@@ -1,0 +1,30 @@
+#include "topology/cluster_identity.hpp"
+
+#include <algorithm>
+#include <functional>
+
+namespace valkeyxx::topology {
+
+cluster_identity::cluster_identity(const shard_map& map, std::string_view teller) : ids_{std::string{teller}} {
+    for (const shard_info& shard : map.shards()) {
+        ids_.push_back(shard.primary.id);
+        for (const node_info& replica : shard.replicas) ids_.push_back(replica.id);
+    }
+    std::erase(ids_, std::string{});
+    std::sort(ids_.begin(), ids_.end());
+    ids_.erase(std::unique(ids_.begin(), ids_.end()), ids_.end());
+}
+
+bool cluster_identity::has(std::string_view id) const noexcept {
+    return std::binary_search(ids_.begin(), ids_.end(), id, std::less<>{}) && !distrusted_.contains(id);
+}
+
+// CLUSTER RESET keeps the ID by default. So one shared node proves little, unless hardly more are known.
+auto cluster_identity::relation_to(const cluster_identity& other) const noexcept -> relation {
+    if (empty() || other.empty()) return relation::same;
+    const auto shared = std::count_if(ids_.begin(), ids_.end(), [&](const std::string& id) { return other.has(id); });
+    if (shared == 0) return relation::other;
+    return shared > 1 || ids_.size() <= 2 ? relation::same : relation::unclear;
+}
+
+}  // namespace valkeyxx::topology
