@@ -218,13 +218,8 @@ struct config {
     /// Whether the client repeats a command whose reply was lost.
     /// URL: repeat=at_most_once|at_least_once|exactly_once
     repeat_policy repeat = repeat_policy::at_most_once;
-    /// Each write succeeds only when so many replicas (at most 30) have it, so that a failover to one of them does not
-    /// lose it. Pops without a destination (LPOP, BLPOP), and the release of a lock with a lease, do not wait. A call
-    /// can have its own number: see command::confirmed_by(). 0: no write waits.
-    /// URL: confirmed_by
-    int confirmed_by = 0;
-    /// The same, but only for commands that take effect exactly once. For them it is a minimum, which confirmed_by(0)
-    /// does not remove. 0: none.
+    /// Like `confirmed_by`, but only for commands that take effect exactly once. For them it is a minimum, which
+    /// confirmed_by(0) does not remove. 0: none.
     /// URL: min_replicas_acknowledging
     int min_replicas_acknowledging = 0;
     /// The beginning of the keys under which servers keep the records of commands that take effect exactly once.
@@ -380,6 +375,12 @@ struct config {
     /// do not need this option. For a program whose URL decides between a single server and a cluster.
     /// URL: cluster=yes|no
     bool cluster = false;
+
+    /// Each write succeeds only when so many replicas (at most 30) have it, so that a failover to one of them does not
+    /// lose it. Pops without a destination (LPOP, BLPOP), and the release of a lock with a lease, do not wait. A call
+    /// can have its own number: see command::confirmed_by(). 0: no write waits.
+    /// URL: confirmed_by
+    int confirmed_by = 0;
 };
 
 /// Parses a URL of the form `valkey://[user:password@]host[:port][,host[:port]...][/database][?option=value&...]`.
