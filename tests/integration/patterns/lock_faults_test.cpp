@@ -4,6 +4,7 @@
 #include <future>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <thread>
 
 #include <boost/asio/bind_cancellation_slot.hpp>
@@ -221,6 +222,26 @@ TEST_P(locks, go_on_if_the_primary_becomes_a_replica_before_the_confirmation) {
     poll_until("WAIT", waits);
     admin.execute(raw("REPLICAOF", "127.0.0.1", successor.primary_of("l").port), raw("REPLICAOF", "NO", "ONE"));
     EXPECT_NO_THROW(poll_until("the next attempt", waits));
+    db.close();
+    async_db.close();
+    EXPECT_EQ(ended.get(), errc::client_closed);
+}
+
+// A writable replica runs the script and refuses WAIT, like a primary that is replaced between the two.
+TEST_P(locks, go_on_if_a_replica_refuses_their_wait) {
+    const local_server successor;
+    client admin{url};
+    admin.execute(raw("CONFIG", "SET", "replica-read-only", "no"), raw("CONFIG", "RESETSTAT"),
+                  raw("REPLICAOF", "127.0.0.1", successor.primary_of("l").port));
+    any_lock mine{this, {.lease = 1h, .confirmed_by = 1}};
+    auto ended = std::async(std::launch::async, [&] { return thrown_by([&] { return mine.acquire(1h); }); });
+    EXPECT_NO_THROW(poll_until("a second attempt", [&] {
+        const auto counts = admin.execute<std::string>("INFO", "commandstats");
+        const std::string_view label = "cmdstat_wait:calls=";
+        const auto at = counts.find(label);
+        return at != std::string::npos && std::stoi(counts.substr(at + label.size())) > 1;
+    }));
+    admin.execute(raw("REPLICAOF", "NO", "ONE"), raw("CONFIG", "SET", "replica-read-only", "yes"));
     db.close();
     async_db.close();
     EXPECT_EQ(ended.get(), errc::client_closed);

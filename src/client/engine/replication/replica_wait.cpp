@@ -256,7 +256,7 @@ void replica_wait::refused(const error& why) {
         const kept k = take(i);
         owner_.confirmed(*k.write, k.reply());
     }
-    fail_all(error{{.code = why.which(), .text = "the server has become a replica", .server_code = "ERR"}}, true);
+    fail_all(why, true);
 }
 
 bool replica_wait::is_confirmed(kept& k, io::time_point now) noexcept {
