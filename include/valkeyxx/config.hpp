@@ -338,10 +338,10 @@ struct config {
     /// 0: no minimum. At most 1 s of it applies while a command for all shards or nodes, or topology_refresh(), waits.
     /// URL: refresh_interval
     std::chrono::milliseconds refresh_interval{350};
-    /// Refresh the topology regularly, at this interval. 0: when something indicates a change, and also about every 5 s
-    /// if `reads` is not `primary`, or a cluster client publishes, subscribes or monitors (some changes are silent);
-    /// sentinels: every 10 s, or 1 s without `sentinel_events`. A synchronous client refreshes only during calls.
-    /// Requires `auto_refresh`.
+    /// Refresh the topology regularly, at this interval. 0: when something indicates a change. Since some changes are
+    /// silent, a cluster client also refreshes every 60 to 90 s, and about every 5 s if `reads` is not `primary`, or it
+    /// publishes, subscribes or monitors; sentinels: every 10 s, or 1 s without `sentinel_events`. A synchronous client
+    /// refreshes only during calls. Requires `auto_refresh`.
     /// URL: refresh_every
     std::chrono::milliseconds refresh_every{0};
     /// Use only topologies that cover all slots. Until the client has one, commands fail with `no_topology`; after

@@ -29,11 +29,6 @@ bool starts_with_any(std::string_view text, std::initializer_list<std::string_vi
     return false;
 }
 
-// Whether a role in the reply to HELLO or ROLE is that of a replica.
-bool is_replica(std::string_view role) {
-    return role == "slave" || role == "replica";
-}
-
 // The server refuses the connection: wrong credentials, a forbidden host, or too many clients.
 bool refuses_connection(std::string_view refusal) {
     return resp::code_of(refusal) == errc::authentication_failed ||
@@ -242,7 +237,7 @@ handshake::status handshake::on_hello(reply_view reply) {
         protocol_ = 3;
         client_id_ = resp::field(reply, "id").as_integer().value_or(0);  // https://valkey.io/commands/hello
         server_ = server_version{resp::field(reply, "version").text()};
-        at_replica_ = is_replica(resp::field(reply, "role").text());
+        at_replica_ = resp::is_replica_role(resp::field(reply, "role").text());
         if (settings_.words != greeting::all) {
             not_tracking_ = "not requested, since the server has closed connections during the full handshake";
         }
@@ -300,14 +295,14 @@ handshake::status handshake::on_reply(reply_view reply) {
             }
             break;
         case expect::role:
-            if (reply.is_aggregate() && !reply.empty() && is_replica(reply[0].text())) {
+            if (reply.is_aggregate() && !reply.empty() && resp::is_replica_role(reply[0].text())) {
                 failure_ = error{errc::cannot_connect, "the node is a replica, not the primary"};
                 return status::failed;
             }
             incomplete_ = incomplete_ || is_refused_for_now(reply);
             break;
         case expect::told_role:
-            at_replica_ = reply.is_aggregate() && !reply.empty() && is_replica(reply[0].text());
+            at_replica_ = reply.is_aggregate() && !reply.empty() && resp::is_replica_role(reply[0].text());
             break;
         case expect::node_id:
             on_node_id(reply);

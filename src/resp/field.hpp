@@ -1,4 +1,4 @@
-// Finds one field in a reply with names and values.
+// Reads single fields of replies.
 #pragma once
 
 #include <string_view>
@@ -17,6 +17,11 @@ inline reply_view field(reply_view map, std::string_view name) {
         if (found) return *it;
     }
     return {};
+}
+
+/// Whether a role in the reply to HELLO, ROLE or INFO is that of a replica.
+inline bool is_replica_role(std::string_view role) noexcept {
+    return role == "slave" || role == "replica";
 }
 
 }  // namespace valkeyxx::resp

@@ -151,6 +151,7 @@ class router {
 
     /// The nodes of the last topology, unless another cluster is expected.
     [[nodiscard]] topology::cluster_identity& identity() noexcept { return identity_; }
+    [[nodiscard]] topology::id_expiry& id_expiry() noexcept { return id_expiry_; }
     /// The ID of the node that a topology has last named at this address; empty: none has.
     [[nodiscard]] const std::string& id_of(node_id node) const noexcept { return nodes_[node].cluster_id; }
     /// The addresses that have got an ID, or another one, since the last call.
@@ -229,6 +230,7 @@ class router {
     std::vector<departure> departures_;
     std::vector<node_id> reassigned_;
     topology::cluster_identity identity_;
+    topology::id_expiry id_expiry_;
     std::string own_zone_;
     std::uint32_t tick_ = 0;
     node_id default_ = no_node;

@@ -5,7 +5,8 @@
 
 namespace valkeyxx::topology {
 
-cluster_identity::cluster_identity(const shard_map& map, std::string_view teller) : ids_{std::string{teller}} {
+cluster_identity::cluster_identity(const shard_map& map, std::string_view teller)
+    : ids_{std::string{teller}}, teller_{teller} {
     for (const shard_info& shard : map.shards()) {
         ids_.push_back(shard.primary.id);
         for (const node_info& replica : shard.replicas) ids_.push_back(replica.id);
@@ -19,12 +20,21 @@ bool cluster_identity::has(std::string_view id) const noexcept {
     return std::binary_search(ids_.begin(), ids_.end(), id, std::less<>{}) && !distrusted_.contains(id);
 }
 
-// CLUSTER RESET keeps the ID by default. So one shared node proves little, unless hardly more are known.
+void cluster_identity::distrust_all_but(const cluster_identity& listed) {
+    for (const std::string& id : ids_) {
+        if (!listed.has(id)) distrust(id);
+    }
+}
+
+// CLUSTER RESET keeps the ID by default. So one shared node proves little, unless hardly more are known. Of two known
+// nodes, one that names only itself and unknown ones may have changed clusters.
 auto cluster_identity::relation_to(const cluster_identity& other) const noexcept -> relation {
     if (empty() || other.empty()) return relation::same;
     const auto shared = std::count_if(ids_.begin(), ids_.end(), [&](const std::string& id) { return other.has(id); });
     if (shared == 0) return relation::other;
-    return shared > 1 || ids_.size() <= 2 ? relation::same : relation::unclear;
+    if (shared > 1 || ids_.size() == 1) return relation::same;
+    const bool is_among_unknown = other.ids_.size() > 1 && std::ranges::binary_search(ids_, other.teller_);
+    return ids_.size() == 2 && !is_among_unknown ? relation::same : relation::unclear;
 }
 
 }  // namespace valkeyxx::topology

@@ -5,6 +5,8 @@
 //   known.relation_to(cluster_identity{other});    // from CLUSTER SLOTS of a node that is not known
 #pragma once
 
+#include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <set>
@@ -21,7 +23,7 @@ class cluster_identity {
   public:
     enum class relation : std::uint8_t {
         same,     ///< or one of the two has no IDs
-        unclear,  ///< they share one node of many: all others were replaced, or that node has changed clusters
+        unclear,  ///< they share only one node: all others were replaced, or that node has changed clusters
         other,
     };
 
@@ -34,11 +36,48 @@ class cluster_identity {
     [[nodiscard]] bool has(std::string_view id) const noexcept;
     /// That node says that it has left. It keeps its ID, also in the next cluster that it joins.
     void distrust(std::string_view id) { distrusted_.emplace(id); }
+    /// The same for all nodes that a member does not list.
+    void distrust_all_but(const cluster_identity& listed);
     [[nodiscard]] relation relation_to(const cluster_identity& other) const noexcept;
 
   private:
     std::vector<std::string> ids_;  // sorted
+    std::string teller_;
     std::set<std::string, std::less<>> distrusted_;
+};
+
+/// A node keeps its ID if it leaves with CLUSTER RESET SOFT and joins another cluster. So a known ID shows membership
+/// only for a short time after the client has asked which nodes there are.
+class id_expiry {
+  public:
+    using time_point = std::chrono::steady_clock::time_point;
+
+    static constexpr std::chrono::seconds lifetime{2};
+    /// The reply to CLUSTER SLOTS grows with the cluster, so only this many connections ask at the same time.
+    static constexpr int most_checks = 8;
+
+    /// A member has listed the nodes.
+    void renew(time_point asked) noexcept { renewed_ = std::max(renewed_, asked); }
+    /// No member has answered, so the known IDs are all that the client has. A refresh that was interrupted by a long
+    /// pause of the client does not count.
+    void refresh_failed(time_point asked, time_point now) noexcept {
+        constexpr std::chrono::seconds longest_refresh{10};
+        renew(std::min(now, asked + longest_refresh));
+    }
+    /// True: the caller asks its node for the slots, although it knows its ID.
+    [[nodiscard]] bool takes_check(time_point now) noexcept {
+        if (renewed_ > now - lifetime) return false;
+        if (counted_from_ <= now - lifetime) {
+            counted_from_ = now;
+            checks_ = 0;
+        }
+        return ++checks_ <= most_checks;
+    }
+
+  private:
+    time_point renewed_ = time_point::min();
+    time_point counted_from_ = time_point::min();
+    int checks_ = 0;
 };
 
 /// Why the client does not use a node.

@@ -83,7 +83,7 @@ std::optional<role_facts> read_role(reply_view reply) {
     const auto name = reply[0].text();
     if (name == "master" || name == "primary")
         return role_facts{.primary = true, .linked = true, .offset = offset_at(reply, 1)};
-    if ((name != "slave" && name != "replica") || reply.size() < 4) return std::nullopt;
+    if (!resp::is_replica_role(name) || reply.size() < 4) return std::nullopt;
     return role_facts{
         .primary = false,
         .linked = reply[3].text() == "connected",
@@ -94,7 +94,7 @@ std::optional<role_facts> read_role(reply_view reply) {
 bool says_replica(reply_view reply) noexcept {
     if (!reply.is_aggregate() || reply.empty()) return false;
     const auto role = (reply.kind() == value_kind::map ? resp::field(reply, "role") : reply[0]).text();
-    return role == "slave" || role == "replica";
+    return resp::is_replica_role(role);
 }
 
 int replica_offsets::count_from(std::int64_t offset) const noexcept {
@@ -127,7 +127,7 @@ std::optional<role_facts> read_replication_info(reply_view reply) {
         return facts;
     }
     const auto link = field(info, "master_link_status");
-    if ((name != "slave" && name != "replica") || !link) return std::nullopt;
+    if (!resp::is_replica_role(name.value_or("")) || !link) return std::nullopt;
     facts.linked = *link == "up";
     // Not master_repl_offset, which a replica keeps when it has discarded its data. This one is 0 or 1 then.
     const auto applied = number_in(field(info, "slave_repl_offset"));

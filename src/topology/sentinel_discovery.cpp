@@ -21,6 +21,7 @@ std::vector<endpoint> sentinel_discovery::begin(time_point now, const std::vecto
     called_in_.clear();
     silent_.clear();
     foreign_.clear();
+    returned_ = 0;
     heard_.clear();
     verified_.clear();
     refused_.clear();
@@ -69,7 +70,10 @@ bool sentinel_discovery::answered(const endpoint& sentinel, sentinel_report says
         return false;
     }
     if (is_foreign(sentinel, says)) {
-        if (running_ && contains(open_, sentinel)) foreign_.push_back(sentinel);
+        if (running_ && contains(open_, sentinel)) {
+            foreign_.push_back(sentinel);
+            if (former_ && former_->roster.has_id(says.id)) ++returned_;
+        }
         failed(sentinel, "it belongs to another deployment: it knows other sentinels and servers than the client does");
         return false;
     }
@@ -124,8 +128,8 @@ bool sentinel_discovery::is_foreign(const endpoint& sentinel, const sentinel_rep
            !is_known_server(*says.primary, says.state.id);
 }
 
-// After a round without a primary. While a known sentinel monitors the service, it decides where the primary is.
-void sentinel_discovery::judge_url(time_point now) {
+// While a known sentinel monitors the service, it decides where the primary is. True: the client starts from the URL.
+bool sentinel_discovery::judge_url(time_point now) {
     const bool is_monitored =
         std::any_of(heard_.begin(), heard_.end(), [](const auto& t) { return t.report.primary.has_value(); });
     const auto& seats = roster_.seats();
@@ -134,16 +138,23 @@ void sentinel_discovery::judge_url(time_point now) {
             static_cast<std::size_t>(std::count_if(seats.begin(), seats.end(), [](auto& s) { return s.seed; })),
         .same = is_monitored ? 1U : 0U,
         .other = foreign_.size(),
+        .former = returned_,
         .has_entry_point = std::any_of(seats.begin(), seats.end(), [](auto& s) { return s.seed && !s.is_named; }),
-        .is_other_by_name =
-            std::any_of(foreign_.begin(), foreign_.end(), [](auto& at) { return is_host_name(at.host); }),
         .learned = primary_answers_ ? standing::works : standing::silent};
-    if (!url_.starts_again(found, now)) return;
+    const bool leads_back = url_.leads_back(found);
+    if (!url_.starts_again(found, now)) return false;
     replacement_ = foreign_.front();
-    roster_.keep_seeds();
-    found_.reset();
+    if (leads_back) {
+        roster_ = std::move(former_->roster);
+        found_ = std::move(former_->found);
+        former_.reset();
+    } else {
+        former_ = {roster_, std::exchange(found_, std::nullopt)};
+        roster_.keep_seeds();
+    }
     contradiction_.reset();
     confirmed_by_most_ = false;
+    return true;
 }
 
 void sentinel_discovery::failed(const endpoint& sentinel, const std::string& why) {
@@ -209,7 +220,7 @@ bool sentinel_discovery::enough(const std::vector<claim>& all, time_point now) c
     if (open_.empty()) return true;
     if (all.empty()) return false;
     if (found_ && all.front().epoch > found_->epoch) return true;
-    if (all.front().voters.size() >= majority() && !awaits_announcers()) return true;
+    if (all.front().voters.size() >= majority() && !awaits_announcers() && !url_.is_provisional()) return true;
     return now >= *first_claim_ + rules_.patience;
 }
 
@@ -249,6 +260,10 @@ sentinel_discovery::step sentinel_discovery::next(time_point now) {
     if (!enough(all, now)) {
         return {.what = what::wait, .until = first_claim_ ? *first_claim_ + rules_.patience : time_point::max()};
     }
+    if (url_.is_provisional() && judge_url(now)) {
+        settle(nullptr);
+        return {.what = what::give_up};
+    }
     note_insistence(all, now);
     for (const claim& c : all) {
         if (contains(refused_, c.primary) || !believable(c, all.front(), now)) continue;
@@ -285,7 +300,7 @@ sentinel_discovery::step sentinel_discovery::conclude(const claim& c) {
     if (by_most || !confirmed_by_most_) confirmed_at_ = asked_at_;
     confirmed_by_most_ = confirmed_by_most_ || by_most;
     verdict_.clear();
-    url_ = {};
+    if (!url_.is_provisional()) url_.end_doubt();
     settle(&c);
     if (found_ == finding) return {.what = what::keep};
     found_ = std::move(finding);

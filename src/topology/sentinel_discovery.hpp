@@ -155,7 +155,7 @@ class sentinel_discovery {
     void settle(const claim* believed);
     void call_in(const std::vector<commands::sentinel_peer>& peers);
     [[nodiscard]] bool is_foreign(const endpoint& sentinel, const sentinel_report& says) const;
-    void judge_url(time_point now);
+    bool judge_url(time_point now);
     void complain(const std::string& text);
 
     rules rules_;
@@ -184,6 +184,13 @@ class sentinel_discovery {
     std::optional<contradiction> contradiction_;
     url_rule url_;
     std::vector<endpoint> foreign_;  // addresses of the URL that have led to another deployment in this round
+    // The deployment that the client has left: see url_rule::is_provisional().
+    struct deployment {
+        sentinel_roster roster;
+        std::optional<sentinel_finding> found;
+    };
+    std::optional<deployment> former_;
+    std::size_t returned_ = 0;  // how many of `foreign_` belong to it
     std::optional<endpoint> replacement_;
     bool primary_answers_ = false;
     bool running_ = false;

@@ -11,7 +11,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
-#include <string_view>
 
 #include "topology/outage_pace.hpp"
 
@@ -29,17 +28,12 @@ struct url_findings {
     std::size_t addresses = 0;  ///< of the URL
     std::size_t same = 0;       ///< those that lead to the known deployment
     std::size_t other = 0;      ///< those that lead to another one
+    std::size_t former = 0;     ///< those of `other` that lead to the one that was left: see url_rule::is_provisional()
     /// The URL has an address that no known server has had as its own: that of a load balancer, or a name for several
     /// servers. An address of a server can pass to any other by chance.
     bool has_entry_point = false;
-    bool is_other_by_name = false;  ///< one of `other` is a host name, which no deployment gets by chance
     standing learned = standing::works;
 };
-
-/// Whether the host is no IP address.
-[[nodiscard]] inline bool is_host_name(std::string_view host) noexcept {
-    return host.find(':') == std::string_view::npos && host.find_first_not_of("0123456789.") != std::string_view::npos;
-}
 
 class url_rule {
   public:
@@ -63,22 +57,35 @@ class url_rule {
         last_ = now;
         if (now - *since_ < *patience) return false;
         since_.reset();
+        is_provisional_ = !most_lead_elsewhere(found) && !leads_back(found);
         return true;
+    }
+    /// The known deployment works, and the URL was not asked.
+    void end_doubt() noexcept { since_.reset(); }
+    /// Whether the client has followed half of the addresses or fewer. The former deployment may return at the others,
+    /// so it goes on asking them.
+    [[nodiscard]] bool is_provisional() const noexcept { return is_provisional_; }
+    /// Whether starts_again() would mean the former deployment.
+    [[nodiscard]] bool leads_back(const url_findings& found) const noexcept {
+        return is_provisional_ && 2 * found.former >= found.addresses;
     }
     /// Whether the last round has contradicted the known deployment. Then the next one asks all addresses of the URL.
     [[nodiscard]] bool is_in_doubt() const noexcept { return since_.has_value(); }
 
   private:
+    [[nodiscard]] static bool most_lead_elsewhere(const url_findings& found) noexcept {
+        return 2 * found.other > found.addresses;
+    }
     // nullopt: the client stays, however long this lasts.
-    [[nodiscard]] static std::optional<std::chrono::seconds> patience_for(const url_findings& found) noexcept {
-        if (found.same != 0 || found.other == 0) return std::nullopt;
+    [[nodiscard]] std::optional<std::chrono::seconds> patience_for(const url_findings& found) const noexcept {
         const bool all_do = found.other == found.addresses;
-        const bool most_do = 2 * found.other > found.addresses;
-        if (found.learned == standing::silent) {
-            if (most_do) return all_do ? short_doubt : long_doubt;
-            // The known deployment may return at the other addresses, and nothing would lead the client back.
-            return found.is_other_by_name ? std::optional{longest_doubt} : std::nullopt;
+        const bool most_do = most_lead_elsewhere(found);
+        if (found.same == 0 && found.other != 0 && found.learned == standing::silent) {
+            if (all_do) return short_doubt;
+            return most_do ? long_doubt : longest_doubt;
         }
+        if (leads_back(found)) return long_doubt;
+        if (found.same != 0 || found.other == 0) return std::nullopt;
         const bool may_be_chance = found.addresses == 1 && !found.has_entry_point;
         if (may_be_chance || !(found.learned == standing::works ? all_do : most_do)) return std::nullopt;
         return long_doubt;
@@ -86,6 +93,7 @@ class url_rule {
 
     std::optional<time_point> since_;
     time_point last_{};  // of the last contradiction
+    bool is_provisional_ = false;
 };
 
 /// DNS or a load balancer may be outdated, and lead to an address that another deployment has got. So after the client

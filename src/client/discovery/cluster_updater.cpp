@@ -21,6 +21,8 @@ constexpr auto shortest_pause = 20ms;      // minimum pause between failed refre
 constexpr int most_doublings = 5;          // the pause between failed refreshes doubles at most this often
 constexpr std::size_t most_connects = 8;   // nodes without a working connection that one refresh asks
 constexpr std::size_t between_seeds = 16;  // after so many other nodes in a row, the seeds are asked again
+// A node that has changed clusters may answer all commands on an open connection without an error.
+constexpr auto topology_lifetime = 60s;
 
 }  // namespace
 
@@ -140,7 +142,10 @@ std::vector<routing::node_id> cluster_updater::by_preference() {
     std::stable_sort(all.begin(), all.end(), [&](auto a, auto b) { return rank(a) < rank(b); });
     informed_ = routing::no_node;
     if (url_.prefers_seeds()) {
-        std::stable_partition(all.begin(), all.end(), [this](routing::node_id n) { return !url_.is_seed(n); });
+        const auto seeds = std::ranges::stable_partition(all, [this](routing::node_id n) { return !url_.is_seed(n); });
+        // The first answer of a member ends the refresh.
+        if (url_.is_provisional())
+            std::ranges::stable_partition(seeds, [this](routing::node_id n) { return engine_.nodes().answers(n); });
     } else {
         mix_in_seeds(all);
     }
@@ -265,7 +270,7 @@ void cluster_updater::go_on(io::time_point now) {
         ask_next(now);
     } else if (open_ == 0) {
         if (url_.end(now)) {
-            begin_anew(now);
+            reset_topology(now);
         } else if (const topology::view* chosen = ballot_.winner()) {
             adopt(*chosen);
         } else {
@@ -275,7 +280,7 @@ void cluster_updater::go_on(io::time_point now) {
 }
 
 // The router keeps the old topology until there is one of the other cluster.
-void cluster_updater::begin_anew(io::time_point now) {
+void cluster_updater::reset_topology(io::time_point now) {
     adopted_ = {};
     epoch_ = 0;
     failures_ = 0;
@@ -343,6 +348,8 @@ void cluster_updater::finish() noexcept {
         next = std::min(next, io::clock::now() + every);
     } else if (engine_.topology().reads_replicas()) {
         next = std::min(next, io::clock::now() + replicas_come_back_within);
+    } else if (engine_.settings().auto_refresh) {
+        next = std::min(next, io::clock::now() + topology::refresh_gap(topology_lifetime, engine_.router().random()));
     }
     if (next != io::time_point::max()) engine_.timers().add(*this, next);
 }

@@ -73,7 +73,7 @@ class cluster_updater final : public node_watching_updater, private timed {
     void failed(probe& p, const error& why);
     void note_refusal(const error& why);
     void go_on(io::time_point now);
-    void begin_anew(io::time_point now);
+    void reset_topology(io::time_point now);
     void adopt(const topology::view& chosen);
     void give_up();
     void finish() noexcept;

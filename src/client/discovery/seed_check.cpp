@@ -1,6 +1,7 @@
 #include "client/discovery/seed_check.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "client/engine/engine.hpp"
 #include "topology/refresh_policy.hpp"
@@ -26,7 +27,8 @@ bool seed_check::has_entry_point() const noexcept {
 
 io::time_point seed_check::due(io::time_point now) const noexcept {
     if (is_in_doubt()) return now + topology::url_rule::short_doubt;
-    return engine_.settings().auto_refresh && has_entry_point() ? entry_.due() : io::time_point::max();
+    const bool asks_again = is_provisional() || (engine_.settings().auto_refresh && has_entry_point());
+    return asks_again ? entry_.due() : io::time_point::max();
 }
 
 void seed_check::met_other_cluster(routing::node_id node, const topology::cluster_identity& its) {
@@ -55,23 +57,23 @@ bool seed_check::end(io::time_point now) {
     has_met_other_ = false;
     found_.other = foreign_.size();
     found_.has_entry_point = has_entry_point();
-    const auto is_name = [&](routing::node_id seed) { return topology::is_host_name(router.at(seed).host); };
-    found_.is_other_by_name = std::ranges::any_of(foreign_, is_name);
+    found_.former = rule_.is_provisional() ? seeds_leading_to(former_) : 0;
+    const bool leads_back = rule_.leads_back(found_);
     const bool starts_again = rule_.starts_again(found_, now);
     if (starts_again) {
         entry_.replaced(now);
     } else if (!router.ready() && found_.learned != topology::standing::silent) {
         entry_.started(now, topology::refresh_gap(topology::url_rule::longest_doubt, router.random()));
     } else if (checks_entry_) {
-        entry_.asked(found_.same != 0, now);
+        entry_.asked(found_.same != 0 && !is_provisional(), now);
     }
     if (starts_again) {
-        const routing::node_id seed = best_supported();
+        const routing::node_id seed = best_supported(leads_back);
         const error why{errc::no_topology, "the URL leads to another cluster than before, which the client uses now"};
         engine_.report().tell(
             &observer::happened,
             {.name = "deployment_replaced", .level = log_level::warning, .node = &router.at(seed), .why = &why});
-        router.identity() = others_.at(seed);
+        former_ = std::exchange(router.identity(), others_.at(seed));
         // Their nodes were refused by this client, so there is no outage to be patient with.
         for (routing::node_id node = 0; node < router.known_nodes(); ++node) {
             if (engine_.dialling_of(node).failing() && topology::is_of_other_cluster(engine_.dialling_of(node).why()))
@@ -82,14 +84,20 @@ bool seed_check::end(io::time_point now) {
     return starts_again;
 }
 
-// The seed whose cluster most seeds lead to.
-routing::node_id seed_check::best_supported() const {
-    const auto support = [this](routing::node_id seed) {
-        return std::ranges::count_if(foreign_, [&](routing::node_id other) {
-            return others_.at(seed).relation_to(others_.at(other)) == topology::cluster_identity::relation::same;
-        });
-    };
-    return *std::ranges::max_element(foreign_, {}, support);
+bool seed_check::leads_to(routing::node_id seed, const topology::cluster_identity& cluster) const {
+    return cluster.relation_to(others_.at(seed)) == topology::cluster_identity::relation::same;
+}
+
+std::size_t seed_check::seeds_leading_to(const topology::cluster_identity& cluster) const {
+    return static_cast<std::size_t>(
+        std::ranges::count_if(foreign_, [&](routing::node_id seed) { return leads_to(seed, cluster); }));
+}
+
+// A seed of the former cluster, or one whose cluster most seeds lead to.
+routing::node_id seed_check::best_supported(bool wants_former) const {
+    return *std::ranges::max_element(foreign_, {}, [&](routing::node_id seed) {
+        return std::pair{wants_former && leads_to(seed, former_), seeds_leading_to(others_.at(seed))};
+    });
 }
 
 }  // namespace valkeyxx::clients

@@ -29,7 +29,11 @@ class seed_check {
     [[nodiscard]] bool is_in_doubt() const noexcept { return !others_.empty(); }
 
     /// The same for any address. Then even a client without config::auto_refresh needs a refresh.
-    [[nodiscard]] bool has_met_other_cluster() const noexcept { return has_met_other_ || is_in_doubt(); }
+    [[nodiscard]] bool has_met_other_cluster() const noexcept {
+        return has_met_other_ || is_in_doubt() || is_provisional();
+    }
+    /// See topology::url_rule::is_provisional().
+    [[nodiscard]] bool is_provisional() const noexcept { return rule_.is_provisional(); }
 
     /// At any time, also between refreshes.
     void met_other_cluster(routing::node_id node, const topology::cluster_identity& its);
@@ -45,7 +49,9 @@ class seed_check {
 
   private:
     [[nodiscard]] bool has_entry_point() const noexcept;
-    [[nodiscard]] routing::node_id best_supported() const;
+    [[nodiscard]] bool leads_to(routing::node_id seed, const topology::cluster_identity& cluster) const;
+    [[nodiscard]] std::size_t seeds_leading_to(const topology::cluster_identity& cluster) const;
+    [[nodiscard]] routing::node_id best_supported(bool wants_former) const;
 
     engine& engine_;
     std::vector<routing::node_id> seeds_;
@@ -53,6 +59,7 @@ class seed_check {
     topology::entry_check entry_;
     std::map<routing::node_id, topology::cluster_identity> others_;  // by seed
     std::set<routing::node_id> foreign_;                             // the seeds that have led there in this refresh
+    topology::cluster_identity former_;                              // the cluster that the client has left
     topology::url_findings found_;
     bool has_met_other_ = false;
     bool checks_entry_ = false;  // in this refresh

@@ -92,8 +92,7 @@ void single_server_updater::relies_on(routing::node_id node, topology::reliance 
     }
 }
 
-// The question precedes the user's command on the shared connection, so a synchronous call reads its answer, too. Every
-// user may run HELLO.
+// The question precedes the user's command on the shared connection, so a synchronous call reads its answer, too.
 void single_server_updater::check(routing::node_id node, topology::reliance how) {
     const connection& shared = engine_.nodes().connection_to(node);
     const bool has_hello = shared.ready() && shared.protocol() == 3;
@@ -106,7 +105,7 @@ void single_server_updater::check(routing::node_id node, topology::reliance how)
             ask_url(node, reason::listening);
         }
     };
-    const auto hello = internal_query::plain("*2\r\n$5\r\nHELLO\r\n$1\r\n3\r\n", command_id::hello);
+    const auto hello = internal_query::plain(std::string{topology::hello_question}, command_id::hello);
     check_.emplace(engine_, node, has_hello ? hello : role_probe::command(), answered);
     check_->ask(io::clock::now() + patience());
 }

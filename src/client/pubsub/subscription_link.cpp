@@ -139,7 +139,7 @@ void subscription_link::ping() {
 }
 
 void subscription_link::ask_for_role() {
-    ask("*2\r\n$5\r\nHELLO\r\n$1\r\n3\r\n");
+    ask(topology::hello_question);
 }
 
 void subscription_link::ask(std::string_view bytes) {

@@ -347,7 +347,7 @@ void subscriptions::watch_topology(routing::router& routes, time_point now) {
     if (one_server_ && now >= check_at_) look_at_all_ = true;  // a command may have got a REDIRECT
 }
 
-// After the other steps: it may send a command, whose reply is expected after theirs.
+// Called after the other steps of a plan, since replies are expected in the order of the commands.
 void subscriptions::plan_check(routing::router& routes, time_point now) {
     if (!watches_topology()) {
         check_at_ = time_point::max();
@@ -488,7 +488,7 @@ auto subscriptions::known_before_move(item& i, const std::vector<routing::node_i
     const bool told_late = moved && !(i.dismissed && routes.is_primary(i.nodes.front()));
     if (told_late && one_server_) {
         known = routes.confirmed_at();
-        // Without sentinels, nobody knows since when a server that still answers has been a replica.
+        // Without sentinels, the client cannot tell when a server that still answers became a replica.
         const auto former = links_.find(i.nodes.front());
         if (!known && former != links_.end() && former->second.is == link::state::ready)
             known = former->second.ready_at;

@@ -37,11 +37,11 @@ struct sentinels_behind_one_address : ::testing::Test {
     }
 
     optional_tls tls;
-    reserved_port nobody;
-    fault_proxy balancer{nobody.number(), "127.0.0.1", tls.filters()};
+    reserved_port unused;
+    fault_proxy balancer{unused.number(), "127.0.0.1", tls.filters()};
 };
 
-TEST_F(sentinels_behind_one_address, are_followed_when_all_begin_anew_at_epoch_0) {
+TEST_F(sentinels_behind_one_address, are_followed_when_all_start_again_at_epoch_0) {
     sentinel_set former{service_of(3, 5)};
     sentinel_set fresh{service_of(3, 0)};
     former.wait();

@@ -90,11 +90,11 @@ TEST_F(load_balancer, takes_publishers_and_subscribers_from_a_demoted_primary_bu
 
 TEST_F(load_balancer, is_asked_again_if_redirect_names_an_unusable_address) {
     SKIP_WITHOUT("CLIENT CAPA redirect");
-    const reserved_port nobody;
+    const reserved_port unused;
     mixed_clients clients{settings, tls};
     clients.each([](any_client& c) { c.call(incr(c.name)); });
 
-    switch_primary(nobody.number());
+    switch_primary(unused.number());
     clients.each([&](any_client& c) {
         call_until_accepted(c, incr(c.name));
         EXPECT_EQ(heir.admin()({"EXISTS", c.name}), "1");

@@ -11,6 +11,7 @@
 #include "support/features.hpp"
 #include "support/server_report.hpp"
 #include "testing/servers/cluster.hpp"
+#include "topology/cluster_identity.hpp"
 
 #include <valkeyxx/testing/poll.hpp>
 
@@ -22,7 +23,7 @@ using commands::incr;
 using commands::publish;
 
 struct node_identity : ::testing::Test {
-    // Nobody is taken for dead.
+    // No node is taken for dead.
     [[nodiscard]] cluster_options cluster_of(int shards, int replicas = 0) const {
         return {.shards = shards, .replicas = replicas, .node_timeout = 10s, .proxies = true, .filters = tls.filters()};
     }
@@ -38,6 +39,7 @@ struct node_identity : ::testing::Test {
         address.reset_all();
     }
     void lose_an_address_to_another_cluster(const std::string& rights);
+    void lose_a_node_to_another_cluster(bool reconnects);
 
     optional_tls tls;
 };
@@ -46,10 +48,10 @@ struct node_identity : ::testing::Test {
 // lost address.
 void node_identity::lose_an_address_to_another_cluster(const std::string& rights) {
     valkey_cluster ours{cluster_of(3)};
-    valkey_cluster theirs{cluster_of(1, 3)};
+    valkey_cluster foreign{cluster_of(1, 3)};
     config settings = settings_for(ours);
-    theirs.wait();
-    valkey_server& stranger = theirs.node(0);
+    foreign.wait();
+    valkey_server& stranger = foreign.node(0);
     for (const valkey_server* const node : {&ours.node(0), &ours.node(1), &ours.node(2), &stranger}) {
         node->admin()({"ACL", "SETUSER", "app", "on", ">secret", "~*", "+@all", rights});
     }
@@ -96,6 +98,47 @@ TEST_F(node_identity, keeps_all_commands_from_another_cluster_that_has_got_an_ad
 TEST_F(node_identity, protects_a_user_who_may_not_ask_for_the_id_too) {
     SKIP_WITHOUT("ACL rules that deny a subcommand");
     lose_an_address_to_another_cluster("-cluster|myid");
+}
+
+// The clients are idle while their primary is replaced, removed, and made the primary of a new cluster. It keeps its
+// ID.
+void node_identity::lose_a_node_to_another_cluster(bool reconnects) {
+    valkey_cluster nodes{cluster_of(1, 2)};
+    config settings = settings_for(nodes);
+    if (!reconnects) settings.refresh_every = settings.ping_interval = 500ms;
+    valkey_server& removed = nodes.node(0);
+    mixed_clients clients{settings, tls};
+    clients.each([](any_client& c) {
+        poll_until("the first topology to be confirmed", [&] {
+            c.call(incr("before"));
+            return c.statistics().refreshes > 1;
+        });
+    });
+    const stopwatch idle;
+
+    nodes.failover(0, failover_mode::takeover);
+    poll_until("the former primary to follow", [&] { return removed.role() == "replica"; });
+    for (const int other : {1, 2}) nodes.node(other).insist({"CLUSTER", "FORGET", nodes.id_of(removed)});
+    removed.insist({"CLUSTER", "RESET", "SOFT"});
+    arguments all_slots{"CLUSTER", "ADDSLOTS"};
+    for (int slot = 0; slot < slot_count; ++slot) all_slots.push_back(std::to_string(slot));
+    removed.insist(all_slots);
+    poll_until("the new cluster, and the end of the clients' trust in IDs", [&] {
+        return removed.admin()({"CLUSTER", "INFO"}).find("cluster_state:ok") != std::string::npos &&
+               idle.elapsed() > topology::id_expiry::lifetime;
+    });
+    if (reconnects) nodes.proxy_of(removed).reset_all();
+
+    clients.each([](any_client& c) { call_until_accepted(c, incr("after")); });
+    EXPECT_EQ(removed.admin()({"EXISTS", "after"}), "0");
+}
+
+TEST_F(node_identity, notices_in_the_handshake_that_a_known_node_has_changed_clusters) {
+    lose_a_node_to_another_cluster(true);
+}
+
+TEST_F(node_identity, notices_on_an_open_connection_that_its_node_has_changed_clusters) {
+    lose_a_node_to_another_cluster(false);
 }
 
 TEST_F(node_identity, follows_a_cluster_that_was_rebuilt_behind_the_url_and_warns) {

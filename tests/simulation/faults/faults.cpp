@@ -49,6 +49,7 @@ constexpr std::array<std::string_view, fault_kinds> fault_names{"crash",
                                                                 "distant",
                                                                 "freeze_client",
                                                                 "reuse_address",
+                                                                "change_cluster",
                                                                 "remove_node",
                                                                 "isolate_node",
                                                                 "sentinel_crash",
@@ -359,9 +360,11 @@ bool faults::begin(const planned_fault& f) {
             return disturb(f.kind, f.length);
         case fault::reuse_address:
             return reuse_address(f.length);
+        case fault::change_cluster:
+            return change_cluster(f.length);
         case fault::remove_node:
         case fault::isolate_node:
-            return leave_out(f.kind == fault::remove_node);
+            return leave_out(f.kind == fault::remove_node) != nullptr;
         case fault::sentinel_crash:
             return end_sentinel(process::down, f.length);
         case fault::sentinel_stop:

@@ -44,7 +44,8 @@ class faults {
     bool switch_primary();
     bool disturb(fault kind, duration length);
     bool reuse_address(duration length);
-    bool leave_out(bool forgets);
+    node* leave_out(bool forgets);
+    bool change_cluster(duration length);
     bool end_sentinel(process how, duration length);
     bool begin_sentinels_anew();
     void later(duration length, task<> undo);

@@ -29,16 +29,34 @@ bool faults::reuse_address(duration length) {
 }
 
 // One node at most, so that the cluster can always serve all slots again.
-bool faults::leave_out(bool forgets) {
+node* faults::leave_out(bool forgets) {
     node* const heir = running_replica();
-    if (heir == nullptr || !world_.nodes.settled()) return false;
+    if (heir == nullptr || !world_.nodes.settled()) return nullptr;
     for (std::size_t i = 0; i < world_.nodes.size(); ++i) {
-        if (world_.nodes.at(static_cast<int>(i)).left_out) return false;
+        if (world_.nodes.at(static_cast<int>(i)).left_out) return nullptr;
     }
     node& leaving = world_.nodes.at(heir->primary);
-    if (!world_.nodes.promote(*heir, true)) return false;
+    if (!world_.nodes.promote(*heir, true)) return nullptr;
     world_.nodes.leave_out(leaving);
     leaving.reset = forgets;
+    return &leaving;
+}
+
+// A primary of the other cluster takes the address and the ID. Joining and getting slots takes some seconds.
+bool faults::change_cluster(duration length) {
+    node* const leaving = leave_out(true);
+    if (leaving == nullptr) return false;
+    cluster& others = world_.neighbour->nodes;
+    node& heir = others.at(others.primary_of_shard(world_.random.below(others.shards())));
+    later(std::max<duration>(length, std::chrono::seconds{3}), [this, &others, &heir, leaving] {
+        const place before = leaving->at;
+        leaving->become(process::down);
+        world_.nodes.vacate(*leaving);
+        heir.become(process::down);
+        heir.move_to(before);
+        heir.take_id_of(*leaving);
+        others.restart(heir, false);
+    });
     return true;
 }
 

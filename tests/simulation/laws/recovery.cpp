@@ -40,7 +40,8 @@ class examination {
         return r;
     }
 
-    // With when_down=fail, the call that finds a node down fails, and the client looks for another one.
+    // With when_down=fail, the call that finds a node down fails, and the client looks for another one. A user
+    // gets no signal when it has found one, so the second try comes after a fixed time.
     const call_record& run_call(const call_record& r) {
         const call_record& first = calls_.run(r);
         if (first.succeeded() || first.failure->message().find("when_down is fail") == std::string::npos) return first;

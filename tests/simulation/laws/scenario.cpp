@@ -199,7 +199,7 @@ std::vector<fault> possible_faults(const plan& p) {
     if (p.replicas != 0) add(1, {crash_replica, lag, unlink});
     if (p.replicas != 0) add(3, {stall, manual_failover});
     if (!p.single) add(1, {migrate, migrate, migrate, split, stale, restart_all, moved_loop, flicker});
-    if (!p.single && p.replicas != 0) add(2, {remove_node, isolate_node});
+    if (!p.single && p.replicas != 0) add(2, {remove_node, isolate_node, change_cluster});
     if (p.sentinels != 0) add(1, {split, sentinel_crash, sentinel_stop, crash, manual_failover, manual_failover});
     if (p.sentinels != 0) add(5, {sentinels_anew});
     if (!p.single || p.sentinels != 0) add(2, {reuse_address});

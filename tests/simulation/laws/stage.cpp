@@ -9,7 +9,8 @@ namespace valkeyxx::simulation::laws {
 stage::stage(scenario s, trace::mode m)
     : plan{std::move(s)},
       servers{plan.servers, m},
-      neighbour{has_fault(fault::reuse_address) ? std::make_unique<world>(&servers) : nullptr} {}
+      neighbour{has_fault(fault::reuse_address) || has_fault(fault::change_cluster) ? std::make_unique<world>(&servers)
+                                                                                    : nullptr} {}
 
 bool stage::has_fault(fault kind) const {
     const auto& planned = plan.servers.faults;

@@ -55,6 +55,7 @@ class node final : public listener {
 
     [[nodiscard]] int index() const noexcept { return index_; }
     [[nodiscard]] const std::string& id() const noexcept { return id_; }
+    void take_id_of(const node& other) { id_ = other.id_; }
     [[nodiscard]] std::string name() const;
     [[nodiscard]] std::string zone() const { return index_ % 2 == 0 ? "zone-a" : "zone-b"; }
     [[nodiscard]] bool is_primary() const noexcept { return primary == nobody; }

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include <chrono>
 #include <cstdint>
 #include <initializer_list>
 #include <string>
@@ -72,6 +73,40 @@ TEST(cluster_identity, is_unclear_if_one_node_of_many_is_shared) {
 TEST(cluster_identity, needs_only_one_shared_node_in_a_tiny_cluster) {
     EXPECT_EQ(between(map_of({"a", "b"}), map_of({"b", "x"})), relation::same);
     EXPECT_EQ(between(map_of({"a"}), map_of({"a", "y", "z"})), relation::same);
+}
+
+TEST(cluster_identity, is_unclear_if_one_of_two_nodes_names_only_itself_and_unknown_ones) {
+    const cluster_identity known{map_of({"a", "b"})};
+    EXPECT_EQ(known.relation_to(cluster_identity{map_of({"b", "x"}), "b"}), relation::unclear);
+    EXPECT_EQ(known.relation_to(cluster_identity{map_of({"b", "x"}), "x"}), relation::same);
+    EXPECT_EQ(known.relation_to(cluster_identity{map_of({"b"}), "b"}), relation::same) << "its replica has failed";
+}
+
+TEST(cluster_identity, no_longer_accepts_the_ids_that_a_member_does_not_list) {
+    cluster_identity known{map_of({"a", "b", "c"})};
+    known.distrust_all_but(cluster_identity{map_of({"a", "c", "x"})});
+    for (const char* const id : {"a", "c"}) EXPECT_TRUE(known.has(id)) << id;
+    for (const char* const id : {"b", "x"}) EXPECT_FALSE(known.has(id)) << id;
+}
+
+constexpr id_expiry::time_point start{std::chrono::hours{1}};
+
+TEST(id_expiry, asks_for_a_few_checks_once_the_ids_are_old) {
+    id_expiry ids;
+    ids.renew(start);
+    EXPECT_FALSE(ids.takes_check(start + id_expiry::lifetime / 2));
+    for (const auto now : {start + id_expiry::lifetime, start + 2 * id_expiry::lifetime}) {
+        for (int i = 0; i < id_expiry::most_checks; ++i) EXPECT_TRUE(ids.takes_check(now));
+        EXPECT_FALSE(ids.takes_check(now));
+    }
+}
+
+TEST(id_expiry, accepts_the_ids_after_a_failed_refresh_unless_the_client_has_paused) {
+    id_expiry ids;
+    ids.refresh_failed(start, start + std::chrono::seconds{3});
+    EXPECT_FALSE(ids.takes_check(start + std::chrono::seconds{4}));
+    ids.refresh_failed(start + std::chrono::seconds{5}, start + std::chrono::minutes{1});
+    EXPECT_TRUE(ids.takes_check(start + std::chrono::minutes{1}));
 }
 
 TEST(cluster_identity, objects_to_nothing_without_ids) {

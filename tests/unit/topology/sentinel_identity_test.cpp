@@ -37,7 +37,7 @@ struct trio {
 };
 
 const trio ours{"old", "our", a, 5};
-const trio theirs{"far", "their", c, 99};
+const trio foreign{"far", "their", c, 99};
 
 // A client that has found the primary of `ours`. Each server says that it is a primary.
 class story {
@@ -87,18 +87,18 @@ class story {
 
 TEST(foreign_sentinel, at_a_seed_has_no_vote_in_spite_of_its_epoch) {
     story s{{ours.at(0), ours.at(1)}};
-    s.start(theirs);
-    s.answers[ours.at(0)] = theirs.report(0);
+    s.start(foreign);
+    s.answers[ours.at(0)] = foreign.report(0);
     EXPECT_EQ(s.primary_after(1min), a);
     EXPECT_TRUE(s.replacements.empty());
-    EXPECT_FALSE(s.known.answered(ours.at(0), theirs.report(0), {})) << "nor is a late answer news";
-    for (int i = 0; i < 3; ++i) EXPECT_FALSE(s.known.roster().has_id(theirs.report(i).id)) << i;
+    EXPECT_FALSE(s.known.answered(ours.at(0), foreign.report(0), {})) << "nor is a late answer news";
+    for (int i = 0; i < 3; ++i) EXPECT_FALSE(s.known.roster().has_id(foreign.report(i).id)) << i;
 }
 
 TEST(foreign_sentinel, at_the_only_seed_does_not_count_while_a_known_one_monitors_the_service) {
     story s{{ours.at(0)}};
-    s.start(theirs);
-    s.answers[ours.at(0)] = theirs.report(0);
+    s.start(foreign);
+    s.answers[ours.at(0)] = foreign.report(0);
     s.answers.erase(ours.at(1));
     s.answers[ours.at(2)].state.flags.s_down = true;
     EXPECT_EQ(s.round(), what::give_up);
@@ -110,18 +110,18 @@ TEST(foreign_sentinel, at_the_only_seed_does_not_count_while_a_known_one_monitor
 TEST(foreign_sentinel, at_the_address_of_a_dead_one_does_not_take_the_client_from_a_primary_that_answers) {
     story s{{ours.at(0)}};
     s.known.set_primary_answers(true);
-    s.answers = {{ours.at(0), theirs.report(0)}};
-    s.start(theirs);
+    s.answers = {{ours.at(0), foreign.report(0)}};
+    s.start(foreign);
     EXPECT_EQ(s.primary_after(1min), a);
 }
 
 TEST(foreign_sentinel, for_one_round_of_an_outage_changes_nothing) {
     story s{{door}};
-    s.answers = {{door, theirs.report(0)}};
+    s.answers = {{door, foreign.report(0)}};
     EXPECT_EQ(s.round(), what::give_up);
     s.answers = {{door, ours.report(0)}};
     EXPECT_EQ(s.primary_after(1min), a);
-    s.answers = {{door, theirs.report(0)}};
+    s.answers = {{door, foreign.report(0)}};
     EXPECT_EQ(s.round(), what::give_up);
     EXPECT_TRUE(s.replacements.empty());
 }
@@ -191,6 +191,25 @@ TEST(replaced_sentinels, are_followed_if_their_address_leads_to_each_in_turn) {
         }
         EXPECT_EQ(s.primary_after(0s), b) << id;
     }
+}
+
+TEST(replaced_sentinels, at_one_address_of_three_are_followed_late_and_left_if_the_former_ones_return) {
+    story s{{ours.at(0), ours.at(1), ours.at(2)}};
+    s.answers = {{ours.at(0), foreign.report(0)}};
+    s.start(foreign);
+    EXPECT_EQ(s.primary_after(url_rule::longest_doubt), a);
+    EXPECT_EQ(s.primary_after(2s), c);
+
+    const trio third{"third", "third", b, 100};
+    for (const int i : {1, 2}) s.answers[ours.at(i)] = third.report(i);
+    EXPECT_EQ(s.primary_after(2min), c);
+
+    for (const int i : {1, 2}) s.answers[ours.at(i)] = ours.report(i);
+    EXPECT_EQ(s.primary_after(url_rule::long_doubt), c);
+    EXPECT_EQ(s.primary_after(1s), a);
+    EXPECT_EQ(s.round(), what::keep);
+    EXPECT_EQ(s.primary_after(2min), a);
+    EXPECT_EQ(s.replacements.size(), 2U);
 }
 
 TEST(outdated_sentinel, behind_the_url_never_leads_back_to_a_former_primary) {

@@ -36,13 +36,31 @@ TEST(url_rule, doubts_for_longer_if_some_addresses_or_servers_may_yet_recover) {
     EXPECT_EQ(doubt_about({.addresses = 3, .other = 2, .learned = standing::fails}), url_rule::long_doubt);
 }
 
-TEST(url_rule, follows_few_addresses_only_if_one_is_a_name) {
-    EXPECT_FALSE(doubt_about({.addresses = 4, .other = 2, .learned = standing::silent}));
-    EXPECT_EQ(doubt_about({.addresses = 4, .other = 1, .is_other_by_name = true, .learned = standing::silent}),
-              url_rule::longest_doubt);
-    for (const char* const host : {"valkey", "valkey-0.shop", "10.example", "cafe"})
-        EXPECT_TRUE(is_host_name(host)) << host;
-    for (const char* const host : {"10.0.0.1", "::1", "fe80::a"}) EXPECT_FALSE(is_host_name(host)) << host;
+TEST(url_rule, follows_few_addresses_after_a_long_outage) {
+    EXPECT_EQ(doubt_about({.addresses = 4, .other = 2, .learned = standing::silent}), url_rule::longest_doubt);
+    EXPECT_EQ(doubt_about({.addresses = 4, .other = 1, .learned = standing::silent}), url_rule::longest_doubt);
+}
+
+// Whether the client starts again if two rounds find the same, a minute apart.
+bool follows(url_rule& rule, const url_findings& found) {
+    return rule.starts_again(found, start) || rule.starts_again(found, start + 1min);
+}
+
+TEST(url_rule, returns_from_few_addresses_only_to_the_former_deployment) {
+    url_rule rule;
+    ASSERT_TRUE(follows(rule, {.addresses = 4, .other = 1, .learned = standing::silent}));
+    EXPECT_TRUE(rule.is_provisional());
+    EXPECT_FALSE(follows(rule, {.addresses = 4, .same = 1, .other = 3}));
+    EXPECT_FALSE(follows(rule, {.addresses = 4, .same = 1, .other = 3, .former = 1}));
+    EXPECT_TRUE(follows(rule, {.addresses = 4, .same = 1, .other = 2, .former = 2}));
+    EXPECT_FALSE(rule.is_provisional());
+}
+
+TEST(url_rule, does_not_return_after_it_has_followed_most_addresses) {
+    url_rule rule;
+    ASSERT_TRUE(follows(rule, {.addresses = 3, .other = 2, .learned = standing::silent}));
+    EXPECT_FALSE(rule.is_provisional());
+    EXPECT_FALSE(follows(rule, {.addresses = 3, .same = 1, .other = 2, .former = 2}));
 }
 
 TEST(url_rule, keeps_a_failing_deployment_if_few_addresses_lead_elsewhere) {

@@ -118,7 +118,14 @@ bool handshaker::handshake_reply(reply_view reply) {
 }
 
 bool handshaker::is_known(std::string_view id) const noexcept {
-    return context_.router().identity().empty() || context_.router().identity().has(id);
+    routing::router& router = context_.router();
+    if (router.identity().empty()) return true;
+    return router.identity().has(id) && !router.id_expiry().takes_check(io::clock::now());
+}
+
+void handshaker::review_identity() noexcept {
+    if (is_unidentified_ || context_.one_shard() || is_anonymous_ || owner_.has_listener()) return;
+    is_unidentified_ = !is_known(node_id_);
 }
 
 std::optional<error> handshaker::objection_to(reply_view slots, std::string_view id) {
@@ -126,8 +133,13 @@ std::optional<error> handshaker::objection_to(reply_view slots, std::string_view
     if (!map) return std::nullopt;  // it does not tell
     if (slots.empty()) return error{errc::cannot_connect, std::string{topology::of_no_cluster}};
     const topology::cluster_identity its{*map, id};
-    if (context_.router().identity().relation_to(its) == topology::cluster_identity::relation::same)
+    routing::router& router = context_.router();
+    if (router.identity().relation_to(its) == topology::cluster_identity::relation::same) {
+        if (its.empty()) return std::nullopt;
+        router.identity().distrust_all_but(its);
+        router.id_expiry().renew(io::clock::now());
         return std::nullopt;
+    }
     context_.node_listener().met_other_cluster(owner_, its);
     return error{errc::cannot_connect, std::string{topology::of_other_cluster}};
 }

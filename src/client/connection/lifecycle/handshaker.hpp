@@ -59,7 +59,10 @@ class handshaker final : private protocol::membership {
     [[nodiscard]] const std::string& node_id() const noexcept { return node_id_; }
     /// See protocol::handshake::is_anonymous().
     [[nodiscard]] bool is_anonymous() const noexcept { return is_anonymous_; }
-    /// The node was too busy to say to which cluster it belongs. It is asked again before commands are sent.
+    /// The connection has been idle for long, and its node may have changed clusters meanwhile.
+    void review_identity() noexcept;
+    /// The node was too busy to say to which cluster it belongs, or has said it long ago. It is asked again before
+    /// commands are sent.
     [[nodiscard]] bool is_unidentified() const noexcept { return is_unidentified_; }
     /// The answer to that question. False: the connection was closed.
     [[nodiscard]] bool identify(reply_view slots);

@@ -86,6 +86,7 @@ void liveness_check::reset() noexcept {
 void liveness_check::ask_first() {
     asks_first_ = !owner_.ready();
     if (asks_first_) return;
+    handshake_.review_identity();
     out_.reserve(1);
     out_.add_own(handshake_.is_unidentified() ? slots_bytes : ping_bytes, protocol::entry_kind::sign);
     queue_.park(parked_by::question);

@@ -25,7 +25,7 @@ class liveness_check {
     /// @param timer  that of the connection
     liveness_check(connection& owner, connection_context& context, timed& timer,
                    const protocol::multiplexer<request>& mux, send_buffer& out, request_queue& queue,
-                   const handshaker& handshake, push_dispatcher& pushes) noexcept
+                   handshaker& handshake, push_dispatcher& pushes) noexcept
         : owner_{owner},
           context_{context},
           timer_{timer},
@@ -109,7 +109,7 @@ class liveness_check {
     const protocol::multiplexer<request>& mux_;
     send_buffer& out_;
     request_queue& queue_;
-    const handshaker& handshake_;
+    handshaker& handshake_;
     push_dispatcher& pushes_;
     protocol::liveness life_;
     protocol::queue_forecast forecast_;

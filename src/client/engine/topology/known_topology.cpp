@@ -82,12 +82,14 @@ error known_topology::too_old() const {
 
 void known_topology::refreshed(io::time_point asked, bool listening) noexcept {
     engine_.router().age().refreshed(asked, listening);
+    engine_.router().id_expiry().renew(asked);
     failure_.reset();
     engine_.order().topology_news();
 }
 
 void known_topology::refresh_failed(io::time_point asked, const error& why, bool may_pass) noexcept {
     engine_.router().age().failed(asked);
+    engine_.router().id_expiry().refresh_failed(asked, io::clock::now());
     failure_ = why;
     failure_may_pass_ = may_pass;
     engine_.order().topology_news();
