@@ -47,6 +47,10 @@ endfunction()
 valkeyxx_bench_program(valkeyxx_bench raw_async.cpp raw_pipeline.cpp raw_sync.cpp)
 
 file(GLOB own_drivers CONFIGURE_DEPENDS driver_*.cpp)
+if(BUILD_SHARED_LIBS)  # it uses internal functions, which a shared library hides
+  list(FILTER own_drivers EXCLUDE REGEX "driver_moved_channels")
+endif()
+set_source_files_properties(driver_moved_channels.cpp PROPERTIES INCLUDE_DIRECTORIES ${PROJECT_SOURCE_DIR}/src)
 if(own_drivers)
   target_sources(valkeyxx_bench PRIVATE ${own_drivers})
   target_link_libraries(valkeyxx_bench PRIVATE valkeyxx::valkeyxx)

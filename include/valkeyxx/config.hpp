@@ -381,6 +381,12 @@ struct config {
     /// can have its own number: see command::confirmed_by(). 0: no write waits.
     /// URL: confirmed_by
     int confirmed_by = 0;
+
+    /// In a cluster, PUBLISH goes to the primary of its channel's slot, and subscriptions to channels and patterns go
+    /// to the primary of the first one, as in valkey-py. The load spreads, and PUBLISH counts the subscribers of that
+    /// channel. But messages for different channels can pass each other.
+    /// URL: channels_by_slot=yes|no
+    bool channels_by_slot = false;
 };
 
 /// Parses a URL of the form `valkey://[user:password@]host[:port][,host[:port]...][/database][?option=value&...]`.

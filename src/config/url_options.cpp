@@ -301,6 +301,7 @@ constexpr std::array ours{
     option{"max_retry_delay", a_duration, take_duration<&config::max_retry_delay>},
     option{"max_staleness", a_duration, take_duration<&config::max_staleness>},
     option{"min_other_sentinels", a_number, take_number<&config::min_other_sentinels>},
+    option{"channels_by_slot", yes_or_no, take_flag<&config::channels_by_slot>},
     option{"confirmed_by", a_number, take_number<&config::confirmed_by>},
     option{"min_replicas_acknowledging", a_number, take_number<&config::min_replicas_acknowledging>},
     option{"no_evict", yes_or_no, take_flag<&config::no_evict>},

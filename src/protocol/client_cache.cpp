@@ -13,6 +13,8 @@ constexpr int looked_at = 16;               // least recently used entries, from
 constexpr std::uint8_t most_new_uses = 32;  // from then on, threads only read the entry
 constexpr std::chrono::hours for_ever{24 * 365};  // can be added to any time without overflow
 
+constexpr auto no_sole_source = ~client_cache::source{0};
+
 bool same_client(client_cache::source a, client_cache::source b) noexcept {
     return a >> 32U == b >> 32U;
 }
@@ -130,6 +132,10 @@ auto client_cache::begin(const question& q, time_point now) -> ticket {
             e.keys[i].of = &e;
             e.keys[i].at = &g;
             g.entries.push_back(e.keys[i]);
+            if (!sole_sources_.empty()) {
+                source& sole = sole_sources_[key_slot(q.keys[i])];
+                if (sole != e.by) sole = no_sole_source;
+            }
         }
         entries_.try_emplace(std::string_view{e.request}).first->second = std::move(made);
     } catch (const std::bad_alloc&) {
@@ -329,19 +335,22 @@ void client_cache::confirmed(source by, time_point asked) {
 }
 
 void client_cache::owners_changed(const std::function<source(std::uint16_t)>& owner) {
+    sole_sources_.resize(slot_count, no_sole_source);
     std::vector<entry*> outdated;
     for (std::size_t slot = 0; slot < slot_count; ++slot) {
         auto& groups = (*slots_)[slot];
         if (groups.empty()) continue;
         const source now = owner(static_cast<std::uint16_t>(slot));
+        if (sole_sources_[slot] == now) continue;
         for (group& g : groups) {
             for (link& l : g.entries) {
                 const bool once = &l == &l.of->keys.front();  // an entry with several keys is counted once
                 if (once && l.of->by != now && same_client(l.of->by, now)) outdated.push_back(l.of);
             }
         }
+        for (entry* const e : std::exchange(outdated, {})) drop(*e, stats_.moved);
+        sole_sources_[slot] = now;
     }
-    for (entry* const e : outdated) drop(*e, stats_.moved);
 }
 
 cache_stats client_cache::statistics() const noexcept {

@@ -211,6 +211,8 @@ class client_cache {
     boost::unordered_flat_map<ticket, entry*> waited_for_;
     std::unordered_map<source, peer> peers_;  // its elements do not move
     std::unique_ptr<std::array<slot_list, slot_count>> slots_;
+    // By slot: the only source of its client that has entries there, since owners_changed() has checked them.
+    std::vector<source> sole_sources_;
     use_list in_use_;
     ticket last_ticket_ = 0;
     std::size_t bytes_ = 0;          // of kept entries

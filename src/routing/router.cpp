@@ -81,9 +81,11 @@ void router::enlist(std::uint16_t shard) {
     const auto note = [&](node_id id, enum role as) {
         nodes_[id].role = as;
         nodes_[id].shard = shard;
+        nodes_[id].imports = false;
     };
     for (node_id replica : g.replicas) note(replica, role::replica);
     note(heads_[shard], role::primary);
+    nodes_[heads_[shard]].has_merged = false;
 }
 
 bool router::adopt(const shard_map& map, std::uint32_t asked, node_id by) {
@@ -110,8 +112,10 @@ bool router::take_over(const shard_map& map, std::uint32_t asked, node_id by) {
     const auto heads_before = std::exchange(heads_, {});
     const auto before = std::exchange(shards_, {});
     std::vector<std::uint16_t> followed(nodes_.size(), no_shard);  // the former shard of each replica
+    std::vector<bool> has_led(nodes_.size());
     for (std::size_t i = 0; i < nodes_.size(); ++i) {
         member& n = nodes_[i];
+        has_led[i] = n.role == role::primary;
         if (n.role == role::replica) followed[i] = n.shard;
         n.role = role::none;
         n.shard = no_shard;
@@ -124,9 +128,14 @@ bool router::take_over(const shard_map& map, std::uint32_t asked, node_id by) {
         return id;
     };
     shard_of_.fill(no_shard);
+    without_slots_.clear();
     for (const shard_info& info : map.shards()) {
-        const node_id primary = add(info.primary, true);
+        const node_id primary = add(info.primary, !info.slots.empty());
         if (primary == no_node) continue;
+        if (info.slots.empty()) {
+            without_slots_.push_back(primary);
+            continue;
+        }
         const auto index = add_shard(primary);
         group& added = shards_[index];
         for (const node_info& replica : info.replicas) {
@@ -153,6 +162,7 @@ bool router::take_over(const shard_map& map, std::uint32_t asked, node_id by) {
         nodes_[departures_[i].from].departure = static_cast<std::uint32_t>(i);
     }
     std::vector<node_id> heirs(before.size(), no_node);  // the replica that has taken over slots of its former shard
+    std::vector<bool> has_merged(before.size(), true);
     for (std::uint16_t slot = 0; slot < slot_count; ++slot) {
         const auto shard = shards_before[slot];
         const node_id head = primary(slot);
@@ -161,8 +171,13 @@ bool router::take_over(const shard_map& map, std::uint32_t asked, node_id by) {
         if (shard == no_shard) continue;
         note_departure(slot, heads_before[shard]);
         if (head < followed.size() && followed[head] == shard) heirs[shard] = head;
+        if (head >= has_led.size() || !has_led[head]) has_merged[shard] = false;
     }
-    for (std::size_t i = 0; i < before.size(); ++i) note_successor(heads_before[i], before[i], heirs[i]);
+    for (std::size_t i = 0; i < before.size(); ++i) {
+        note_successor(heads_before[i], before[i], heirs[i]);
+        nodes_[heads_before[i]].has_merged = has_merged[i] && !is_primary(heads_before[i]);
+    }
+    std::erase_if(without_slots_, [this](node_id node) { return serves(node); });
     if (default_led && !is_primary(default_)) default_ = head_of(default_);
     if (awaited_default_ != no_node && serves(awaited_default_)) set_default_node(awaited_default_);
     identity_ = topology::cluster_identity{map};
@@ -348,6 +363,7 @@ node_id router::implied_node() noexcept {
 }
 
 void router::replace_default_node(node_id failed) noexcept {
+    if (failed != no_node) set_failed(failed, true);
     if (default_ != failed || heads_.size() < 2) return;
     // The next one instead of a random one: if only one primary works, each attempt brings the client closer to it.
     const auto place = std::find(heads_.begin(), heads_.end(), failed);
@@ -358,10 +374,26 @@ void router::replace_default_node(node_id failed) noexcept {
     }
 }
 
+node_id router::node_for_channel(std::uint16_t slot) const noexcept {
+    const std::size_t first = shard_of_[slot] == no_shard ? 0 : shard_of_[slot];
+    for (std::size_t i = 0; i < heads_.size(); ++i) {
+        const node_id head = heads_[(first + i) % heads_.size()];
+        if (!has_failed(head)) return head;
+    }
+    return no_node;
+}
+
+node_id router::publisher_for(std::uint16_t slot) noexcept {
+    const node_id usual = default_node();
+    const node_id own = usual == chosen_ ? no_node : node_for_channel(slot);
+    return own != no_node ? own : usual;
+}
+
 void router::set_health(node_id node, health how) noexcept {
     member& n = nodes_[node];
+    if (how == health::silent) n.imports = false;
     n.status.set_for_reads(how);
-    if (how != health::well) n.reads.share.restart();
+    if (how != health::well && how != health::unchecked) n.reads.share.restart();
     if (how == health::silent) n.reads.progress.forget();
 }
 

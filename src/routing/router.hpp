@@ -67,6 +67,7 @@ class router {
 
     /// Adopts a topology that was requested at the time `asked`. Slots that have moved since then keep the owner that
     /// the MOVED has named. The addresses are those of the cluster. True: the topology agrees with these MOVEDs.
+    /// Shards without slots count only for primaries_without_slots().
     /// @param by  the node that has reported it; `no_node`: none
     bool adopt(const shard_map& map, std::uint32_t asked, node_id by = no_node);
 
@@ -111,11 +112,18 @@ class router {
     [[nodiscard]] bool serves(node_id node) const noexcept {
         return node < nodes_.size() && nodes_[node].role != role::none;
     }
+    /// ASK has led to the node. It is a member although the topology may not list it yet, until it stops answering.
+    void note_importing(node_id node) noexcept { nodes_[node].imports = !serves(node); }
+    [[nodiscard]] bool is_member(node_id node) const noexcept { return serves(node) || nodes_[node].imports; }
+    /// Primaries that have no slots. They hold keys while they import their first one.
+    [[nodiscard]] std::span<const node_id> primaries_without_slots() const noexcept { return without_slots_; }
     [[nodiscard]] bool is_primary(node_id node) const noexcept { return nodes_[node].role == role::primary; }
     [[nodiscard]] bool is_replica(node_id node) const noexcept { return nodes_[node].role == role::replica; }
     /// The primary of the node's shard, or of its former shard if another node has replaced it there; `no_node` if it
     /// has none.
     [[nodiscard]] node_id head_of(node_id node) const noexcept;
+    /// Whether the node was a primary, and all its slots have gone to shards that existed before.
+    [[nodiscard]] bool has_merged(node_id node) const noexcept { return nodes_[node].has_merged; }
     /// The replicas of a primary.
     [[nodiscard]] std::span<const node_id> replicas_of(node_id primary) const noexcept;
     /// The node and all others of its shard.
@@ -123,6 +131,8 @@ class router {
     /// All nodes of the current topology, primaries first.
     [[nodiscard]] std::vector<node_id> members() const;
     [[nodiscard]] std::vector<node_id> primaries() const;
+    /// The same without a copy.
+    [[nodiscard]] std::span<const node_id> heads() const noexcept { return heads_; }
     [[nodiscard]] std::vector<node_id> replicas() const;
     [[nodiscard]] bool has_several_shards() const noexcept { return heads_.size() > 1; }
     [[nodiscard]] node_id random_primary() noexcept;
@@ -139,8 +149,16 @@ class router {
     /// The node for a command that changes the node which runs it, if no target names one: the default node if the user
     /// has chosen it, or the only node. `no_node`: it could mean several.
     [[nodiscard]] node_id implied_node() noexcept;
-    /// A command has failed at the default node. Another primary replaces it, if there is one.
+    /// The node has failed. If it is the default node, another primary replaces it, if there is one.
     void replace_default_node(node_id failed) noexcept;
+
+    /// For config::channels_by_slot: the primary of the slot, or the next one that has not failed since it was checked.
+    /// `no_node`: all have.
+    [[nodiscard]] node_id node_for_channel(std::uint16_t slot) const noexcept;
+    /// The same for PUBLISH, unless the user has chosen the default node.
+    [[nodiscard]] node_id publisher_for(std::uint16_t slot) noexcept;
+    [[nodiscard]] bool has_failed(node_id node) const noexcept { return nodes_[node].has_failed; }
+    void set_failed(node_id node, bool has_failed) noexcept { nodes_[node].has_failed = has_failed; }
 
     /// True once a topology has been adopted.
     [[nodiscard]] bool ready() const noexcept { return adoptions_ != 0; }
@@ -201,6 +219,9 @@ class router {
         node_id successor = no_node;     // the node that has replaced it as the primary, after it has left
         std::uint32_t departure = 0;     // its index in departures_, if it has an entry there
         enum role role = role::none;
+        bool imports = false;
+        bool has_merged = false;
+        bool has_failed = false;
     };
 
     struct group {
@@ -227,6 +248,7 @@ class router {
     std::vector<group> shards_;  // in the same order
     std::array<std::uint16_t, slot_count> shard_of_{};
     std::array<std::uint32_t, slot_count> moved_at_{};  // tick of the last MOVED of each slot
+    std::vector<node_id> without_slots_;
     std::vector<departure> departures_;
     std::vector<node_id> reassigned_;
     topology::cluster_identity identity_;

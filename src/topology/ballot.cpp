@@ -27,7 +27,7 @@ ballot::outcome ballot::add(view v) {
     if (sure(last)) return outcome::enough;
     // The view is doubtful but says nothing new. During an outage all nodes report a failing cluster, so there is no
     // point in asking each of them. But a node that is cut off would not know of a failover.
-    if (says_nothing_new(last) && !(last.facts && last.facts->is_cut_off)) return outcome::enough;
+    if (!is_awaited_ && says_nothing_new(last) && !(last.facts && last.facts->is_cut_off)) return outcome::enough;
     return views_.size() < most_votes ? outcome::ask_more : outcome::enough;
 }
 

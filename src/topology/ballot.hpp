@@ -36,7 +36,9 @@ class ballot {
     ballot() = default;
     /// @param epoch    the greatest epoch of all adopted views; 0: none
     /// @param current  the map that was adopted last; nullptr if there is none yet. Must outlive the ballot.
-    ballot(std::uint64_t epoch, const shard_map* current) noexcept : epoch_{epoch}, current_{current} {}
+    /// @param is_awaited  a command waits for a topology, so one node that reports an outage does not end the ballot
+    ballot(std::uint64_t epoch, const shard_map* current, bool is_awaited = false) noexcept
+        : epoch_{epoch}, current_{current}, is_awaited_{is_awaited} {}
 
     outcome add(view v);
     /// Call this when there is no other node to ask. Returns the view to adopt, or nullptr to keep the current map.
@@ -54,6 +56,7 @@ class ballot {
 
     std::uint64_t epoch_ = 0;
     const shard_map* current_ = nullptr;
+    bool is_awaited_ = false;
     std::vector<view> views_;
 };
 

@@ -8,6 +8,7 @@ namespace valkeyxx::topology {
 cluster_identity::cluster_identity(const shard_map& map, std::string_view teller)
     : ids_{std::string{teller}}, teller_{teller} {
     for (const shard_info& shard : map.shards()) {
+        if (shard.slots.empty()) continue;  // CLUSTER SLOTS does not list it
         ids_.push_back(shard.primary.id);
         for (const node_info& replica : shard.replicas) ids_.push_back(replica.id);
     }

@@ -74,6 +74,8 @@ std::optional<cluster_facts> read_cluster_info(reply_view reply) {
     if (failure != std::errc{} || end != epoch->data() + epoch->size()) return std::nullopt;
     const bool suspects = number_in(field(reply.text(), "cluster_slots_pfail")).value_or(0) != 0;
     facts.has_left = number_in(field(reply.text(), "cluster_slots_assigned")) == 0;
+    facts.known_nodes = static_cast<std::size_t>(
+        std::max<std::int64_t>(0, number_in(field(reply.text(), "cluster_known_nodes")).value_or(0)));
     facts.is_cut_off = facts.has_left || (!facts.ok && suspects);
     return facts;
 }
@@ -129,6 +131,8 @@ std::optional<role_facts> read_replication_info(reply_view reply) {
     const auto link = field(info, "master_link_status");
     if (!resp::is_replica_role(name.value_or("")) || !link) return std::nullopt;
     facts.linked = *link == "up";
+    facts.follows = {std::string{field(info, "master_host").value_or("")},
+                     static_cast<std::uint16_t>(number_in(field(info, "master_port")).value_or(0))};
     // Not master_repl_offset, which a replica keeps when it has discarded its data. This one is 0 or 1 then.
     const auto applied = number_in(field(info, "slave_repl_offset"));
     const bool is_syncing = field(info, "master_sync_in_progress").value_or("0") != "0";

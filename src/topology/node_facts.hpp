@@ -20,7 +20,8 @@ struct cluster_facts {
     /// It has left the cluster, or does not reach most primaries. Others agree on a failure, and this node only
     /// suspects.
     bool is_cut_off = false;
-    bool has_left = false;  ///< it knows no slots, as after CLUSTER RESET
+    bool has_left = false;        ///< it knows no slots, as after CLUSTER RESET
+    std::size_t known_nodes = 0;  ///< also those that have failed or have no slots
 };
 
 /// nullopt: the reply does not contain them (an error, such as NOPERM). Source: https://valkey.io/commands/cluster-info
@@ -34,7 +35,7 @@ struct role_facts {
     /// position, for example during a full synchronization.
     std::optional<std::int64_t> offset = {};
     std::string history = {};  ///< the replication ID of that stream; empty: not reported, as by ROLE
-    endpoint follows = {};     ///< the primary of a replica, from ROLE
+    endpoint follows = {};     ///< the primary of a replica
 };
 
 /// nullopt: the reply has an unexpected type. Source: https://valkey.io/commands/role

@@ -139,6 +139,8 @@ bool sentinel_discovery::judge_url(time_point now) {
         .same = is_monitored ? 1U : 0U,
         .other = foreign_.size(),
         .former = returned_,
+        .members = static_cast<std::size_t>(
+            std::count_if(heard_.begin(), heard_.end(), [this](auto& t) { return roster_.is_seed(t.by); })),
         .has_entry_point = std::any_of(seats.begin(), seats.end(), [](auto& s) { return s.seed && !s.is_named; }),
         .learned = primary_answers_ ? standing::works : standing::silent};
     const bool leads_back = url_.leads_back(found);
@@ -277,7 +279,26 @@ sentinel_discovery::step sentinel_discovery::next(time_point now) {
         return {.what = what::wait, .until = *first_claim_ + rules_.patience};
     }
     if (const auto other = successor(now)) return conclude(*other);
+    if (const auto first = start_without_primary(now)) return *first;
     return give_up(all, now);
+}
+
+// A new client that reads from replicas takes the primary that the sentinels agree on, once it has seen that this
+// node accepts no writes. It is then in the same state as a running client.
+std::optional<sentinel_discovery::step> sentinel_discovery::start_without_primary(time_point now) {
+    if (found_ || !reads_replicas_) return std::nullopt;
+    const auto all = claims(true);
+    for (const claim& c : all) {
+        const bool agreed = c.voters.size() >= majority() || all.size() == 1;
+        if (!agreed || !believable(c, all.front(), now) || contains(verified_, c.primary)) continue;
+        if (finding_of(c).replicas.empty()) continue;
+        return has_refused(c.primary) ? conclude(c) : step{.what = what::verify, .node = c.primary};
+    }
+    return std::nullopt;
+}
+
+bool sentinel_discovery::has_refused(const endpoint& node) const noexcept {
+    return contains(refused_, node);
 }
 
 // The node that has replaced the known primary according to most sentinels, or to all that answer, although it cannot

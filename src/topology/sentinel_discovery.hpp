@@ -108,6 +108,10 @@ class sentinel_discovery {
 
     /// The client still has a working connection to found()->primary, or not. Call this before next().
     void set_primary_answers(bool answers) noexcept { primary_answers_ = answers; }
+    /// The client can use the replicas while there is no primary.
+    void set_reads_replicas(bool reads) noexcept { reads_replicas_ = reads; }
+    /// Whether the node was asked in the last round, and was no primary or did not answer.
+    [[nodiscard]] bool has_refused(const endpoint& node) const noexcept;
     /// The sentinel of another deployment that the URL leads to, if the last round has decided to use that one. The
     /// next round is like that of a new client. Returned once.
     std::optional<endpoint> take_replacement() { return std::exchange(replacement_, std::nullopt); }
@@ -150,6 +154,7 @@ class sentinel_discovery {
     [[nodiscard]] bool insisted(const claim& c, time_point now) const;
     void note_insistence(const std::vector<claim>& all, time_point now);
     [[nodiscard]] std::string reason_against(const claim& c, const claim& newest) const;
+    std::optional<step> start_without_primary(time_point now);
     step conclude(const claim& c);
     step give_up(const std::vector<claim>& all, time_point now);
     void settle(const claim* believed);
@@ -193,6 +198,7 @@ class sentinel_discovery {
     std::size_t returned_ = 0;  // how many of `foreign_` belong to it
     std::optional<endpoint> replacement_;
     bool primary_answers_ = false;
+    bool reads_replicas_ = false;
     bool running_ = false;
     bool may_pass_ = false;
 };

@@ -29,6 +29,8 @@ struct url_findings {
     std::size_t same = 0;       ///< those that lead to the known deployment
     std::size_t other = 0;      ///< those that lead to another one
     std::size_t former = 0;     ///< those of `other` that lead to the one that was left: see url_rule::is_provisional()
+    std::size_t members =
+        0;  ///< addresses that are known to be those of its servers, whether they have answered or not
     /// The URL has an address that no known server has had as its own: that of a load balancer, or a name for several
     /// servers. An address of a server can pass to any other by chance.
     bool has_entry_point = false;
@@ -46,6 +48,7 @@ class url_rule {
 
     /// Whether the client forgets the known deployment, and uses the one that the URL leads to.
     [[nodiscard]] bool starts_again(const url_findings& found, time_point now) noexcept {
+        if (2 * found.members > found.addresses) is_provisional_ = false;
         const auto patience = patience_for(found);
         if (!patience) {
             // A known server may just have answered sooner than the URL.

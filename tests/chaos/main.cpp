@@ -25,6 +25,7 @@
 #include "chaos/load.hpp"
 #include "chaos/membership.hpp"
 #include "chaos/replica_reader.hpp"
+#include "chaos/reused_replica.hpp"
 #include "chaos/surveyor.hpp"
 #include "support/private_network.hpp"
 #include "testing/random/rounds.hpp"
@@ -155,6 +156,7 @@ void run_chaos(const settings& s) {
     add_replica_readers(on_service, service_kinds, of_service, derived(s.seed, 8));
     append(cluster_stage.faults, lagging_replica_faults(nodes));
     append(service_stage.faults, lagging_replica_faults(service));
+    append(service_stage.faults, reused_replica_faults(service));
 
     play(cluster_stage, service_stage, s);
     std::cout << "cluster:\n";

@@ -36,7 +36,7 @@ membership::membership(cluster_under_test& cluster, load& users, const std::vect
 
 std::vector<fault> membership::faults() {
     return {
-        {"a shard is added and removed", [this] { add_and_remove_shard(); }, std::chrono::seconds{8}},
+        {"a shard is added and removed", [this] { add_and_remove_shard(); }, std::chrono::seconds{10}},
         {"a replica is added and removed", [this] { add_and_remove_replica(); }, std::chrono::seconds{6}},
     };
 }
@@ -47,7 +47,15 @@ void membership::add_and_remove_shard() {
     while (tags.size() < 2) tags.insert(cluster_.random().below(tag_count));
     auto& added = nodes_.add_shard();
     cluster_.while_slots_move([&] {
-        for (const auto tag : tags) nodes_.move_slot(key_slot(tag_text(tag)), added);
+        // For a while, the new primary has keys but no slots.
+        const auto first = key_slot(tag_text(*tags.begin()));
+        nodes_.begin_migration(first, added);
+        nodes_.migrate_keys(first, added);
+        std::this_thread::sleep_for(oldest_topology);
+        for (face* way : faces_) list_keys(*way);
+        nodes_.migrate_keys(first, added);
+        nodes_.finish_migration(first, added);
+        nodes_.move_slot(key_slot(tag_text(*tags.rbegin())), added);
     });
     inspect_after("a shard was added");
     cluster_.while_slots_move([&] {

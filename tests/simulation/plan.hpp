@@ -60,13 +60,16 @@ enum class fault : std::uint8_t {
     freeze_client,   ///< no thread of the client's process runs
     reuse_address,   ///< a node ends, and a node of another deployment gets its address
     change_cluster,  ///< a node is taken out of its cluster, and joins another one with its ID
+    add_shard,       ///< a replica becomes a primary without slots, and imports its first ones
+    merge_shard,     ///< a primary gives all its slots to another one, and becomes its replica
+    lend_replica,    ///< a replica follows the primary of another service for a while
     remove_node,     ///< a node is replaced and taken out of its cluster, and goes on running
     isolate_node,    ///< a node loses the rest of its cluster for good, and the client still reaches it
     sentinel_crash,  ///< a sentinel ends, and returns
     sentinel_stop,   ///< a sentinel does not answer for a while
     sentinels_anew,  ///< all servers and sentinels start again at new addresses, with epoch 0
 };
-inline constexpr std::size_t fault_kinds = 48;
+inline constexpr std::size_t fault_kinds = 51;
 /// What `distant` adds to one way at most.
 inline constexpr std::chrono::milliseconds longest_detour{100};
 inline constexpr auto common_fault_kinds = static_cast<std::size_t>(fault::stall);

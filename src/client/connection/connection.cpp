@@ -11,6 +11,7 @@
 #include <boost/intrusive/list.hpp>
 
 #include "base/brief_error.hpp"
+#include "routing/reads/replica_rule.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -403,9 +404,18 @@ void connection::became_ready() {
     handshake_.finish();
     context_.node_listener().recovered(*this);
     liveness_.on_ready();
+    if (reading() && !exclusive_ && is_unfit_replica()) {
+        give_back(base::brief_error(errc::client_closed, "the replica was not checked since it has been connected"));
+    }
     if (!queue_.is_parked()) write_queued();
     pushes_.tell_ready(protocol());
     context_.exclusive_listener().connect_over(node_);
+}
+
+// The reads in the queue were routed before the last connection ended. The server may have restarted without its data.
+bool connection::is_unfit_replica() const noexcept {
+    const routing::router& router = context_.router();
+    return router.is_replica(node_) && router.only_reader() != node_ && !routing::may_be_read(router, node_);
 }
 
 // --- the end ---

@@ -482,6 +482,7 @@ class connection final : public std::enable_shared_from_this<connection>,
             context_.report().sent(r, connector_.peer());
     }
     static void note_end_of_wait(request& r) noexcept;
+    [[nodiscard]] bool is_unfit_replica() const noexcept;
     void write_queued() noexcept;
     void write_or_hold(request& r);
     // There was no memory for the request.

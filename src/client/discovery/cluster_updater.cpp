@@ -71,7 +71,9 @@ cluster_updater::cluster_updater(engine& e)
       engine_{e},
       policy_{std::chrono::duration_cast<io::clock::duration>(e.settings().refresh_interval)},
       url_{e},
-      cut_off_{e} {}
+      cut_off_{e},
+      channels_{e},
+      importers_{e, [this](bool is_complete) { carry_out([&] { adopt(*ballot_.winner(), is_complete); }); }} {}
 
 cluster_updater::~cluster_updater() = default;
 
@@ -92,12 +94,22 @@ bool cluster_updater::refreshes(bool demanded) const noexcept {
 }
 
 void cluster_updater::need(io::time_point since, io::time_point now) {
+    demanded_ = true;
     if (policy_.runs_since(since)) return;
     policy_.hurry();
     demand(now);
 }
 
+// Publishers that use all primaries would ask for a topology for each of them.
+void cluster_updater::relies_on(routing::node_id node, topology::reliance how) {
+    const bool by_slot = engine_.settings().channels_by_slot;
+    const bool uses_all = by_slot && how == topology::reliance::publishing;
+    if (by_slot) channels_.relies_on(uses_all ? node : routing::no_node);
+    cut_off_.relies_on(uses_all ? routing::no_node : node, how);
+}
+
 void cluster_updater::break_off() noexcept {
+    importers_.cancel();
     policy_.done();
     candidates_.clear();
     open_ = 0;
@@ -111,7 +123,7 @@ void cluster_updater::start(io::time_point now) {
     engine_.topology().refresh_started();
     asked_at_ = engine_.router().tick();
     if (lanes_) lanes_->refresh_begins();
-    ballot_ = topology::ballot{epoch_, adopted_.covered_slots() == 0 ? nullptr : &adopted_};
+    ballot_ = topology::ballot{epoch_, adopted_.covered_slots() == 0 ? nullptr : &adopted_, demanded_};
     url_.begin(now);
     problems_.clear();
     busy_ = routing::no_node;
@@ -272,16 +284,31 @@ void cluster_updater::go_on(io::time_point now) {
         if (url_.end(now)) {
             reset_topology(now);
         } else if (const topology::view* chosen = ballot_.winner()) {
-            adopt(*chosen);
+            complete(*chosen);
         } else {
             give_up();
         }
     }
 }
 
+// The reply to CLUSTER NODES is long, and all clients would ask after a failover. So only a refresh that a command
+// waits for looks for primaries without slots, and other refreshes do not count as recent if there may be some.
+void cluster_updater::complete(const topology::view& chosen) {
+    if (!features::has_unlisted_nodes(chosen)) {
+        importers_.forget();
+        adopt(chosen, true);
+    } else if (demanded_ || !engine_.settings().auto_refresh) {
+        ++refresh_;  // late replies of other nodes no longer count
+        importers_.start(chosen);
+    } else {
+        adopt(chosen, false);
+    }
+}
+
 // The router keeps the old topology until there is one of the other cluster.
 void cluster_updater::reset_topology(io::time_point now) {
     adopted_ = {};
+    importers_.forget();
     epoch_ = 0;
     failures_ = 0;
     policy_.done();
@@ -289,7 +316,7 @@ void cluster_updater::reset_topology(io::time_point now) {
     demand(now);
 }
 
-void cluster_updater::adopt(const topology::view& chosen) {
+void cluster_updater::adopt(const topology::view& chosen, bool is_complete) {
     // The first node may have been wrong about everything, so another one must confirm its topology.
     if (!engine_.router().ready()) {
         first_told_by_ = last_asked_;
@@ -299,14 +326,19 @@ void cluster_updater::adopt(const topology::view& chosen) {
     }
     epoch_ = chosen.facts ? chosen.facts->epoch : epoch_;
     failures_ = 0;
+    const bool lacks_list = demanded_ && !is_complete;
     demanded_ = demanded_since_;
-    if (engine_.router().adopt(chosen.map, asked_at_, chosen.told_by)) policy_.confirmed();
-    adopted_ = chosen.map;
+    if (is_complete) complete_at_ = policy_.began();
+    shard_map whole = importers_.added_to(chosen.map);
+    if (engine_.router().adopt(whole, asked_at_, chosen.told_by)) policy_.confirmed();
+    adopted_ = std::move(whole);
     // Before finish(): from then on, commands that continue may start the next refresh, which replaces `chosen`.
-    if (lanes_) lanes_->tell_map(adopted_, engine_.router().at(chosen.told_by), policy_.began());
-    engine_.topology().refreshed(policy_.began());
+    if (lanes_) lanes_->tell_map(adopted_, engine_.router().at(chosen.told_by), complete_at_);
+    engine_.topology().refreshed(complete_at_);
+    engine_.router().id_expiry().renew(policy_.began());
     finish();
     engine_.topology().changed();
+    if (lacks_list) demand(io::clock::now());
     if (opinions_wanted_ > 0 && engine_.router().known_nodes() > 1)
         want(io::clock::now(), routing::no_node, reason::due);
 }
@@ -365,6 +397,7 @@ void cluster_updater::on_due(io::time_point now) noexcept {
 void cluster_updater::stop() noexcept {
     node_watching_updater::stop();
     stopped_ = true;
+    importers_.cancel();
     timer_queue::remove(*this);
     if (lanes_) lanes_->leave(0);
 }

@@ -8,7 +8,9 @@
 #include <vector>
 
 #include "client/connection/request.hpp"
+#include "client/discovery/channel_check.hpp"
 #include "client/discovery/cut_off_check.hpp"
+#include "client/discovery/importer_search.hpp"
 #include "client/discovery/node_watching_updater.hpp"
 #include "client/discovery/seed_check.hpp"
 #include "topology/ballot.hpp"
@@ -45,7 +47,7 @@ class cluster_updater final : public node_watching_updater, private timed {
     void met_other_cluster(routing::node_id node, const topology::cluster_identity& its) override {
         url_.met_other_cluster(node, its);
     }
-    void relies_on(routing::node_id node, topology::reliance how) override { cut_off_.relies_on(node, how); }
+    void relies_on(routing::node_id node, topology::reliance how) override;
     /// The engine is the first lane of a client, whose other lanes get each topology from it. Called before it is used.
     void share_with(std::shared_ptr<topology_exchange> lanes) noexcept;
 
@@ -73,8 +75,9 @@ class cluster_updater final : public node_watching_updater, private timed {
     void failed(probe& p, const error& why);
     void note_refusal(const error& why);
     void go_on(io::time_point now);
+    void complete(const topology::view& chosen);
     void reset_topology(io::time_point now);
-    void adopt(const topology::view& chosen);
+    void adopt(const topology::view& chosen, bool is_complete);
     void give_up();
     void finish() noexcept;
     void on_due(io::time_point now) noexcept override;
@@ -87,6 +90,9 @@ class cluster_updater final : public node_watching_updater, private timed {
     std::vector<routing::node_id> candidates_;    // nodes that may still be asked; the last one is next
     seed_check url_;
     cut_off_check cut_off_;
+    channel_check channels_;
+    importer_search importers_;
+    io::time_point complete_at_ = io::time_point::min();  // the start of the last refresh that knew the importers, too
     shard_map adopted_;        // as the cluster has reported it: with its own addresses, and without changes by MOVED
     std::uint64_t epoch_ = 0;  // of the newest adopted view
     std::string problems_;     // the errors of all nodes that were asked

@@ -1,10 +1,12 @@
 #include "client/discovery/replica_watch.hpp"
 
+#include <algorithm>
 #include <new>
 
 #include "client/engine/engine.hpp"
 #include "command_core/table.hpp"
 #include "routing/reads/reader_ranking.hpp"
+#include "routing/reads/replica_rule.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -19,11 +21,21 @@ constexpr std::uint32_t checks_until_renewal = 5;
 }  // namespace
 
 void replica_watch::map_changed(io::time_point now) {
-    if (stopped_ || !engine_.topology().reads_replicas() || scheduled()) return;
+    if (stopped_ || !engine_.topology().reads_replicas()) return;
     try {
-        on_due(now);
+        if (!scheduled()) return on_due(now);
+        if (checks_always() && engine_.of_service() && !shards_.contains(engine_.router().primary(0)))
+            return on_due(now);
+        look_at_new_replicas(now);
     } catch (const std::bad_alloc&) {
         engine_.timers().add(*this, now + timer_queue::a_moment);
+    }
+}
+
+void replica_watch::look_at_new_replicas(io::time_point now) {
+    for (const routing::node_id replica : engine_.router().replicas()) {
+        if (shards_.contains(engine_.router().head_of(replica)) && !watched_.contains({replica, true}))
+            look(replica, now);
     }
 }
 
@@ -51,7 +63,12 @@ void replica_watch::on_due(io::time_point now) {
 
 auto replica_watch::use_shard(routing::node_id primary, io::time_point now) -> shard_in_use& {
     const auto [shard, is_new] = shards_.try_emplace(primary);
-    if (is_new) routing::set_readers_watched(engine_.router(), primary, true);
+    if (is_new) {
+        routing::set_readers_watched(engine_.router(), primary, true);
+        const bool has_replicas = !engine_.router().replicas_of(primary).empty();
+        shard->second.checked_by = has_replicas ? now + engine_.settings().suspect_after : now;
+        shard->second.looked_at = now;
+    }
     shard->second.read_at = now;
     return shard->second;
 }
@@ -70,14 +87,14 @@ io::time_point replica_watch::reads_from(routing::node_id primary, io::time_poin
     const std::size_t replicas = engine_.router().replicas_of(primary).size();
     if (const auto known = shards_.find(primary); known != shards_.end()) {
         shard_in_use& shard = known->second;
-        const auto checked_by = shard.checked_by;
         shard.read_at = now;
+        if (is_outdated(shard, now)) look_at_shard(primary, now);
+        const auto checked_by = shard.checked_by;
         if (engine_.router().reads_of(primary).pace.is_due(now, replicas + 1)) sample(primary, now);
         return checked_by;
     }
     if (replicas == 0) return now;
-    const auto checked_by = checks_always() ? now : now + engine_.settings().suspect_after;
-    use_shard(primary, now).checked_by = checked_by;
+    use_shard(primary, now);
     if (!scheduled()) engine_.timers().add(*this, now + watch_period);
     look_at_shard(primary, now);
     const auto added = shards_.find(primary);
@@ -98,17 +115,30 @@ void replica_watch::sample(routing::node_id primary, io::time_point now) {
     for (const routing::node_id node : nodes) look(node, now);
 }
 
+// A synchronous client checks nothing between its calls. Without a cluster, a replica may have got another primary
+// meanwhile.
+bool replica_watch::is_outdated(const shard_in_use& shard, io::time_point now) const noexcept {
+    return engine_.one_shard() && now - shard.looked_at > routing::replica_progress::report_lasts;
+}
+
 void replica_watch::look_at_shard(routing::node_id primary, io::time_point now) {
+    if (const auto shard = shards_.find(primary); shard != shards_.end()) {
+        if (is_outdated(shard->second, now) && !engine_.router().replicas_of(primary).empty()) {
+            shard->second.checked_by = now + engine_.settings().suspect_after;
+            shard->second.was_checked = true;
+        }
+        shard->second.looked_at = now;
+    }
     engine_.router().reads_of(primary).pace.sampled(now);
     for (const routing::node_id node : engine_.router().shard_with(primary)) look(node, now);
 }
 
 // Reads may wait for a primary that is down, since no replica could answer them.
 void replica_watch::set_health(routing::node_id node, routing::health how) noexcept {
-    const bool was_silent = engine_.router().status(node).for_reads() == routing::health::silent;
-    engine_.router().set_health(node, how);
-    if (was_silent && how != routing::health::silent && engine_.router().is_replica(node))
-        engine_.order().release_all();
+    routing::router& router = engine_.router();
+    const bool was_readable = routing::may_be_read(router, node);
+    router.set_health(node, how);
+    if (!was_readable && routing::may_be_read(router, node) && router.is_replica(node)) engine_.order().release_all();
 }
 
 void replica_watch::answered(routing::node_id node) {
@@ -116,27 +146,68 @@ void replica_watch::answered(routing::node_id node) {
     const auto shard = shards_.find(engine_.router().head_of(node));
     if (stopped_ || shard == shards_.end() || shard->second.checked_by <= now) return;
     for (const routing::node_id replica : engine_.router().replicas_of(shard->first)) {
+        if (shard->second.was_checked && !routing::may_be_read(engine_.router(), replica)) continue;
         const auto w = watched_.find({replica, true});
         if (w == watched_.end() || !w->second.probe || w->second.probe->under_way()) return;
         if (w->second.size && w->second.size->under_way()) return;
     }
-    // Only the primary's answer shows whether the replicas in the configuration are its own.
     const auto head = watched_.find({shard->first, false});
-    if (engine_.one_shard() && head != watched_.end() && head->second.probe && head->second.probe->under_way()) return;
+    const bool is_asked = head != watched_.end() && head->second.probe && head->second.probe->under_way();
+    if (is_asked && has_doubtful_replica(shard->first) && primary_answers(shard->first)) return;
     shard->second.checked_by = now;
     engine_.order().release_all();
 }
 
 void replica_watch::look(routing::node_id node, io::time_point now) {
-    watched& w = entry_of(node, engine_.router().is_replica(node));
+    routing::router& router = engine_.router();
+    const bool is_new = router.is_replica(node) && !watched_.contains({node, true});
+    watched& w = entry_of(node, router.is_replica(node));
+    if (is_new && router.status(node).for_reads() == routing::health::well)
+        router.set_health(node, routing::health::unchecked);
     if (w.probe->under_way()) return;
     w.term = engine_.router().reads_of(node).term;
     w.warm = engine_.nodes().connected(node, engine_.router().is_replica(node));
     if (w.zone && !w.zone->under_way() && !w.zone_known) w.zone->ask(now + engine_.settings().connect_timeout);
     // INFO costs the server more, and needs another right.
-    const bool needs_history = engine_.reads().has_had_promises() || !engine_.settings().replicas.empty();
+    w.with_history = engine_.reads().has_had_promises() || has_doubtful_replica(router.head_of(node));
     w.probe->ask(now, engine_.settings().connect_timeout,
-                 needs_history ? role_probe::asks::with_history : role_probe::asks::role_only);
+                 w.with_history ? role_probe::asks::with_history : role_probe::asks::role_only);
+}
+
+// Only the replication IDs show whether such a replica follows this primary.
+bool replica_watch::has_doubtful_replica(routing::node_id primary) const noexcept {
+    if (!engine_.settings().replicas.empty()) return true;
+    return primary != routing::no_node &&
+           std::ranges::any_of(engine_.router().replicas_of(primary), [this](routing::node_id replica) {
+               const auto w = watched_.find({replica, true});
+               return w != watched_.end() && w->second.names_other_address;
+           });
+}
+
+bool replica_watch::primary_answers(routing::node_id primary) const noexcept {
+    return engine_.router().status(primary).for_reads() != routing::health::silent;
+}
+
+// A replica of a cluster redirects reads of slots that its primary does not serve.
+void replica_watch::note_address(const role_probe& by, const std::optional<topology::role_facts>& role) {
+    routing::router& router = engine_.router();
+    const bool tells = engine_.one_shard() && role && !role->primary && router.is_replica(by.node());
+    watched& w = entry_of(by.node(), by.by_reader());
+    w.names_other_address = tells && router.named(role->follows, by.node()) != router.head_of(by.node());
+    w.history = tells && role->offset ? role->history : std::string{};
+}
+
+// True: the answer does not suffice, and the node is asked again.
+bool replica_watch::asks_for_history(const role_probe& by) {
+    routing::router& router = engine_.router();
+    const routing::node_id head = router.head_of(by.node());
+    if (!router.serves(by.node()) || entry_of(by.node(), by.by_reader()).with_history || !has_doubtful_replica(head))
+        return false;
+    const auto now = io::clock::now();
+    for (const routing::node_id node : router.shard_with(head)) {
+        if (!entry_of(node, node != head).with_history) look(node, now);
+    }
+    return true;
 }
 
 replica_watch::watched& replica_watch::entry_of(routing::node_id node, bool reading) {
@@ -164,6 +235,8 @@ void replica_watch::role_told(role_probe& by, const std::optional<topology::role
     const auto node = by.node();
     entry_of(node, by.by_reader()).follows = role && !role->primary;
     if (entry_of(node, by.by_reader()).warm) note_latency(by);
+    note_address(by, role);
+    if (asks_for_history(by)) return;
     note_offset(by, role);
     note_health(by, role);
     routing::compare_readers(router, node);
@@ -213,41 +286,55 @@ void replica_watch::note_offset(const role_probe& by, const std::optional<topolo
     }
     for (const routing::node_id replica : router.replicas_of(shard->first)) {
         router.reads_of(replica).progress.compare(samples);
-        if (replica != node && is_misplaced(replica)) router.set_health(replica, routing::health::silent);
+        if (replica != node && is_foreign(replica)) router.set_health(replica, routing::health::silent);
     }
 }
 
-bool replica_watch::is_misplaced(routing::node_id node) const noexcept {
+// Nothing but the configuration says that a node in config::replicas belongs to the primary.
+bool replica_watch::is_foreign(routing::node_id node) const noexcept {
     const routing::router& router = engine_.router();
-    return !engine_.settings().replicas.empty() && router.is_replica(node) &&
-           router.reads_of(node).progress.is_foreign();
+    if (!engine_.one_shard() || !router.is_replica(node)) return false;
+    const bool has_other_history = router.reads_of(node).progress.is_foreign();
+    if (!engine_.settings().replicas.empty()) return has_other_history;
+    const auto w = watched_.find({node, true});
+    if (w == watched_.end()) return false;
+    return routing::follows_other_primary(
+        {.names_other_address = w->second.names_other_address,
+         .has_other_history = has_other_history,
+         .primary_answers = primary_answers(router.head_of(node)),
+         .was_foreign = w->second.times_astray != 0,
+         .differs_from_follower = differs_from_follower(w->second, router.head_of(node))});
+}
+
+bool replica_watch::differs_from_follower(const watched& replica, routing::node_id primary) const noexcept {
+    return !replica.history.empty() &&
+           std::ranges::any_of(engine_.router().replicas_of(primary), [&](routing::node_id node) {
+               const auto other = watched_.find({node, true});
+               return other != watched_.end() && !other->second.names_other_address && !other->second.history.empty() &&
+                      other->second.history != replica.history;
+           });
 }
 
 void replica_watch::note_health(role_probe& by, const std::optional<topology::role_facts>& role) {
     const routing::node_id node = by.node();
-    // Without a cluster, a replica that calls itself a primary was restarted, and may have any data, unless the
-    // sentinels or a REDIRECT confirm it.
-    const bool astray = engine_.one_shard() && role && role->primary && engine_.router().is_replica(node);
-    // If the user may run neither INFO nor ROLE, the source of the topology may know the state of the link.
-    const bool linked = role ? role->linked : engine_.updater().linked(node);
+    // A node of a cluster that has become a primary redirects reads. If the user may run neither INFO nor ROLE, the
+    // source of the topology may know the state of the link.
+    const routing::replica_evidence found{
+        .is_primary = engine_.one_shard() && role && role->primary && engine_.router().is_replica(node),
+        .is_foreign = is_foreign(node),
+        .is_linked = role ? role->linked : engine_.updater().linked(node)};
     std::uint32_t& times_astray = entry_of(node, by.by_reader()).times_astray;
-    if (astray || is_misplaced(node)) {
-        engine_.router().set_health(node, routing::health::silent);
-        // A reader endpoint leads to another server after a failover.
-        if (!engine_.settings().replicas.empty() && ++times_astray % checks_until_renewal == 1)
-            by.try_other_addresses();
-        return;
-    }
-    times_astray = 0;
-    if (linked) {
-        set_health(node, routing::health::well);
+    times_astray = found.is_primary || found.is_foreign ? times_astray + 1 : 0;
+    if (const auto how = routing::health_of(found)) {
+        set_health(node, *how);
     } else {
         look_for_data(node, by.by_reader());
     }
+    // A reader endpoint leads to another server after a failover.
+    if (!engine_.settings().replicas.empty() && times_astray % checks_until_renewal == 1) by.try_other_addresses();
 }
 
-// A replica that has lost its primary is useful as long as it has data. One that waits for its first copy is not: it
-// answers every GET with nothing. ROLE says the same of both.
+// ROLE says the same of a replica that has lost its primary as of one that waits for its first copy.
 void replica_watch::look_for_data(routing::node_id node, bool reading) {
     watched& w = entry_of(node, reading);
     if (!w.size) {
@@ -256,7 +343,7 @@ void replica_watch::look_for_data(routing::node_id node, bool reading) {
             [this, node](const auto& answer) {
                 if (stopped_) return;
                 const bool has_data = answer && answer->as_integer().value_or(0) > 0;
-                set_health(node, has_data ? routing::health::cut_off : routing::health::silent);
+                set_health(node, routing::health_of({.has_data = has_data}).value_or(routing::health::silent));
                 answered(node);
             },
             reading);

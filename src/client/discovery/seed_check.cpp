@@ -57,6 +57,8 @@ bool seed_check::end(io::time_point now) {
     has_met_other_ = false;
     found_.other = foreign_.size();
     found_.has_entry_point = has_entry_point();
+    found_.members = static_cast<std::size_t>(std::ranges::count_if(
+        seeds_, [&](routing::node_id seed) { return router.identity().has(router.id_of(seed)); }));
     found_.former = rule_.is_provisional() ? seeds_leading_to(former_) : 0;
     const bool leads_back = rule_.leads_back(found_);
     const bool starts_again = rule_.starts_again(found_, now);

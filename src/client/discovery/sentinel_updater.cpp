@@ -195,6 +195,7 @@ void sentinel_updater::advance(io::time_point now) {
     using what = sentinel_discovery::what;
     const routing::node_id primary = engine_.router().primary(0);
     discovery_.set_primary_answers(primary != routing::no_node && engine_.nodes().answers(primary));
+    discovery_.set_reads_replicas(engine_.topology().reads_replicas());
     const auto step = discovery_.next(now);
     const auto round = round_;  // commands that continue may start the next one
     switch (step.what) {
@@ -298,8 +299,9 @@ void sentinel_updater::adopt() {
         if (!checked && router.is_replica(node)) router.set_health(node, routing::health::silent);
     }
     const auto now = router.primary(0);
-    // It has just confirmed its role. Until then, replica_watch took it for a replica that had gone astray.
-    if (now != before) router.set_health(now, routing::health::well);
+    // Until now, replica_watch took a promoted node for a replica that had gone astray.
+    if (now != before)
+        router.set_health(now, discovery_.has_refused(found.primary) ? routing::health::silent : routing::health::well);
     if (before != routing::no_node && before != now) {
         engine_.report().tell(&observer::primary_switched, engine_.settings().service, router.at(before),
                               router.at(now));

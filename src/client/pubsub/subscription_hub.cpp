@@ -20,6 +20,8 @@ using features::subscriptions;
 
 namespace {
 
+constexpr std::chrono::milliseconds pause_when_behind{1};
+
 error refusal_of(std::string_view text, const endpoint& by) noexcept {
     try {
         const bool is_sharded = routing::is_not_offered(resp::read_server_error(text), "SSUBSCRIBE");
@@ -35,6 +37,7 @@ error refusal_of(std::string_view text, const endpoint& by) noexcept {
 subscription_hub::subscription_hub(engine& e, bool shared, const std::optional<endpoint>& home)
     : engine_{e}, shared_{shared}, named_home_{home} {
     subscriptions_.set_one_server(e.one_shard());
+    subscriptions_.set_by_slot(e.settings().channels_by_slot);
     if (home) subscriptions_.stay_at(*home);
 }
 
@@ -236,7 +239,10 @@ void subscription_hub::settle() noexcept {
     while (std::exchange(again_, false)) attempt([this] { settle_once(); });
     settling_ = false;
     if (begins_anew_) return;
-    if (const auto due = subscriptions_.due()) {
+    if (subscriptions_.is_behind()) {
+        const auto next = io::clock::now() + pause_when_behind;
+        if (!scheduled() || due() > next) engine_.timers().add(*this, next);
+    } else if (const auto due = subscriptions_.due()) {
         engine_.timers().add(*this, *due);
     } else {
         timer_queue::remove(*this);
@@ -264,6 +270,7 @@ void subscription_hub::settle_once() {
 
 void subscription_hub::on_due(io::time_point /*now*/) noexcept {
     if (begins_anew_) begin_anew();
+    subscriptions_.go_on();
     settle();
 }
 

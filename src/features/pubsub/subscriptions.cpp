@@ -73,7 +73,13 @@ auto subscriptions::want(channel_kind kind, std::string_view name, scope where) 
         }
         known->second = id;
     }
+    mark(id);  // so that it is forgotten if there is no memory for the next steps
     item& i = items_[id];
+    if (kind == channel_kind::shard) {
+        by_slots_.add(i.slot, id);
+    } else if (where == scope::everywhere || i.notifications) {
+        at_all_primaries_.insert(id);
+    }
     if (!i.wanted()) {
         i.was_live = i.told_refusal = i.by_itself = false;
         i.redirects = 0;
@@ -85,10 +91,9 @@ auto subscriptions::want(channel_kind kind, std::string_view name, scope where) 
     if (where == scope::everywhere && kind != channel_kind::shard) {
         ++i.wanted_everywhere;
     } else if (++i.wanted_once == 1 && kind != channel_kind::shard) {
-        ++at_home_;
+        if (at_home_++ == 0) home_slot_ = i.slot;
     }
     ++wishes_;
-    mark(id);
     return id;
 }
 
@@ -134,6 +139,7 @@ void subscriptions::begin_anew() noexcept {
     retries_.clear();
     to_say_.clear();
     steps_.clear();
+    is_behind_ = false;
     look_at_all_ = true;
 }
 
@@ -162,7 +168,7 @@ void subscriptions::lose(item_id id, time_point sure) {
 void subscriptions::link_ready(routing::node_id node, time_point now) {
     link& l = links_[node];
     l.is = link::state::ready;
-    l.bad = false;
+    l.bad = l.is_reported = false;
     l.sure = l.ready_at = l.unused_since = now;
     mark_waiting(l);
 }
@@ -248,7 +254,7 @@ void subscriptions::finished(routing::node_id node) {
     link& l = links_[node];
     const auto done = l.said.finish();
     l.failures = 0;
-    l.bad = false;
+    l.bad = l.is_reported = false;
     l.delay = {};
     l.sure = done.at;
     if (done.subscribe) return;
@@ -289,8 +295,9 @@ bool subscriptions::redirected(item_id id, routing::node_id node, const routing:
     const routing::node_id to = routes.named(*r.target, node);
     if (to == routing::no_node || to == node) return false;
     if (routes.primary(r.slot) != to) {
+        has_new_topology_ = has_new_topology_ || routes.is_replica(to);  // a failover moves all slots of its shard
         routes.moved(r.slot, to);
-        look_at_all_ = want_refresh_ = true;
+        want_refresh_ = true;
         informed_ = to;
     }
     return true;
@@ -308,11 +315,6 @@ void subscriptions::later(item_id id, duration first, duration longest, routing:
 
 void subscriptions::settle(routing::router& routes, time_point now) {
     watch_topology(routes, now);
-    const auto mark_all = [this] {
-        if (!std::exchange(look_at_all_, false)) return;
-        for (item_id id = 0; id < items_.size(); ++id) mark(id);
-    };
-    mark_all();
     while (!retries_.empty() && retries_.begin()->first <= now) {
         mark(retries_.begin()->second);
         retries_.erase(retries_.begin());
@@ -321,9 +323,11 @@ void subscriptions::settle(routing::router& routes, time_point now) {
         if (std::exchange(l.lost, false)) pace(l, routes.random(), now);
         if (l.is == link::state::closed && l.retry_at <= now) mark_waiting(l);
     }
-    choose_home(routes);
-    mark_all();  // in case there was no memory to mark a single item
-    for (const item_id id : std::exchange(marked_, {})) look_at(id, routes, now);
+    choose_home(routes, now);
+    if (std::exchange(look_at_all_, false)) {
+        for (item_id id = 0; id < items_.size(); ++id) mark(id);
+    }
+    if (std::exchange(may_go_on_, false) || !is_behind_) look_at_marked(routes, now);
     for (auto& [what, items] : std::exchange(to_say_, {})) {
         links_[what.node].said.said(what.subscribe, items, now);
         steps_.push_back({.what = what.subscribe ? step::act::subscribe : step::act::unsubscribe,
@@ -338,13 +342,28 @@ void subscriptions::settle(routing::router& routes, time_point now) {
     }
 }
 
+void subscriptions::look_at_marked(routing::router& routes, time_point now) {
+    for (std::size_t left = most_at_once; left != 0 && !marked_.empty(); --left) {
+        const item_id id = marked_.front();
+        marked_.pop_front();
+        if (items_[id].kind == channel_kind::shard)
+            by_slots_.follow(items_[id].slot, routes, [this](item_id other) { mark(other); });
+        look_at(id, routes, now);
+    }
+    is_behind_ = !marked_.empty();
+}
+
+// Items at home follow in choose_home().
 void subscriptions::watch_topology(routing::router& routes, time_point now) {
-    maps_before_ = maps_;
+    if (!is_behind_) maps_before_ = maps_;
     if (std::exchange(adoptions_, routes.adoptions()) != routes.adoptions()) {
         maps_.add(now, routes.told_by());
-        look_at_all_ = true;
+        has_new_topology_ = true;
     }
-    if (one_server_ && now >= check_at_) look_at_all_ = true;  // a command may have got a REDIRECT
+    const bool may_be_redirected = one_server_ && now >= check_at_;
+    if (!std::exchange(has_new_topology_, false) && !may_be_redirected) return;
+    by_slots_.follow_all(routes, [this](item_id id) { mark(id); });
+    for (const item_id id : at_all_primaries_) mark(id);
 }
 
 // Called after the other steps of a plan, since replies are expected in the order of the commands.
@@ -369,18 +388,36 @@ bool subscriptions::is_bad(routing::node_id node) const {
     return found != links_.end() && found->second.bad;
 }
 
-void subscriptions::choose_home(routing::router& routes) {
+void subscriptions::choose_home(routing::router& routes, time_point now) {
     if (at_home_ == 0) {
         home_ = routing::no_node;
         return;
     }
-    if (!named_home_ && home_ != routing::no_node && may_be_home(home_, routes) && !is_bad(home_)) return;
-    const routing::node_id better = named_home_ ? routes.member_at(*named_home_) : best_home(routes);
+    const bool works = home_ != routing::no_node && may_be_home(home_, routes) && !is_bad(home_);
+    routing::node_id better = by_slot_ && !one_server_ && !named_home_ ? home_by_slot(routes) : routing::no_node;
+    // A move loses messages. Only one to the primary of the slot is worth that, once the link to it is ready.
+    if (works && !named_home_ && (better == routing::no_node || better != routes.primary(home_slot_))) return;
+    if (works && !named_home_ && better != home_ && !ensure_link(better, now)) return;
+    if (better == routing::no_node) better = named_home_ ? routes.member_at(*named_home_) : best_home(routes);
     if (better == home_) return;
     home_ = better;
     for (item_id id = 0; id < items_.size(); ++id) {
         if (items_[id].used && items_[id].kind != channel_kind::shard) mark(id);
     }
+}
+
+// Where publishers of the first channel go. The router learns of bad links, and of their nodes' recovery.
+routing::node_id subscriptions::home_by_slot(routing::router& routes) {
+    routing::node_id node = routes.node_for_channel(home_slot_);
+    for (; node != routing::no_node && is_bad(node); node = routes.node_for_channel(home_slot_)) {
+        link& l = links_.at(node);
+        if (std::exchange(l.is_reported, true)) {
+            l.bad = l.is_reported = false;
+            break;
+        }
+        routes.set_failed(node, true);
+    }
+    return node;
 }
 
 // The nodes of a cluster forward published messages to all others. Without a cluster, a primary forwards them only to
@@ -447,7 +484,7 @@ void subscriptions::leave(item_id id, place& p) {
 
 void subscriptions::ask(item_id id, routing::node_id node, time_point now) {
     link& l = links_[node];
-    if (l.is == link::state::ready) {
+    if (ensure_link(node, now)) {
         auto& places = items_[id].places;
         const auto next = std::find_if(places.begin(), places.end(), [=](const place& p) { return p.node > node; });
         places.insert(next, {.node = node, .how = standing::asked});
@@ -456,9 +493,16 @@ void subscriptions::ask(item_id id, routing::node_id node, time_point now) {
         return;
     }
     l.waiting.insert(id);
-    if (l.is == link::state::opening || now < l.retry_at) return;
-    l.is = link::state::opening;
-    steps_.push_back({.what = step::act::open, .node = node});
+}
+
+// Opens it if that is due. True: it is ready.
+bool subscriptions::ensure_link(routing::node_id node, time_point now) {
+    link& l = links_[node];
+    if (l.is == link::state::closed && now >= l.retry_at) {
+        l.is = link::state::opening;
+        steps_.push_back({.what = step::act::open, .node = node});
+    }
+    return l.is == link::state::ready;
 }
 
 void subscriptions::say(item_id id, routing::node_id node, bool subscribe) {
@@ -532,6 +576,8 @@ void subscriptions::forget(item_id id) {
     item& i = items_[id];
     tell(message_kind::unsubscribed, id, routing::no_node);
     ids_[static_cast<std::size_t>(i.kind)].erase(i.name);
+    by_slots_.remove(i.slot, id);
+    at_all_primaries_.erase(id);
     i = {};
     free_.push_back(id);
 }
@@ -554,7 +600,7 @@ void subscriptions::close_unused(time_point now) {
 auto subscriptions::due() const -> std::optional<time_point> {
     std::optional<time_point> soonest;
     const auto note = [&](time_point t) { soonest = soonest ? std::min(*soonest, t) : t; };
-    if (look_at_all_) note({});
+    if (look_at_all_ || has_new_topology_ || is_behind_) note({});
     if (!retries_.empty()) note(retries_.begin()->first);
     if (watches_topology()) note(check_at_);
     for (const auto& [node, l] : links_) {

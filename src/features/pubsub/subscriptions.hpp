@@ -21,6 +21,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <optional>
 #include <set>
@@ -30,6 +31,7 @@
 #include <utility>
 #include <vector>
 
+#include "features/pubsub/channels_of_slots.hpp"
 #include "features/pubsub/subscription_dialogue.hpp"
 #include "routing/key_pattern.hpp"
 #include "routing/node_id.hpp"
@@ -51,6 +53,8 @@ class subscriptions {
     /// topology::refresh_gap(). Nodes do not announce planned changes to a client that only listens, and a node that
     /// has left the cluster still answers PINGs.
     static constexpr std::chrono::seconds refresh_every{5};
+
+    static constexpr std::size_t most_at_once = 2048;
 
     enum class scope : std::uint8_t { one, everywhere };
 
@@ -117,13 +121,17 @@ class subscriptions {
     /// A PING was sent that does not follow a command.
     void pinged(routing::node_id node, time_point now) { links_[node].said.pinged(now); }
     /// The router has a changed topology.
-    void topology_changed() noexcept { look_at_all_ = true; }
+    void topology_changed() noexcept { has_new_topology_ = true; }
     /// There was no memory to handle an event completely, so all links were closed. All wanted subscriptions start
     /// again, as after the loss of all links.
     void begin_anew() noexcept;
 
     /// Handles what previous events have marked, and what is due. Must be called after each event.
     void settle(routing::router& routes, time_point now);
+    /// settle() has handled only `most_at_once` items. It leaves the others until after go_on(), so that the client
+    /// can do other work in between.
+    [[nodiscard]] bool is_behind() const noexcept { return is_behind_; }
+    void go_on() noexcept { may_go_on_ = true; }
     /// When to call settle() if there is no event before.
     [[nodiscard]] std::optional<time_point> due() const;
 
@@ -169,6 +177,8 @@ class subscriptions {
 
     /// For clients without a cluster: the primary gets all subscriptions, and a MOVED counts as a refusal.
     void set_one_server(bool on) noexcept { one_server_ = on; }
+    /// See config::channels_by_slot.
+    void set_by_slot(bool on) noexcept { by_slot_ = on; }
 
   private:
     enum class standing : std::uint8_t { asked, confirmed, leaving };
@@ -209,8 +219,9 @@ class subscriptions {
     struct link {
         enum class state : std::uint8_t { closed, opening, ready };
         state is = state::closed;
-        bool bad = false;   // it was silent or could not be reached, and has not answered since
-        bool lost = false;  // and the time of the next attempt is not set yet
+        bool bad = false;          // it was silent or could not be reached, and has not answered since
+        bool lost = false;         // and the time of the next attempt is not set yet
+        bool is_reported = false;  // as bad, to the router
         int failures = 0;
         duration delay{};  // the last delay before a retry
         // Everything that the node sent before this time has been read: the time of the last PING that was answered.
@@ -262,7 +273,10 @@ class subscriptions {
     [[nodiscard]] bool watches_topology() const noexcept { return wishes_ != 0 && adoptions_ != 0; }
     void watch_topology(routing::router& routes, time_point now);
     void plan_check(routing::router& routes, time_point now);
-    void choose_home(routing::router& routes);
+    void look_at_marked(routing::router& routes, time_point now);
+    bool ensure_link(routing::node_id node, time_point now);
+    void choose_home(routing::router& routes, time_point now);
+    [[nodiscard]] routing::node_id home_by_slot(routing::router& routes);
     [[nodiscard]] routing::node_id best_home(routing::router& routes) const;
     [[nodiscard]] bool may_be_home(routing::node_id node, const routing::router& routes) const;
     [[nodiscard]] bool is_bad(routing::node_id node) const;
@@ -296,23 +310,30 @@ class subscriptions {
     std::vector<item_id> free_;
     names ids_[3];  // by kind
     std::map<routing::node_id, link> links_;
-    std::vector<item_id> marked_;
+    channels_of_slots by_slots_;
+    std::set<item_id> at_all_primaries_;  // items that are or were wanted from them
+    std::deque<item_id> marked_;
     std::set<std::pair<time_point, item_id>> retries_;
     std::map<group, std::vector<item_id>> to_say_;
     std::vector<step> steps_;
     std::vector<notice> notices_;
     std::optional<endpoint> named_home_;
     routing::node_id home_ = routing::no_node;
-    std::size_t at_home_ = 0;  // number of items that are wanted from one node and have no slot
-    std::size_t wishes_ = 0;   // number of calls of want() without an unwant()
+    std::uint16_t home_slot_ = 0;  // of the first channel or pattern
+    std::size_t at_home_ = 0;      // number of items that are wanted from one node and have no slot
+    std::size_t wishes_ = 0;       // number of calls of want() without an unwant()
     std::uint64_t adoptions_ = 0;
     topology_times maps_;
     topology_times maps_before_;  // without the one that is new in the running settle()
     time_point check_at_ = time_point::max();
-    bool look_at_all_ = false;
+    bool look_at_all_ = false;  // after a lack of memory
+    bool has_new_topology_ = false;
+    bool is_behind_ = false;
+    bool may_go_on_ = false;
     bool want_refresh_ = false;
     routing::node_id informed_ = routing::no_node;
     bool one_server_ = false;
+    bool by_slot_ = false;
 };
 
 }  // namespace valkeyxx::features

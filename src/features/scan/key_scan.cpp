@@ -215,7 +215,9 @@ void key_scan::ask_for_owners(scan_round& round) {
         left.erase(slot);
         const std::string key = settings_.one_server ? "0" : routing::slot_tag(slot);
         asked_.push_back({.first = round.requests.size()});
-        round.requests.push_back({std::nullopt, slot, encoded_command{command_id::exists, key}});
+        // A service has a first topology without its primary only for a client that reads from replicas.
+        const bool by_replica = settings_.one_server && settings_.from_replicas && !owner(slot);
+        round.requests.push_back({std::nullopt, slot, encoded_command{command_id::exists, key}, by_replica});
     }
     hints_.clear();
 }

@@ -103,6 +103,12 @@ bool concerns_later_commands(const command_facts& facts) noexcept {
            id == command_id::config_set;
 }
 
+bool concerns_all_keys(const command_facts& facts) noexcept {
+    const command_id id = facts.info->id;
+    return id == command_id::flushall || id == command_id::flushdb || id == command_id::dbsize ||
+           id == command_id::keys;
+}
+
 split_command split_by_slot(std::string_view request, const command_facts& facts) {
     std::vector<entry> entries = entries_of(request, *facts.info);
     const std::size_t slots = link_by_slot(entries);

@@ -37,6 +37,9 @@ inline spread spread_of(const command_facts& facts) noexcept {
 /// Whether later commands may depend on the effect of this command for all nodes, and so must not overtake it.
 bool concerns_later_commands(const command_facts& facts) noexcept;
 
+/// Whether this command for all shards counts, lists or removes keys. Then it also goes to primaries without slots.
+bool concerns_all_keys(const command_facts& facts) noexcept;
+
 /// One part of a command that was split by slot.
 struct fragment {
     std::string_view bytes;                 ///< the part's own request in RESP

@@ -34,8 +34,9 @@ namespace valkeyxx::routing {
 /// Whether a node may answer reads that have a choice of nodes.
 enum class health : std::uint8_t {
     well,
-    cut_off,  ///< a replica that answers and has data, but no link to its primary
-    silent,   ///< it does not answer, is not ready yet, or may not have the data of its shard
+    unchecked,  ///< a replica that has not been checked on its current connection
+    cut_off,    ///< a replica that answers and has data, but no link to its primary
+    silent,     ///< it does not answer, is not ready yet, or may not have the data of its shard
 };
 
 /// What keeps a command from being sent to a node without further checks.

@@ -4,6 +4,7 @@
 #include <span>
 
 #include "routing/reads/reader_ranking.hpp"
+#include "routing/reads/replica_rule.hpp"
 
 namespace valkeyxx::routing {
 namespace {
@@ -94,8 +95,9 @@ class shard_readers {
         if (const node_id n = by_policy(how, answers); n != no_node) return n;
         if (routes_.status(head_).for_reads() != health::silent) return head_;
         // The primary is gone, so its replicas are cut off. They still have its data.
-        const node_id left = next(
-            false, [this](node_id n) { return routes_.status(n).for_reads() == health::cut_off && keeps_promise(n); });
+        const node_id left = next(false, [this](node_id n) {
+            return !routes_.status(n).is_down() && may_be_read(routes_, n) && keeps_promise(n);
+        });
         return left != no_node ? left : head_;
     }
 

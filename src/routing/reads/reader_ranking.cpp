@@ -70,7 +70,8 @@ void compare_readers(router& routes, node_id member) noexcept {
     compare_lags(routes, head);
     compare_latencies(routes, head);
     const auto review = [&routes](node_id node) {
-        if (!is_fit_for_reads(routes, node)) routes.reads_of(node).share.restart();
+        const bool is_new = routes.status(node).for_reads() == health::unchecked;
+        if (!is_new && !is_fit_for_reads(routes, node)) routes.reads_of(node).share.restart();
     };
     review(head);
     std::ranges::for_each(routes.replicas_of(head), review);

@@ -57,7 +57,7 @@ step attempt::start_elsewhere(router& routes, const retry_policy& policy) noexce
         return s;
     }
     if (subject_.shard != no_node) {
-        at_ = routes.head_of(subject_.shard);
+        at_ = routes.has_merged(subject_.shard) ? no_node : routes.head_of(subject_.shard);
         return at_ != no_node ? sent_to(at_) : finish(verdict::nowhere);
     }
     if (subject_.reads && !subject_.promised && routes.only_reader() != no_node) {
@@ -75,7 +75,9 @@ step attempt::start_elsewhere(router& routes, const retry_policy& policy) noexce
             break;
         case key_route::any:
         case key_route::owners:  // where it is not taken apart, any node can refuse it
-            at_ = subject_.any_will_do ? routes.random_primary() : routes.default_node();
+            at_ = subject_.by_channel    ? routes.publisher_for(subject_.slot)
+                  : subject_.any_will_do ? routes.random_primary()
+                                         : routes.default_node();
             break;
         case key_route::slot:
         case key_route::unlisted:
@@ -129,6 +131,7 @@ step attempt::follow(bool ask, const endpoint* target, router& routes, const ret
     // If the router knows this already, the command was sent before the change, or its keys were guessed.
     const bool news = !ask && routes.primary(subject_.slot) != node;
     if (news) routes.moved(subject_.slot, node);
+    if (ask) routes.note_importing(node);
     so_far_.reading = false;
     if (so_far_.redirects > redirects_at_once) return back_off(true, routes, policy);
     at_ = node;
@@ -310,7 +313,7 @@ step attempt::on_shut_out(router& routes, const retry_policy& policy) {
         next = routes.primary(subject_.slot);
     } else {
         routes.replace_default_node(at_);
-        next = routes.default_node();
+        next = subject_.by_channel ? routes.publisher_for(subject_.slot) : routes.default_node();
     }
     so_far_.refused_credentials = true;
     if (all_have_been_tried(routes) || next == at_) return finish(verdict::shut_out);

@@ -99,6 +99,7 @@ struct subject {
     /// On a connection of its call, but in the same order as on the shared one.
     bool by_lease : 1 = false;
     bool spans_slots : 1 = false;           ///< it keeps its order with the commands of every slot: see order_key.hpp
+    bool by_channel : 1 = false;            ///< with key_route::any: it publishes, and `slot` is that of its channel
     read_from policy = read_from::primary;  ///< `reads`: which nodes answer it; `primary`: as retry_policy::reads
     node_id pinned = no_node;               ///< the only node for the command; its redirects are returned to the caller
     node_id shard = no_node;  ///< with key_route::any: go to the primary of the shard that this node is or was part of

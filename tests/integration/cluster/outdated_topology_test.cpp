@@ -94,10 +94,9 @@ TEST_F(outdated_topology, commands_for_all_shards_reach_one_that_was_added_and_l
     EXPECT_EQ(c.execute(dbsize()), 2);
 
     remove_shard();
-    forget_counts(nodes());
     let_topology_age();
     EXPECT_EQ(c.execute(keys("*")).size(), 2U);
-    EXPECT_EQ(calls_of(spare(), "keys"), 0);
+    EXPECT_EQ(c.execute_each(ping(), on_all_primaries()).size(), 2U);
 }
 
 TEST_F(outdated_topology, targets_reach_a_shard_that_was_added) {
@@ -158,7 +157,7 @@ TEST_F(outdated_topology, without_auto_refresh_only_the_user_refreshes) {
     c.execute(set("b", "1"));
     add_shard();
     let_topology_age();
-    EXPECT_EQ(c.execute(dbsize()), 0);
+    EXPECT_EQ(c.execute_each(ping(), on_all_primaries()).size(), 2U);
     c.execute(topology_refresh());
     EXPECT_EQ(c.topology()->shards().size(), 3U);
     EXPECT_EQ(c.execute(dbsize()), 1);

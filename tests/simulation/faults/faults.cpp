@@ -50,6 +50,9 @@ constexpr std::array<std::string_view, fault_kinds> fault_names{"crash",
                                                                 "freeze_client",
                                                                 "reuse_address",
                                                                 "change_cluster",
+                                                                "add_shard",
+                                                                "merge_shard",
+                                                                "lend_replica",
                                                                 "remove_node",
                                                                 "isolate_node",
                                                                 "sentinel_crash",
@@ -362,6 +365,12 @@ bool faults::begin(const planned_fault& f) {
             return reuse_address(f.length);
         case fault::change_cluster:
             return change_cluster(f.length);
+        case fault::add_shard:
+            return add_shard(f.length);
+        case fault::merge_shard:
+            return merge_shard(f.length);
+        case fault::lend_replica:
+            return lend_replica(f.length);
         case fault::remove_node:
         case fault::isolate_node:
             return leave_out(f.kind == fault::remove_node) != nullptr;

@@ -46,6 +46,9 @@ class faults {
     bool reuse_address(duration length);
     node* leave_out(bool forgets);
     bool change_cluster(duration length);
+    bool add_shard(duration length);
+    bool merge_shard(duration length);
+    bool lend_replica(duration length);
     bool end_sentinel(process how, duration length);
     bool begin_sentinels_anew();
     void later(duration length, task<> undo);

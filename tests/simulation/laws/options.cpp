@@ -34,6 +34,7 @@ class option_check {
         check_deadline(r);
         check_repeats(r);
         if (r.reads()) check_node(r);
+        if (r.reads()) check_service(r);
         if (r.options.apart && r.how < way::session) check_apart(r);
         if (!r.succeeded()) return;
         check_reply(r);
@@ -144,6 +145,19 @@ class option_check {
         if (!at_replica) return;
         if (is_by_url()) return stage_.found.except(excuse::other_rule);
         report(symptom::read_at_replica, r, "a replica has answered it");
+    }
+
+    // A client checks its replicas each second, or after a pause of three. Other faults can keep it from that, and a
+    // target or session chooses the node.
+    void check_service(const call_record& r) {
+        const bool has_choice = r.options.target < aim::default_node && r.how < way::session && !r.is_keyless();
+        if (!has_choice || r.what == verb::cached_read || stage_.plan.servers.faults.size() != 1) return;
+        const auto is_late = [&](const sighting& at) {
+            const replication& of_node = at.by->stream;
+            return at.ran && !at.ambiguous && at.when < of_node.lent_until && r.started > of_node.lent_from + 4s;
+        };
+        if (std::any_of(r.seen.begin(), r.seen.end(), is_late))
+            report(symptom::read_at_replica, r, "a replica of another service has answered it");
     }
 
     void check_apart(const call_record& r) {

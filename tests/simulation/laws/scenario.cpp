@@ -136,6 +136,7 @@ void draw_configuration(scenario& s, dice& random) {
     if (random.percent(20) && c.protocol == 3) c.pushes = push_connection::shared;
     if (!s.synchronous && random.percent(20)) c.lanes = random.between<std::size_t>(2, 3);
     c.lanes = std::min({c.lanes, c.max_exclusive_connections, c.max_in_flight / 2});
+    c.channels_by_slot = random.percent(35);
     c.limit_by_latency = !random.percent(10);
     c.sentinel_events = !random.percent(15);
     s.shares_sentinels = p.sentinels != 0 && random.percent(15);
@@ -201,6 +202,9 @@ std::vector<fault> possible_faults(const plan& p) {
     if (!p.single) add(1, {migrate, migrate, migrate, split, stale, restart_all, moved_loop, flicker});
     if (!p.single && p.replicas != 0) add(2, {remove_node, isolate_node, change_cluster});
     if (p.sentinels != 0) add(1, {split, sentinel_crash, sentinel_stop, crash, manual_failover, manual_failover});
+    if (!p.single && p.replicas != 0) add(2, {add_shard});
+    if (!p.single) add(2, {merge_shard});
+    if (p.sentinels != 0) add(3, {lend_replica});
     if (p.sentinels != 0) add(5, {sentinels_anew});
     if (!p.single || p.sentinels != 0) add(2, {reuse_address});
     // No client survives the loss of all addresses of its URL.

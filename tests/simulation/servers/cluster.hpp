@@ -49,7 +49,9 @@ class cluster {
     /// The replica takes over; false if it cannot.
     bool promote(node& replica, bool with_all_data);
     /// Moves a chunk to another primary, key by key; false if this is not possible now.
-    bool migrate(chunk_index c, int to, duration each_key);
+    bool migrate(chunk_index c, int to, duration each_key, bool may_be_last = false);
+    /// The replica becomes an empty primary without chunks, and all nodes know it.
+    void begin_shard(node& replica);
     /// Names and the load balancer lead to where the nodes are now.
     void publish_names();
     void publish_names_after(duration delay);

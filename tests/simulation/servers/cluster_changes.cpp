@@ -114,13 +114,28 @@ bool cluster::promote(node& replica, bool with_all_data) {
     return true;
 }
 
-bool cluster::migrate(chunk_index c, int to, duration each_key) {
+void cluster::begin_shard(node& replica) {
+    world_.log([&] { return replica.name() + " becomes the primary of a new shard"; });
+    replica.shard = static_cast<int>(shards_.size());
+    shards_.push_back({.primary = replica.index(), .missed_since = {}, .patience = {}});
+    replica.primary = nobody;
+    replica.linked = false;
+    replica.data.assign(replica.data.size(), {});
+    replica.take_over_stream();
+    replica.drop_clients();
+    ++replica.version;
+    for (const auto& n : nodes_) {
+        if (!n->left_out) tell(*n, replica.word());
+    }
+}
+
+bool cluster::migrate(chunk_index c, int to, duration each_key, bool may_be_last) {
     const int from = owner(c);
     if (from == nobody || from == to || !at(to).is_primary()) return false;
     node& source = at(from);
     node& target = at(to);
     if (!reach(source, target) || source.migrating.contains(c) || target.importing.contains(c)) return false;
-    if (source.sees.chunks_of(from) <= source.migrating.size() + 1) return false;  // a primary keeps one
+    if (!may_be_last && source.sees.chunks_of(from) <= source.migrating.size() + 1) return false;
     source.migrating[c] = to;
     source.announce(c, {.to = to});
     target.importing[c] = from;
@@ -185,6 +200,7 @@ void cluster::finish_migration(chunk_index c, node& from, node& to) {
         source->migrating.erase(c);
         source->announce(c, {.to = target->index(), .done = true, .epoch = target->epoch});
         source->sees.set_owner(c, target->index());
+        if (source->sees.chunks_of(source->index()) == 0) follow(*source, target->index());
         ++source->version;
         has_news_[static_cast<std::size_t>(source->index())] = true;
         tell(*source, target->word());

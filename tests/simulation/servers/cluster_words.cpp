@@ -47,6 +47,11 @@ endpoint preferred(const world& w, const node& n, int target) {
     return w.settings.host_names ? endpoint_of(w, w.nodes.at(target).name(), at.port) : ip_of(w, n, target);
 }
 
+endpoint followed_by(const world& w, const node& replica) {
+    if (scheduler::now() < replica.stream.lent_until) return {.host = "10.240.0.1", .port = 6379};
+    return preferred(w, replica, replica.primary);
+}
+
 void describe(const world& w, const node& n, int target, std::string& out) {
     reply::array(out, 4);
     const endpoint at = preferred(w, n, target);
@@ -164,7 +169,7 @@ std::string replication_section(world& w, const node& n) {
     const std::string offset = std::to_string(n.stream.now.offset);
     add("role", n.acts_as_primary() ? "master" : "slave");
     if (!n.acts_as_primary()) {
-        const endpoint primary = preferred(w, n, n.primary);
+        const endpoint primary = followed_by(w, n);
         add("master_host", primary.host);
         add("master_port", std::to_string(primary.port));
         add("master_link_status", n.linked && !n.loading() ? "up" : "down");
@@ -212,7 +217,7 @@ void role(const world& w, const node& n, std::string& out) {
     }
     reply::array(out, 5);
     reply::bulk(out, "slave");
-    const endpoint primary = preferred(w, n, n.primary);
+    const endpoint primary = followed_by(w, n);
     reply::bulk(out, primary.host);
     reply::integer(out, primary.port);
     reply::bulk(out, n.loading() || synchronizes(n) ? "sync" : n.linked ? "connected" : "connect");

@@ -115,6 +115,8 @@ class node final : public listener {
     [[nodiscard]] bool has_reached(stream_place place) const;
     /// It is promoted.
     void take_over_stream();
+    /// Its stream gets a new replication ID.
+    void begin_history(std::int64_t offset);
     /// Its process begins again: a primary with another replication ID, a replica without data.
     void restart_stream();
     /// As a primary: puts CLUSTER SETSLOT into the stream.
@@ -198,7 +200,6 @@ class node final : public listener {
     enum class cause : std::uint8_t { note, command, migration };
     void put(std::size_t key, holding now, cause why = cause::note);
     void apply(const change& c);
-    void begin_history(std::int64_t offset);
     /// False while its full synchronization lasts.
     bool join_history(const node& from);
     void copy_from(const node& from, const std::vector<holding>& all, std::size_t place_in_log);

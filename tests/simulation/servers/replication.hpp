@@ -28,7 +28,9 @@ struct replication {
     stream_place promoted_at;  ///< primary: replicas that are not beyond this need no full synchronization
     std::map<chunk_index, departure> departures;
 
-    time_point stalled_until{};    ///< replica: nothing arrives, and the link looks as it did
+    time_point stalled_until{};  ///< replica: nothing arrives, and the link looks as it did
+    time_point lent_from{};      ///< replica: it follows a primary of another service
+    time_point lent_until{};
     time_point unlinked_until{};   ///< replica: the link is down
     time_point synchronized_at{};  ///< replica: when the full synchronization ends; the epoch: there is none
 };

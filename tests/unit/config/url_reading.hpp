@@ -104,6 +104,7 @@ inline std::map<std::string, std::string> fields_of(const config& c) {
             {"max_reply_bytes", text(c.max_reply_bytes)},
             {"max_reply_values", text(c.max_reply_values)},
             {"max_retries", text(c.max_retries)},
+            {"channels_by_slot", text(c.channels_by_slot)},
             {"confirmed_by", text(c.confirmed_by)},
             {"min_replicas_acknowledging", text(c.min_replicas_acknowledging)},
             {"once_prefix", c.once_prefix},

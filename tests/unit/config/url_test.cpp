@@ -111,6 +111,7 @@ const std::vector<other_value> other_values{
     {"client_name", "app", "app"},
     {"command_timeout", "2s", "2000 ms"},
     {"cluster", "yes", "1"},
+    {"channels_by_slot", "yes", "1"},
     {"confirmed_by", "2", "2"},
     {"connect_timeout", "250ms", "250 ms"},
     {"dynamic_seeds", "no", "0"},

@@ -433,16 +433,28 @@ TEST_F(subscribing, very_many_subscriptions_can_end_at_the_same_time) {
         names.push_back(slot + std::to_string(i));
         ids.push_back(s_.want(shard, names.back(), scope::one));
     }
-    const auto settle_unseen = [this] {
-        s_.settle(routes_, now_);
-        static_cast<void>(s_.take_steps());
-        static_cast<void>(s_.take_notices());
+    std::vector<subscriptions::step> steps;
+    const auto settle_unseen = [&] {
+        steps.clear();
+        do {
+            s_.go_on();
+            s_.settle(routes_, now_);
+            for (auto& step : s_.take_steps()) steps.push_back(std::move(step));
+            static_cast<void>(s_.take_notices());
+        } while (s_.is_behind());
+    };
+    const auto confirm_steps = [&](bool subscribed) {
+        for (const auto& step : steps) {
+            ASSERT_LE(step.items.size(), subscriptions::most_at_once);
+            for (const auto id : step.items) ASSERT_TRUE(s_.pushed(at, subscribed, shard, s_.name(id)));
+            if (step.items.empty()) continue;
+            ASSERT_EQ(s_.replied(at, std::nullopt, routes_, now_), verdict::over);
+        }
     };
     settle_unseen();
     s_.link_ready(at, now_);
     settle_unseen();
-    for (const auto& name : names) ASSERT_TRUE(s_.pushed(at, true, shard, name));
-    ASSERT_EQ(s_.replied(at, std::nullopt, routes_, now_), verdict::over);
+    confirm_steps(true);
     settle_unseen();
     for (const auto& name : names) {
         ASSERT_TRUE(s_.pushed(at, false, shard, name));
@@ -455,8 +467,7 @@ TEST_F(subscribing, very_many_subscriptions_can_end_at_the_same_time) {
     settle_unseen();
     for (const auto id : ids) s_.unwant(id, scope::one);
     settle_unseen();
-    for (const auto& name : names) ASSERT_TRUE(s_.pushed(at, false, shard, name));
-    ASSERT_EQ(s_.replied(at, std::nullopt, routes_, now_), verdict::over);
+    confirm_steps(false);
     settle_unseen();
     EXPECT_EQ(s_.find(shard, names.front()), subscriptions::no_item);
     EXPECT_EQ(s_.find(shard, names.back()), subscriptions::no_item);

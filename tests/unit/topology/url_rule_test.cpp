@@ -56,6 +56,13 @@ TEST(url_rule, returns_from_few_addresses_only_to_the_former_deployment) {
     EXPECT_FALSE(rule.is_provisional());
 }
 
+TEST(url_rule, stops_asking_once_most_addresses_belong_to_the_new_deployment) {
+    url_rule rule;
+    ASSERT_TRUE(follows(rule, {.addresses = 3, .other = 1, .learned = standing::silent}));
+    EXPECT_FALSE(follows(rule, {.addresses = 3, .same = 1, .members = 2}));
+    EXPECT_FALSE(rule.is_provisional());
+}
+
 TEST(url_rule, does_not_return_after_it_has_followed_most_addresses) {
     url_rule rule;
     ASSERT_TRUE(follows(rule, {.addresses = 3, .other = 2, .learned = standing::silent}));

@@ -60,6 +60,10 @@ void round::start_part(std::size_t index, io::time_point deadline) {
     facts.repeatable = true;       // it only reads
     p.set_command(r.command.bytes(), facts);
     p.pin(whom, router.is_replica(whom) && (r.by_replica || engine_->of_service()));
+    if (router.is_replica(whom) && facts.info->id == command_id::scan) {
+        engine_->topology().want_replicas();
+        p.prefer_replica();
+    }
     engine_->submit(p);
 }
 

@@ -48,6 +48,30 @@ void scatter::aim_at_shard_of(routing::node_id primary) {
     destinations_.push_back({.at = engine_.router().at(primary), .node = primary, .follows_primary = true});
 }
 
+void scatter::aim_at_all_shards() {
+    const routing::router& router = engine_.router();
+    for (const routing::node_id head : router.primaries()) aim_at_shard_of(head);
+    is_for_all_shards_ = true;
+    if (!routing::concerns_all_keys(facts_)) return;
+    for (const routing::node_id node : router.primaries_without_slots()) {
+        if (!router.serves(node)) pin_to(node);
+    }
+}
+
+// Its slots are with primaries that have parts of their own. The same holds for the keys of a node without slots that
+// has become a replica.
+bool scatter::is_needless(const destination& to, const error& why) const noexcept {
+    const routing::router& router = engine_.router();
+    if (!is_for_all_shards_ || each_ || wait_) return false;
+    if (!to.follows_primary) return why.server_code() == "READONLY";
+    const auto has_part = [&](routing::node_id primary) {
+        return std::ranges::any_of(destinations_, [&](const destination& other) {
+            return !router.has_merged(other.node) && router.head_of(other.node) == primary;
+        });
+    };
+    return router.has_merged(to.node) && std::ranges::all_of(router.heads(), has_part);
+}
+
 void scatter::aim_at_head_of(std::uint16_t slot) {
     const auto head = engine_.router().primary(slot);
     if (head != routing::no_node) aim_at_shard_of(head);
@@ -96,23 +120,17 @@ routing::node_id scatter::busy_seed() const noexcept {
 void scatter::aim_at_nodes() {
     if (const routing::node_id seed = busy_seed(); seed != routing::no_node) return pin_to(seed);
     auto& router = engine_.router();
-    const auto shards = [this](const std::vector<routing::node_id>& heads) {
-        for (routing::node_id head : heads) aim_at_shard_of(head);
-    };
     const auto nodes = [this](const std::vector<routing::node_id>& all) {
         for (routing::node_id node : all) pin_to(node);
     };
-    if (how_ == routing::spread::primaries) {
-        shards(router.primaries());
-        return;
-    }
+    if (how_ == routing::spread::primaries) return aim_at_all_shards();
     if (how_ == routing::spread::nodes) {
         nodes(router.members());
         return;
     }
     switch (to_->to()) {
         case target::where::all_primaries:
-            shards(router.primaries());
+            aim_at_all_shards();
             return;
         case target::where::all_nodes:
             nodes(router.members());
@@ -329,6 +347,10 @@ void scatter::replied(part& p, reply_view reply) noexcept {
 void scatter::failed(part& p, error why) noexcept {
     const destination by_slot{};
     const destination& to = destinations_.empty() ? by_slot : destinations_[p.index()];
+    if (is_needless(to, why)) {
+        ++needless_;
+        return one_done();
+    }
     if (wait_ && to.node != routing::no_node) engine_.writes().reported(to.node);
     const bool knows_only_its_slot = to.at.host.empty() && p.route.attempt.at() != routing::no_node;
     const endpoint& where = knows_only_its_slot ? engine_.router().at(p.route.attempt.at()) : to.at;
@@ -358,8 +380,8 @@ std::optional<error> scatter::outcome() const {
     }
     if (each_ || errors_.empty()) return std::nullopt;
     const bool one_is_enough = whole_.facts().info->response == response_policy::one_succeeded;
-    if (one_is_enough && errors_.size() != size_) return std::nullopt;
-    return routing::joined_error(errors_, size_);
+    if (one_is_enough && errors_.size() != size_ - needless_) return std::nullopt;
+    return routing::joined_error(errors_, size_ - needless_);
 }
 
 void scatter::finish() noexcept {

@@ -64,6 +64,8 @@ class scatter final : public substitute, private child_request::parent {
     void aim_at_nodes();
     [[nodiscard]] routing::node_id busy_seed() const noexcept;
     void aim_at_shard_of(routing::node_id primary);
+    void aim_at_all_shards();
+    [[nodiscard]] bool is_needless(const destination& to, const error& why) const noexcept;
     void aim_at_head_of(std::uint16_t slot);
     void aim_at_reader();
     void pin_to(routing::node_id node);
@@ -95,6 +97,7 @@ class scatter final : public substitute, private child_request::parent {
     routing::spread how_ = routing::spread::one;
     std::optional<target> to_;
     bool each_ = false;
+    bool is_for_all_shards_ = false;
     io::time_point called_ = io::clock::now();
     std::optional<write_tracker::ticket> wait_;  // set for WAIT and WAITAOF
     std::list<call_leases> leases_;              // for parts that do not use the shared connections
@@ -108,7 +111,8 @@ class scatter final : public substitute, private child_request::parent {
     io::time_point began_{};              // when they were started, if the observer wants commands
     std::optional<routing::gather> gather_;
     std::vector<error> errors_;
-    bool no_memory_ = false;  // to store the result of a part
+    std::size_t needless_ = 0;  // parts whose failure does not count
+    bool no_memory_ = false;    // to store the result of a part
     open_parts open_;
 };
 

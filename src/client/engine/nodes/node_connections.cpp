@@ -66,7 +66,7 @@ bool node_connections::needed(const connection& c) const noexcept {
     if (engine_.layout() == detail::layout::link) return engine_.updater().asks(c.node());
     // With sentinels, replicas only have connections for reads: see handshake_settings::must_be_primary.
     return engine_.of_service() ? engine_.router().is_primary(c.node()) || engine_.updater().asks(c.node())
-                                : engine_.router().serves(c.node());
+                                : engine_.router().is_member(c.node());
 }
 
 void node_connections::try_other_addresses(const request& answered) {

@@ -57,7 +57,12 @@ routing::node_status& node_health::review(routing::node_id node) noexcept {
 
 void node_health::ended(const connection& c) noexcept {
     // The next connection may lead to a server with other data.
-    if (&c == engine_.nodes().shared_connection(c.node(), true)) engine_.router().reads_of(c.node()).progress.forget();
+    routing::router& router = engine_.router();
+    if (&c == engine_.nodes().shared_connection(c.node(), true)) {
+        router.reads_of(c.node()).progress.forget();
+        const bool is_left_out = router.status(c.node()).for_reads() == routing::health::silent;
+        if (!is_left_out && !router.is_primary(c.node())) router.set_health(c.node(), routing::health::unchecked);
+    }
     review(c.node());
 }
 

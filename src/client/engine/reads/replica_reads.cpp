@@ -4,6 +4,7 @@
 
 #include "client/engine/engine.hpp"
 #include "routing/reads/reader_ranking.hpp"
+#include "routing/reads/replica_rule.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -23,6 +24,11 @@ routing::own_writes::keys keys_read_by(const command_facts& read) noexcept {
 // A command that blocks would keep reads at the primary for as long as it has nothing to do.
 bool holds_up_reads(const request& r) noexcept {
     return r.facts().how != handling::blocks;
+}
+
+bool is_page_from_replica(const request& r) noexcept {
+    return r.facts().info->id == command_id::scan && r.route.pinned != routing::no_node && r.session() == nullptr &&
+           r.wants(demand::replica);
 }
 
 std::uint64_t& counter_of(read_stats& all, read_reason why) noexcept {
@@ -121,6 +127,7 @@ void replica_reads::route(request& r) {
     routing::router& router = engine_.router();
     routing::attempt& tried = r.route.attempt;
     request_dispatcher& dispatcher = engine_.dispatcher();
+    if (is_page_from_replica(r) && keeps_page(r)) return;
     const bool has_choice = tried.has_slot() && router.only_reader() == routing::no_node;
     const routing::node_id head = has_choice ? router.primary(tried.slot()) : routing::no_node;
     if (head != routing::no_node && waits_for_replicas(r, head, io::clock::now())) return;
@@ -130,6 +137,17 @@ void replica_reads::route(request& r) {
     r.route.read = chosen.reason;
     want_samples(head, bound_of(r), chosen.reason);
     dispatcher.perform(r, tried.start_at(chosen.node, chosen.reason == read_reason::replica));
+}
+
+// A page of a scan is for one node. If that may not be read, the scan goes on at another one.
+bool replica_reads::keeps_page(request& r) {
+    const routing::router& router = engine_.router();
+    const routing::node_id replica = r.route.pinned;
+    if (!router.is_replica(replica) || replica == router.only_reader()) return false;
+    if (waits_for_replicas(r, router.head_of(replica), io::clock::now())) return true;
+    if (routing::may_be_read(router, replica)) return false;
+    engine_.fail(r, error{errc::cannot_connect, "the replica may not have the data of its primary"}, executed::no);
+    return true;
 }
 
 // Replicas are checked only for shards that the client reads from. So the first read waits until it is known which of

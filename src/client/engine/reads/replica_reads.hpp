@@ -72,6 +72,7 @@ class replica_reads {
     [[nodiscard]] bound bound_of(const request& r) const noexcept;
     [[nodiscard]] routing::read_reason reason_for_primary(const request& r) const noexcept;
     [[nodiscard]] bool waits_for_replicas(request& r, routing::node_id primary, io::time_point now);
+    [[nodiscard]] bool keeps_page(request& r);
     [[nodiscard]] routing::reader choose(const request& r, io::time_point now) noexcept;
 
     engine& engine_;

@@ -44,7 +44,20 @@ io::time_point far_future(io::time_point from) {
         {.in_session = r.session() != nullptr, .how = r.facts().how, .of_call = of_call, .apart = r.own().apart()}));
 }
 
+// Of PUBLISH. The server refuses one without a channel.
+std::uint16_t slot_of_channel(const request& r) noexcept {
+    std::size_t at = 0;
+    if (routing::read_header(r.bytes(), at) < 2) return 0;
+    routing::read_word(r.bytes(), at);
+    return key_slot(routing::read_word(r.bytes(), at));
+}
+
 }  // namespace
+
+bool request_preparer::goes_by_channel(const request& r) const noexcept {
+    return r.facts().info->id == command_id::publish && engine_.settings().channels_by_slot && !engine_.one_shard() &&
+           r.facts().route == key_route::any && r.facts().how == handling::ordinary && r.session() == nullptr;
+}
 
 bool request_preparer::adopt(request& r, const detail::call_options& own) noexcept try {
     if (own.once()) r.route.demands.add(demand::exactly_once);
@@ -209,8 +222,10 @@ bool request_preparer::prepare_special(request& r) {
     }
     if (routing::publishes_anywhere(r.facts()) && engine_.router().ready()) [[unlikely]] {
         const bool has_own_node = r.facts().route == key_route::slot && !engine_.one_shard();
-        engine_.updater().relies_on(has_own_node ? routing::no_node : engine_.router().default_node(),
-                                    topology::reliance::publishing);
+        const routing::node_id node = has_own_node         ? routing::no_node
+                                      : goes_by_channel(r) ? engine_.router().publisher_for(slot_of_channel(r))
+                                                           : engine_.router().default_node();
+        engine_.updater().relies_on(node, topology::reliance::publishing);
     }
     if ((r.is_confirmed() || engine_.settings().confirmed_by != 0) && !choose_replicas(r)) return false;
     if (engine_.features().has_confirmed_writes() && !r.facts().info->has(command_flags::readonly))
@@ -325,9 +340,10 @@ routing::subject request_preparer::subject_of(const request& r) const noexcept {
         engine_.one_shard() && r.facts().route != key_route::any && r.facts().route != key_route::unlisted;
     const bool apart = r.terms().stands_alone || (r.leases() != nullptr && !r.has_caller());
     const bool in_order = !reads && !apart && r.route.pinned == routing::no_node && !r.route.substitute;
+    const bool by_channel = goes_by_channel(r);
     return {
         .route = any_slot ? key_route::slot : r.facts().route,
-        .slot = r.facts().slot,
+        .slot = by_channel ? slot_of_channel(r) : r.facts().slot,
         .repeatable =
             r.facts().repeatable || r.own().repeatable() || engine_.settings().repeat == repeat_policy::at_least_once,
         .reads = reads,
@@ -341,6 +357,7 @@ routing::subject request_preparer::subject_of(const request& r) const noexcept {
         .persistent = r.facts().how == handling::once_script,
         .by_lease = r.leases() != nullptr,
         .spans_slots = engine_.one_shard() && in_order && routing::spans_slots(r.facts()),
+        .by_channel = by_channel,
         .policy = reads ? engine_.reads().policy_of(r) : read_from::primary,
         .pinned = r.route.pinned,
         .shard = r.route.shard};

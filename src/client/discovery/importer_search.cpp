@@ -1,0 +1,72 @@
+#include "client/discovery/importer_search.hpp"
+
+#include <algorithm>
+#include <new>
+
+#include "client/engine/engine.hpp"
+#include "routing/retry/redirect.hpp"
+
+namespace valkeyxx::clients {
+
+io::clock::duration importer_search::patience() const noexcept {
+    return std::min<io::clock::duration>(engine_.settings().connect_timeout, topology_updater::longest_question);
+}
+
+// A user who may not run CLUSTER NODES gets no such nodes.
+void importer_search::start(const topology::view& reported) {
+    std::erase_if(questions_, [](const auto& q) { return q->idle(); });
+    view_ = &reported;
+    const auto read = [this](std::size_t /*index*/, const result<reply_view>& answer) {
+        has_list_ = answer || (answer.error() == errc::server_error && !routing::may_answer_later(answer.error()));
+        if (has_list_) found_.take_list(answer ? *answer : reply_view{}, view_->map);
+    };
+    ask({reported.told_by}, patience(), read, [this] { has_list_ ? ask_candidates() : done_(false); });
+}
+
+void importer_search::ask_candidates() {
+    std::vector<routing::node_id> nodes;
+    for (const node_info& node : found_.found()) nodes.push_back(engine_.router().named(node.address, view_->told_by));
+    const auto read = [this](std::size_t index, const result<reply_view>& answer) {
+        if (!answer) found_.note_silent(found_.found()[index].id);
+    };
+    ask(nodes, engine_.settings().suspect_after, read, [this] { found_.has_silent() ? ask_primaries() : done_(true); });
+}
+
+// If one of them does not answer, the commands fail there.
+void importer_search::ask_primaries() {
+    std::vector<routing::node_id> nodes;
+    for (const shard_info& shard : view_->map.shards())
+        nodes.push_back(engine_.router().named(shard.primary.address, view_->told_by));
+    const auto read = [this](std::size_t /*index*/, const result<reply_view>& answer) {
+        if (answer) found_.take_migrations(*answer);
+    };
+    ask(nodes, patience(), read, [this] { done_(true); });
+}
+
+void importer_search::ask(const std::vector<routing::node_id>& nodes, io::clock::duration limit, const reader& read,
+                          const std::function<void()>& next) {
+    const auto step = ++step_;
+    const std::size_t first = questions_.size();
+    for (std::size_t i = 0; i < nodes.size(); ++i) {
+        const auto answered = [this, step, i, read, next](const result<reply_view>& answer) {
+            if (step != step_ || engine_.closed()) return;
+            try {
+                read(i, answer);
+                if (--open_ == 0) next();
+            } catch (const std::bad_alloc&) {
+                cancel();
+                done_(false);
+            }
+        };
+        questions_.push_back(std::make_unique<internal_query>(
+            engine_, nodes[i],
+            internal_query::plain("*2\r\n$7\r\nCLUSTER\r\n$5\r\nNODES\r\n", command_id::cluster_nodes), answered));
+    }
+    open_ = nodes.size();
+    if (open_ == 0) return next();
+    const auto deadline = io::clock::now() + limit;
+    // The last answer may come at once, and begin the next step.
+    for (std::size_t i = 0; i < nodes.size() && step == step_; ++i) questions_[first + i]->ask(deadline);
+}
+
+}  // namespace valkeyxx::clients

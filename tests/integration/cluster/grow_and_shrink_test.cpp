@@ -1,0 +1,274 @@
+// A cluster grows from three shards to five and back, under commands, pipelines, BLPOP, reads from replicas and shard
+// channels. `make scaling` runs it at full size: VALKEYXX_SCALING=full.
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <cstdlib>
+#include <functional>
+#include <future>
+#include <iostream>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/clients/either_client.hpp"
+#include "routing/slot_tag.hpp"
+#include "support/features.hpp"
+#include "testing/servers/cluster.hpp"
+
+#include <valkeyxx/testing/poll.hpp>
+
+namespace valkeyxx::testing::grow_and_shrink_test {
+namespace {
+
+using namespace std::chrono_literals;
+using namespace commands;
+using clock = std::chrono::steady_clock;
+
+struct run_size {
+    int channels = 4000;
+    int slots_per_step = 32;
+    int steps = 1;  // for each shard that comes or goes
+};
+
+run_size chosen_size() {
+    const bool is_full = std::getenv("VALKEYXX_SCALING") != nullptr;  // NOLINT(concurrency-mt-unsafe)
+    return is_full ? run_size{.channels = 100'000, .slots_per_step = 409, .steps = 8} : run_size{};
+}
+
+std::string key_in(std::uint16_t slot, const std::string& name) {
+    return "{" + routing::slot_tag(slot) + "}" + name;
+}
+
+// One round checks each reply. No call may fail.
+template <class Client>
+class worker {
+  public:
+    worker(Client& c, std::string name, const std::vector<std::uint16_t>& slots)
+        : client_{c}, name_{std::move(name)}, slots_{slots}, counts_(slots.size()) {}
+
+    void count_and_read() {
+        const std::size_t one = round_++ % slots_.size();
+        const std::size_t other = (one + 1) % slots_.size();
+        ASSERT_EQ(execute(client_, incr(key_in(slots_[one], name_))), ++counts_[one]);
+        pipeline both;
+        const auto first = both.add(incr(key_in(slots_[one], name_)));
+        const auto second = both.add(incr(key_in(slots_[other], name_)));
+        const pipeline_result replies = execute(client_, both);
+        ASSERT_EQ(replies[first].value(), ++counts_[one]);
+        ASSERT_EQ(replies[second].value(), ++counts_[other]);
+        // A replica may lack a key that has just moved to its primary.
+        const auto read = execute(client_, get(key_in(slots_[one], "fixed")).read(read_from::prefer_replica));
+        ASSERT_EQ(read.value_or(std::to_string(slots_[one])), std::to_string(slots_[one]));
+    }
+
+    // The pop waits for as long as the rounds take.
+    void pass_job() {
+        const std::string queue = key_in(slots_[++jobs_ % slots_.size()], name_ + ":jobs");
+        auto job = std::async(std::launch::async, [&] { return execute(client_, blpop(queue, 600s)); });
+        for (int i = 0; i < 20; ++i) count_and_read();
+        execute(client_, rpush(queue, std::to_string(jobs_)));
+        const auto popped = job.get();
+        ASSERT_TRUE(popped);
+        ASSERT_EQ(popped->element, std::to_string(jobs_));
+    }
+
+  private:
+    Client& client_;
+    std::string name_;
+    const std::vector<std::uint16_t>& slots_;
+    std::vector<std::int64_t> counts_;
+    std::size_t round_ = 0;
+    std::size_t jobs_ = 0;
+};
+
+class scaled_cluster {
+  public:
+    scaled_cluster(const std::string& program, bool is_atomic)
+        : nodes_{{.shards = 3, .replicas = 1, .node_timeout = 60s, .program = program}}, is_atomic_{is_atomic} {
+        nodes_.wait();
+    }
+
+    void run() {
+        config settings = config_for(nodes_);
+        settings.cluster = true;
+        settings.command_timeout = 120s;
+        settings.subscription_timeout = 120s;
+        client sync{settings};
+        async_client async{settings};
+        prepare(sync);
+        const auto note = [this](const message& m) { note_event(m); };
+        subscriber sync_feed = sync.subscriber();
+        async_subscriber async_feed = async.subscriber();
+        sync_feed.ssubscribe(channels_, note);
+        async_feed.ssubscribe(channels_, note);
+        worker of_sync{sync, "sync", used_slots_};
+        worker of_async{async, "async", used_slots_};
+
+        const std::array running{repeat([&] { of_sync.pass_job(); }), repeat([&] { of_async.pass_job(); }),
+                                 repeat([&] { sync_feed.next(50ms); })};
+        const std::unique_ptr<std::atomic<bool>, void (*)(std::atomic<bool>*)> ending{
+            &is_over_, [](std::atomic<bool>* flag) { *flag = true; }};
+        poll_until(
+            "the subscriptions", [&] { return subscribed_ == 2 * channels_.size(); }, 120s);
+        for (const int shard : {0, 1}) move_part_of(shard, nodes_.primary(shard), nodes_.add_shard());
+        for (const int shard : {1, 0}) {
+            move_part_of(shard, nodes_.primary(3 + shard), nodes_.primary(shard));
+            // A server redirects blocked clients of a moved slot a moment later.
+            poll_until("the node to be drained", [&] {
+                return nodes_.primary(3 + shard).admin()({"INFO", "clients"}).find("blocked_clients:0") !=
+                       std::string::npos;
+            });
+            nodes_.remove_last_shard();
+        }
+        for (const std::string& channel : channels_) {
+            if (moves(key_slot(channel))) expect_delivery(sync, channel);
+        }
+        poll_until(
+            "the messages", [&] { return messages_ == expected_messages_ || ::testing::Test::HasFailure(); }, 120s);
+        std::cout << expected_gaps_ << " subscriptions have followed their slots, the last of a step after at most "
+                  << longest_ / 1ms << " ms\n";
+    }
+
+  private:
+    // Slots from the beginning of the first two shards.
+    [[nodiscard]] static int first_slot_of(int shard) { return shard * (slot_count / 3 + 8); }
+    [[nodiscard]] bool moves(int slot) const {
+        const int offset = slot - first_slot_of(slot < first_slot_of(1) ? 0 : 1);
+        return offset < size_.steps * size_.slots_per_step;
+    }
+
+    void prepare(client& c) {
+        for (int i = 0; i < size_.channels; ++i) channels_.push_back("user:" + std::to_string(i));
+        for (int slot = 0; slot < slot_count; slot += size_.slots_per_step / 4) {
+            if (!moves(slot)) continue;
+            used_slots_.push_back(static_cast<std::uint16_t>(slot));
+            c.execute(set(key_in(used_slots_.back(), "fixed"), std::to_string(slot)));
+        }
+    }
+
+    std::future<void> repeat(std::function<void()> step) {
+        return std::async(std::launch::async, [this, step = std::move(step)] {
+            try {
+                while (!is_over_ && !::testing::Test::HasFailure()) step();
+            } catch (const std::exception& why) {
+                ADD_FAILURE() << why.what();
+            }
+        });
+    }
+
+    void note_event(const message& m) {
+        if (m.what == message_kind::subscribed) ++subscribed_;
+        if (m.what == message_kind::message) ++messages_;
+        if (m.what != message_kind::gap) return;
+        EXPECT_TRUE(moves(key_slot(m.channel))) << m.channel;
+        last_return_ = clock::now();
+        ++gaps_;
+    }
+
+    void expect_delivery(client& c, const std::string& channel) {
+        EXPECT_EQ(c.execute(spublish(channel, "hello")), 2) << channel;
+        expected_messages_ += 2;
+    }
+
+    void move_part_of(int shard, valkey_server& from, valkey_server& to) {
+        for (int step = 0; step < size_.steps; ++step) {
+            const int first = first_slot_of(shard) + step * size_.slots_per_step;
+            const int last = first + size_.slots_per_step - 1;
+            expected_gaps_ += 2 * static_cast<std::size_t>(std::ranges::count_if(channels_, [=](const auto& channel) {
+                                  return key_slot(channel) >= first && key_slot(channel) <= last;
+                              }));
+            const auto moved =
+                is_atomic_ ? move_at_once(first, last, from, to) : move_key_by_key(first, last, from, to);
+            poll_until(
+                "the subscriptions to follow", [&] { return gaps_ >= expected_gaps_ || ::testing::Test::HasFailure(); },
+                120s);
+            longest_ = std::max(longest_, last_return_.load() - moved);
+        }
+    }
+
+    // Both return the time at which the target had the last slot.
+    clock::time_point move_at_once(int first, int last, valkey_server& from, valkey_server& to) {
+        from.insist({"CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", std::to_string(first), std::to_string(last), "NODE",
+                     nodes_.id_of(to)});
+        clock::time_point not_yet = clock::now();
+        poll_until(
+            "the migration",
+            [&] {
+                const auto asked = clock::now();
+                const bool has_moved = owns(to, to, last);
+                if (!has_moved) not_yet = asked;
+                return has_moved;
+            },
+            120s);
+        await_agreement(to, last);
+        return not_yet;
+    }
+
+    clock::time_point move_key_by_key(int first, int last, valkey_server& from, valkey_server& to) {
+        admin source = from.admin();
+        admin target = to.admin();
+        const auto set_slots = [&](admin& at, const char* state, const valkey_server& node) {
+            for (int slot = first; slot <= last; ++slot) {
+                at({"CLUSTER", "SETSLOT", std::to_string(slot), state, nodes_.id_of(node)});
+            }
+        };
+        nodes_.wait_replicated();
+        set_slots(target, "IMPORTING", from);
+        set_slots(source, "MIGRATING", to);
+        for (const std::uint16_t slot : used_slots_) {
+            if (slot >= first && slot <= last) nodes_.migrate_keys(slot, to);
+        }
+        set_slots(target, "NODE", to);
+        const auto moved = clock::now();
+        await_agreement(to, last);
+        set_slots(source, "NODE", to);
+        return moved;
+    }
+
+    bool owns(const valkey_server& asked, const valkey_server& node, int slot) {
+        const nodes_view view = parse_nodes(asked.admin()({"CLUSTER", "NODES"}));
+        const auto* const owner = view.owner(static_cast<std::uint16_t>(slot));
+        return owner != nullptr && owner->id == nodes_.id_of(node);
+    }
+    void await_agreement(const valkey_server& owner, int slot) {
+        for (int i = 0; i < nodes_.size(); ++i) {
+            poll_until(
+                "all nodes to know the owner", [&] { return owns(nodes_.node(i), owner, slot); }, 120s);
+        }
+    }
+
+    const run_size size_ = chosen_size();
+    valkey_cluster nodes_;
+    bool is_atomic_;
+    std::vector<std::string> channels_;
+    std::vector<std::uint16_t> used_slots_;
+    std::atomic<bool> is_over_ = false;
+    std::atomic<std::size_t> subscribed_ = 0;
+    std::atomic<std::size_t> gaps_ = 0;
+    std::atomic<std::size_t> messages_ = 0;
+    std::atomic<clock::time_point> last_return_{};
+    std::size_t expected_gaps_ = 0;
+    std::size_t expected_messages_ = 0;
+    clock::duration longest_{};
+};
+
+TEST(a_cluster_grows_and_shrinks, key_by_key) {
+    SKIP_WITHOUT("migrations that replicas know of");
+    scaled_cluster{"", false}.run();
+}
+
+TEST(a_cluster_grows_and_shrinks, with_atomic_migration) {
+    const auto program = server_with("commands newer than Valkey 8.0");
+    if (!program) GTEST_SKIP() << needs_text("commands newer than Valkey 8.0");
+    scaled_cluster{*program, true}.run();
+}
+
+}  // namespace
+}  // namespace valkeyxx::testing::grow_and_shrink_test
