@@ -25,7 +25,8 @@ bool faults::merge_shard(duration length) {
     if (primaries <= 3 || primaries != world_.nodes.shards()) return false;
     const auto chunks = from->sees.chunks_of(from->index());
     duration start{};
-    for (chunk_index c = 0; c < world_.keys.chunks().size(); ++c) {
+    for (std::size_t i = 0; i < world_.keys.chunks().size(); ++i) {
+        const auto c = static_cast<chunk_index>(i);
         if (world_.nodes.owner(c) != from->index()) continue;
         later(start,
               [this, c, target = to->index(), each = length / 32] { world_.nodes.migrate(c, target, each, true); });
