@@ -177,7 +177,6 @@ bool router::take_over(const shard_map& map, std::uint32_t asked, node_id by) {
         note_successor(heads_before[i], before[i], heirs[i]);
         nodes_[heads_before[i]].has_merged = has_merged[i] && !is_primary(heads_before[i]);
     }
-    std::erase_if(without_slots_, [this](node_id node) { return serves(node); });
     if (default_led && !is_primary(default_)) default_ = head_of(default_);
     if (awaited_default_ != no_node && serves(awaited_default_)) set_default_node(awaited_default_);
     identity_ = topology::cluster_identity{map};

@@ -115,7 +115,7 @@ class router {
     /// ASK has led to the node. It is a member although the topology may not list it yet, until it stops answering.
     void note_importing(node_id node) noexcept { nodes_[node].imports = !serves(node); }
     [[nodiscard]] bool is_member(node_id node) const noexcept { return serves(node) || nodes_[node].imports; }
-    /// Primaries that have no slots. They hold keys while they import their first one.
+    /// Primaries that had no slots in the last topology. They hold keys while they import their first one.
     [[nodiscard]] std::span<const node_id> primaries_without_slots() const noexcept { return without_slots_; }
     [[nodiscard]] bool is_primary(node_id node) const noexcept { return nodes_[node].role == role::primary; }
     [[nodiscard]] bool is_replica(node_id node) const noexcept { return nodes_[node].role == role::replica; }

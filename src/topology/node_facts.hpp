@@ -24,6 +24,8 @@ struct cluster_facts {
     std::size_t known_nodes = 0;  ///< also those that have failed or have no slots
 };
 
+/// CLUSTER INFO in RESP.
+inline constexpr std::string_view cluster_info_question = "*2\r\n$7\r\nCLUSTER\r\n$4\r\nINFO\r\n";
 /// nullopt: the reply does not contain them (an error, such as NOPERM). Source: https://valkey.io/commands/cluster-info
 std::optional<cluster_facts> read_cluster_info(reply_view reply);
 

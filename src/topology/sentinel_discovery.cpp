@@ -235,6 +235,11 @@ bool sentinel_discovery::believable(const claim& c, const claim& newest, time_po
     return true;
 }
 
+// By most sentinels, or by all that answer.
+bool sentinel_discovery::is_agreed(const claim& c, const std::vector<claim>& all, time_point now) const {
+    return (c.voters.size() >= majority() || all.size() == 1) && believable(c, all.front(), now);
+}
+
 bool sentinel_discovery::insisted(const claim& c, time_point now) const {
     return contradiction_ && contradiction_->primary == c.primary && contradiction_->epoch == c.epoch &&
            now - contradiction_->since >= rules_.doubt;
@@ -289,9 +294,7 @@ std::optional<sentinel_discovery::step> sentinel_discovery::start_without_primar
     if (found_ || !reads_replicas_) return std::nullopt;
     const auto all = claims(true);
     for (const claim& c : all) {
-        const bool agreed = c.voters.size() >= majority() || all.size() == 1;
-        if (!agreed || !believable(c, all.front(), now) || contains(verified_, c.primary)) continue;
-        if (finding_of(c).replicas.empty()) continue;
+        if (!is_agreed(c, all, now) || contains(verified_, c.primary) || finding_of(c).replicas.empty()) continue;
         return has_refused(c.primary) ? conclude(c) : step{.what = what::verify, .node = c.primary};
     }
     return std::nullopt;
@@ -308,8 +311,7 @@ std::optional<sentinel_discovery::claim> sentinel_discovery::successor(time_poin
     if (!found_) return std::nullopt;
     const auto all = claims(true);
     for (const claim& c : all) {
-        const bool agreed = c.voters.size() >= majority() || all.size() == 1;
-        if (agreed && c.primary != found_->primary && believable(c, all.front(), now)) return c;
+        if (c.primary != found_->primary && is_agreed(c, all, now)) return c;
     }
     return std::nullopt;
 }

@@ -151,6 +151,7 @@ class sentinel_discovery {
     [[nodiscard]] bool enough(const std::vector<claim>& all, time_point now) const;
     [[nodiscard]] bool believable(const claim& c, const claim& newest, time_point now) const;
     [[nodiscard]] sentinel_finding finding_of(const claim& c) const;
+    [[nodiscard]] bool is_agreed(const claim& c, const std::vector<claim>& all, time_point now) const;
     [[nodiscard]] bool insisted(const claim& c, time_point now) const;
     void note_insistence(const std::vector<claim>& all, time_point now);
     [[nodiscard]] std::string reason_against(const claim& c, const claim& newest) const;

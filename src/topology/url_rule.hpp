@@ -29,8 +29,7 @@ struct url_findings {
     std::size_t same = 0;       ///< those that lead to the known deployment
     std::size_t other = 0;      ///< those that lead to another one
     std::size_t former = 0;     ///< those of `other` that lead to the one that was left: see url_rule::is_provisional()
-    std::size_t members =
-        0;  ///< addresses that are known to be those of its servers, whether they have answered or not
+    std::size_t members = 0;    ///< those of servers of the known deployment, whether they have answered or not
     /// The URL has an address that no known server has had as its own: that of a load balancer, or a name for several
     /// servers. An address of a server can pass to any other by chance.
     bool has_entry_point = false;

@@ -51,7 +51,7 @@ void membership::add_and_remove_shard() {
         const auto first = key_slot(tag_text(*tags.begin()));
         nodes_.begin_migration(first, added);
         nodes_.migrate_keys(first, added);
-        std::this_thread::sleep_for(oldest_topology);
+        std::this_thread::sleep_for(oldest_topology);  // the length of this fault: clients may miss the node until then
         for (face* way : faces_) list_keys(*way);
         nodes_.migrate_keys(first, added);
         nodes_.finish_migration(first, added);

@@ -1,6 +1,7 @@
 #include "client/discovery/channel_check.hpp"
 
 #include <chrono>
+#include <string>
 
 #include "client/engine/engine.hpp"
 #include "topology/node_facts.hpp"
@@ -8,7 +9,6 @@
 namespace valkeyxx::clients {
 namespace {
 
-constexpr std::chrono::seconds between_checks_in_use{5};
 constexpr std::chrono::seconds between_checks_of_failed{1};
 
 }  // namespace
@@ -17,8 +17,7 @@ void channel_check::relies_on(routing::node_id node) {
     if (engine_.closed()) return;
     const auto now = io::clock::now();
     if (node != routing::no_node && engine_.settings().auto_refresh) {
-        const checked& last = nodes_.try_emplace(node, checked{.at = now}).first->second;
-        if (now - last.at >= between_checks_in_use) ask(node, now);
+        if (entry_of(node, now).pace.takes(topology::reliance::publishing, now)) ask(node, now);
     }
     if (now < failed_due_) return;
     failed_due_ = now + between_checks_of_failed;
@@ -27,12 +26,17 @@ void channel_check::relies_on(routing::node_id node) {
     }
 }
 
+auto channel_check::entry_of(routing::node_id node, io::time_point now) -> checked& {
+    return nodes_.try_emplace(node, checked{.pace = topology::check_pace{now}}).first->second;
+}
+
 void channel_check::ask(routing::node_id node, io::time_point now) {
-    checked& entry = nodes_[node];
-    entry.at = now;
+    checked& entry = entry_of(node, now);
+    entry.pace = topology::check_pace{now};
     if (!entry.question) {
         entry.question = std::make_unique<internal_query>(
-            engine_, node, internal_query::plain("*2\r\n$7\r\nCLUSTER\r\n$4\r\nINFO\r\n", command_id::cluster_info),
+            engine_, node,
+            internal_query::plain(std::string{topology::cluster_info_question}, command_id::cluster_info),
             [this, node](const result<reply_view>& answer) {
                 const auto facts = answer ? topology::read_cluster_info(*answer) : std::nullopt;
                 if (facts && facts->is_cut_off) {

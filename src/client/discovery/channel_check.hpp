@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "client/engine/requests/internal_query.hpp"
+#include "topology/url_rule.hpp"
 
 namespace valkeyxx::clients {
 
@@ -19,10 +20,11 @@ class channel_check {
 
   private:
     struct checked {
-        io::time_point at;
+        topology::check_pace pace;
         std::unique_ptr<internal_query> question = nullptr;
     };
 
+    checked& entry_of(routing::node_id node, io::time_point now);
     void ask(routing::node_id node, io::time_point now);
 
     engine& engine_;

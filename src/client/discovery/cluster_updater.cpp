@@ -33,7 +33,7 @@ class cluster_updater::probe final {
     probe(cluster_updater& updater, routing::node_id node, std::uint64_t refresh)
         : refresh_{refresh},
           info_{updater.engine_, node,
-                internal_query::plain("*2\r\n$7\r\nCLUSTER\r\n$4\r\nINFO\r\n", command_id::cluster_info),
+                internal_query::plain(std::string{topology::cluster_info_question}, command_id::cluster_info),
                 // The user may not be allowed to run CLUSTER INFO. The slots suffice.
                 [this](const auto& answer) {
                     if (answer) facts_ = topology::read_cluster_info(*answer);

@@ -46,7 +46,7 @@ routing::node_id cut_off_check::witness_for(routing::node_id node) {
 
 void cut_off_check::ask(routing::node_id whom) {
     questions_.push_back(std::make_unique<internal_query>(
-        engine_, whom, internal_query::plain("*2\r\n$7\r\nCLUSTER\r\n$4\r\nINFO\r\n", command_id::cluster_info),
+        engine_, whom, internal_query::plain(std::string{topology::cluster_info_question}, command_id::cluster_info),
         [this, whom](const result<reply_view>& answer) { answered(whom, answer); }));
     questions_.back()->ask(io::clock::now() + engine_.settings().connect_timeout);
 }

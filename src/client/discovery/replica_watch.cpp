@@ -23,9 +23,9 @@ constexpr std::uint32_t checks_until_renewal = 5;
 void replica_watch::map_changed(io::time_point now) {
     if (stopped_ || !engine_.topology().reads_replicas()) return;
     try {
-        if (!scheduled()) return on_due(now);
-        if (checks_always() && engine_.of_service() && !shards_.contains(engine_.router().primary(0)))
-            return on_due(now);
+        const bool has_new_primary =
+            checks_always() && engine_.of_service() && !shards_.contains(engine_.router().primary(0));
+        if (!scheduled() || has_new_primary) return on_due(now);
         look_at_new_replicas(now);
     } catch (const std::bad_alloc&) {
         engine_.timers().add(*this, now + timer_queue::a_moment);

@@ -2,7 +2,8 @@
 
 #include <algorithm>
 #include <string>
-#include <string_view>
+
+#include "features/membership/node_flags.hpp"
 
 #include <valkeyxx/commands/cluster_admin.hpp>
 
@@ -10,8 +11,8 @@ namespace valkeyxx::features {
 namespace {
 
 bool may_import(const commands::cluster_node& node) {
-    const auto has = [&node](std::string_view flag) { return std::ranges::find(node.flags, flag) != node.flags.end(); };
-    return has("master") && node.slots.empty() && node.port != 0 && !has("fail") && !has("handshake") && !has("noaddr");
+    const bool is_unusable = flagged(node, "fail") || flagged(node, "handshake") || flagged(node, "noaddr");
+    return flagged(node, "master") && node.slots.empty() && node.port != 0 && !is_unusable;
 }
 
 // Whether the cluster tells clients host names instead of IP addresses.

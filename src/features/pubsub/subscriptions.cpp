@@ -393,17 +393,21 @@ void subscriptions::choose_home(routing::router& routes, time_point now) {
         home_ = routing::no_node;
         return;
     }
-    const bool works = home_ != routing::no_node && may_be_home(home_, routes) && !is_bad(home_);
-    routing::node_id better = by_slot_ && !one_server_ && !named_home_ ? home_by_slot(routes) : routing::no_node;
-    // A move loses messages. Only one to the primary of the slot is worth that, once the link to it is ready.
-    if (works && !named_home_ && (better == routing::no_node || better != routes.primary(home_slot_))) return;
-    if (works && !named_home_ && better != home_ && !ensure_link(better, now)) return;
-    if (better == routing::no_node) better = named_home_ ? routes.member_at(*named_home_) : best_home(routes);
+    const routing::node_id better = named_home_ ? routes.member_at(*named_home_) : next_home(routes, now);
     if (better == home_) return;
     home_ = better;
     for (item_id id = 0; id < items_.size(); ++id) {
         if (items_[id].used && items_[id].kind != channel_kind::shard) mark(id);
     }
+}
+
+// A move loses messages. So a home that works is left only for the primary of the slot, once the link to that is ready.
+routing::node_id subscriptions::next_home(routing::router& routes, time_point now) {
+    const bool works = home_ != routing::no_node && may_be_home(home_, routes) && !is_bad(home_);
+    const routing::node_id by_slot = by_slot_ && !one_server_ ? home_by_slot(routes) : routing::no_node;
+    if (!works) return by_slot != routing::no_node ? by_slot : best_home(routes);
+    const bool is_better = by_slot != routing::no_node && by_slot != home_ && by_slot == routes.primary(home_slot_);
+    return is_better && ensure_link(by_slot, now) ? by_slot : home_;
 }
 
 // Where publishers of the first channel go. The router learns of bad links, and of their nodes' recovery.

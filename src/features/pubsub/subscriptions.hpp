@@ -276,6 +276,7 @@ class subscriptions {
     void look_at_marked(routing::router& routes, time_point now);
     bool ensure_link(routing::node_id node, time_point now);
     void choose_home(routing::router& routes, time_point now);
+    [[nodiscard]] routing::node_id next_home(routing::router& routes, time_point now);
     [[nodiscard]] routing::node_id home_by_slot(routing::router& routes);
     [[nodiscard]] routing::node_id best_home(routing::router& routes) const;
     [[nodiscard]] bool may_be_home(routing::node_id node, const routing::router& routes) const;

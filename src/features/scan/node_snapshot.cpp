@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "features/membership/node_flags.hpp"
 #include "topology/node_facts.hpp"
 
 #include <valkeyxx/command_id.hpp>
@@ -11,10 +12,6 @@ namespace valkeyxx::features {
 namespace {
 
 using commands::cluster_node;
-
-bool flagged(const cluster_node& node, std::string_view flag) {
-    return std::find(node.flags.begin(), node.flags.end(), flag) != node.flags.end();
-}
 
 bool has(const cluster_node& node, std::uint16_t slot) {
     return std::any_of(node.slots.begin(), node.slots.end(),
