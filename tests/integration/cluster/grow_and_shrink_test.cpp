@@ -12,6 +12,8 @@
 #include <future>
 #include <iostream>
 #include <memory>
+#include <mutex>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -103,11 +105,10 @@ class scaled_cluster {
         client sync{settings};
         async_client async{settings};
         prepare(sync);
-        const auto note = [this](const message& m) { note_event(m); };
         subscriber sync_feed = sync.subscriber();
         async_subscriber async_feed = async.subscriber();
-        sync_feed.ssubscribe(channels_, note);
-        async_feed.ssubscribe(channels_, note);
+        sync_feed.ssubscribe(channels_, [this](const message& m) { note_event("sync", m); });
+        async_feed.ssubscribe(channels_, [this](const message& m) { note_event("async", m); });
         worker of_sync{sync, "sync", used_slots_};
         worker of_async{async, "async", used_slots_};
 
@@ -132,7 +133,7 @@ class scaled_cluster {
         }
         poll_until(
             "the messages", [&] { return messages_ == expected_messages_ || ::testing::Test::HasFailure(); }, 120s);
-        std::cout << expected_gaps_ << " subscriptions have followed their slots, the last of a step after at most "
+        std::cout << returns_ << " subscriptions have followed their slots, the last of a step after at most "
                   << longest_ / 1ms << " ms\n";
     }
 
@@ -163,16 +164,35 @@ class scaled_cluster {
         });
     }
 
-    void note_event(const message& m) {
+    void note_event(const std::string& feed, const message& m) {
         if (m.what == message_kind::subscribed) ++subscribed_;
         if (m.what == message_kind::message) ++messages_;
         if (m.what != message_kind::gap) return;
         EXPECT_TRUE(moves(key_slot(m.channel))) << m.channel;
-        last_return_ = clock::now();
-        ++gaps_;
+        const std::lock_guard lock{mutex_};
+        if (awaited_.erase({feed, m.channel}) != 0) last_return_ = clock::now();
     }
 
+    void await_returns_of(int first_slot, int last_slot) {
+        const std::lock_guard lock{mutex_};
+        for (const std::string& channel : channels_) {
+            if (key_slot(channel) < first_slot || key_slot(channel) > last_slot) continue;
+            for (const char* const feed : {"sync", "async"}) awaited_.emplace(feed, channel);
+        }
+        returns_ += awaited_.size();
+    }
+    bool have_all_returned() {
+        const std::lock_guard lock{mutex_};
+        return awaited_.empty();
+    }
+
+    // A subscription may first return at the node that has given its last slot away and is now a replica. It moves
+    // again when that node is removed.
     void expect_delivery(client& c, const std::string& channel) {
+        admin primary = nodes_.primary(key_slot(channel) < first_slot_of(1) ? 0 : 1).admin();
+        poll_until("both subscriptions at the primary", [&] {
+            return primary({"PUBSUB", "SHARDNUMSUB", channel}) == channel + " 2";
+        });
         EXPECT_EQ(c.execute(spublish(channel, "hello")), 2) << channel;
         expected_messages_ += 2;
     }
@@ -181,13 +201,11 @@ class scaled_cluster {
         for (int step = 0; step < size_.steps; ++step) {
             const int first = first_slot_of(shard) + step * size_.slots_per_step;
             const int last = first + size_.slots_per_step - 1;
-            expected_gaps_ += 2 * static_cast<std::size_t>(std::ranges::count_if(channels_, [=](const auto& channel) {
-                                  return key_slot(channel) >= first && key_slot(channel) <= last;
-                              }));
+            await_returns_of(first, last);
             const auto moved =
                 is_atomic_ ? move_at_once(first, last, from, to) : move_key_by_key(first, last, from, to);
             poll_until(
-                "the subscriptions to follow", [&] { return gaps_ >= expected_gaps_ || ::testing::Test::HasFailure(); },
+                "the subscriptions to follow", [&] { return have_all_returned() || ::testing::Test::HasFailure(); },
                 120s);
             longest_ = std::max(longest_, last_return_.load() - moved);
         }
@@ -251,10 +269,11 @@ class scaled_cluster {
     std::vector<std::uint16_t> used_slots_;
     std::atomic<bool> is_over_ = false;
     std::atomic<std::size_t> subscribed_ = 0;
-    std::atomic<std::size_t> gaps_ = 0;
     std::atomic<std::size_t> messages_ = 0;
     std::atomic<clock::time_point> last_return_{};
-    std::size_t expected_gaps_ = 0;
+    std::mutex mutex_;
+    std::set<std::pair<std::string, std::string>> awaited_;  // feed and channel, for the slots that are moving
+    std::size_t returns_ = 0;
     std::size_t expected_messages_ = 0;
     clock::duration longest_{};
 };

@@ -95,6 +95,29 @@ TEST_F(importing_node, keeps_a_blocking_command_through_a_refresh) {
     EXPECT_TRUE(job.get().value().has_value());
 }
 
+TEST_F(importing_node, that_gives_its_only_slot_back_still_delivers_its_replies) {
+    valkey_server& leaving = nodes.add_shard();
+    nodes.move_slot(key_slot("t"), leaving);
+    settings.suspect_after = settings.command_timeout = 60s;
+    async_client c{settings};
+    auto job = c.execute(blpop("{t}jobs", 60s), boost::asio::use_future);
+    poll_until("BLPOP", [&] {
+        return leaving.admin()({"INFO", "clients"}).find("blocked_clients:1") != std::string::npos;
+    });
+    EXPECT_EQ(execute(c, incr("{t}count").apart()), 1);
+
+    nodes.proxy_of(leaving).forget_open(false, true);
+    leaving.admin()({"RPUSH", "{t}jobs", "job"});
+    auto count = c.execute(incr("{t}count").apart(), boost::asio::use_future);
+    poll_until("INCR", [&] { return leaving.admin()({"GET", "{t}count"}) == "2"; });
+    nodes.move_slot(key_slot("t"), nodes.node(0));
+    execute(c, topology_refresh());
+    nodes.proxy_of(leaving).clear();
+
+    EXPECT_EQ(job.get().value().element, "job");
+    EXPECT_EQ(count.get(), 2);
+}
+
 TEST(leaving_shard, does_not_fail_a_command_for_all_shards_or_get_it_twice) {
     SKIP_WITHOUT("FUNCTION");
     valkey_cluster nodes{{.shards = 1, .replicas = 0, .node_timeout = 10s}};

@@ -446,10 +446,12 @@ void exclusive_pool::close_unneeded() {
     std::vector<std::shared_ptr<connection>> unneeded;
     for (auto& [place, h] : pools_) {
         for (const member& s : h.members) {
-            // The sentinels have replaced this primary: further writes to it are lost. In a cluster, a command may
-            // block on a node that hangs and was replaced. Nothing else would show that it waits in vain.
+            // Further writes to a replaced primary are lost. A node that has only given its slots away still answers
+            // what it has got, and sends blocked calls on.
             const bool may_stay = !engine_.of_service() && s.on->held() && !routing::terms_of(s.reason).like_shared;
-            const bool replaced = !s.on->reading() && !may_stay;
+            const bool has_successor =
+                engine_.one_shard() || engine_.router().head_of(s.on->node()) != routing::no_node;
+            const bool replaced = !s.on->reading() && !may_stay && has_successor;
             if (((!s.taken || replaced) && !engine_.nodes().needed(*s.on)) || s.on->waits_in_vain())
                 unneeded.push_back(s.on);
         }
