@@ -114,7 +114,6 @@ void node_identity::lose_a_node_to_another_cluster(bool reconnects) {
             return c.statistics().refreshes > 1;
         });
     });
-    const stopwatch idle;
 
     nodes.failover(0, failover_mode::takeover);
     poll_until("the former primary to follow", [&] { return removed.role() == "replica"; });
@@ -123,6 +122,7 @@ void node_identity::lose_a_node_to_another_cluster(bool reconnects) {
     arguments all_slots{"CLUSTER", "ADDSLOTS"};
     for (int slot = 0; slot < slot_count; ++slot) all_slots.push_back(std::to_string(slot));
     removed.insist(all_slots);
+    const stopwatch idle;
     poll_until("the new cluster, and the end of the clients' trust in IDs", [&] {
         return removed.admin()({"CLUSTER", "INFO"}).find("cluster_state:ok") != std::string::npos &&
                idle.elapsed() > topology::id_expiry::lifetime;

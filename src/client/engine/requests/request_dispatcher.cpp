@@ -56,7 +56,13 @@ void request_dispatcher::ask(request& r) noexcept {
     r.room.counted = false;
     r.route.attempt.reset({.by_reader = r.route.by_reader, .pinned = r.route.pinned});
     engine_.timers().add(r, r.deadline());
-    engine_.proceed(r, [&] { perform(r, r.route.attempt.start(engine_.router(), policy_)); });
+    engine_.proceed(r, [&] {
+        // After a pause, timers run before the next call. The reply to this query would spare that call the check.
+        connection* const shared = engine_.nodes().shared_connection(r.route.pinned, r.route.by_reader);
+        if (shared != nullptr && r.lease_reason() == routing::lease_reason::none)
+            shared->ask_if_unchecked(io::clock::now());
+        perform(r, r.route.attempt.start(engine_.router(), policy_));
+    });
 }
 
 void request_dispatcher::split_or_route(request& r) {
