@@ -113,7 +113,9 @@ void liveness_check::begin_block(const block& command, io::time_point now) noexc
     block_ = command;
     life_.begin_watch(now, command.position);
     const auto slice = context_.settings().blocking_check_interval;
-    look_at_ = slice == 0ms ? never : command.until ? *command.until + interval() : now + slice;
+    // Whatever the user has chosen for one call, others need a connection that they share.
+    const bool is_watched = slice != 0ms || (command.until && !owner_.has_one_user());
+    look_at_ = !is_watched ? never : command.until ? *command.until + interval() : now + slice;
     ping_at_ = command.wake_at.value_or(never);
     set_timer(now);
 }
