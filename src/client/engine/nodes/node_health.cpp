@@ -126,7 +126,8 @@ void node_health::recovered(const connection& c) {
 }
 
 void node_health::at_replica(const connection& c) noexcept {
-    if (engine_.counters().connects == 1) engine_.updater().began_at_replica();
+    const bool is_seed = c.node() < engine_.settings().seeds.size();  // and not one of config::replicas
+    if (is_seed && engine_.counters().connects == 1) engine_.updater().began_at_replica();
     // With several lanes, a write in one of them would not tell the others to read from the primary, too.
     const bool sees_all_writes = engine_.has_waiters() || engine_.settings().lanes == 1;
     const config& own = engine_.settings();
