@@ -38,4 +38,9 @@ auto cluster_identity::relation_to(const cluster_identity& other) const noexcept
     return ids_.size() == 2 && !is_among_unknown ? relation::same : relation::unclear;
 }
 
+auto cluster_identity::relation_to(const cluster_identity& other, bool is_from_url) const noexcept -> relation {
+    const relation found = relation_to(other);
+    return found == relation::unclear && !is_from_url && ids_.size() > 2 ? relation::other : found;
+}
+
 }  // namespace valkeyxx::topology

@@ -39,6 +39,9 @@ class cluster_identity {
     /// The same for all nodes that a member does not list.
     void distrust_all_but(const cluster_identity& listed);
     [[nodiscard]] relation relation_to(const cluster_identity& other) const noexcept;
+    /// The same, but only an address of the URL may claim that several known nodes were all replaced.
+    [[nodiscard]] relation relation_to(const cluster_identity& other, bool is_from_url) const noexcept;
+    [[nodiscard]] const std::string& teller() const noexcept { return teller_; }
 
   private:
     std::vector<std::string> ids_;  // sorted

@@ -222,7 +222,8 @@ void cluster_updater::answered(probe& p, reply_view slots) {
     using relation = topology::cluster_identity::relation;
     const handshaker& greeting = p.question().wire.on->greeting();
     const topology::cluster_identity its{*map, greeting.node_id()};
-    const relation related = greeting.is_anonymous() ? relation::same : engine_.router().identity().relation_to(its);
+    const relation related =
+        greeting.is_anonymous() ? relation::same : engine_.router().identity().relation_to(its, url_.is_seed(p.node()));
     if (related == relation::other) {
         url_.met_other_cluster(p.node(), its);
         p.question().wire.on->renew();

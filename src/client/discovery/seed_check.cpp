@@ -34,6 +34,9 @@ io::time_point seed_check::due(io::time_point now) const noexcept {
 void seed_check::met_other_cluster(routing::node_id node, const topology::cluster_identity& its) {
     has_met_other_ = true;
     if (is_seed(node)) others_[node] = its;
+    topology::cluster_identity& known = engine_.router().identity();
+    if (known.has(its.teller()) && known.relation_to(its, is_seed(node)) == topology::cluster_identity::relation::other)
+        known.distrust(its.teller());
 }
 
 void seed_check::begin(io::time_point now) noexcept {

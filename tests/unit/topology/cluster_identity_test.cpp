@@ -70,6 +70,14 @@ TEST(cluster_identity, is_unclear_if_one_node_of_many_is_shared) {
     EXPECT_EQ(between(map_of({"a", "a", "b", "c"}), map_of({"a", "a", "y", "z"})), relation::unclear);
 }
 
+TEST(cluster_identity, believes_only_the_url_that_several_nodes_were_all_replaced) {
+    const cluster_identity told{map_of({"a", "y", "z"}), "a"};
+    const cluster_identity three{map_of({"a", "b", "c"})};
+    EXPECT_EQ(three.relation_to(told, true), relation::unclear);
+    EXPECT_EQ(three.relation_to(told, false), relation::other);
+    EXPECT_EQ(cluster_identity{map_of({"a", "b"})}.relation_to(told, false), relation::unclear);
+}
+
 TEST(cluster_identity, needs_only_one_shared_node_in_a_tiny_cluster) {
     EXPECT_EQ(between(map_of({"a", "b"}), map_of({"b", "x"})), relation::same);
     EXPECT_EQ(between(map_of({"a"}), map_of({"a", "y", "z"})), relation::same);
