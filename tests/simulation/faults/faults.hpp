@@ -60,6 +60,7 @@ class faults {
 
     world& world_;
     std::array<std::uint32_t, fault_kinds> happened_{};
+    bool has_merged_ = false;
 };
 
 }  // namespace valkeyxx::simulation

@@ -1,4 +1,6 @@
 // What operators do to grow or shrink a deployment.
+#include <utility>
+
 #include "faults/faults.hpp"
 
 namespace valkeyxx::simulation {
@@ -13,7 +15,8 @@ bool faults::add_shard(duration length) {
     return true;
 }
 
-// One chunk after the other. The cluster keeps three primaries, so that it can still replace one.
+// One chunk after the other, and one shard at most. The cluster keeps three primaries, so that it can still replace
+// one.
 bool faults::merge_shard(duration length) {
     const node* const from = running_node(true);
     const node* const to = running_node(true);
@@ -22,7 +25,7 @@ bool faults::merge_shard(duration length) {
     for (std::size_t shard = 0; shard < world_.nodes.shards(); ++shard) {
         if (world_.nodes.primary_of_shard(shard) != nobody) ++primaries;
     }
-    if (primaries <= 3 || primaries != world_.nodes.shards()) return false;
+    if (primaries <= 3 || std::exchange(has_merged_, true)) return false;
     const auto chunks = from->sees.chunks_of(from->index());
     duration start{};
     for (std::size_t i = 0; i < world_.keys.chunks().size(); ++i) {

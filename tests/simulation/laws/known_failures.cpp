@@ -37,7 +37,8 @@ constexpr auto all_known = std::to_array<known_failure>({
     {"asking_inside_multi",
      "a session that has followed ASK sends ASKING after the user's MULTI, which adds replies to those of EXEC",
      [](const stage& s, const violation& v) {
-         return v.what == symptom::wrong_reply && v.call->what == verb::exec && s.has_fault(fault::migrate);
+         return v.what == symptom::wrong_reply && v.call->what == verb::exec &&
+                (s.has_fault(fault::migrate) || s.has_fault(fault::add_shard) || s.has_fault(fault::merge_shard));
      }},
     {"cached_read_at_replica", "a cached read goes to a replica if its pipeline runs apart",
      [](const stage& /*s*/, const violation& v) {

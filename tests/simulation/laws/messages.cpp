@@ -42,6 +42,9 @@ void check_messages(stage& s, const audience& subscriber) {
                                     (s.history.during(0, scheduler::start, from) & changing) != 0;
         // In a cluster, any node has the messages of channels and patterns.
         const bool has_choice = s.plan.is_cluster() && kind_of(r) != channel_kind::shard;
+        // It had to avoid the primary of its slot, and returns to it.
+        const bool returns = is_reported && has_choice && s.settings().channels_by_slot && gap->ends_elsewhere &&
+                             s.history.during(all_nodes, scheduler::start, from) != 0;
         if (subscriber.has_dropped() || (is_reported && s.has_reply_above_limit(from, gap->to))) {
             s.found.except(excuse::configured_limit);
         } else if (!is_reported && (around & changing) != 0) {
@@ -52,7 +55,7 @@ void check_messages(stage& s, const audience& subscriber) {
             s.found.except(excuse::url_leads_there);
         } else if (!is_reported) {
             s.violates(symptom::unreported_gap, r, around, "the subscriber has neither the message nor a gap");
-        } else if (follows_change || (around & (broken | changing | refusing | no_new_connections)) != 0 ||
+        } else if (follows_change || returns || (around & (broken | changing | refusing | no_new_connections)) != 0 ||
                    (has_choice && (around & (stalled | unreachable)) != 0)) {
             s.found.except(excuse::reported_gap);
         } else {

@@ -107,13 +107,23 @@ class comparison {
         return nullptr;
     }
 
+    // It takes the connection of that write, so that it cannot overtake it.
+    [[nodiscard]] bool follows_confirmed_write(const call_record& r) const {
+        const auto& all = stage_.calls.all();
+        return std::any_of(all.begin(), all.begin() + r.number, [&](const call_record& earlier) {
+            return &earlier != &r && earlier.by == r.by && earlier.key == r.key && earlier.done >= r.started &&
+                   stage_.most_confirmations_for(earlier) != 0;
+        });
+    }
+
     [[nodiscard]] bool needs_own_connection(const call_record& r) const {
         const bool may_follow_confirmed =
             (r.burst != 0 || r.what == verb::cached_read) &&
             (stage_.settings().confirmed_by != 0 || stage_.settings().min_replicas_acknowledging != 0 ||
              stage_.plan.shares.confirmed != 0);
-        return may_follow_confirmed || r.how != way::alone || r.options.apart || r.options.confirmed_by != 0 ||
-               r.blocks() || stage_.most_confirmations_for(r) != 0 || stage_.replicas_may_answer(r) || r.is_keyless();
+        return may_follow_confirmed || follows_confirmed_write(r) || r.how != way::alone || r.options.apart ||
+               r.options.confirmed_by != 0 || r.blocks() || stage_.most_confirmations_for(r) != 0 ||
+               stage_.replicas_may_answer(r) || r.is_keyless();
     }
 
     // The round trips of the command itself, and those of one new connection.
@@ -123,8 +133,10 @@ class comparison {
         const duration setup = p.wire.name_lookup + 4 * trip;
         duration time = setup + 3 * trip + 10ms;
         if (is_first || stage_.plan.has_sentinels() || stage_.replicas_may_answer(call_)) time += 2 * setup;
-        if (is_first) time += 250ms;                                                   // for all sentinels
-        if (call_.what == verb::ping || call_.what == verb::wait) time += 1s + setup;  // for a recent topology
+        if (is_first) time += 250ms;  // for all sentinels
+        const bool is_not_redirected = call_.what == verb::ping || call_.what == verb::wait ||
+                                       (call_.module_command != nullptr && call_.options.target == aim::slot);
+        if (is_not_redirected) time += 1s + setup;  // for a recent topology
         if (confirmations_ != 0) time += setup + 2 * (p.replication_lag + 50ms) + p.gossip;
         if (stage_.plan.large_percent != 0) time += 20 * static_cast<int>(stage_.plan.callers) * trip;
         return time;
@@ -171,7 +183,8 @@ class comparison {
         const duration needed = time_needed(before == nullptr, is_far);
         const conditions met = follow_plain_connection(nodes, needed);
         const conditions since = stage_.history.during(nodes, known_since, *call_.done);
-        const bool may_have_closed = (since & (broken | delays | writes_paused)) != 0;
+        const bool may_have_closed = (since & (broken | delays | writes_paused)) != 0 ||
+                                     (before != nullptr && stage_.has_reply_above_limit(known_since, *call_.done));
 
         if ((met & refusing) != 0 || plain_done_ > call_.deadline) return excuse::plain_fails_too;
         // In Valkey 8.0.1, a blocking command that a pause has held up loses its time limit.
@@ -201,7 +214,7 @@ class comparison {
             return excuse::node_is_down;
         }
         if (c.when_down == down_policy::fail && call_.failed_with(errc::no_topology) &&
-            (met != 0 || (stage_.plan.has_sentinels() && stage_.has_fault(fault::forget))))
+            ((met | since) != 0 || (stage_.plan.has_sentinels() && stage_.has_fault(fault::forget))))
             return excuse::node_is_down;
         const bool is_given_up =
             failure_ == errc::connection_lost ||
@@ -238,6 +251,9 @@ class comparison {
             return false;
         // Each lane learns of the change by itself, and a replica accepts WATCH and PING.
         if (stage_.settings().lanes > 1 && (call_.how == way::session ? says("REDIRECT") : call_.is_keyless()))
+            return true;
+        if ((says("closed by the server") || says("did not answer earlier commands")) &&
+            (stage_.history.during(all_nodes, call_.started, *call_.done) & broken) != 0)
             return true;
         // A REDIRECT may name an address that cannot be used.
         if ((says("no connection within") || says("not connected within")) &&

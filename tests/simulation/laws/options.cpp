@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -22,6 +23,7 @@ class option_check {
                                      r.what != verb::cached_read && r.what != verb::wait;
             for (const sighting& at : r.seen) {
                 if (is_ordinary) ++ordinary_[at.on.get()];
+                if (r.blocks() || r.how == way::session) exclusive_.insert(at.on.get());
                 has_drifted_ = has_drifted_ || at.foreign;
             }
         }
@@ -115,7 +117,9 @@ class option_check {
         const bool is_once = stage_.takes_effect_once(r);
         if ((r.what == verb::append || r.what == verb::push) && r.runs() > 1 && (is_once || !may_repeat)) {
             const bool is_recorded = is_once || stage_.settings().repeat == repeat_policy::exactly_once;
-            if (is_recorded && (stage_.servers.nodes.data_was_lost() || has_drifted_)) {
+            // A former primary that wakes up runs what it had received, and then discards its data.
+            const auto kept = std::ranges::count_if(r.seen, [](const sighting& at) { return at.ran && at.in_service; });
+            if (is_recorded && (stage_.servers.nodes.data_was_lost() || has_drifted_ || kept <= 1)) {
                 stage_.found.except(excuse::write_lost);
             } else {
                 report(symptom::ran_twice, r, "it has run twice");
@@ -164,7 +168,7 @@ class option_check {
         const auto on_shared = [this](const sighting& at) {  // An ordinary command that may have ended a connection is
                                                              // sent again on an exclusive one.
             const auto found = ordinary_.find(at.on.get());
-            return at.ran && found != ordinary_.end() && found->second > 2;
+            return at.ran && found != ordinary_.end() && found->second > 2 && !exclusive_.contains(at.on.get());
         };
         if (r.what == verb::cached_read) return;  // its GET may be another call's
         if (std::none_of(r.seen.begin(), r.seen.end(), on_shared)) return;
@@ -251,6 +255,7 @@ class option_check {
     stage& stage_;
     std::vector<std::vector<const call_record*>> appends_;  // by key
     std::map<const link*, std::size_t> ordinary_;           // how many ordinary commands each connection has had
+    std::set<const link*> exclusive_;                       // those that have had a blocking command or a session
     bool has_drifted_ = false;
 };
 

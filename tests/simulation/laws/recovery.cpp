@@ -90,7 +90,7 @@ class examination {
         call_record r = plain(verb::pop, stage_.queue_of(stage_.plan.callers));
         r.blocks_for = 500ms;
         others_.write(verb::push, r.key);
-        note(calls_.run(std::move(r)));
+        note(run_call(r));
     }
 
     void use_session() {
