@@ -40,7 +40,14 @@ auto cluster_identity::relation_to(const cluster_identity& other) const noexcept
 
 auto cluster_identity::relation_to(const cluster_identity& other, bool is_from_url) const noexcept -> relation {
     const relation found = relation_to(other);
-    return found == relation::unclear && !is_from_url && ids_.size() > 2 ? relation::other : found;
+    const bool names_unknown = other.ids_.size() > 1;  // and not just itself, since all others have failed or left
+    return found == relation::unclear && !is_from_url && ids_.size() > 2 && names_unknown ? relation::other : found;
+}
+
+void id_expiry::refresh_failed(const error& why, time_point asked, time_point now) noexcept {
+    constexpr std::chrono::seconds longest_refresh{10};
+    if (why.server_code().empty() && why.text().find(of_other_cluster) == std::string::npos) return;
+    renew(std::min(now, asked + longest_refresh));
 }
 
 }  // namespace valkeyxx::topology

@@ -61,12 +61,9 @@ class id_expiry {
 
     /// A member has listed the nodes.
     void renew(time_point asked) noexcept { renewed_ = std::max(renewed_, asked); }
-    /// No member has answered, so the known IDs are all that the client has. A refresh that was interrupted by a long
-    /// pause of the client does not count.
-    void refresh_failed(time_point asked, time_point now) noexcept {
-        constexpr std::chrono::seconds longest_refresh{10};
-        renew(std::min(now, asked + longest_refresh));
-    }
+    /// If nodes have answered, but none has listed the members, the known IDs are all that the client has. A refresh
+    /// that has reached no node does not count, nor does one that was interrupted by a long pause of the client.
+    void refresh_failed(const error& why, time_point asked, time_point now) noexcept;
     /// True: the caller asks its node for the slots, although it knows its ID.
     [[nodiscard]] bool takes_check(time_point now) noexcept {
         if (renewed_ > now - lifetime) return false;

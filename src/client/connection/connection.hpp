@@ -124,6 +124,8 @@ class connection final : public std::enable_shared_from_this<connection>,
         const bool only_wakes = mux_.size() == 1 && mux_.front_kind() == protocol::entry_kind::wake;
         return (mux_.empty() || only_wakes) && queue_.empty() && !has_listener();
     }
+    /// Whether it has a command that blocks and whose reply is never overdue.
+    [[nodiscard]] bool blocks_unwatched() const noexcept { return liveness_.blocks_unwatched(); }
     /// Whether the topology has replaced its node, which does not answer. Commands that name the node still wait.
     [[nodiscard]] bool waits_in_vain() const noexcept;
 

@@ -75,6 +75,7 @@ TEST(cluster_identity, believes_only_the_url_that_several_nodes_were_all_replace
     const cluster_identity three{map_of({"a", "b", "c"})};
     EXPECT_EQ(three.relation_to(told, true), relation::unclear);
     EXPECT_EQ(three.relation_to(told, false), relation::other);
+    EXPECT_EQ(three.relation_to(cluster_identity{map_of({"a"}), "a"}, false), relation::unclear) << "b and c are down";
     EXPECT_EQ(cluster_identity{map_of({"a", "b"})}.relation_to(told, false), relation::unclear);
 }
 
@@ -111,10 +112,19 @@ TEST(id_expiry, asks_for_a_few_checks_once_the_ids_are_old) {
 
 TEST(id_expiry, accepts_the_ids_after_a_failed_refresh_unless_the_client_has_paused) {
     id_expiry ids;
-    ids.refresh_failed(start, start + std::chrono::seconds{3});
+    const error refused{{.code = errc::no_topology, .text = "no node reported", .server_code = "LOADING"}};
+    ids.refresh_failed(refused, start, start + std::chrono::seconds{3});
     EXPECT_FALSE(ids.takes_check(start + std::chrono::seconds{4}));
-    ids.refresh_failed(start + std::chrono::seconds{5}, start + std::chrono::minutes{1});
+    ids.refresh_failed(refused, start + std::chrono::seconds{5}, start + std::chrono::minutes{1});
     EXPECT_TRUE(ids.takes_check(start + std::chrono::minutes{1}));
+}
+
+TEST(id_expiry, still_checks_the_first_node_that_answers_after_an_outage) {
+    id_expiry ids;
+    ids.refresh_failed(error{errc::no_topology, "no node reported (a:1: not connected within 1000 ms)"}, start, start);
+    EXPECT_TRUE(ids.takes_check(start));
+    ids.refresh_failed(error{errc::no_topology, "(a:1: " + std::string{of_other_cluster} + ")"}, start, start);
+    EXPECT_FALSE(ids.takes_check(start));
 }
 
 TEST(cluster_identity, objects_to_nothing_without_ids) {

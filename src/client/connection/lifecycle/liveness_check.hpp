@@ -47,6 +47,7 @@ class liveness_check {
         std::optional<io::time_point> wake_at;  ///< see features::blocking_call::attempt
     };
     void begin_block(const block& command, io::time_point now) noexcept;
+    [[nodiscard]] bool blocks_unwatched() const noexcept { return block_ && (!block_->until || look_at_ == never); }
     /// It has its reply.
     void end_block() noexcept;
     /// The same if it has this position.

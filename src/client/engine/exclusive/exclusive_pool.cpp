@@ -13,6 +13,13 @@
 namespace valkeyxx::clients {
 namespace {
 
+// At a node that is no longer in the topology. Further writes to a replaced primary are lost. But one that has only
+// given its slots away answers what it has got, and sends blocked calls on; if it hangs, the check for silence notices.
+bool may_await_replies(const engine& e, const connection& c) noexcept {
+    if (e.one_shard() || e.router().head_of(c.node()) != routing::no_node) return false;
+    return e.router().has_merged(c.node()) || !c.blocks_unwatched();
+}
+
 constexpr std::string_view unwatch_bytes = "*1\r\n$7\r\nUNWATCH\r\n";
 
 // A probe must not use a connection that has died together with the one that it asks about.
@@ -446,12 +453,8 @@ void exclusive_pool::close_unneeded() {
     std::vector<std::shared_ptr<connection>> unneeded;
     for (auto& [place, h] : pools_) {
         for (const member& s : h.members) {
-            // Further writes to a replaced primary are lost. A node that has only given its slots away still answers
-            // what it has got, and sends blocked calls on.
             const bool may_stay = !engine_.of_service() && s.on->held() && !routing::terms_of(s.reason).like_shared;
-            const bool has_successor =
-                engine_.one_shard() || engine_.router().head_of(s.on->node()) != routing::no_node;
-            const bool replaced = !s.on->reading() && !may_stay && has_successor;
+            const bool replaced = !s.on->reading() && !may_stay && !may_await_replies(engine_, *s.on);
             if (((!s.taken || replaced) && !engine_.nodes().needed(*s.on)) || s.on->waits_in_vain())
                 unneeded.push_back(s.on);
         }

@@ -89,7 +89,7 @@ void known_topology::refreshed(io::time_point asked, bool listening) noexcept {
 
 void known_topology::refresh_failed(io::time_point asked, const error& why, bool may_pass) noexcept {
     engine_.router().age().failed(asked);
-    engine_.router().id_expiry().refresh_failed(asked, io::clock::now());
+    engine_.router().id_expiry().refresh_failed(why, asked, io::clock::now());
     failure_ = why;
     failure_may_pass_ = may_pass;
     engine_.order().topology_news();
