@@ -19,6 +19,15 @@ bool is_first_after_takeover(const stage& s, const reception& got, const recepti
     });
 }
 
+// The gap leads away from a node that the subscriber has chosen during a fault, or soon after one.
+bool leaves_substitute(const stage& s, const reception& got, const reception::gap& gap) {
+    time_point chosen = *got.confirmed;
+    for (const reception::gap& earlier : got.gaps) {
+        if (earlier.ends_elsewhere && earlier.to < gap.to) chosen = std::max(chosen, earlier.to);
+    }
+    return gap.ends_elsewhere && s.history.during(all_nodes, chosen - std::chrono::seconds{6}, chosen) != 0;
+}
+
 }  // namespace
 
 void check_messages(stage& s, const audience& subscriber) {
@@ -42,9 +51,8 @@ void check_messages(stage& s, const audience& subscriber) {
                                     (s.history.during(0, scheduler::start, from) & changing) != 0;
         // In a cluster, any node has the messages of channels and patterns.
         const bool has_choice = s.plan.is_cluster() && kind_of(r) != channel_kind::shard;
-        // It had to avoid the primary of its slot, and returns to it.
-        const bool returns = is_reported && has_choice && s.settings().channels_by_slot && gap->ends_elsewhere &&
-                             s.history.during(all_nodes, scheduler::start, from) != 0;
+        const bool returns =
+            is_reported && has_choice && s.settings().channels_by_slot && leaves_substitute(s, got, *gap);
         if (subscriber.has_dropped() || (is_reported && s.has_reply_above_limit(from, gap->to))) {
             s.found.except(excuse::configured_limit);
         } else if (!is_reported && (around & changing) != 0) {

@@ -214,7 +214,8 @@ class comparison {
             return excuse::node_is_down;
         }
         if (c.when_down == down_policy::fail && call_.failed_with(errc::no_topology) &&
-            ((met | since) != 0 || (stage_.plan.has_sentinels() && stage_.has_fault(fault::forget))))
+            ((met | stage_.history.during(nodes, call_.started - 1500ms, *call_.done)) != 0 ||
+             (stage_.plan.has_sentinels() && stage_.has_fault(fault::forget))))
             return excuse::node_is_down;
         const bool is_given_up =
             failure_ == errc::connection_lost ||

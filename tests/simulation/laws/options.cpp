@@ -112,13 +112,29 @@ class option_check {
         report(symptom::late, r, "its result was due at " + in_ms(due));
     }
 
+    // The commands of a pipeline for one slot may run in one script.
+    [[nodiscard]] bool shares_record(const call_record& r) const {
+        return r.how == way::pipeline && std::ranges::any_of(stage_.calls.all(), [&r](const call_record& other) {
+                   return other.batch == r.batch && other.options.exactly_once;
+               });
+    }
+
+    // A former primary that wakes up runs what it had received, and then discards its data.
+    [[nodiscard]] bool is_replaced(const sighting& at) const {
+        const cluster& nodes = stage_.servers.nodes;
+        return !at.in_service && std::ranges::any_of(nodes.takeovers(), [&](const cluster::takeover& change) {
+            return change.when <= at.when && change.by != at.by->index() && nodes.at(change.by).shard == at.by->shard;
+        });
+    }
+
     void check_repeats(const call_record& r) {
         const bool may_repeat = r.options.repeatable || stage_.settings().repeat == repeat_policy::at_least_once;
         const bool is_once = stage_.takes_effect_once(r);
         if ((r.what == verb::append || r.what == verb::push) && r.runs() > 1 && (is_once || !may_repeat)) {
-            const bool is_recorded = is_once || stage_.settings().repeat == repeat_policy::exactly_once;
-            // A former primary that wakes up runs what it had received, and then discards its data.
-            const auto kept = std::ranges::count_if(r.seen, [](const sighting& at) { return at.ran && at.in_service; });
+            const bool is_recorded =
+                is_once || stage_.settings().repeat == repeat_policy::exactly_once || shares_record(r);
+            const auto kept =
+                std::ranges::count_if(r.seen, [this](const sighting& at) { return at.ran && !is_replaced(at); });
             if (is_recorded && (stage_.servers.nodes.data_was_lost() || has_drifted_ || kept <= 1)) {
                 stage_.found.except(excuse::write_lost);
             } else {
