@@ -26,14 +26,6 @@ bool batch_has(const stage& s, const violation& v, Test test) {
 }
 
 constexpr auto all_known = std::to_array<known_failure>({
-    {"waits_at_former_primary",
-     "the user's WAIT also goes to a former primary, or to an earlier address of the primary",
-     [](const stage& s, const violation& v) {
-         return v.call->what == verb::wait && v.what == symptom::failed && *v.call->failure == errc::partly_failed &&
-                (!s.plan.is_cluster() || says(v, "WAIT cannot be used with replica") ||
-                 s.has_fault(fault::restart_elsewhere) || s.has_fault(fault::reuse_address));
-     }},
-    // --- options together ---
     {"asking_inside_multi",
      "a session that has followed ASK sends ASKING after the user's MULTI, which adds replies to those of EXEC",
      [](const stage& s, const violation& v) {

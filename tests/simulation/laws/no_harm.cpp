@@ -73,6 +73,20 @@ class comparison {
                });
     }
 
+    // Writes may be at a former primary, or at its former address. WAIT asks there, too, until it has failed once and
+    // the client has written again.
+    [[nodiscard]] bool has_unreported_change() const {
+        time_point written = time_point::min();
+        time_point reported = scheduler::start;
+        for (call_number n = call_.number - 1; n != 0 && reported == scheduler::start; --n) {
+            const call_record& r = stage_.calls.of(n);
+            if (r.by != call_.by || !r.done || *r.done > call_.started) continue;
+            if (r.writes() && r.succeeded()) written = std::max(written, r.started);
+            if (r.what == verb::wait && r.failed_with(errc::partly_failed) && *r.done <= written) reported = r.started;
+        }
+        return (stage_.history.during(0, reported, *call_.done) & changing) != 0;
+    }
+
     [[nodiscard]] std::optional<excuse> excuse_by_result() const {
         const bool was_cancelled = call_.options.cancelled_after && call_.failed_with(errc::cancelled);
         if (was_cancelled || (*call_.done >= stage_.closed && call_.by == party::old_client)) return excuse::cancelled;
@@ -86,6 +100,8 @@ class comparison {
             failure_.message().find("use confirmed_by()") != std::string::npos) {
             return excuse::wait_cannot_count;
         }
+        if (call_.what == verb::wait && failure_ == errc::partly_failed && has_unreported_change())
+            return excuse::wait_cannot_count;
         if (failure_ == errc::transaction_conflict || (call_.failed_with(errc::timed_out) && is_behind_wait()))
             return excuse::plain_fails_too;
         if (!stage_.plan.servers.forbidden.empty() && failure_.message().find("NOPERM") != std::string::npos) {
