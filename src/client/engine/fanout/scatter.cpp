@@ -9,6 +9,7 @@
 #include "routing/fanout/joined_error.hpp"
 #include "routing/fanout/owner_split.hpp"
 #include "routing/replication/replication.hpp"
+#include "routing/retry/redirect.hpp"
 #include "topology/age.hpp"
 
 namespace valkeyxx::clients {
@@ -359,9 +360,11 @@ void scatter::failed(part& p, error why) noexcept {
             why = why.with(why.command(), where.text(), why.attempts(), why.executed());
         }
         errors_.push_back(why);
-        // The node may have left. A part for one node is not retried, so nothing else starts a refresh.
+        // The node may have left. A part for one node is not retried, so nothing else starts a refresh. Nor does WAIT
+        // get a redirect from a node that has become a replica.
         const bool unreachable = why == errc::cannot_connect || why == errc::connection_lost;
-        if (unreachable && p.route.pinned != routing::no_node) engine_.topology().want(routing::no_node);
+        if ((unreachable && p.route.pinned != routing::no_node) || routing::is_wait_at_replica(why))
+            engine_.topology().want(routing::no_node);
     } catch (const std::bad_alloc&) {
         no_memory_ = true;
     }
