@@ -322,6 +322,27 @@ TEST_F(group_commit, leaves_wait_alone_after_the_end_of_a_connection_that_has_on
     EXPECT_EQ(c.execute(commands::wait(1, stretched(5s)), on_slot(key_slot(key))), 1);
 }
 
+TEST(group_commit_without_blocking_checks, leaves_a_connection_that_dies_during_its_wait) {
+    valkey_cluster nodes{{.shards = 1, .replicas = 1, .node_timeout = 60s, .proxies = true}};
+    nodes.wait();
+    config settings = config_for(nodes);
+    settings.confirmed_by = 1;
+    settings.command_timeout = stretched(1s);
+    settings.blocking_check_interval = 0ms;
+    async_cluster c{settings};
+    poll_until("a confirmed write", [&] { return c.try_execute(incr("count"), use_future).get().has_value(); });
+    {
+        // WAIT is repeated for a write that was given up.
+        const paused_node behind{nodes.replica(0)};
+        EXPECT_FALSE(c.try_execute(incr("count"), use_future).get());
+        nodes.proxy_of(nodes.primary(0)).forget_open(true, true);
+    }
+    nodes.primary(0).admin()({"CLIENT", "KILL", "TYPE", "replica"});  // the proxy has forgotten its connection, too
+    nodes.replica(0).admin()({"CLIENT", "KILL", "TYPE", "master"});
+    poll_until(
+        "a confirmed write", [&] { return c.try_execute(incr("count"), use_future).get().has_value(); }, 60s);
+}
+
 TEST_F(group_commit, reports_its_groups) {
     const auto counts = std::make_shared<metrics>();
     settings.watcher = counts;

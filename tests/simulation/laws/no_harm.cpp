@@ -123,6 +123,15 @@ class comparison {
         return nullptr;
     }
 
+    // The user's WAIT goes behind the client's own, which is repeated until the replicas have the write.
+    [[nodiscard]] bool follows_open_confirmation() const {
+        const auto& all = stage_.calls.all();
+        return std::any_of(all.begin(), all.begin() + call_.number, [this](const call_record& r) {
+            return r.by == call_.by && r.writes() && stage_.most_confirmations_for(r) != 0 && r.runs() != 0 &&
+                   (r.done >= call_.started || (r.failure && r.done >= call_.started - longest_memory));
+        });
+    }
+
     // It takes the connection of that write, so that it cannot overtake it.
     [[nodiscard]] bool follows_confirmed_write(const call_record& r) const {
         const auto& all = stage_.calls.all();
@@ -154,6 +163,7 @@ class comparison {
                                        (call_.module_command != nullptr && call_.options.target == aim::slot);
         if (is_not_redirected) time += 1s + setup;  // for a recent topology
         if (confirmations_ != 0) time += setup + 2 * (p.replication_lag + 50ms) + p.gossip;
+        if (call_.what == verb::wait && follows_open_confirmation()) time += stage_.settings().command_timeout / 2;
         if (stage_.plan.large_percent != 0) time += 20 * static_cast<int>(stage_.plan.callers) * trip;
         return time;
     }
@@ -245,7 +255,8 @@ class comparison {
     // Whether the client had a reply from the node of the key, and nothing has been wrong with any node since. Each
     // lane keeps its own state of a node, which is that of its shared connection.
     [[nodiscard]] bool has_answered_since_trouble() const {
-        if (call_.is_keyless() && stage_.plan.is_cluster()) return false;  // it needs other nodes, too
+        // It needs other nodes or connections, too.
+        if (call_.what == verb::wait || (call_.is_keyless() && stage_.plan.is_cluster())) return false;
         const auto& all = stage_.calls.all();
         return std::any_of(all.begin(), all.begin() + call_.number, [this](const call_record& r) {
             const sighting* const run = r.last_run();
