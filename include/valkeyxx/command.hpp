@@ -142,6 +142,8 @@ class encoded_command {
     }
     /// @param name  identifies the command; must not be empty
     void take_effect_once(std::string_view name, std::chrono::milliseconds kept_for);
+    /// For the library's own scripts: replaces the entry of the command table. `info` must never be destroyed.
+    void describe_by(const listed_command& info) noexcept { facts_.info = &info; }
     /// Makes it the command of find_outcome().
     void ask_for_record() noexcept { facts_.how = handling::once_record; }
     /// Makes it the command of topology_refresh().

@@ -44,6 +44,9 @@ enum class command_flags : std::uint32_t {
     allow_busy = 1u << 21,
     movablekeys = 1u << 22,
     module = 1u << 23,
+    // No server reports these: see library_calls.hpp.
+    hash_script = 1u << 30,
+    of_pattern = 1u << 31,
 };
 
 /// What a command does with the keys of one key spec. A set of bits.

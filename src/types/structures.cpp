@@ -6,24 +6,11 @@
 #include <utility>
 #include <vector>
 
-#include "base/immortal.hpp"
+#include "command_core/library_calls.hpp"
 #include "command_core/longest_expiry.hpp"
-
-#include <valkeyxx/script.hpp>
 
 namespace valkeyxx {
 namespace {
-
-// ARGV: the field of the version or '', the expected version, the lifetime or '', the index of the last value, then
-// names and values, then the names to remove. HSET is first, since a hash without fields would lose its time to live.
-constexpr std::string_view hash_script_text = R"(
-if ARGV[1] ~= '' and (redis.call('HGET', KEYS[1], ARGV[1]) or '0') ~= ARGV[2] then return nil end
-local last = tonumber(ARGV[4])
-if last > 4 then redis.call('HSET', KEYS[1], unpack(ARGV, 5, last)) end
-if #ARGV > last then redis.call('HDEL', KEYS[1], unpack(ARGV, last + 1)) end
-if ARGV[3] ~= '' then redis.call('PEXPIRE', KEYS[1], ARGV[3]) end
-return ARGV[1] == '' and 1 or ARGV[last]
-)";
 
 std::string lifetime_text(const hash_options& options) {
     if (!options.lifetime) return {};
@@ -36,15 +23,12 @@ std::string lifetime_text(const hash_options& options) {
 
 encoded_command call_hash_script(std::string_view key, const detail::hash_changes& changes, const hash_options& options,
                                  std::string_view version_field, std::string_view expected) {
-    static const base::immortal<script> writer{std::string{hash_script_text}};
     const std::string lifetime = lifetime_text(options);
     const std::string last = std::to_string(4 + 2 * changes.set.size());
     std::vector<std::string_view> args{version_field, expected, lifetime, last};
     for (const auto& [name, text] : changes.set) args.insert(args.end(), {name, text});
     args.insert(args.end(), changes.removed.begin(), changes.removed.end());
-    encoded_command call = (*writer).call(key, args).encoded();
-    call.allow_retry_if_refused();
-    return call;
+    return call_of_hash_script(key, args);
 }
 
 }  // namespace
@@ -68,10 +52,7 @@ command<hash_update> detail::versioned_hash_write(std::string_view key, hash_cha
 }
 
 result<hash_update> reply_to<hash_update>::from(reply_view v) {
-    if (v.is_null()) {
-        return error{errc::transaction_conflict,
-                     "nothing was written, since the hash has another version: read it again"};
-    }
+    if (v.is_null()) return version_conflict();  // from an exactly-once record of version 0.3
     auto stored = v.as_integer();
     if (!stored) return std::move(stored).error();
     return hash_update{*stored};

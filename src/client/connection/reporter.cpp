@@ -15,7 +15,7 @@ namespace {
 command_class class_of(const command_facts& facts) noexcept {
     if (facts.how == handling::blocks) return command_class::blocking;
     if (facts.how == handling::transaction) return command_class::transaction;
-    if (facts.how == handling::script) return command_class::script;
+    if (facts.how == handling::script || facts.info->has(command_flags::hash_script)) return command_class::script;
     if (facts.info->has(command_flags::readonly)) return command_class::read;
     return facts.info->has(command_flags::write) ? command_class::write : command_class::other;
 }

@@ -52,6 +52,7 @@ const char* once_obstacle(const once_member& command, bool one_server) {
     const key_route route = command.facts->route;
     if (route == key_route::cross_slot && !one_server) return "it has keys of several slots";
     if ((route != key_route::slot && route != key_route::cross_slot) || info.keys.empty()) return "it has no key";
+    if (info.has(command_flags::hash_script)) return nullptr;
     if (has_program(*command.facts)) {
         const auto words = routing::words_of(command.bytes);
         return words.size() > 1 && words[1].starts_with("#!") ? "its script has flags (#!)" : nullptr;
@@ -75,7 +76,7 @@ std::string_view without_once_name(std::string_view command) {
 }
 
 bool has_program(const command_facts& command) noexcept {
-    return command.info->id == command_id::eval;
+    return command.info->id == command_id::eval && !command.info->has(command_flags::hash_script);
 }
 
 }  // namespace valkeyxx::features

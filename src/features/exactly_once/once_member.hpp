@@ -50,7 +50,7 @@ once_name read_once_name(std::string_view command);
 /// The command without its names.
 std::string_view without_once_name(std::string_view command);
 
-/// Whether it is EVAL, which runs a script of the user.
+/// Whether it is EVAL with a script that the_once_script() does not contain.
 bool has_program(const command_facts& command) noexcept;
 
 /// The number of words of a command, and its bytes after that number.

@@ -1,5 +1,6 @@
 #include "features/exactly_once/once_plan.hpp"
 
+#include "command_core/library_calls.hpp"
 #include "command_core/table.hpp"
 #include "routing/request_text.hpp"
 
@@ -31,13 +32,14 @@ const char* once_plan::plan_transaction(bool one_server) {
     queued_facts_.reserve(all.size());  // `queued_` points to its elements
     queued_.reserve(all.size());
     for (const std::string_view command : all) {
-        const listed_command* const known = routing::listed(routing::words_of(command));
-        const listed_command& info = known != nullptr ? *known : info_of(command_id::raw);
+        const listed_command& info = entry_of(routing::words_of(command));
         queued_facts_.push_back({.info = &info, .slot = whole.slot, .route = key_route::slot, .how = info.how});
         queued_.push_back({command, &queued_facts_.back()});
         if (has_program(queued_facts_.back())) return "it contains a script, which no other script can run";
         if (const char* const why = once_obstacle(queued_.back(), one_server)) return why;
-        is_optional_ = is_optional_ || has_optional_record(queued_facts_.back());
+        // In version 0.3, a transaction with a structure needed no right to records.
+        is_optional_ =
+            is_optional_ || has_optional_record(queued_facts_.back()) || info.has(command_flags::hash_script);
     }
     return nullptr;
 }

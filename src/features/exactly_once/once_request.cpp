@@ -19,6 +19,7 @@ constexpr std::size_t time_digits = 16;
 
 once_effect effect_of(const listed_command& command) noexcept {
     if (command.has(command_flags::readonly)) return once_effect::reads;
+    if (command.has(command_flags::hash_script)) return once_effect::needs_memory;
     if (!command.has(command_flags::write)) return once_effect::publishes;
     return command.has(command_flags::denyoom) ? once_effect::needs_memory : once_effect::writes;
 }

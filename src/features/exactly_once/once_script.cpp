@@ -5,6 +5,7 @@
 
 #include "base/immortal.hpp"
 #include "command_core/digest.hpp"
+#include "command_core/library_calls.hpp"
 #include "command_core/table.hpp"
 #include "routing/retry/not_offered.hpp"
 
@@ -12,6 +13,33 @@ namespace valkeyxx::features {
 namespace {
 
 constexpr std::string_view clock_error = "ONCECLOCK ";
+
+// cmsgpack stores cjson.null as nil, which ends an array in Lua. So tables are unpacked here.
+// In MessagePack, 192 is nil; a map begins with 128 to 143, 222 or 223, and an array with 144 to 159, 220 or 221.
+constexpr std::string_view reads_reply = R"(
+local reply, after
+local function read(at)
+  local kind = string.byte(record, at + 1)
+  if kind == 192 then return at + 1, cjson.null end
+  local count, all = kind % 16, {}
+  if kind >= 220 and kind < 224 then
+    count, at = struct.unpack(kind % 2 == 0 and '>I2' or '>I4', record, at + 2)
+    at = at - 1
+  elseif kind >= 128 and kind < 160 then
+    at = at + 1
+  else
+    return cmsgpack.unpack_one(record, at)
+  end
+  for i = 1, count do
+    local key = i
+    if kind < 144 or kind > 221 then at, key = read(at) end
+    at, all[key] = read(at)
+  end
+  return at, all
+end
+if #record > 16 then after, reply = read(16) end
+if after == #record - 1 then redis.setresp(3) end
+)";
 
 // A server refuses writes with READONLY, NOREPLICAS, MISCONF and OOM only before the first write of a script. So if it
 // refuses one, nothing has changed; and after one, it does not refuse the record.
@@ -38,7 +66,7 @@ end
 local number, first_key, form = ARGV[1], 2, ARGV[5]
 local after = #number > 16 and string.sub(number, 17)
 if after then number, first_key = string.sub(number, 1, 16), 3 end
-local function error_in(reply)
+local function error_in(reply, name)
   if type(reply) ~= 'table' or not reply.err then return nil end
   local text = string.gsub(reply.err, '^@user_script: %d+: %-?', '')
   text = string.gsub(text, '^ERR ACL failure in script: ', 'NOPERM ')
@@ -47,6 +75,9 @@ local function error_in(reply)
   if not redis.acl_check_cmd then
     text = string.match(text, '^.*%S') or text
     if not string.find(text, '^%u%u+ ') then text = 'ERR ' .. text end
+  end
+  if name and name ~= 'EVAL' and string.find(text, '^ERR Unknown .*command called from') then
+    text = "ERR unknown command '" .. name .. "', with args beginning with: "
   end
   return text, string.match(text, '^%S*')
 end
@@ -63,8 +94,7 @@ if last == number then
   end
   local why, code = error_in(renewed)
   if code == 'READONLY' then return {err = why} end
-  local reply, protocol = cmsgpack.unpack(string.sub(record, 17))
-  if protocol then redis.setresp(protocol) end
+  READ_REPLY
   return {why and 2 or 1, reply}
 end
 if last > number then return {err = 'ERR a later request has used the record of this one'} end
@@ -99,6 +129,7 @@ if not redis.acl_check_cmd or not redis.acl_check_cmd('SET', KEYS[1], '', 'PX', 
 // - While a slot moves, a server does not let a script use a key that is missing. If an earlier command of the same
 //   request may have removed the key, or the server was not told the keys, the request waits until the slot has moved.
 //   Two keys that never exist show that.
+// - No script can run EVAL. The only one that comes here calls the hash script, of which this one has a copy.
 constexpr std::string_view runs_commands = R"(
 local protocol = '2'
 local function exact(at, rounded)
@@ -145,9 +176,9 @@ if form == 't' then
     local count = code % 10000
     local effect = code - count
     local why = effect ~= 10000 and refused or effect == 20000 and full
-    if not redis.acl_check_cmd(unpack(ARGV, from + 1, from + count)) then
-      why = error_in(redis.pcall(unpack(ARGV, from + 1, from + count)))
-    end
+    local words = ARGV[from + 1] == 'EVAL' and {'HSET', ARGV[from + 4], '', ''} or {unpack(ARGV, from + 1, from + count)}
+    local known, allowed = pcall(redis.acl_check_cmd, unpack(words))
+    if not (known and allowed) then why = error_in(redis.pcall(unpack(words)), words[1]) end
     if why then return {3, why, nth} end
     from, nth = from + count + 1, nth + 1
   end
@@ -166,12 +197,17 @@ while at <= all do
       redis.setresp(tonumber(wanted))
       protocol = wanted
     end
-    reply = redis.pcall(unpack(ARGV, at + 1, at + count))
+    if ARGV[at + 1] == 'EVAL' then
+      local KEYS, ARGV = {ARGV[at + 4]}, {unpack(ARGV, at + 5, at + count)}
+      reply = select(2, xpcall(function() HASH_SCRIPT end, function(why) return type(why) == 'table' and why or {err = why} end))
+    else
+      reply = redis.pcall(unpack(ARGV, at + 1, at + count))
+    end
     local kind = type(reply)
     if kind == 'number' then
       if reply > 9007199254740991 or reply < -9007199254740991 then reply = exact(at + 1, reply) end
     elseif kind == 'table' and reply.err then
-      why, code = error_in(reply)
+      why, code = error_in(reply, ARGV[at + 1])
       if code == 'OOM' then full, probed = why, true end
       if code == 'READONLY' or code == 'NOREPLICAS' or code == 'MISCONF' then refused = why end
     elseif kind == 'nil' then
@@ -249,6 +285,14 @@ bool mentions(std::string_view program, std::string_view word) noexcept {
     return false;
 }
 
+std::string filled_in(std::string_view text, std::string_view placeholder, std::string_view part) {
+    return std::string{text}.replace(text.find(placeholder), placeholder.size(), part);
+}
+
+std::string whole_beginning() {
+    return filled_in(beginning, "READ_REPLY", reads_reply);
+}
+
 once_script with_digest(std::string text) {
     std::string digest = sha1_of(text);
     return {.text = std::move(text), .digest = std::move(digest)};
@@ -271,7 +315,8 @@ reply_view reply_in(reply_view result) noexcept {
 }
 
 const once_script& the_once_script() {
-    static const base::immortal<once_script> script{with_digest(std::string{beginning}.append(runs_commands))};
+    static const base::immortal<once_script> script{
+        with_digest(whole_beginning() + filled_in(runs_commands, "HASH_SCRIPT", hash_script_text()))};
     return *script;
 }
 
@@ -279,9 +324,18 @@ const once_script& the_once_script() {
 once_script once_script_with(std::string_view program) {
     std::string text = "local function program(KEYS, ARGV, ...) ";
     text.append(program).append("\nend local sets_protocol = ").append(mentions(program, "setresp") ? "true" : "false");
-    once_script whole = with_digest(std::move(text.append(beginning).append(runs_users_script)));
+    once_script whole = with_digest(std::move(text.append(whole_beginning()).append(runs_users_script)));
     whole.may_publish = mentions(program, "publish");
     return whole;
+}
+
+// A record of 16 bytes has a number, but no reply yet.
+std::string_view the_outcome_script() {
+    static const base::immortal<std::string> text{
+        std::string{"local record = redis.call('GET', KEYS[1]) if not record or #record <= 16 then return false end"}
+            .append(reads_reply)
+            .append("return {reply}")};
+    return *text;
 }
 
 std::string_view the_trimming_script() noexcept {
@@ -294,7 +348,8 @@ bool is_order_error(std::string_view error) noexcept {
 
 bool is_record_refused(const error& why) {
     return !why.may_have_run() &&
-           (routing::runs_no_scripts(why) || why.text().starts_with("ERR ACL failure in script"));
+           (routing::runs_no_scripts(why) || why.text().starts_with("ERR ACL failure in script") ||
+            why.text().starts_with("ERR exactly-once transactions need"));
 }
 
 bool is_gone_error(std::string_view error) noexcept {

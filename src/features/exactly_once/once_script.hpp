@@ -90,6 +90,9 @@ struct once_script {
 const once_script& the_once_script();
 /// The script that runs a script of the user.
 once_script once_script_with(std::string_view program);
+/// The script of find_outcome(), for the record KEYS[1].
+std::string_view the_outcome_script();
+
 /// The script that removes the reply from the record KEYS[1], if that still has the number ARGV[1]. ARGV[2] is how long
 /// the server keeps the rest, in milliseconds.
 std::string_view the_trimming_script() noexcept;
@@ -98,7 +101,7 @@ std::string_view the_trimming_script() noexcept;
 bool is_order_error(std::string_view error) noexcept;
 /// Whether this is the error for a request that must not run, and whose record the server does not have.
 bool is_gone_error(std::string_view error) noexcept;
-/// Whether the request has not run, since the user has no right to scripts or to its record.
+/// Whether the request has not run, since the user has no right to scripts or to its record, or the server is too old.
 bool is_record_refused(const error& why);
 /// Whether this error stands for a reply that was left out because of its size.
 bool is_size_error(std::string_view error) noexcept;

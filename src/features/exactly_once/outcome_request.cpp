@@ -4,6 +4,7 @@
 #include <array>
 
 #include "features/exactly_once/once_records.hpp"
+#include "features/exactly_once/once_script.hpp"
 #include "resp/encoder.hpp"
 #include "routing/request_text.hpp"
 
@@ -13,22 +14,10 @@
 #include <valkeyxx/slot.hpp>
 
 namespace valkeyxx {
-namespace {
-
-// A record of 16 bytes has a number, but no reply yet.
-constexpr std::string_view reads_the_record = R"(
-local record = redis.call('GET', KEYS[1])
-if not record or #record <= 16 then return false end
-local reply, protocol = cmsgpack.unpack(string.sub(record, 17))
-if protocol then redis.setresp(protocol) end
-return {reply}
-)";
-
-}  // namespace
 
 encoded_command detail::outcome_request(std::string_view name, std::string_view key) {
     const std::string record = features::named_record(features::usual_once_prefix, key_slot(key), name);
-    const std::array<std::string_view, 3> args{reads_the_record, "1", record};
+    const std::array<std::string_view, 3> args{features::the_outcome_script(), "1", record};
     encoded_command question{command_id::eval_ro, args, encoded_command::keys::by_table};
     question.options().set_reads(read_from::primary);  // a replica may not know of the command yet
     question.ask_for_record();
@@ -49,7 +38,7 @@ bool features::asks_for_outcome(std::string_view transaction) {
     const auto commands = routing::queued_in(transaction);
     return std::any_of(commands.begin(), commands.end(), [](std::string_view command) {
         const auto words = routing::words_of(command);
-        return words.size() > 1 && words[1] == reads_the_record;
+        return words.size() > 1 && words[1] == features::the_outcome_script();
     });
 }
 

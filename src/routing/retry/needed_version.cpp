@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "command_core/library_calls.hpp"
 #include "command_core/module_table.hpp"
 #include "command_core/table.hpp"
 #include "resp/server_error.hpp"
@@ -160,7 +161,11 @@ bool may_be_too_old(const error& why) noexcept {
 }  // namespace
 
 error read_error_to(std::string_view request, std::string_view error_text) {
-    error why = resp::read_server_error(error_text);
+    if (is_version_conflict(error_text)) return version_conflict();
+    return with_needed_version(request, resp::read_server_error(error_text));
+}
+
+error with_needed_version(std::string_view request, error why) {
     if (request.empty() || !may_be_too_old(why)) return why;
     const std::vector<std::string_view> words = words_of(request);
     const std::string note = words.empty() ? std::string{} : note_on(words, calls_it_unknown(why.text()));

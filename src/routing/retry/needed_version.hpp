@@ -13,5 +13,7 @@ namespace valkeyxx::routing {
 /// the reason, the text names the versions that have it.
 /// @param request  from the library's encoder
 [[nodiscard]] error read_error_to(std::string_view request, std::string_view error_text);
+/// The same for an error that has been read without its request.
+[[nodiscard]] error with_needed_version(std::string_view request, error why);
 
 }  // namespace valkeyxx::routing

@@ -211,7 +211,11 @@ void once_call::failed(child_request& child, error why) noexcept {
             // If an error comes instead of the replies to a transaction, none of its commands has run.
             if (why.executed() == executed::yes) why = engine_.with_circumstances(call_, why, executed::no);
             const auto nth = static_cast<std::size_t>(beside.view().as_integer().value_or(0));
-            if (nth != 0 && nth <= commands_.size()) why = why.refusing(std::string{info_of(commands_[nth - 1]).name});
+            if (nth != 0 && nth <= commands_.size()) {
+                const error own = routing::with_needed_version(routing::queued_in(whole_.bytes())[nth - 1], why);
+                why = engine_.with_circumstances(call_, own, why.executed())
+                          .refusing(std::string{info_of(commands_[nth - 1]).name});
+            }
         } else if (!why.may_have_run()) {
             keep_replies(beside);
         }

@@ -78,7 +78,8 @@ void session_binding::failed(const request& r, const error& why) noexcept {
     if (why.executed() != executed::no && !only_watches(*r.facts().info)) {
         harmless_ = harmless_ && r.facts().repeatable && r.facts().how != handling::transaction;
     }
-    if ((why == errc::server_error || r.waited.has_run) && lease_.on && lease_.on->ready()) {  // there was a reply
+    const bool had_reply = why == errc::server_error || why == errc::transaction_conflict || r.waited.has_run;
+    if (had_reply && lease_.on && lease_.on->ready()) {
         state_ = state::bound;
         in_multi_ = in_multi_ && !ends_multi(*r.facts().info);
         has_queued_write_ = has_queued_write_ && in_multi_;
