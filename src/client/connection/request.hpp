@@ -207,8 +207,9 @@ class request : public timed,
         /// The lost connection on which an earlier attempt may still arrive (late_writes); 0: none.
         std::uint32_t late_write = 0;
         routing::node_id waits_for = routing::no_node;
-        std::uint16_t waits_in = 0;  ///< its queue in the retry_queue or exclusive_pool
-        bool named = false;          ///< it takes effect once under a user's name, so another call may have run it
+        std::uint16_t waits_in = 0;       ///< its queue in the retry_queue or exclusive_pool
+        bool named : 1 = false;           ///< it takes effect once under a user's name, so another call may have run it
+        bool without_record : 1 = false;  ///< it is sent as it is, after its record was refused
         routing::key_reach writes = routing::key_reach::nothing;  ///< with on_end::tell_own_write
     };
     /// How it has waited in the client.

@@ -36,7 +36,11 @@ bool has_effect_twice(const command_facts& command) noexcept {
 
 bool has_optional_record(const command_facts& command) noexcept {
     return command.route == key_route::cross_slot || is_module_id(command.info->id) ||
-           command.info->has(command_flags::blocking);
+           command.info->has(command_flags::blocking) || command.info->has(command_flags::of_pattern);
+}
+
+bool skips_record_after(const command_facts& command, std::string_view refusal) noexcept {
+    return command.info->has(command_flags::of_pattern) && refusal.starts_with("TRYAGAIN ");
 }
 
 bool is_malformed(const once_member& command) noexcept {

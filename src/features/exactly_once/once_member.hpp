@@ -32,7 +32,11 @@ bool has_effect_twice(const command_facts& command) noexcept;
 
 /// Whether `repeat=exactly_once` runs this write without a record if the user has no right to one. Programs that use
 /// only such writes have never needed these rights: those with keys of several slots, of modules, and XREADGROUP.
+/// A pattern needs only the rights that its page lists.
 bool has_optional_record(const command_facts& command) noexcept;
+
+/// Whether the write runs without its record after this refusal, instead of waiting until its slot has moved.
+bool skips_record_after(const command_facts& command, std::string_view refusal) noexcept;
 
 /// Why the command cannot be part of such a request; nullptr: it can.
 /// @param one_server  the server has no cluster mode

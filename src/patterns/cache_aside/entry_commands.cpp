@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "base/immortal.hpp"
+#include "command_core/library_calls.hpp"
 #include "patterns/common/option_range.hpp"
 
 #include <valkeyxx/commands/hashes.hpp>
@@ -111,8 +112,8 @@ freshness freshness_of(const entry_fields& entry, std::chrono::system_clock::tim
 
 command<claim_reply> claim_load(const std::string& key, const std::string& loader, const cache_aside_options& options) {
     static const base::immortal<script> code{entry_script(claim_lua)};
-    return (*code)
-        .call<claim_reply>({key}, loader, options.load_lease.count(), (options.load_lease + options.ttl).count())
+    return for_pattern((*code).call<claim_reply>({key}, loader, options.load_lease.count(),
+                                                 (options.load_lease + options.ttl).count()))
         .repeatable()
         .within(options.timeout);
 }
@@ -121,25 +122,25 @@ command<bool> store_entry(const std::string& key, const std::string& epoch, cons
                           std::chrono::milliseconds fresh_for, const cache_aside_options& options) {
     static const base::immortal<script> code{entry_script(store_lua)};
     const std::string_view bytes = text ? std::string_view{*text} : "";
-    return (*code)
-        .call<bool>({key}, epoch, fresh_for.count(), options.stale_for.count(), text ? 0 : 1, bytes)
+    return for_pattern(
+               (*code).call<bool>({key}, epoch, fresh_for.count(), options.stale_for.count(), text ? 0 : 1, bytes))
         .repeatable()
         .within(options.timeout);
 }
 
 command<void> release_load(const std::string& key, const std::string& loader, const cache_aside_options& options) {
     static const base::immortal<script> code{entry_script(release_lua)};
-    return (*code).call<void>({key}, {loader}).repeatable().within(options.timeout);
+    return for_pattern((*code).call<void>({key}, {loader})).repeatable().within(options.timeout);
 }
 
 command<void> discard_value(const std::string& key, const std::string& text, const cache_aside_options& options) {
     static const base::immortal<script> code{entry_script(discard_lua)};
-    return (*code).call<void>({key}, {text}).repeatable().within(options.timeout);
+    return for_pattern((*code).call<void>({key}, {text})).repeatable().within(options.timeout);
 }
 
 command<void> remove_entry(const std::string& key, int confirmed_by, std::chrono::milliseconds timeout) {
     static const base::immortal<script> code{entry_script(remove_lua)};
-    auto removal = (*code).call<void>({key}, {std::to_string(confirmed_by)}).repeatable().within(timeout);
+    auto removal = for_pattern((*code).call<void>({key}, {std::to_string(confirmed_by)})).repeatable().within(timeout);
     if (confirmed_by > 0) return std::move(removal).confirmed_by(confirmed_by);
     return removal;
 }

@@ -1,6 +1,7 @@
 #include "patterns/consumer/group_commands.hpp"
 
 #include "base/immortal.hpp"
+#include "command_core/library_calls.hpp"
 
 #include <valkeyxx/commands/streams.hpp>
 #include <valkeyxx/config.hpp>
@@ -192,7 +193,7 @@ command<value> group_commands::call(const script& code, std::vector<std::string>
     std::vector<std::string> keys{stream_};
     if (with_dead_letters) keys.push_back(dead_letter_stream(stream_));
     arguments.insert(arguments.begin(), {group_, name_});
-    return code.call(keys, arguments).within(options_.timeout);
+    return for_pattern(code.call(keys, arguments)).within(options_.timeout);
 }
 
 command<take_reply> group_commands::take(int count, bool check, bool one_suspect, const held_jobs& held) const {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/immortal.hpp"
+#include "command_core/library_calls.hpp"
 #include "patterns/common/failures.hpp"
 #include "patterns/common/names.hpp"
 #include "patterns/common/option_range.hpp"
@@ -74,7 +75,7 @@ result<command<token_bucket::reply>> token_bucket::take(std::string_view subject
             .call({key}, options_.limit, options_.period.count(), options_.burst, request.cost, id, remembered.count())
             .encoded();
     call.allow_repeat();
-    return command<reply>{std::move(call)}
+    return for_pattern(command<reply>{std::move(call)})
         .within(options_.timeout)
         .confirmed_by(request.cost == 0 ? 0 : options_.confirmed_by);
 }

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/immortal.hpp"
+#include "command_core/library_calls.hpp"
 #include "command_core/longest_expiry.hpp"
 #include "patterns/common/names.hpp"
 
@@ -135,13 +136,14 @@ command<std::optional<std::string>> lock_commands::set_if_free() const {
 
 command<std::optional<std::string>> lock_commands::set_if_free_by_script() const {
     return safe_to_repeat(
-        acquire_script().call<std::optional<std::string>>({key}, {token, in_milliseconds(options.lease)}));
+        for_pattern(acquire_script().call<std::optional<std::string>>({key}, {token, in_milliseconds(options.lease)})));
 }
 
 command<std::int64_t> lock_commands::claim() const {
     std::vector<std::string> keys{key};
     if (options.fencing) keys.push_back(key_beside(key, "fencing:v1"));
-    return safe_to_repeat(claim_script().call<std::int64_t>(keys, {token, in_milliseconds(options.lease), "1"}))
+    return safe_to_repeat(
+               for_pattern(claim_script().call<std::int64_t>(keys, {token, in_milliseconds(options.lease), "1"})))
         .confirmed_by(options.confirmed_by);
 }
 
@@ -151,23 +153,26 @@ command<bool> lock_commands::by_script(change what, milliseconds time) const {
     switch (what) {
         case change::renew:
         case change::extend:
-            if (replicas == 0) return safe_to_repeat(renew_script().call<bool>({key}, {token, span}));
-            return safe_to_repeat(claim_script().call<bool>({key}, {token, span, "0"})).confirmed_by(replicas);
+            if (replicas == 0) return safe_to_repeat(for_pattern(renew_script().call<bool>({key}, {token, span})));
+            return safe_to_repeat(for_pattern(claim_script().call<bool>({key}, {token, span, "0"})))
+                .confirmed_by(replicas);
         case change::shorten:
-            return safe_to_repeat(extend_script().call<bool>({key}, {token, span, "0"})).confirmed_by(replicas);
+            return safe_to_repeat(for_pattern(extend_script().call<bool>({key}, {token, span, "0"})))
+                .confirmed_by(replicas);
         case change::prolong:
-            return retried_if_refused(extend_script().call<bool>({key}, {token, span, "1"})).confirmed_by(replicas);
+            return retried_if_refused(for_pattern(extend_script().call<bool>({key}, {token, span, "1"})))
+                .confirmed_by(replicas);
         case change::release:
             break;
     }
-    auto release = options.wake_waiters ? release_and_wake_script().call<bool>({key}, {token, channel()})
-                                        : release_script().call<bool>({key}, {token});
+    auto release = options.wake_waiters ? for_pattern(release_and_wake_script().call<bool>({key}, {token, channel()}))
+                                        : for_pattern(release_script().call<bool>({key}, {token}));
     // If a failover loses the release, a lease still ends the lock.
     return retried_if_refused(std::move(release)).confirmed_by(options.lease == no_lease ? replicas : 0);
 }
 
 command<bool> lock_commands::without_script(change what, milliseconds lease) const {
-    if (what == change::release) return commands::delifeq(key, token).as<bool>();
+    if (what == change::release) return for_pattern(commands::delifeq(key, token)).as<bool>();
     return safe_to_repeat(commands::set(key, token, with_lease({.if_equal = token}, lease)));
 }
 

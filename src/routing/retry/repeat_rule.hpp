@@ -6,9 +6,11 @@
 #include <cstdint>
 #include <span>
 
+#include "command_core/table.hpp"
 #include "routing/retry/order_key.hpp"
 
 #include <valkeyxx/command.hpp>
+#include <valkeyxx/config.hpp>
 
 namespace valkeyxx::routing {
 
@@ -23,6 +25,11 @@ enum class second_run : std::uint8_t {
 second_run second_run_of(const command_facts& command) noexcept;
 /// Whether a second run of the command would do harm.
 bool harmful_twice(const command_facts& command) noexcept;
+
+/// Whether the policy lets the command run a second time, whatever harm that does.
+inline bool is_repeated_by(repeat_policy policy, const command_facts& command) noexcept {
+    return policy == repeat_policy::at_least_once && !command.info->has(command_flags::of_pattern);
+}
 
 /// Decides whether a sequence of commands may run again after all of them, or the first ones, have run.
 class repeat_rule {

@@ -48,6 +48,7 @@ bool deserves_warning(const engine& e, const request& r) noexcept {
 }  // namespace
 
 bool take_effect_once(engine& e, request& r) {
+    if (r.order.without_record) return true;
     const bool named = r.facts().how == handling::named_once;
     const bool asked_for = named || r.facts().how == handling::once || r.wants(demand::exactly_once);
     if (named || r.facts().how == handling::once) r.facts().how = handling::ordinary;

@@ -23,6 +23,7 @@
 #include "routing/replication/confirmation_rules.hpp"
 #include "routing/replication/replication.hpp"
 #include "routing/request_text.hpp"
+#include "routing/retry/repeat_rule.hpp"
 
 #include <valkeyxx/detail/movable_state.hpp>
 #include <valkeyxx/slot.hpp>
@@ -344,8 +345,8 @@ routing::subject request_preparer::subject_of(const request& r) const noexcept {
     return {
         .route = any_slot ? key_route::slot : r.facts().route,
         .slot = by_channel ? slot_of_channel(r) : r.facts().slot,
-        .repeatable =
-            r.facts().repeatable || r.own().repeatable() || engine_.settings().repeat == repeat_policy::at_least_once,
+        .repeatable = r.facts().repeatable || r.own().repeatable() ||
+                      routing::is_repeated_by(engine_.settings().repeat, r.facts()),
         .reads = reads,
         .any_will_do = r.facts().info->has(command_flags::no_mandatory_keys),
         .apart = apart,

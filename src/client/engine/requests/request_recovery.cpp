@@ -11,6 +11,7 @@
 #include "client/engine/engine.hpp"
 #include "client/engine/exactly_once/once_calls.hpp"
 #include "features/exactly_once/once_dialogue.hpp"
+#include "features/exactly_once/once_member.hpp"
 #include "resp/server_error.hpp"
 #include "routing/request_text.hpp"
 #include "routing/retry/needed_version.hpp"
@@ -79,7 +80,11 @@ void request_recovery::track_with_features(request& r, const connection& on, rou
 
 void request_recovery::rejected(request& r, std::string_view text) noexcept try {
     r.move_to(request::place::nowhere);
-    if (r.facts().how == handling::once_script && must_start_over(r, text)) return;
+    if (r.facts().how == handling::once_script) {
+        if (must_start_over(r, text)) return;
+        if (features::skips_record_after(r.facts(), text) && !r.may_have_run_before())
+            return engine_.fail(r, resp::read_server_error(text), executed::no);  // its once_call goes on
+    }
     const std::optional<std::string> current = resp::in_current_words(text);
     if (current) text = *current;
     if (r.facts().how == handling::script) text = r.wire.on->explain_script_error(r, text);
