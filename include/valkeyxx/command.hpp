@@ -284,7 +284,7 @@ class command {
 
     /// The same command, but the client may repeat it if its reply is lost: a second run does no harm. Without this,
     /// the client only repeats commands for which that is always true (docs/reference/guarantees.md). Has no effect in
-    /// sessions. Example: `zadd("scores", 7, "ada").repeatable()`
+    /// a session after its first command. Example: `zadd("scores", 7, "ada").repeatable()`
     [[nodiscard]] command repeatable() const& { return command{*this}.made_repeatable(); }
     [[nodiscard]] command repeatable() && { return std::move(made_repeatable()); }
 

@@ -18,7 +18,8 @@ namespace valkeyxx {
 ///
 /// The first call on each connection sends the script (EVAL), later ones only its digest (EVALSHA). If the server does
 /// not know the digest (NOSCRIPT, after a restart or SCRIPT FLUSH), the client repeats the call with the script. The
-/// script does not run twice because of that. Thread-safe to read.
+/// script does not run twice because of that, nor after a later write for its slot: then the call fails instead.
+/// Thread-safe to read.
 class script {
   public:
     /// Stores the text. The server compiles it when the script is first called.

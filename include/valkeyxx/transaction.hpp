@@ -45,6 +45,9 @@ class transaction {
 
     /// Appends a copy of the command. Throws `exception` with `invalid_argument` if the command is not allowed in a
     /// transaction (WATCH, SUBSCRIBE). Commands that can block (BLPOP) do not block in a transaction.
+    ///
+    /// exactly_once() and retry() of a command apply to the whole transaction. It is retried only after the failures
+    /// that each retry() allows.
     template <class R>
     pipeline::handle<R> add(const command<R>& c) {
         append(c.encoded());
@@ -55,8 +58,14 @@ class transaction {
     /// clear() does not change it.
     void within(std::chrono::milliseconds limit) noexcept { options_.set_within(limit); }
     /// The client may repeat the transaction if its reply is lost: a second run does no harm. clear() does not change
-    /// this.
+    /// this. Has no effect if a command has exactly_once().
     void repeatable() noexcept { options_.set_repeatable(); }
+    /// The transaction takes effect exactly once, even if its reply is lost; see command::exactly_once(). Of this and
+    /// repeatable(), the later call decides. clear() does not change this.
+    void exactly_once() noexcept {
+        options_.set_once(true);
+        options_.set_repeatable(false);
+    }
     /// The transaction succeeds only when so many replicas have its writes; see command::confirmed_by(). clear() does
     /// not change this.
     void confirmed_by(int replicas) noexcept { options_.set_replicas(replicas); }
@@ -86,6 +95,8 @@ class transaction {
     detail::call_options options_;
     std::uint8_t stage_ = 0;           // state of routing::repeat_rule
     bool has_writes_ = false;          // to which config::confirmed_by applies
+    bool has_once_ = false;            // a command has exactly_once()
+    bool has_bound_ = false;           // a command has at_most_stale()
     bool guessed_ = false;             // facts_.slot is only inferred
     std::optional<error> impossible_;  // the error that a cluster client returns
 };

@@ -1,10 +1,9 @@
-// Which options of a call do not fit its command or its client.
+// What each option of a call does in each way of calling, and which calls are refused for their options.
 #pragma once
 
+#include <cstdint>
 #include <optional>
-#include <string>
-
-#include "routing/replication/replication.hpp"
+#include <string_view>
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/config.hpp>
@@ -12,26 +11,49 @@
 
 namespace valkeyxx::routing {
 
-/// Why the call is refused before it is sent; nullopt: it is not.
-[[nodiscard]] inline std::optional<error> objection_to(const detail::call_options& own, const command_facts& command,
-                                                       const config& client) {
-    if (own.has_no_time()) return error{errc::invalid_argument, "the time for within() is not positive"};
-    if (own.reads_or(client.reads) == read_from::same_zone && client.availability_zone.empty()) {
-        return error{errc::invalid_argument, "read_from::same_zone needs config::availability_zone"};
-    }
-    if (own.replicas() > detail::call_options::most_replicas) {
-        return error{errc::invalid_argument, "the number of replicas for confirmed_by() is not between 0 and " +
-                                                 std::to_string(detail::call_options::most_replicas)};
-    }
-    const bool has_effect = command.how != handling::without_keys && !command.info->has(command_flags::readonly);
-    if (own.replicas() != 0 && has_effect && !may_be_replicated(command)) {
-        return error{errc::invalid_argument, "replicas do not get this command, so it cannot have confirmed_by()"};
-    }
-    if (own.apart() && asks_for_replicas(command)) {
-        return error{errc::invalid_argument,
-                     "it counts the writes of the shared connection, so it cannot run apart: use confirmed_by()"};
-    }
-    return std::nullopt;
-}
+enum class call_option : std::uint8_t {
+    within,
+    read,
+    at_most_stale,
+    repeatable,
+    exactly_once,
+    named_once,
+    retry,
+    confirmed_by,
+    apart,
+    cached,
+};
+
+enum class call_way : std::uint8_t {
+    alone,
+    pipeline,
+    transaction,
+    session,
+    stream,
+    nodes,  ///< the command or its target names the nodes
+};
+
+enum class option_effect : std::uint8_t {
+    honoured,
+    for_all,  ///< it is honoured, and applies to the other commands, too
+    none,     ///< it allows something that the client does not do there, or a target has decided already
+    refused,
+};
+
+/// "within()"
+[[nodiscard]] std::string_view name_of(call_option option) noexcept;
+[[nodiscard]] option_effect effect_of(call_option option, call_way way) noexcept;
+
+struct call_setting {
+    call_way way = call_way::alone;
+    const config* client = nullptr;  ///< nullptr: not known yet
+    bool at_replica = false;         ///< its session or target leaves no other node
+    bool after_multi = false;        ///< in a session
+};
+
+/// Why the call is refused before it is sent; nullopt: it is not. Asked again when more of its setting is known.
+/// Whether a script can run the command is a matter of features::once_obstacle().
+[[nodiscard]] std::optional<error> objection_to(const detail::call_options& own, const command_facts& command,
+                                                const call_setting& in);
 
 }  // namespace valkeyxx::routing

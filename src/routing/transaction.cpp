@@ -6,6 +6,7 @@
 #include "command_core/script_request.hpp"
 #include "command_core/table.hpp"
 #include "routing/fanout/fanout.hpp"
+#include "routing/option_rules.hpp"
 #include "routing/replication/confirmation_rules.hpp"
 #include "routing/retry/repeat_rule.hpp"
 
@@ -38,7 +39,7 @@ void transaction::clear() {
     facts_ = {.info = &info_of(command_id::exec), .repeatable = true, .how = handling::transaction};
     entries_.clear();
     sent_ = 0;
-    options_.set_once(false);  // it came from a command
+    has_once_ = has_bound_ = false;
     stage_ = 0;
     has_writes_ = false;
     guessed_ = false;
@@ -48,14 +49,12 @@ void transaction::clear() {
 void transaction::append(const encoded_command& c) {
     const command_facts& facts = c.facts();
     if (facts.how == handling::moved_from) detail::throw_moved_from();
-    if (bytes_.empty()) clear();                                 // the transaction was moved from
-    if (c.options().for_this_call_except(read_from::primary)) {  // where it runs in any case
-        throw exception{error{errc::invalid_argument,
-                              c.name() + " has options of its own (within, read, repeatable, confirmed_by, apart), but "
-                                         "the commands of a transaction run as one: set them for the transaction"}};
+    if (bytes_.empty()) clear();  // the transaction was moved from
+    if (c.options().any()) {
+        if (const auto why = routing::objection_to(c.options(), facts, {.way = routing::call_way::transaction}))
+            throw exception{error{errc::invalid_argument, c.name() + ": " + why->text()}};
     }
-    if (facts.how == handling::binds || facts.how == handling::breaks || facts.how == handling::uncacheable ||
-        facts.how == handling::named_once || facts.how == handling::refreshes) {
+    if (facts.how == handling::binds || facts.how == handling::breaks || facts.how == handling::refreshes) {
         throw exception{error{errc::invalid_argument, c.name() + " cannot be part of a transaction"}};
     }
     if (facts.how == handling::without_keys) {
@@ -70,7 +69,12 @@ void transaction::append(const encoded_command& c) {
     bytes_.resize(bytes_.size() - exec_bytes.size());
     bytes_ += command;
     bytes_ += exec_bytes;
-    if (c.options().once()) options_.set_once(true);
+    has_once_ = has_once_ || c.options().once();
+    has_bound_ = has_bound_ || c.options().bounded();
+    if (facts.own_retries) {
+        facts_.retries = (facts_.own_retries ? facts_.retries & facts.retries : facts.retries) & 31;
+        facts_.own_retries = true;
+    }
     has_writes_ = has_writes_ || (routing::is_confirmed_by_default(facts) && !c.options().unconfirmed());
     entries_.push_back({facts.info, true});
     ++sent_;

@@ -48,14 +48,6 @@ class call_options {
                (flags_ & (repeats | no_time | own_connection | staleness_bound)) != 0;
     }
 
-    /// The same, apart from reading from these nodes and from a bound on staleness.
-    [[nodiscard]] constexpr bool for_this_call_except(read_from how) const noexcept {
-        call_options others = *this;
-        others.set(staleness_bound, false);
-        if (reads() == static_cast<unsigned>(how) + 1) others.nodes_ = static_cast<std::uint8_t>(nodes_ & ~reads_mask);
-        return others.for_this_call();
-    }
-
     [[nodiscard]] constexpr bool has_limit() const noexcept { return !within_.is_zero(); }
     /// If has_limit().
     [[nodiscard]] constexpr std::chrono::milliseconds within() const noexcept {

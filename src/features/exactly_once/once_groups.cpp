@@ -61,6 +61,10 @@ bool can_join(const once_member& c, bool one_server) {
            c.shares != once_member::sharing::never && !has_program(*c.facts) && once_obstacle(c, one_server) == nullptr;
 }
 
+bool have_same_retries(const command_facts& a, const command_facts& b) noexcept {
+    return a.own_retries == b.own_retries && a.retries == b.retries;
+}
+
 void add(once_group& group, std::uint32_t index, std::span<const once_member> all) {
     const command_facts& added = *all[index].facts;
     const command_facts& so_far = *all[group.harmful].facts;
@@ -106,6 +110,7 @@ std::vector<once_group> group_once(std::span<const once_member> all, once_scope 
         }
         const bool shares = c.shares == once_member::sharing::any;
         if (!of_slot.open || !shares || of_slot.stretch != stretch ||
+            !have_same_retries(*c.facts, *all[groups[of_slot.all.back()].harmful].facts) ||
             groups[of_slot.all.back()].commands.size() == most_commands ||
             of_slot.bytes + c.bytes.size() > most_bytes) {
             of_slot.all.push_back(groups.size());

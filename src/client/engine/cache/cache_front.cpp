@@ -64,18 +64,7 @@ void cache_front::submit(request& r, io::time_point now) noexcept try {
 }
 
 bool cache_front::answers_request(request& r) {
-    if (r.facts().how == handling::uncacheable) {
-        const auto* const why = r.facts().kept_for.is_zero()
-                                    ? "the time for which to cache its reply is zero"
-                                    : "its reply cannot be cached: the command changes its keys, or its reply "
-                                      "depends on more than their values";
-        r.route.substitute.reset();
-        engine_.refuse_argument(r, why);
-        return true;
-    }
-    const bool may_be_shared = r.terms().prefers_shared || r.has_free_choice();
-    const bool by_its_keys =
-        !r.route.substitute && may_be_shared && r.route.pinned == routing::no_node && r.route.shard == routing::no_node;
+    const bool by_its_keys = !r.route.substitute && !r.wants(demand::own_target);
     if (engine_.cache() == nullptr || !by_its_keys) {
         r.facts().how = handling::ordinary;
         return false;

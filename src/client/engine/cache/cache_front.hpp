@@ -37,7 +37,7 @@ class cache_front final : public cache_events {
 
     // --- tracked reads ---
 
-    /// For a command with cached(). True: the request has ended, with a cached reply or an error.
+    /// For a command with cached(). True: the request has ended with a cached reply.
     [[nodiscard]] bool answers_request(request& r);
     /// The same for one that is known to be allowed.
     [[nodiscard]] bool answers(request& r);

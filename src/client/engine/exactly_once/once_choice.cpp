@@ -52,20 +52,21 @@ bool take_effect_once(engine& e, request& r) {
     const bool named = r.facts().how == handling::named_once;
     const bool asked_for = named || r.facts().how == handling::once || r.wants(demand::exactly_once);
     if (named || r.facts().how == handling::once) r.facts().how = handling::ordinary;
-    // The parts of a command with a target are checked one by one. With a name, they would be sent with the name behind
-    // them.
+    // The parts of a command with a target come here one by one.
     if (!named && (r.route.substitute || !routing::harmful_twice(r.facts()) || r.own().repeatable())) return true;
 
     const char* why = nullptr;
     if (r.route.session != nullptr) {
         why = "it runs in a session, which cannot be continued on another connection";
-    } else if (r.route.substitute || r.wants(demand::own_target)) {
+    } else if (r.wants(demand::own_target)) {
         why = "its target names the nodes";
     } else {
         why = try_to_substitute(e, r, named, asked_for);
     }
     if (why == nullptr) return true;
-    if (asked_for) return e.refuse_argument(r, std::string{"it cannot take effect exactly once: "} + why);
+    if (asked_for)
+        return e.refuse_argument(
+            r, std::string{"it cannot take effect exactly once, so leave exactly_once() out: "} + why);
     if (deserves_warning(e, r)) e.once().tell_unsupported(r, why);
     return true;
 }

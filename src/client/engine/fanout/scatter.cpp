@@ -8,6 +8,7 @@
 #include "client/engine/engine.hpp"
 #include "routing/fanout/joined_error.hpp"
 #include "routing/fanout/owner_split.hpp"
+#include "routing/option_rules.hpp"
 #include "routing/replication/replication.hpp"
 #include "routing/retry/redirect.hpp"
 #include "topology/age.hpp"
@@ -260,12 +261,27 @@ std::optional<error> scatter::objection_to_wait(const part& p, bool has_reply) c
     return engine_.with_circumstances(p, *why, executed::no);
 }
 
+// If the replies are to be combined, no node may get a command that is refused for another one.
+std::optional<error> scatter::objection_to_nodes() const {
+    const auto is_replica = [this](const destination& to) {
+        return to.node != routing::no_node && !to.follows_primary && engine_.router().is_replica(to.node);
+    };
+    if (each_ || !whole_.own().any()) return std::nullopt;
+    return routing::objection_to(
+        whole_.own(), facts_,
+        {.way = routing::call_way::nodes, .at_replica = std::ranges::any_of(destinations_, is_replica)});
+}
+
 void scatter::start() {
     if (how_ == routing::spread::slots || how_ == routing::spread::owners) {
         take_apart();
         start_fragments();
     } else {
         aim_at_nodes();
+        if (auto why = objection_to_nodes()) {
+            whole_.move_to(request::place::nowhere);
+            return engine_.fail(whole_, *why, executed::no);
+        }
         if (routing::asks_for_replicas(facts_)) begin_wait();
         start_at_nodes();
     }

@@ -62,6 +62,7 @@ class scatter final : public substitute, private child_request::parent {
     }
     [[nodiscard]] std::span<part> parts() const noexcept { return {parts_.get(), size_}; }
     void aim_at_nodes();
+    [[nodiscard]] std::optional<error> objection_to_nodes() const;
     [[nodiscard]] routing::node_id busy_seed() const noexcept;
     void aim_at_shard_of(routing::node_id primary);
     void aim_at_all_shards();

@@ -10,6 +10,7 @@
 #include "client/engine/exactly_once/once_calls.hpp"
 #include "client/engine/pipeline/batch_part.hpp"
 #include "client/engine/pipeline/batch_report.hpp"
+#include "routing/option_rules.hpp"
 #include "routing/replication/confirmation_rules.hpp"
 #include "routing/replication/replication.hpp"
 
@@ -173,33 +174,32 @@ void batch::start(clients::engine& e, const pipeline& commands, io::time_point d
 }
 
 // All commands use the same leases, so that they keep their order.
+void batch::lease_connections(bool asked) {
+    engine_->apart().review();
+    const routing::lease_reason reason = engine_->apart().reason_for(commands_->entries_, asked);
+    const auto is_confirmed = [this](const auto& entry) {
+        return entry.options.replicas() != 0 || commands_->options_.replicas() != 0;
+    };
+    if (reason == routing::lease_reason::none ||
+        (reason == routing::lease_reason::past_transfer && std::ranges::any_of(commands_->entries_, is_confirmed)))
+        return;
+    leases_ = std::make_unique<clients::call_leases>(*engine_, reason);
+    stage_ = stage::with_leases;
+}
+
 bool batch::choose_connections(bool stream) noexcept {
-    const bool asked = commands_->options_.apart() || commands_->own_options_.apart();
+    call_options all = commands_->options_;
+    if (commands_->own_options_.apart()) all.set_apart();
     std::optional<error> why;
-    if (commands_->options_.replicas() > call_options::most_replicas) {
-        why = base::brief_error(errc::invalid_argument,
-                                "the number of replicas for confirmed_by() is not between 0 and 30");
-    } else if (stream) {
-        if (!asked) return true;
-        why = base::brief_error(errc::invalid_argument,
-                                "a command stream cannot keep its order with apart(): use a pipeline");
-    } else {
-        engine_->apart().review();
-        const routing::lease_reason reason = engine_->apart().reason_for(commands_->entries_, asked);
-        const auto is_confirmed = [this](const auto& entry) {
-            return entry.options.replicas() != 0 || commands_->options_.replicas() != 0;
-        };
-        if (reason == routing::lease_reason::none ||
-            (reason == routing::lease_reason::past_transfer && std::ranges::any_of(commands_->entries_, is_confirmed)))
-            return true;
-        try {
-            leases_ = std::make_unique<clients::call_leases>(*engine_, reason);
-            stage_ = stage::with_leases;
-            return true;
-        } catch (const std::bad_alloc&) {
-            why = base::no_memory(executed::no);
-        }
+    try {
+        const command_facts any_command{.info = &info_of(command_id::raw)};
+        why = routing::objection_to(all, any_command,
+                                    {.way = stream ? routing::call_way::stream : routing::call_way::pipeline});
+        if (!why && !stream) lease_connections(all.apart());
+    } catch (const std::bad_alloc&) {
+        why = base::no_memory(executed::no);
     }
+    if (!why) return true;
     for (std::size_t i = 0; i < size_; ++i) {
         prepare(i);
         engine_->refuse(parts_[i], *why);

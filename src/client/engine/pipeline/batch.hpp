@@ -86,6 +86,7 @@ class batch final : private clients::timed, private clients::plain_writer::liste
     void start_each() noexcept;
     // For apart() and large transfers of others. False: the commands have failed.
     [[nodiscard]] bool choose_connections(bool stream) noexcept;
+    void lease_connections(bool asked);
     // Those of the command, with those of the pipeline.
     [[nodiscard]] call_options options_of(std::size_t index) const noexcept;
     // How many replicas must confirm the command.

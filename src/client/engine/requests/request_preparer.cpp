@@ -53,6 +53,14 @@ std::uint16_t slot_of_channel(const request& r) noexcept {
     return key_slot(routing::read_word(r.bytes(), at));
 }
 
+// The first argument of an unknown command counts as its key.
+bool has_key_in(const request& r, std::uint16_t slot) noexcept {
+    std::size_t at = 0;
+    const bool has_key = r.facts().route == key_route::slot ||
+                         (r.facts().route == key_route::unlisted && routing::read_header(r.bytes(), at) > 1);
+    return has_key && r.facts().slot == slot;
+}
+
 }  // namespace
 
 bool request_preparer::goes_by_channel(const request& r) const noexcept {
@@ -63,7 +71,7 @@ bool request_preparer::goes_by_channel(const request& r) const noexcept {
 bool request_preparer::adopt(request& r, const detail::call_options& own) noexcept try {
     if (own.once()) r.route.demands.add(demand::exactly_once);
     if (!own.for_this_call() && !own.unconfirmed()) return true;
-    if (const auto why = routing::objection_to(own, r.facts(), engine_.settings())) {
+    if (const auto why = routing::objection_to(own, r.facts(), {.client = &engine_.settings()})) {
         engine_.refuse(r, *why);
         return false;
     }
@@ -72,7 +80,7 @@ bool request_preparer::adopt(request& r, const detail::call_options& own) noexce
     if (own.has_limit()) r.set_deadline(engine_.deadline_of(own, r.deadline() - engine_.settings().command_timeout));
     if (own.has_reads() && own.reads_or(engine_.settings().reads) == read_from::primary) {
         r.insist_on_primary();
-    } else if (own.has_reads() || own.bounded()) {
+    } else if (own.has_reads() || (own.bounded() && r.facts().how != handling::transaction)) {
         engine_.topology().want_replicas();
     }
     return true;
@@ -130,10 +138,10 @@ void request_preparer::submit_to(request& r, const target& to, bool each) noexce
                              "slot " + std::to_string(to.slot()) + " is not below " + std::to_string(slot_count)});
                 return;
             }
-            // For the slot of its own keys, the target says nothing new, and the command follows redirects. But
-            // exactly_once() refuses each target that names nodes: see take_effect_once().
-            if (to_one && r.facts().route == key_route::slot && r.facts().slot == to.slot() &&
-                !r.wants(demand::exactly_once)) {
+            // For the slot of its own keys, the target says nothing new: the command follows redirects, and keeps its
+            // order.
+            if (to_one && has_key_in(r, to.slot())) {
+                r.facts().route = key_route::slot;
                 r.insist_on_primary();
                 engine_.submit(r);
                 return;
@@ -200,8 +208,10 @@ bool request_preparer::prepare_special(request& r) {
     const bool by_words = r.facts().how == handling::binds || r.facts().how == handling::blocks;
     const auto words = by_words ? routing::words_of(r.bytes()) : std::vector<std::string_view>{};
     if (by_words) r.facts().how = handling_of(*r.facts().info, words);
+    const bool has_other_way = r.wants(demand::own_target) || r.route.substitute;
+    if ((has_other_way || r.facts().how == handling::uncacheable) && !accepts_options(r)) return false;
     choose_lease(r);
-    if (r.facts().how >= handling::cached && engine_.cached().answers_request(r)) return false;
+    if (r.facts().how == handling::cached && engine_.cached().answers_request(r)) return false;
     if (engine_.cache() != nullptr && !r.facts().info->has(command_flags::readonly)) engine_.cached().begin_write(r);
 
     if (r.facts().how == handling::breaks || (r.facts().how == handling::binds && r.route.session == nullptr)) {
@@ -211,12 +221,6 @@ bool request_preparer::prepare_special(request& r) {
         return engine_.refuse_argument(r, why);
     }
     if (r.facts().how == handling::blocks) prepare_blocking(r, words);
-    if (r.own().bounded() && is_bound_to_replica(r)) {
-        return engine_.refuse_argument(
-            r,
-            "at_most_stale() needs a choice of nodes, but its target or session is a replica: "
-            "leave the target out, or use on_replica()");
-    }
     if (r.facts().how == handling::transaction && engine_.settings().once_prefix != features::usual_once_prefix &&
         features::asks_for_outcome(r.bytes())) {
         return engine_.refuse_argument(r, "with config::once_prefix, find_outcome() cannot be part of a transaction");
@@ -228,7 +232,7 @@ bool request_preparer::prepare_special(request& r) {
                                                            : engine_.router().default_node();
         engine_.updater().relies_on(node, topology::reliance::publishing);
     }
-    if ((r.is_confirmed() || engine_.settings().confirmed_by != 0) && !choose_replicas(r)) return false;
+    if (r.is_confirmed() || engine_.settings().confirmed_by != 0) choose_replicas(r);
     if (engine_.features().has_confirmed_writes() && !r.facts().info->has(command_flags::readonly))
         engine_.commits().begin_write(r);
     engine_.reads().begin_write(r);
@@ -253,10 +257,23 @@ bool request_preparer::prepare_special(request& r) {
     return true;
 }
 
-bool request_preparer::is_bound_to_replica(const request& r) const noexcept {
+// adopt() has not known its session or its nodes.
+bool request_preparer::accepts_options(request& r) {
+    detail::call_options own = r.own();
+    own.set_once(r.wants(demand::exactly_once));
+    if (r.facts().how == handling::named_once) own.set_named();
+    if (r.wants(demand::for_group) || (!own.any() && r.facts().how != handling::uncacheable)) return true;
     const session_binding* const session = r.route.session;
     const routing::node_id node = session != nullptr && session->is_bound() ? session->node() : r.route.pinned;
-    return node != routing::no_node && engine_.router().is_replica(node);
+    // A substitute may split the command by its keys. Its parts come here, too, but would be sent with the name.
+    const bool names_nodes = !r.route.substitute || own.named();
+    const routing::call_setting in{.way = session != nullptr ? routing::call_way::session
+                                          : names_nodes      ? routing::call_way::nodes
+                                                             : routing::call_way::alone,
+                                   .at_replica = node != routing::no_node && engine_.router().is_replica(node),
+                                   .after_multi = session != nullptr && session->in_multi()};
+    const auto why = routing::objection_to(own, r.facts(), in);
+    return !why || engine_.refuse_argument(r, why->text());
 }
 
 // The time to block counts from the call. A part has the deadline of the whole command, which includes that time.
@@ -279,7 +296,7 @@ void request_preparer::prepare_blocking(request& r, std::span<const std::string_
 }
 
 // After the user's MULTI, commands are only queued. Their EXEC is confirmed.
-bool request_preparer::choose_replicas(request& r) {
+void request_preparer::choose_replicas(request& r) {
     const bool has_asked = r.is_confirmed();
     // A group has the facts of only one of its commands, and the number for all.
     int replicas = r.wants(demand::for_group)
@@ -287,15 +304,11 @@ bool request_preparer::choose_replicas(request& r) {
                        : routing::replicas_for(r.facts(), r.own(), engine_.settings().confirmed_by);
     if (session_binding* const session = r.session(); session != nullptr && session->in_multi() && replicas != 0) {
         const bool is_exec = r.facts().info->id == command_id::exec;
-        if (has_asked && !is_exec) {
-            return engine_.refuse_argument(r, "after MULTI it is only queued: use confirmed_by() on the EXEC");
-        }
         if (!is_exec) session->note_queued_write();
         if (!has_asked && !(is_exec && session->has_queued_write())) replicas = 0;
     }
     if (replicas != 0 || has_asked) r.need_replicas(replicas);
     if (replicas != 0) engine_.features().note_confirmed_write();
-    return true;
 }
 
 bool request_preparer::choose_substitute(request& r) {

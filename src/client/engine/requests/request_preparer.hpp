@@ -40,10 +40,11 @@ class request_preparer {
     void watch_write(request& r) noexcept;
     // False: the request has failed.
     [[nodiscard]] bool choose_substitute(request& r);
-    // Sets how many replicas must confirm it. False: the request has failed.
-    [[nodiscard]] bool choose_replicas(request& r);
+    // Sets how many replicas must confirm it.
+    void choose_replicas(request& r);
     [[nodiscard]] bool goes_by_channel(const request& r) const noexcept;
-    [[nodiscard]] bool is_bound_to_replica(const request& r) const noexcept;
+    // False: the request has failed.
+    [[nodiscard]] bool accepts_options(request& r);
     // Answers a command for any number of keys that has none.
     void answer_without_keys(request& r);
 
