@@ -96,7 +96,7 @@ bool exclusive_pool::send_in_session(request& r, routing::node_id node, bool ask
         start(r, lease.on, asking);
     } else if (on.ready()) {
         if (!r.session()->in_multi()) on.ask_if_unchecked(engine_.called_at());
-        on.submit(r, lease.asking);
+        on.submit(r, lease.asking && !r.session()->in_multi());  // ASKING before MULTI lasts until EXEC
     } else {
         engine_.fail(r, error{errc::connection_lost, "the session's connection was lost: begin a new session"},
                      executed::no);
