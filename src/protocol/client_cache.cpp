@@ -301,6 +301,19 @@ void client_cache::overwrite_all() {
     while (!entries_.empty()) drop(*entries_.begin()->second, stats_.overwritten);
 }
 
+void client_cache::await_invalidations(time_point now, source ran_on) noexcept {
+    for (auto& [by, connection] : peers_) {
+        connection.sure = now - 2 * for_ever;
+        if (by != ran_on) connection.counts_from = now;
+    }
+}
+
+std::optional<std::string> client_cache::some_key_of(source by) const {
+    const auto found = peers_.find(by);
+    if (found == peers_.end() || found->second.entries.empty()) return std::nullopt;
+    return found->second.entries.back().keys.front().at->key;
+}
+
 void client_cache::clear() noexcept {
     while (!entries_.empty()) drop(*entries_.begin()->second, stats_.removed);
 }
@@ -330,7 +343,7 @@ void client_cache::lost(source by) {
 void client_cache::confirmed(source by, time_point asked) {
     const auto found = peers_.find(by);
     if (found == peers_.end()) return;
-    found->second.sure = std::max(found->second.sure, asked);
+    if (asked >= found->second.counts_from) found->second.sure = std::max(found->second.sure, asked);
     found->second.asked = false;
 }
 

@@ -101,6 +101,12 @@ class client_cache {
     void overwrite(std::string_view key);
     void overwrite_slot(std::uint16_t slot);
     void overwrite_all();
+    /// A write of this client has ended whose keys only invalidations name. The replies of each connection are not used
+    /// until confirmed() shows that these have arrived.
+    /// @param ran_on  the connection of the write: there, any later reply shows that
+    void await_invalidations(time_point now, source ran_on) noexcept;
+    /// A key of a reply of this connection; nullopt: it has none.
+    [[nodiscard]] std::optional<std::string> some_key_of(source by) const;
     /// The user removes everything, or what depends on a key, or the reply to one request.
     void clear() noexcept;
     void forget_key(std::string_view key) noexcept;
@@ -186,7 +192,8 @@ class client_cache {
     // A connection.
     struct peer {
         source_list entries;
-        time_point sure{};  // all changes up to this time have been reported
+        time_point sure{};                           // all changes up to this time have been reported
+        time_point counts_from = time_point::min();  // answers to earlier requests confirm nothing
         std::atomic<time_point> checked_until{};
         bool asked = false;
     };

@@ -153,6 +153,13 @@ class reply_cache {
     void overwrite_all() {
         with([](auto& c) { c.overwrite_all(); });
     }
+    /// @param ran_on  the node on whose tracked connection the write was answered; otherwise `no_node`
+    void await_invalidations(time_point now, routing::node_id ran_on) {
+        with([&](auto& c) { c.await_invalidations(now, source_of(ran_on)); });
+    }
+    [[nodiscard]] std::optional<std::string> some_key_of(routing::node_id by) const {
+        return beside_readers([&](auto& c) { return c.some_key_of(source_of(by)); });
+    }
     [[nodiscard]] bool knows(std::uint16_t slot) const {
         return beside_readers([=](auto& c) { return c.knows(slot); });
     }

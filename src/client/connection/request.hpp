@@ -207,9 +207,10 @@ class request : public timed,
         /// The lost connection on which an earlier attempt may still arrive (late_writes); 0: none.
         std::uint32_t late_write = 0;
         routing::node_id waits_for = routing::no_node;
-        std::uint16_t waits_in = 0;       ///< its queue in the retry_queue or exclusive_pool
-        bool named : 1 = false;           ///< it takes effect once under a user's name, so another call may have run it
-        bool without_record : 1 = false;  ///< it is sent as it is, after its record was refused
+        std::uint16_t waits_in = 0;  ///< its queue in the retry_queue or exclusive_pool
+        bool named : 1 = false;      ///< it takes effect once under a user's name, so another call may have run it
+        bool has_unnamed_keys : 1 = false;  ///< for the cache: see features::changed_keys::unnamed
+        bool without_record : 1 = false;    ///< it is sent as it is, after its record was refused
         routing::key_reach writes = routing::key_reach::nothing;  ///< with on_end::tell_own_write
     };
     /// How it has waited in the client.
@@ -252,6 +253,9 @@ class request : public timed,
     virtual void on_write(routing::node_id /*node*/, int /*protocol*/) noexcept {}
     /// The requests whose attempts the observer is told of in place of this one's.
     [[nodiscard]] virtual std::span<request* const> stands_for() const noexcept { return {}; }
+
+    /// With demand::for_group: the bytes of one of its commands; empty after the last one.
+    [[nodiscard]] virtual std::string_view grouped(std::size_t /*nth*/) const noexcept { return {}; }
 
     /// What take_replies() has taken.
     struct taken {

@@ -10,6 +10,8 @@
 
 #include "client/engine/engine.hpp"
 #include "command_core/keys.hpp"
+#include "command_core/library_calls.hpp"
+#include "features/caching/changed_keys.hpp"
 #include "features/caching/slot_status.hpp"
 #include "routing/fanout/fanout.hpp"
 #include "routing/request_text.hpp"
@@ -55,7 +57,7 @@ const value* cache_front::check_and_find(const encoded_command& c, io::time_poin
 }
 
 void cache_front::submit(request& r, io::time_point now) noexcept try {
-    const value* const reply = find_untracked(r.bytes(), r.facts(), now);
+    const value* const reply = unnamed_writes_ == 0 ? find_untracked(r.bytes(), r.facts(), now) : nullptr;
     if (reply == nullptr) return engine_.submit(r);
     last_hit_ = now;
     r.take_cached(reply->view());
@@ -79,6 +81,8 @@ bool cache_front::answers_request(request& r) {
 }
 
 bool cache_front::answers(request& r) {
+    // The single call of a thread has no order with the writes of other threads.
+    if (unnamed_writes_ != 0 && (r.has_caller() || !engine_.has_waiters())) return false;
     const value* const reply = find(r.bytes(), r.facts(), io::clock::now());
     if (reply == nullptr) return false;
     r.route.attempt.reset({});
@@ -99,66 +103,59 @@ bool cache_front::waits_for_same(request& r) {
 // another connection.
 void cache_front::begin_write(request& r) noexcept {
     joined_.before_write(r);
-    overwrite(r);
+    r.order.has_unnamed_keys = overwrite(r);
+    if (r.order.has_unnamed_keys) ++unnamed_writes_;
     r.at_end.add(on_end::tell_cache);
 }
 
-void cache_front::ended(const request& r, const error* why) noexcept {
-    if (r.facts().how == handling::cached) {
-        joined_.ended(r, why);
-    } else {
-        overwrite(r);
-    }
+void cache_front::ask_behind_write(connection& on) {
+    if (!on.tracks() || !on.has_written_all()) return;
+    if (const auto key = engine_.cache()->some_key_of(on.node())) on.probe(*key);
 }
 
-void cache_front::overwrite(const request& r) noexcept {
-    if (!r.wants(demand::for_group)) {
-        overwrite(r.facts(), r.bytes());
-    } else if (r.facts().route == key_route::cross_slot) {  // it has the bytes of the first command only
-        engine_.cache()->overwrite_all();
-    } else {
-        engine_.cache()->overwrite_slot(r.facts().slot);
-    }
+void cache_front::ended(request& r, const error* why) noexcept {
+    if (r.facts().how == handling::cached) return joined_.ended(r, why);
+    overwrite(r);
+    if (!r.order.has_unnamed_keys) return;
+    r.order.has_unnamed_keys = false;
+    --unnamed_writes_;
+    const bool has_tracked_reply = why == nullptr && r.where() == request::place::in_flight && r.wire.on->tracks();
+    engine_.cache()->await_invalidations(io::clock::now(), has_tracked_reply ? r.wire.on->node() : routing::no_node);
 }
 
-void cache_front::overwrite(const command_facts& facts, std::string_view bytes) noexcept try {
-    if (detail::is_plain(facts, {})) {
-        if (!engine_.cache()->knows(facts.slot)) return;
-        if (const auto key = routing::only_key_of(*facts.info, bytes)) return engine_.cache()->overwrite(*key);
+bool cache_front::overwrite(const request& r) noexcept try {
+    if (!r.wants(demand::for_group)) return overwrite(r.facts(), r.bytes());
+    for (std::size_t nth = 0; !r.grouped(nth).empty(); ++nth) {
+        overwrite_by_words({.info = &entry_of(routing::words_of(r.grouped(nth)))}, r.grouped(nth));
     }
-    overwrite_by_words(facts, bytes);
+    return false;  // a group has no script of the user
 } catch (const std::bad_alloc&) {
     engine_.cache()->overwrite_all();  // there is no memory to find the keys
+    return false;
 }
 
-[[gnu::noinline]] void cache_front::overwrite_by_words(const command_facts& facts, std::string_view bytes) {
-    const bool by_slot = facts.route == key_route::slot && !engine_.one_shard();
-    if (by_slot && !engine_.cache()->knows(facts.slot)) return;
-    // The keys of a transaction are in its commands, and a script may write others than it declares. But with the route
-    // `any`, a script has no keys or a target: then those that it declares are looked up.
-    const bool is_routed_script = facts.how == handling::script && facts.route != key_route::any;
-    if (facts.how == handling::transaction || is_routed_script) {
-        if (by_slot) {
-            engine_.cache()->overwrite_slot(facts.slot);
-        } else {
-            engine_.cache()->overwrite_all();
+bool cache_front::overwrite(const command_facts& facts, std::string_view bytes) noexcept try {
+    if (detail::is_plain(facts, {}) && facts.info->has(command_flags::write)) {
+        if (!engine_.cache()->knows(facts.slot)) return false;
+        if (const auto key = routing::only_key_of(*facts.info, bytes)) {
+            engine_.cache()->overwrite(*key);
+            return false;
         }
-        return;
     }
-    const listed_command& info = *facts.info;
-    if (info.id == command_id::raw) {
-        engine_.cache()->overwrite_slot(facts.slot);     // a module's command: its first argument is probably its key
-        if (&info == &info_of(command_id::raw)) return;  // it has not been looked up
-    }
-    const auto words = routing::words_of(bytes);
-    std::vector<std::uint32_t> positions;
-    if (find_keys(info, words, positions) == key_search::found) {
-        for (const auto at : positions) engine_.cache()->overwrite(words[at]);
-    } else if (by_slot) {
-        engine_.cache()->overwrite_slot(facts.slot);
-    } else if (info.has(command_flags::write) || info.id == command_id::exec) {
-        engine_.cache()->overwrite_all();  // FLUSHALL, SWAPDB, and the commands of a session between MULTI and EXEC
-    }
+    return overwrite_by_words(facts, bytes);
+} catch (const std::bad_alloc&) {
+    engine_.cache()->overwrite_all();
+    return false;
+}
+
+[[gnu::noinline]] bool cache_front::overwrite_by_words(const command_facts& facts, std::string_view bytes) {
+    reply_cache& cache = *engine_.cache();
+    if (facts.route == key_route::slot && !engine_.one_shard() && !cache.knows(facts.slot)) return false;
+    const features::changed_keys changed = features::changes_of(facts, bytes, engine_.one_shard());
+    for (const std::string_view key : changed.keys) cache.overwrite(key);
+    if (changed.slot) cache.overwrite_slot(*changed.slot);
+    if (changed.all) cache.overwrite_all();
+    return changed.unnamed;
 }
 
 // Handles the push `>2 invalidate [key ...]`. Null instead of the keys means all keys.

@@ -53,11 +53,13 @@ class cache_front final : public cache_events {
     }
     /// A tracked write starts. This and the next ones require a cache.
     void begin_write(request& r) noexcept;
-    /// Drops the replies that a write may change.
-    void overwrite(const request& r) noexcept;
-    void overwrite(const command_facts& facts, std::string_view bytes) noexcept;
+    /// A write with unnamed keys has been submitted there. The reply to a probe behind it follows its invalidations,
+    /// so that the next read can be a hit.
+    void ask_behind_write(connection& on);
+    /// Drops the replies that a write is known to change. Returns features::changed_keys::unnamed.
+    bool overwrite(const command_facts& facts, std::string_view bytes) noexcept;
     /// For on_end::tell_cache.
-    void ended(const request& r, const error* why) noexcept;
+    void ended(request& r, const error* why) noexcept;
 
     // --- events ---
 
@@ -83,11 +85,13 @@ class cache_front final : public cache_events {
   private:
     [[nodiscard]] const value* find(std::string_view bytes, const command_facts& facts, io::time_point now);
     [[nodiscard]] const value* find_untracked(std::string_view bytes, const command_facts& facts, io::time_point now);
-    void overwrite_by_words(const command_facts& facts, std::string_view bytes);
+    bool overwrite(const request& r) noexcept;
+    bool overwrite_by_words(const command_facts& facts, std::string_view bytes);
 
     engine& engine_;
     joined_reads joined_;
     io::time_point last_hit_{};
+    std::size_t unnamed_writes_ = 0;  // in progress: reads that follow one must be sent
 };
 
 }  // namespace valkeyxx::clients

@@ -67,6 +67,9 @@ class batch::part final : public clients::request {
         }
     }
     [[nodiscard]] void* whole_started() noexcept override { return of_->started(); }
+    [[nodiscard]] std::string_view grouped(std::size_t nth) const noexcept override {
+        return nth < group_->commands.size() ? of_->parts_[group_->commands[nth]].bytes() : std::string_view{};
+    }
     /// The first command of a group is sent for all of them.
     void join(features::once_group& group) noexcept { group_ = &group; }
     [[nodiscard]] features::once_group* group() const noexcept { return group_; }

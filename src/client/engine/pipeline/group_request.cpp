@@ -52,8 +52,6 @@ void batch::group_request::submit() noexcept {
     } catch (const std::bad_alloc&) {
         return failed(base::no_memory(executed::no));
     }
-    if (group_.spans_slots && e.cache() != nullptr)
-        e.cached().overwrite(sent);  // later, it has the route of its substitute
     clients::submit_together(e, sent, members, std::move(observed));
 }
 

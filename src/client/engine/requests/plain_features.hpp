@@ -13,6 +13,7 @@
 #include "client/engine/cache/cache_front.hpp"
 #include "client/engine/nodes/node_connections.hpp"
 #include "client/engine/reads/replica_reads.hpp"
+#include "command_core/library_calls.hpp"
 #include "routing/retry/program_error.hpp"
 
 namespace valkeyxx::clients {
@@ -39,6 +40,7 @@ class plain_features {
         if (confirms_ && concerns_commits(facts)) return none;
         if (!facts.info->has(command_flags::readonly)) {
             if (tracks_writes_ || (runs_once_ && !facts.repeatable) || cached_.has_reads_before(facts)) return none;
+            if (caches_ && is_users_script(*facts.info)) return none;  // the cache must learn of its end
         } else if (reads_replicas_) {
             const routing::reader chosen = reads_.choose_plain(facts);
             owner.route.read = chosen.reason;
