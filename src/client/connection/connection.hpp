@@ -206,6 +206,14 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] bool has_sent(const request& r) const noexcept { return mux_.unsent(r.wire.position) == 0; }
     /// The tracked requests of users that were written, or are about to be, and have no reply.
     [[nodiscard]] std::vector<request*> tracked_in_flight() const;
+    /// Also for a transaction of which only MULTI was written; for others, once for each reply. Requires track_plain().
+    template <class Use>
+    void for_each_in_flight(Use use) const {
+        for (auto position = mux_.front(); position != next(); ++position) {
+            request* const r = mux_.owner_at(position);
+            if (r != nullptr && r->room.counted) use(*r);
+        }
+    }
     /// The request was given up, and its reply will be discarded. Returns whether the node may still run it.
     bool abandon(request& r) noexcept;
     /// From now on, submitted requests wait here until unpark(), since the node may have been replaced.

@@ -202,6 +202,8 @@ class connection_context : public std::enable_shared_from_this<connection_contex
 
     // Not virtual, since every command takes this path.
     void replied(request& r, reply_view reply) {
+        if (r.order.behind_lost_script && request_listener().has_overtaken(r, reply)) [[unlikely]]
+            return;
         if (reply.is_error()) [[unlikely]] {
             request_listener().rejected(r, reply.text());
         } else if (r.facts().how == handling::once_script) [[unlikely]] {
@@ -217,7 +219,7 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     void replied_once(request& r, reply_view result) noexcept;
     /// The same for a long bulk string whose memory the result may take over.
     void replied(request& r, std::string text) {
-        if (r.is_confirmed()) return confirm(r, detail::text_reply{text});
+        if (r.is_confirmed() || r.order.behind_lost_script) return replied(r, reply_view{detail::text_reply{text}});
         finished(r, nullptr);
         r.on_text(std::move(text));
     }

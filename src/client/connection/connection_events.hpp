@@ -38,6 +38,8 @@ class request_events {
     virtual void track(request& r, connection& on, std::uint64_t position) noexcept = 0;
     /// The server has replied with an error.
     virtual void rejected(request& r, std::string_view text) noexcept = 0;
+    /// A request with `behind_lost_script` has a reply. True: it has run too early, and will be sent again.
+    virtual bool has_overtaken(request& r, reply_view reply) noexcept = 0;
     /// A command that blocks has got a null reply.
     virtual void blocked_in_vain(request& r, reply_view reply) noexcept = 0;
     /// Called before a request is written that has waited for its connection. True: an earlier request for its slot was

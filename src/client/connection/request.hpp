@@ -210,7 +210,10 @@ class request : public timed,
         std::uint16_t waits_in = 0;  ///< its queue in the retry_queue or exclusive_pool
         bool named : 1 = false;      ///< it takes effect once under a user's name, so another call may have run it
         bool has_unnamed_keys : 1 = false;  ///< for the cache: see features::changed_keys::unnamed
-        bool without_record : 1 = false;    ///< it is sent as it is, after its record was refused
+        bool lacks_script : 1 =
+            false;  ///< it waits since it has got NOSCRIPT, or is a read that has run before such a one
+        bool behind_lost_script : 1 = false;  ///< it was in flight when an earlier request got NOSCRIPT
+        bool without_record : 1 = false;      ///< it is sent as it is, after its record was refused
         routing::key_reach writes = routing::key_reach::nothing;  ///< with on_end::tell_own_write
     };
     /// How it has waited in the client.
@@ -421,6 +424,7 @@ class request : public timed,
         route.demands.keep_only(demand::own_target);
         order.early_reply.reset();
         order.barrier = order.late_write = 0;
+        order.lacks_script = order.behind_lost_script = false;
         waited = {};
         at_end.remove(on_end::tell_node);
         room.counted = false;

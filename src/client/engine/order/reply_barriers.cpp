@@ -49,6 +49,16 @@ void reply_barriers::add(source c, const routing::slot_set& slots, std::uint64_t
     make(std::move(c), last).slots = std::make_unique<routing::slot_set>(slots);
 }
 
+void reply_barriers::add(source c, const routing::key_marks& keys) {
+    auto marks = std::make_unique<routing::key_marks>(keys);
+    make(std::move(c), 0).keys = std::move(marks);
+}
+
+std::uint32_t reply_barriers::for_all_with(routing::order_key keys) const noexcept {
+    const auto found = std::ranges::find_if(all_, [keys](const barrier& b) { return b.keys && b.keys->meets(keys); });
+    return found != all_.end() ? found->number : 0;
+}
+
 void reply_barriers::add(source c, const command& apart) noexcept {
     const auto generation = c->progress_now().generation;
     const auto known = std::find_if(all_.begin(), all_.end(), [&](const barrier& b) {

@@ -12,6 +12,7 @@
 
 #include "client/connection/reply_source.hpp"
 #include "client/connection/request.hpp"
+#include "routing/apart/apart_rule.hpp"
 #include "routing/slot_set.hpp"
 
 namespace valkeyxx::clients {
@@ -34,6 +35,11 @@ class reply_barriers {
     /// The same for commands of `slots`, which have left the node of `c`. Commands up to number `last` may still be
     /// there.
     void add(source c, const routing::slot_set& slots, std::uint64_t last);
+
+    /// A barrier for everything that `c` has received by now, for which all commands with these keys wait.
+    void add(source c, const routing::key_marks& keys);
+    /// The number of such a barrier; 0: none. It counts until take_passed().
+    [[nodiscard]] std::uint32_t for_all_with(routing::order_key keys) const noexcept;
 
     /// A barrier for the replies to commands of one caller that were sent to `c` apart from its others: after ASK, or
     /// on an exclusive connection. Its others for the slot wait for it. Does not throw after reserve().
@@ -64,6 +70,7 @@ class reply_barriers {
         bool own_reason = false;
         std::unique_ptr<routing::slot_set> slots =
             nullptr;  // that have moved; nullptr: see request::order_state::barrier
+        std::unique_ptr<routing::key_marks> keys = nullptr;  // whose commands wait, whoever has sent them
         std::vector<std::uint16_t> held = {};
         const caller* whose = nullptr;  // if set, only for commands of this caller and `slot`
         std::uint16_t slot = 0;

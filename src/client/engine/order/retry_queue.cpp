@@ -78,6 +78,21 @@ request* retry_queue::earlier_of_caller(const request& r, std::uint64_t after) n
     return first;
 }
 
+request* retry_queue::lost_script_before(const request& r) noexcept {
+    const routing::order_key keys = r.route.attempt.ordered_by();
+    request* found = nullptr;
+    any_for(queues_, keys, [&](queue& q) {
+        for (request& each : q.waiting) {
+            if (each.number() >= r.number()) break;
+            if (!each.order.lacks_script || !routing::may_share_keys(each.route.attempt.ordered_by(), keys)) continue;
+            found = &each;
+            return true;
+        }
+        return false;
+    });
+    return found;
+}
+
 void retry_queue::join_all(queue& common) noexcept {
     std::optional<routing::node_id> held_for;
     for (auto each = queues_.begin(); each != queues_.end();) {

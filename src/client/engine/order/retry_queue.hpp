@@ -69,6 +69,8 @@ class retry_queue {
     [[nodiscard]] std::vector<request*> earlier_of_caller(const request& r);
     /// The first of them whose number is higher than `after`; nullptr if there is none.
     [[nodiscard]] request* earlier_of_caller(const request& r, std::uint64_t after) noexcept;
+    /// The first request with `lacks_script` that was submitted before `r` and may share keys with it; or nullptr.
+    [[nodiscard]] request* lost_script_before(const request& r) noexcept;
     /// How many requests wait for a primary.
     [[nodiscard]] std::size_t count_for(routing::node_id shard) const noexcept {
         return shard < loads_.size() ? loads_[shard].count : 0;

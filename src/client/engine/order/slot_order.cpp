@@ -99,6 +99,11 @@ bool slot_order::is_kept_by_first_attempt(request& r, routing::node_id next) {
 }
 
 bool slot_order::is_kept_by_retries(request& r) {
+    if (!barriers_.empty() && r.route.attempt.is_ordered() && is_held(r)) {
+        const routing::order_key keys = r.route.attempt.ordered_by();
+        wait(r, barriers_.hold(barriers_.for_all_with(keys), keys));
+        return true;
+    }
     if (retries_.empty() || !retries_.blocks(r)) return false;
     wait(r, true);  // the request that waits already determines whether others have to
     return true;
@@ -208,6 +213,7 @@ void slot_order::resume(retry_queue::group& ready) noexcept {
             }
             if (!gate(r, origin::resumed)) continue;
             r.order.early_reply.reset();
+            r.order.lacks_script = false;
             if (whose == nullptr || !r.route.attempt.was_split()) {
                 owner_.route(r);
             } else if (source on = owner_.route_and_follow(r)) {
@@ -361,6 +367,28 @@ bool slot_order::is_overtaken(request& r) {
     if (!may_have_been_overtaken(r)) return false;
     owner_.fail(r, not_retried(*r.route.last_error), executed::no);
     return true;
+}
+
+// --- scripts that the server has lost ---
+
+void slot_order::read_again_after_script(request& read, std::unique_ptr<value> reply) {
+    wait(read, false);
+    read.order.early_reply = std::move(reply);
+    read.order.lacks_script = true;
+    read.route.attempt.runs_again();
+}
+
+void slot_order::fail_lost_scripts_before(const request& r) noexcept {
+    while (request* const earlier = retries_.lost_script_before(r)) {
+        retries_.remove(*earlier);
+        earlier->order.lacks_script = false;
+        if (earlier->order.early_reply) {
+            fail_lost_scripts_before(*earlier);  // it may have more keys than `r`
+            owner_.answer(*earlier, *earlier->order.early_reply);
+        } else {
+            owner_.fail(*earlier, not_retried(*earlier->route.last_error), executed::no);
+        }
+    }
 }
 
 routing::order_key slot_order::keys_of(const request& r) const noexcept {

@@ -174,6 +174,20 @@ class slot_order final : private retry_queue::owner, private topology_queue::own
     /// True: the request was refused, and has failed for that reason.
     [[nodiscard]] bool is_overtaken(request& r);
 
+    // --- for lost_scripts.hpp ---
+
+    /// Commands with these keys wait until `on` has answered what it has now.
+    void hold_until_answered(source on, const routing::key_marks& keys) { barriers_.add(std::move(on), keys); }
+    [[nodiscard]] bool is_held(const request& r) const noexcept {
+        return barriers_.for_all_with(r.route.attempt.ordered_by()) != 0;
+    }
+    [[nodiscard]] bool follows_lost_script(const request& r) noexcept {
+        return retries_.lost_script_before(r) != nullptr;
+    }
+    /// @param reply  counts if the script never runs
+    void read_again_after_script(request& read, std::unique_ptr<value> reply);
+    void fail_lost_scripts_before(const request& r) noexcept;
+
   private:
     [[nodiscard]] bool passes(request& r, origin from, const routing::step& next);
     // Each of these returns true if the request waits, or has failed.

@@ -10,6 +10,7 @@
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
 #include "client/engine/exactly_once/once_calls.hpp"
+#include "client/engine/order/lost_scripts.hpp"
 #include "features/exactly_once/once_dialogue.hpp"
 #include "features/exactly_once/once_member.hpp"
 #include "resp/server_error.hpp"
@@ -128,6 +129,9 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
     if (from != routing::no_node && r.room.counted) engine_.gate().rejected(r, from, said.kind, s);
     if (s.lost_script) r.wire.on->forget_scripts_before(r);
     if ((s.act == routing::action::wait || s.lost_script) && engine_.order().is_overtaken(r)) return;
+    r.order.lacks_script = false;
+    if (s.lost_script) wait_for_later_calls(engine_, r);
+    r.order.behind_lost_script = false;
     const bool same_node = s.lost_script || (s.node == from && !s.asking);
     // If the server does not send it on, a replica could not answer a read, which goes to the next node.
     if (s.act == routing::action::send && said.sends_on() && !same_node) {
@@ -175,6 +179,10 @@ bool request_recovery::must_start_over(request& r, std::string_view text) {
     if (s.act != routing::action::send) r.route.last_error = resp::read_server_error(text);
     engine_.dispatcher().perform(r, s);
     return true;
+}
+
+bool request_recovery::has_overtaken(request& r, reply_view reply) noexcept {
+    return runs_after_lost_script(engine_, r, reply);
 }
 
 void request_recovery::blocked_in_vain(request& r, reply_view reply) noexcept {
@@ -275,6 +283,7 @@ void request_recovery::lost(std::span<const casualty> all, const connection_end&
 }
 
 void request_recovery::lost(request& r, const routing::loss& how, const connection_end& end, late_number& late) {
+    r.order.lacks_script = r.order.behind_lost_script = false;
     if (engine_.closed()) {
         engine_.fail(r, error{errc::client_closed, "the client was closed before the reply arrived"},
                      how.sent ? executed::unknown : executed::no);

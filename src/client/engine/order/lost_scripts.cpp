@@ -1,0 +1,65 @@
+#include "client/engine/order/lost_scripts.hpp"
+
+#include <memory>
+#include <new>
+
+#include "client/connection/connection.hpp"
+#include "client/engine/engine.hpp"
+#include "routing/apart/apart_rule.hpp"
+#include "routing/retry/program_error.hpp"
+
+namespace valkeyxx::clients {
+namespace {
+
+bool keeps_order_with_calls(const request& r) noexcept {
+    return r.route.attempt.is_ordered() && !r.facts().info->has(command_flags::of_pattern);
+}
+
+bool was_refused(const request& r, reply_view reply) {
+    if (!reply.is_error()) return false;
+    return r.facts().how == handling::once_script ||
+           routing::read_error_of(r.facts(), reply.text(), retry_on::everything).kind != routing::rejection::none;
+}
+
+}  // namespace
+
+void wait_for_later_calls(engine& e, request& refused) {
+    connection& on = *refused.wire.on;
+    if (e.has_waiters() || on.has_one_user() || !refused.route.attempt.is_ordered()) return;
+    // If an earlier attempt has run, that was in its order.
+    refused.order.lacks_script = keeps_order_with_calls(refused) && !refused.may_have_run_before();
+    if (refused.order.behind_lost_script && e.order().is_held(refused)) return;
+
+    // The other scripts on the connection will probably be refused, too.
+    routing::key_marks keys;
+    keys.add(refused.route.attempt.ordered_by());
+    on.track_plain();
+    on.for_each_in_flight([&keys](request& later) {
+        later.order.behind_lost_script = true;
+        if (later.facts().how == handling::script || later.facts().how == handling::once_script)
+            keys.add(later.route.attempt.ordered_by());
+    });
+    if (!on.is_for_commits()) e.order().hold_until_answered(on.shared_from_this(), keys);
+    // Those that wait in the commit group have to return from there.
+    if (e.commits().group_of(on.node()) != nullptr)
+        e.order().hold_until_answered(e.commits().source_of(on.node()), keys);
+}
+
+bool runs_after_lost_script(engine& e, request& later, reply_view reply) noexcept try {
+    if (was_refused(later, reply)) return false;
+    later.order.behind_lost_script = false;
+    if (!keeps_order_with_calls(later) || !e.order().follows_lost_script(later)) return false;
+    const bool is_read = routing::second_run_of(later.facts()) == routing::second_run::reads;
+    if (!is_read || reply.is_error()) {
+        e.order().fail_lost_scripts_before(later);
+        return false;
+    }
+    if (later.facts().how == handling::cached) e.cache()->forget_request(later.bytes());
+    e.order().read_again_after_script(later, std::make_unique<value>(reply));
+    return true;
+} catch (const std::bad_alloc&) {
+    e.order().fail_lost_scripts_before(later);
+    return false;
+}
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,23 @@
+// Keeps the order of an asynchronous client's calls when a server answers NOSCRIPT. See decision 043.
+//
+// Later calls are on their way by then. The refused call waits for their replies, and new calls for its slot wait
+// behind it. What it does next depends on the later calls for its slot:
+//
+//   they were refused, too   all are sent again, in their order
+//   a read has run           the read is sent again, after the script
+//   a write has run          the refused call fails, and reads between them keep their replies
+//
+// Within a pipeline, slot_order does the same for any refusal. Requires the engine's lock.
+#pragma once
+
+#include "client/connection/request.hpp"
+
+namespace valkeyxx::clients {
+
+/// The server lacks the script of this request, which has just left its connection. Called before it is sent again.
+void wait_for_later_calls(engine& e, request& refused);
+
+/// A request with request::order_state::behind_lost_script has a reply. True: it waits now, and will be sent again.
+[[nodiscard]] bool runs_after_lost_script(engine& e, request& later, reply_view reply) noexcept;
+
+}  // namespace valkeyxx::clients
