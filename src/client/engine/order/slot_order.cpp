@@ -63,6 +63,7 @@ slot_order::slot_order(owner& who, const routing::router& router, timer_queue& t
 
 bool slot_order::passes(request& r, origin from, const routing::step& next) {
     assert(r.where() == request::place::nowhere);
+    if (r.facts().route == key_route::unlisted && from <= origin::resumed) owner_.look_up_ahead(r);
     const checks check = checks_for(from, r, next);
     if (check.first_attempt && r.order.late_write != 0) {
         const routing::node_id node = from == origin::routed       ? next.node

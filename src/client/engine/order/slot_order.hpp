@@ -55,6 +55,8 @@ class slot_order final : private retry_queue::owner, private topology_queue::own
         virtual source route_and_follow(request& r) = 0;
         /// The request has waited for a recent topology, and comes to the gate again.
         virtual void submit_again(request& r) noexcept = 0;
+        /// A request with key_route::unlisted comes to the gate, where it may have to wait.
+        virtual void look_up_ahead(const request& /*r*/) {}
         /// True: the request waits for room in its shard now, or has failed for lack of it.
         [[nodiscard]] virtual bool is_kept_by_limits(request& r, origin from) = 0;
         /// For a request with connections of its own call: whether an earlier one for its slot may still be at another

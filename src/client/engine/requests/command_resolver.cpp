@@ -33,6 +33,11 @@ std::string name_to_ask(const std::vector<std::string_view>& words) {
     return upper(words[0]) + (has_unknown_subcommand(words) ? '|' + upper(words[1]) : std::string{});
 }
 
+const described_command& meant_by(const described_command& known, const std::vector<std::string_view>& words) {
+    const described_command* const sub = words.size() > 1 ? known.subcommand(words[1]) : nullptr;
+    return sub != nullptr ? *sub : known;
+}
+
 std::string request_of(std::vector<std::string_view> words) {
     const encoded_command c{words};
     return std::string{c.bytes()};
@@ -66,10 +71,7 @@ bool command_resolver::resolve(request& r) {
         return true;
     }
     entry& found = entries_[name];
-    if (found.known) {
-        const auto* sub = words.size() > 1 ? found.known->subcommand(words[1]) : nullptr;
-        return resolve_by(sub != nullptr ? *sub : *found.known, r, words);
-    }
+    if (found.known) return resolve_by(meant_by(*found.known, words), r, words);
     if (io::clock::now() >= found.unknown_until) ask_for_description(name, whom_to_ask(guess));
     if (found.asked.empty() || io::clock::now() < found.unknown_until) {
         r.facts() = guess;
@@ -119,27 +121,45 @@ bool command_resolver::resolve_by(const described_command& known, request& r,
         r.facts() = facts;
         return true;
     }
-    if (const auto answer = keys_.find(r.number()); answer != keys_.end()) {
-        if (answer->second) r.facts() = *answer->second;
-        return answer->second.has_value();
-    }
-    if (words.size() > info.words) note_key(facts, words[info.words]);
+    if (!keys_.contains(r.number())) ask_for_keys(r, known, words);
+    const auto asked = keys_.find(r.number());
+    if (!asked->second.has_answer) return false;
+    facts.route = asked->second.found.route;
+    facts.slot = asked->second.found.slot;
+    r.facts() = facts;
+    keys_.erase(asked);
+    return true;
+}
+
+void command_resolver::ask_ahead(const request& r) {
+    if (engine_.one_shard() || keys_.contains(r.number()) || !applies_to(r)) return;
+    const auto words = routing::words_of(r.bytes());
+    const auto found = entries_.find(name_to_ask(words));
+    if (found == entries_.end() || !found->second.known) return;
+    const described_command& known = meant_by(*found->second.known, words);
+    if (known.hides_keys()) ask_for_keys(r, known, words);
+}
+
+void command_resolver::ask_for_keys(const request& r, const described_command& known,
+                                    const std::vector<std::string_view>& words) {
+    command_facts guess;
+    if (words.size() > known.info().words) note_key(guess, words[known.info().words]);
     std::vector<std::string_view> all{"COMMAND", "GETKEYS"};
     all.insert(all.end(), words.begin(), words.end());
-    internal_query& getkeys = question(whom_to_ask(facts), command_id::command_getkeys, request_of(std::move(all)),
-                                       [this, number = r.number(), slot = r.facts().slot, facts](const auto& keys) {
-                                           keys_found(number, slot, facts, keys);
-                                       });
-    keys_.emplace(r.number(), std::nullopt);
-    getkeys.ask(engine_.default_deadline());
-    if (keys_.contains(r.number())) return false;
-    r.facts() = facts;  // the question has failed already
-    return true;
+    internal_query& getkeys = question(
+        whom_to_ask(guess), command_id::command_getkeys, request_of(std::move(all)),
+        [this, number = r.number(), slot = r.facts().slot](const auto& keys) { keys_found(number, slot, keys); });
+    const io::time_point deadline = engine_.default_deadline();
+    keys_.try_emplace(r.number(), keys_of_request{.found = guess, .deadline = deadline});
+    getkeys.ask(deadline);
 }
 
 internal_query& command_resolver::question(routing::node_id whom, command_id what, std::string bytes,
                                            internal_query::handler tell) {
-    std::erase_if(queries_, [](const auto& q) { return q->idle(); });
+    if (queries_.size() == queries_.capacity()) {
+        std::erase_if(queries_, [](const auto& q) { return q->idle(); });
+        queries_.reserve(2 * queries_.size());
+    }
     queries_.push_back(std::make_unique<internal_query>(engine_, whom, internal_query::plain(std::move(bytes), what),
                                                         std::move(tell)));
     return *queries_.back();
@@ -163,15 +183,22 @@ void command_resolver::described(const std::string& name, routing::node_id by, c
     for (std::uint16_t slot : std::exchange(e.waiting, {})) engine_.order().release(slot);
 }
 
-void command_resolver::keys_found(std::uint64_t number, std::uint16_t slot, command_facts guess,
-                                  const result<reply_view>& answer) {
+// The requests go on when all answers that have arrived together are there.
+void command_resolver::keys_found(std::uint64_t number, std::uint16_t slot, const result<reply_view>& answer) {
+    keys_of_request& asked = keys_.at(number);
+    asked.has_answer = true;
     if (answer && answer->is_aggregate()) {
-        guess.route = key_route::any;
-        for (const reply_view key : *answer) note_key(guess, key.text());
+        asked.found.route = key_route::any;
+        for (const reply_view key : *answer) note_key(asked.found, key.text());
     }
-    keys_[number] = guess;
-    engine_.order().release(slot);
-    keys_.erase(number);  // its request has used the entry, or has ended
+    answered_.insert(slot);
+    if (!scheduled() && !engine_.closed()) engine_.timers().add(*this, io::clock::now());
+}
+
+void command_resolver::on_due(io::time_point now) noexcept {
+    for (const std::uint16_t slot : std::exchange(answered_, {})) engine_.order().release(slot);
+    // Their requests have ended, or will ask again.
+    std::erase_if(keys_, [now](const auto& each) { return each.second.has_answer && each.second.deadline < now; });
 }
 
 }  // namespace valkeyxx::clients

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -12,6 +13,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "client/connection/timer_queue.hpp"
 #include "client/engine/requests/internal_query.hpp"
 #include "command_core/described.hpp"
 
@@ -19,10 +21,10 @@ namespace valkeyxx::clients {
 
 class engine;
 
-class command_resolver {
+class command_resolver final : private timed {
   public:
     explicit command_resolver(engine& e) noexcept;
-    ~command_resolver();
+    ~command_resolver() override;
 
     /// Whether resolve() is to be called now for this request, which is not in the table.
     [[nodiscard]] bool applies_to(const request& r) const;
@@ -31,6 +33,8 @@ class command_resolver {
     /// before that. If no server gives a usable answer, the first argument counts as the key. If it is not, the server
     /// replies with MOVED or another error. Requires the engine's lock and a topology.
     bool resolve(request& r);
+    /// The request has to wait behind others. If only a server can find its keys, that is asked meanwhile.
+    void ask_ahead(const request& r);
 
   private:
     struct entry {
@@ -40,6 +44,12 @@ class command_resolver {
         std::set<std::uint16_t> waiting;   // the slots of requests that wait for the reply
     };
 
+    struct keys_of_request {
+        command_facts found;  // its route and slot; by its first argument, unless the answer is of use
+        io::time_point deadline;
+        bool has_answer = false;
+    };
+
     /// Routes a command whose description is known. Asks the server for the keys if only the server can find them.
     bool resolve_by(const described_command& known, request& r, const std::vector<std::string_view>& words);
     // For a new question. Its ask() may report a failure before it returns.
@@ -47,12 +57,14 @@ class command_resolver {
     [[nodiscard]] routing::node_id whom_to_ask(const command_facts& guess) const noexcept;
     void ask_for_description(const std::string& name, routing::node_id whom);
     void described(const std::string& name, routing::node_id by, const result<reply_view>& answer);
-    // @param guess  the facts if the answer is of no use
-    void keys_found(std::uint64_t number, std::uint16_t slot, command_facts guess, const result<reply_view>& answer);
+    void ask_for_keys(const request& r, const described_command& known, const std::vector<std::string_view>& words);
+    void keys_found(std::uint64_t number, std::uint16_t slot, const result<reply_view>& answer);
+    void on_due(io::time_point now) noexcept override;
 
     engine& engine_;
-    std::unordered_map<std::string, entry> entries_;                        // by name in upper case
-    std::unordered_map<std::uint64_t, std::optional<command_facts>> keys_;  // by request number; nullopt: no reply yet
+    std::unordered_map<std::string, entry> entries_;  // by name in upper case
+    std::map<std::uint64_t, keys_of_request> keys_;   // by request number
+    std::set<std::uint16_t> answered_;  // the slots under which requests wait whose keys have just been found
     std::vector<std::unique_ptr<internal_query>> queries_;
 };
 

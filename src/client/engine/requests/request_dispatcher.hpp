@@ -57,6 +57,7 @@ class request_dispatcher final : public slot_order::owner {
     void route(request& r) override;
     slot_order::source route_and_follow(request& r) override;
     void submit_again(request& r) noexcept override;
+    void look_up_ahead(const request& r) override { resolver_.ask_ahead(r); }
     [[nodiscard]] bool is_kept_by_limits(request& r, slot_order::origin from) override;
     [[nodiscard]] bool has_sibling_elsewhere(const request& r, routing::node_id next) override;
     [[nodiscard]] late_write first_attempt_of(const request& r, routing::node_id next) override;
