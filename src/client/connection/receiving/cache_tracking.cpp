@@ -92,6 +92,13 @@ void cache_tracking::probe(std::string_view key) {
     owner_.mark();
 }
 
+void cache_tracking::probe_behind_write() noexcept try {
+    if (!active()) return;
+    if (const auto key = context_.cache()->some_key_of(owner_.node())) probe(*key);
+} catch (const std::bad_alloc&) {
+    // The next read is sent instead.
+}
+
 void cache_tracking::caching_reply(reply_view reply) {
     if (!reply.is_error() || !active()) return;
     // The server may not send invalidations for keys that it has tracked so far, either.

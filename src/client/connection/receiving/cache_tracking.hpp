@@ -35,6 +35,8 @@ class cache_tracking {
     void write(request& r, bool asking);
     /// See connection::probe(). Requires active().
     void probe(std::string_view key);
+    /// For a write with unnamed keys. The reply follows its invalidations, so that the next read can be a hit.
+    void probe_behind_write() noexcept;
 
     // The replies that belong to one read arrive together, and in the order of the reads.
     void caching_reply(reply_view reply);

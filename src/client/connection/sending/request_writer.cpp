@@ -35,6 +35,7 @@ void request_writer::write(request& r, bool asking) {
             out_.add(r, r.bytes(), r.room.counted ? protocol::entry_kind::request : protocol::entry_kind::question);
         if (!r.room.counted) record_.count_without_effect();
     }
+    if (r.order.has_unnamed_keys && !r.has_caller() && !transactions_.is_in_first()) tracking_.probe_behind_write();
 }
 
 void request_writer::forget_scripts_before(const request& r) noexcept {

@@ -108,11 +108,6 @@ void cache_front::begin_write(request& r) noexcept {
     r.at_end.add(on_end::tell_cache);
 }
 
-void cache_front::ask_behind_write(connection& on) {
-    if (!on.tracks() || !on.has_written_all()) return;
-    if (const auto key = engine_.cache()->some_key_of(on.node())) on.probe(*key);
-}
-
 void cache_front::ended(request& r, const error* why) noexcept {
     if (r.facts().how == handling::cached) return joined_.ended(r, why);
     overwrite(r);

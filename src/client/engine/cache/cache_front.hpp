@@ -53,9 +53,6 @@ class cache_front final : public cache_events {
     }
     /// A tracked write starts. This and the next ones require a cache.
     void begin_write(request& r) noexcept;
-    /// A write with unnamed keys has been submitted there. The reply to a probe behind it follows its invalidations,
-    /// so that the next read can be a hit.
-    void ask_behind_write(connection& on);
     /// Drops the replies that a write is known to change. Returns features::changed_keys::unnamed.
     bool overwrite(const command_facts& facts, std::string_view bytes) noexcept;
     /// For on_end::tell_cache.

@@ -151,10 +151,6 @@ void request_dispatcher::send(request& r, const routing::step& s) {
         send_apart(r, s);
     } else if (r.has_caller() && s.asking) [[unlikely]] {
         send_ahead(r, s);
-    } else if (r.order.has_unnamed_keys && !r.has_caller()) [[unlikely]] {
-        connection& c = engine_.nodes().connection_to(s.node, s.reading);
-        c.submit(r, s.asking);
-        engine_.cached().ask_behind_write(c);
     } else {
         engine_.nodes().connection_to(s.node, s.reading).submit(r, s.asking);
     }
