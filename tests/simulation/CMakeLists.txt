@@ -55,4 +55,4 @@ add_test(NAME simulation.dialogues COMMAND valkeyxx_simulation --dialogues)
 set_tests_properties(simulation.dialogues PROPERTIES LABELS simulation TIMEOUT 600)
 add_custom_target(simulate-nightly USES_TERMINAL
   COMMAND valkeyxx_simulation --engine --runs 1000000
-  COMMAND valkeyxx_simulation --laws --runs 100000 --expect-known)
+  COMMAND valkeyxx_simulation --laws --runs 100000)

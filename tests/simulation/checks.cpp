@@ -166,10 +166,10 @@ void check_error(world& w, command_number n, const error& why, bool closed) {
             expected = closed;
             break;
         case errc::server_error:  // the last of many; or later ones of its pipeline have run, and it must not any more
-            expected =
-                rejected || w.settings.client.max_retries < 1000 ||
-                why.text().find("config::when_down is fail") != std::string::npos ||
-                (r.pipeline != 0 && why.text().find("a later command of its caller may have run") != std::string::npos);
+            expected = rejected || w.settings.client.max_retries < 1000 ||
+                       why.text().find("config::when_down is fail") != std::string::npos ||
+                       ((r.pipeline != 0 || why.server_code() == "NOSCRIPT") &&
+                        why.text().find("a later command of its caller may have run") != std::string::npos);
             break;
         case errc::access_denied:
             expected = rejected || w.settings.client.max_retries < 1000;  // the reason of the last of many attempts

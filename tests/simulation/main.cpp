@@ -14,7 +14,6 @@
 #include "dialogue_run.hpp"
 #include "fingerprint.hpp"
 #include "fleet/fleet.hpp"
-#include "laws/known_failures.hpp"
 #include "laws/summary.hpp"
 #include "run.hpp"
 
@@ -34,8 +33,6 @@ struct options {
     bool replicas = false;
     bool only_engine = false;
     bool only_laws = false;
-    bool all_known = false;
-    std::string unknown;  // the name of a known failure that is to fail the run
     wishes wanted;
     fleet::options many;
 
@@ -50,7 +47,7 @@ constexpr const char* usage =
     "usage: valkeyxx_simulation [--runs N] [--first-seed S] [--seed X [--verbose]] [--nodes N] [--profile FAULT]\n"
     "                           [--single] [--failovers] [--keep-going] [--fingerprints] [--cost]\n"
     "                           [--replicas [--withhold-promises]]\n"
-    "                           [--engine | --laws] [--stop-at KNOWN_FAILURE] [--expect-known]\n"
+    "                           [--engine | --laws]\n"
     "       valkeyxx_simulation --fleet SIZE [--scenario NAME] [--clients N] [--seed X] [--csv FILE] [--jobs N]\n"
     "       valkeyxx_simulation --dialogues\n";
 
@@ -100,10 +97,6 @@ options parse(int argc, char** argv) {
             o.only_engine = true;
         } else if (name == "--laws") {
             o.only_laws = true;
-        } else if (name == "--expect-known") {
-            o.all_known = true;
-        } else if (name == "--stop-at") {
-            o.unknown = text();
         } else if (name == "--cost") {
             o.cost = true;
         } else if (name == "--dialogues") {
@@ -125,14 +118,7 @@ options parse(int argc, char** argv) {
     const bool for_fleet = !o.many.scenario.empty() || o.many.clients != 0 || !o.many.csv.empty() || o.many.jobs != 1;
     if (for_fleet && o.many.size.empty()) refuse("--scenario, --clients, --csv and --jobs need --fleet");
     if (o.wanted.withhold_promises && !o.replicas) refuse("--withhold-promises needs --replicas");
-    if ((o.only_laws || o.all_known || !o.unknown.empty()) && !o.runs_laws()) {
-        refuse("--laws, --stop-at and --expect-known exclude --engine, --failovers, --replicas and --nodes");
-    }
-    const auto known = laws::known_failures();
-    const auto is_named = [&o](const laws::known_failure& k) { return k.name == o.unknown; };
-    if (!o.unknown.empty() && std::none_of(known.begin(), known.end(), is_named)) {
-        refuse(o.unknown + " is not in laws/known_failures.cpp");
-    }
+    if (o.only_laws && !o.runs_laws()) refuse("--laws excludes --engine, --failovers, --replicas and --nodes");
     return o;
 }
 
@@ -150,7 +136,6 @@ extern "C" void died(int signal) {
 
 void note_seed(const options& o, std::uint64_t seed, const char* part) {
     std::string line = "valkeyxx_simulation --seed " + std::to_string(seed) + part;
-    if (!o.unknown.empty()) line += " --stop-at " + o.unknown;
     if (o.wanted.nodes != 0) line += " --nodes " + std::to_string(o.wanted.nodes);
     if (!o.wanted.profile.empty()) line += " --profile " + o.wanted.profile;
     if (o.wanted.single) line += " --single";
@@ -227,14 +212,6 @@ void print(totals& t) {
                 at(0.5), at(0.9), at(0.99), at(1));
 }
 
-laws::outcome run_laws(const options& o, std::uint64_t seed, trace::mode m) {
-    laws::outcome r = laws::run(laws::make_scenario(seed, o.wanted), m);
-    for (std::size_t i = 0; i < r.known.size(); ++i) {
-        if (laws::known_failures()[i].name == o.unknown && !r.known[i].empty()) r.violation = r.known[i];
-    }
-    return r;
-}
-
 // Runs one part of a seed. False: it has broken a promise, and the program is to stop.
 // @param run_with  takes the mode of the trace
 template <class Run, class Count>
@@ -292,9 +269,9 @@ int main(int argc, char** argv) {
         if (goes_on && o.runs_laws()) {
             note_seed(o, seed, " --laws");
             goes_on = goes_on_after(
-                o, seed, [&](trace::mode m) { return run_laws(o, seed, m); },
+                o, seed, [&](trace::mode m) { return laws::run(laws::make_scenario(seed, o.wanted), m); },
                 [&](const laws::outcome& r) {
-                    whole.add(seed, r);
+                    whole.add(r);
                     note(r);
                 });
         }
@@ -302,9 +279,8 @@ int main(int argc, char** argv) {
     const bool meaningful = !o.replicas || print_reads(engine);
     if (engine.runs != 0) print(engine);
     if (o.runs_laws()) whole.print();
-    const bool complete = !o.all_known || violated || whole.has_all_known_failures();
     std::printf("%.1f s\nfingerprint %016llx\n",
                 std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count(),
                 static_cast<unsigned long long>(observed.value()));
-    return !violated && meaningful && complete ? 0 : 1;
+    return !violated && meaningful ? 0 : 1;
 }

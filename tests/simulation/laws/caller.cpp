@@ -108,12 +108,13 @@ void caller::burst() {
     // So many tokens would make each read slow.
     call_record each = draw_data_command(size > 30 ? 1 + 2 * random_.below(stage_.data_keys() / 2) : any_key());
     each.burst = static_cast<call_number>(stage_.calls.all().size() + 1);
-    const bool is_mixed = random_.percent(30);  // of reads, and of writes with and without confirmation
+    const bool is_mixed = random_.percent(30);  // of reads, and of writes with and without confirmation or record
     for (std::size_t i = 0; i < size; ++i) {
         call_record next = each;
         if (is_mixed && each.writes() && random_.percent(60)) {
             next.options.confirmed_by = draw_options().confirmed_by;
             next.options.unconfirmed = next.options.confirmed_by == 0 && random_.percent(50);
+            next.options.exactly_once = !next.options.repeatable && draw_options().exactly_once;
             if (random_.percent(40)) next.what = verb::read;
             if (next.reads()) next.module_command = nullptr;
         }
@@ -143,6 +144,7 @@ void caller::transaction(std::size_t key, tested_session* in, call_number sessio
                      .read = {},
                      .at_most_stale = {},
                      .exactly_once = r.options.exactly_once,
+                     .no_retry = r.options.no_retry,
                      .cancelled_after = {}};
         r.module_command = nullptr;
         r.batch = session;

@@ -187,8 +187,10 @@ void calls::start_transaction(std::vector<call_record> commands, const call_opti
     if (whole.confirmed_by != 0 || whole.unconfirmed) batch.confirmed_by(whole.confirmed_by);
     if (whole.repeatable) batch.repeatable();
     batch.apart(whole.apart);
-    const bool once =
-        std::any_of(commands.begin(), commands.end(), [](const call_record& r) { return r.options.exactly_once; });
+    if (whole.exactly_once) batch.exactly_once();
+    const bool no_retry = std::ranges::any_of(commands, [](const call_record& r) { return r.options.no_retry; });
+    const bool once = whole.exactly_once || std::any_of(commands.begin(), commands.end(),
+                                                        [](const call_record& r) { return r.options.exactly_once; });
     std::vector<call_record*> entered;
     for (call_record& r : commands) {
         r.how = in != nullptr ? way::session : way::transaction;
@@ -196,6 +198,7 @@ void calls::start_transaction(std::vector<call_record> commands, const call_opti
         call_record& one = enter(std::move(r));
         batch.add(command_for(one));
         one.options.exactly_once = once;
+        one.options.no_retry = no_retry;
         one.options.within = whole.within;
         one.options.confirmed_by = whole.confirmed_by;
         one.options.unconfirmed = whole.unconfirmed;

@@ -21,13 +21,13 @@ void check_confirmed_write(stage& s, const call_record& r, int wanted) {
     if (r.failure) {
         // A caller who repeats it unless it may have run would write twice.
         if (r.runs() != 0 && !r.failure->may_have_run()) {
-            s.violates(symptom::seems_not_to_have_run, r, 0, "it has run, and may_have_run() is false");
+            s.violates(symptom::seems_not_to_have_run, r, "it has run, and may_have_run() is false");
         }
     } else if ((r.blocks() && r.reply.empty()) || (r.what == verb::exec && r.reply_size == 0) ||
                (r.what == verb::remove_nothing && !follows_a_run(s, r))) {
         s.found.except(excuse::changed_nothing);
     } else if (r.replicas_with_it < wanted) {
-        s.violates(symptom::too_few_replicas, r, 0, std::to_string(r.replicas_with_it) + " replicas have it");
+        s.violates(symptom::too_few_replicas, r, std::to_string(r.replicas_with_it) + " replicas have it");
     }
 }
 
@@ -36,7 +36,7 @@ void check_own_wait(stage& s, const call_record& wait) {
     if (s.plan.callers != 1 || !wait.succeeded() || wait.reply == "0") return;
     s.found.check(law::confirmation);
     if (wait.replicas_with_it < std::stoi(wait.reply)) {
-        s.violates(symptom::too_few_replicas, wait, 0,
+        s.violates(symptom::too_few_replicas, wait,
                    std::to_string(wait.replicas_with_it) + " replicas have the write before it");
     }
 }

@@ -28,6 +28,7 @@ enum class excuse : std::uint8_t {
     replaced_node,
     server_does_not_tell,
     wait_cannot_count,
+    lost_script,
     // Recovery.
     new_client_fails_too,
     url_leads_there,
@@ -42,7 +43,7 @@ enum class excuse : std::uint8_t {
     // Confirmation.
     changed_nothing,
 };
-inline constexpr std::size_t excuse_count = 18;
+inline constexpr std::size_t excuse_count = 19;
 
 struct excuse_name {
     law of;
@@ -57,6 +58,7 @@ inline constexpr std::array<excuse_name, excuse_count> excuse_names{{
     {law::no_harm, "replaced node"},
     {law::no_harm, "server does not tell"},
     {law::no_harm, "WAIT cannot count"},
+    {law::no_harm, "lost script"},
     {law::recovery, "a new client fails too"},
     {law::recovery, "URL leads there"},
     {law::recovery, "no node IDs"},
@@ -106,8 +108,6 @@ constexpr law law_of(symptom s) noexcept {
 
 struct violation {
     symptom what;
-    const call_record* call;
-    conditions around;  ///< what was wrong with its nodes meanwhile, or shortly before
     std::string text;
 };
 

@@ -62,12 +62,12 @@ void check_messages(stage& s, const audience& subscriber) {
         } else if (!is_reported && has_url_led_to_neighbour(s)) {
             s.found.except(excuse::url_leads_there);
         } else if (!is_reported) {
-            s.violates(symptom::unreported_gap, r, around, "the subscriber has neither the message nor a gap");
+            s.violates(symptom::unreported_gap, r, "the subscriber has neither the message nor a gap");
         } else if (follows_change || returns || (around & (broken | changing | refusing | no_new_connections)) != 0 ||
                    (has_choice && (around & (stalled | unreachable)) != 0)) {
             s.found.except(excuse::reported_gap);
         } else {
-            s.violates(symptom::message_lost, r, around, "a plain connection would have got the message");
+            s.violates(symptom::message_lost, r, "a plain connection would have got the message");
         }
     }
 }

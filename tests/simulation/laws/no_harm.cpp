@@ -40,10 +40,7 @@ class comparison {
     }
 
   private:
-    void report(symptom what, const std::string& text) {
-        const conditions around = stage_.history.during(nodes_, call_.started - longest_memory, *call_.done);
-        stage_.violates(what, call_, around, text);
-    }
+    void report(symptom what, const std::string& text) { stage_.violates(what, call_, text); }
 
     [[nodiscard]] bool reply_was_there() const {
         const bool gave_up = failure_ == errc::timed_out || failure_ == errc::connection_lost;
@@ -87,7 +84,22 @@ class comparison {
         return (stage_.history.during(0, reported, *call_.done) & changing) != 0;
     }
 
+    // The server had lost its script, and a later write for its slot was already on the same connection.
+    [[nodiscard]] bool was_overtaken_without_script() const {
+        if (failure_.server_code() != "NOSCRIPT" || call_.seen.empty() || call_.runs() != 0) return false;
+        const sighting& refusal = call_.seen.back();
+        const auto& keys = stage_.servers.keys.keys();
+        const auto follows = [&](const sighting& at) { return at.on == refusal.on && at.when >= refusal.when; };
+        return std::ranges::any_of(stage_.calls.all(), [&](const call_record& r) {
+            const bool may_share_keys =
+                keys[r.key].slot == keys[call_.key].slot || (!stage_.plan.is_cluster() && r.module_command != nullptr);
+            return r.batch != call_.batch && (!r.reads() || r.how == way::transaction) && may_share_keys &&
+                   r.started <= *call_.done && std::ranges::any_of(r.seen, follows);
+        });
+    }
+
     [[nodiscard]] std::optional<excuse> excuse_by_result() const {
+        if (was_overtaken_without_script()) return excuse::lost_script;
         const bool was_cancelled = call_.options.cancelled_after && call_.failed_with(errc::cancelled);
         if (was_cancelled || (*call_.done >= stage_.closed && call_.by == party::old_client)) return excuse::cancelled;
         if (call_.failed_with(errc::queue_full) && stage_.settings().max_in_flight != config{}.max_in_flight)
@@ -341,7 +353,7 @@ void check_order_of_bursts(stage& s) {
         if ((around & (changing | broken | refusing)) != 0) {
             s.found.except((around & changing) != 0 ? excuse::replaced_node : excuse::broken_connection);
         } else {
-            s.violates(symptom::out_of_order, r, around, "it has run before @" + std::to_string(before->number));
+            s.violates(symptom::out_of_order, r, "it has run before @" + std::to_string(before->number));
         }
     }
 }

@@ -44,15 +44,13 @@ class option_check {
     }
 
   private:
-    void report(symptom what, const call_record& r, const std::string& text) {
-        stage_.violates(what, r, stage_.history.during(stage_.nodes_for(r), r.started, *r.done), text);
-    }
+    void report(symptom what, const call_record& r, const std::string& text) { stage_.violates(what, r, text); }
 
     // The combinations that the reference rules out.
     [[nodiscard]] bool may_be_refused(const call_record& r) const {
         const call_options& o = r.options;
         const bool has_no_record = r.how >= way::session || r.module_command != nullptr || r.blocks() || r.is_keyless();
-        if (o.exactly_once && (has_no_record || o.target >= aim::replica)) return true;
+        if (o.exactly_once && (has_no_record || o.target >= aim::default_node)) return true;
         if (o.confirmed_by != 0 && !r.writes() && !r.reads() && r.what != verb::exec) return true;
         if (o.confirmed_by != 0 && r.how == way::queued) return true;
         if (o.target == aim::replica && !r.reads()) return true;
@@ -141,7 +139,7 @@ class option_check {
                 report(symptom::ran_twice, r, "it has run twice");
             }
         }
-        if (!r.options.no_retry || r.how == way::transaction || r.is_keyless() || r.what == verb::cached_read) return;
+        if (!r.options.no_retry || r.is_keyless() || r.what == verb::cached_read) return;
         const auto refused = std::find_if(r.seen.begin(), r.seen.end(), [](const sighting& at) {
             return at.refusal.starts_with("LOADING") || at.refusal.starts_with("CLUSTERDOWN") ||
                    at.refusal.starts_with("NOREPLICAS") || at.refusal.starts_with("TRYAGAIN");

@@ -165,8 +165,7 @@ void check_recovery(stage& s, const std::vector<attempt>& old_client, const std:
                    !s.servers.nodes.takeovers().empty()) {
             s.found.except(excuse::monitor_stays);
         } else {
-            const conditions around = s.history.during(all_nodes, scheduler::start, old.call->started);
-            s.violates(old.if_not, *old.call, around, "a new client can do this, and the old one cannot");
+            s.violates(old.if_not, *old.call, "a new client can do this, and the old one cannot");
         }
     }
 }
@@ -184,7 +183,7 @@ void check_deployment(stage& s) {
         } else if (!s.plan.is_cluster()) {
             s.found.except(excuse::no_node_ids);
         } else {
-            s.violates(symptom::other_deployment, r, 0, "it has run in another deployment");
+            s.violates(symptom::other_deployment, r, "it has run in another deployment");
         }
     }
 }

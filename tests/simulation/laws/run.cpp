@@ -10,7 +10,6 @@
 #include "faults/faults.hpp"
 #include "laws/caller.hpp"
 #include "laws/checks.hpp"
-#include "laws/known_failures.hpp"
 #include "watcher.hpp"
 
 #include <valkeyxx/credentials.hpp>
@@ -164,16 +163,9 @@ class whole_run {
     outcome report() {
         outcome o;
         if (!world_.judgement.good()) o.violation = world_.judgement.what();
-        const auto known = known_failures();
-        o.known.resize(known.size());
-        for (const violation& v : stage_.found.violations) {
-            const std::string text = std::string{law_names[static_cast<std::size_t>(law_of(v.what))]} + ": " + v.text;
-            const auto cause =
-                std::find_if(known.begin(), known.end(), [&](const known_failure& k) { return k.explains(stage_, v); });
-            if (cause == known.end() && !o.violation) o.violation = text;
-            if (cause == known.end()) continue;
-            std::string& first = o.known[static_cast<std::size_t>(cause - known.begin())];
-            if (first.empty()) first = text;
+        if (!o.violation && !stage_.found.violations.empty()) {
+            const violation& v = stage_.found.violations.front();
+            o.violation = std::string{law_names[static_cast<std::size_t>(law_of(v.what))]} + ": " + v.text;
         }
         o.trace = world_.log.lines();
         o.checked = stage_.found.checked;

@@ -15,8 +15,7 @@
 namespace valkeyxx::simulation::laws {
 
 struct outcome {
-    std::optional<std::string> violation;  ///< the first one that no known failure explains
-    std::vector<std::string> known;        ///< by the index of the known failure: its first violation, or nothing
+    std::optional<std::string> violation;  ///< the first one
     std::deque<std::string> trace;         ///< the last lines, if asked for
 
     std::array<std::uint64_t, law_count> checked{};

@@ -25,8 +25,8 @@ bool stage::has_reply_above_limit(time_point from, time_point to) const {
     });
 }
 
-void stage::violates(symptom what, const call_record& r, conditions around, const std::string& text) {
-    found.violations.push_back({.what = what, .call = &r, .around = around, .text = text + ": " + calls.describe(r)});
+void stage::violates(symptom what, const call_record& r, const std::string& text) {
+    found.violations.push_back({.what = what, .text = text + ": " + calls.describe(r)});
 }
 
 std::string stage::channel_of(channel_kind kind) const {

@@ -27,7 +27,7 @@ struct stage {
     /// One above `max_reply_bytes` may have ended a connection in this time, or shortly before.
     [[nodiscard]] bool has_reply_above_limit(time_point from, time_point to) const;
     [[nodiscard]] bool has_fault(fault kind) const;
-    void violates(symptom what, const call_record& r, conditions around, const std::string& text);
+    void violates(symptom what, const call_record& r, const std::string& text);
 
     // The keys. Those with an even index hold tokens that are appended, the others a value that is replaced.
     [[nodiscard]] const std::string& name_of(std::size_t key) const { return servers.keys.keys()[key].name; }
