@@ -191,7 +191,7 @@ valkeyxx_tests(unit testing 600 TOGETHER)
 add_subdirectory(dialogues)
 
 # Real servers, which the program starts and stops itself, in a private network namespace.
-foreach(group asio cache calls client cluster connection exactly_once pubsub replicas servers topology types)
+foreach(group asio cache calls client cluster connection exactly_once pubsub replicas servers together topology types)
   valkeyxx_tests(integration ${group} 600)
 endforeach()
 foreach(group patterns sentinel testing tls)

@@ -49,7 +49,7 @@ CONCERNS = [
     (rf"src/client/(api/(cancel|calls/)|engine/cancel)|{PUBLIC}(cancel|asio/cancel)", "integration_calls"),
     (rf"src/(features|client/api)/scan/|{PUBLIC}(async_)?scan", "integration.scan_test integration.cluster_scatter_*"),
     (r"src/features/blocking/|src/client/engine/exclusive/", "integration.blocking_*"),
-    (r"src/(features|client/engine)/exactly_once/", "integration_exactly_once chaos.exactly_once"),
+    (r"src/(features|client/engine)/exactly_once/", "integration_exactly_once integration_together chaos.exactly_once"),
     (rf"src/features/caching/|src/(client|protocol)/.*cache|{PUBLIC}(shared_)?cache",
      "integration_cache integration.sentinel_cache_test"),
     (r"src/(routing|client/engine)/reads/|src/client/discovery/replica_",

@@ -1,0 +1,95 @@
+// Asynchronous calls keep their order when the server has lost a script.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <future>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "integration/testing/deployments.hpp"
+#include "support/sample_types.hpp"
+
+namespace valkeyxx::testing::lost_script_test {
+namespace {
+
+using namespace std::chrono_literals;
+using namespace commands;
+
+const script appends{"return redis.call('APPEND', KEYS[1], ARGV[1])"};
+
+// The parameter has options of the URL.
+struct lost_script : ::testing::TestWithParam<std::string> {
+    // Each connection gets the script of `first`. Then the server loses it, and the calls start in one callback, so
+    // that all are sent before the first reply.
+    std::vector<result<value>> run_after_flush(const command<value>& first, const std::vector<command<value>>& calls) {
+        run_together({first});
+        admin.execute(del("k"));
+        admin.execute(script_flush());
+        return run_together(calls);
+    }
+
+    std::vector<result<value>> run_together(const std::vector<command<value>>& calls) {
+        const auto results = std::make_shared<std::vector<std::promise<result<value>>>>(calls.size());
+        std::vector<std::future<result<value>>> pending;
+        for (auto& each : *results) pending.push_back(each.get_future());
+        c.execute(raw("GET", "k"), [this, calls, results](const result<value>& /*connected*/) {
+            for (std::size_t i = 0; i < calls.size(); ++i)
+                c.execute(calls[i], [results, i](result<value> r) { (*results)[i].set_value(std::move(r)); });
+        });
+        std::vector<result<value>> all;
+        for (auto& each : pending) all.push_back(each.get());
+        return all;
+    }
+
+    local_cluster& servers = fresh<local_cluster>();
+    cluster admin{servers.url(patient)};
+    async_cluster c{servers.url(patient + GetParam())};
+};
+
+INSTANTIATE_TEST_SUITE_P(with, lost_script,
+                         ::testing::Values("", "&repeat=exactly_once", "&confirmed_by=1", "&cache=yes"));
+
+TEST_P(lost_script, its_calls_and_the_reads_between_them_all_run_in_order) {
+    std::vector<command<value>> calls;
+    for (int i = 0; i < 1000; ++i) {
+        const std::string key = "key" + std::to_string(i % 10);
+        calls.push_back(appends.call({key}, {"x"}));
+        calls.push_back(raw("STRLEN", key).cached(1h));
+    }
+    for (int i = 0; i < 10; ++i) run_together({appends.call({"key" + std::to_string(i)}, {""})});
+    const auto results = run_after_flush(appends.call({"k"}, {"x"}), calls);
+    for (std::size_t i = 0; i < results.size(); ++i)
+        ASSERT_EQ(results[i].value().view().text(), std::to_string(i / 20 + 1)) << i;
+    EXPECT_GT(c.statistics().retries, 0U);
+}
+
+TEST_P(lost_script, never_runs_after_a_later_write) {
+    for (const auto& call : {appends.call({"k"}, {"x"}), raw("APPEND", "k", "x").exactly_once()}) {
+        const auto results = run_after_flush(call, {call, raw("GET", "k"), raw("SET", "k", "later")});
+        ASSERT_FALSE(results[0]);
+        EXPECT_EQ(results[0].error().server_code(), "NOSCRIPT");
+        EXPECT_EQ(results[0].error().executed(), executed::no);
+        EXPECT_TRUE(results[1].value().view().is_null());
+        EXPECT_TRUE(results[2]);
+        EXPECT_EQ(admin.execute(get("k")), "later");
+    }
+}
+
+TEST_P(lost_script, runs_before_a_later_write_that_has_not_been_sent) {
+    const auto call = appends.call({"k"}, {"x"}).confirmed_by(0);
+    const auto results = run_after_flush(call, {call, raw("APPEND", "k", "y").confirmed_by(1)});
+    EXPECT_TRUE(results[0] && results[1]);
+    EXPECT_EQ(admin.execute(get("k")), "xy");
+}
+
+TEST_P(lost_script, does_not_concern_a_structure) {
+    const auto write = write_hash("k", samples::account{}).as<value>().repeatable();  // so it has no record
+    const auto results = run_after_flush(write, {write, raw("HSET", "k", "name", "later").repeatable()});
+    EXPECT_TRUE(results[0] && results[1]);
+    EXPECT_EQ(admin.execute(hget("k", "name")), "later");
+}
+
+}  // namespace
+}  // namespace valkeyxx::testing::lost_script_test
