@@ -16,6 +16,7 @@ valkeyxx_structure_test(docs ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scri
 valkeyxx_structure_test(docs_check_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/check/check_docs_test.py)
 valkeyxx_structure_test(reference ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/generate/gen_reference.py --check)
 valkeyxx_structure_test(configuration ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/generate/gen_configuration.py --check)
+valkeyxx_structure_test(call_options ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/generate/gen_call_options.py --check)
 valkeyxx_structure_test(configuration_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/generate/gen_configuration_test.py)
 valkeyxx_structure_test(reference_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/generate/gen_reference_test.py)
 valkeyxx_structure_test(cli_pages_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/generate/gen_cli_pages_test.py)
