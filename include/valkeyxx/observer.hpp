@@ -156,7 +156,7 @@ class observer {
     [[nodiscard]] virtual bool wants_commands() const { return false; }
     /// A command has finished; its caller gets the result next. Includes commands that could not be started
     /// (`queue_full`, `client_closed`), but not those of the client itself. Errors that arise from the reply,
-    /// `unexpected_reply` and `transaction_conflict`, count as success here.
+    /// `unexpected_reply` and the conflict of a watched key, count as success here.
     virtual void command_ended(const ended_command& /*what*/) {}
     /// Whether command_ended() may report several commands at once, which costs less: see ended_command::count. Called
     /// once, when the client is created.

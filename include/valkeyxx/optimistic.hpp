@@ -36,6 +36,8 @@ class optimistic_course {
     optimistic_course(const optimistic_options& options, const command<void>& watch) noexcept
         : left_{options.tries}, watched_{watch.encoded().facts().slot} {}
 
+    /// The attempt sends this transaction, whose commands may have retry().
+    void sends(const transaction& t) noexcept;
     /// Whether the attempt has failed and another one has to follow after delay(). Replaces a redirect for keys of
     /// another slot with `cross_slot`, and a temporary failure that has lasted for too long with `timed_out`.
     /// @param harmless  what the attempt has done can safely be repeated
@@ -57,7 +59,8 @@ class optimistic_course {
     int retries_ = 0;        // failures that were waited out since the last conflict
     time_point deadline_{};  // for them
     std::chrono::microseconds delay_{};
-    std::uint16_t watched_;  // the slot
+    std::uint16_t watched_;                // the slot
+    std::optional<retry_on> own_retries_;  // of the last transaction
 };
 
 /// WATCH for these keys.
@@ -94,6 +97,7 @@ result<pipeline_result> try_optimistic(client& c, const strings& watched, Build 
         } else {
             VALKEYXX_TRY {
                 build(*s, t);
+                course.sends(t);
                 if (!t.empty()) done = s->try_execute(t);
             }
             VALKEYXX_CATCH(const exception&) {

@@ -41,6 +41,7 @@ boost::asio::awaitable<result<pipeline_result>> try_optimistic(async_client& c, 
         } else {
             try {
                 co_await build(s, t);
+                course.sends(t);
                 if (!t.empty()) done = co_await s.try_execute(std::move(t), boost::asio::use_awaitable);
             } catch (const exception& e) {
                 done = e.error();

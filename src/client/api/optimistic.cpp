@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "base/later.hpp"
+#include "client/engine/requests/transaction.hpp"
 #include "io/jitter.hpp"
 #include "routing/retry/backoff.hpp"
 #include "routing/retry/redirect.hpp"
@@ -20,6 +21,11 @@ constexpr std::chrono::microseconds longest{20'000};
 
 }  // namespace
 
+void optimistic_course::sends(const transaction& t) noexcept {
+    const command_facts& facts = transaction_access::facts(t);
+    own_retries_ = facts.own_retries ? std::optional{static_cast<retry_on>(facts.retries)} : std::nullopt;
+}
+
 bool optimistic_course::again(result<pipeline_result>& done, bool harmless, const config& settings, time_point now) {
     if (done) return false;
     const error why = done.error();
@@ -33,10 +39,11 @@ bool optimistic_course::again(result<pipeline_result>& done, bool harmless, cons
     // After a conflict it is certain what has run, and build() must expect to be called again.
     const bool may_repeat = (harmless || why == errc::transaction_conflict);
     if (!may_repeat) return false;
-    if (retries_ < settings.max_retries && routing::is_waited_out(why, settings.retries)) {
+    if (retries_ < settings.max_retries && routing::is_waited_out(why, own_retries_.value_or(settings.retries))) {
         return wait_out(done, settings, now);
     }
     if (why == errc::transaction_conflict) retries_ = 0;  // the transaction got through, so the disturbance is over
+    if (own_retries_ && why != errc::transaction_conflict && !routing::is_waited_out(why, *own_retries_)) return false;
     return routing::passes_by_itself(why) && use_try();
 }
 

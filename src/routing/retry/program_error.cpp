@@ -55,6 +55,7 @@ bool lacks_eval_ro(std::string_view error) noexcept {
 
 // What a server checks before it starts a command with these flags. So the command cannot have passed it on.
 rejection condition_before(const listed_command& command, std::string_view error) noexcept {
+    if (command.has(command_flags::hash_script)) return read_condition(error);  // only its first write can be refused
     const bool by_server =
         (error.starts_with("BUSY "sv) && error.find(" is busy running a "sv) != std::string_view::npos) ||
         (command.has(command_flags::denyoom) && error.starts_with("OOM command not allowed when used memory"sv)) ||
@@ -106,7 +107,9 @@ redirect read_error_of(const command_facts& facts, std::string_view error, retry
     const listed_command& info = *facts.info;
     redirect said = read_program_error(error, facts.route == key_route::slot ? facts.slot : slot_count,
                                        facts.repeatable || facts.retry_if_refused || info.has(command_flags::write));
-    const bool has_flags = info.id == command_id::raw ? !info.name.empty() : info.has(command_flags::module);
+    const bool has_flags = info.id == command_id::raw
+                               ? !info.name.empty()
+                               : info.has(command_flags::module) || info.has(command_flags::hash_script);
     if (said.kind == rejection::none && conditions && has_flags) said.kind = condition_before(info, error);
     return said;
 }

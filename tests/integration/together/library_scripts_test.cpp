@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <future>
 #include <string>
 
 #include "integration/testing/deployments.hpp"
@@ -94,6 +95,14 @@ TEST_P(library_script, a_structure_is_refused_by_a_full_server) {
     EXPECT_EQ(refused.error().server_code(), "OOM");
     servers.free_memory("k");
     EXPECT_EQ(c.execute(update(0).exactly_once("bonus", 1h)).version, 1);
+}
+
+TEST_P(library_script, a_structure_waits_for_memory_if_its_retry_says_so) {
+    servers.fill_memory("k");
+    auto written = std::async(std::launch::async, [this] { return c.execute(update(0).retry(retry_on::resources)); });
+    poll_until("a retry", [this] { return c.statistics().retries != 0; });
+    servers.free_memory("k");
+    EXPECT_EQ(written.get().version, 1);
 }
 
 TEST_P(library_script, a_transaction_with_a_structure_needs_no_right_to_records) {

@@ -63,6 +63,21 @@ TEST_F(neighbours, a_transaction_is_retried_only_as_each_retry_allows) {
     EXPECT_EQ(servers.lost_replies(), 2U);
 }
 
+TEST_F(neighbours, optimistic_follows_the_retry_of_its_transaction) {
+    for (const retry_on allowed : {retry_on::nothing, retry_on::connection}) {
+        int attempts = 0;
+        const auto done = try_optimistic(c, {"k"}, [&](session& own, transaction& t) {
+            if (++attempts == 1) {
+                servers.lose_next_reply("GET k");
+                EXPECT_FALSE(own.try_execute(get("k")));
+            }
+            t.add(set("k", "1").retry(allowed));
+        });
+        EXPECT_EQ(static_cast<bool>(done), allowed == retry_on::connection);
+        EXPECT_EQ(attempts, done ? 2 : 1);
+    }
+}
+
 TEST_F(neighbours, repeatable_of_a_transaction_does_not_cancel_exactly_once_of_a_command) {
     SKIP_WITHOUT("exactly-once transactions");
     transaction t;
