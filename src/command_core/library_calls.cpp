@@ -59,10 +59,11 @@ const listed_command& entry_of(std::span<const std::string_view> words) noexcept
 }
 
 const listed_command& entry_for_patterns(command_id id) noexcept {
-    assert(id == command_id::eval || id == command_id::delifeq);
+    assert(id == command_id::eval || id == command_id::set || id == command_id::delifeq);
     static const listed_command eval = entry_with(command_id::eval, command_flags::of_pattern);
     static const listed_command delifeq = entry_with(command_id::delifeq, command_flags::of_pattern);
-    return id == command_id::eval ? eval : delifeq;
+    static const listed_command set = entry_with(command_id::set, command_flags::of_pattern);
+    return id == command_id::eval ? eval : id == command_id::set ? set : delifeq;
 }
 
 }  // namespace valkeyxx

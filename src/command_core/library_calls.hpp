@@ -26,7 +26,7 @@ namespace valkeyxx {
 /// The entry for a request of which only the words are left, as in a transaction. That of `raw` if it is unknown.
 [[nodiscard]] const listed_command& entry_of(std::span<const std::string_view> words) noexcept;
 
-/// @param id  EVAL or DELIFEQ: the other commands of patterns are safe to repeat
+/// @param id  EVAL, SET or DELIFEQ: the other commands of patterns only read
 [[nodiscard]] const listed_command& entry_for_patterns(command_id id) noexcept;
 
 template <class R>

@@ -342,6 +342,14 @@ std::string_view the_trimming_script() noexcept {
     return trims_record;
 }
 
+bool is_refusal_of_script(std::string_view error) noexcept {
+    return error.starts_with("ONCE") || error.starts_with("NOPERM ");
+}
+
+bool is_too_old_for_transaction(const error& why) noexcept {
+    return !why.may_have_run() && why.text().starts_with("ERR exactly-once transactions need");
+}
+
 bool is_order_error(std::string_view error) noexcept {
     return error.starts_with("ONCEORDER ");
 }

@@ -97,6 +97,10 @@ std::string_view the_outcome_script();
 /// the server keeps the rest, in milliseconds.
 std::string_view the_trimming_script() noexcept;
 
+/// Whether this error concerns the record or the rights. Other errors may come from a command with a name.
+bool is_refusal_of_script(std::string_view error) noexcept;
+/// Whether the server is too old to run a transaction once.
+bool is_too_old_for_transaction(const error& why) noexcept;
 /// Whether this is the error for a request that names another one which has not run.
 bool is_order_error(std::string_view error) noexcept;
 /// Whether this is the error for a request that must not run, and whose record the server does not have.

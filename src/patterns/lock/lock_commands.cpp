@@ -105,7 +105,7 @@ std::string in_milliseconds(milliseconds time) {
 
 template <class R>
 command<R> retried_if_refused(command<R> c) {
-    encoded_command encoded = std::move(c).encoded();
+    encoded_command encoded = for_pattern(std::move(c)).encoded();
     encoded.allow_retry_if_refused();
     return command<R>{std::move(encoded)};
 }
@@ -113,7 +113,7 @@ command<R> retried_if_refused(command<R> c) {
 // For commands that have the same result if they run again with the same token.
 template <class R>
 command<R> safe_to_repeat(command<R> c) {
-    encoded_command encoded = std::move(c).encoded();
+    encoded_command encoded = for_pattern(std::move(c)).encoded();
     encoded.allow_repeat();
     return command<R>{std::move(encoded)};
 }
@@ -136,14 +136,13 @@ command<std::optional<std::string>> lock_commands::set_if_free() const {
 
 command<std::optional<std::string>> lock_commands::set_if_free_by_script() const {
     return safe_to_repeat(
-        for_pattern(acquire_script().call<std::optional<std::string>>({key}, {token, in_milliseconds(options.lease)})));
+        acquire_script().call<std::optional<std::string>>({key}, {token, in_milliseconds(options.lease)}));
 }
 
 command<std::int64_t> lock_commands::claim() const {
     std::vector<std::string> keys{key};
     if (options.fencing) keys.push_back(key_beside(key, "fencing:v1"));
-    return safe_to_repeat(
-               for_pattern(claim_script().call<std::int64_t>(keys, {token, in_milliseconds(options.lease), "1"})))
+    return safe_to_repeat(claim_script().call<std::int64_t>(keys, {token, in_milliseconds(options.lease), "1"}))
         .confirmed_by(options.confirmed_by);
 }
 
@@ -153,20 +152,17 @@ command<bool> lock_commands::by_script(change what, milliseconds time) const {
     switch (what) {
         case change::renew:
         case change::extend:
-            if (replicas == 0) return safe_to_repeat(for_pattern(renew_script().call<bool>({key}, {token, span})));
-            return safe_to_repeat(for_pattern(claim_script().call<bool>({key}, {token, span, "0"})))
-                .confirmed_by(replicas);
+            if (replicas == 0) return safe_to_repeat(renew_script().call<bool>({key}, {token, span}));
+            return safe_to_repeat(claim_script().call<bool>({key}, {token, span, "0"})).confirmed_by(replicas);
         case change::shorten:
-            return safe_to_repeat(for_pattern(extend_script().call<bool>({key}, {token, span, "0"})))
-                .confirmed_by(replicas);
+            return safe_to_repeat(extend_script().call<bool>({key}, {token, span, "0"})).confirmed_by(replicas);
         case change::prolong:
-            return retried_if_refused(for_pattern(extend_script().call<bool>({key}, {token, span, "1"})))
-                .confirmed_by(replicas);
+            return retried_if_refused(extend_script().call<bool>({key}, {token, span, "1"})).confirmed_by(replicas);
         case change::release:
             break;
     }
-    auto release = options.wake_waiters ? for_pattern(release_and_wake_script().call<bool>({key}, {token, channel()}))
-                                        : for_pattern(release_script().call<bool>({key}, {token}));
+    auto release = options.wake_waiters ? release_and_wake_script().call<bool>({key}, {token, channel()})
+                                        : release_script().call<bool>({key}, {token});
     // If a failover loses the release, a lease still ends the lock.
     return retried_if_refused(std::move(release)).confirmed_by(options.lease == no_lease ? replicas : 0);
 }

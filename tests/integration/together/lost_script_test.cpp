@@ -77,6 +77,14 @@ TEST_P(lost_script, never_runs_after_a_later_write) {
     }
 }
 
+TEST_P(lost_script, never_runs_after_a_later_write_whose_reply_is_lost) {
+    const auto call = appends.call({"k"}, {"x"});
+    servers.lose_next_reply("SET k");
+    const auto results = run_after_flush(call, {call, raw("SET", "k", "later").retry(retry_on::nothing)});
+    EXPECT_FALSE(results[0] || results[1]);
+    EXPECT_EQ(admin.execute(get("k")), "later");
+}
+
 TEST_P(lost_script, runs_before_a_later_write_that_has_not_been_sent) {
     const auto call = appends.call({"k"}, {"x"}).confirmed_by(0);
     const auto results = run_after_flush(call, {call, raw("APPEND", "k", "y").confirmed_by(1)});

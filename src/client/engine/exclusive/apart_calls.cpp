@@ -45,6 +45,12 @@ bool apart_calls::follows_given_up(const command_facts& command) const noexcept 
     return has_gap_ || std::any_of(on_shared_.begin(), on_shared_.end(), precedes);
 }
 
+bool apart_calls::has_given_up_on(const connection& shared, routing::order_key keys) const noexcept {
+    return std::ranges::any_of(on_shared_, [&](const doubtful_connection& d) {
+        return d.open().get() == &shared && d.writes.precede(keys) && !d.is_answered();
+    });
+}
+
 lease_reason apart_calls::way_of(const routing::call_traits& call) const noexcept {
     // A commit_group keeps the order with the shared connection only.
     const config& settings = engine_.settings();

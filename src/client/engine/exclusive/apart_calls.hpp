@@ -51,6 +51,8 @@ class apart_calls final : private timed {
     [[nodiscard]] bool runs_apart(const request& r) const noexcept;
     /// Whether a write for its keys was given up on a connection that calls share, and has no reply yet.
     [[nodiscard]] bool follows_given_up(const command_facts& command) const noexcept;
+    /// The same for one connection.
+    [[nodiscard]] bool has_given_up_on(const connection& shared, routing::order_key keys) const noexcept;
     /// For a request that has been prepared. False: it waits here, and is dispatched later.
     [[nodiscard]] bool admits(request& r) noexcept;
     /// For a request that is about to be sent. False: the caller sends it as usual.

@@ -5,6 +5,7 @@
 
 #include "client/connection/connection.hpp"
 #include "client/engine/engine.hpp"
+#include "features/exactly_once/once_script.hpp"
 #include "routing/apart/apart_rule.hpp"
 #include "routing/retry/program_error.hpp"
 
@@ -17,32 +18,44 @@ bool keeps_order_with_calls(const request& r) noexcept {
 
 bool was_refused(const request& r, reply_view reply) {
     if (!reply.is_error()) return false;
-    return r.facts().how == handling::once_script ||
+    return (r.facts().how == handling::once_script && features::is_refusal_of_script(reply.text())) ||
            routing::read_error_of(r.facts(), reply.text(), retry_on::everything).kind != routing::rejection::none;
 }
 
 }  // namespace
 
-void wait_for_later_calls(engine& e, request& refused) {
+bool wait_for_later_calls(engine& e, request& refused) {
     connection& on = *refused.wire.on;
-    if (e.has_waiters() || on.has_one_user() || !refused.route.attempt.is_ordered()) return;
+    if (e.has_waiters() || on.has_one_user() || !refused.route.attempt.is_ordered()) return true;
     // If an earlier attempt has run, that was in its order.
     refused.order.lacks_script = keeps_order_with_calls(refused) && !refused.may_have_run_before();
-    if (refused.order.behind_lost_script && e.order().is_held(refused)) return;
+    if (refused.order.lacks_script && e.apart().has_given_up_on(on, refused.route.attempt.ordered_by())) {
+        e.order().fail_as_overtaken(refused);
+        return false;
+    }
+    if (refused.order.behind_lost_script && e.order().is_held(refused)) return true;
 
-    // The other scripts on the connection will probably be refused, too.
+    // The other scripts on the connection will probably be refused, too. A read of several slots may run again.
     routing::key_marks keys;
     keys.add(refused.route.attempt.ordered_by());
     on.track_plain();
     on.for_each_in_flight([&keys](request& later) {
         later.order.behind_lost_script = true;
-        if (later.facts().how == handling::script || later.facts().how == handling::once_script)
+        if (later.facts().how == handling::script || later.facts().how == handling::once_script ||
+            later.route.attempt.ordered_by() == routing::every_slot)
             keys.add(later.route.attempt.ordered_by());
     });
     if (!on.is_for_commits()) e.order().hold_until_answered(on.shared_from_this(), keys);
     // Those that wait in the commit group have to return from there.
     if (e.commits().group_of(on.node()) != nullptr)
         e.order().hold_until_answered(e.commits().source_of(on.node()), keys);
+    return true;
+}
+
+void may_have_passed_lost_script(engine& e, const request& later) noexcept {
+    const bool is_read = routing::second_run_of(later.facts()) == routing::second_run::reads;
+    if (later.order.behind_lost_script && !is_read && keeps_order_with_calls(later))
+        e.order().fail_lost_scripts_before(later);
 }
 
 bool runs_after_lost_script(engine& e, request& later, reply_view reply) noexcept try {

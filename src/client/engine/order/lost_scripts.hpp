@@ -15,7 +15,11 @@
 namespace valkeyxx::clients {
 
 /// The server lacks the script of this request, which has just left its connection. Called before it is sent again.
-void wait_for_later_calls(engine& e, request& refused);
+/// False: it has failed, since a later write was given up, and may run.
+[[nodiscard]] bool wait_for_later_calls(engine& e, request& refused);
+
+/// The request was sent, and will have no reply: it was given up, or its connection has ended.
+void may_have_passed_lost_script(engine& e, const request& later) noexcept;
 
 /// A request with request::order_state::behind_lost_script has a reply. True: it waits now, and will be sent again.
 [[nodiscard]] bool runs_after_lost_script(engine& e, request& later, reply_view reply) noexcept;

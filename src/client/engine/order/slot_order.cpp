@@ -348,8 +348,12 @@ void slot_order::overtaken(request& r) noexcept {
         owner_.answer(r, *r.order.early_reply);
     } else if (r.route.last_error && r.facts().how != handling::once_script) {  // the server keeps the order of those
         retries_.remove(r);
-        owner_.fail(r, not_retried(*r.route.last_error), executed::no);
+        fail_as_overtaken(r);
     }
+}
+
+void slot_order::fail_as_overtaken(request& r) noexcept {
+    owner_.fail(r, not_retried(*r.route.last_error), executed::no);
 }
 
 void slot_order::timed_out(request& r) noexcept {
@@ -366,7 +370,7 @@ bool slot_order::may_have_been_overtaken(const request& r) const noexcept {
 bool slot_order::is_overtaken(request& r) {
     if (r.facts().how == handling::once_script) return false;  // the server keeps their order
     if (!may_have_been_overtaken(r)) return false;
-    owner_.fail(r, not_retried(*r.route.last_error), executed::no);
+    fail_as_overtaken(r);
     return true;
 }
 
@@ -387,7 +391,7 @@ void slot_order::fail_lost_scripts_before(const request& r) noexcept {
             fail_lost_scripts_before(*earlier);  // it may have more keys than `r`
             owner_.answer(*earlier, *earlier->order.early_reply);
         } else {
-            owner_.fail(*earlier, not_retried(*earlier->route.last_error), executed::no);
+            fail_as_overtaken(*earlier);
         }
     }
 }

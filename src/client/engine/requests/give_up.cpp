@@ -7,6 +7,7 @@
 
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
+#include "client/engine/order/lost_scripts.hpp"
 #include "client/engine/requests/timeout_error.hpp"
 
 namespace valkeyxx::clients {
@@ -129,6 +130,7 @@ void end_early(engine& e, request& r, giving_up why, bool& may_have_run) {
     }
     may_have_run = detach(e, r);
     r.move_to(request::place::nowhere);
+    if (may_have_run) may_have_passed_lost_script(e, r);
     if (may_have_run && !cancelled) e.order().timed_out(r);
     if (may_have_run && r.is_confirmed()) e.commits().in_doubt(r, r.wire.on);
     const bool stays_open = may_have_run && e.apart().given_up(r, why);

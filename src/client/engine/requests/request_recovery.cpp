@@ -130,7 +130,7 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
     if (s.lost_script) r.wire.on->forget_scripts_before(r);
     if ((s.act == routing::action::wait || s.lost_script) && engine_.order().is_overtaken(r)) return;
     r.order.lacks_script = false;
-    if (s.lost_script) wait_for_later_calls(engine_, r);
+    if (s.lost_script && !wait_for_later_calls(engine_, r)) return;
     r.order.behind_lost_script = false;
     const bool same_node = s.lost_script || (s.node == from && !s.asking);
     // If the server does not send it on, a replica could not answer a read, which goes to the next node.
@@ -240,18 +240,19 @@ std::vector<routing::unanswered> request_recovery::which_may_repeat(std::span<co
 }
 
 void request_recovery::lost(std::span<const casualty> all, const connection_end& how) noexcept {
-    const bool avoids_repeats = engine_.settings().repeat != repeat_policy::at_least_once;
-    if (avoids_repeats) {
-        // Before one of them waits for a retry itself.
-        for (const casualty& c : all) {
-            const bool waited_for = c.sent && c.who->has_waiting_siblings();
-            if (waited_for && !c.who->facts().info->has(command_flags::readonly))
-                engine_.order().fail_overtaken(*c.who);
-        }
+    const auto avoids_repeats = [this](const casualty& c) {
+        return !routing::is_repeated_by(engine_.settings().repeat, c.who->facts());
+    };
+    // Before one of them waits for a retry itself.
+    for (const casualty& c : all) {
+        if (!c.sent || !avoids_repeats(c)) continue;
+        may_have_passed_lost_script(engine_, *c.who);
+        if (c.who->has_waiting_siblings() && !c.who->facts().info->has(command_flags::readonly))
+            engine_.order().fail_overtaken(*c.who);
     }
     std::vector<routing::unanswered> sent;
     try {
-        if (avoids_repeats) sent = which_may_repeat(all);
+        sent = which_may_repeat(all);
     } catch (const std::bad_alloc&) {
         for (const casualty& c : all) engine_.no_memory(*c.who, c.sent ? executed::unknown : executed::no);
         return;
@@ -268,12 +269,12 @@ void request_recovery::lost(std::span<const casualty> all, const connection_end&
                         .served = how.served,
                         .no_way = how.why == errc::cannot_connect,
                         .bytes = c.who->bytes().size()};
-        if (c.sent && avoids_repeats) {
+        if (c.sent && avoids_repeats(c)) {
             l.repeatable = decided->may_repeat;
             l.on_its_way = !how.by_server && decided->again != routing::second_run::reads &&
                            decided->again != routing::second_run::skipped;
-            ++decided;
         }
+        if (c.sent) ++decided;
         try {
             lost(*c.who, l, how, late);
         } catch (const std::bad_alloc&) {
