@@ -356,8 +356,7 @@ bool is_order_error(std::string_view error) noexcept {
 
 bool is_record_refused(const error& why) {
     return !why.may_have_run() &&
-           (routing::runs_no_scripts(why) || why.text().starts_with("ERR ACL failure in script") ||
-            why.text().starts_with("ERR exactly-once transactions need"));
+           (routing::runs_no_scripts(why) || why.text().starts_with("ERR ACL failure in script"));
 }
 
 bool is_gone_error(std::string_view error) noexcept {

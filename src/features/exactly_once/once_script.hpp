@@ -105,7 +105,7 @@ bool is_too_old_for_transaction(const error& why) noexcept;
 bool is_order_error(std::string_view error) noexcept;
 /// Whether this is the error for a request that must not run, and whose record the server does not have.
 bool is_gone_error(std::string_view error) noexcept;
-/// Whether the request has not run, since the user has no right to scripts or to its record, or the server is too old.
+/// Whether the request has not run, since the user has no right to scripts or to its record.
 bool is_record_refused(const error& why);
 /// Whether this error stands for a reply that was left out because of its size.
 bool is_size_error(std::string_view error) noexcept;

@@ -44,6 +44,13 @@ TEST(lock_with_exactly_once, is_released_although_the_reply_is_lost) {
     EXPECT_EQ(servers.lost_replies(), 1U);
 }
 
+TEST(lock_with_exactly_once, is_released_without_replicas) {
+    client c{with_policy(fresh<local_server>(), "exactly_once&min_replicas_acknowledging=1")};
+    lock mine{c, "l", 1h};
+    ASSERT_TRUE(mine.try_acquire());
+    mine.release().value();
+}
+
 TEST(lock_with_exactly_once, needs_no_right_to_records) {
     auto& servers = fresh<local_server>();
     client{servers.url(patient)}.execute("ACL", "SETUSER", "app", "reset", "on", ">secret", "~l", "+@all");

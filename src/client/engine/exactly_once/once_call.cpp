@@ -86,7 +86,7 @@ once_call::~once_call() {
 void once_call::start() {
     engine_.limits().count_substitute_of(whole_);
     call_.inherit(whole_);
-    const int least = std::min(engine_.settings().min_replicas_acknowledging, detail::call_options::most_replicas);
+    const int least = engine_.once().least_replicas_for(whole_.facts());
     if (least > call_.own().replicas()) call_.need_replicas(least);
     call_.insist_on_primary();  // a group may begin with a read, and the record is written in any case
     engine_.order().once_calls().enter(place_);
@@ -183,12 +183,10 @@ bool once_call::does_without_record(const error& why) noexcept {
     const bool is_for_one_command = !dialogue_.beside_refusal().view().is_null();  // of a transaction
     if (optional_since_ == 0 || is_for_one_command) return false;
     const bool is_moving = !why.may_have_run() && features::skips_record_after(whole_.facts(), why.text());
-    const bool is_of_pattern = whole_.facts().info->has(command_flags::of_pattern);
-    const bool is_refused =
-        engine_.once().note_refusal(whole_, why) || (is_of_pattern && features::is_record_refused(why));
-    if (!is_moving && !is_refused) return false;
+    if (!is_moving && !engine_.once().note_refusal(whole_, why)) return false;
     if (whole_.has_caller()) return false;  // later commands of its pipeline may have run
-    if (!is_of_pattern && !engine_.once().can_restart_in_order(optional_since_)) return false;
+    const bool has_order = !whole_.facts().info->has(command_flags::of_pattern);
+    if (has_order && !engine_.once().can_restart_in_order(optional_since_)) return false;
     try {
         auto again = std::make_unique<child_request>(engine_, *this);
         again->take_over(whole_, whole_.facts());

@@ -1,5 +1,6 @@
 #include "client/engine/exactly_once/once_calls.hpp"
 
+#include <algorithm>
 #include <new>
 
 #include "client/engine/engine.hpp"
@@ -44,9 +45,25 @@ bool once_calls::can_restart_in_order(std::uint64_t requests) const noexcept {
     return engine_.has_waiters() || (requests_so_far() == requests && !engine_.limits().has_waiting());
 }
 
+int once_calls::least_replicas_for(const command_facts& write) const noexcept {
+    if (write.info->has(command_flags::of_pattern)) return 0;
+    return std::min(engine_.settings().min_replicas_acknowledging, detail::call_options::most_replicas);
+}
+
+// The handshake tells the version only in RESP3. What transactions need came with the same one as EVAL_RO.
+bool once_calls::is_too_old_for_transactions(std::uint16_t slot) const noexcept {
+    const connection* const c = engine_.nodes().shared_connection(engine_.router().primary(slot));
+    return c != nullptr && c->ready() && c->protocol() == 3 ? c->server().lacks_eval_ro() : has_met_old_server_;
+}
+
 bool once_calls::note_refusal(const request& r, const error& why) noexcept try {
-    if (engine_.settings().min_replicas_acknowledging != 0 || !features::is_record_refused(why)) return false;
-    leaves_out_optional_ = true;
+    if (features::is_too_old_for_transaction(why)) {
+        has_met_old_server_ = true;
+        tell_unsupported(r, too_old);
+        return true;
+    }
+    if (least_replicas_for(r.facts()) != 0 || !features::is_record_refused(why)) return false;
+    leaves_out_optional_ = engine_.settings().min_replicas_acknowledging == 0;
     tell_unsupported(r, no_right);
     return true;
 } catch (const std::bad_alloc&) {

@@ -43,6 +43,12 @@ class once_calls {
     static constexpr const char* no_right =
         "the server refuses its record: allow what docs/reference/exactly-once.md lists under Rights";
 
+    /// Then a transaction whose record is optional does without it.
+    [[nodiscard]] bool is_too_old_for_transactions(std::uint16_t slot) const noexcept;
+    static constexpr const char* too_old = "exactly-once transactions need Valkey, or Redis 7.0";
+    /// By config::min_replicas_acknowledging. A pattern has a number of its own.
+    [[nodiscard]] int least_replicas_for(const command_facts& write) const noexcept;
+
     /// Grows with each request that starts, except for the scripts that are sent in place of one.
     [[nodiscard]] std::uint64_t requests_so_far() const noexcept;
     /// Whether a call can start again without running after a later one of its caller.
@@ -66,6 +72,7 @@ class once_calls {
     std::set<std::string> unsupported_;                                                         // names of commands
     std::uint64_t scripts_started_ = 0;
     bool leaves_out_optional_ = false;
+    bool has_met_old_server_ = false;
 };
 
 }  // namespace valkeyxx::clients
