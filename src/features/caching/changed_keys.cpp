@@ -9,13 +9,28 @@
 namespace valkeyxx::features {
 namespace {
 
+// Without the source of COPY, SUNIONSTORE and their like.
+listed_command with_written_keys(listed_command command) noexcept {
+    if (command.keys.size() != 2) return command;
+    const bool reads_first = has(command.keys[0].flags, key_flags::read_only);
+    if (reads_first != has(command.keys[1].flags, key_flags::read_only))
+        command.keys = key_spec_list{command.keys[reads_first ? 1 : 0]};
+    return command;
+}
+
+// Servers send no invalidation for it.
+bool mentions_swapdb(std::string_view script) noexcept {
+    return script.find("SWAPDB") != std::string_view::npos || script.find("swapdb") != std::string_view::npos;
+}
+
 void add_changes(const listed_command& command, std::span<const std::string_view> words, changed_keys& to) {
-    if (command.has(command_flags::readonly)) return;
+    if (command.has(command_flags::readonly) || command.name.starts_with("FUNCTION ")) return;
     std::vector<std::uint32_t> positions;
-    const bool has_keys = find_keys(command, words, positions) == key_search::found;
+    const bool has_keys = find_keys(with_written_keys(command), words, positions) == key_search::found;
     for (const auto at : positions) to.keys.push_back(words[at]);
     // EXEC runs what a session has queued.
     if (is_users_script(command) || command.id == command_id::exec) to.unnamed = true;
+    if (is_users_script(command) && words.size() > 1 && mentions_swapdb(words[1])) to.all = true;
     if (!has_keys && command.has(command_flags::write)) to.all = true;  // FLUSHALL, SWAPDB
 }
 

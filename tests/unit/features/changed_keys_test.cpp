@@ -1,0 +1,43 @@
+// What the cache has to drop for a write.
+#include "features/caching/changed_keys.hpp"
+
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "command_core/library_calls.hpp"
+
+namespace valkeyxx::features::changed_keys_test {
+namespace {
+
+std::string changed_by(const command<value>& write, bool one_server = true) {
+    const changed_keys changed = changes_of(write.encoded().facts(), write.encoded().bytes(), one_server);
+    std::string text;
+    for (const std::string_view key : changed.keys) text += key;
+    return text + (changed.slot ? "+slot" : "") + (changed.all ? "+all" : "") + (changed.unnamed ? "+unnamed" : "");
+}
+
+TEST(a_write, changes_its_keys_but_not_its_sources) {
+    EXPECT_EQ(changed_by(raw("RENAME", "a", "b")), "ab");
+    EXPECT_EQ(changed_by(raw("LMOVE", "a", "b", "LEFT", "LEFT")), "ab");
+    EXPECT_EQ(changed_by(raw("COPY", "a", "b")), "b");
+    EXPECT_EQ(changed_by(raw("ZUNIONSTORE", "a", 2, "b", "c")), "a");
+    EXPECT_EQ(changed_by(raw("BITOP", "OR", "a", "b", "c")), "a");
+}
+
+TEST(a_write, without_keys_changes_all_unless_it_manages_functions) {
+    EXPECT_EQ(changed_by(raw("FLUSHDB")), "+all");
+    EXPECT_EQ(changed_by(raw("FUNCTION", "FLUSH")), "");
+    EXPECT_EQ(changed_by(raw("PUBLISH", "a", "b")), "");
+}
+
+TEST(a_write, by_a_users_script_may_change_other_keys) {
+    EXPECT_EQ(changed_by(raw("FCALL", "f", 1, "a")), "a+unnamed");
+    EXPECT_EQ(changed_by(raw("FCALL", "f", 1, "a"), false), "+slot");
+    EXPECT_EQ(changed_by(raw("FCALL", "f", 0), false), "+unnamed");
+    EXPECT_EQ(changed_by(raw("EVAL", "redis.call('SWAPDB', 0, 1)", 0)), "+all+unnamed");
+    EXPECT_EQ(changed_by(for_pattern(raw("EVAL", "return 1", 1, "a"))), "a");
+}
+
+}  // namespace
+}  // namespace valkeyxx::features::changed_keys_test
