@@ -23,6 +23,7 @@ std::optional<std::chrono::milliseconds> duration(std::string_view text) {
     const auto digits = text.substr(0, std::min(text.find_first_not_of("0123456789"), text.size()));
     const auto unit = text.substr(digits.size());
     const auto n = number(digits);
+    if (n == 0U && unit.empty()) return std::chrono::milliseconds{0};
     const std::uint64_t factor = unit == "ms" ? 1 : unit == "s" ? 1000 : unit == "m" ? 60'000 : 0;
     if (!n || factor == 0 || *n > 1'000'000'000) return std::nullopt;
     return std::chrono::milliseconds{*n * factor};
