@@ -80,7 +80,7 @@ int monitoring::run() const {
         std::uint64_t& dropped = dropped_of[turn];
         std::string lines;
         for (auto c = feed.next(wait); c; c = feed.try_next()) {
-            lines += report_monitored(*c, json_);
+            if (!c->queue_was_full) lines += report_monitored(*c, json_);  // drops are reported below
             if (c->is_command() && count_ != 0 && --left == 0) break;
             if (lines.size() > most_at_once) break;
         }

@@ -28,7 +28,7 @@ void print_until_cancelled(Feed& feed, std::chrono::milliseconds limit, Print pr
     }
     if (::isatty(STDIN_FILENO) != 0) write_error("Reading messages... (press Ctrl-C to stop)\n");
     for (std::uint64_t reported = 0; !this_thread_cancelled();) {
-        print(feed.next());
+        if (const auto next = feed.next(); !next.queue_was_full) print(next);
         const auto dropped = feed.statistics().dropped;
         if (dropped == reported) continue;
         complain(std::to_string(dropped - std::exchange(reported, dropped)) +

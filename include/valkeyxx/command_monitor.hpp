@@ -54,6 +54,8 @@ struct monitored_command {
     /// For gap and gap_began: when the client sent the last PING that the node has answered.
     std::chrono::steady_clock::time_point from{};
     std::chrono::steady_clock::time_point to{};  ///< gap: when the node accepted MONITOR again
+    /// For gap and gap_began: the connection was not lost, but the monitor's queue has dropped commands.
+    bool queue_was_full = false;
 
     [[nodiscard]] bool is_command() const noexcept { return what == monitor_event::command; }
 };

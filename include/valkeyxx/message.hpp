@@ -51,7 +51,9 @@ struct message {
     /// For gap and gap_began: the start of the time in which messages may be missing. It can be some seconds before the
     /// subscription was lost: see docs/reference/pubsub.md.
     clock::time_point from{};
-    clock::time_point to{};  ///< gap: when the server confirmed the subscription again
+    clock::time_point to{};  ///< gap: when the subscription was confirmed again, or the last message dropped
+    /// For gap and gap_began: the subscription was not interrupted, but the subscriber's queue has dropped messages.
+    bool queue_was_full = false;
 
     [[nodiscard]] bool is_message() const noexcept { return what == message_kind::message; }
 };
@@ -98,10 +100,11 @@ struct subscriber_options {
 struct subscriber_stats {
     std::uint64_t messages = 0;     ///< messages that arrived, including dropped ones
     std::uint64_t dropped = 0;      ///< messages and events that were dropped because the queue was full
-    std::uint64_t gaps = 0;         ///< gaps that have begun; one for each channel or pattern
+    std::uint64_t gaps = 0;         ///< interruptions that have begun; one for each channel or pattern
     std::size_t queued = 0;         ///< messages in the queue
     std::size_t subscriptions = 0;  ///< requested channels and patterns
     std::size_t live = 0;           ///< subscriptions that the servers have confirmed and that are active
+    std::uint64_t duplicates = 0;   ///< messages that were left out, since the previous node had just sent the same
 };
 
 }  // namespace valkeyxx

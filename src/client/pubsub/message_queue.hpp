@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "client/pubsub/channel_handler.hpp"
+#include "features/pubsub/queue_gaps.hpp"
 
 #include <valkeyxx/message.hpp>
 
@@ -21,6 +22,13 @@ namespace valkeyxx::clients {
 
 class message_queue {
   public:
+    struct slot {
+        std::uint64_t number = 0;
+        channel_handler_ptr own = {};
+        message what = {};
+        features::message_origin origin = {};
+    };
+
     /// Unlike std::swap(), this needs no memory: a deque that was moved from allocates.
     void swap(message_queue& other) noexcept {
         ring_.swap(other.ring_);
@@ -47,11 +55,12 @@ class message_queue {
 
     /// Returns the place for one more message. After filling it, the caller passes it to added().
     /// @param own  the handler that it is for
-    [[nodiscard]] message& place(const channel_handler_ptr& own = {}) {
+    [[nodiscard]] message& place(const channel_handler_ptr& own = {}, const features::message_origin& origin = {}) {
         if (count_ == ring_.size()) grow();
         slot& s = ring_[(first_ + count_) & (ring_.size() - 1)];
         s.number = next_++;
         s.own = own;
+        s.origin = origin;
         return s.what;
     }
     void added(const message& m) noexcept {
@@ -65,10 +74,15 @@ class message_queue {
         events_.pop_front();
         return true;
     }
+    /// Adds an event just before the oldest message; without messages, at the end.
+    void add_before_messages(message m, const channel_handler_ptr& own) {
+        const std::uint64_t number = count_ == 0 ? next_++ : ring_[first_].number;
+        events_.insert(std::ranges::upper_bound(events_, number, {}, &slot::number), slot{number, own, std::move(m)});
+    }
 
     /// Takes out the oldest message or event, and returns its handler. Requires !empty().
     channel_handler_ptr take(message& into) {
-        if (!events_.empty() && (count_ == 0 || events_.front().number < ring_[first_].number)) {
+        if (!events_.empty() && (count_ == 0 || events_.front().number <= ring_[first_].number)) {
             into = std::move(events_.front().what);
             channel_handler_ptr own = std::move(events_.front().own);
             events_.pop_front();
@@ -78,10 +92,13 @@ class message_queue {
         bytes_ -= weight(m);
         std::swap(into, m);
         m.from = m.to = {};  // of an event that `into` had: messages set only the other members
+        m.queue_was_full = false;
         channel_handler_ptr own = std::move(ring_[first_].own);
         step();
         return own;
     }
+    /// The oldest message. Requires messages() != 0.
+    [[nodiscard]] const slot& oldest() const noexcept { return ring_[first_]; }
     /// Drops the oldest message. Requires messages() != 0.
     void drop_oldest() noexcept {
         bytes_ -= weight(ring_[first_].what);
@@ -92,12 +109,6 @@ class message_queue {
   private:
     static constexpr std::size_t most_events = 65'536;
     static constexpr std::size_t kept_capacity = 4096;  // of a string that is used again
-
-    struct slot {
-        std::uint64_t number = 0;
-        channel_handler_ptr own = {};
-        message what = {};
-    };
 
     static std::size_t weight(const message& m) noexcept {
         return m.channel.size() + m.pattern.size() + m.payload.size();

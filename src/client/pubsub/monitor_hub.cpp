@@ -188,7 +188,7 @@ void monitor_hub::note_missing(const std::vector<endpoint>& missing) {
 
 void monitor_hub::line(const monitor_link& by, std::string_view text) {
     if (feed_ == nullptr || text.ends_with(echo_)) return;
-    feed_->accept(channel_kind::channel, {}, {}, text, by.on()->at());
+    feed_->accept(channel_kind::channel, {}, {}, text, by.on()->at(), {by.node(), by.sure_since()});
 }
 
 void monitor_hub::live(const monitor_link& by) noexcept {

@@ -55,24 +55,36 @@ subscriber_queue::~subscriber_queue() = default;
 // --- incoming messages -----------------------------------------------------------------------------------------------
 
 void subscriber_queue::accept(channel_kind kind, std::string_view channel, std::string_view pattern,
-                              std::string_view payload, const endpoint& by, const channel_handler_ptr& own) {
+                              std::string_view payload, const endpoint& by, const features::message_origin& origin,
+                              const channel_handler_ptr& own) {
     if (ended_) return;
     ++stats_.messages;
     const std::size_t weight = channel.size() + pattern.size() + payload.size();
     const auto full = [&] {
         return held() != 0 && (held() >= options_.max_messages || held_bytes() + weight > options_.max_bytes);
     };
+    message_queue& to = queue_for(own);
     if (!holds_ && full()) [[unlikely]] {  // otherwise the message had been read before reading stopped
         if (options_.when_full != overflow::wait && !std::exchange(behind_, true)) tell_drops(by);
         switch (options_.when_full) {
             case overflow::drop_oldest:
                 while (full()) {
-                    queue_with_oldest().drop_oldest();
-                    ++stats_.dropped;
+                    message_queue& from = queue_with_oldest();
+                    note_drop(from, from.oldest(), 0);
+                    from.drop_oldest();
+                    if (&from != &to && from.empty()) report_gaps(from);
                 }
                 break;
             case overflow::drop_newest:
-                ++stats_.dropped;
+                note_drop(to,
+                          {.own = own,
+                           .what = {.kind = kind,
+                                    .channel = std::string{channel},
+                                    .pattern = std::string{pattern},
+                                    .node = by},
+                           .origin = origin},
+                          to.messages());
+                if (to.empty()) report_gaps(to);
                 return;
             case overflow::fail:
                 ++stats_.dropped;
@@ -83,8 +95,7 @@ void subscriber_queue::accept(channel_kind kind, std::string_view channel, std::
         }
     }
     if (held() == 0) behind_ = false;
-    message_queue& to = queue_for(own);
-    message& m = to.place(own);
+    message& m = to.place(own, origin);
     m.what = message_kind::message;
     m.kind = kind;
     m.channel.assign(channel);
@@ -95,6 +106,39 @@ void subscriber_queue::accept(channel_kind kind, std::string_view channel, std::
     if (!holds_ && full()) [[unlikely]]
         hold();
     wake(own);
+}
+
+void subscriber_queue::note_drop(const message_queue& from, const message_queue::slot& lost, std::size_t ahead) {
+    const item_id item = lost.origin.item;
+    if (options_.events && (wanted_.contains({item, scope::one}) || wanted_.contains({item, scope::everywhere}))) {
+        gaps_of(from).dropped(lost.what, lost.origin, lost.own, ahead, io::clock::now());
+    }
+    ++stats_.dropped;
+}
+
+// Programs may expect a gap_began before each gap. Returns whether it has added events.
+bool subscriber_queue::add_due_gaps(message_queue& to) noexcept {
+    if (ended_ || (to.messages() == 0 && !to.empty())) return false;  // or events could come faster than they are taken
+    const std::size_t before = to.size_with_events();
+    const auto is_live = [this](item_id item) {
+        auto found = wanted_.find({item, scope::one});
+        if (found == wanted_.end()) found = wanted_.find({item, scope::everywhere});
+        return found != wanted_.end() && found->second;
+    };
+    try {
+        gaps_of(to).report(to.messages(), is_live, [&](const message& gap, const channel_handler_ptr& own) {
+            message began = gap;
+            began.what = message_kind::gap_began;
+            began.to = {};
+            for (const message* const event : {&std::as_const(began), &gap}) {
+                to.add_before_messages(*event, own);
+                wake(own);
+            }
+        });
+    } catch (const std::bad_alloc&) {
+        // The remaining gaps stay due.
+    }
+    return to.size_with_events() != before;
 }
 
 // Stops reading until there is room. If other subscribers would wait too long for that, messages are dropped instead.
@@ -145,6 +189,8 @@ void subscriber_queue::set_live(item_id item, scope where, bool live) noexcept {
     if (live) {
         refused_.erase(item);
         shut_out_.reset();
+        gaps_.resume(item);
+        handled_gaps_.resume(item);
     }
     wake_watchers();
 }
@@ -154,7 +200,11 @@ void subscriber_queue::drop(item_id item, scope where) noexcept {
     wanted_.erase({item, where});
     // The refusal also concerns the other scope, and is reported only once.
     const scope other = where == scope::one ? scope::everywhere : scope::one;
-    if (!wanted_.contains({item, other})) refused_.erase(item);
+    if (!wanted_.contains({item, other})) {
+        refused_.erase(item);
+        gaps_.forget(item);
+        handled_gaps_.forget(item);
+    }
     wake_watchers();  // the others may all be live
 }
 
@@ -316,7 +366,10 @@ void subscriber_queue::hand_over(std::unique_lock<std::mutex>& lock) {
     do {
         for (message_queue* const from : {&handled_, &queue_}) {
             if (!can_hand_over(*from)) continue;
+            report_gaps(*from);
             from->swap(handed_over_);
+            gaps_of(*from).taken(handed_over_.messages());
+            report_gaps(*from);
             patience_.taken(handed_over_.messages(), handed_over_.bytes());
             made_room();
             lock.unlock();
@@ -349,8 +402,13 @@ std::optional<result<message>> subscriber_queue::take(bool only_messages, channe
     while (!queue_.empty()) {
         result<message> out{message{}};
         const std::size_t before = queue_.bytes();
+        const bool has_new_events = report_gaps(queue_);
         own = queue_.take(*out);
-        if (out->is_message()) patience_.taken(1, before - queue_.bytes());
+        if (out->is_message()) {
+            patience_.taken(1, before - queue_.bytes());
+            gaps_.taken(1);
+        }
+        if ((queue_.empty() && report_gaps(queue_)) || has_new_events) engine_->flush_soon();  // others may wait
         made_room();
         // After close(), handlers may still have messages if the client was closed before: these are dropped.
         if (own ? !own->over() && !stop_ : out->is_message() || !only_messages) return out;

@@ -75,7 +75,7 @@ class subscriber_queue final : public completion, public std::enable_shared_from
     // --- called by the hub ---
 
     void accept(channel_kind kind, std::string_view channel, std::string_view pattern, std::string_view payload,
-                const endpoint& by, const channel_handler_ptr& own = {});
+                const endpoint& by, const features::message_origin& origin, const channel_handler_ptr& own = {});
     /// @param make  returns the event, which is dropped if there is no memory for it
     /// @param own   the handler of the subscription that it is about, if there is one
     template <class Make>
@@ -101,6 +101,7 @@ class subscriber_queue final : public completion, public std::enable_shared_from
     /// more.
     void ask_anew() noexcept { shut_out_.reset(); }
     void count_gap() noexcept { ++stats_.gaps; }
+    void count_duplicate() noexcept { ++stats_.duplicates; }
     /// A connection has answered a PING, or has been made.
     void answered();
     /// No more messages will arrive.
@@ -171,6 +172,7 @@ class subscriber_queue final : public completion, public std::enable_shared_from
     friend class subscription_hub;
 
     using awaited = interest::kind;
+    using queue_gaps = features::queue_gaps<channel_handler_ptr>;
 
     // With an event loop, messages for handlers of single subscriptions have a queue of their own. Threads that wait
     // take all messages from queue_, and call the handlers.
@@ -187,6 +189,12 @@ class subscriber_queue final : public completion, public std::enable_shared_from
     }
     [[nodiscard]] std::size_t held() const noexcept { return queue_.messages() + handled_.messages(); }
     [[nodiscard]] std::size_t held_bytes() const noexcept { return queue_.bytes() + handled_.bytes(); }
+    [[nodiscard]] queue_gaps& gaps_of(const message_queue& of) noexcept {
+        return &of == &queue_ ? gaps_ : handled_gaps_;
+    }
+    void note_drop(const message_queue& from, const message_queue::slot& lost, std::size_t ahead);
+    bool report_gaps(message_queue& to) noexcept { return gaps_of(to).any() && add_due_gaps(to); }
+    bool add_due_gaps(message_queue& to) noexcept;
     void wake(const channel_handler_ptr& own);
     void wake_watchers();
     void await_answers() noexcept;
@@ -207,6 +215,8 @@ class subscriber_queue final : public completion, public std::enable_shared_from
     leader_follower* turns_;
     message_queue queue_;
     message_queue handled_;
+    queue_gaps gaps_;
+    queue_gaps handled_gaps_;
     wanted wanted_;
     std::size_t live_ = 0;
     std::size_t leaving_ = 0;  // unsubscriptions that are not confirmed yet

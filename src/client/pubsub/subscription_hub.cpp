@@ -422,6 +422,7 @@ void subscription_hub::ready(subscription_link& by) noexcept {
     if (paused_) by.pause();
     attempt([&] {
         subscriptions_.link_ready(by.node(), io::clock::now());
+        by.set_sure_since(subscriptions_.sure_since(by.node()));
         // The connection that asks in its place is opened now, while the address leads to the same server.
         if (engine_.layout() == detail::layout::one_server && by.on()->protocol() != 3) check(by.node());
     });
@@ -480,15 +481,21 @@ void subscription_hub::message(const subscription_link& by, channel_kind kind, s
     if (!subscriptions_.takes(item, by.node())) return;
     const auto goes = subscriptions_.delivery_of(item, by.node(), channel, engine_.router());
     audience& to = audiences_[item];
+    const auto gets_it = [&](const member& m) { return (m.once && goes.once) || (m.everywhere && goes.everywhere); };
     if (goes.may_be_echo) {
         const bool one_channel = kind != channel_kind::pattern;
         const auto print = protocol::echo_filter::print_of(one_channel ? std::string_view{} : channel, payload);
-        if (is_echo(to, kind, by, print)) return;
+        if (is_echo(to, kind, by, print)) [[unlikely]] {
+            for (const member& m : to.members) {
+                if (gets_it(m)) m.who->count_duplicate();
+            }
+            return;
+        }
     }
     const std::string_view pattern = kind == channel_kind::pattern ? name : std::string_view{};
     for (const member& m : to.members) {
-        const bool gets_it = (m.once && goes.once) || (m.everywhere && goes.everywhere);
-        if (gets_it) m.who->accept(kind, channel, pattern, payload, by.on()->at(), m.how.handler);
+        if (!gets_it(m)) continue;
+        m.who->accept(kind, channel, pattern, payload, by.on()->at(), {item, by.sure_since()}, m.how.handler);
     }
     if (!failed_.empty()) [[unlikely]]
         settle();
@@ -523,6 +530,7 @@ bool subscription_hub::replied(subscription_link& by, std::optional<std::string_
     attempt([&] {
         const auto tick = engine_.router().tick();
         v = subscriptions_.replied(by.node(), error_text, engine_.router(), io::clock::now());
+        if (v == verdict::over) by.set_sure_since(subscriptions_.sure_since(by.node()));
         const bool moved = error_text && engine_.router().tick() != tick;
         if (moved) engine_.topology().followed_move(routing::read_redirect(*error_text).slot);
     });

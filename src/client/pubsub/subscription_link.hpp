@@ -36,6 +36,9 @@ class subscription_link final : private push_listener {
     [[nodiscard]] bool well() const noexcept { return ready() && !connection_->suspected(); }
     /// When data last arrived.
     [[nodiscard]] io::time_point heard() const noexcept { return heard_; }
+    /// Messages that arrive now were sent after this time. A copy of subscriptions::sure_since(), which is slower.
+    [[nodiscard]] io::time_point sure_since() const noexcept { return sure_; }
+    void set_sure_since(io::time_point time) noexcept { sure_ = time; }
     [[nodiscard]] connection* on() const noexcept { return connection_.get(); }
 
     void say(bool subscribe, channel_kind kind, const std::vector<std::string_view>& names);
@@ -76,6 +79,7 @@ class subscription_link final : private push_listener {
     state state_ = state::closed;
     std::size_t due_ = 0;  // replies to commands of say() and ping()
     io::time_point heard_{};
+    io::time_point sure_{};
     std::shared_ptr<connection> connection_;
     std::string bytes_;
 };

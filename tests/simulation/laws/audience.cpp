@@ -30,6 +30,7 @@ void audience::receive(const message& m) {
                m.node.text();
     });
     if (m.channel.starts_with("__keyspace")) return;
+    if (m.queue_was_full) return;  // no interruption: see has_dropped()
     reception& r = by_kind_[static_cast<std::size_t>(m.kind)];
     if (m.what == message_kind::subscribed && !r.confirmed) r.confirmed = scheduler::now();
     if (m.what == message_kind::gap_began) r.gaps.push_back({.from = m.from});

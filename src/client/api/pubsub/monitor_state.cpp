@@ -54,6 +54,7 @@ monitored_command detail::read_monitored(message received) {
         c.reason = std::move(received.payload);
         c.from = received.from;
         c.to = received.to;
+        c.queue_was_full = received.queue_was_full;
     }
     return c;
 }

@@ -1,0 +1,193 @@
+// A subscriber learns of each message that the client drops.
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <cstdint>
+#include <future>
+#include <string>
+#include <string_view>
+
+#include <boost/asio/use_future.hpp>
+
+#include "integration/testing/deployments.hpp"
+
+#include <valkeyxx/asio.hpp>
+
+namespace valkeyxx::testing::dropped_messages_test {
+namespace {
+
+using namespace std::chrono_literals;
+using boost::asio::use_future;
+
+// A gap of the queue is "(channel)", and an interruption "[channel]".
+std::string text_of(const message& m) {
+    if (m.what == message_kind::gap_began) return m.queue_was_full ? "(" : "[";
+    if (m.what == message_kind::gap) return m.channel + (m.queue_was_full ? ")" : "]");
+    EXPECT_FALSE(m.queue_was_full);
+    return m.is_message() ? m.payload : "";
+}
+
+template <class Feed>
+std::string take(Feed& feed, int most = 100) {
+    std::string all;
+    for (; most > 0; --most) {
+        const auto m = feed.try_next();
+        if (!m) break;
+        all += text_of(*m);
+    }
+    return all;
+}
+
+struct dropped_messages : ::testing::Test {
+    async_subscriber subscribed(const subscriber_options& options) {
+        async_subscriber feed = receiver.subscriber(options);
+        feed.subscribe({"a", "b"}, {.confirmations = false});
+        feed.psubscribe({"p*"}, {.confirmations = false});
+        feed.ready(use_future).get();
+        return feed;
+    }
+    // One message for each character.
+    void send(const basic_subscriber& to, std::string_view channel, std::string_view payloads) {
+        const std::uint64_t all = to.statistics().messages + payloads.size();
+        for (const char c : payloads) sender.execute(commands::publish(channel, std::string(1, c)));
+        poll_until("the messages", [&] { return to.statistics().messages == all; });
+    }
+
+    local_server& server = fresh<local_server>();
+    client sender{server.url(patient)};
+    async_client receiver{server.url(patient)};
+};
+
+TEST_F(dropped_messages, leave_a_gap_in_their_place_for_their_subscription) {
+    auto oldest = subscribed({.max_messages = 3});
+    send(oldest, "p1", "12");
+    send(oldest, "b", "345");
+    EXPECT_EQ(take(oldest), "(p*)345");
+
+    auto newest = subscribed({.max_messages = 3, .when_full = overflow::drop_newest});
+    send(newest, "a", "123");
+    send(newest, "b", "45");
+    EXPECT_EQ(take(newest), "123(b)");
+}
+
+TEST_F(dropped_messages, were_published_within_their_gap) {
+    const auto start = message::clock::now();
+    auto feed = subscribed({.max_messages = 1});
+    const auto first = message::clock::now();
+    send(feed, "a", "12");
+    const auto last = message::clock::now();
+    send(feed, "a", "3");
+    EXPECT_EQ(take(feed, 1), "(");
+    const message gap = feed.next(use_future).get();
+    EXPECT_GE(gap.from, start);
+    EXPECT_LE(gap.from, first);
+    EXPECT_GE(gap.to, last);
+}
+
+TEST_F(dropped_messages, let_a_subscriber_catch_up_that_is_slow_after_each_gap) {
+    auto feed = subscribed({.max_messages = 3});
+    send(feed, "a", "1234");
+    EXPECT_EQ(take(feed, 2), "(a)");
+    send(feed, "a", "56");
+    EXPECT_EQ(take(feed), "456(a)");
+}
+
+TEST_F(dropped_messages, have_a_gap_after_the_last_older_message) {
+    auto feed = subscribed({.max_messages = 2, .when_full = overflow::drop_newest});
+    send(feed, "a", "123");
+    EXPECT_EQ(take(feed, 1), "1");
+    send(feed, "a", "45");
+    EXPECT_EQ(take(feed), "2(a)4(a)");
+}
+
+TEST_F(dropped_messages, have_no_gap_without_events_or_after_unsubscribing) {
+    auto quiet = subscribed({.max_messages = 1, .events = false});
+    send(quiet, "a", "12");
+    EXPECT_EQ(take(quiet), "2");
+    auto gone = subscribed({.max_messages = 1});
+    send(gone, "a", "12");
+    gone.unsubscribe("a");
+    EXPECT_EQ(take(gone), "2");
+}
+
+TEST_F(dropped_messages, do_not_make_a_lost_subscription_seem_active) {
+    auto feed = receiver.subscriber({.max_messages = 1, .when_full = overflow::drop_newest});
+    feed.subscribe("a");
+    feed.ready(use_future).get();
+    send(feed, "a", "12");
+    server.kill_primary("a");
+    poll_until("the interruption", [&] { return feed.statistics().live == 0; });
+    EXPECT_EQ(take(feed), "1[");
+    server.revive("a");
+    poll_until("its end", [&] { return feed.statistics().live == 1; });
+    EXPECT_EQ(take(feed), "a](a)");
+}
+
+TEST_F(dropped_messages, are_reported_to_handlers) {
+    std::promise<std::string> of_one;
+    std::promise<std::string> of_others;
+    const auto until_gap = [](std::promise<std::string>& result) {
+        return [&result, all = std::string{}](const message& m) mutable {
+            all += text_of(m);
+            if (m.what == message_kind::gap) result.set_value(all);
+        };
+    };
+    auto feed = subscribed({.max_messages = 2, .when_full = overflow::drop_newest});
+    feed.subscribe({"own"}, {.handler = until_gap(of_one)});
+    feed.ready(use_future).get();
+    send(feed, "a", "123");
+    send(feed, "own", "4");
+    EXPECT_EQ(of_one.get_future().get(), "(own)");
+    feed.listen(until_gap(of_others));
+    EXPECT_EQ(of_others.get_future().get(), "12(a)");
+}
+
+TEST_F(dropped_messages, are_reported_to_synchronous_subscribers) {
+    subscriber slow = sender.subscriber({.max_bytes = 4});
+    subscriber fast = sender.subscriber();
+    for (subscriber* feed : {&slow, &fast}) {
+        feed->subscribe("a");
+        ASSERT_TRUE(feed->ready(60s));
+    }
+    for (const char* payload : {"1", "2", "3"}) {
+        sender.execute(commands::publish("a", payload));
+        EXPECT_EQ(fast.next_message().payload, payload);
+    }
+    EXPECT_EQ(take(slow), "(a)23");
+}
+
+TEST_F(dropped_messages, are_reported_to_monitors) {
+    auto feed = receiver.command_monitor(on_all_nodes(), {.max_messages = 1});
+    feed.ready(use_future).get();
+    poll_until("a dropped command",
+               [&] { return !sender.execute(commands::get("a")) && feed.statistics().dropped != 0; });
+    EXPECT_EQ(feed.next(use_future).get().what, monitor_event::started);
+    EXPECT_EQ(feed.next(use_future).get().what, monitor_event::gap_began);
+    const monitored_command gap = feed.next(use_future).get();
+    EXPECT_EQ(gap.what, monitor_event::gap);
+    EXPECT_TRUE(gap.queue_was_full);
+    EXPECT_EQ(gap.node, server.primary_of("a"));
+}
+
+// Both messages must arrive within 500 ms, which may take several attempts on a busy machine.
+TEST(duplicate_messages, are_counted) {
+    local_cluster servers{{.shards = 2, .replicas = 0}};
+    const auto has_duplicate = [&] {
+        servers.heal();
+        async_cluster receiver{servers.url(patient)};
+        async_subscriber feed = receiver.subscriber();
+        feed.subscribe("a");
+        const endpoint first = feed.next(use_future).get().node;
+        client sender{"valkey://" + servers.primary_of(first == servers.primary_of("a") ? "b" : "a").text()};
+        sender.execute(commands::publish("a", "tick"));
+        poll_until("the first message", [&] { return feed.statistics().messages == 1; });
+        servers.kill(first);
+        poll_until("the other node", [&] { return sender.execute(commands::publish("a", "tick")) == 1; });
+        poll_until("the second one", [&] { return feed.statistics().messages + feed.statistics().duplicates >= 2; });
+        return feed.statistics().duplicates == 1;
+    };
+    poll_until("a duplicate", has_duplicate, 90s);
+}
+
+}  // namespace
+}  // namespace valkeyxx::testing::dropped_messages_test
