@@ -29,7 +29,8 @@ constinit const detail::server_kind whole_cluster{layout::cluster, make<cluster_
 
 detail::server_kind kind_for(const config& settings) noexcept {
     if (settings.cluster) return whole_cluster;
-    return settings.service.empty() ? one_server : watched_service;
+    if (!settings.service.empty()) return watched_service;
+    return settings.seeds.size() > 1 ? whole_cluster : one_server;
 }
 
 }  // namespace valkeyxx::clients

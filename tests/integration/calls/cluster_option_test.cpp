@@ -36,6 +36,16 @@ TEST(cluster_option, lets_one_program_use_both) {
     EXPECT_EQ(c.execute(get("a")), "1");
 }
 
+TEST(cluster_option, is_not_needed_with_several_hosts) {
+    const local_cluster& servers = fresh<local_cluster>();
+    const std::string hosts = servers.primary_of("a").text() + "," + servers.primary_of("b").text();
+    for (const char* scheme : {"valkey://", "valkey+cluster://"}) run_program_with(scheme + hosts + "?" + patient);
+}
+
+TEST(cluster_option, scheme_for_clusters_also_reaches_a_single_server) {
+    run_program_with("valkey+cluster://" + fresh<local_server>().primary_of("a").text() + "?" + patient);
+}
+
 TEST(cluster_option, is_refused_for_other_servers) {
     client c{fresh<local_server>().url(patient) + "&cluster=yes"};
     EXPECT_EQ(c.try_execute(get("a")).error().which(), errc::not_a_cluster);
