@@ -93,8 +93,10 @@ std::shared_ptr<observer> observation::start() const {
     auto all = std::make_unique<running>();
     if (!log_.empty()) {
         const auto file = std::make_shared<log_file>(log_, format_ == "json");
-        all->observers.push_back(std::make_shared<log_observer>([file](const log_record& r) { file->write(r); },
-                                                                log_options{.failed_commands = true}));
+        const auto write = [file](const log_record& r) {
+            if (r.event != "cluster_not_enabled") file->write(r);  // the program uses single nodes on purpose
+        };
+        all->observers.push_back(std::make_shared<log_observer>(write, log_options{.failed_commands = true}));
     }
     if (port_ >= 0) {
         const auto counts = std::make_shared<metrics>();

@@ -1,7 +1,9 @@
 #include "cli/prompt/setting_commands.hpp"
 
+#include <algorithm>
 #include <stdexcept>
 #include <string>
+#include <string_view>
 
 #include "cli/pipe/command_role.hpp"
 
@@ -11,6 +13,13 @@ namespace {
 
 void require_form(bool holds, const char* form) {
     if (!holds) throw std::invalid_argument{std::string{"wrong arguments: use "} + form};
+}
+
+// The library would replace the characters that a server refuses.
+void apply_name(config& settings, std::string_view name) {
+    require_form(std::ranges::all_of(name, [](char c) { return c >= '!' && c <= '~'; }),
+                 "a name of printable ASCII characters without blanks");
+    settings.client_name = name;
 }
 
 void apply_auth(config& settings, word_span words) {
@@ -30,7 +39,7 @@ void apply_hello(config& settings, word_span words) {
             apply_auth(settings, left.first(3));
         } else {
             require_form(same_word(left[0], "SETNAME") && left.size() >= 2, form);
-            settings.client_name = left[1];
+            apply_name(settings, left[1]);
         }
         left = left.subspan(logs_in ? 3 : 2);
     }
@@ -56,7 +65,7 @@ config changed_settings(config settings, word_span words) {
     } else if (!same_word(words[0], "CLIENT")) {
         settings.reads = same_word(words[0], "READONLY") ? read_from::prefer_replica : read_from::primary;
     } else if (same_word(words[1], "SETNAME")) {
-        settings.client_name = words[2];
+        apply_name(settings, words[2]);
     } else {
         (same_word(words[1], "NO-EVICT") ? settings.no_evict : settings.no_touch) = same_word(words[2], "ON");
     }

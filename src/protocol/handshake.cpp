@@ -238,6 +238,7 @@ handshake::status handshake::on_hello(reply_view reply) {
         client_id_ = resp::field(reply, "id").as_integer().value_or(0);  // https://valkey.io/commands/hello
         server_ = server_version{resp::field(reply, "version").text()};
         at_replica_ = resp::is_replica_role(resp::field(reply, "role").text());
+        in_cluster_ = resp::field(reply, "mode").text() == "cluster";
         if (settings_.words != greeting::all) {
             not_tracking_ = "not requested, since the server has closed connections during the full handshake";
         }

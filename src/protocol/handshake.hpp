@@ -108,6 +108,8 @@ class handshake {
     [[nodiscard]] server_version server() const noexcept { return server_; }
     /// Whether the server has reported that it is a replica, once done. Known if `wants_redirect` is set.
     [[nodiscard]] bool at_replica() const noexcept { return at_replica_; }
+    /// Whether HELLO has said that the server runs in cluster mode.
+    [[nodiscard]] bool in_cluster() const noexcept { return in_cluster_; }
     /// The reply to CLUSTER MYID; empty: there was none.
     [[nodiscard]] const std::string& node_id() const noexcept { return node_id_; }
     /// The server does not know that command, as a proxy may. It is not checked.
@@ -179,6 +181,7 @@ class handshake {
     bool sent_commands_ = false;
     std::size_t ran_ = 0;  // of the commands
     bool at_replica_ = false;
+    bool in_cluster_ = false;
     bool is_unidentified_ = false;
     bool is_anonymous_ = false;
     bool has_checked_identity_ = false;

@@ -325,6 +325,7 @@ sentinel_discovery::step sentinel_discovery::conclude(const claim& c) {
     verdict_.clear();
     if (!url_.is_provisional()) url_.end_doubt();
     settle(&c);
+    note_left_out(finding);
     if (found_ == finding) return {.what = what::keep};
     found_ = std::move(finding);
     return {.what = what::adopt};
@@ -367,6 +368,19 @@ void sentinel_discovery::settle(const claim* believed) {
     if (!front) return;
     for (const endpoint& at : silent_) {
         if (!contains(named, at)) roster_.forget(at);
+    }
+}
+
+void sentinel_discovery::note_left_out(const sentinel_finding& finding) {
+    auto& missing = left_out_.replicas;
+    missing.clear();
+    for (const testimony& t : heard_) {
+        if (!t.unfit.empty()) continue;
+        for (const auto& r : t.report.replicas) {
+            const bool is_used = r.address == finding.primary ||
+                                 std::ranges::count(finding.replicas, r.address, &sentinel_finding::replica::at) != 0;
+            if (!is_used && !contains(missing, r.address)) missing.push_back(r.address);
+        }
     }
 }
 

@@ -17,6 +17,7 @@
 #include <utility>
 #include <vector>
 
+#include "topology/left_out_nodes.hpp"
 #include "topology/sentinel_reply.hpp"
 #include "topology/sentinel_roster.hpp"
 #include "topology/url_rule.hpp"
@@ -110,6 +111,8 @@ class sentinel_discovery {
     void set_primary_answers(bool answers) noexcept { primary_answers_ = answers; }
     /// The client can use the replicas while there is no primary.
     void set_reads_replicas(bool reads) noexcept { reads_replicas_ = reads; }
+    /// The replicas that sentinels list, but that found() lacks.
+    [[nodiscard]] const left_out_nodes& left_out() const noexcept { return left_out_; }
     /// Whether the node was asked in the last round, and was no primary or did not answer.
     [[nodiscard]] bool has_refused(const endpoint& node) const noexcept;
     /// The sentinel of another deployment that the URL leads to, if the last round has decided to use that one. The
@@ -151,6 +154,7 @@ class sentinel_discovery {
     [[nodiscard]] bool enough(const std::vector<claim>& all, time_point now) const;
     [[nodiscard]] bool believable(const claim& c, const claim& newest, time_point now) const;
     [[nodiscard]] sentinel_finding finding_of(const claim& c) const;
+    void note_left_out(const sentinel_finding& finding);
     [[nodiscard]] bool is_agreed(const claim& c, const std::vector<claim>& all, time_point now) const;
     [[nodiscard]] bool insisted(const claim& c, time_point now) const;
     void note_insistence(const std::vector<claim>& all, time_point now);
@@ -200,6 +204,7 @@ class sentinel_discovery {
     std::optional<endpoint> replacement_;
     bool primary_answers_ = false;
     bool reads_replicas_ = false;
+    left_out_nodes left_out_;
     bool running_ = false;
     bool may_pass_ = false;
 };

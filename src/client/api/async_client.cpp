@@ -17,6 +17,7 @@
 #include "client/engine/nodes/all_connections.hpp"
 #include "client/engine/pipeline/batch.hpp"
 #include "client/engine/pipeline/result_writer.hpp"
+#include "features/settings/setting_warnings.hpp"
 
 #include <valkeyxx/sentinel_link.hpp>
 
@@ -114,10 +115,11 @@ template <class... Ticket>
     e.turns().staged().add(request);
 }
 
-// The lanes of a client for a Sentinel service share their connections to the sentinels.
+// The lanes of a client for a Sentinel service share their connections to the sentinels. Warnings about the
+// settings come from the lanes.
 config with_one_link(config settings) {
     if (settings.lanes > 1 && !settings.service.empty() && !settings.shared_sentinels) {
-        settings.shared_sentinels = std::make_shared<sentinel_link>(settings);
+        settings.shared_sentinels = std::make_shared<sentinel_link>(features::without_warnings(settings));
     }
     return settings;
 }

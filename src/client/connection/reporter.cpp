@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "command_core/table.hpp"
+#include "features/settings/setting_warnings.hpp"
 #include "routing/procedure.hpp"
 #include "routing/request_text.hpp"
 
@@ -189,6 +190,27 @@ void reporter::topology_changed(std::shared_ptr<const shard_map> now) {
     const shard_map none;
     const shard_map& was = before ? *before : none;
     if (was != *topology_) tell(&observer::topology_replaced, was, *topology_);
+}
+
+void reporter::attach(const monitor& client) noexcept try {
+    attached_ = true;
+    tell(&observer::attached, client);
+    if (!is_first(once::settings)) return;
+    for (const auto& [event, text] : features::warnings_about(settings_)) warn(event, errc::invalid_argument, text);
+} catch (const std::bad_alloc&) {
+    // The client works without the warnings.
+}
+
+bool reporter::is_first(once what) const noexcept {
+    const unsigned bit = 1U << static_cast<unsigned>(what);
+    return active() && (warned_->load() & bit) == 0 && (warned_->fetch_or(bit) & bit) == 0;
+}
+
+void reporter::warn(std::string_view event, errc kind, std::string_view text, const endpoint* node) const noexcept try {
+    const error why{kind, std::string{text}};
+    tell(&observer::happened, {.name = event, .level = log_level::warning, .node = node, .why = &why});
+} catch (const std::bad_alloc&) {
+    // The client works without the warning.
 }
 
 }  // namespace valkeyxx::clients

@@ -2,9 +2,12 @@
 // Requires the engine's lock.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <memory>
+#include <string_view>
 #include <type_traits>
 
 #include "client/connection/catching.hpp"
@@ -42,10 +45,16 @@ class reporter {
     }
 
     [[nodiscard]] bool needs_monitor() const noexcept { return active() && !attached_; }
-    void attach(const monitor& client) noexcept {
-        attached_ = true;
-        tell(&observer::attached, client);
-    }
+    /// Also warns of mistakes in the settings.
+    void attach(const monitor& client) noexcept;
+
+    /// Warnings that a client gives only once.
+    enum class once : std::uint8_t { settings, no_cache, no_cluster };
+    /// True for the first caller among the lanes of a client with an observer.
+    [[nodiscard]] bool is_first(once what) const noexcept;
+    /// For the lanes of a client, before they are used.
+    void share_warnings_with(const reporter& first) noexcept { warned_ = first.warned_; }
+    void warn(std::string_view event, errc kind, std::string_view text, const endpoint* node = nullptr) const noexcept;
 
     // Each command has one start and one end. These require wants_commands().
 
@@ -93,6 +102,8 @@ class reporter {
     bool wants_commands_;
     bool wants_starts_;
     bool takes_groups_;  // it can get the ends of several commands at once
+    // A bit for each `once`.
+    std::shared_ptr<std::atomic<unsigned>> warned_ = std::make_shared<std::atomic<unsigned>>(0U);
 };
 
 }  // namespace valkeyxx::clients

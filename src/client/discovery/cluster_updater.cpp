@@ -330,11 +330,12 @@ void cluster_updater::adopt(const topology::view& chosen, bool is_complete) {
     const bool lacks_list = demanded_ && !is_complete;
     demanded_ = demanded_since_;
     if (is_complete) complete_at_ = policy_.began();
+    if (!is_complete) importers_.follow(adopted_, chosen.map);
     shard_map whole = importers_.added_to(chosen.map);
     if (engine_.router().adopt(whole, asked_at_, chosen.told_by)) policy_.confirmed();
     adopted_ = std::move(whole);
     // Before finish(): from then on, commands that continue may start the next refresh, which replaces `chosen`.
-    if (lanes_) lanes_->tell_map(adopted_, engine_.router().at(chosen.told_by), complete_at_);
+    if (lanes_) lanes_->tell_map(adopted_, importers_.unlisted(), engine_.router().at(chosen.told_by), complete_at_);
     engine_.topology().refreshed(complete_at_);
     engine_.router().id_expiry().renew(policy_.began());
     finish();

@@ -39,6 +39,7 @@ class cluster_updater final : public node_watching_updater, private timed {
     void need(io::time_point since, io::time_point now) override;
     [[nodiscard]] bool busy() const noexcept override { return policy_.running(); }
     void stop() noexcept override;
+    [[nodiscard]] topology::left_out_nodes left_out() const override { return importers_.unlisted(); }
     [[nodiscard]] std::string problem() const override { return problem_; }
     [[nodiscard]] routing::node_id busy_node() const noexcept override {
         return policy_.running() ? routing::no_node : busy_;

@@ -58,10 +58,11 @@ void following_updater::slot_moved(std::uint16_t slot) noexcept {
     if (!stopped_) all_->tell_move(lane_, engine_, slot);
 }
 
-void following_updater::adopt(const shard_map& map, std::uint32_t asked, const endpoint& told_by,
-                              io::time_point began) noexcept {
+void following_updater::adopt(const shard_map& map, const topology::left_out_nodes& left_out, std::uint32_t asked,
+                              const endpoint& told_by, io::time_point began) noexcept {
     try {
         auto& router = engine_.router();
+        left_out_ = left_out;
         router.adopt(map, asked, router.intern(told_by));
         problem_.clear();
         engine_.topology().refreshed(began);

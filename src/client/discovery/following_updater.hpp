@@ -38,13 +38,15 @@ class following_updater final : public node_watching_updater, private timed {
     }
     void relies_on(routing::node_id node, topology::reliance how) override { cut_off_.relies_on(node, how); }
     [[nodiscard]] bool reports_topology() const noexcept override { return false; }
+    [[nodiscard]] topology::left_out_nodes left_out() const override { return left_out_; }
     [[nodiscard]] std::string problem() const override { return problem_; }
 
     // News from the first lane.
 
     /// @param asked  the tick of this lane's router when the topology was requested
     /// @param began  when that was
-    void adopt(const shard_map& map, std::uint32_t asked, const endpoint& told_by, io::time_point began) noexcept;
+    void adopt(const shard_map& map, const topology::left_out_nodes& left_out, std::uint32_t asked,
+               const endpoint& told_by, io::time_point began) noexcept;
     void give_up(const error& why, bool may_pass, const std::string& problem) noexcept;
 
   private:
@@ -56,7 +58,8 @@ class following_updater final : public node_watching_updater, private timed {
     std::shared_ptr<topology_exchange> all_;
     std::size_t lane_ = 0;
     std::uint32_t noted_ = 0;  // the last tick for topology_exchange::note_tick()
-    std::string problem_;      // why there is no topology yet, if the reason may be temporary
+    topology::left_out_nodes left_out_;
+    std::string problem_;  // why there is no topology yet, if the reason may be temporary
     bool stopped_ = false;
 };
 

@@ -18,7 +18,10 @@ void importer_search::start(const topology::view& reported) {
     view_ = &reported;
     const auto read = [this](std::size_t /*index*/, const result<reply_view>& answer) {
         has_list_ = answer || (answer.error() == errc::server_error && !routing::may_answer_later(answer.error()));
-        if (has_list_) found_.take_list(answer ? *answer : reply_view{}, view_->map);
+        if (!has_list_) return;
+        const reply_view list = answer ? *answer : reply_view{};
+        found_.take_list(list, view_->map);
+        unlisted_ = features::unlisted_nodes(*view_, list);
     };
     ask({reported.told_by}, patience(), read, [this] { has_list_ ? ask_candidates() : done_(false); });
 }

@@ -23,7 +23,13 @@ class importer_search {
     /// The view must stay valid until the search has ended or is cancelled.
     void start(const topology::view& reported);
     void cancel() noexcept { ++step_; }
-    void forget() noexcept { found_ = {}; }
+    void forget() noexcept {
+        found_ = {};
+        unlisted_ = {};
+    }
+    [[nodiscard]] const topology::left_out_nodes& unlisted() const noexcept { return unlisted_; }
+    /// For a refresh without a search.
+    void follow(const shard_map& before, const shard_map& now) { unlisted_.follow(before, now); }
     [[nodiscard]] shard_map added_to(const shard_map& map) const { return found_.added_to(map); }
 
   private:
@@ -39,6 +45,7 @@ class importer_search {
     engine& engine_;
     ending done_;
     features::primaries_without_slots found_;
+    topology::left_out_nodes unlisted_;
     const topology::view* view_ = nullptr;
     std::vector<std::unique_ptr<internal_query>> questions_;
     std::uint64_t step_ = 0;  // late replies to earlier ones are ignored

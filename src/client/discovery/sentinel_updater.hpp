@@ -40,6 +40,7 @@ class sentinel_updater final : public node_watching_updater, private timed, priv
     [[nodiscard]] bool linked(routing::node_id replica) const override;
     void gone(routing::node_id node) override;
     void heard(routing::node_id from, reply_view push) override;
+    [[nodiscard]] topology::left_out_nodes left_out() const override { return discovery_.left_out(); }
     [[nodiscard]] std::string problem() const override;
 
   private:

@@ -91,11 +91,12 @@ void topology_exchange::refresh_begins() noexcept {
     for (member& l : lanes_) l.tick_at_refresh = l.tick;
 }
 
-void topology_exchange::tell_map(const shard_map& map, const endpoint& told_by, io::time_point began) {
+void topology_exchange::tell_map(const shard_map& map, const topology::left_out_nodes& left_out,
+                                 const endpoint& told_by, io::time_point began) {
     const auto shared = std::make_shared<const shard_map>(map);
     for (std::size_t i = 1; i < lanes_.size(); ++i) {
-        post(lanes_[i], [shared, told_by, began, asked = lanes_[i].tick_at_refresh](engine& e) {
-            follower(e).adopt(*shared, asked, told_by, began);
+        post(lanes_[i], [shared, left_out, told_by, began, asked = lanes_[i].tick_at_refresh](engine& e) {
+            follower(e).adopt(*shared, left_out, asked, told_by, began);
         });
     }
 }

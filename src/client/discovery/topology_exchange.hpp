@@ -61,7 +61,8 @@ class topology_exchange : public std::enable_shared_from_this<topology_exchange>
     void refresh_begins() noexcept;
     /// It has adopted the topology that the node at `told_by` has reported since then. Throws std::bad_alloc.
     /// @param began  when that was
-    void tell_map(const shard_map& map, const endpoint& told_by, io::time_point began);
+    void tell_map(const shard_map& map, const topology::left_out_nodes& left_out, const endpoint& told_by,
+                  io::time_point began);
     /// The refresh has failed, and the old topology stays in use. Throws std::bad_alloc.
     void tell_failure(io::time_point began, const error& why, bool may_pass);
     /// No node has reported a topology: see known_topology::missing().

@@ -23,12 +23,27 @@ bool uses_host_names(const std::vector<commands::cluster_node>& nodes, const sha
         nodes, [&](const auto& node) { return node.id == sample.id && node.hostname == sample.address.host; });
 }
 
+std::size_t count_unlisted(const topology::view& reported) noexcept {
+    std::size_t listed = 0;
+    for (const shard_info& shard : reported.map.shards()) listed += 1 + shard.replicas.size();
+    return reported.facts && reported.facts->known_nodes > listed ? reported.facts->known_nodes - listed : 0;
+}
+
 }  // namespace
 
 bool has_unlisted_nodes(const topology::view& reported) noexcept {
-    std::size_t listed = 0;
-    for (const shard_info& shard : reported.map.shards()) listed += 1 + shard.replicas.size();
-    return reported.facts && reported.facts->known_nodes > listed;
+    return count_unlisted(reported) != 0;
+}
+
+topology::left_out_nodes unlisted_nodes(const topology::view& reported, reply_view nodes) {
+    const auto all = decode<std::vector<commands::cluster_node>>(nodes);
+    if (!all || all->empty()) return {.unnamed = count_unlisted(reported)};
+    topology::left_out_nodes found;
+    for (const commands::cluster_node& node : *all) {
+        if (node.port == 0 || flagged(node, "handshake") || reported.map.find_by_id(node.id) != nullptr) continue;
+        (flagged(node, "master") ? found.primaries : found.replicas).push_back({node.host, node.port});
+    }
+    return found;
 }
 
 void primaries_without_slots::take_list(reply_view nodes, const shard_map& map) {

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "topology/ballot.hpp"
+#include "topology/left_out_nodes.hpp"
 
 #include <valkeyxx/shard_map.hpp>
 #include <valkeyxx/value.hpp>
@@ -20,6 +21,9 @@ namespace valkeyxx::features {
 
 /// Whether the cluster knows more nodes than its slots name. They have failed, or have no slots.
 [[nodiscard]] bool has_unlisted_nodes(const topology::view& reported) noexcept;
+
+/// These nodes, from a reply to CLUSTER NODES. If that is unreadable, their number.
+[[nodiscard]] topology::left_out_nodes unlisted_nodes(const topology::view& reported, reply_view nodes);
 
 class primaries_without_slots {
   public:

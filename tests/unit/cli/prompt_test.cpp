@@ -65,7 +65,8 @@ TEST(prompt_settings, follow_hello_and_auth) {
     EXPECT_EQ(greeted.protocol, 2);
     EXPECT_EQ(greeted.client_name + " " + greeted.username + " " + greeted.password, "auth ada x");
     EXPECT_EQ(changed_settings(greeted, typed_line{"AUTH y"}.words()).username, "");
-    for (const char* line : {"HELLO 4", "HELLO 3 AUTH x", "HELLO 3 SETNAME", "AUTH", "SELECT", "SELECT -1"}) {
+    for (const char* line :
+         {"HELLO 4", "HELLO 3 AUTH x", "HELLO 3 SETNAME", "AUTH", "SELECT", "SELECT -1", "CLIENT SETNAME 'a b'"}) {
         EXPECT_THROW(changed_settings({}, typed_line{line}.words()), std::invalid_argument) << line;
     }
 }

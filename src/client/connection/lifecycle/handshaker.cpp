@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "client/connection/connection.hpp"
+#include "features/settings/setting_warnings.hpp"
 #include "protocol/second_auth.hpp"
 #include "topology/cluster_reply.hpp"
 #include "topology/sentinel_event.hpp"
@@ -23,13 +24,14 @@ protocol::handshake_settings handshake_without_secrets(const connection_context&
                                                        bool reading) {
     const config& c = e.settings();
     if (e.is_sentinel(node)) {
-        protocol::handshake_settings sentinel{
-            .client_name = c.client_name, .framework = c.framework, .resp3 = c.protocol != 2};
+        protocol::handshake_settings sentinel{.client_name = features::accepted_client_name(c.client_name),
+                                              .framework = c.framework,
+                                              .resp3 = c.protocol != 2};
         if (e.layout() != detail::layout::sentinels && c.sentinel_events)
             sentinel.channels = topology::sentinel_channels;
         return sentinel;
     }
-    return {.client_name = c.client_name,
+    return {.client_name = features::accepted_client_name(c.client_name),
             .framework = c.framework,
             .database = c.database,
             .resp3 = c.protocol != 2,
@@ -176,6 +178,13 @@ const protocol::handshake& handshaker::accept(io::time_point now) {
     is_unidentified_ = handshake_->is_unidentified() && !owner_.is_listener_only();
     at_replica_ = handshake_->at_replica();
     if (at_replica_) context_.node_listener().at_replica(owner_);
+    if (handshake_->in_cluster() && context_.layout() == detail::layout::one_server &&
+        context_.report().is_first(reporter::once::no_cluster)) {
+        context_.report().warn("cluster_not_enabled", errc::invalid_argument,
+                               "the server is part of a cluster, but the client uses only this node: to use all, add "
+                               "cluster=yes to the URL",
+                               &owner_.at());
+    }
     auto& words = context_.connect_state_of(owner_.node()).words;
     words.worked(handshake_->words());
     incomplete_ = handshake_->incomplete() || words.checks();

@@ -66,6 +66,11 @@ void cache_front::submit(request& r, io::time_point now) noexcept try {
 }
 
 bool cache_front::answers_request(request& r) {
+    if (engine_.cache() == nullptr && engine_.report().is_first(reporter::once::no_cache)) {
+        engine_.report().warn("cache_not_enabled", errc::invalid_argument,
+                              "cached() has no effect, since the client has no cache: add cache=yes to the URL, or set "
+                              "config::cache.enabled");
+    }
     const bool by_its_keys = !r.route.substitute && !r.wants(demand::own_target);
     if (engine_.cache() == nullptr || !by_its_keys) {
         r.facts().how = handling::ordinary;

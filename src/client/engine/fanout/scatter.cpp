@@ -60,6 +60,14 @@ void scatter::aim_at_all_shards() {
     }
 }
 
+void scatter::aim_at_members(bool only_replicas) {
+    const routing::router& router = engine_.router();
+    for (const routing::node_id node : only_replicas ? router.replicas() : router.members()) pin_to(node);
+    if (!engine_.report().active()) return;
+    const std::string text = engine_.updater().left_out().warning_for(facts_.info->name, only_replicas);
+    if (!text.empty()) engine_.report().warn("nodes_left_out", errc::unknown_node, text);
+}
+
 // Its slots are with primaries that have parts of their own. The same holds for the keys of a node without slots that
 // has become a replica.
 bool scatter::is_needless(const destination& to, const error& why) const noexcept {
@@ -122,23 +130,17 @@ routing::node_id scatter::busy_seed() const noexcept {
 void scatter::aim_at_nodes() {
     if (const routing::node_id seed = busy_seed(); seed != routing::no_node) return pin_to(seed);
     auto& router = engine_.router();
-    const auto nodes = [this](const std::vector<routing::node_id>& all) {
-        for (routing::node_id node : all) pin_to(node);
-    };
     if (how_ == routing::spread::primaries) return aim_at_all_shards();
-    if (how_ == routing::spread::nodes) {
-        nodes(router.members());
-        return;
-    }
+    if (how_ == routing::spread::nodes) return aim_at_members(false);
     switch (to_->to()) {
         case target::where::all_primaries:
             aim_at_all_shards();
             return;
         case target::where::all_nodes:
-            nodes(router.members());
+            aim_at_members(false);
             return;
         case target::where::all_replicas:
-            nodes(router.replicas());
+            aim_at_members(true);
             return;
         case target::where::random_node:
             pin_to(whole_.own().bounded() ? router.random_primary() : router.random_member());

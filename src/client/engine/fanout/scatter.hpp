@@ -66,6 +66,7 @@ class scatter final : public substitute, private child_request::parent {
     [[nodiscard]] routing::node_id busy_seed() const noexcept;
     void aim_at_shard_of(routing::node_id primary);
     void aim_at_all_shards();
+    void aim_at_members(bool only_replicas);
     [[nodiscard]] bool is_needless(const destination& to, const error& why) const noexcept;
     void aim_at_head_of(std::uint16_t slot);
     void aim_at_reader();

@@ -13,6 +13,7 @@
 #include "io/clock.hpp"
 #include "routing/node_id.hpp"
 #include "topology/cluster_identity.hpp"
+#include "topology/left_out_nodes.hpp"
 #include "topology/url_rule.hpp"
 
 #include <valkeyxx/value.hpp>
@@ -87,6 +88,8 @@ class topology_updater {
     [[nodiscard]] virtual routing::node_id busy_node() const noexcept { return routing::no_node; }
     /// Why there is no topology, or, according to the sentinels, no primary; empty: unknown.
     [[nodiscard]] virtual std::string problem() const { return {}; }
+    /// As of the last refresh that a command for all nodes can use.
+    [[nodiscard]] virtual topology::left_out_nodes left_out() const { return {}; }
 
     /// The time limit for a query to a node, unless `config::connect_timeout` is shorter.
     static constexpr std::chrono::milliseconds longest_question{1000};

@@ -1,0 +1,32 @@
+#include "topology/left_out_nodes.hpp"
+
+#include <set>
+
+namespace valkeyxx::topology {
+
+void left_out_nodes::follow(const shard_map& before, const shard_map& now) {
+    if (before == now) return;
+    std::set<endpoint> seen;
+    for (const node_info& node : now.nodes()) seen.insert(node.address);
+    const auto update = [&seen](std::vector<endpoint>& missing, const std::vector<node_info>& former) {
+        for (const node_info& node : former) missing.push_back(node.address);
+        std::erase_if(missing, [&seen](const endpoint& node) { return !seen.insert(node).second; });
+    };
+    update(replicas, before.replicas());
+    update(primaries, before.primaries());
+}
+
+std::string left_out_nodes::warning_for(std::string_view command, bool only_replicas) const {
+    std::string list;
+    const auto add = [&list](const std::string& one) { list += (list.empty() ? "" : ", ") + one; };
+    for (const endpoint& node : replicas) add(node.text());
+    if (!only_replicas) {
+        for (const endpoint& node : primaries) add(node.text());
+    }
+    if (unnamed != 0) add(std::to_string(unnamed) + " of those in CLUSTER NODES");
+    if (list.empty()) return list;
+    return std::string{command} + " is not sent to nodes that have failed or are not in service (" + list +
+           "): if they need it, repeat it when they are in the topology";
+}
+
+}  // namespace valkeyxx::topology
