@@ -145,7 +145,8 @@ struct config {
     /// the server has no database of this number, all commands fail with its error for SELECT.
     /// URL: valkey://host:port/2
     int database = 0;
-    /// The name of the connections in CLIENT LIST. Empty: no name.
+    /// The name of the connections in CLIENT LIST. Blanks, and bytes that are not printable ASCII, become `_`.
+    /// Empty: no name.
     /// URL: client_name
     std::string client_name = {};
     /// The framework by which a program uses this library, with its version: `orm_v2` makes CLIENT LIST show
@@ -372,7 +373,7 @@ struct config {
     std::shared_ptr<observer> watcher = {};
 
     /// The seeds are nodes of a cluster: `client` and `async_client` then work as `cluster` and `async_cluster`, which
-    /// do not need this option. For a program whose URL decides between a single server and a cluster.
+    /// do not need this option. Several seeds without `service` have the same effect.
     /// URL: cluster=yes|no
     bool cluster = false;
 
@@ -395,8 +396,8 @@ struct config {
 /// `valkey+sentinel://[user:password@]sentinel[:port][,...]/service[/database][?...]`. User and password are those of
 /// the servers; those of the sentinels are options. `valkeys://` and `valkeys+sentinel://` use TLS.
 ///
-/// The names of the options are given above with each member of `config`. Durations have a unit (`250ms`, `5s`). User,
-/// password and values may be percent-encoded. The function also accepts URLs of other clients, which
+/// The names of the options are given above with each member of `config`. Durations have a unit (`250ms`, `5s`),
+/// except 0. User, password and values may be percent-encoded. The function also accepts URLs of other clients, which
 /// docs/reference/options.md lists.
 ///
 /// Returns `invalid_url` if it does not understand a part of the URL or does not know an option. The error says which
