@@ -373,7 +373,7 @@ struct config {
     std::shared_ptr<observer> watcher = {};
 
     /// The seeds are nodes of a cluster: `client` and `async_client` then work as `cluster` and `async_cluster`, which
-    /// do not need this option. Several seeds without `service` have the same effect.
+    /// do not need this option. `valkey+cluster://` with several hosts sets it.
     /// URL: cluster=yes|no
     bool cluster = false;
 

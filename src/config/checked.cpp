@@ -30,6 +30,11 @@ void check_layout(const config& settings, layout servers) {
         return;
     }
     if (servers != layout::one_server) return;
+    if (settings.seeds.size() > 1) {
+        refuse(
+            "config::seeds has " + std::to_string(settings.seeds.size()) +
+            " addresses, but a single server has one: use valkeyxx::cluster for a cluster, or cluster=yes in the URL");
+    }
     if (settings.reads != read_from::primary && settings.replicas.empty()) {
         refuse(
             "config::reads must be read_from::primary for a client of a single server, unless config::replicas has "

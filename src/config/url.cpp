@@ -177,6 +177,8 @@ result<config> read_url(std::string_view url) {
     config c;
     c.seeds = *std::move(seeds);
     c.tls.enabled = scheme->encrypted;
+    // With one host, these schemes have always worked for a single server, too.
+    c.cluster = scheme->name.ends_with("+cluster") && c.seeds.size() > 1;
     c.database = -1;  // not set yet
     const bool may_be_password = urls::cut_password(url).has_value();
     if (auto taken = urls::take_options(c, parts->query, may_be_password); !taken) return taken.error();

@@ -29,8 +29,7 @@ constinit const detail::server_kind whole_cluster{layout::cluster, make<cluster_
 
 detail::server_kind kind_for(const config& settings) noexcept {
     if (settings.cluster) return whole_cluster;
-    if (!settings.service.empty()) return watched_service;
-    return settings.seeds.size() > 1 ? whole_cluster : one_server;
+    return settings.service.empty() ? one_server : watched_service;
 }
 
 }  // namespace valkeyxx::clients

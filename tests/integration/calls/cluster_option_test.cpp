@@ -36,10 +36,11 @@ TEST(cluster_option, lets_one_program_use_both) {
     EXPECT_EQ(c.execute(get("a")), "1");
 }
 
-TEST(cluster_option, is_not_needed_with_several_hosts) {
+TEST(cluster_option, is_not_needed_with_the_scheme_for_clusters_and_several_hosts) {
     const local_cluster& servers = fresh<local_cluster>();
     const std::string hosts = servers.primary_of("a").text() + "," + servers.primary_of("b").text();
-    for (const char* scheme : {"valkey://", "valkey+cluster://"}) run_program_with(scheme + hosts + "?" + patient);
+    for (const char* scheme : {"redis+cluster://", "valkey+cluster://"})
+        run_program_with(scheme + hosts + "?" + patient);
 }
 
 TEST(cluster_option, scheme_for_clusters_also_reaches_a_single_server) {

@@ -214,7 +214,7 @@ TEST(client_configuration, that_cannot_be_right_is_refused) {
         return std::string{};
     };
     const std::vector<endpoint> two{{"a", 1}, {"b", 2}};
-    EXPECT_EQ(refusal({.seeds = two}, false), "") << "they are a cluster";
+    EXPECT_NE(refusal({.seeds = two}, false).find("2 addresses"), std::string::npos);
     EXPECT_EQ(refusal({.seeds = two}, true), "");
     EXPECT_EQ(refusal({.seeds = {{"a", 1}}, .database = 1}, true), "") << "some clusters have it";
     EXPECT_EQ(refusal({.seeds = {{"a", 1}}, .database = 1}, false), "");
