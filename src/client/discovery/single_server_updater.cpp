@@ -63,7 +63,7 @@ void single_server_updater::role_told(role_probe& by, const std::optional<topolo
     forget_if_unusable(unreachable_);
     // They may lead to the former primary, which would send the client to the same address again.
     leave_server(engine_, by.node(), error{errc::client_closed, std::string{may_lead_elsewhere}},
-                 [](const connection& c) { return c.exclusive(); });
+                 [](const connection& c) { return c.exclusive() || c.is_listener_only(); });
     engine_.topology().changed();
 }
 
