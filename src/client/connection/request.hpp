@@ -213,6 +213,7 @@ class request : public timed,
         bool lacks_script : 1 =
             false;  ///< it waits since it has got NOSCRIPT, or is a read that has run before such a one
         bool behind_lost_script : 1 = false;  ///< it was in flight when an earlier request got NOSCRIPT
+        bool after_multi : 1 = false;         ///< of its session: the server only queues it
         bool without_record : 1 = false;      ///< it is sent as it is, after its record was refused
         routing::key_reach writes = routing::key_reach::nothing;  ///< with on_end::tell_own_write
     };
@@ -424,7 +425,7 @@ class request : public timed,
         route.demands.keep_only(demand::own_target);
         order.early_reply.reset();
         order.barrier = order.late_write = 0;
-        order.lacks_script = order.behind_lost_script = false;
+        order.lacks_script = order.behind_lost_script = order.after_multi = false;
         waited = {};
         at_end.remove(on_end::tell_node);
         room.counted = false;

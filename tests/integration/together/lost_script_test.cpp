@@ -92,6 +92,18 @@ TEST_P(lost_script, runs_before_a_later_write_that_has_not_been_sent) {
     EXPECT_EQ(admin.execute(get("k")), "xy");
 }
 
+TEST(script_after_multi, is_sent_whole_also_after_discard) {
+    cluster c{fresh<local_cluster>().url(patient)};
+    auto own = c.new_session();
+    own.execute("WATCH", "k");
+    for (const char* const end : {"DISCARD", "EXEC"}) {
+        own.execute("MULTI");
+        own.execute(appends.call({"k"}, {"x"}));
+        own.execute(end);
+    }
+    EXPECT_EQ(c.execute(get("k")), "x");
+}
+
 TEST_P(lost_script, does_not_concern_a_structure) {
     const auto write = write_hash("k", samples::account{}).as<value>().repeatable();  // so it has no record
     const auto results = run_after_flush(write, {write, raw("HSET", "k", "name", "later").repeatable()});

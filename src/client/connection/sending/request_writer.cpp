@@ -55,7 +55,9 @@ std::string_view request_writer::explain_script_error(const request& r, std::str
 void request_writer::write_script(request& r) {
     const script_request script{r.bytes()};
     const auto before = out_.size();
-    if (scripts_.contains(script.digest())) {
+    if (r.order.after_multi) {  // it cannot be repeated inside EXEC, and the server may never load it
+        out_.append(script.whole());
+    } else if (scripts_.contains(script.digest())) {
         out_.append(script.head());
         out_.append(script.digest());
         out_.append(script.tail());

@@ -249,6 +249,7 @@ bool request_preparer::prepare_special(request& r) {
             return false;
         }
         if (!r.route.session->open()) r.route.pinned = r.route.session->node();
+        r.order.after_multi = r.route.session->in_multi();
     }
     if (!r.has_own_clock()) engine_.timers().add(r, r.deadline());
     watch_write(r);
