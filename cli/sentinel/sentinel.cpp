@@ -122,6 +122,8 @@ sentinel::sentinel(CLI::App& program)
     replicas_ = app_.add_subcommand("replicas", "Print the addresses of the replicas that are up, one per line");
     watch_ = app_.add_subcommand("watch", "Print primary and replicas after each change, until Ctrl-C");
     failover_ = app_.add_subcommand("failover", "Start a failover, and print the address of the new primary");
+    failover_->add_flag("--coordinated", coordinated_,
+                        "Let the primary pause writes until a replica has them all (Valkey 9)");
     for (auto* one : {primary_, replicas_, watch_, failover_}) {
         connection_.add_host(*one);
         one->fallthrough();
@@ -192,7 +194,8 @@ int sentinel::failover() const {
     how.watcher = both(how.watcher, heir);
     async_client follower{how};  // learns of the new primary on a thread of its own
     follower.try_execute(raw("ECHO", "there"), [](const result<value>& /*whatever it says*/) {});
-    auto start = commands::sentinel_failover(how.service);
+    auto start =
+        coordinated_ ? commands::sentinel_failover_coordinated(how.service) : commands::sentinel_failover(how.service);
     if (connection_.has_deadline()) start = std::move(start).within(limit.left());
     sentinels.execute(start);
     const auto now = heir->wait(limit.end());

@@ -36,6 +36,7 @@ class sentinel {
     CLI::App* watch_ = nullptr;
     CLI::App* failover_ = nullptr;
     bool json_ = false;
+    bool coordinated_ = false;
 };
 
 }  // namespace valkeyxx::cli

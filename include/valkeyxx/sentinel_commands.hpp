@@ -84,6 +84,9 @@ struct sentinel_peer {
 /// Starts a failover without asking the other sentinels, and does not wait until it is complete. Errors: NOGOODSLAVE,
 /// INPROG.
 [[nodiscard]] command<void> sentinel_failover(std::string_view service);
+/// The same with COORDINATED (Valkey 9): the primary pauses the writes of all clients until a replica has caught up. It
+/// needs an election among the sentinels, and a primary that answers. Errors: also NOGOODPRIMARY.
+[[nodiscard]] command<void> sentinel_failover_coordinated(std::string_view service);
 /// Starts to monitor a service. Errors: ERR if the name is in use or the host is unknown.
 [[nodiscard]] command<void> sentinel_monitor(std::string_view service, const endpoint& primary, std::int64_t quorum);
 /// Stops monitoring a service.

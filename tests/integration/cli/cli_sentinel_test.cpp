@@ -3,6 +3,7 @@
 #include <signal.h>
 
 #include <fstream>
+#include <optional>
 #include <string>
 
 #include "integration/fixtures/fakes/fake_service.hpp"
@@ -101,6 +102,18 @@ TEST(cli_sentinel, fails_over_while_another_one_watches) {
     poll_until("the end", [&] { return !watch.running(); });
     EXPECT_EQ(watch.end_text(), "exit code 0");
     watched().heal();
+}
+
+TEST(cli_sentinel, reports_that_a_coordinated_failover_is_refused) {
+    fake_server primary{primary_called("it")};
+    const fake_sentinel only{
+        '1', primary.port(), [](int, const fake_server::request& r) -> std::optional<answer> {
+            if (r.back() != "COORDINATED") return std::nullopt;
+            return answer{std::string{"-NOGOODPRIMARY Primary does not support FAILOVER command\r\n"}};
+        }};
+    const auto done = cli({"sentinel", "--url", url_of("127.0.0.1", only), "failover", "--coordinated"});
+    EXPECT_NE(done.exit_code, 0) << done;
+    EXPECT_NE(done.err.find("NOGOODPRIMARY"), std::string::npos) << done;
 }
 
 TEST(cli_sentinel, watch_ends_if_a_change_cannot_be_written_while_the_primary_is_silent) {
