@@ -320,6 +320,8 @@ handshake::status handshake::on_reply(reply_view reply) {
             expected_.pop_front();
             break;
         case expect::listened:
+            settings_.channels = std::exchange(settings_.fewer_channels, {});
+            asked_to_listen_ = false;
             break;
     }
     if (expected_.empty() && tracking_ && server_.misplaces_invalidations()) stop_tracking();

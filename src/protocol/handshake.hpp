@@ -62,6 +62,8 @@ struct handshake_settings {
     /// Subscribe to these channels, if the user may and the server supports RESP3: in RESP2, messages could be mistaken
     /// for replies.
     std::span<const std::string_view> channels = {};
+    /// Subscribe to these instead if the server refuses `channels`.
+    std::span<const std::string_view> fewer_channels = {};
     /// Commands at the end of the handshake, which must succeed.
     std::span<const connect_command> commands = {};
     greeting words = greeting::all;
@@ -139,7 +141,7 @@ class handshake {
         slots,
         command,    ///< of the configuration
         subscribe,  ///< an error; no reply if it was accepted
-        listened,
+        listened,   ///< of the HELLO after a SUBSCRIBE that was refused
     };
     status on_hello(reply_view reply);
     // A user may need no password (nopass), but must be named.

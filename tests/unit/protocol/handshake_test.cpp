@@ -447,6 +447,21 @@ TEST(handshake, refuses_a_replica_where_a_primary_is_needed) {
     }
 }
 
+TEST(handshake, listens_to_fewer_channels_if_the_user_may_not_have_all) {
+    const std::array<std::string_view, 2> channels{"+switch-master", "+elected-leader"};
+    script{handshake_settings{.channels = channels, .fewer_channels = std::span{channels}.first(1)}}
+        .sends(request({"HELLO", "3"}) + set_info, 3)
+        .gets_more_of_the_round(hello_reply)
+        .gets_more_of_the_round("+OK\r\n")
+        .gets("+OK\r\n", status::more)
+        .sends(request({"SUBSCRIBE", "+switch-master", "+elected-leader"}) + request({"HELLO"}), 2)
+        .gets_more_of_the_round("-NOPERM No permissions to access a channel\r\n")
+        .gets(hello_reply, status::more)
+        .sends(request({"SUBSCRIBE", "+switch-master"}) + request({"HELLO"}), 2)
+        .gets(hello_reply, status::done)
+        .listens(true);
+}
+
 TEST(handshake, listens_once_resp3_is_agreed_on) {
     const std::array<std::string_view, 2> channels{"+switch-master", "+sdown"};
     const handshake_settings listening{.username = {}, .password = {}, .client_name = {}, .channels = channels};
