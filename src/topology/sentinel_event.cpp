@@ -46,6 +46,8 @@ sentinel_event read_sentinel_event(reply_view push, std::string_view service) {
     if (service_of(channel, words) != service) return {};
     if (channel == "+switch-master") return {.kind = kind::switched, .primary = address_at(words, 3)};
     if (channel == "+promoted-slave") return {.kind = kind::switched, .primary = address_at(words, 2)};
+    if (channel == "+elected-leader") return {.kind = kind::elected, .leaving = address_at(words, 2)};
+    if (channel.starts_with("-failover-abort-")) return {.kind = kind::aborted};
     return {.kind = channel == "+config-update-from" ? kind::switched : kind::changed};
 }
 

@@ -141,7 +141,8 @@ void connection::write_or_hold(request& r) {
     if (r.wire.blocking) ask_if_too_late(r);
     if (queue_.is_parked()) {  // for that, or by an earlier transaction
         enqueue(r, r.route.asking);
-    } else if (r.room.counted && !r.route.asking && (is_common() || is_for_commits()) &&
+    } else if (r.room.counted && !r.route.asking &&
+               (is_common() || is_for_commits() || context_.router().status(node()).is_leaving()) &&
                context_.request_listener().held_back(r)) {
         limit_.leave(r.bytes().size());
     } else {

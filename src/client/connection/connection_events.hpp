@@ -43,7 +43,8 @@ class request_events {
     /// A command that blocks has got a null reply.
     virtual void blocked_in_vain(request& r, reply_view reply) noexcept = 0;
     /// Called before a request is written that has waited for its connection. True: an earlier request for its slot was
-    /// refused meanwhile and will be sent again. This one now waits behind it, and has left the connection.
+    /// refused meanwhile and will be sent again, or its primary is about to be replaced. This one now waits, and has
+    /// left the connection.
     [[nodiscard]] virtual bool held_back(request& r) = 0;
     /// The request was not sent, since there is no connection.
     virtual void unsent(request& r, const error& why) noexcept = 0;

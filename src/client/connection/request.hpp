@@ -139,7 +139,8 @@ enum class wait_reason : std::uint8_t {
     earlier,      ///< commands that it must not overtake
     unreachable,  ///< its node, in this state
     refusing,
-    limit,  ///< room in the in_flight_limit of its node
+    limit,      ///< room in the in_flight_limit of its node
+    successor,  ///< of a primary that is about to be replaced
 };
 
 class request : public timed,

@@ -306,7 +306,9 @@ void sentinel_updater::adopt() {
         engine_.report().tell(&observer::primary_switched, engine_.settings().service, router.at(before),
                               router.at(now));
     }
+    writes_.found(found.primary, found.epoch, io::clock::now());
     engine_.topology().changed();
+    writes_.release_if_over(io::clock::now());
     unadopted_ = false;
 }
 
@@ -393,6 +395,7 @@ void sentinel_updater::heard(routing::node_id from, reply_view push) {
 void sentinel_updater::announced(const topology::sentinel_event& event) {
     const auto now = io::clock::now();
     using kind = enum topology::sentinel_event::kind;
+    if (event.kind == kind::elected || event.kind == kind::aborted) return writes_.announced(event, now);
     const auto& found = discovery_.found();
     // Another sentinel has announced it already, or a round has found it.
     const bool known =
@@ -443,6 +446,7 @@ void sentinel_updater::stop() noexcept {
     node_watching_updater::stop();
     stopped_ = true;
     channel_->stop();
+    writes_.stop();
     timer_queue::remove(*this);
     timer_queue::remove(limit_);
 }

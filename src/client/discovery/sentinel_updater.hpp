@@ -16,6 +16,7 @@
 #include "client/connection/timer_queue.hpp"
 #include "client/discovery/node_watching_updater.hpp"
 #include "client/discovery/sentinel_channel.hpp"
+#include "client/discovery/write_hold.hpp"
 #include "client/engine/requests/internal_query.hpp"
 #include "topology/news_pace.hpp"
 #include "topology/outage_pace.hpp"
@@ -96,6 +97,7 @@ class sentinel_updater final : public node_watching_updater, private timed, priv
     std::uint64_t round_ = 0;
     std::uint64_t first_recent_round_ = 0;  // answers to earlier ones may have waited through a pause
     topology::news_pace pace_;
+    write_hold writes_{engine_};
     io::time_point last_start_{};
     io::time_point earliest_{};  // start of the next round, unless there is a stronger reason than want()
     topology::outage_clock doubts_;

@@ -61,11 +61,16 @@ class node_status {
     /// Why the node is unreachable or refusing; otherwise nullptr.
     [[nodiscard]] const error* why() const noexcept;
     /// Whether every command may be sent. This is the only question for a node without problems.
-    [[nodiscard]] bool is_open() const noexcept { return !is_probed() && !limit_.applies() && !open_.silent; }
+    [[nodiscard]] bool is_open() const noexcept {
+        return !is_probed() && !limit_.applies() && !open_.silent && !leaving_;
+    }
     [[nodiscard]] obstacle obstacle_for(const command_traits& command) const noexcept;
     /// Whether the node is known to serve no keys.
     [[nodiscard]] bool is_down() const noexcept;
     [[nodiscard]] refusal_scope refuses() const noexcept { return scope_; }
+    /// Whether it is a primary that is about to be replaced: see successor_rule.hpp. This is independent of state().
+    [[nodiscard]] bool is_leaving() const noexcept { return leaving_; }
+    void set_leaving(bool leaving) noexcept { leaving_ = leaving; }
 
     // --- connections ---
 
@@ -140,6 +145,7 @@ class node_status {
     duration pause_{};
     duration latency_{};
     connections open_;
+    bool leaving_ = false;
     retry_on retried_by_ = retry_on::nothing;
     refusal_scope scope_ = refusal_scope::none;
     probe probe_ = probe::none;

@@ -58,6 +58,7 @@ step attempt::start_elsewhere(router& routes, const retry_policy& policy) noexce
     }
     if (subject_.shard != no_node) {
         at_ = routes.has_merged(subject_.shard) ? no_node : routes.head_of(subject_.shard);
+        if (at_ == no_node && policy.one_server) at_ = routes.primary(0);  // it was not known as a replica
         return at_ != no_node ? sent_to(at_) : finish(verdict::nowhere);
     }
     if (subject_.reads && !subject_.promised && routes.only_reader() != no_node) {

@@ -125,6 +125,8 @@ TEST(sentinel_reply, questions_are_commands_of_sentinels) {
     EXPECT_EQ(request_for(sentinel_question::myid, "x").bytes(), testing::request({"SENTINEL", "MYID"}));
     EXPECT_TRUE(request_for(sentinel_question::myid, "x").facts().repeatable);
     EXPECT_FALSE(commands::sentinel_failover("x").encoded().facts().repeatable);
+    EXPECT_TRUE(
+        commands::sentinel_failover_coordinated("x").encoded().bytes().ends_with(bulk("x") + bulk("COORDINATED")));
 }
 
 sentinel_event event(const std::string& channel, const std::string& text) {
@@ -143,6 +145,14 @@ TEST(sentinel_event, names_the_new_primary_of_a_failover) {
     EXPECT_EQ(event("+sdown", "master mymaster 10.0.0.1 6379").kind, kind::changed);
     EXPECT_EQ(event("-sdown", "slave 10.0.0.2:6379 10.0.0.2 6379 @ mymaster 10.0.0.1 6379").kind, kind::changed);
     EXPECT_EQ(event("+switch-master", "mymaster ::1 6379 ::1 6380").primary, (endpoint{"::1", 6380}));
+}
+
+TEST(sentinel_event, tells_of_an_election_and_its_abort) {
+    using kind = enum sentinel_event::kind;
+    EXPECT_EQ(event("+elected-leader", "master mymaster 10.0.0.2 6379"),
+              (sentinel_event{.kind = kind::elected, .leaving = b}));
+    EXPECT_EQ(event("-failover-abort-slave-timeout", "master mymaster 10.0.0.2 6379").kind, kind::aborted);
+    EXPECT_EQ(event("+elected-leader", "master other 10.0.0.2 6379"), sentinel_event{});
 }
 
 TEST(sentinel_event, of_another_service_or_that_makes_no_sense_says_nothing) {

@@ -27,8 +27,10 @@ protocol::handshake_settings handshake_without_secrets(const connection_context&
         protocol::handshake_settings sentinel{.client_name = features::accepted_client_name(c.client_name),
                                               .framework = c.framework,
                                               .resp3 = c.protocol != 2};
-        if (e.layout() != detail::layout::sentinels && c.sentinel_events)
+        if (e.layout() != detail::layout::sentinels && c.sentinel_events) {
             sentinel.channels = topology::sentinel_channels;
+            sentinel.fewer_channels = topology::basic_sentinel_channels;
+        }
         return sentinel;
     }
     return {.client_name = features::accepted_client_name(c.client_name),

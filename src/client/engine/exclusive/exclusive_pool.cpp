@@ -282,6 +282,19 @@ void exclusive_pool::release() {
     for (std::size_t i = 0; i < members.size(); ++i) members[i].on->unpark();
 }
 
+void exclusive_pool::route_queued_again(routing::node_id primary) noexcept {
+    const auto found = pools_.find(node_connections::place_of(primary, false));
+    if (found == pools_.end()) return;
+    auto& queue = found->second.queue;
+    for (auto left = queue.size(); left != 0 && !queue.empty(); --left) {
+        request& r = queue.front();
+        queue.pop_front();
+        r.move_to(request::place::nowhere);
+        engine_.proceed(r, [&] { engine_.recovery().start_again(r); });
+    }
+    serve_queue(found->second, primary, false);
+}
+
 void exclusive_pool::end(session_binding& session) noexcept {
     if (!engine_.inherited()) give_back(session.lease());
     session.end();

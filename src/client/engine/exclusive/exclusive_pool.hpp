@@ -56,6 +56,8 @@ class exclusive_pool final : public exclusive_events, private timed {
     /// time.
     void hold(routing::node_id node) noexcept;
     void release();
+    /// The requests that wait for a connection to this primary are routed again, in their order.
+    void route_queued_again(routing::node_id primary) noexcept;
 
     void idle(connection& c) noexcept override;
     void lost(connection& c) noexcept override;

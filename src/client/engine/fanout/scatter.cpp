@@ -251,7 +251,9 @@ std::optional<error> scatter::objection_to_wait(const part& p, bool has_reply) c
     const destination& to = destinations_[p.index()];
     const write_tracker& writes = engine_.writes();
     auto why = has_reply ? writes.objection(to.node, *wait_) : std::nullopt;
-    if (!has_reply && engine_.nodes().has_waiting_for(to.node))
+    // The writes that wait for a failover are those of other threads.
+    const bool passes = engine_.has_waiters() && !p.has_caller() && engine_.router().status(to.node).is_leaving();
+    if (!has_reply && !passes && engine_.nodes().has_waiting_for(to.node))
         why = routing::error_for(routing::wait_ledger::doubt::retried);
     if (!why && has_reply) why = writes.objection(p.answered_by(), *wait_);
     const bool has_lost_connection =

@@ -5,6 +5,7 @@
 
 #include "client/engine/engine.hpp"
 #include "client/engine/requests/timeout_error.hpp"
+#include "routing/nodes/successor_rule.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -52,6 +53,7 @@ bool node_gate::fails_fast(const routing::node_status& status) const noexcept {
 
 bool node_gate::keeps(request& r, const routing::step& next) {
     r.at_end.remove(on_end::tell_node);
+    if (keeps_for_successor(r, next.node)) return true;
     if (next.asking || !may_wait_for(r, next.node)) return false;
     const routing::node_status& status = engine_.health().review(next.node);
     const auto now = io::clock::now();
@@ -70,6 +72,15 @@ bool node_gate::keeps(request& r, const routing::step& next) {
         return true;
     }
     return found == obstacle::limit && is_kept_by_limit(r, next.node, now);
+}
+
+bool node_gate::keeps_for_successor(request& r, routing::node_id node) {
+    if (!engine_.router().status(node).is_leaving() || !r.room.counted) return false;
+    if (!routing::waits_for_successor(r.facts(), r.route.pinned != no_node)) return false;
+    r.at_end.remove(on_end::tell_node);
+    r.route.attempt.not_sent();
+    engine_.order().wait_for_successor(r, node);
+    return true;
 }
 
 bool node_gate::is_kept_by_probe(request& r, routing::node_id node, io::time_point now) {

@@ -1,6 +1,7 @@
 // Holds back the requests for a node that is unreachable, refusing or slow, and lets them go on: one at a time as the
 // probe, or as far as the limit has room. routing::node_status decides. The requests wait in the retry_queue, without
-// timers of their own. Requires the engine's lock.
+// timers of their own. It also holds back writes for a primary that is about to be replaced. Requires the engine's
+// lock.
 #pragma once
 
 #include <cstdint>
@@ -22,6 +23,8 @@ class node_gate {
 
     /// The request is about to be sent to a node whose status is not open. True: it waits, or has failed.
     [[nodiscard]] bool keeps(request& r, const routing::step& next);
+    /// The part of keeps() for a node that is_leaving(). True: it waits.
+    [[nodiscard]] bool keeps_for_successor(request& r, routing::node_id node);
     /// The attempt of the request has decided to wait. True: it waits here for its node or for a topology, or has
     /// failed. False: it needs a timer of its own.
     [[nodiscard]] bool keeps_waiting(request& r, const routing::step& wait);

@@ -158,12 +158,21 @@ void retry_queue::join(request& r, bool own_reason, routing::node_id shard, bool
 
 void retry_queue::hold(request& r, routing::node_id node, bool reads_pass, bool any) {
     lines_.try_emplace(node);
+    line_up(place_held(r, node, reads_pass, any), node);
+}
+
+void retry_queue::hold_for_successor(request& r, routing::node_id primary) {
+    lines_.try_emplace(successor);
+    line_up(place_held(r, primary, true, false), successor);
+}
+
+auto retry_queue::place_held(request& r, routing::node_id node, bool reads_pass, bool any) -> queue& {
     const routing::attempt& tried = r.route.attempt;
     const bool has_order = tried.ordered_by() != no_slot && (!tried.reads() || node == routing::no_node);
     queue& together = place(r, any ? no_slot : has_order ? queue_for(tried.ordered_by()) : by_node, node);
     together.own_reason = false;
     together.reads_pass = together.reads_pass && reads_pass;
-    line_up(together, node);
+    return together;
 }
 
 void retry_queue::line_up(queue& q, routing::node_id node) noexcept {

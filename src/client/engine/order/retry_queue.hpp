@@ -24,6 +24,8 @@ namespace valkeyxx::clients {
 class retry_queue {
   public:
     using group = boost::intrusive::list<request>;
+    /// In the place of a node: the one that will replace the primary. It has no probes and no limit.
+    static constexpr routing::node_id successor = routing::no_node - 1;
 
     /// Called under the engine's lock when a group has waited long enough.
     class owner {
@@ -52,6 +54,8 @@ class retry_queue {
     /// The request waits for the node, which may be `no_node`.
     /// @param reads_pass  reads of other callers need not wait behind it
     void hold(request& r, routing::node_id node, bool reads_pass, bool any);
+    /// The request waits for the `successor`, and counts for the primary. Reads of other callers pass it.
+    void hold_for_successor(request& r, routing::node_id primary);
     [[nodiscard]] bool holds_for(routing::node_id node) const noexcept { return first_for(node) != nullptr; }
     /// Whether a request waits for the node that was submitted before `r`.
     [[nodiscard]] bool holds_earlier_for(routing::node_id node, const request& r) const noexcept;
@@ -174,6 +178,7 @@ class retry_queue {
     // Moves the requests of all slots to this queue.
     void join_all(queue& common) noexcept;
     static bool is_earlier_sibling(const request& one, const request& of) noexcept;
+    queue& place_held(request& r, routing::node_id node, bool reads_pass, bool any);
     queue& place(request& r, std::uint16_t in, routing::node_id shard);
     void leave(request& r) noexcept;
 

@@ -149,12 +149,23 @@ wait_reason slot_order::reason_at(routing::node_id node, wait_reason otherwise) 
     const node_state state = router_.status(node).state();
     if (state == node_state::unreachable) return wait_reason::unreachable;
     if (state == node_state::refusing) return wait_reason::refusing;
+    if (router_.status(node).is_leaving()) return wait_reason::successor;
     return router_.status(node).limit().is_overloaded() ? wait_reason::limit : otherwise;
 }
 
 void slot_order::wait_for_node(request& r, routing::node_id node, bool reads_pass) {
     retries_.hold(r, node, reads_pass, !router_.ready());
     r.waited.reason = reason_at(node, wait_reason::earlier);
+}
+
+void slot_order::wait_for_successor(request& r, routing::node_id primary) {
+    retries_.hold_for_successor(r, primary);
+    r.waited.reason = wait_reason::successor;
+}
+
+void slot_order::release_for_successor() noexcept {
+    pass_barriers();  // those of the old primary would let the requests continue slot by slot
+    while (retries_.holds_for(retry_queue::successor)) retries_.release_first_for(retry_queue::successor);
 }
 
 void slot_order::wait(request& r, bool own_reason) {
@@ -172,7 +183,9 @@ void slot_order::remove(request& r) noexcept {
 }
 
 void slot_order::release_all() noexcept {
-    retries_.release_if([this](const retry_queue::summary& q) { return !q.is_held || !q.has_slots || has_moved(q); });
+    retries_.release_if([this](const retry_queue::summary& q) {
+        return !q.is_held || (q.node != retry_queue::successor && (!q.has_slots || has_moved(q)));
+    });
 }
 
 void slot_order::release_moved() noexcept {

@@ -103,6 +103,10 @@ class slot_order final : private retry_queue::owner, private topology_queue::own
     /// @param node        `no_node`: it waits for a topology in which a node serves it
     /// @param reads_pass  reads of other callers need not wait behind it
     void wait_for_node(request& r, routing::node_id node, bool reads_pass);
+    /// The request waits for release_for_successor(), since its primary is about to be replaced.
+    void wait_for_successor(request& r, routing::node_id primary);
+    /// These requests continue in the order of their submission. Requires that no primary is_leaving().
+    void release_for_successor() noexcept;
     /// The request waits for topology_news(). So do later ones of its caller.
     /// @param holds_all  and all other later ones
     void wait_for_topology(request& r, bool holds_all) noexcept { topology_.add(r, holds_all); }
@@ -110,7 +114,8 @@ class slot_order final : private retry_queue::owner, private topology_queue::own
     void remove(request& r) noexcept;
     /// The requests that wait for the slot continue.
     void release(std::uint16_t slot) noexcept { retries_.release(slot); }
-    /// All requests in the retry queue continue, except those that wait for a node which still serves their slot.
+    /// All requests in the retry queue continue, except those that wait for a node which still serves their slot, or
+    /// for a successor.
     void release_all() noexcept;
     /// The requests that wait for a node continue if another one serves their slot now.
     void release_moved() noexcept;

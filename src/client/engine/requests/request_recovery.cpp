@@ -350,7 +350,12 @@ void request_recovery::start_again(request& r) {
 }
 
 bool request_recovery::held_back(request& r) {
-    return !engine_.order().gate(r, slot_order::origin::connection_ready);
+    const routing::node_id node = r.route.attempt.at();
+    const bool is_leaving = engine_.of_service() && engine_.router().status(node).is_leaving();
+    // A WAIT may be queued behind it.
+    if (is_leaving) engine_.writes().sent_again(r, node, {.act = routing::action::wait});
+    if (!engine_.order().gate(r, slot_order::origin::connection_ready)) return true;
+    return is_leaving && engine_.gate().keeps_for_successor(r, node);
 }
 
 void request_recovery::no_memory(request& r, executed ran) noexcept {

@@ -32,6 +32,8 @@ const char* text_of(wait_reason why) noexcept {
             return " for a node that refuses commands";
         case wait_reason::limit:
             return " behind other commands for a slow node";
+        case wait_reason::successor:
+            return " for an announced failover";
     }
     return "";
 }

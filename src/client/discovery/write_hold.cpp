@@ -1,0 +1,56 @@
+#include "client/discovery/write_hold.hpp"
+
+#include <utility>
+
+#include "base/brief_error.hpp"
+#include "client/engine/engine.hpp"
+
+namespace valkeyxx::clients {
+
+void write_hold::announced(const topology::sentinel_event& event, io::time_point now) {
+    if (engine_.closed() || engine_.settings().when_down == down_policy::fail) return;
+    if (event.kind == topology::sentinel_event::kind::aborted) {
+        wait_.aborted(event.told_by, now);
+        release_if_over(now);
+    } else if (event.leaving) {
+        wait_.elected(event.told_by, engine_.router().meant(*event.leaving, event.told_by.host), now);
+        hold_if_due(now);
+    }
+}
+
+void write_hold::found(const endpoint& primary, std::uint64_t epoch, io::time_point now) {
+    wait_.found(primary, epoch);
+    hold_if_due(now);
+}
+
+void write_hold::hold_if_due(io::time_point now) {
+    const routing::node_id primary = engine_.router().primary(0);
+    if (now >= wait_.until() || primary == routing::no_node) return;
+    engine_.timers().add(*this, wait_.until());
+    if (primary == leaving_) return;
+    engine_.nodes().connection_to(primary);  // it must exist to be closed to plain requests
+    mark(primary);
+    engine_.exclusive().route_queued_again(primary);
+}
+
+void write_hold::release_if_over(io::time_point now) noexcept {
+    if (leaving_ == routing::no_node || now < wait_.until()) return;
+    stop();
+    mark(routing::no_node);
+    const auto cannot_follow = [this](const request& r) {
+        return r.route.pinned != routing::no_node && !engine_.router().is_primary(r.route.pinned);
+    };
+    const error why = base::brief_error(errc::connection_lost, "another node has taken over as the primary");
+    engine_.order().fail_waiting_for(retry_queue::successor, why, cannot_follow);
+    engine_.order().release_for_successor();
+}
+
+void write_hold::mark(routing::node_id leaving) noexcept {
+    for (const routing::node_id node : {std::exchange(leaving_, leaving), leaving}) {
+        if (node == routing::no_node) continue;
+        engine_.router().status(node).set_leaving(node == leaving);
+        engine_.health().review(node);
+    }
+}
+
+}  // namespace valkeyxx::clients
