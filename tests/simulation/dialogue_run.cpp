@@ -130,7 +130,7 @@ class dialogue_world final : public dialogues::servers {
     void settle() {
         const auto settled = [this] {
             const bool follows = primary_.is_primary() || primary_.source == primary_.primary;
-            return follows && world_.nodes.settled() && world_.sentinels.agreed();
+            return follows && world_.nodes.settled() && world_.sentinels.agreed() && !world_.sentinels.has_leader();
         };
         require(wait_until(settled), "the wait for the nodes to agree");
     }

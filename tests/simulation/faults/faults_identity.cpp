@@ -5,7 +5,11 @@ namespace valkeyxx::simulation {
 
 // Of a single server: SENTINEL FAILOVER, or an operator who then changes the name and the load balancer.
 bool faults::switch_primary() {
-    if (world_.settings.sentinels != 0) return world_.sentinels.fail_over();
+    if (world_.settings.sentinels != 0) {
+        using enum sentinel_group::outcome;
+        if (world_.random.percent(70)) return world_.sentinels.fail_over(promotion);
+        return world_.sentinels.fail_over(world_.random.percent(50) ? abort : silence);
+    }
     node* const n = running_replica();
     if (n == nullptr || !world_.nodes.promote(*n, true)) return false;
     world_.nodes.publish_names_after(world_.random.between(duration{}, duration{std::chrono::milliseconds{500}}));

@@ -29,6 +29,7 @@ enum class excuse : std::uint8_t {
     server_does_not_tell,
     wait_cannot_count,
     lost_script,
+    announced_failover,
     // Recovery.
     new_client_fails_too,
     url_leads_there,
@@ -43,7 +44,7 @@ enum class excuse : std::uint8_t {
     // Confirmation.
     changed_nothing,
 };
-inline constexpr std::size_t excuse_count = 19;
+inline constexpr std::size_t excuse_count = 20;
 
 struct excuse_name {
     law of;
@@ -59,6 +60,7 @@ inline constexpr std::array<excuse_name, excuse_count> excuse_names{{
     {law::no_harm, "server does not tell"},
     {law::no_harm, "WAIT cannot count"},
     {law::no_harm, "lost script"},
+    {law::no_harm, "announced failover"},
     {law::recovery, "a new client fails too"},
     {law::recovery, "URL leads there"},
     {law::recovery, "no node IDs"},

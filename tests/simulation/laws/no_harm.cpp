@@ -14,6 +14,33 @@ using namespace std::chrono_literals;
 constexpr conditions delays = stalled | unreachable | client_frozen;
 constexpr duration longest_memory = 6s;  // no trouble that ended earlier counts as the circumstances of a call
 
+// Until when an announced failover may have kept this command in the client; nullopt: none has.
+std::optional<time_point> held_until(const stage& s, const call_record& r) {
+    const config& c = s.settings();
+    if (!c.sentinel_events || c.protocol == 2 || c.when_down == down_policy::fail) return std::nullopt;
+    if (r.how == way::alone && !r.writes() && !r.publishes()) return std::nullopt;
+    std::optional<time_point> until;
+    for (const election& e : s.servers.sentinels.elections()) {
+        if (e.announced > *r.done) break;
+        const duration to_hear = s.plan.round_trip() + 50ms;
+        // A synchronous client hears nothing between its calls.
+        const auto& all = s.calls.all();
+        const auto next = std::find_if(all.begin(), all.end(), [&](const call_record& other) {
+            return other.by == r.by && other.done >= e.announced + to_hear;
+        });
+        time_point heard = std::max(e.announced, next != all.end() ? next->started : e.announced);
+        for (const period& p : s.history.periods_of(0)) {
+            if ((p.what & client_frozen) != 0 && p.from <= heard + to_hear)
+                heard = std::max(heard, std::min(p.to, *r.done));
+        }
+        const bool hears_end =
+            e.ended && (s.history.during(0, e.announced, *e.ended + to_hear) & sentinels_unwell) == 0;
+        const time_point end = (hears_end ? *e.ended : heard + 3s) + to_hear;
+        if (r.started <= end) until = std::max(until.value_or(end), end);
+    }
+    return until;
+}
+
 // Judges one call that has failed.
 class comparison {
   public:
@@ -36,11 +63,20 @@ class comparison {
         if (reply_was_there()) return report(symptom::reply_dropped, "its whole reply was in the socket");
         if (const auto why = excuse_by_result()) return stage_.found.except(*why);
         if (const auto why = excuse_by_servers()) return stage_.found.except(*why);
+        if (has_waited_for_failover()) return stage_.found.except(excuse::announced_failover);
         report(symptom::failed, "a plain connection would have had the reply at " + in_ms(plain_done_));
     }
 
   private:
     void report(symptom what, const std::string& text) { stage_.violates(what, call_, text); }
+
+    // Compares it with a plain connection that sends it when the wait is over.
+    [[nodiscard]] bool has_waited_for_failover() {
+        const auto until = held_until(stage_, call_);
+        if (!until) return false;
+        plain_sent_ = *until;
+        return excuse_by_servers().has_value();
+    }
 
     [[nodiscard]] bool reply_was_there() const {
         const bool gave_up = failure_ == errc::timed_out || failure_ == errc::connection_lost;
@@ -197,7 +233,7 @@ class comparison {
         constexpr conditions holds_up = delays | writes_paused;  // a read may be behind a write
         const duration blocks = call_.blocks() || call_.what == verb::wait ? call_.blocks_for : duration{};
         const bool is_endless = call_.blocks() && blocks == duration{};
-        time_point from = call_.started;
+        time_point from = plain_sent_;
         const auto periods = stage_.history.periods_of(nodes);
         for (const period& p : periods) {
             if ((p.what & holds_up) == 0 || p.from > from + needed + blocks) continue;
@@ -337,6 +373,7 @@ class comparison {
     node_set nodes_;
     time_point began_ = call_.started;
     int confirmations_ = stage_.most_confirmations_for(call_);
+    time_point plain_sent_ = call_.started;
     time_point plain_done_{};
 };
 
@@ -352,6 +389,8 @@ void check_order_of_bursts(stage& s) {
         const conditions around = s.history.during(s.nodes_for(r), before->started - longest_memory, *before->done);
         if ((around & (changing | broken | refusing)) != 0) {
             s.found.except((around & changing) != 0 ? excuse::replaced_node : excuse::broken_connection);
+        } else if (r.reads() && held_until(s, *before)) {
+            s.found.except(excuse::announced_failover);
         } else {
             s.violates(symptom::out_of_order, r, "it has run before @" + std::to_string(before->number));
         }

@@ -132,7 +132,8 @@ class whole_run {
 
     void wait_until_servers_agree() {
         const time_point deadline = scheduler::now() + longest_wait;
-        while (!world_.nodes.settled() || world_.nodes.changing() || !world_.sentinels.agreed()) {
+        while (!world_.nodes.settled() || world_.nodes.changing() || !world_.sentinels.agreed() ||
+               world_.sentinels.has_leader()) {
             if (scheduler::now() > deadline) {
                 return world_.judgement.fail("the servers do not agree (a fault of the simulator): " +
                                              world_.nodes.unsettled());

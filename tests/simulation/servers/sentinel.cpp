@@ -79,6 +79,14 @@ std::string sentinel::subject_of(const node& server) const {
     return "slave " + host + ":" + port + " " + host + " " + port + " @ " + service;
 }
 
+void sentinel::announce_election() {
+    announce("+elected-leader", subject_of(world_.nodes.at(known_.primary)));
+}
+
+void sentinel::announce_abort() {
+    announce("-failover-abort-no-good-slave", subject_of(world_.nodes.at(known_.primary)));
+}
+
 void sentinel::announce_promotion(const node& replica) {
     announce("+promoted-slave", subject_of(replica));
 }

@@ -38,6 +38,8 @@ class sentinel final : public listener {
     void become(process p);
     /// Pings the servers, and announces changes.
     void look();
+    void announce_election();
+    void announce_abort();
     /// Announces the failover that it leads; the configuration changes with adopt().
     void announce_promotion(const node& replica);
     void adopt(const configuration& newer);

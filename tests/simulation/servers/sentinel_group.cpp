@@ -1,6 +1,7 @@
 #include "servers/sentinel_group.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "world.hpp"
@@ -69,22 +70,40 @@ void sentinel_group::tick() {
     }
 }
 
-bool sentinel_group::fail_over() {
+bool sentinel_group::fail_over(outcome planned) {
     const auto leader = std::find_if(sentinels_.begin(), sentinels_.end(), [this](const auto& each) {
         return each->runs() && each->known().epoch == newest_.epoch;
     });
+    if (has_leader_ || leader == sentinels_.end() || best_replica() == nullptr) return false;
+    has_leader_ = true;
+    elections_.push_back({.announced = scheduler::now(), .ended = std::nullopt});
+    (*leader)->announce_election();
+    constexpr duration longest_tick = std::chrono::milliseconds{100};
+    world_.time.after(world_.random.between(longest_tick, 2 * longest_tick),
+                      [this, by = leader->get(), planned] { end_failover(*by, planned); });
+    return true;
+}
+
+node* sentinel_group::best_replica() const {
     node* best = nullptr;
     for (std::size_t i = 0; i < world_.nodes.size(); ++i) {
         node& n = world_.nodes.at(static_cast<int>(i));
         if (n.primary != newest_.primary || !n.runs() || n.group != 0 || n.loading()) continue;
         if (best == nullptr || n.position > best->position) best = &n;
     }
-    if (leader == sentinels_.end() || best == nullptr || !world_.nodes.promote(*best, false)) return false;
+    return best;
+}
+
+void sentinel_group::end_failover(sentinel& leader, outcome planned) {
+    has_leader_ = false;
+    if (!leader.runs() || planned == outcome::silence) return;
+    elections_.back().ended = scheduler::now();
+    node* const best = planned == outcome::promotion ? best_replica() : nullptr;
+    if (best == nullptr || !world_.nodes.promote(*best, false)) return leader.announce_abort();
     best->drop_clients();  // with REPLICAOF, a sentinel sends CLIENT KILL
     newest_ = {.primary = best->index(), .at = best->at, .epoch = newest_.epoch + 1};
-    (*leader)->announce_promotion(*best);
-    (*leader)->adopt(newest_);
-    return true;
+    leader.announce_promotion(*best);
+    leader.adopt(newest_);
 }
 
 void sentinel_group::begin_anew() {

@@ -1,7 +1,9 @@
 // The sentinels of a service together: their agreement that the primary is down, failovers, and epochs.
 #pragma once
 
+#include <cstdint>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "servers/sentinel.hpp"
@@ -9,6 +11,12 @@
 namespace valkeyxx::simulation {
 
 inline constexpr std::uint16_t sentinel_port = 26379;
+
+/// A failover that a sentinel has announced.
+struct election {
+    time_point announced;
+    std::optional<time_point> ended;  ///< when it announced the promotion, or that it gives up
+};
 
 /// Empty unless the plan has sentinels. Servers follow a new primary as in a cluster, when its news reaches them.
 class sentinel_group {
@@ -21,8 +29,12 @@ class sentinel_group {
     /// All know the last failover, and none misses the primary.
     [[nodiscard]] bool agreed() const noexcept;
 
-    /// A sentinel that runs promotes the best replica. False: there is no such sentinel or replica.
-    bool fail_over();
+    enum class outcome : std::uint8_t { promotion, abort, silence };
+    /// A sentinel that runs announces its election, and promotes the best replica two ticks of its timer later. False:
+    /// there is no such sentinel or replica, or one has_leader().
+    bool fail_over(outcome planned = outcome::promotion);
+    [[nodiscard]] bool has_leader() const noexcept { return has_leader_; }
+    [[nodiscard]] const std::vector<election>& elections() const noexcept { return elections_; }
     /// All end. New ones start at other addresses, with other IDs and epoch 0, and are told of the primary.
     void begin_anew();
     /// The name and the load balancer lead to the sentinels.
@@ -31,12 +43,16 @@ class sentinel_group {
   private:
     void build();
     void tick();
+    [[nodiscard]] node* best_replica() const;
+    void end_failover(sentinel& leader, outcome planned);
 
     world& world_;
     std::vector<std::unique_ptr<sentinel>> sentinels_;
     std::vector<std::unique_ptr<sentinel>> ended_;  // the network still knows them
     configuration newest_;
     time_point next_try_{};
+    std::vector<election> elections_;
+    bool has_leader_ = false;
 };
 
 }  // namespace valkeyxx::simulation
