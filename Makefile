@@ -1,7 +1,7 @@
 # The short names for what people and CI do here; each recipe is one script.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo playground test check long docs quick chaos failovers scaling patterns repeat fuzz fleet simulation-coverage package compilers platforms servers boost opentelemetry bench bench-compile bench-isolation bench-replicas format tidy install-deps clean
+.PHONY: help demo playground test check long docs quick chaos failovers maintenance scaling patterns repeat fuzz fleet simulation-coverage package compilers platforms servers boost opentelemetry bench bench-compile bench-isolation bench-replicas format tidy install-deps clean
 
 help: ## Show this list
 	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/  make \1\t\2/p' $(MAKEFILE_LIST) | expand -t 24
@@ -32,6 +32,9 @@ chaos: ## Break real servers for two minutes and check every reply; SECONDS=, SE
 
 failovers: ## Kill primaries with stalled replicas 20 times under load, and count lost and doubled writes; ROUNDS=
 	@scripts/test/failovers.sh "$(or $(ROUNDS),20)"
+
+maintenance: ## Hand over and restart primaries 20 times under load, and count lost, doubled and failed writes; ROUNDS=
+	@scripts/test/maintenance.sh "$(or $(ROUNDS),20)"
 
 scaling: ## Grow a cluster from three shards to five and back under load and 100,000 shard channels
 	@scripts/test/scaling.sh

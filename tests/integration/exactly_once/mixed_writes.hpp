@@ -96,6 +96,7 @@ class caller {
     [[nodiscard]] bool has_waited(clock::duration time) const { return waits_since_.load() < clock::now() - time; }
 
     [[nodiscard]] const std::vector<change>& changes() const { return changes_; }
+    [[nodiscard]] clock::duration longest_call() const { return longest_call_; }
     /// Those that a failover does not excuse.
     [[nodiscard]] const std::vector<error>& errors() const { return errors_; }
 
@@ -146,6 +147,7 @@ class caller {
     }
 
     void count_call() {
+        longest_call_ = std::max(longest_call_, clock::now() - waits_since_.load());
         waits_since_ = clock::time_point::max();
         ++calls_;
     }
@@ -156,6 +158,7 @@ class caller {
     std::vector<change> changes_;
     std::size_t first_open_ = 0;  // the first change of the call in progress
     std::vector<error> errors_;
+    clock::duration longest_call_{};
     std::atomic<std::size_t> calls_ = 0;
     std::atomic<clock::time_point> waits_since_ = clock::time_point::max();
 };
