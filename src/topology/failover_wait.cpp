@@ -1,23 +1,24 @@
 #include "topology/failover_wait.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace valkeyxx::topology {
 
 void failover_wait::elected(const endpoint& leader, const endpoint& leaving, time_point now) {
-    if (primary_ != leaving) {
-        early_ = election{.leader = leader, .leaving = leaving, .heard = now};
-        return;
-    }
-    if (std::exchange(last_heard_, now) <= now - renewed_after) left_ = longest;
-    if (now < until_) return;
-    leader_ = leader;
-    until_ = now + std::exchange(left_, duration{});
+    forget(leader, now);
+    elections_.push_back({.leader = leader, .leaving = leaving, .heard = now});
+    if (primary_ == leaving) begin(now);
+}
+
+void failover_wait::promoted(const endpoint& leader) noexcept {
+    for (election& e : elections_) e.has_promoted = e.has_promoted || e.leader == leader;
 }
 
 void failover_wait::aborted(const endpoint& leader, time_point now) noexcept {
-    if (early_ && early_->leader == leader) early_.reset();
-    if (now < until_ && leader == leader_) left_ = std::exchange(until_, now) - now;
+    forget(leader, now);
+    const bool has_other = std::ranges::any_of(elections_, [this](const election& e) { return primary_ == e.leaving; });
+    if (now < until_ && !has_other) left_ = std::exchange(until_, now) - now;
 }
 
 void failover_wait::found(const endpoint& primary, std::uint64_t epoch) {
@@ -25,8 +26,17 @@ void failover_wait::found(const endpoint& primary, std::uint64_t epoch) {
     primary_ = primary;
     epoch_ = epoch;
     until_ = last_heard_ = time_point::min();
-    const auto early = std::exchange(early_, std::nullopt);
-    if (early && early->leaving == primary) elected(early->leader, primary, early->heard);
+    std::erase_if(elections_, [&primary](const election& e) { return e.has_promoted || e.leaving != primary; });
+    if (!elections_.empty()) begin(elections_.back().heard);
+}
+
+void failover_wait::begin(time_point heard) noexcept {
+    if (std::exchange(last_heard_, heard) <= heard - renewed_after) left_ = longest;
+    if (heard >= until_) until_ = heard + std::exchange(left_, duration{});
+}
+
+void failover_wait::forget(const endpoint& leader, time_point now) noexcept {
+    std::erase_if(elections_, [&](const election& e) { return e.leader == leader || e.heard + longest <= now; });
 }
 
 }  // namespace valkeyxx::topology

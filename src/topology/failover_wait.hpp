@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <optional>
+#include <vector>
 
 #include <valkeyxx/endpoint.hpp>
 
@@ -22,6 +23,8 @@ class failover_wait {
 
     /// @param leaving  the primary that this sentinel is about to replace
     void elected(const endpoint& leader, const endpoint& leaving, time_point now);
+    /// The sentinel has named a new primary. The wait lasts until that is found.
+    void promoted(const endpoint& leader) noexcept;
     void aborted(const endpoint& leader, time_point now) noexcept;
     /// The result of a round of discovery. A newer epoch at the same address is a new primary, too.
     void found(const endpoint& primary, std::uint64_t epoch);
@@ -34,16 +37,20 @@ class failover_wait {
         endpoint leader;
         endpoint leaving;
         time_point heard;
+        bool has_promoted = false;
     };
+
+    void begin(time_point heard) noexcept;
+    // Also the elections that are too old to hold writes.
+    void forget(const endpoint& leader, time_point now) noexcept;
 
     std::optional<endpoint> primary_;
     std::uint64_t epoch_ = 0;
-    endpoint leader_;
     time_point until_ = time_point::min();
     time_point last_heard_ = time_point::min();
     duration left_ = longest;  // for further waits
-    // About another server. The client may be one failover behind, as a synchronous one is after a pause.
-    std::optional<election> early_;
+    // The last one of each sentinel, also about other servers: after a pause, a synchronous client is behind.
+    std::vector<election> elections_;
 };
 
 }  // namespace valkeyxx::topology

@@ -395,7 +395,8 @@ void sentinel_updater::heard(routing::node_id from, reply_view push) {
 void sentinel_updater::announced(const topology::sentinel_event& event) {
     const auto now = io::clock::now();
     using kind = enum topology::sentinel_event::kind;
-    if (event.kind == kind::elected || event.kind == kind::aborted) return writes_.announced(event, now);
+    writes_.announced(event, now);
+    if (event.kind == kind::elected || event.kind == kind::aborted) return;
     const auto& found = discovery_.found();
     // Another sentinel has announced it already, or a round has found it.
     const bool known =

@@ -12,6 +12,8 @@ void write_hold::announced(const topology::sentinel_event& event, io::time_point
     if (event.kind == topology::sentinel_event::kind::aborted) {
         wait_.aborted(event.told_by, now);
         release_if_over(now);
+    } else if (event.primary) {
+        wait_.promoted(event.told_by);
     } else if (event.leaving) {
         wait_.elected(event.told_by, engine_.router().meant(*event.leaving, event.told_by.host), now);
         hold_if_due(now);

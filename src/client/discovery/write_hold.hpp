@@ -17,7 +17,6 @@ class write_hold final : private timed {
   public:
     explicit write_hold(engine& e) noexcept : engine_{e} {}
 
-    /// @param event  `elected` or `aborted`
     void announced(const topology::sentinel_event& event, io::time_point now);
     /// The router has this primary now. Writes that wait stay until release_if_over().
     void found(const endpoint& primary, std::uint64_t epoch, io::time_point now);

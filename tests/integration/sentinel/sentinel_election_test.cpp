@@ -52,7 +52,13 @@ struct election : ::testing::Test {
         run(c, raw("GET", "k")).value();
         announced = std::chrono::steady_clock::now();
         leader.announce("+elected-leader", old.port());
-        poll_until("writes to wait", [&] { return holds_writes(c) || is_late(); });
+        int passed = 0;
+        poll_until("writes to wait", [&] {
+            if (holds_writes(c)) return true;
+            ++passed;
+            return is_late();
+        });
+        EXPECT_FALSE(is_late() && passed > 20) << "the machine is not slow, but writes do not wait";
     }
     void promote() {
         leader.name(next.port(), 2);
@@ -178,6 +184,34 @@ TEST_F(election, outlasts_a_round_that_confirms_the_old_primary_and_ends_with_an
     EXPECT_TRUE(run(c, raw("INCR", "k")));
     EXPECT_EQ(old.admin()({"GET", "k"}), "1");
     if (is_late()) GTEST_SKIP() << too_slow;
+}
+
+// A slow machine may miss the time once, but not each time.
+TEST_F(election, does_not_hold_writes_for_the_whole_time_after_an_abort_or_a_promotion) {
+    for (const bool aborts : {true, false}) {
+        poll_until("a wait that ends early", [&] {
+            leader.name(old.port(), 1);
+            async_client c{settings()};
+            announce_to(c);
+            if (aborts) {
+                leader.announce("-failover-abort-no-good-slave", old.port());
+            } else {
+                promote();
+            }
+            return run(c, raw("INCR", "k")) && !is_late();
+        });
+    }
+}
+
+TEST_F(election, leaves_room_for_reads) {
+    async_client c{settings("&max_in_flight_per_shard=16")};
+    announce_to(c);
+    std::vector<std::future<result<value>>> writes;
+    for (int i = 0; i < 20; ++i) writes.push_back(c.try_execute(raw("INCR", "k"), use_future));
+    const auto read = run(c, raw("GET", "k"));
+    if (is_late()) GTEST_SKIP() << too_slow;
+    EXPECT_TRUE(read);
+    EXPECT_EQ(writes.back().get().error(), errc::queue_full);
 }
 
 TEST_F(election, that_is_repeated_does_not_keep_writes_from_the_primary) {

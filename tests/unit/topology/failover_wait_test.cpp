@@ -52,6 +52,29 @@ TEST_F(wait_for_failover, ends_only_with_the_abort_of_its_leader_and_leaves_the_
     EXPECT_EQ(wait.until(), start + 7s);
 }
 
+TEST_F(wait_for_failover, of_two_leaders_ends_when_both_have_given_up) {
+    wait.elected(leader, old, start);
+    wait.elected(other, old, start + 100ms);
+    wait.aborted(leader, start + 1s);
+    EXPECT_EQ(wait.until(), start + 3s);
+    wait.aborted(other, start + 2s);
+    EXPECT_EQ(wait.until(), start + 2s);
+}
+
+TEST_F(wait_for_failover, after_a_pause_is_only_for_the_election_that_is_not_over) {
+    wait.elected(leader, old, start);
+    wait.promoted(leader);
+    wait.elected(other, next, start);
+    wait.promoted(other);
+    wait.elected(leader, old, start);
+    failover_wait later = wait;
+    wait.found(old, 3);
+    EXPECT_EQ(wait.until(), start + 3s);
+    later.promoted(leader);
+    later.found(next, 4);
+    EXPECT_LE(later.until(), start);
+}
+
 TEST_F(wait_for_failover, is_not_renewed_until_announcements_have_paused) {
     for (auto after = 0s; after <= 60s; ++after) {
         wait.elected(leader, old, start + after);

@@ -130,7 +130,8 @@ bool request_limits::is_stalled(const request& r, const connection& c) const noe
 
 bool request_limits::shard_takes(const connection& c, const request& r) const noexcept {
     amount own = held_by(c.node());
-    if (own.commands != 0 && is_stalled(r, c)) {  // the rest is for reads
+    const bool awaits_successor = engine_.router().status(c.node()).is_leaving() && routing::may_have_effect(r.facts());
+    if (own.commands != 0 && (awaits_successor || is_stalled(r, c))) {  // the rest is for reads
         own.commands += routing::shard_reserve::of(engine_.settings().max_in_flight_per_shard);
         own.bytes += routing::shard_reserve::of(engine_.settings().max_bytes_in_flight_per_shard);
     }
