@@ -49,7 +49,8 @@ changed_keys changes_of(const command_facts& facts, std::string_view request, bo
         add_changes(*facts.info, routing::words_of(request), changed);
         if (facts.info->id == command_id::raw) changed.slot = facts.slot;  // its first argument is probably its key
     }
-    // In a cluster, a request with keys stays in their slot.
+    // In a cluster, a request with keys stays in their slot, and a script without keys has none.
+    if (!one_server && is_users_script(*facts.info) && changed.keys.empty()) return {};
     const bool has_slot = facts.route == key_route::slot || (facts.route == key_route::any && !changed.keys.empty());
     if (one_server || !has_slot || !(changed.all || changed.unnamed)) return changed;
     return {.keys = {}, .slot = facts.route == key_route::slot ? facts.slot : key_slot(changed.keys.front())};

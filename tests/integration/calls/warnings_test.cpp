@@ -52,6 +52,7 @@ class warning_list final : public observer {
 struct warnings : ::testing::Test {
     [[nodiscard]] config watched(const deployment& servers) const {
         config settings = parse_url(servers.url(patient)).value();
+        settings.cluster = settings.service.empty() && settings.seeds.size() > 1;
         settings.watcher = seen;
         return settings;
     }
@@ -119,6 +120,7 @@ TEST_F(warnings, client_for_one_node_of_a_cluster_learns_of_the_option) {
     const local_cluster& servers = fresh<local_cluster>();
     config settings = watched(servers);
     settings.seeds = {servers.primary_of("a")};
+    settings.cluster = false;
     client one{settings};
     one.execute(set("a", 1));
     EXPECT_EQ(one.new_session().execute(get("a")), "1");

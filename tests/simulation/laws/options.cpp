@@ -50,7 +50,7 @@ class option_check {
     [[nodiscard]] bool may_be_refused(const call_record& r) const {
         const call_options& o = r.options;
         const bool has_no_record = r.how >= way::session || r.module_command != nullptr || r.blocks() || r.is_keyless();
-        if (o.exactly_once && (has_no_record || o.target >= aim::default_node)) return true;
+        if (o.exactly_once && (has_no_record || o.target >= aim::slot)) return true;
         if (o.confirmed_by != 0 && !r.writes() && !r.reads() && r.what != verb::exec) return true;
         if (o.confirmed_by != 0 && r.how == way::queued) return true;
         if (o.target == aim::replica && !r.reads()) return true;

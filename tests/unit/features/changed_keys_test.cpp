@@ -34,7 +34,7 @@ TEST(a_write, without_keys_changes_all_unless_it_manages_functions) {
 TEST(a_write, by_a_users_script_may_change_other_keys) {
     EXPECT_EQ(changed_by(raw("FCALL", "f", 1, "a")), "a+unnamed");
     EXPECT_EQ(changed_by(raw("FCALL", "f", 1, "a"), false), "+slot");
-    EXPECT_EQ(changed_by(raw("FCALL", "f", 0), false), "+unnamed");
+    EXPECT_EQ(changed_by(raw("FCALL", "f", 0), false), "");
     EXPECT_EQ(changed_by(raw("EVAL", "redis.call('SWAPDB', 0, 1)", 0)), "+all+unnamed");
     EXPECT_EQ(changed_by(for_pattern(raw("EVAL", "return 1", 1, "a"))), "a");
 }

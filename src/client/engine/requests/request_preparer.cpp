@@ -53,6 +53,11 @@ std::uint16_t slot_of_channel(const request& r) noexcept {
     return key_slot(routing::read_word(r.bytes(), at));
 }
 
+bool asks_for_record(const request& r) noexcept {
+    return r.facts().how == handling::named_once ||
+           (r.wants(demand::exactly_once) && routing::harmful_twice(r.facts()));
+}
+
 // The first argument of an unknown command counts as its key.
 bool has_key_in(const request& r, std::uint16_t slot) noexcept {
     std::size_t at = 0;
@@ -139,8 +144,8 @@ void request_preparer::submit_to(request& r, const target& to, bool each) noexce
                 return;
             }
             // For the slot of its own keys, the target says nothing new: the command follows redirects, and keeps its
-            // order.
-            if (to_one && has_key_in(r, to.slot())) {
+            // order. But exactly_once() refuses each target that names nodes.
+            if (to_one && has_key_in(r, to.slot()) && !asks_for_record(r)) {
                 r.facts().route = key_route::slot;
                 r.insist_on_primary();
                 engine_.submit(r);
