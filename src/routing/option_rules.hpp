@@ -51,6 +51,11 @@ struct call_setting {
     bool after_multi = false;        ///< in a session
 };
 
+/// False: objection_to() can wait until the session or the nodes are known. That is so for a deadline alone.
+[[nodiscard]] inline bool needs_early_check(const detail::call_options& own) noexcept {
+    return own.has_no_time() || own.has_reads() || own.replicas() != 0 || own.apart();
+}
+
 /// Why the call is refused before it is sent; nullopt: it is not. Asked again when more of its setting is known.
 /// Whether a script can run the command is a matter of features::once_obstacle().
 [[nodiscard]] std::optional<error> objection_to(const detail::call_options& own, const command_facts& command,

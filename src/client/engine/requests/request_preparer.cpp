@@ -76,9 +76,11 @@ bool request_preparer::goes_by_channel(const request& r) const noexcept {
 bool request_preparer::adopt(request& r, const detail::call_options& own) noexcept try {
     if (own.once()) r.route.demands.add(demand::exactly_once);
     if (!own.for_this_call() && !own.unconfirmed()) return true;
-    if (const auto why = routing::objection_to(own, r.facts(), {.client = &engine_.settings()})) {
-        engine_.refuse(r, *why);
-        return false;
+    if (routing::needs_early_check(own)) {
+        if (const auto why = routing::objection_to(own, r.facts(), {.client = &engine_.settings()})) {
+            engine_.refuse(r, *why);
+            return false;
+        }
     }
     r.route.own = own;
     r.route.demands.add(demand::own_options);
