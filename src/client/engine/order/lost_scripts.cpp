@@ -16,6 +16,11 @@ bool keeps_order_with_calls(const request& r) noexcept {
     return r.route.attempt.is_ordered() && !r.facts().info->has(command_flags::of_pattern);
 }
 
+// The server runs such requests of one pipeline only in their order: see once_order.
+bool is_ordered_by_server(const request& r) noexcept {
+    return r.facts().how == handling::once_script && r.has_caller();
+}
+
 bool was_refused(const request& r, reply_view reply) {
     if (!reply.is_error()) return false;
     return (r.facts().how == handling::once_script && features::is_refusal_of_script(reply.text())) ||
@@ -29,7 +34,9 @@ bool wait_for_later_calls(engine& e, request& refused) {
     if (e.has_waiters() || on.has_one_user() || !refused.route.attempt.is_ordered()) return true;
     // If an earlier attempt has run, that was in its order.
     refused.order.lacks_script = keeps_order_with_calls(refused) && !refused.may_have_run_before();
-    if (refused.order.lacks_script && e.apart().has_given_up_on(on, refused.route.attempt.ordered_by())) {
+    const bool sibling_timed_out = is_ordered_by_server(refused) && refused.order.caller->timed_out != 0;
+    if (refused.order.lacks_script && !sibling_timed_out &&
+        e.apart().has_given_up_on(on, refused.route.attempt.ordered_by())) {
         e.order().fail_as_overtaken(refused);
         return false;
     }
@@ -53,6 +60,7 @@ bool wait_for_later_calls(engine& e, request& refused) {
 }
 
 void may_have_passed_lost_script(engine& e, const request& later) noexcept {
+    if (is_ordered_by_server(later) && later.has_waiting_siblings()) return;
     const bool is_read = routing::second_run_of(later.facts()) == routing::second_run::reads;
     if (later.order.behind_lost_script && !is_read && keeps_order_with_calls(later))
         e.order().fail_lost_scripts_before(later);
