@@ -46,6 +46,7 @@ struct subscriber_options;
 namespace detail {
 template <class R, bool Throws>
 class command_awaiter;
+class client_extension;
 class scan_operation;
 }  // namespace detail
 
@@ -300,6 +301,7 @@ class async_client {
 
   private:
     friend class async_session;
+    friend class detail::client_extension;
     template <class R, bool Throws>
     friend class detail::command_awaiter;
     friend class detail::scan_operation;

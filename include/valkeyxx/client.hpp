@@ -39,6 +39,8 @@ class subscriber;
 struct subscriber_options;
 
 namespace detail {
+class call_group;
+class client_extension;
 class running_pipeline;
 class waiting_scan;
 /// Blocks the calling thread for this time, or until the client is closed or the thread's calls are cancelled.
@@ -243,6 +245,8 @@ class client {
 
   protected:
     friend class session;
+    friend class detail::call_group;
+    friend class detail::client_extension;
     friend class detail::running_pipeline;
     friend void detail::pause(client& c, std::chrono::microseconds time);
 

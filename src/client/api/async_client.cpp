@@ -314,7 +314,14 @@ result<void> async_client::usable() const {
 }
 
 void async_client::close() {
-    if (state_) state_->close();
+    if (!state_) return;
+    const auto extension = state_->extension.find(*state_->engine);  // first: a callback may destroy the client
+    state_->close();
+    if (extension) extension->closed();
+}
+
+std::shared_ptr<detail::client_extension> detail::client_extension::of(async_client& c, factory make) {
+    return c.state_ ? c.state_->extension.get(*c.state_->engine, make) : make();
 }
 
 boost::asio::io_context& async_client::context() const {

@@ -7,6 +7,7 @@
 #include <memory>
 #include <vector>
 
+#include "client/api/extension_slot.hpp"
 #include "client/api/known_nodes.hpp"
 #include "client/api/own_loop.hpp"
 #include "client/discovery/server_kinds.hpp"
@@ -43,6 +44,7 @@ struct async_client::state {
     std::shared_ptr<shared_cache> cache;      // of several lanes, if they have one that is not the user's
     routing::lane_rule rule{1, true};
     std::atomic<std::size_t> turn = 0;
+    clients::extension_slot extension;
 
   private:
     [[nodiscard]] bool completing_here() const;

@@ -5,6 +5,8 @@
 
 #include "client/api/calls/thread_scopes.hpp"
 
+#include <valkeyxx/detail/client_extension.hpp>
+
 namespace valkeyxx {
 
 bool this_thread_cancelled() noexcept {
@@ -12,6 +14,10 @@ bool this_thread_cancelled() noexcept {
         if (scope->cancelled_()) return true;
     }
     return false;
+}
+
+bool detail::is_in_cancel_scope() noexcept {
+    return clients::innermost_scope != nullptr;
 }
 
 void cancel_scope::enter() noexcept {

@@ -141,6 +141,10 @@ void client::close() {
     if (state_) state_->close();
 }
 
+std::shared_ptr<detail::client_extension> detail::client_extension::of(client& c, factory make) {
+    return c.state_ ? c.state_->extension.get(*c.state_->engine, make) : make();
+}
+
 // The thread only sleeps. Threads that wait for replies also do the I/O of other callers, which would have to wait for
 // this one.
 void detail::pause(client& c, std::chrono::microseconds time) {

@@ -13,6 +13,7 @@
 #include "client/api/calls/transaction_receiver.hpp"
 #include "client/api/calls/waiting_batch.hpp"
 #include "client/api/calls/waiting_request.hpp"
+#include "client/api/extension_slot.hpp"
 #include "client/api/known_nodes.hpp"
 #include "client/discovery/server_kinds.hpp"
 #include "client/engine/engine.hpp"
@@ -34,6 +35,7 @@ struct client::state {
     state& operator=(const state&) = delete;
     ~state() {
         close();
+        if (const auto kept = extension.find(*engine)) kept->detach();
         {
             std::unique_lock lock{engine->mutex()};
             waiters.see_off_guests(lock);
@@ -44,8 +46,11 @@ struct client::state {
     }
 
     void close() {
-        const clients::engine::turn turn{*engine};
-        engine->close();
+        {
+            const clients::engine::turn turn{*engine};
+            engine->close();
+        }
+        if (const auto kept = extension.find(*engine)) kept->closed();
     }
 
     // Called before each command: runs what has become due since the last call. Returns the time.
@@ -229,6 +234,7 @@ struct client::state {
     io::time_point last_look{};
     // Sentinels announce changes at any time. And calls that fail at once would never read that a node is back.
     const bool looks_regularly = engine->of_service() || engine->settings().when_down == down_policy::fail;
+    clients::extension_slot extension;
 };
 
 }  // namespace valkeyxx
