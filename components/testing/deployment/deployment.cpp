@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <future>
+#include <iostream>
 #include <mutex>
 #include <optional>
 #include <stdexcept>
@@ -53,7 +54,12 @@ struct deployment::state {
     explicit state(const playground_options& options)
         : nodes{(options.sentinel ? start_playground_service : start_playground_cluster)(options, filters(false))},
           url{nodes.group().url()} {}
-    ~state() { losses.cancel(); }
+    ~state() { end_missed_faults(); }
+
+    void end_missed_faults() {
+        for (const std::string& fault : losses.cancel())
+            std::cerr << "the fault " + fault + " has never happened: no command has matched it\n";
+    }
 
     link_filters filters(bool tls) {
         if (!tls) return losses.filters();
@@ -245,6 +251,14 @@ std::uint64_t deployment::executed_commands() const {
     return state_->losses.commands();
 }
 
+std::vector<std::string> deployment::take_used_keys() {
+    return state_->losses.take_keys();
+}
+
+std::vector<std::string> deployment::take_missed_faults() {
+    return state_->losses.cancel();
+}
+
 int deployment::lost_replies() const {
     return state_->losses.count();
 }
@@ -266,13 +280,13 @@ void deployment::cut_connections(const endpoint& node) {
 }
 
 void deployment::heal() {
-    state_->losses.cancel();
+    state_->end_missed_faults();
     const auto lock = state_->lock();
     state_->nodes.heal();
 }
 
 void deployment::reset() {
-    state_->losses.cancel();
+    state_->end_missed_faults();
     const auto lock = state_->lock();
     state_->nodes.reset();
     state_->losses.reset_counts();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "testing/protocol/command_key.hpp"
 #include "testing/protocol/conversation.hpp"
 #include "testing/protocol/words.hpp"
 
@@ -44,9 +45,14 @@ void reply_losses::add(command_pattern of, consequence then) {
     waiting_.push_back({std::move(of), std::move(then)});
 }
 
-void reply_losses::cancel() {
+std::vector<std::string> reply_losses::cancel() {
     const std::lock_guard lock{mutex_};
+    std::vector<std::string> missed;
+    missed.reserve(waiting_.size());
+    for (const loss& one : waiting_)
+        missed.push_back((one.then ? "kill_before_reply(" : "lose_next_reply(") + one.of.text() + ')');
     waiting_.clear();
+    return missed;
 }
 
 int reply_losses::count() const {
@@ -63,6 +69,24 @@ void reply_losses::reset_counts() {
     const std::lock_guard lock{mutex_};
     count_ = 0;
     commands_ = 0;
+    records_keys_ = false;
+    keys_.clear();
+}
+
+std::vector<std::string> reply_losses::take_keys() {
+    const std::lock_guard lock{mutex_};
+    records_keys_ = true;
+    std::vector<std::string> used;
+    used.reserve(keys_.size());
+    for (auto& [slot, key] : keys_) used.push_back(std::move(key));
+    keys_.clear();
+    return used;
+}
+
+void reply_losses::note_command(const command_words& words) {
+    ++commands_;
+    if (!records_keys_) return;
+    if (const auto key = routing_key_of(words)) keys_.try_emplace(key_slot(*key), *key);
 }
 
 reply_losses::outcome reply_losses::decide(std::vector<command_words> requests, std::uint16_t proxy_port) {
@@ -71,7 +95,7 @@ reply_losses::outcome reply_losses::decide(std::vector<command_words> requests, 
     for (command_words& request : requests) {
         const unwrapped_request inside = unwrapper_.unwrap(std::move(request));
         for (const command_words& words : inside.commands) {
-            if (!is_upkeep(words) && !frames_transaction(words)) ++commands_;
+            if (!is_upkeep(words) && !frames_transaction(words)) note_command(words);
             found = std::find_if(waiting_.begin(), found, [&](const loss& one) { return one.of.matches(words); });
         }
     }

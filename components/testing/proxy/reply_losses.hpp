@@ -3,7 +3,9 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <mutex>
+#include <string>
 #include <vector>
 
 #include "testing/protocol/request_unwrapper.hpp"
@@ -23,13 +25,15 @@ class reply_losses {
 
     /// Loses one reply. Its connection is closed; with a consequence, it stays open and silent.
     void add(command_pattern of, consequence then = {});
-    /// Removes those that still wait. No consequence runs after this has returned.
-    void cancel();
+    /// Removes those that still wait, and describes them. No consequence runs after this has returned.
+    std::vector<std::string> cancel();
 
     /// How many replies have been lost.
     int count() const;
     /// How many commands it has seen answered, without those for upkeep.
     std::uint64_t commands() const;
+    /// As deployment::take_used_keys().
+    std::vector<std::string> take_keys();
     void reset_counts();
 
   private:
@@ -41,6 +45,7 @@ class reply_losses {
         consequence then;
     };
 
+    void note_command(const command_words& words);
     outcome decide(std::vector<command_words> requests, std::uint16_t proxy_port);
 
     mutable std::mutex mutex_;
@@ -48,6 +53,8 @@ class reply_losses {
     std::vector<loss> waiting_;
     int count_ = 0;
     std::uint64_t commands_ = 0;
+    bool records_keys_ = false;
+    std::map<std::uint16_t, std::string> keys_;  // by slot
 };
 
 }  // namespace valkeyxx::testing

@@ -44,6 +44,7 @@ class fault_run {
         // Now, since the code under test may crash.
         std::cerr << "random faults with VALKEYXX_TEST_SEED=" + std::to_string(report_.seed) + '\n';
         const std::uint64_t executed = servers_.executed_commands();
+        servers_.take_used_keys();  // those before the run do not count
         threads_.start(options_.threads, work);
         const auto of_servers = message_thrown_by([this] { inject_all(); });
         if (of_servers)
@@ -77,14 +78,27 @@ class fault_run {
             if (threads_.failed()) return;
             const int lost_before = servers_.lost_replies();
             inject(next, key_for(next.choice));
+            if (next.kind == fault_kind::lose_next_reply) end_losses(lost_before);
             servers_.heal();
             const std::string lost = std::to_string(servers_.lost_replies() - lost_before);
             note(next.kind == fault_kind::lose_next_reply ? "healed; lost replies: " + lost : "healed");
         }
     }
 
+    void end_losses(int lost_before) {
+        // The code may send less often than the fault lasts. The call in progress may have sent before it.
+        for (int i = 0; i < 2 && servers_.lost_replies() == lost_before; ++i)
+            threads_.await_a_call(stretched(std::chrono::seconds{5}));
+        servers_.take_missed_faults();  // one of the three is enough
+        if (servers_.lost_replies() != lost_before) return;
+        const std::string missed = "the fault lose_next_reply has never happened: no command has come";
+        note(missed);
+        std::cerr << missed + '\n';
+    }
+
     std::string key_for(std::uint64_t choice) {
-        std::vector<std::string> keys = options_.keys;
+        if (auto used = servers_.take_used_keys(); !used.empty()) used_keys_ = std::move(used);
+        std::vector<std::string> keys = options_.keys.empty() ? used_keys_ : options_.keys;
         if (keys.empty()) {
             keys = servers_.keys();
             // The records of exactly-once writes have other names in each run.
@@ -160,6 +174,7 @@ class fault_run {
     deployment& servers_;
     const random_fault_options& options_;
     std::vector<fault_kind> kinds_;
+    std::vector<std::string> used_keys_;  // the latest ones
     steady::time_point start_ = steady::now();
     fault_report report_;
     work_threads threads_;

@@ -71,6 +71,26 @@ TEST(random_faults, end_at_the_first_exception_and_heal_the_servers) {
     EXPECT_THROW(run_under_faults(servers, work, check, {.threads = 0}), std::invalid_argument);
 }
 
+TEST(random_faults, hit_the_keys_that_the_code_uses) {
+    auto& servers = fresh<local_server>();
+    client c{servers.url(patient)};
+    for (int i = 0; i < 30; ++i) c.execute(set("idle" + std::to_string(i), "x"));
+    const auto work = [&](int) { c.execute("EVAL", "return 1", 1, "used"); };
+    const auto check = [] { return true; };
+    const random_fault_options options{.threads = 1, .seed = 7, .faults = {fault_kind::delay}};
+    EXPECT_THAT(run_under_faults(servers, work, check, options).text(), HasSubstr("for the key used at"));
+}
+
+TEST(missed_faults, are_returned_or_printed) {
+    auto& servers = fresh<local_server>();
+    servers.kill_before_reply("DECR");
+    EXPECT_THAT(servers.take_missed_faults(), ::testing::ElementsAre("kill_before_reply(DECR)"));
+    servers.lose_next_reply("INCR");
+    ::testing::internal::CaptureStderr();
+    servers.heal();
+    EXPECT_THAT(::testing::internal::GetCapturedStderr(), HasSubstr("lose_next_reply(INCR) has never happened"));
+}
+
 TEST(random_faults, do_not_pass_if_the_code_uses_other_servers) {
     const auto idle = [](int) {};
     const auto check = [] { return true; };

@@ -52,6 +52,9 @@ class deployment {
     [[nodiscard]] std::vector<std::string> keys(std::size_t limit = 1000) const;
     /// How many commands the servers have run for clients since the last reset(), without errors and the client's own.
     [[nodiscard]] std::uint64_t executed_commands() const;
+    /// A key of each slot for which such a command has run since the last call. The first call, also after a reset(),
+    /// only starts to record them.
+    std::vector<std::string> take_used_keys();
 
     /// Ends the process with SIGKILL: its connections are reset, new ones are refused, and its memory is lost. The
     /// replicas of a primary first get all earlier writes, unless replication is stalled.
@@ -95,6 +98,9 @@ class deployment {
     void kill_before_reply(command_pattern of);
     /// How many replies these two have lost since the last reset().
     [[nodiscard]] int lost_replies() const;
+    /// Ends the faults of these two that still wait for their command, and describes each. Those that heal(), reset()
+    /// or the destructor end are printed to stderr.
+    std::vector<std::string> take_missed_faults();
 
     /// Each round trip between a client and the node takes so much longer. Zero ends it.
     void delay(const endpoint& node, std::chrono::milliseconds time);

@@ -36,7 +36,7 @@ struct random_fault_options {
     std::optional<std::uint64_t> seed{};
     /// Empty: all that the deployment allows, except fill_memory, and except kill_primary if there are no replicas.
     std::vector<fault_kind> faults{};
-    /// Each fault hits the shard or slot of one of these keys. Empty: of a key that the servers have at that time.
+    /// Each fault hits the shard or slot of one of these keys. Empty: of a key that commands of the run have used.
     std::vector<std::string> keys{};
 };
 
