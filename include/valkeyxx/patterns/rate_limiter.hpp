@@ -61,6 +61,7 @@ struct rate_decision {
     /// If `when_down` has decided: why. `remaining` and `reset_after` are then 0.
     std::optional<error> outage = {};
 
+    using has_own_truth = void;  ///< lets the compiler warn of `if (limiter.try_take(...))`
     explicit operator bool() const noexcept { return allowed; }
 };
 
@@ -69,7 +70,7 @@ struct limiter_state;
 }
 
 /// A token bucket for each subject, such as a user or an address, on the server and by its clock. Limiters with the
-/// same name share their buckets. docs/reference/rate-limiter.md says what holds in a failover.
+/// same name, rate and burst share their buckets. docs/reference/rate-limiter.md says what holds in a failover.
 ///
 /// Thread-safe. Its client must not be moved or destroyed while it exists.
 class rate_limiter {

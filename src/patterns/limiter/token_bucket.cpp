@@ -21,27 +21,45 @@ constexpr std::int64_t most_tokens = 1'000'000'000'000;
 
 // All is in one key, so the script also runs while its slot moves. An allowed request always writes, since replicas
 // confirm only what is written. ZADD comes first: after any write, a server without memory refuses nothing.
+//
+// The first options that write own the members that all versions read. Others have their tag after each name.
 const script& take_script() {
     static const base::immortal<script> text{R"(
-local key, id = KEYS[1], ARGV[5]
+local key, id, tag = KEYS[1], ARGV[5], ARGV[7]
 local per_ms, burst, cost = ARGV[1] / ARGV[2], tonumber(ARGV[3]), tonumber(ARGV[4])
 local time = redis.call('TIME')
 local now = time[1] * 1000000 + time[2]
-local stored = redis.call('ZMSCORE', key, 'used', 'at', id)
-local at = -(stored[2] or 0)
+local stored = redis.call('ZMSCORE', key, 'used', 'at', id, 'owner' .. tag, 'used' .. tag, 'at' .. tag, id .. tag)
+local no_call, owner = -2^52, tonumber(stored[4])
+local call = string.find(id, '^call:') and no_call - 1 - tonumber(id:sub(6, 11), 16) * 2^24 - tonumber(id:sub(12, 17), 16)
+local inherits = not owner and not stored[6] and (stored[2] or 0) % 1 ~= 0
+local suffix = (inherits or stored[6]) and tag or ''
+if stored[6] then stored = {stored[5], stored[6], stored[7]} end
+if inherits then stored[1] = math.max(stored[1], -burst) end
+local at = math.ceil(-(stored[2] or 0))
 local used = math.max(0, -(stored[1] or 0) - math.max(0, now - at) / 1000 * per_ms)
-local repeated = tonumber(stored[3] or 0) > now
+local repeated = tonumber(stored[3] or 0) > now or (call and call == owner)
 local allowed = repeated or cost == 0 or used + cost <= burst
 local counts = allowed and not repeated and cost > 0
 if counts then used = used + cost end
 local function ms_for(tokens) return math.min(math.ceil(tokens / per_ms), 2^50) end
-if counts or repeated or at > now then
-  redis.call('ZADD', key, -used, 'used', -now, 'at')
-  if counts then redis.call('ZADD', key, now + ARGV[6] * 1000, id) end
+if counts or repeated or at > now or (inherits and cost > 0) then
+  redis.call('ZADD', key, -used, 'used' .. suffix, 0.5 - now, 'at' .. suffix)
+  local is_first_call = counts and suffix == '' and call and (owner or no_call) == no_call
+  if is_first_call or (suffix == '' and not owner) then
+    redis.call('ZREMRANGEBYSCORE', key, '-inf', no_call)
+    redis.call('ZADD', key, is_first_call and call or no_call, 'owner' .. tag)
+  end
+  if (counts and not is_first_call) or (repeated and inherits) then
+    redis.call('ZADD', key, now + ARGV[6] * 1000, id .. suffix)
+  end
   redis.call('ZREMRANGEBYSCORE', key, 1, now)
   redis.call('PEXPIRE', key, string.format('%.0f', math.max(ms_for(used), ARGV[6], redis.call('PTTL', key))))
 end
-return {allowed and 0 or ms_for(used + cost - burst), math.max(0, math.floor(burst - used)), ms_for(used)})"};
+-- A bucket that version 0.3 has written with other options may expire before these would fill it.
+local left = allowed and -1 or redis.call('PTTL', key)
+local function wait_for(tokens) return left < 0 and ms_for(tokens) or math.min(ms_for(tokens), left + 1) end
+return {allowed and 0 or wait_for(used + cost - burst), math.max(0, math.floor(burst - used)), wait_for(used)})"};
     return *text;
 }
 
@@ -56,6 +74,8 @@ token_bucket::token_bucket(std::string name, const rate_limiter_options& options
     require_time("rate_limiter_options::timeout", options.timeout, 1);
     require_time("rate_limiter_options::remember_ids_for", options.remember_ids_for, 0);
     if (options.burst == 0) options_.burst = options.limit;
+    tag_ = '@' + std::to_string(options_.limit) + '/' + std::to_string(options_.period.count()) + '/' +
+           std::to_string(options_.burst);
 }
 
 result<command<token_bucket::reply>> token_bucket::take(std::string_view subject, const rate_request& request) const {
@@ -70,10 +90,10 @@ result<command<token_bucket::reply>> token_bucket::take(std::string_view subject
                                     : "call:" + random_token().substr(0, 16);
     const milliseconds remembered =
         std::max(2 * options_.timeout, is_named ? options_.remember_ids_for : milliseconds{0});
-    encoded_command call =
-        take_script()
-            .call({key}, options_.limit, options_.period.count(), options_.burst, request.cost, id, remembered.count())
-            .encoded();
+    encoded_command call = take_script()
+                               .call({key}, options_.limit, options_.period.count(), options_.burst, request.cost, id,
+                                     remembered.count(), tag_)
+                               .encoded();
     call.allow_repeat();
     return for_pattern(command<reply>{std::move(call)})
         .within(options_.timeout)

@@ -27,6 +27,7 @@ class token_bucket {
   private:
     std::string name_;
     rate_limiter_options options_;
+    std::string tag_;  // of the options, in the names of members
 };
 
 }  // namespace valkeyxx::patterns::limiting

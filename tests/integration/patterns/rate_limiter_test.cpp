@@ -92,6 +92,36 @@ TEST_P(limiters, forget_old_requests_and_idle_subjects) {
     EXPECT_NEAR(db.execute<int>("TTL", key), 3 * 3600, 300);
 }
 
+TEST_P(limiters, with_one_name_each_keep_their_limit) {
+    const rate_limiter fast{db, "api", {.limit = 1000, .period = 1ms, .timeout = 1min}};
+    for (const bool has_ids : {false, true}) {
+        db.execute("DEL", key);
+        int allowed = take() ? 1 : 0;
+        for (int i = 0; i < 10; ++i) {
+            const std::string id = has_ids ? std::to_string(i) : "";
+            EXPECT_TRUE(fast.take("ada", {.id = id}));
+            if (take({.id = id})) ++allowed;
+        }
+        EXPECT_EQ(allowed, 3);
+    }
+}
+
+TEST_P(limiters, with_new_options_count_what_was_used_and_keep_their_bucket_until_retry_after) {
+    EXPECT_TRUE(take({.cost = 3}));
+    options.period = 10h;
+    options.burst = 2;
+    EXPECT_EQ(std::chrono::round<std::chrono::hours>(take().retry_after), 10h);
+    EXPECT_NEAR(db.execute<int>("TTL", key), 20 * 3600, 300);
+}
+
+TEST_P(limiters, count_each_repeated_attempt_once_with_any_options) {
+    for (const int left : {2, 1, 3, 2}) {
+        if (left == 3) options.burst = 6;
+        servers.lose_next_reply("EVAL*");
+        EXPECT_EQ(take().remaining, left);
+    }
+}
+
 TEST_P(limiters, work_with_the_largest_numbers) {
     constexpr std::int64_t most = 1'000'000'000'000;
     options = {.limit = 1, .period = 24h * 365 * 10, .burst = most, .timeout = 1min};
