@@ -27,14 +27,15 @@ struct lock_options {
     std::chrono::milliseconds lease = std::chrono::seconds{30};
     /// The average time between two attempts of acquire().
     std::chrono::milliseconds retry_every{50};
-    /// Starts the lease again whenever a third of it has passed. Requires a lease. A `lock` uses a thread for that.
+    /// Starts the lease again whenever a third of it has passed. Requires a lease.
     bool renew = false;
     /// So many replicas (at most 30) must have the lock, and each extension, before it counts. If these are all
     /// replicas of the shard, a failover does not give the lock to a second holder. 0: `config::confirmed_by`.
     int confirmed_by = 0;
     /// Each acquisition gets a fencing_number().
     bool fencing = false;
-    /// release() publishes a message, and acquire() waits for such a message between its attempts.
+    /// release() publishes a message, and acquire() waits for such a message between its attempts. It wakes
+    /// one waiter of each client.
     bool wake_waiters = false;
 };
 
@@ -54,7 +55,7 @@ class basic_lock {
     /// Calls `tell` once, with the reason, if this acquisition ends before release() or the destructor; at once if it
     /// has. From now on the lock counts as lost when a fifth of its lease is left, so that there is time to stop.
     ///
-    /// `tell` runs on the lock's thread, on the event loop, or in the call that finds the loss. It must not throw.
+    /// `tell` runs on a thread of its own, on the event loop, or in the call that finds the loss. It must not throw.
     /// Throws `exception` with `invalid_argument` if the lock was not acquired.
     void on_loss(std::function<void(const error&)> tell);
     /// The same, but cancels a source of <valkeyxx/cancel.hpp>.
@@ -90,7 +91,7 @@ class lock : public basic_lock {
     lock(lock&&) noexcept = default;
     lock& operator=(lock&&) = delete;
     /// Releases the lock if it is held, or may be held because a call has failed. If the server cannot be reached, the
-    /// lock ends with its lease. Waits for a function of on_loss() that runs on the lock's thread.
+    /// lock ends with its lease. Waits for a function of on_loss() that runs on its own thread.
     ~lock();
 
     /// Makes one attempt. Returns false if another owner has the lock. If it is held already, its lease starts again,

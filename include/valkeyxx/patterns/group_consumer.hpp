@@ -79,8 +79,8 @@ struct consumer_options {
     std::chrono::milliseconds stop_timeout{1000};
     /// Part of its name in XINFO CONSUMERS, such as the host name. Need not be unique.
     std::string label = {};
-    /// Gets what the consumer copes with: failed commands, failed jobs, lost leases, deleted entries. May be called
-    /// from several threads at once.
+    /// Gets what the consumer copes with: failed commands, failed jobs, lost leases, deleted entries and groups. May be
+    /// called from several threads at once.
     std::function<void(const error&)> on_error = {};
 };
 

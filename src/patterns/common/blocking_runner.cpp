@@ -1,11 +1,12 @@
-// The runner for synchronous clients. Its tasks never suspend.
+// The runner for synchronous clients. Its tasks block their thread, except in the client's background_loop.
 #include <algorithm>
-#include <atomic>
 #include <condition_variable>
 #include <list>
 #include <mutex>
+#include <vector>
 
 #include "io/thread.hpp"
+#include "patterns/common/client_share.hpp"
 #include "patterns/common/failures.hpp"
 #include "patterns/common/runner.hpp"
 #include "patterns/common/wake_up.hpp"
@@ -16,14 +17,13 @@
 namespace valkeyxx::patterns::blocking {
 namespace {
 
-// Nothing wakes a thread when its cancel_scope is cancelled or the client is closed.
+// A cancel_scope can only be asked, since a signal handler may cancel it.
 constexpr std::chrono::milliseconds check_interval{20};
 
 // For a cancel_scope.
-struct either_event {
-    event first;
-    event second;
-    [[nodiscard]] bool stop_requested() const noexcept { return first.is_set() || second.is_set(); }
+struct event_token {
+    event stop;
+    [[nodiscard]] bool stop_requested() const noexcept { return stop.is_set(); }
 };
 
 class sleeper {
@@ -40,6 +40,7 @@ class sleeper {
         state_->changed.wait(guard, [this] { return state_->woken; });
     }
     void sleep_until(time_point until) const {
+        if (until == time_point::max()) return sleep();
         std::unique_lock guard{state_->mutex};
         state_->changed.wait_until(guard, until, [this] { return state_->woken; });
     }
@@ -55,15 +56,13 @@ class sleeper {
 
 class subscription final : public channel_watch {
   public:
-    subscription(client& c, const std::string& channel, event closed)
-        : feed_{c.subscriber()}, closed_{std::move(closed)} {
-        feed_.ssubscribe(channel);
-    }
-    task<result<void>> wait(time_point until, event stop) override { co_return receive(until, stop); }
+    subscription(client& c, const std::string& channel) : feed_{c.subscriber()} { feed_.ssubscribe(channel); }
+    task<result<void>> wait(runner& /*run*/, time_point until, event stop) override { co_return receive(until, stop); }
 
   private:
     result<void> receive(time_point until, const event& stop) try {
-        const cancel_scope scope{either_event{stop, closed_}};
+        std::optional<cancel_scope> scope;
+        if (stop.can_be_set()) scope.emplace(event_token{stop});
         for (bool woken = false; now() < until;) {
             // One wake-up stands for all that have arrived.
             const auto m =
@@ -73,47 +72,60 @@ class subscription final : public channel_watch {
         }
         return {};
     } catch (const exception& e) {
-        return closed_.is_set() ? closed_error() : e.error();
+        return e.error();
     }
 
     subscriber feed_;
-    event closed_;
 };
 
 class blocking_runner final : public runner {
   public:
-    explicit blocking_runner(client& c) : client_{&c} {}
+    explicit blocking_runner(client& c) : client_{&c}, share_{client_share::of_client(c)} {}
     ~blocking_runner() override { close(); }
 
-    task<result<void>> wait(time_point until, event stop, event wake) override { co_return sleep(until, stop, wake); }
+    task<result<void>> wait(time_point until, event stop, event wake) override {
+        if (!is_in_background()) co_return sleep(until, stop, wake);
+        auto sleeping = sleep_in_background(until, stop, wake);
+        co_await sleeping;
+        co_return outcome_of_wait(stop);
+    }
 
     task<> join(event done) override {
-        const sleeper self;
-        const auto watch = self.wake_on(done);
-        self.sleep();
-        co_return;
+        if (is_in_background()) return share_->background->sleep(time_point::max(), {done});
+        return block_until(std::move(done));
     }
 
     void spawn(task<> work) override {
         if (is_inherited()) throw exception{inherited_error()};
-        std::unique_lock guard{mutex_};
-        if (closed_.is_set()) {  // nobody would join a thread, and the task cannot block any more
-            guard.unlock();
-            std::move(work).get();
-            return;
-        }
+        const std::lock_guard guard{mutex_};
+        if (closed_.is_set()) throw exception{closed_error()};
+        // A closed client still runs it, so that the task can tell of that.
+        if (const auto usable = client_->usable(); !usable && usable.error() != errc::client_closed) usable.value();
+        std::erase_if(task_ends_, [](const event& ended) { return ended.is_set(); });
+        task_ends_.reserve(task_ends_.size() + 1);
+        const event ended;
+        share_->background->start(*client_);
+        share_->background->spawn(std::move(work), ended);
+        task_ends_.push_back(ended);
+    }
+
+    void spawn_for_user(task<> work) override {
+        if (is_inherited()) throw exception{inherited_error()};
+        const std::lock_guard guard{mutex_};
         workers_->remove_if([](const worker& w) { return w.finished.is_set(); });
-        has_spawned_ = true;
         worker& added = workers_->emplace_back();
-        added.thread = io::start_thread([owned = std::make_shared<task<>>(std::move(work)), finished = added.finished] {
+        added.thread = io::thread{[owned = std::make_shared<task<>>(std::move(work)), finished = added.finished] {
             task<>{std::move(*owned)}.get();
             finished.set();
-        });
+        }};
     }
+
+    [[nodiscard]] bool may_call_user() const noexcept override { return !is_in_background(); }
+    [[nodiscard]] waiting_lines& lines() const noexcept override { return share_->lines; }
 
     std::unique_ptr<channel_watch> subscribe(const std::string& channel) override {
         if (closed_.is_set()) throw exception{closed_error()};
-        return std::make_unique<subscription>(*client_, channel, closed_);
+        return std::make_unique<subscription>(*client_, channel);
     }
 
     void close() noexcept override {
@@ -123,7 +135,11 @@ class blocking_runner final : public runner {
         }
         closed_.set();
         std::list<worker> joined;  // after the mutex is unlocked
-        const std::lock_guard guard{mutex_};
+        std::unique_lock guard{mutex_};
+        const std::vector<event> task_ends = std::exchange(task_ends_, {});
+        guard.unlock();
+        if (!is_in_background()) share_->background->await(task_ends);  // first, since they may start workers
+        guard.lock();
         joined.swap(*workers_);
     }
 
@@ -137,39 +153,64 @@ class blocking_runner final : public runner {
         event finished;
     };
 
-    task<result<value>> execute(command<value> c, std::optional<event> stop) override { co_return call(c, stop); }
+    [[nodiscard]] bool is_in_background() const noexcept { return share_->background->is_this_thread(); }
+
+    task<result<value>> execute(command<value> c, std::optional<event> stop) override {
+        if (is_inherited()) co_return inherited_error();
+        if (closed_.is_set()) co_return closed_error();
+        if (!is_in_background()) co_return call(c, stop);
+        const event ends = stop.value_or(event::never());
+        if (ends.is_set()) co_return cancelled_error();
+        auto sending = share_->background->execute(std::move(c), ends, closed_);
+        auto reply = co_await sending;
+        if (reply || !closed_.is_set()) co_return reply;
+        co_return closed_error(reply.error());
+    }
 
     result<value> call(const command<value>& c, const std::optional<event>& stop) {
-        if (is_inherited()) return inherited_error();
-        if (closed_.is_set()) return closed_error();
         std::optional<cancel_shield> shield;
         if (!stop) shield.emplace();
-        const event ends = stop.value_or(event::never());
         std::optional<cancel_scope> scope;  // it makes calls slower if threads share the client
-        if (has_spawned_ || ends.can_be_set()) scope.emplace(either_event{ends, closed_});
-        auto reply = client_->try_execute(c);
-        if (reply || !closed_.is_set()) return reply;
-        return closed_error(reply.error());
+        if (stop && stop->can_be_set()) scope.emplace(event_token{*stop});
+        return client_->try_execute(c);
+    }
+
+    static task<> block_until(event done) {
+        const sleeper self;
+        const auto watch = self.wake_on(done);
+        self.sleep();
+        co_return;
+    }
+
+    task<> sleep_in_background(time_point until, const event& stop, const event& wake) {
+        return share_->background->sleep(until, {stop, wake, closed_, share_->client_closed});
+    }
+
+    result<void> outcome_of_wait(const event& stop) const {
+        if (closed_.is_set() || share_->client_closed.is_set()) return closed_error();
+        if (stop.is_set() || this_thread_cancelled()) return cancelled_error();
+        return {};
     }
 
     result<void> sleep(time_point until, const event& stop, const event& wake) {
+        if (is_inherited()) return inherited_error();
         const sleeper self;
         const auto on_stop = self.wake_on(stop);
         const auto on_wake = self.wake_on(wake);
         const auto on_close = self.wake_on(closed_);
+        const auto on_client_close = self.wake_on(share_->client_closed);
         for (;;) {
-            if (closed_.is_set()) return closed_error();
-            if (auto usable = client_->usable(); !usable) return usable;
-            if (stop.is_set() || this_thread_cancelled()) return cancelled_error();
+            if (auto outcome = outcome_of_wait(stop); !outcome) return outcome;
             if (wake.is_set() || now() >= until) return {};
-            self.sleep_until(std::min(until, after(check_interval)));
+            self.sleep_until(detail::is_in_cancel_scope() ? std::min(until, after(check_interval)) : until);
         }
     }
 
     client* client_;
+    std::shared_ptr<client_share> share_;
     event closed_;
-    std::atomic<bool> has_spawned_ = false;
     std::mutex mutex_;
+    std::vector<event> task_ends_;  // in the background
     std::unique_ptr<std::list<worker>> workers_ = std::make_unique<std::list<worker>>();
 };
 

@@ -44,6 +44,10 @@ bool is_outage(const error& why) {
     }
 }
 
+bool is_too_large(const error& why) {
+    return why == errc::protocol_error && why.text().find("above the client's limits") != std::string::npos;
+}
+
 error closed_error() {
     return error{errc::client_closed, "the client was closed, or the object that made the call was destroyed"};
 }

@@ -9,6 +9,9 @@ namespace valkeyxx::patterns {
 /// permissions: timeouts, lost connections, CLUSTERDOWN, LOADING, READONLY, OOM ...
 [[nodiscard]] bool is_outage(const error& why);
 
+/// Whether the reply was above `config::max_reply_bytes` or `max_reply_values`.
+[[nodiscard]] bool is_too_large(const error& why);
+
 [[nodiscard]] error closed_error();
 /// With the context of the command that runner::close() has ended.
 [[nodiscard]] error closed_error(const error& ended);

@@ -1,10 +1,10 @@
 // The runner for asynchronous clients. Its tasks continue in their callbacks, and in handlers of their event loop.
-#include <algorithm>
 #include <mutex>
 
 #include <boost/smart_ptr/intrusive_ptr.hpp>
 
 #include "io/context.hpp"
+#include "patterns/common/client_share.hpp"
 #include "patterns/common/failures.hpp"
 #include "patterns/common/runner.hpp"
 #include "patterns/common/wake_up.hpp"
@@ -14,9 +14,6 @@
 
 namespace valkeyxx::patterns::looping {
 namespace {
-
-// Nothing ends a timer when the client is closed.
-constexpr std::chrono::milliseconds check_interval{200};
 
 // Awaits work that has been started, and that calls finish().
 struct arrival : continuation {
@@ -104,27 +101,14 @@ class interruption {
     std::shared_ptr<state> state_ = std::make_shared<state>();
 };
 
-// A coroutine that nobody waits for.
-struct detached {
-    struct promise_type {
-        detached get_return_object() noexcept { return {}; }
-        std::suspend_never initial_suspend() noexcept { return {}; }
-        std::suspend_never final_suspend() noexcept { return {}; }
-        void return_void() noexcept {}
-        [[noreturn]] void unhandled_exception() noexcept { std::terminate(); }
-    };
-};
-
 class subscription final : public channel_watch {
   public:
-    subscription(runner& owner, async_client& c, const std::string& channel) : owner_{&owner}, feed_{c.subscriber()} {
-        feed_.ssubscribe(channel);
-    }
+    subscription(async_client& c, const std::string& channel) : feed_{c.subscriber()} { feed_.ssubscribe(channel); }
 
-    task<result<void>> wait(time_point until, event stop) override {
+    task<result<void>> wait(runner& run, time_point until, event stop) override {
         for (;;) {
             if (!next_) listen();
-            auto waited = co_await owner_->wait(until, stop, next_->arrived);
+            auto waited = co_await run.wait(until, stop, next_->arrived);
             if (!waited || !next_->arrived.is_set()) co_return waited;
             const auto received = std::exchange(next_, nullptr);
             if (!received->first) co_return received->first.error();
@@ -149,20 +133,33 @@ class subscription final : public channel_watch {
         });
     }
 
-    runner* owner_;
     async_subscriber feed_;
     std::shared_ptr<delivery> next_;
 };
 
 class loop_runner final : public runner, public std::enable_shared_from_this<loop_runner> {
   public:
-    explicit loop_runner(async_client& c) : client_{&c} {}
+    explicit loop_runner(async_client& c) : client_{&c}, share_{client_share::of_client(c)} {}
 
     task<result<void>> wait(time_point until, event stop, event wake) override {
-        for (;;) {
-            auto waited = co_await run_timer(std::min(until, after(check_interval)), stop, wake);
-            if (!waited || wake.is_set() || now() >= until) co_return waited;
-        }
+        if (is_inherited()) co_return inherited_error();
+        arrival due;
+        std::optional<io::timer> timer;
+        const interruption early;
+        const auto on_stop = early.upon(stop);
+        const auto on_wake = early.upon(wake);
+        const auto on_close = early.upon(closed_);
+        const auto on_client_close = early.upon(share_->client_closed);
+        with_loop([&](io::context& loop) {
+            if (!client_->usable()) return;
+            io::timer& set = timer.emplace(loop.get_executor(), until);
+            resumer::give_to(*this, due, [&](resumer handler) { set.async_wait(std::move(handler)); });
+            early.started([&set] { set.cancel(); });
+        });
+        if (timer) co_await due;
+        if (!timer || closed_.is_set() || share_->client_closed.is_set()) co_return closed_error();
+        if (stop.is_set()) co_return cancelled_error();
+        co_return result<void>{};
     }
 
     task<> join(event done) override {
@@ -173,11 +170,14 @@ class loop_runner final : public runner, public std::enable_shared_from_this<loo
     }
 
     void spawn(task<> work) override { run(shared_from_this(), std::move(work)); }
+    void spawn_for_user(task<> work) override { spawn(std::move(work)); }
+    [[nodiscard]] bool may_call_user() const noexcept override { return true; }
+    [[nodiscard]] waiting_lines& lines() const noexcept override { return share_->lines; }
 
     std::unique_ptr<channel_watch> subscribe(const std::string& channel) override {
         const std::lock_guard guard{mutex_};
         if (client_ == nullptr) throw exception{closed_error()};
-        return std::make_unique<subscription>(*this, *client_, channel);
+        return std::make_unique<subscription>(*client_, channel);
     }
 
     void close() noexcept override {
@@ -210,25 +210,6 @@ class loop_runner final : public runner, public std::enable_shared_from_this<loo
         loop_runner* owner_;
         continuation next_;
     };
-
-    task<result<void>> run_timer(time_point until, event stop, event wake) {
-        arrival due;
-        std::optional<io::timer> timer;
-        const interruption early;
-        const auto on_stop = early.upon(stop);
-        const auto on_wake = early.upon(wake);
-        const auto on_close = early.upon(closed_);
-        with_loop([&](io::context& loop) {
-            if (!client_->usable()) return;
-            io::timer& set = timer.emplace(loop.get_executor(), until);
-            resumer::give_to(*this, due, [&](resumer handler) { set.async_wait(std::move(handler)); });
-            early.started([&set] { set.cancel(); });
-        });
-        if (timer) co_await due;
-        if (!timer || closed_.is_set()) co_return closed_error();
-        if (stop.is_set()) co_return cancelled_error();
-        co_return result<void>{};
-    }
 
     static detached run(std::shared_ptr<loop_runner> self, task<> work) {
         co_await to_loop{*self};
@@ -276,6 +257,7 @@ class loop_runner final : public runner, public std::enable_shared_from_this<loo
 
     std::recursive_mutex mutex_;  // a closed client may run callbacks while it starts a call
     async_client* client_;        // null after close()
+    std::shared_ptr<client_share> share_;
     event closed_;
 };
 

@@ -39,16 +39,19 @@ inline time_point after(std::chrono::milliseconds time) noexcept {
     return base::later(now(), time);
 }
 
-/// A subscription whose messages only end a wait. Must not outlive its runner.
+class runner;
+class waiting_lines;
+
+/// A subscription whose messages only end a wait. The runners of its client can use it in turn.
 class channel_watch {
   public:
     virtual ~channel_watch() = default;
     /// As runner::wait(). Ends early if, since the last wait, a message has come or the subscription has begun.
-    virtual task<result<void>> wait(time_point until, event stop) = 0;
+    virtual task<result<void>> wait(runner& run, time_point until, event stop) = 0;
 };
 
-/// With a synchronous client its tasks block the thread, and obey its `cancel_scope`. With an asynchronous one they
-/// suspend, and continue on any thread of the client. Thread-safe.
+/// With a synchronous client its tasks block the thread, and obey its `cancel_scope`; only those of spawn() suspend.
+/// With an asynchronous one all suspend, and continue on any thread of the client. Thread-safe.
 class runner {
   public:
     virtual ~runner() = default;
@@ -72,15 +75,23 @@ class runner {
     /// Waits for the event, whatever is cancelled or closed.
     virtual task<> join(event done) = 0;
 
-    /// Runs a task beside the caller: on a new thread, or on the event loop. It must own what it uses. What it throws
-    /// is treated as an exception of a thread or of a callback.
+    /// Runs a task beside the caller: on the client's background_loop or event loop. It must own what it uses. What it
+    /// throws is treated as an exception of a thread or of a callback.
     virtual void spawn(task<> work) = 0;
+    /// The same for a task that calls functions of the user. With a synchronous client it gets a thread, which has the
+    /// signal mask of the caller.
+    virtual void spawn_for_user(task<> work) = 0;
+    /// False in a background_loop.
+    [[nodiscard]] virtual bool may_call_user() const noexcept = 0;
+
+    /// Those of its client.
+    [[nodiscard]] virtual waiting_lines& lines() const noexcept = 0;
 
     /// Subscribes to a shard channel; if the server refuses that, to the ordinary channel of this name.
     [[nodiscard]] virtual std::unique_ptr<channel_watch> subscribe(const std::string& channel) = 0;
 
     /// Commands and waits, now and later, fail with `client_closed`, and the client is not used any more. Waits for the
-    /// threads of spawn(), except for the caller's. The public object calls this in its destructor.
+    /// tasks of a synchronous client, except for the caller's. The public object calls this in its destructor.
     virtual void close() noexcept = 0;
 
     /// Whether this is a forked child of the process that made the runner. It has none of its threads.

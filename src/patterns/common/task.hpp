@@ -105,4 +105,15 @@ class [[nodiscard]] task {
     std::coroutine_handle<promise_type> frame_;
 };
 
+/// A coroutine that nobody waits for.
+struct detached {
+    struct promise_type {
+        detached get_return_object() noexcept { return {}; }
+        std::suspend_never initial_suspend() noexcept { return {}; }
+        std::suspend_never final_suspend() noexcept { return {}; }
+        void return_void() noexcept {}
+        [[noreturn]] void unhandled_exception() noexcept { std::terminate(); }
+    };
+};
+
 }  // namespace valkeyxx::patterns

@@ -22,35 +22,54 @@ consumer::consumer(std::shared_ptr<runner> run, const strings& streams, const st
 task<result<void>> consumer::run(detail::user_function<void, job> work, event cancelled) {
     if (has_run_.exchange(true)) co_return error{errc::invalid_argument, "a consumer runs only once; create a new one"};
     work_ = std::move(work);
+    std::vector<event> workers;
+    workers.reserve(static_cast<std::size_t>(state_.options.concurrency));
     // A task of its own, so that the caller's cancel_scope does not cut the stop short.
     const event ended = start(supervise());
     try {
-        const auto waited = co_await tasks().wait(time_point::max(), cancelled, state_.stopping);
-        if (!waited && waited.error() != errc::cancelled) state_.fail(waited.error());
+        co_await start_workers(workers, cancelled);
     } catch (...) {
         state_.fail(error_of(std::current_exception()));  // the jobs still use the caller's function
     }
     stop();
+    for (const event& worker : workers) co_await tasks().join(worker);
+    state_.jobs_ended.set();
     co_await tasks().join(ended);
+    const event told = state_.all_told();
+    co_await tasks().join(told);
     work_ = nullptr;
     co_return state_.outcome();
 }
 
+// On the thread of the caller, so that the threads of the jobs inherit its signal mask.
+task<> consumer::start_workers(std::vector<event>& ends, event cancelled) {
+    const event stops;
+    const auto stop_waiting = [stops] { stops.set(); };
+    const event::watch at_stop{state_.stopping, stop_waiting};
+    const event::watch at_cancellation{cancelled, stop_waiting};
+    for (;;) {
+        const event vacancy = workers_.next_vacancy();
+        for (std::size_t count = workers_.take_vacancies(); count > 0; --count)
+            ends.push_back(start(workers_.work(work_), &runner::spawn_for_user));
+        const auto waited = co_await tasks().wait(time_point::max(), stops, vacancy);
+        if (waited) continue;
+        if (waited.error() != errc::cancelled) state_.fail(waited.error());
+        stop();
+        workers_.give_back_waiting();
+        co_return;
+    }
+}
+
 task<> consumer::supervise() {
-    std::vector<event> workers;
     std::vector<event> others;
-    workers.reserve(static_cast<std::size_t>(state_.options.concurrency));
     others.reserve(2 * streams_.size() + 1);
     others.push_back(start(workers_.watch_times()));
-    for (int i = 0; i < state_.options.concurrency; ++i) workers.push_back(start(workers_.work(work_)));
     for (std::size_t stream = 0; stream < streams_.size(); ++stream) {
         others.push_back(start(readers_[stream].run()));
         others.push_back(start(keepers_[stream].run(others.back())));
     }
 
-    co_await tasks().join(state_.stopping);
-    for (const event& ended : workers) co_await tasks().join(ended);
-    state_.jobs_ended.set();
+    co_await tasks().join(state_.jobs_ended);
     for (change& outcome : jobs_.outcomes) outcome.announce();
 
     const time_point deadline = after(state_.options.stop_timeout);
@@ -69,10 +88,10 @@ task<> consumer::supervise() {
     }
 }
 
-event consumer::start(task<> work) {
+event consumer::start(task<> work, void (runner::*spawn)(task<>)) {
     event ended;
     try {
-        tasks().spawn(guard(shared_from_this(), std::move(work), ended));
+        (tasks().*spawn)(guard(shared_from_this(), std::move(work), ended));
     } catch (...) {
         state_.fail(error_of(std::current_exception()));  // the system has no more threads
         ended.set();

@@ -23,8 +23,10 @@ class consumer : public std::enable_shared_from_this<consumer> {
 
   private:
     /// Returns the event of its end.
-    event start(task<> work);
+    event start(task<> work, void (runner::*spawn)(task<>) = &runner::spawn);
     static task<> guard(std::shared_ptr<consumer> self, task<> work, event ended);
+    /// Starts workers when jobs need them, until the run stops.
+    task<> start_workers(std::vector<event>& ends, event cancelled);
     task<> supervise();
 
     run_state state_;

@@ -1,6 +1,7 @@
 #include "patterns/consumer/group_commands.hpp"
 
 #include "base/immortal.hpp"
+#include "command_core/digest.hpp"
 #include "command_core/library_calls.hpp"
 
 #include <valkeyxx/commands/streams.hpp>
@@ -19,7 +20,8 @@ local function report_deleted(id) report(id, 'was deleted or trimmed from the st
 -- A script blocks the server, so it reads no further entries when it has read a megabyte.
 local bytes_left = 1000000
 local function count_bytes(entry)
-  for _, text in ipairs(entry[2]) do bytes_left = bytes_left - #text end
+  local fields = entry[2]
+  for i = 1, #fields do bytes_left = bytes_left - #fields[i] end
 end
 local function by_name(list)
   local map = {}
@@ -34,70 +36,145 @@ local function find_group()
   end
 end
 local function find_entry(id) return redis.call('XRANGE', stream, id, id)[1] end
-local function digest_of(entry) return redis.sha1hex(cmsgpack.pack(entry[2])) end
 local function assign(id, owner, attempts)
   if #redis.call('XCLAIM', stream, group, owner, 0, id, 'RETRYCOUNT', attempts, 'JUSTID') == 0 then report_deleted(id) end
 end
 local function retry_after(pause, id, attempts) assign(id, 'valkeyxx:1:' .. pause .. ':retry', attempts) end
 )lua";
 
+// An ID up to `highest` may be that of another entry which this consumer has run, and which a failover has lost. Its
+// first attempt is stored as 0 deliveries, so that acknowledge_lua cannot mistake it for that one, however late it
+// runs.
 constexpr auto take_lua = R"lua(
-local count, check, lease = tonumber(ARGV[3]), ARGV[4] == '1', tonumber(ARGV[5])
-local max_attempts, takes_suspect = tonumber(ARGV[6]), ARGV[7] == '1'
-local held, taken = {}, {}
-for i = 8, #ARGV do held[ARGV[i]] = true end
+local count, check, highest = tonumber(ARGV[3]), ARGV[4] == '1', ARGV[7]
+local taken, goes_on, met_suspect = {}, false, 0
 local function has_room() return #taken < count and bytes_left > 0 end
-local function take(entry, attempt, is_suspect)
-  count_bytes(entry)
-  takes_suspect = takes_suspect and not is_suspect
-  held[entry[1]] = true
-  taken[#taken + 1] = {entry[1], entry[2], attempt, digest_of(entry), is_suspect and 1 or 0}
+local function is_above_highest(id)
+  local a, b, c, d = string.match(id .. '-' .. highest, '(%d+)-(%d+)-(%d+)-(%d+)')
+  if a == c then a, c = b, d end
+  return #a > #c or (#a == #c and a > c)
 end
-local function take_from(owner)
-  -- An entry of this consumer that it does not hold was in a lost reply: its attempt has not begun.
-  local is_me = owner.name == me
-  local has_paused = string.find(owner.name, '^valkeyxx:1:%d+:retry$')
-  local free_after = is_me and 0 or tonumber(string.match(owner.name, '^valkeyxx:1:(%d+):')) or lease
-  -- IDLE may read the whole list. Of a long one, only the oldest entries are looked at.
-  local idle = owner.pending <= 10000 and free_after or 0
-  for _, one in ipairs(redis.call('XPENDING', stream, group, 'IDLE', idle, '-', '+', #ARGV + 200, owner.name)) do
-    local id, attempt = one[1], one[4] + (is_me and 0 or 1)
+local function take(entry)
+  count_bytes(entry)
+  taken[#taken + 1] = entry
+end
+local function claim(entry, attempt, is_suspect)
+  assign(entry[1], me, attempt == 1 and not is_above_highest(entry[1]) and 0 or attempt)
+  take({entry[1], entry[2], attempt, is_suspect and 1 or 0})
+end
+
+local function check_pending()
+  local lease, max_attempts, takes_suspect = tonumber(ARGV[8]), tonumber(ARGV[9]), ARGV[10] == '1'
+  local from_owner, from_id, held, looks_left = ARGV[11], ARGV[12], {}, 200
+  for i = 13, #ARGV do held[ARGV[i]] = true end
+  local function consider(id, attempt, has_paused)
     -- One death is rarely the fault of an entry, so a second attempt is only suspect if it is the last.
     local is_suspect = not has_paused and attempt > 1 and attempt >= math.min(3, max_attempts) and attempt <= max_attempts
-    if has_room() and one[3] >= free_after and not held[id] and (takes_suspect or not is_suspect) then
+    if is_suspect then met_suspect = 1 end
+    if takes_suspect or not is_suspect then
       local entry = find_entry(id)
       if entry then
-        assign(id, me, attempt)
-        take(entry, attempt, is_suspect)
+        takes_suspect = takes_suspect and not is_suspect
+        claim(entry, attempt, is_suspect)
       else
         redis.call('XACK', stream, group, id)
         report_deleted(id)
       end
     end
   end
+  -- Returns where to go on, unless it gets through.
+  local function take_from(name, last)
+    local has_paused = string.find(name, '^valkeyxx:1:%d+:retry$')
+    local free_after = string.match(name, '^valkeyxx:1:(%d+):') or lease
+    local step = 0
+    while has_room() and looks_left > 0 do
+      step = math.min(math.max(count - #taken, 2 * step), looks_left)
+      local free = redis.call('XPENDING', stream, group, 'IDLE', free_after, last == '' and '-' or '(' .. last, '+', step, name)
+      for _, one in ipairs(free) do
+        if not has_room() then return {name, last} end
+        last, looks_left = one[1], looks_left - 1
+        if not held[last] then consider(last, math.max(one[4], has_paused and 0 or 1) + 1, has_paused) end
+      end
+      if #free < step then return false end
+    end
+    return {name, last}
+  end
+
+  local names = {}
+  for _, list in ipairs(redis.call('XINFO', 'CONSUMERS', stream, group)) do
+    local owner = by_name(list)
+    if owner.name == me then
+      -- An entry of this consumer that it does not hold was in a lost reply: its attempt has not begun.
+      for _, one in ipairs(redis.call('XPENDING', stream, group, '-', '+', #ARGV + 200, me)) do
+        if has_room() and not held[one[1]] then consider(one[1], math.max(one[4], 1)) end
+      end
+    elseif owner.pending > 0 then
+      if owner.name >= from_owner then names[#names + 1] = owner.name end
+    elseif owner.idle >= lease then
+      redis.call('XGROUP', 'DELCONSUMER', stream, group, owner.name)
+    end
+  end
+  if not has_room() then return {from_owner, from_id} end
+  table.sort(names)
+  for _, name in ipairs(names) do
+    local position = take_from(name, name == from_owner and from_id or '')
+    if position then return position end
+  end
+  return false
 end
 
-if not find_group() then redis.call('XGROUP', 'CREATE', stream, group, '0', 'MKSTREAM') end
-for _, list in ipairs(check and redis.call('XINFO', 'CONSUMERS', stream, group) or {}) do
-  local owner = by_name(list)
-  if owner.pending > 0 then
-    if has_room() then take_from(owner) end
-  elseif owner.name ~= me and owner.idle >= lease then
-    redis.call('XGROUP', 'DELCONSUMER', stream, group, owner.name)
+local creates, state, last_id, read_id = ARGV[5] == '1', 0, '', nil
+local function missing() return {{}, {}, '', false, 0, 1} end
+if (creates or check) and not find_group() then
+  if not creates then return missing() end
+  redis.call('XGROUP', 'CREATE', stream, group, '0', 'MKSTREAM')
+end
+if check then goes_on = check_pending() end
+local is_known = false
+while has_room() and not goes_on and last_id == '' do
+  local step = math.min(count - #taken, math.max(ARGV[6], #taken + 1))
+  local new = redis.pcall('XREADGROUP', 'GROUP', group, me, 'COUNT', step, 'STREAMS', stream, '>')
+  if new and new.err then return find_group() and new or missing() end
+  new = new and new[1][2] or {}
+  for i = 1, #new do
+    read_id = new[i][1]
+    is_known = is_known or is_above_highest(read_id)
+    if is_known then take(new[i]) else state = 2; claim(new[i], 1) end
   end
+  if #new < step then last_id = read_id or find_group()['last-delivered-id'] end
 end
-local is_full = not has_room()
-while has_room() do
-  local step = math.min(count - #taken, #taken + 1)
-  local new = redis.call('XREADGROUP', 'GROUP', group, me, 'COUNT', step, 'STREAMS', stream, '>')
-  if not new or #new[1][2] == 0 then break end
-  for _, entry in ipairs(new[1][2]) do take(entry, 1) end
+return {taken, problems, last_id, goes_on, met_suspect, state}
+)lua";
+static_assert(group_state::missing == group_state{1} && group_state::gone_back == group_state{2});
+
+// Reads no entry. An error of XPENDING, such as for a missing group, is left to update_lua.
+constexpr auto acknowledge_lua = R"lua(
+local stream, group, me = KEYS[1], ARGV[1], ARGV[2]
+local deliveries, done, others = {}, {}, {}
+local function look(from, to, count)
+  local pending = redis.pcall('XPENDING', stream, group, from, to, count, me)
+  for i = 1, #pending do deliveries[pending[i][1]] = pending[i][4] end
 end
-return {taken, problems, find_group()['last-delivered-id'], is_full and 1 or 0}
+look(ARGV[4], ARGV[#ARGV], #ARGV - 3)
+for i = 4, #ARGV do
+  local id = ARGV[i]
+  if not deliveries[id] then look(id, id, 1) end
+  if deliveries[id] == 1 then done[#done + 1] = id else others[#others + 1] = id end
+end
+if #done > 0 then
+  redis.call('XACK', stream, group, unpack(done))
+  if ARGV[3] == '1' then redis.call('XDEL', stream, unpack(done)) end
+end
+return others
 )lua";
 
 constexpr auto update_lua = R"lua(
 local deletes, has_group = ARGV[3] == '1', find_group()
+local function digest_of(entry)
+  local parts = {}
+  for i, text in ipairs(entry[2]) do parts[2 * i - 1], parts[2 * i] = #text .. ':', text end
+  return redis.sha1hex(table.concat(parts))
+end
 local function finish(id)
   redis.call('XACK', stream, group, id)
   if deletes then redis.call('XDEL', stream, id) end
@@ -122,7 +199,7 @@ local function update(action, id, digest, attempt, pause, reason)
   end
   if digest_of(entry) ~= digest then return end
   if action == 'done' then return finish(id) end
-  if not is_mine or pending[4] ~= tonumber(attempt) then return end
+  if not is_mine or math.max(pending[4], 1) ~= tonumber(attempt) then return end
   if action == 'back' then return retry_after(0, id, attempt - 1) end
   if action == 'retry' then return retry_after(pause, id, attempt) end
   local added = add_dead_letter(entry, reason)
@@ -163,6 +240,16 @@ local age = oldest and time[1] * 1000 + time[2] / 1000 - string.match(oldest[1],
 return {waiting, found.pending, math.max(age, 0)}
 )lua";
 
+// As in update_lua.
+std::string digest_of(const job& entry) {
+    std::string all;
+    for (const auto& [name, text] : entry.fields) {
+        for (const std::string* part : {&name, &text})
+            all.append(std::to_string(part->size())).append(":").append(*part);
+    }
+    return sha1_of(all);
+}
+
 const char* action_for(job_state state) noexcept {
     switch (state) {
         case job_state::done:
@@ -196,11 +283,15 @@ command<value> group_commands::call(const script& code, std::vector<std::string>
     return for_pattern(code.call(keys, arguments)).within(options_.timeout);
 }
 
-command<take_reply> group_commands::take(int count, bool check, bool one_suspect, const held_jobs& held) const {
+command<take_reply> group_commands::take(const take_request& wanted, bool one_suspect, const held_jobs& held) const {
     static const base::immortal<script> code{std::string{shared_lua} + take_lua};
-    std::vector<std::string> arguments{std::to_string(count), check ? "1" : "0", std::to_string(options_.lease.count()),
-                                       std::to_string(options_.max_attempts), one_suspect ? "1" : "0"};
-    if (check) {
+    std::vector<std::string> arguments{std::to_string(wanted.count), wanted.check ? "1" : "0",
+                                       wanted.creates_group ? "1" : "0", std::to_string(wanted.first_step),
+                                       wanted.highest_id};
+    if (wanted.check) {
+        const auto& [owner, id] = wanted.from;
+        arguments.insert(arguments.end(), {std::to_string(options_.lease.count()),
+                                           std::to_string(options_.max_attempts), one_suspect ? "1" : "0", owner, id});
         for (const auto& one : held) arguments.push_back(one->entry.id);
     }
     return call(*code, std::move(arguments)).as<take_reply>();
@@ -211,6 +302,13 @@ command<void> group_commands::await_entry(const std::string& after_id, std::chro
         .read(read_from::primary)
         .within(time + options_.timeout)
         .as<void>();
+}
+
+command<std::vector<std::string>> group_commands::acknowledge(const held_jobs& jobs) const {
+    static const base::immortal<script> code{acknowledge_lua};
+    std::vector<std::string> arguments{options_.delete_finished ? "1" : "0"};
+    for (const auto& one : jobs) arguments.push_back(one->entry.id);
+    return call(*code, std::move(arguments)).repeatable().as<std::vector<std::string>>();
 }
 
 command<entry_problems> group_commands::update(const held_jobs& jobs) const {
@@ -224,8 +322,8 @@ command<entry_problems> group_commands::update(const held_jobs& jobs) const {
         const auto pause =
             is_dead || one->state == job_state::postponed ? options_.lease : pause_after(one->entry.attempt, options_);
         arguments.insert(arguments.end(),
-                         {action_for(one->state), one->entry.id, one->digest, std::to_string(one->entry.attempt),
-                          std::to_string(pause.count()), one->reason});
+                         {action_for(one->state), one->entry.id, one->has_outcome() ? digest_of(one->entry) : "",
+                          std::to_string(one->entry.attempt), std::to_string(pause.count()), one->reason});
     }
     return call(*code, std::move(arguments), has_dead).repeatable().as<entry_problems>();
 }
@@ -250,15 +348,25 @@ namespace valkeyxx {
 
 result<patterns::consuming::take_reply> reply_to<patterns::consuming::take_reply>::from(reply_view v) {
     using namespace patterns::consuming;
-    using entry = std::tuple<std::string, decltype(job::fields), std::int64_t, std::string, bool>;
-    auto parts = decode<std::tuple<std::vector<entry>, entry_problems, std::string, bool>>(v);
+    using fields = decltype(job::fields);
+    using position = std::optional<check_position>;
+    auto parts = decode<std::tuple<value, entry_problems, std::string, position, bool, int>>(v);
     if (!parts) return parts.error();
-    auto& [entries, problems, last_id, is_full] = *parts;
-    take_reply reply{{}, std::move(problems), std::move(last_id), is_full};
-    for (auto& [id, fields, attempt, digest, is_suspect] : entries) {
-        job one{.id = std::move(id), .fields = std::move(fields), .attempt = attempt};
-        reply.taken.push_back(std::make_shared<held_job>(
-            held_job{.entry = std::move(one), .digest = std::move(digest), .is_suspect = is_suspect}));
+    auto& [entries, problems, last_id, goes_on, met_suspect, group] = *parts;
+    take_reply reply{
+        {}, std::move(problems), std::move(last_id), std::move(goes_on), met_suspect, static_cast<group_state>(group)};
+    for (const reply_view entry : entries.view()) {
+        held_job& one = *reply.taken.emplace_back(std::make_shared<held_job>());
+        one.is_known_by_id = entry.size() == 2;  // as XREADGROUP has returned it
+        if (one.is_known_by_id) {
+            auto read = decode<std::tuple<std::string, fields>>(entry);
+            if (!read) return read.error();
+            std::tie(one.entry.id, one.entry.fields) = *std::move(read);
+        } else {
+            auto claimed = decode<std::tuple<std::string, fields, std::int64_t, bool>>(entry);
+            if (!claimed) return claimed.error();
+            std::tie(one.entry.id, one.entry.fields, one.entry.attempt, one.is_suspect) = *std::move(claimed);
+        }
     }
     return reply;
 }

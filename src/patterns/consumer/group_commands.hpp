@@ -20,11 +20,32 @@ namespace valkeyxx::patterns::consuming {
 /// IDs of entries, each with what has gone wrong with it, and whether another consumer may run it.
 using entry_problems = std::vector<std::tuple<std::string, std::string, bool>>;
 
+/// A consumer, and the last of its pending entries that a check has passed. Empty: before the first.
+using check_position = std::tuple<std::string, std::string>;
+
+struct take_request {
+    int count = 0;
+    /// First takes pending entries that are free, and removes consumers that are gone.
+    bool check = false;
+    check_position from = {};
+    bool creates_group = true;
+    int first_step = 1;              ///< how many new entries are read before their size is known
+    std::string highest_id = "0-0";  ///< of all jobs so far that were known by their ID
+};
+
+enum class group_state : std::uint8_t {
+    usual,
+    missing,
+    gone_back,  ///< it has delivered an entry as new whose ID is not above `highest_id`
+};
+
 struct take_reply {
-    held_jobs taken;  ///< without their stream and time
-    entry_problems problems;
-    std::string last_id;      ///< new entries will come after it
-    bool may_have_more_free;  ///< the check has not got through all pending entries
+    held_jobs taken = {};  ///< without their stream and time
+    entry_problems problems = {};
+    std::string last_id = {};  ///< new entries will come after it. Empty: there may be some already
+    std::optional<check_position> check_goes_on = {};
+    bool met_suspect = false;
+    group_state group = group_state::usual;
 };
 
 /// Waiting, pending, the age of the oldest in milliseconds.
@@ -37,12 +58,14 @@ class group_commands {
     group_commands(std::string stream, std::string group, const consumer_options& options, std::string_view token);
 
     [[nodiscard]] const std::string& stream() const noexcept { return stream_; }
+    [[nodiscard]] const std::string& group() const noexcept { return group_; }
 
-    /// Creates the group if necessary, and takes up to `count` entries.
-    /// @param check  first takes pending entries that are free and not `held`, and removes consumers that are gone
-    [[nodiscard]] command<take_reply> take(int count, bool check, bool one_suspect, const held_jobs& held) const;
+    /// Takes no pending entry that is `held`.
+    [[nodiscard]] command<take_reply> take(const take_request& wanted, bool one_suspect, const held_jobs& held) const;
     /// Blocks until there is a later entry. Takes nothing, so it needs no room, and a lost reply does no harm.
     [[nodiscard]] command<void> await_entry(const std::string& after_id, std::chrono::milliseconds time) const;
+    /// For jobs that are done and known by their ID. Returns the IDs that need update() after all. Safe to repeat.
+    [[nodiscard]] command<std::vector<std::string>> acknowledge(const held_jobs& jobs) const;
     /// Renews the leases of running jobs, and records the outcomes of others. Safe to repeat.
     [[nodiscard]] command<entry_problems> update(const held_jobs& jobs) const;
     /// Frees all entries of the consumer without counting their attempts, and removes it.

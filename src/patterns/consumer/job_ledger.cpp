@@ -56,12 +56,17 @@ int job_ledger::reserve(std::size_t stream, int most) {
     return count;
 }
 
+std::optional<std::size_t> job_ledger::next_in_line() const noexcept {
+    if (free_ == 0 || asking_.empty()) return std::nullopt;
+    return asking_.front();
+}
+
 held_jobs job_ledger::admit(int reserved, const held_jobs& taken) {
     held_jobs to_run;
     for (const auto& one : taken) {
         held_jobs& held = held_[one->stream];
         const auto is_same = [&](const auto& old) {
-            return old->entry.id == one->entry.id && old->digest == one->digest;
+            return old->entry.id == one->entry.id && old->entry.fields == one->entry.fields;
         };
         if (std::any_of(held.begin(), held.end(), is_same)) continue;  // a failover has lost its first delivery
         // Two streams have taken one at the same time. The next check finds this one again, as after a lost reply.
@@ -75,6 +80,10 @@ held_jobs job_ledger::admit(int reserved, const held_jobs& taken) {
         }
     }
     free_ += reserved - static_cast<int>(to_run.size());
+    if (!to_run.empty()) {
+        last_batch_ = {to_run.front()->taken_at, to_run.size(), to_run.size()};
+        has_admitted_ = true;
+    }
     return to_run;
 }
 
@@ -94,6 +103,7 @@ void job_ledger::give_back(held_job& one) noexcept {
 void job_ledger::end(held_job& one, job_state how) noexcept {
     one.state = how;
     ++free_;
+    if (one.taken_at == last_batch_.taken_at && last_batch_.running > 0) --last_batch_.running;
     if (one.is_suspect) runs_a_suspect_ = false;
 }
 
@@ -102,6 +112,19 @@ held_jobs job_ledger::postpone_dead(std::size_t stream) {
     std::erase_if(dead, [](const auto& one) { return one->state != job_state::dead; });
     for (const auto& one : dead) one->state = job_state::postponed;
     return dead;
+}
+
+std::chrono::steady_clock::time_point job_ledger::gathers_until() const noexcept {
+    if (has_batch_ended() || last_batch_.running == last_batch_.size) return {};
+    return last_batch_.taken_at + std::chrono::milliseconds{2};
+}
+
+std::chrono::steady_clock::time_point job_ledger::renewal_of(std::size_t stream) const noexcept {
+    auto first = std::chrono::steady_clock::time_point::max();
+    for (const auto& one : held_[stream]) {
+        if (one->state == job_state::running) first = std::min(first, one->leased_at + lease_ / 3);
+    }
+    return first;
 }
 
 void job_ledger::renew(const held_jobs& jobs, std::chrono::steady_clock::time_point sent) noexcept {
@@ -117,6 +140,8 @@ void job_ledger::end_lease(std::size_t stream, const std::string& id, bool is_lo
 }
 
 job_ledger::late_jobs job_ledger::interrupt_late(std::chrono::steady_clock::time_point time) {
+    const bool holds_none = std::ranges::all_of(held_, [](const held_jobs& jobs) { return jobs.empty(); });
+    if (!std::exchange(has_admitted_, false) && holds_none) return {{}, std::chrono::steady_clock::time_point::max()};
     late_jobs late{{}, time + lease_ / 3};  // also for jobs that come later
     const auto has_passed = [&](std::chrono::steady_clock::time_point limit) {
         if (limit > time) late.next_look = std::min(late.next_look, limit);

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -26,7 +27,8 @@ enum class job_state {
 
 struct held_job {
     job entry;
-    std::string digest = {};  ///< of its fields: after a failover, another entry can get the ID of a lost one
+    /// After a failover, another entry can get the ID of a lost one. True: the server can tell without its fields.
+    bool is_known_by_id = false;
     std::size_t stream = 0;
     std::chrono::steady_clock::time_point taken_at = {};
     std::chrono::steady_clock::time_point leased_at = {};  ///< when the command for its lease was sent
@@ -57,9 +59,11 @@ class job_ledger {
   public:
     job_ledger(std::size_t streams, const consumer_options& options);
 
-    /// How many entries the stream may take now. If that is 0, it has to ask again after each change: streams get room
-    /// in the order in which they have asked. Otherwise admit() has to follow.
+    /// How many entries the stream may take now. If that is 0, it has to ask again when it is next_in_line(), and after
+    /// forget(): streams get room in the order in which they have asked. Otherwise admit() has to follow.
     [[nodiscard]] int reserve(std::size_t stream, int most = largest_batch);
+    /// The stream that has asked in vain, and would now get room.
+    [[nodiscard]] std::optional<std::size_t> next_in_line() const noexcept;
     /// Returns those that are to run.
     [[nodiscard]] held_jobs admit(int reserved, const held_jobs& taken);
 
@@ -71,13 +75,20 @@ class job_ledger {
     /// The server knows their outcomes.
     void forget(const held_jobs& settled);
 
+    /// Short jobs that were taken together should share one acknowledgement, and leave their room to one script. So
+    /// both wait until this time, if some of the last batch have ended and others have not.
+    [[nodiscard]] std::chrono::steady_clock::time_point gathers_until() const noexcept;
+    [[nodiscard]] bool has_batch_ended() const noexcept { return last_batch_.running == 0; }
+
+    /// time_point::max() if no job of the stream has a lease.
+    [[nodiscard]] std::chrono::steady_clock::time_point renewal_of(std::size_t stream) const noexcept;
     static void renew(const held_jobs& jobs, std::chrono::steady_clock::time_point sent) noexcept;
     /// @param is_lost  another consumer may run it, so it is interrupted
     void end_lease(std::size_t stream, const std::string& id, bool is_lost) noexcept;
 
     struct late_jobs {
         std::vector<std::pair<std::shared_ptr<held_job>, const char*>> interrupted;  ///< each with the reason
-        std::chrono::steady_clock::time_point next_look;
+        std::chrono::steady_clock::time_point next_look;  ///< max(): not before the next admit()
     };
     /// Interrupts the jobs that take too long, and those whose lease may have ended.
     [[nodiscard]] late_jobs interrupt_late(std::chrono::steady_clock::time_point time);
@@ -97,6 +108,12 @@ class job_ledger {
     int free_;
     std::vector<held_jobs> held_;
     std::vector<std::size_t> asking_;
+    struct {
+        std::chrono::steady_clock::time_point taken_at;
+        std::size_t size = 0;
+        std::size_t running = 0;
+    } last_batch_;
+    bool has_admitted_ = false;  // since the last interrupt_late()
 };
 
 }  // namespace valkeyxx::patterns::consuming

@@ -1,5 +1,6 @@
 #include "patterns/consumer/lease_keeper.hpp"
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
@@ -12,8 +13,11 @@ namespace {
 bool is_dead(const held_job& one) {
     return one.state == job_state::dead;
 }
+bool is_done_by_id(const held_job& one) {
+    return one.state == job_state::done && one.is_known_by_id;
+}
 bool has_other_outcome(const held_job& one) {
-    return one.has_outcome() && !is_dead(one);
+    return one.has_outcome() && !is_dead(one) && !is_done_by_id(one);
 }
 bool is_due_at_renewal(const held_job& one) {
     return has_other_outcome(one) || one.state == job_state::running;
@@ -22,25 +26,47 @@ bool is_due_at_renewal(const held_job& one) {
 }  // namespace
 
 task<> lease_keeper::run(event reader_ended) {
-    time_point renewal = now();
+    const auto renewal = [this] {
+        return jobs_.use([this](job_ledger& ledger) { return ledger.renewal_of(stream_); });
+    };
     for (;;) {
+        co_await jobs_.gather(*state_.tasks);
         const event changed = jobs_.outcomes[stream_].next();
         const bool is_last = state_.jobs_ended.is_set();
-        const time_point began = now();
-        const auto wanted = began >= renewal ? is_due_at_renewal : has_other_outcome;
-        auto sent = co_await update(wanted);
-        if (sent && began >= renewal) renewal = began + state_.options.lease / 3;
+        auto sent = co_await acknowledge();
+        const auto wanted = now() >= renewal() ? is_due_at_renewal : has_other_outcome;
+        if (sent) sent = co_await update(wanted);
         if (sent) sent = co_await write_dead_letters();
         if (sent && is_last) {
             co_await state_.tasks->join(reader_ended);
             sent = co_await send(commands_.leave());
             if (sent) co_return;
         }
-        if (sent) sent = co_await state_.tasks->wait(renewal, state_.out_of_time, changed);
+        if (sent) sent = co_await state_.tasks->wait(renewal(), state_.out_of_time, changed);
         if (sent) continue;
         const bool goes_on = co_await state_.recover(sent.error(), state_.out_of_time);
         if (!goes_on) co_return;
     }
+}
+
+task<result<void>> lease_keeper::acknowledge() {
+    held_jobs done;
+    jobs_.use([&](job_ledger& ledger) {
+        for (const auto& one : ledger.of(stream_)) {
+            if (is_done_by_id(*one)) done.push_back(one);
+        }
+    });
+    if (done.empty()) co_return result<void>{};
+    const auto request = commands_.acknowledge(done);
+    const auto others = co_await state_.tasks->send(request, state_.out_of_time);
+    if (!others) co_return others.error();
+    jobs_.use([&](job_ledger& ledger) {
+        for (const auto& one : done) one->is_known_by_id = std::ranges::count(*others, one->entry.id) == 0;
+        std::erase_if(done, [](const auto& one) { return !one->is_known_by_id; });
+        ledger.forget(done);
+    });
+    jobs_.room[stream_].announce();
+    co_return result<void>{};
 }
 
 // These need a second key, which a moving slot or an ACL may refuse. That must not hold up the other jobs.
@@ -75,7 +101,7 @@ task<result<void>> lease_keeper::update(bool (*wanted)(const held_job&)) {
         job_ledger::renew(all, began);
         ledger.forget(settled);
     });
-    jobs_.room.announce();
+    jobs_.room[stream_].announce();
     co_return sent;
 }
 

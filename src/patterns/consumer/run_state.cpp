@@ -25,8 +25,50 @@ result<void> run_state::outcome() {
 }
 
 void run_state::tell(const error& why) {
+    if (!options.on_error) return;
+    if (tasks->may_call_user()) return call_on_error(why);
+    {
+        const std::lock_guard lock{mutex_};
+        untold_.push_back(why);
+        if (all_told_) return;
+        all_told_.emplace();
+    }
     try {
-        if (options.on_error) options.on_error(why);
+        tasks->spawn_for_user(telling());
+    } catch (const std::exception&) {  // there is no thread for it, and it must be told all the same
+        tell_untold();
+    }
+}
+
+task<> run_state::telling() {
+    tell_untold();
+    co_return;
+}
+
+void run_state::tell_untold() {
+    std::unique_lock lock{mutex_};
+    while (!untold_.empty()) {
+        const error next = std::move(untold_.front());
+        untold_.pop_front();
+        lock.unlock();
+        call_on_error(next);
+        lock.lock();
+    }
+    const auto told = std::exchange(all_told_, std::nullopt);
+    lock.unlock();
+    told->set();
+}
+
+event run_state::all_told() {
+    event now_already;
+    now_already.set();
+    const std::lock_guard lock{mutex_};
+    return all_told_.value_or(now_already);
+}
+
+void run_state::call_on_error(const error& why) {
+    try {
+        options.on_error(why);
     } catch (...) {
         fail(error_of(std::current_exception()));
     }

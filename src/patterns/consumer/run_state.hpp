@@ -1,8 +1,10 @@
 // How far the run of a consumer has come, and what errors do to it. Shared by its tasks; thread-safe.
 #pragma once
 
+#include <deque>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -21,9 +23,11 @@ class run_state {
     void fail(const error& why);
     [[nodiscard]] result<void> outcome();
 
-    /// Calls `on_error`. What that throws fails the run.
+    /// Calls `on_error`, later if this thread must not. What that throws fails the run.
     void tell(const error& why);
     void tell_of_entry(const std::string& stream, const std::string& id, errc code, const std::string& what);
+    /// Is set when no call of `on_error` is left for later. This object must exist until then.
+    [[nodiscard]] event all_told();
     /// Tells of an outage, or fails the run for another error, and pauses. False if the task has to end.
     task<bool> recover(error why, event until);
 
@@ -35,8 +39,14 @@ class run_state {
     const event out_of_time;
 
   private:
+    void call_on_error(const error& why);
+    void tell_untold();
+    task<> telling();
+
     std::mutex mutex_;
     result<void> outcome_;
+    std::deque<error> untold_;
+    std::optional<event> all_told_;  // while a task tells them
 };
 
 }  // namespace valkeyxx::patterns::consuming

@@ -33,7 +33,7 @@ class change {
 class shared_ledger {
   public:
     shared_ledger(std::size_t streams, const consumer_options& options)
-        : outcomes(streams), ledger_{streams, options} {}
+        : room(streams), outcomes(streams), ledger_{streams, options} {}
 
     /// The states of jobs may only be read in such a function.
     template <class Function>
@@ -42,8 +42,27 @@ class shared_ledger {
         return function(ledger_);
     }
 
-    change room;
-    std::vector<change> outcomes;  ///< for each stream
+    /// Wakes the one stream whose turn it is.
+    void offer_room() {
+        if (const auto next = use([](job_ledger& ledger) { return ledger.next_in_line(); })) room[*next].announce();
+    }
+
+    /// See job_ledger::gathers_until().
+    task<> gather(runner& tasks) {
+        const event ended = batch_ended.next();
+        const time_point until = use([](job_ledger& ledger) { return ledger.gathers_until(); });
+        if (until <= now()) co_return;
+        // The caller's next command gets the same error.
+        [[maybe_unused]] const auto waited = co_await tasks.wait(until, event::never(), ended);
+    }
+
+    // For each stream.
+    std::vector<change> room;
+    std::vector<change> outcomes;  ///< also for new jobs
+    // For all.
+    change admitted;
+    change batch_ended;
+    change suspect_ended;
 
   private:
     std::mutex mutex_;

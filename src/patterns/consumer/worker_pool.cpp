@@ -1,5 +1,6 @@
 #include "patterns/consumer/worker_pool.hpp"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -11,11 +12,26 @@ void worker_pool::submit(const std::shared_ptr<held_job>& one) {
     if (state_.stopping.is_set()) return give_back(*one);
     std::unique_lock lock{mutex_};
     ready_.push_back(one);
-    if (idle_.empty()) return;
+    const bool lacks_worker = ++unfinished_ > workers_;
+    if (idle_.empty()) {
+        lock.unlock();
+        if (lacks_worker) vacancy_.announce();
+        return;
+    }
     const event worker = idle_.back();
     idle_.pop_back();
     lock.unlock();
     worker.set();
+}
+
+std::size_t worker_pool::take_vacancies() {
+    const std::lock_guard lock{mutex_};
+    const std::size_t needed = std::clamp(unfinished_, workers_, static_cast<std::size_t>(state_.options.concurrency));
+    return needed - std::exchange(workers_, needed);
+}
+
+void worker_pool::give_back_waiting() {
+    while (const auto one = next_job(event::never())) give_back(*one);
 }
 
 std::shared_ptr<held_job> worker_pool::next_job(const event& has_work) {
@@ -40,6 +56,8 @@ task<> worker_pool::work(const detail::user_function<void, job>& function) {
             const event::watch at_stop{state_.stopping, [next] { next->entry.interrupt.cancel(); }};
             const auto outcome = co_await call_user<void, job>(*state_.tasks, function, next->entry);
             record(*next, outcome.returned);
+            const std::lock_guard lock{mutex_};
+            --unfinished_;
         } else {
             const event::watch at_stop{state_.stopping, [has_work] { has_work.set(); }};
             co_await state_.tasks->join(has_work);
@@ -53,6 +71,7 @@ void worker_pool::give_back(held_job& one) {
 }
 
 void worker_pool::record(held_job& one, const result<void>& outcome) {
+    bool ends_batch = false;
     const job_state ended = jobs_.use([&](job_ledger& ledger) {
         if (outcome) {
             ledger.succeed(one);
@@ -61,10 +80,13 @@ void worker_pool::record(held_job& one, const result<void>& outcome) {
         } else {
             ledger.fail(one, outcome.error().message());
         }
+        ends_batch = ledger.has_batch_ended();
         return one.state;
     });
     jobs_.outcomes[one.stream].announce();
-    jobs_.room.announce();
+    if (one.is_suspect) jobs_.suspect_ended.announce();
+    if (ends_batch) jobs_.batch_ended.announce();
+    jobs_.offer_room();
     if (outcome) return;
     state_.tell_of_entry(one.entry.stream, one.entry.id, outcome.error().which(),
                          "has failed in attempt " + std::to_string(one.entry.attempt) +
@@ -74,12 +96,14 @@ void worker_pool::record(held_job& one, const result<void>& outcome) {
 
 task<> worker_pool::watch_times() {
     while (!state_.jobs_ended.is_set()) {
+        const event admitted = jobs_.admitted.next();
         const auto late = jobs_.use([](job_ledger& ledger) { return ledger.interrupt_late(now()); });
         for (const auto& [one, what] : late.interrupted) {
             state_.tell_of_entry(one->entry.stream, one->entry.id, errc::timed_out, what);
         }
-        const auto waited = co_await state_.tasks->wait(late.next_look, state_.out_of_time, state_.jobs_ended);
-        if (!waited) co_return;  // the client is closed, and so the run stops
+        const event wake = late.next_look == time_point::max() ? admitted : event::never();
+        const auto waited = co_await state_.tasks->wait(late.next_look, state_.jobs_ended, wake);
+        if (!waited) co_return;  // the jobs have ended; or the client is closed, and so the run stops
     }
 }
 

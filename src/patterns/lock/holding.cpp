@@ -13,6 +13,12 @@ error lost_error(const lock_key& key, std::string_view reason, const std::option
     return error{{.code = errc::lock_lost}};
 }
 
+task<> call_listeners(std::shared_ptr<std::vector<holding::listener>> shared, error why) {
+    const auto listeners = std::move(*shared);  // so that they are destroyed on this thread
+    for (const auto& tell : listeners) tell(why);
+    co_return;
+}
+
 }  // namespace
 
 bool holding::is_held() const noexcept {
@@ -138,11 +144,25 @@ error holding::lose(std::string_view reason) noexcept {
 error holding::end_with(const error& reason, std::unique_lock<std::mutex>& guard) noexcept {
     error why = loss_.value_or(reason);
     if (!was_held_to_release_) loss_ = why;
-    const auto listeners = std::exchange(listeners_, {});
+    auto listeners = std::exchange(listeners_, {});
     guard.unlock();
     ended_.set();
-    for (const auto& tell : listeners) tell(why);
+    tell_all(std::move(listeners), why);
     return why;
+}
+
+void holding::tell_all(std::vector<listener> listeners, const error& why) noexcept {
+    if (!listeners.empty() && !run_->may_call_user()) {
+        std::shared_ptr<std::vector<listener>> shared;
+        try {
+            shared = std::make_shared<std::vector<listener>>();
+            shared->swap(listeners);
+            return run_->spawn_for_user(call_listeners(shared, why));
+        } catch (const std::exception&) {  // there is no thread for them, and they must be told all the same
+            if (shared) shared->swap(listeners);
+        }
+    }
+    for (const auto& tell : listeners) tell(why);
 }
 
 std::optional<error> holding::release() noexcept {

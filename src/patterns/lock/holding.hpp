@@ -44,6 +44,7 @@ class holding : public std::enable_shared_from_this<holding> {
   private:
     static task<> run_keeper(std::shared_ptr<holding> self);
     task<> renew_until_end();
+    void tell_all(std::vector<listener> listeners, const error& why) noexcept;
     // These require the mutex.
     [[nodiscard]] time_point limit() const noexcept { return warns_ ? term_.warn_at() : term_.end(); }
     [[nodiscard]] bool is_running() const noexcept { return !is_released_ && !loss_ && now() < limit(); }

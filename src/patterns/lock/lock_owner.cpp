@@ -26,21 +26,32 @@ task<result<bool>> lock_owner::try_acquire(event stop) {
 
 task<result<bool>> lock_owner::acquire(milliseconds patience, event stop) {
     patience_term times{now(), patience};
-    std::unique_ptr<channel_watch> releases;
+    std::optional<waiting_lines::place> in_line;
     for (;;) {
         const time_point began = now();
         auto outcome = co_await attempt(times.deadline(began, options_.lease), stop);
         const bool is_final = outcome ? *outcome : !is_outage(outcome.error());
+        if (in_line && outcome && *outcome) in_line->succeed();
         if (is_final || now() >= times.end()) co_return outcome;
         if (outcome) times.answered_in(now() - began);
 
-        // The start of the subscription ends a wait too, so a release before it is not missed.
-        if (options_.wake_waiters && !releases) releases = run_->subscribe(key_->terms().channel());
-        const time_point next = std::min(next_attempt(), times.end());
-        auto waiting = releases ? releases->wait(next, stop) : run_->wait(next, stop, event::never());
+        // The first of a line polls for all, so they must agree on how often.
+        if (options_.wake_waiters && !in_line)
+            in_line.emplace(run_->lines(), std::to_string(options_.retry_every.count()) + ':' + key_->terms().key);
+        // An attempt that has failed may have set the key. Nobody else would find that out.
+        const time_point end = in_line && outcome ? times.end() : std::min(next_attempt(), times.end());
+        auto waiting = in_line ? wait_in_line(*in_line, end, stop) : run_->wait(end, stop, event::never());
         const auto waited = co_await waiting;
         if (!waited) co_return waited.error();
     }
+}
+
+task<result<void>> lock_owner::wait_in_line(waiting_lines::place& own, time_point end, event stop) {
+    auto waited = co_await run_->wait(end, stop, own.turn());
+    if (!waited || !own.turn().is_set()) co_return waited;
+    auto listening = own.listen(*run_, key_->terms().channel(), std::min(next_attempt(), end), stop);
+    waited = co_await listening;
+    co_return waited;
 }
 
 // Between half of `retry_every` and one and a half times as long, so that waiters do not retry together.

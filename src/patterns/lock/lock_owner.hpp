@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 
+#include "patterns/common/waiting_lines.hpp"
 #include "patterns/lock/holding.hpp"
 
 namespace valkeyxx::patterns::locking {
@@ -40,6 +41,7 @@ class lock_owner {
   private:
     task<result<bool>> attempt(time_point deadline, event stop);
     task<result<bool>> take(time_point deadline, event stop);
+    task<result<void>> wait_in_line(waiting_lines::place& own, time_point end, event stop);
     task<result<void>> remove_key(event stop);
     [[nodiscard]] time_point next_attempt() const;
     [[nodiscard]] time_point question_deadline() const;

@@ -10,8 +10,9 @@ namespace {
 
 using namespace std::chrono_literals;
 
-held_jobs entry_of(std::size_t stream, const std::string& digest = "d", int attempt = 1) {
-    return {std::make_shared<held_job>(held_job{{.id = "1-1", .attempt = attempt}, digest, stream})};
+held_jobs entry_of(std::size_t stream, const std::string& text = "d", int attempt = 1) {
+    return {std::make_shared<held_job>(
+        held_job{{.id = "1-1", .fields = {{"n", text}}, .attempt = attempt}, false, stream})};
 }
 
 TEST(job_ledger, streams_get_room_in_the_order_in_which_they_have_asked) {
@@ -22,7 +23,9 @@ TEST(job_ledger, streams_get_room_in_the_order_in_which_they_have_asked) {
     EXPECT_EQ(ledger.admit(2, entry_of(0)).size(), 1U);
     EXPECT_EQ(ledger.reserve(0), 0);
     EXPECT_EQ(ledger.reserve(1), 0);
+    EXPECT_EQ(ledger.next_in_line(), 2U);
     EXPECT_EQ(ledger.reserve(2), 1);
+    EXPECT_FALSE(ledger.next_in_line());
 }
 
 TEST(job_ledger, unacknowledged_job_holds_up_only_its_own_stream) {
@@ -81,6 +84,15 @@ TEST(job_ledger, job_is_interrupted_once_a_lease_after_its_last_renewal) {
     EXPECT_EQ(ledger.interrupt_late(at{40s}).interrupted.size(), 1U);
     EXPECT_TRUE(ledger.interrupt_late(at{41s}).interrupted.empty());
     EXPECT_EQ(running[0]->state, job_state::running);  // a late renewal can still keep it
+}
+
+TEST(job_ledger, nothing_is_due_without_jobs) {
+    using at = std::chrono::steady_clock::time_point;
+    job_ledger ledger{1, {.lease = 30s}};
+    EXPECT_EQ(ledger.renewal_of(0), at::max());
+    EXPECT_EQ(ledger.interrupt_late(at{}).next_look, at::max());
+    job_ledger::renew(ledger.admit(ledger.reserve(0), entry_of(0)), at{5s});
+    EXPECT_EQ(ledger.renewal_of(0), at{15s});
 }
 
 TEST(job_ledger, pauses_double_up_to_their_limit) {

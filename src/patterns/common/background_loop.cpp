@@ -1,0 +1,173 @@
+#include "patterns/common/background_loop.hpp"
+
+#include <algorithm>
+#include <coroutine>
+#include <list>
+#include <utility>
+
+#include "patterns/common/failures.hpp"
+
+namespace valkeyxx::patterns {
+namespace {
+
+thread_local constinit const background_loop* loop_of_this_thread = nullptr;
+
+}  // namespace
+
+// Requires the mutex of the loop.
+struct background_loop::alarm {
+    // An entry for the timetable, so that a task needs no memory to suspend.
+    static timetable::node_type at(time_point time) {
+        timetable one;
+        return one.extract(one.emplace(time, std::make_shared<alarm>()));
+    }
+
+    std::coroutine_handle<> sleeper;
+    std::optional<timetable::iterator> entry;
+    bool has_rung = false;
+};
+
+class background_loop::suspension : public std::suspend_always {
+  public:
+    suspension(background_loop& loop, timetable::node_type& entry) noexcept : loop_{&loop}, entry_{&entry} {}
+
+    [[gnu::noinline]] void await_suspend(std::coroutine_handle<> sleeper) const noexcept {
+        const std::lock_guard guard{loop_->mutex_};
+        alarm& one = *entry_->mapped();
+        if (one.has_rung) entry_->key() = now();
+        one.sleeper = sleeper;
+        one.entry = loop_->suspended_.insert(std::move(*entry_));
+        loop_->wake();
+    }
+
+  private:
+    background_loop* loop_;
+    timetable::node_type* entry_;
+};
+
+void background_loop::start(client& c) {
+    const std::lock_guard guard{mutex_};
+    if (stops_) throw exception{closed_error()};
+    if (thread_.joinable()) return;
+    calls_ = std::make_unique<detail::call_group>(c);
+    thread_ = io::start_thread([self = shared_from_this()] { self->run(); });
+}
+
+void background_loop::stop() noexcept {
+    {
+        const std::lock_guard guard{mutex_};
+        stops_ = true;
+        wake();
+    }
+    if (is_this_thread()) thread_.detach();
+    if (thread_.joinable()) thread_.join();
+}
+
+bool background_loop::is_this_thread() const noexcept {
+    return loop_of_this_thread == this;
+}
+
+void background_loop::spawn(task<> work, event ended) {
+    run_task(std::move(work), std::move(ended), alarm::at(now()));
+}
+
+detached background_loop::run_task(std::optional<task<>> work, event ended, timetable::node_type first_turn) {
+    co_await suspension{*this, first_turn};
+    co_await *work;
+    work.reset();
+    ended.set();
+    const std::lock_guard guard{mutex_};
+    task_ended_.notify_all();
+}
+
+void background_loop::await(const std::vector<event>& ends) noexcept {
+    const auto have_ended = [&] { return std::ranges::all_of(ends, &event::is_set); };
+    if (have_ended()) return;
+    std::unique_lock guard{mutex_};
+    task_ended_.wait(guard, have_ended);
+}
+
+task<> background_loop::sleep(time_point until, std::vector<event> ends) {
+    timetable::node_type entry = alarm::at(until);
+    const auto ring_it = [self = shared_from_this(), one = entry.mapped()] { self->ring(*one); };
+    std::list<event::watch> watches;
+    for (const event& e : ends) watches.emplace_back(e, ring_it);
+    co_await suspension{*this, entry};
+}
+
+task<result<value>> background_loop::execute(command<value> c, event stop, event closed) {
+    struct reply final : detail::receiver {
+        explicit reply(event at_end) : arrived{std::move(at_end)} {}
+        void deliver(reply_view view) noexcept override { outcome = detail::decode_safely<value>(view); }
+        void fail(error why) noexcept override { outcome = std::move(why); }
+        void finish() override { arrived.set(); }
+
+        event arrived;
+        result<value> outcome = value{};
+    };
+    // Nothing may throw while the call is in progress, so both waits are prepared before it.
+    timetable::node_type any_event = alarm::at(time_point::max());
+    timetable::node_type arrival = alarm::at(time_point::max());
+    const event arrived;
+    reply call{arrived};
+    const auto interrupt = [self = shared_from_this(), one = any_event.mapped()] { self->ring(*one); };
+    const auto arrive = [this, interrupt, one = arrival.mapped()] {
+        interrupt();
+        ring(*one);
+    };
+    const event::watch on_stop{stop, interrupt};
+    const event::watch on_close{closed, interrupt};
+    const event::watch on_arrival{arrived, arrive};
+
+    calls_->start(c.encoded(), call);
+    co_await suspension{*this, any_event};
+    if (!arrived.is_set()) {
+        calls_->cancel(call);
+        co_await suspension{*this, arrival};
+    }
+    co_return std::move(call.outcome);
+}
+
+void background_loop::ring(alarm& one) noexcept {
+    const std::lock_guard guard{mutex_};
+    if (std::exchange(one.has_rung, true) || !one.entry) return;
+    auto entry = suspended_.extract(*one.entry);
+    entry.key() = std::min(entry.key(), now());
+    one.entry = suspended_.insert(std::move(entry));
+    wake();
+}
+
+void background_loop::wake() noexcept {
+    if (is_this_thread()) return;
+    if (std::exchange(waits_in_client_, false)) calls_->wake();
+    changed_.notify_one();
+}
+
+void background_loop::run() {
+    loop_of_this_thread = this;
+    std::unique_lock guard{mutex_};
+    for (;;) {
+        // Not those that become due meanwhile, or they could keep the replies of others waiting.
+        for (const time_point began = now(); !suspended_.empty() && suspended_.begin()->first <= began;) {
+            const auto due = suspended_.extract(suspended_.begin());
+            due.mapped()->entry.reset();
+            guard.unlock();
+            due.mapped()->sleeper.resume();
+            guard.lock();
+        }
+        if (stops_ && suspended_.empty()) return;
+        const time_point latest = after(std::chrono::hours{24});  // some systems cannot wait until time_point::max()
+        const time_point next = suspended_.empty() ? latest : std::min(latest, suspended_.begin()->first);
+        if (calls_->empty()) {
+            changed_.wait_until(guard, next);
+            continue;
+        }
+        waits_in_client_ = true;
+        guard.unlock();
+        calls_->wait(next - now());
+        guard.lock();
+        waits_in_client_ = false;
+    }
+}
+
+}  // namespace valkeyxx::patterns

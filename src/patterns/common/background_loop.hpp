@@ -1,0 +1,60 @@
+// The one thread on which the patterns of a synchronous client work in the background.
+#pragma once
+
+#include <condition_variable>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <vector>
+
+#include "io/thread.hpp"
+#include "patterns/common/runner.hpp"
+
+#include <valkeyxx/detail/client_extension.hpp>
+
+namespace valkeyxx::patterns {
+
+/// Its tasks suspend instead of blocking, and run no function of the user, so none of them can delay another.
+class background_loop : public std::enable_shared_from_this<background_loop> {
+  public:
+    /// Starts the thread, unless it runs. Throws std::system_error.
+    void start(client& c);
+    /// Ends the thread when its tasks have ended.
+    void stop() noexcept;
+    [[nodiscard]] bool is_this_thread() const noexcept;
+
+    /// Any thread may call it, after start(). The task must not throw. `ended` is set when it has been destroyed.
+    void spawn(task<> work, event ended);
+    /// Blocks until these events of spawn() are set.
+    void await(const std::vector<event>& ends) noexcept;
+
+    // These are for its tasks.
+
+    /// Ends at that time, or when one of the events is set.
+    task<> sleep(time_point until, std::vector<event> ends);
+    /// Either event cancels it.
+    task<result<value>> execute(command<value> c, event stop, event closed);
+
+  private:
+    struct alarm;
+    class suspension;
+    using timetable = std::multimap<time_point, std::shared_ptr<alarm>>;
+
+    detached run_task(std::optional<task<>> work, event ended, timetable::node_type first_turn);
+    /// Makes it due at once.
+    void ring(alarm& one) noexcept;
+    void wake() noexcept;  // requires the mutex
+    void run();
+
+    std::mutex mutex_;  // locked before that of the client
+    std::condition_variable changed_;
+    std::condition_variable task_ended_;
+    timetable suspended_;  // all tasks but the one that runs
+    std::unique_ptr<detail::call_group> calls_;
+    bool waits_in_client_ = false;
+    bool stops_ = false;
+    io::thread thread_;
+};
+
+}  // namespace valkeyxx::patterns
