@@ -1,7 +1,7 @@
 # The short names for what people and CI do here; each recipe is one script.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo playground test check long docs quick chaos failovers maintenance scaling patterns repeat fuzz fleet simulation-coverage package compilers platforms servers boost opentelemetry bench bench-compile bench-isolation bench-replicas format tidy install-deps clean
+.PHONY: help demo playground test check long docs quick chaos failovers maintenance scaling patterns repeat fuzz fleet simulation-coverage package compilers platforms servers boost opentelemetry bench bench-compile bench-isolation bench-patterns bench-replicas format tidy install-deps clean
 
 help: ## Show this list
 	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/  make \1\t\2/p' $(MAKEFILE_LIST) | expand -t 24
@@ -80,6 +80,9 @@ bench-compile: ## Measure what a small program with valkeyxx costs to compile
 
 bench-isolation: ## Measure what healthy shards feel while another one hangs
 	@scripts/bench/bench.sh isolation $(ARGS)
+
+bench-patterns: ## Measure locks and consumers at a usual size, and at ten times that
+	@scripts/bench/bench.sh patterns $(ARGS)
 
 bench-replicas: ## Measure how many reads replicas answer with read_own_writes, and the extra commands
 	@scripts/bench/bench.sh replicas $(ARGS)

@@ -97,6 +97,13 @@ valkeyxx_warnings(valkeyxx_bench_replicas)
 set_target_properties(valkeyxx_bench_replicas PROPERTIES
   RUNTIME_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/replicas)
 
+# Locks and consumers in large numbers. It starts its own server, and has a folder of its own.
+add_executable(valkeyxx_bench_patterns patterns.cpp)
+target_link_libraries(valkeyxx_bench_patterns PRIVATE valkeyxx_testing_internals)
+valkeyxx_warnings(valkeyxx_bench_patterns)
+set_target_properties(valkeyxx_bench_patterns PROPERTIES
+  RUNTIME_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/patterns)
+
 # A subscriber at full blast, beside hiredis' one. Run by hand, from a folder of its own.
 if(peer_hiredis_FOUND)
   add_executable(valkeyxx_bench_pubsub pubsub.cpp harness.cpp)
@@ -108,7 +115,7 @@ endif()
 
 # No test runs these, so they are only built on request. `make check` builds them unoptimized.
 add_custom_target(valkeyxx_bench_others)
-foreach(program valkeyxx_bench_isolation valkeyxx_bench_pubsub valkeyxx_bench_replicas)
+foreach(program valkeyxx_bench_isolation valkeyxx_bench_patterns valkeyxx_bench_pubsub valkeyxx_bench_replicas)
   if(TARGET ${program})
     set_target_properties(${program} PROPERTIES EXCLUDE_FROM_ALL ON)
     add_dependencies(valkeyxx_bench_others ${program})

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds the benchmarks and runs them; the arguments are those of bench/run.py. With `isolation` first: that benchmark,
-# and the arguments of bench/run_isolation.py. With `replicas` first: bench/replicas.cpp, and its arguments.
+# and the arguments of bench/run_isolation.py. With `replicas` or `patterns` first: that program, and its arguments.
 set -euo pipefail
 # shellcheck source=../steps.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../steps.sh"
@@ -9,8 +9,8 @@ program=valkeyxx_bench runner=(python3 bench/run.py)
 if [[ ${1-} == isolation ]]; then
     program=valkeyxx_bench_isolation runner=(python3 bench/run_isolation.py)
     shift
-elif [[ ${1-} == replicas ]]; then
-    program=valkeyxx_bench_replicas runner=(build/release/bin/replicas/valkeyxx_bench_replicas)
+elif [[ ${1-} == replicas || ${1-} == patterns ]]; then
+    program=valkeyxx_bench_$1 runner=("build/release/bin/$1/valkeyxx_bench_$1")
     shift
 fi
 scripts/setup/setup.sh demo bench
