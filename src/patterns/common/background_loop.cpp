@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <coroutine>
+#include <functional>
 #include <list>
 #include <utility>
 
@@ -25,6 +26,16 @@ struct background_loop::alarm {
     std::coroutine_handle<> sleeper;
     std::optional<timetable::iterator> entry;
     bool has_rung = false;
+};
+
+struct background_loop::reply final : detail::receiver {
+    explicit reply(event at_end) : arrived{std::move(at_end)} {}
+    void deliver(reply_view view) noexcept override { outcome = detail::decode_safely<value>(view); }
+    void fail(error why) noexcept override { outcome = std::move(why); }
+    void finish() override { arrived.set(); }
+
+    event arrived;
+    result<value> outcome = value{};
 };
 
 class background_loop::suspension : public std::suspend_always {
@@ -89,29 +100,20 @@ void background_loop::await(const std::vector<event>& ends) noexcept {
 
 task<> background_loop::sleep(time_point until, std::vector<event> ends) {
     timetable::node_type entry = alarm::at(until);
-    const auto ring_it = [self = shared_from_this(), one = entry.mapped()] { self->ring(*one); };
+    const std::function<void()> ring_it = [self = shared_from_this(), one = entry.mapped()] { self->ring(*one); };
     std::list<event::watch> watches;
     for (const event& e : ends) watches.emplace_back(e, ring_it);
     co_await suspension{*this, entry};
 }
 
 task<result<value>> background_loop::execute(command<value> c, event stop, event closed) {
-    struct reply final : detail::receiver {
-        explicit reply(event at_end) : arrived{std::move(at_end)} {}
-        void deliver(reply_view view) noexcept override { outcome = detail::decode_safely<value>(view); }
-        void fail(error why) noexcept override { outcome = std::move(why); }
-        void finish() override { arrived.set(); }
-
-        event arrived;
-        result<value> outcome = value{};
-    };
     // Nothing may throw while the call is in progress, so both waits are prepared before it.
     timetable::node_type any_event = alarm::at(time_point::max());
     timetable::node_type arrival = alarm::at(time_point::max());
     const event arrived;
     reply call{arrived};
-    const auto interrupt = [self = shared_from_this(), one = any_event.mapped()] { self->ring(*one); };
-    const auto arrive = [this, interrupt, one = arrival.mapped()] {
+    const std::function<void()> interrupt = [self = shared_from_this(), one = any_event.mapped()] { self->ring(*one); };
+    const std::function<void()> arrive = [this, interrupt, one = arrival.mapped()] {
         interrupt();
         ring(*one);
     };

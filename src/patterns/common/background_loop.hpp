@@ -38,6 +38,7 @@ class background_loop : public std::enable_shared_from_this<background_loop> {
 
   private:
     struct alarm;
+    struct reply;
     class suspension;
     using timetable = std::multimap<time_point, std::shared_ptr<alarm>>;
 

@@ -1,5 +1,6 @@
 #include "patterns/consumer/consumer.hpp"
 
+#include <functional>
 #include <utility>
 
 #include "patterns/common/names.hpp"
@@ -44,7 +45,7 @@ task<result<void>> consumer::run(detail::user_function<void, job> work, event ca
 // On the thread of the caller, so that the threads of the jobs inherit its signal mask.
 task<> consumer::start_workers(std::vector<event>& ends, event cancelled) {
     const event stops;
-    const auto stop_waiting = [stops] { stops.set(); };
+    const std::function<void()> stop_waiting = [stops] { stops.set(); };
     const event::watch at_stop{state_.stopping, stop_waiting};
     const event::watch at_cancellation{cancelled, stop_waiting};
     for (;;) {

@@ -26,9 +26,6 @@ bool is_due_at_renewal(const held_job& one) {
 }  // namespace
 
 task<> lease_keeper::run(event reader_ended) {
-    const auto renewal = [this] {
-        return jobs_.use([this](job_ledger& ledger) { return ledger.renewal_of(stream_); });
-    };
     for (;;) {
         co_await jobs_.gather(*state_.tasks);
         const event changed = jobs_.outcomes[stream_].next();
@@ -47,6 +44,10 @@ task<> lease_keeper::run(event reader_ended) {
         const bool goes_on = co_await state_.recover(sent.error(), state_.out_of_time);
         if (!goes_on) co_return;
     }
+}
+
+time_point lease_keeper::renewal() {
+    return jobs_.use([this](job_ledger& ledger) { return ledger.renewal_of(stream_); });
 }
 
 task<result<void>> lease_keeper::acknowledge() {

@@ -17,6 +17,7 @@ class lease_keeper {
     task<> run(event reader_ended);
 
   private:
+    [[nodiscard]] time_point renewal();
     task<result<void>> acknowledge();
     task<result<void>> update(bool (*wanted)(const held_job&));
     task<result<void>> write_dead_letters();

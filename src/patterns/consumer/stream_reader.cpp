@@ -1,5 +1,6 @@
 #include "patterns/consumer/stream_reader.hpp"
 
+#include <functional>
 #include <utility>
 
 #include "patterns/common/failures.hpp"
@@ -57,7 +58,7 @@ task<result<void>> stream_reader::await_entry(std::string last_id) {
     const auto idle = std::chrono::ceil<std::chrono::milliseconds>(plan_.next_check() - now());
     if (idle.count() <= 0) co_return result<void>{};
     const event ends;
-    const auto end = [ends] { ends.set(); };
+    const std::function<void()> end = [ends] { ends.set(); };
     const event::watch at_stop{state_.stopping, end};
     const event::watch after_suspect{plan_.awaits_suspect() ? suspect_ended_ : event::never(), end};
     const auto request = commands_.await_entry(last_id, idle);
