@@ -71,7 +71,7 @@ void fill(client& db, const std::string& stream, int count, int bytes) {
                "local text = string.rep('x', ARGV[2]) "
                "for i = 1, ARGV[1] do redis.call('XADD', KEYS[1], '0-' .. i, 'n', i, 'text', text) end",
                1, stream, count, bytes);
-    db.execute("XGROUP", "CREATE", stream, "g", 0);
+    db.execute("XGROUP", "CREATE", stream, "g", 0, "MKSTREAM");
 }
 
 int thread_count() {
@@ -193,12 +193,16 @@ void jobs(client& db, int scale) {
 
 void streams(client& db, int scale) {
     constexpr int count = 32'000;
-    names all;
-    for (int i = 0; i < 10 * scale; ++i) fill(db, all.emplace_back("s" + std::to_string(i)), count / (10 * scale), 100);
-    const std::clock_t before = std::clock();
-    const double of_server = cost_by_consumer(db, all, count, 16);
-    std::cout << "a job with " << all.size() << " streams: " << of_server << " us of the server, "
-              << 1e6 * static_cast<double>(std::clock() - before) / CLOCKS_PER_SEC / count << " us of the client\n";
+    for (const int busy : {1, 10 * scale}) {
+        names all;
+        for (int i = 0; i < 10 * scale; ++i)
+            fill(db, all.emplace_back("s" + std::to_string(i)), i < busy ? count / busy : 0, 100);
+        const std::clock_t before = std::clock();
+        const double of_server = cost_by_consumer(db, all, count, 16);
+        std::cout << "a job with " << all.size() << " streams, " << busy << " of them busy: " << of_server
+                  << " us of the server, " << 1e6 * static_cast<double>(std::clock() - before) / CLOCKS_PER_SEC / count
+                  << " us of the client\n";
+    }
 }
 
 void run(std::string_view only) {

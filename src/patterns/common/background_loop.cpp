@@ -149,8 +149,9 @@ void background_loop::run() {
     loop_of_this_thread = this;
     std::unique_lock guard{mutex_};
     for (;;) {
-        // Not those that become due meanwhile, or they could keep the replies of others waiting.
-        for (const time_point began = now(); !suspended_.empty() && suspended_.begin()->first <= began;) {
+        // With a limit, or tasks that wake each other could keep the replies of others waiting.
+        const time_point limit = after(std::chrono::milliseconds{1});
+        while (!suspended_.empty() && suspended_.begin()->first <= std::min(now(), limit)) {
             const auto due = suspended_.extract(suspended_.begin());
             due.mapped()->entry.reset();
             guard.unlock();

@@ -5,6 +5,7 @@
 
 #include "base/later.hpp"
 #include "client/api/client_state.hpp"
+#include "client/engine/turns/pause.hpp"
 
 #include <valkeyxx/detail/client_extension.hpp>
 
@@ -34,9 +35,14 @@ class call_group::state {
     void wait(std::chrono::nanoseconds at_most) {
         std::unique_lock lock{engine_.mutex()};
         if (!has_news_) {
-            any_result self;
+            // A pause ends the wait. A waiter that reaches its own deadline reads every connection that awaits a reply.
+            const auto until = base::later(io::clock::now(), at_most);
+            any_result self{*this};
             waiting_ = &self;
-            client_.waiters.wait(lock, self, base::later(io::clock::now(), at_most));
+            engine_.turns().start_pause(self, until);
+            engine_.turns().flush_if_needed();
+            client_.waiters.wait(lock, self, base::later(until, std::chrono::milliseconds{5}));
+            clients::turn_runner::cancel(self);
             waiting_ = nullptr;
         }
         has_news_ = false;
@@ -78,8 +84,12 @@ class call_group::state {
         bool has_ended = false;
     };
 
-    struct any_result final : clients::waiter {
+    struct any_result final : clients::waiter, clients::pause {
+        explicit any_result(state& of) : group{of} {}
         clients::connection* awaited() noexcept override { return nullptr; }
+        void passed() noexcept override { group.end_wait(); }
+
+        state& group;
     };
 
     void end_wait() noexcept {
