@@ -65,13 +65,15 @@ void background_loop::start(client& c) {
 }
 
 void background_loop::stop() noexcept {
-    {
-        const std::lock_guard guard{mutex_};
-        stops_ = true;
-        wake();
-    }
-    if (is_this_thread()) thread_.detach();
-    if (thread_.joinable()) thread_.join();
+    std::unique_lock guard{mutex_};
+    stops_ = true;
+    if (!thread_.joinable()) return;
+    wake();
+    if (!is_this_thread()) task_ended_.wait(guard, [this] { return !calls_; });
+    // A task that is left may wait for the caller: for a job that calls exit().
+    if (!has_ended_) return thread_.detach();
+    guard.unlock();
+    thread_.join();
 }
 
 bool background_loop::is_this_thread() const noexcept {
@@ -107,6 +109,7 @@ task<> background_loop::sleep(time_point until, std::vector<event> ends) {
 }
 
 task<result<value>> background_loop::execute(command<value> c, event stop, event closed) {
+    if (!calls_) co_return closed_error();
     // Nothing may throw while the call is in progress, so both waits are prepared before it.
     timetable::node_type any_event = alarm::at(time_point::max());
     timetable::node_type arrival = alarm::at(time_point::max());
@@ -158,10 +161,15 @@ void background_loop::run() {
             due.mapped()->sleeper.resume();
             guard.lock();
         }
-        if (stops_ && suspended_.empty()) return;
+        if (stops_ && calls_ && calls_->empty()) {
+            calls_.reset();
+            task_ended_.notify_all();
+        }
+        has_ended_ = stops_ && suspended_.empty();
+        if (has_ended_) return;
         const time_point latest = after(std::chrono::hours{24});  // some systems cannot wait until time_point::max()
         const time_point next = suspended_.empty() ? latest : std::min(latest, suspended_.begin()->first);
-        if (calls_->empty()) {
+        if (!calls_ || calls_->empty()) {
             changed_.wait_until(guard, next);
             continue;
         }

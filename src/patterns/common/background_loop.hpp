@@ -20,7 +20,7 @@ class background_loop : public std::enable_shared_from_this<background_loop> {
   public:
     /// Starts the thread, unless it runs. Throws std::system_error.
     void start(client& c);
-    /// Ends the thread when its tasks have ended.
+    /// Returns when the client, which is closed, is not used any more. The thread ends with its last task.
     void stop() noexcept;
     [[nodiscard]] bool is_this_thread() const noexcept;
 
@@ -51,10 +51,11 @@ class background_loop : public std::enable_shared_from_this<background_loop> {
     std::mutex mutex_;  // locked before that of the client
     std::condition_variable changed_;
     std::condition_variable task_ended_;
-    timetable suspended_;  // all tasks but the one that runs
-    std::unique_ptr<detail::call_group> calls_;
+    timetable suspended_;                        // all tasks but the one that runs
+    std::unique_ptr<detail::call_group> calls_;  // null before start() and after stop()
     bool waits_in_client_ = false;
     bool stops_ = false;
+    bool has_ended_ = false;
     io::thread thread_;
 };
 

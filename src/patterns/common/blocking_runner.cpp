@@ -112,10 +112,17 @@ class blocking_runner final : public runner {
     void spawn_for_user(task<> work) override {
         if (is_inherited()) throw exception{inherited_error()};
         const std::lock_guard guard{mutex_};
-        workers_->remove_if([](const worker& w) { return w.finished.is_set(); });
+        // The new thread joins those that have finished, since their thread_local objects may take long to end.
+        auto earlier = std::make_shared<std::list<worker>>();
+        for (auto next = workers_->begin(); next != workers_->end();) {
+            const auto one = next++;
+            if (one->finished.is_set()) earlier->splice(earlier->end(), *workers_, one);
+        }
         worker& added = workers_->emplace_back();
-        added.thread = io::thread{[owned = std::make_shared<task<>>(std::move(work)), finished = added.finished] {
+        added.thread = io::thread{[owned = std::make_shared<task<>>(std::move(work)), finished = added.finished,
+                                   earlier = std::move(earlier)] {
             task<>{std::move(*owned)}.get();
+            earlier->clear();
             finished.set();
         }};
     }
@@ -138,7 +145,8 @@ class blocking_runner final : public runner {
         std::unique_lock guard{mutex_};
         const std::vector<event> task_ends = std::exchange(task_ends_, {});
         guard.unlock();
-        if (!is_in_background()) share_->background->await(task_ends);  // first, since they may start workers
+        // First, since they may start workers.
+        if (!share_->background->is_this_thread()) share_->background->await(task_ends);
         guard.lock();
         joined.swap(*workers_);
     }
@@ -153,7 +161,9 @@ class blocking_runner final : public runner {
         event finished;
     };
 
-    [[nodiscard]] bool is_in_background() const noexcept { return share_->background->is_this_thread(); }
+    [[nodiscard]] bool is_in_background() const noexcept {
+        return share_->background->is_this_thread() && !blocking_scope::exists();
+    }
 
     task<result<value>> execute(command<value> c, std::optional<event> stop) override {
         if (is_inherited()) co_return inherited_error();

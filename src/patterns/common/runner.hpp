@@ -112,6 +112,18 @@ class runner {
     std::int64_t process_ = io::system::process_id();
 };
 
+/// For a function of the user that has to run in a background_loop after all: its calls block, as on other threads.
+class blocking_scope {
+  public:
+    blocking_scope() noexcept { ++depth; }
+    blocking_scope(const blocking_scope&) = delete;
+    ~blocking_scope() { --depth; }
+    [[nodiscard]] static bool exists() noexcept { return depth > 0; }
+
+  private:
+    static inline thread_local int depth = 0;
+};
+
 [[nodiscard]] std::shared_ptr<runner> runner_for(client& c);
 [[nodiscard]] std::shared_ptr<runner> runner_for(async_client& c);
 

@@ -26,13 +26,16 @@ bool is_due_at_renewal(const held_job& one) {
 }  // namespace
 
 task<> lease_keeper::run(event reader_ended) {
+    event told = state_.all_told();
     for (;;) {
         co_await jobs_.gather(*state_.tasks);
         const event changed = jobs_.outcomes[stream_].next();
         const bool is_last = state_.jobs_ended.is_set();
-        auto sent = co_await acknowledge();
+        // Neither depends on the other: without its replicas, a command fails and still takes effect.
         const auto wanted = now() >= renewal() ? is_due_at_renewal : has_other_outcome;
-        if (sent) sent = co_await update(wanted);
+        auto sent = co_await update(wanted);
+        const auto acknowledged = co_await acknowledge();
+        if (sent) sent = acknowledged;
         if (sent) sent = co_await write_dead_letters();
         if (sent && is_last) {
             co_await state_.tasks->join(reader_ended);
@@ -41,7 +44,7 @@ task<> lease_keeper::run(event reader_ended) {
         }
         if (sent) sent = co_await state_.tasks->wait(renewal(), state_.out_of_time, changed);
         if (sent) continue;
-        const bool goes_on = co_await state_.recover(sent.error(), state_.out_of_time);
+        const bool goes_on = co_await state_.recover(sent.error(), state_.out_of_time, told);
         if (!goes_on) co_return;
     }
 }
@@ -67,7 +70,8 @@ task<result<void>> lease_keeper::acknowledge() {
         ledger.forget(done);
     });
     jobs_.room[stream_].announce();
-    co_return result<void>{};
+    if (others->empty()) co_return result<void>{};
+    co_return co_await update(has_other_outcome);
 }
 
 // These need a second key, which a moving slot or an ACL may refuse. That must not hold up the other jobs.

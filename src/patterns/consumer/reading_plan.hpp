@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstddef>
 
 #include "base/later.hpp"
 #include "patterns/consumer/group_commands.hpp"
@@ -34,7 +35,7 @@ class reading_plan {
         batch_ = next_batch(batch(), true);
         if (++answers_ % answers_before_growth == 0) fitting_ = std::min(2 * fitting_, largest_batch);
         next_.creates_group = reply.group == group_state::missing;
-        next_.first_step = std::max(1, static_cast<int>(reply.taken.size()));
+        next_.first_step = first_step_after(reply.taken);
         for (const auto& one : reply.taken) {
             if (one->is_known_by_id) next_.highest_id = one->entry.id;
         }
@@ -55,6 +56,17 @@ class reading_plan {
 
   private:
     static constexpr unsigned answers_before_growth = 256;
+
+    // As many as have come, but only a megabyte of such entries, and few enough for the next ones to be larger.
+    static int first_step_after(const held_jobs& taken) noexcept {
+        std::size_t step = std::min<std::size_t>(taken.size(), 16);
+        for (const auto& one : taken) {
+            std::size_t bytes = 1;
+            for (const auto& [name, text] : one->entry.fields) bytes += name.size() + text.size();
+            step = std::min(step, 1 + 1'000'000 / bytes);
+        }
+        return std::max(1, static_cast<int>(step));
+    }
 
     void checked(const take_reply& reply, time_point now) {
         met_suspect_ = reply.met_suspect || (is_checking_ && met_suspect_);

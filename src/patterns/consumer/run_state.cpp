@@ -29,13 +29,13 @@ void run_state::tell(const error& why) {
     if (tasks->may_call_user()) return call_on_error(why);
     {
         const std::lock_guard lock{mutex_};
-        untold_.push_back(why);
-        if (all_told_) return;
-        all_told_.emplace();
+        untold_.emplace_back(why, event{});
+        if (untold_.size() > 1) return;
     }
     try {
         tasks->spawn_for_user(telling());
     } catch (const std::exception&) {  // there is no thread for it, and it must be told all the same
+        const blocking_scope here;
         tell_untold();
     }
 }
@@ -46,24 +46,24 @@ task<> run_state::telling() {
 }
 
 void run_state::tell_untold() {
-    std::unique_lock lock{mutex_};
-    while (!untold_.empty()) {
-        const error next = std::move(untold_.front());
-        untold_.pop_front();
+    for (bool has_more = true; has_more;) {
+        std::unique_lock lock{mutex_};
+        const auto [why, told] = untold_.front();
         lock.unlock();
-        call_on_error(next);
+        call_on_error(why);
         lock.lock();
+        untold_.pop_front();
+        has_more = !untold_.empty();
+        lock.unlock();
+        told.set();
     }
-    const auto told = std::exchange(all_told_, std::nullopt);
-    lock.unlock();
-    told->set();
 }
 
 event run_state::all_told() {
     event now_already;
     now_already.set();
     const std::lock_guard lock{mutex_};
-    return all_told_.value_or(now_already);
+    return untold_.empty() ? now_already : untold_.back().second;
 }
 
 void run_state::call_on_error(const error& why) {
@@ -78,10 +78,13 @@ void run_state::tell_of_entry(const std::string& stream, const std::string& id, 
     tell(error{code, "the entry " + id + " of the stream '" + stream + "' " + what});
 }
 
-task<bool> run_state::recover(error why, event until) {
+task<bool> run_state::recover(error why, event until, event& told) {
     if (why == errc::cancelled && until.is_set()) co_return false;
     if (is_outage(why)) {
-        tell(why);
+        if (told.is_set()) {
+            tell(why);
+            told = all_told();
+        }
     } else {
         fail(why);
         if (jobs_ended.is_set()) co_return false;  // until then, their acknowledgements are worth a try

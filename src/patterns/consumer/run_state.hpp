@@ -4,7 +4,6 @@
 #include <deque>
 #include <memory>
 #include <mutex>
-#include <optional>
 #include <string>
 #include <utility>
 
@@ -26,10 +25,11 @@ class run_state {
     /// Calls `on_error`, later if this thread must not. What that throws fails the run.
     void tell(const error& why);
     void tell_of_entry(const std::string& stream, const std::string& id, errc code, const std::string& what);
-    /// Is set when no call of `on_error` is left for later. This object must exist until then.
+    /// Is set when `on_error` has had all that was told so far.
     [[nodiscard]] event all_told();
     /// Tells of an outage, or fails the run for another error, and pauses. False if the task has to end.
-    task<bool> recover(error why, event until);
+    /// @param told  is kept by the task. While its last outage waits for `on_error`, further ones are left out
+    task<bool> recover(error why, event until, event& told);
 
     const std::shared_ptr<runner> tasks;
     const consumer_options options;
@@ -45,8 +45,7 @@ class run_state {
 
     std::mutex mutex_;
     result<void> outcome_;
-    std::deque<error> untold_;
-    std::optional<event> all_told_;  // while a task tells them
+    std::deque<std::pair<error, event>> untold_;  // a task is telling the first one
 };
 
 }  // namespace valkeyxx::patterns::consuming

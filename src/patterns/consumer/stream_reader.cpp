@@ -8,6 +8,7 @@
 namespace valkeyxx::patterns::consuming {
 
 task<> stream_reader::run() {
+    event told = state_.all_told();
     while (!state_.stopping.is_set()) {
         int count = 0;
         if (plan_.batch() > 0) {
@@ -17,7 +18,7 @@ task<> stream_reader::run() {
         const auto outcome = co_await read(count);
         if (outcome) continue;
         plan_.failed();
-        const bool goes_on = co_await state_.recover(outcome.error(), state_.stopping);
+        const bool goes_on = co_await state_.recover(outcome.error(), state_.stopping, told);
         if (!goes_on) co_return;
     }
 }

@@ -35,7 +35,10 @@ local call = string.find(id, '^call:') and no_call - 1 - tonumber(id:sub(6, 11),
 local inherits = not owner and not stored[6] and (stored[2] or 0) % 1 ~= 0
 local suffix = (inherits or stored[6]) and tag or ''
 if stored[6] then stored = {stored[5], stored[6], stored[7]} end
+local is_only_request = -(stored[1] or 0) <= cost
 if inherits then stored[1] = math.max(stored[1], -burst) end
+-- The owner may have counted only this same request.
+if inherits and is_only_request then stored = {} end
 local at = math.ceil(-(stored[2] or 0))
 local used = math.max(0, -(stored[1] or 0) - math.max(0, now - at) / 1000 * per_ms)
 local repeated = tonumber(stored[3] or 0) > now or (call and call == owner)
@@ -54,7 +57,8 @@ if counts or repeated or at > now or (inherits and cost > 0) then
     redis.call('ZADD', key, now + ARGV[6] * 1000, id .. suffix)
   end
   redis.call('ZREMRANGEBYSCORE', key, 1, now)
-  redis.call('PEXPIRE', key, string.format('%.0f', math.max(ms_for(used), ARGV[6], redis.call('PTTL', key))))
+  local kept = ms_for(used) + (inherits and 60000 or 0)  -- so that a retry does not inherit again
+  redis.call('PEXPIRE', key, string.format('%.0f', math.max(kept, ARGV[6], redis.call('PTTL', key))))
 end
 -- A bucket that version 0.3 has written with other options may expire before these would fill it.
 local left = allowed and -1 or redis.call('PTTL', key)

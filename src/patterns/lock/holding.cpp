@@ -162,6 +162,7 @@ void holding::tell_all(std::vector<listener> listeners, const error& why) noexce
             if (shared) shared->swap(listeners);
         }
     }
+    const blocking_scope here;
     for (const auto& tell : listeners) tell(why);
 }
 

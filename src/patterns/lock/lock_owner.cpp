@@ -35,15 +35,19 @@ task<result<bool>> lock_owner::acquire(milliseconds patience, event stop) {
         if (is_final || now() >= times.end()) co_return outcome;
         if (outcome) times.answered_in(now() - began);
 
-        // The first of a line polls for all, so they must agree on how often.
-        if (options_.wake_waiters && !in_line)
-            in_line.emplace(run_->lines(), std::to_string(options_.retry_every.count()) + ':' + key_->terms().key);
+        if (options_.wake_waiters && !in_line) in_line.emplace(run_->lines(), name_of_line());
         // An attempt that has failed may have set the key. Nobody else would find that out.
         const time_point end = in_line && outcome ? times.end() : std::min(next_attempt(), times.end());
         auto waiting = in_line ? wait_in_line(*in_line, end, stop) : run_->wait(end, stop, event::never());
         const auto waited = co_await waiting;
         if (!waited) co_return waited.error();
     }
+}
+
+// The first of a line makes the attempts for all. So they must agree on how often, and on what can make one fail.
+std::string lock_owner::name_of_line() const {
+    return std::to_string(options_.retry_every.count()) + ':' + std::to_string(options_.confirmed_by) +
+           (options_.fencing ? ":f:" : "::") + key_->terms().key;
 }
 
 task<result<void>> lock_owner::wait_in_line(waiting_lines::place& own, time_point end, event stop) {

@@ -43,6 +43,7 @@ class lock_owner {
     task<result<bool>> take(time_point deadline, event stop);
     task<result<void>> wait_in_line(waiting_lines::place& own, time_point end, event stop);
     task<result<void>> remove_key(event stop);
+    [[nodiscard]] std::string name_of_line() const;
     [[nodiscard]] time_point next_attempt() const;
     [[nodiscard]] time_point question_deadline() const;
 

@@ -106,6 +106,13 @@ TEST_P(limiters, with_one_name_each_keep_their_limit) {
     }
 }
 
+TEST_P(limiters, with_one_name_do_not_count_the_first_request_twice) {
+    EXPECT_TRUE(take());
+    options.burst = 1;
+    EXPECT_TRUE(take());
+    EXPECT_FALSE(take());
+}
+
 TEST_P(limiters, with_new_options_count_what_was_used_and_keep_their_bucket_until_retry_after) {
     EXPECT_TRUE(take({.cost = 3}));
     options.period = 10h;
