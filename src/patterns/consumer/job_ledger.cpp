@@ -114,9 +114,10 @@ held_jobs job_ledger::postpone_dead(std::size_t stream) {
     return dead;
 }
 
-std::chrono::steady_clock::time_point job_ledger::gathers_until() const noexcept {
+std::chrono::steady_clock::time_point job_ledger::gathers_until(std::chrono::steady_clock::time_point time) noexcept {
     if (has_batch_ended() || last_batch_.running == last_batch_.size) return {};
-    return last_batch_.taken_at + std::chrono::milliseconds{2};
+    if (!last_batch_.gathers_until) last_batch_.gathers_until = time + std::chrono::milliseconds{2};
+    return *last_batch_.gathers_until;
 }
 
 std::chrono::steady_clock::time_point job_ledger::renewal_of(std::size_t stream) const noexcept {

@@ -76,8 +76,10 @@ class job_ledger {
     void forget(const held_jobs& settled);
 
     /// Short jobs that were taken together should share one acknowledgement, and leave their room to one script. So
-    /// both wait until this time, if some of the last batch have ended and others have not.
-    [[nodiscard]] std::chrono::steady_clock::time_point gathers_until() const noexcept;
+    /// both wait until this time, if some of the last batch have ended and others have not. It is set once for each
+    /// batch.
+    [[nodiscard]] std::chrono::steady_clock::time_point gathers_until(
+        std::chrono::steady_clock::time_point time) noexcept;
     [[nodiscard]] bool has_batch_ended() const noexcept { return last_batch_.running == 0; }
 
     /// time_point::max() if no job of the stream has a lease.
@@ -112,6 +114,7 @@ class job_ledger {
         std::chrono::steady_clock::time_point taken_at;
         std::size_t size = 0;
         std::size_t running = 0;
+        std::optional<std::chrono::steady_clock::time_point> gathers_until = {};
     } last_batch_;
     bool has_admitted_ = false;  // since the last interrupt_late()
 };

@@ -50,7 +50,7 @@ class shared_ledger {
     /// See job_ledger::gathers_until().
     task<> gather(runner& tasks) {
         const event ended = batch_ended.next();
-        const time_point until = use([](job_ledger& ledger) { return ledger.gathers_until(); });
+        const time_point until = use([](job_ledger& ledger) { return ledger.gathers_until(now()); });
         if (until <= now()) co_return;
         // The caller's next command gets the same error.
         [[maybe_unused]] const auto waited = co_await tasks.wait(until, event::never(), ended);
