@@ -77,6 +77,13 @@ class [[nodiscard]] result {
 
     [[nodiscard]] bool has_value() const noexcept { return has_value_; }
     explicit operator bool() const noexcept { return has_value_; }
+    /// The same, with a warning, for an unnamed result whose value is itself a yes or no, such as a `rate_decision`.
+    template <class Bool>
+        requires std::is_same_v<Bool, bool> && requires { typename T::has_own_truth; }
+    [[deprecated("this is also true for a refusal: name the result and test ->allowed, or call has_value()")]] explicit
+    operator Bool() && noexcept {
+        return has_value_;
+    }
 
     /// The value. Throws `exception` if there is an error.
     T& value() & { return check(), value_; }

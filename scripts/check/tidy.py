@@ -46,7 +46,8 @@ ALONE = ("examples/codecs/", "examples/recipes/session_store.cpp", "tests/compil
 # For what no build compiles: headers that no checked source includes, and the sources of the next two lists.
 PLAIN_OPTIONS = ["-std=c++20", f"-iquote{ROOT}", *(f"-I{ROOT / folder}" for folder in (
     "include", "src", "components", "components/testing/include", "tests"))]
-BUILT_BY_SCRIPTS = ("examples/testing/", "tests/compatibility/", "tests/compile/consumer/", "tests/fuzz/main.cpp")
+BUILT_BY_SCRIPTS = ("examples/testing/", "tests/compatibility/", "tests/compile/consumer/", "tests/fuzz/main.cpp",
+                    "tests/compile/tested_decision.cpp")
 MUST_NOT_COMPILE = ("tests/compile/unreadable_types.cpp", "tests/compile/view_of_reply.cpp",
                     "tests/compile/wrong_guesses.cpp")
 # Checked only if one of the builds has them; otherwise the output names them.

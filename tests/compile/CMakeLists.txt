@@ -65,6 +65,12 @@ valkeyxx_structure_test(unreadable_types ${CMAKE_CXX_COMPILER} -std=c++20 -fsynt
 set_tests_properties(structure.unreadable_types PROPERTIES PASS_REGULAR_EXPRESSION
   "no reply can be read as this type.*cannot be read by position.*has only values.*cannot be a field")
 
+set(tested_decision ${CMAKE_CXX_COMPILER} -std=c++20 -fsyntax-only -Werror -I${PROJECT_SOURCE_DIR}/include
+  ${CMAKE_CURRENT_SOURCE_DIR}/tested_decision.cpp)
+valkeyxx_structure_test(named_decision ${tested_decision})
+valkeyxx_structure_test(unnamed_decision ${tested_decision} -DVALKEYXX_WRONG)
+set_tests_properties(structure.unnamed_decision PROPERTIES PASS_REGULAR_EXPRESSION "also true for a refusal")
+
 # The code that docs/guide/coming-from.md compares. A file leaves out the half of the other library if that is not installed.
 file(GLOB coming_from CONFIGURE_DEPENDS coming_from/*.cpp)
 add_library(valkeyxx_coming_from OBJECT ${coming_from})
