@@ -47,12 +47,12 @@ class call_group {
 
     /// Does the client's I/O until a call has ended, or until wake(). Finishes the calls that have ended.
     void wait(std::chrono::nanoseconds at_most);
-    /// Ends the current or the next wait().
+    /// Ends the current or the next wait(). Does not take the lock of the client.
     void wake() noexcept;
 
   private:
     class state;
-    std::unique_ptr<state> state_;
+    std::shared_ptr<state> state_;
 };
 
 /// Whether this_thread_cancelled() can become true.

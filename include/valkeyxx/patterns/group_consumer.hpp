@@ -124,7 +124,7 @@ class group_consumer {
     }
 
     /// Takes no more entries, and lets run() return when the running jobs have ended. Does not wait. Also counts if it
-    /// comes before run(). Not for signal handlers, nor for functions that must not call the client, such as observers.
+    /// comes before run(). Not for signal handlers.
     void stop() noexcept;
 
     /// Asks the servers, also without run(). In the order of the streams. Throws `exception` if one does not answer.

@@ -48,7 +48,7 @@ class background_loop : public std::enable_shared_from_this<background_loop> {
     void wake() noexcept;  // requires the mutex
     void run();
 
-    std::mutex mutex_;  // locked before that of the client
+    std::mutex mutex_;  // that of the client is never locked under it
     std::condition_variable changed_;
     std::condition_variable task_ended_;
     timetable suspended_;                        // all tasks but the one that runs

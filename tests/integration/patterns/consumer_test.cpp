@@ -62,6 +62,19 @@ TEST_P(consuming, takes_only_what_it_can_run_and_finishes_that_when_it_stops) {
     EXPECT_EQ(consumer.run().error().text(), "a consumer runs only once; create a new one");
 }
 
+TEST_P(consuming, is_stopped_by_a_function_that_runs_under_the_lock_of_the_client) {
+    options.check_interval = 1h;
+    add();
+    running_consumer consumer{*this, options, succeed};
+    await_all_finished();
+    poll_until("the consumer to wait for entries", [this] {
+        const auto waiting = db.execute(raw<std::string>("CLIENT", "LIST"), on_slot(key_slot("jobs")));
+        return waiting.find("cmd=xread") != std::string::npos;
+    });
+    EXPECT_TRUE(db.visit(get("k"), [&consumer](reply_view /*reply*/) { consumer.stop(); }));
+    EXPECT_TRUE(consumer.join());
+}
+
 result<void> fail_when_interrupted(const job& one) {
     poll_until("the interrupt", [&] { return one.interrupt.cancelled(); });
     return consumer_fixture::fail(one);

@@ -1,5 +1,6 @@
 // Commands of a synchronous client whose deadlines the engine checks, and one thread that waits for any of them.
 #include <map>
+#include <memory>
 #include <mutex>
 #include <utility>
 
@@ -11,7 +12,7 @@
 
 namespace valkeyxx::detail {
 
-class call_group::state {
+class call_group::state : public std::enable_shared_from_this<state> {
   public:
     explicit state(client::state& of) : client_{of}, engine_{*of.engine} {}
 
@@ -55,9 +56,12 @@ class call_group::state {
         }
     }
 
+    // The caller may be an observer, which has the engine's lock. The client runs all handlers before its engine ends.
     void wake() noexcept {
-        const clients::engine::turn turn{engine_};
-        end_wait();
+        io::post(engine_.loop(), [self = shared_from_this()] {
+            const clients::engine::turn turn{self->engine_};
+            self->end_wait();
+        });
     }
 
   private:
@@ -106,7 +110,7 @@ class call_group::state {
     bool has_news_ = false;
 };
 
-call_group::call_group(client& c) : state_{std::make_unique<state>(*c.state_)} {}
+call_group::call_group(client& c) : state_{std::make_shared<state>(*c.state_)} {}
 
 call_group::~call_group() = default;
 
