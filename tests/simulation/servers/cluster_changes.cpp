@@ -101,7 +101,7 @@ bool cluster::promote(node& replica, bool with_all_data) {
     replica.take_over_stream();
     claim word = replica.word();
     for (std::size_t c = 0; c < replica.sees.owners().size(); ++c) {
-        if (replica.sees.owners()[c] != before) continue;
+        if (replica.sees.owners()[c] != before && !world_.settings.single) continue;
         word.chunks.push_back(static_cast<chunk_index>(c));
         // It has not heard that the chunk has moved on.
         if (owner(static_cast<chunk_index>(c)) != before) data_was_lost_ = true;

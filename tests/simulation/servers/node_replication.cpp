@@ -8,7 +8,7 @@ void node::begin_history(std::int64_t offset) {
     stream.now = {
         .id = dice{(static_cast<std::uint64_t>(world_.deployment * 10'000 + index_) << 32U) + ++histories_}.number(),
         .offset = offset};
-    stream.promoted_at = {};
+    stream.promoted_at = stream.restarted_at = {};
     stream.synchronized_at = {};
 }
 
@@ -27,7 +27,9 @@ void node::restart_stream() {
     if (!world_.settings.replica_reads) return;
     if (is_primary()) {
         // It keeps its data, and its new offsets overlap with those that its replicas have.
+        const stream_place before = stream.now;
         begin_history(world_.random.between<std::int64_t>(0, stream.now.offset));
+        stream.restarted_at = before;
         std::erase_if(stream.departures, [](const auto& d) { return !d.second.done; });
         return;
     }
@@ -120,6 +122,7 @@ void node::catch_up(const node& from, bool all) {
         world_.log([&] { return name() + " loads all data of " + from.name(); });
         copy_from(from, from.data, from.log.size());
         reached_[stream.now.id] = stream.now.offset;
+        if (const stream_place kept = from.stream.restarted_at; kept.id != 0) reached_[kept.id] = kept.offset;
         listeners.all_changed();
         loading_until = scheduler::now() + world_.random.between(duration{5ms}, duration{200ms});
         return;

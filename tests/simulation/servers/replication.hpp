@@ -25,7 +25,8 @@ struct stream_place {
 
 struct replication {
     stream_place now;
-    stream_place promoted_at;  ///< primary: replicas that are not beyond this need no full synchronization
+    stream_place promoted_at;   ///< primary: replicas that are not beyond this need no full synchronization
+    stream_place restarted_at;  ///< primary: it has kept its data up to here
     std::map<chunk_index, departure> departures;
 
     time_point stalled_until{};  ///< replica: nothing arrives, and the link looks as it did
