@@ -33,9 +33,9 @@ std::string name_to_ask(const std::vector<std::string_view>& words) {
     return upper(words[0]) + (has_unknown_subcommand(words) ? '|' + upper(words[1]) : std::string{});
 }
 
-const described_command& meant_by(const described_command& known, const std::vector<std::string_view>& words) {
-    const described_command* const sub = words.size() > 1 ? known.subcommand(words[1]) : nullptr;
-    return sub != nullptr ? *sub : known;
+const described_command& meant_by(const described_command* known, const std::vector<std::string_view>& words) {
+    const described_command* const sub = words.size() > 1 ? known->subcommand(words[1]) : nullptr;
+    return sub != nullptr ? *sub : *known;
 }
 
 std::string request_of(std::vector<std::string_view> words) {
@@ -71,7 +71,7 @@ bool command_resolver::resolve(request& r) {
         return true;
     }
     entry& found = entries_[name];
-    if (found.known) return resolve_by(meant_by(*found.known, words), r, words);
+    if (found.known) return resolve_by(meant_by(found.known.get(), words), r, words);
     if (io::clock::now() >= found.unknown_until) ask_for_description(name, whom_to_ask(guess));
     if (found.asked.empty() || io::clock::now() < found.unknown_until) {
         r.facts() = guess;
@@ -136,7 +136,7 @@ void command_resolver::ask_ahead(const request& r) {
     const auto words = routing::words_of(r.bytes());
     const auto found = entries_.find(name_to_ask(words));
     if (found == entries_.end() || !found->second.known) return;
-    const described_command& known = meant_by(*found->second.known, words);
+    const described_command& known = meant_by(found->second.known.get(), words);
     if (known.hides_keys()) ask_for_keys(r, known, words);
 }
 
