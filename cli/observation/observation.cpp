@@ -14,6 +14,7 @@
 #include <valkeyxx/log.hpp>
 #include <valkeyxx/metrics.hpp>
 
+#include "cli/common/public_name.hpp"
 #include "cli/observation/metrics_server.hpp"
 #include "cli/output/text.hpp"
 
@@ -37,7 +38,11 @@ class log_file {
         if (!file_) throw std::system_error{errno, std::generic_category(), "the log " + name + " cannot be written"};
     }
 
-    void write(const log_record& r) {
+    void write(log_record r) {
+        for (log_field& field : r.fields) {
+            auto* const name = field.name == "command" ? std::get_if<std::string>(&field.value) : nullptr;
+            if (name != nullptr) *name = public_command_name(*name);
+        }
         const std::string line = (json_ ? to_json(r) : to_logfmt(r)) + "\n";
         if (name_ == "-") return write_error(line);
         file_ << line << std::flush;

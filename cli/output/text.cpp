@@ -2,6 +2,8 @@
 
 #include <unistd.h>
 
+#include <algorithm>
+#include <cctype>
 #include <climits>
 #include <iostream>
 
@@ -46,6 +48,23 @@ std::string result_text(std::string_view data) {
 
 std::string quoted_text(std::string_view data) {
     return printed(data, [](reply_view r) { return to_cli_text(r); });
+}
+
+std::string name_text(std::string_view name) {
+    static const bool is_read_by_user = ::isatty(STDOUT_FILENO) != 0;
+    const bool is_word = !name.empty() && name.find_first_of(" \"'") == std::string_view::npos;
+    return is_read_by_user && !is_word ? quoted_text(name) : result_text(name);
+}
+
+std::string shell_word(std::string_view word) {
+    const auto is_plain = [](char c) {
+        return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
+               std::string_view{"+-./:_"}.find(c) != std::string_view::npos;
+    };
+    if (!word.empty() && std::ranges::all_of(word, is_plain)) return std::string{word};
+    std::string all = "'";
+    for (const char c : to_line(word)) all += c == '\'' ? std::string{R"('\'')"} : std::string{c};
+    return all + "'";
 }
 
 std::string json_text(std::string_view data) {

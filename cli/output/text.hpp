@@ -21,6 +21,13 @@ std::string result_text(std::string_view data);
 /// In quotes, escaped like in valkey-cli.
 std::string quoted_text(std::string_view data);
 
+/// The name of a key, for a result that is not JSON: its bytes. On a terminal it is quoted unless the prompt would
+/// read it as this one word.
+std::string name_text(std::string_view name);
+
+/// One word for a shell. Control characters are shown as escapes, which the shell does not read.
+std::string shell_word(std::string_view word);
+
 /// Any bytes as a JSON string, like `exec --json`.
 std::string json_text(std::string_view data);
 

@@ -122,9 +122,10 @@ std::vector<std::string> expiry_guard::warnings() const {
                       what);
     };
     const std::string exact = "; for an exact copy, start a server with the file";
-    warn(too_early_,
-         ", but later commands extend it or need the key: such keys may be lost; to keep them, give the input as a "
-         "file whose name ends in .aof");
+    warn(
+        too_early_,
+        ", but later commands extend it or need the key: such keys may be lost; to keep them, give pipe the input as a "
+        "file whose name ends in .aof");
     warn(not_restored_, ", but could not be set after the run: such keys live for 24 hours");
     warn(used, ", but later commands use the key: they may have created it again, without an expiry" + exact);
     warn(expired, ", so such keys are gone; if a later file extends them, join both into one .aof file and load that");

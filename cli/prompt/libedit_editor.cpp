@@ -202,10 +202,33 @@ class edited_lines final : public line_editor {
         return true;
     }
 
+    // A user may press Tab a few times before the program reads it. A long paste arrives in pieces, of which one may
+    // end
+    // with a tab.
+    bool is_pasting() {
+        constexpr std::size_t most_presses = 8;
+        constexpr std::size_t longest_typed = 1000;
+        const auto& ahead = keys_->typed_ahead();
+        return ahead.size() > most_presses || before_cursor().size() > longest_typed ||
+               std::ranges::any_of(ahead, [](char c) { return c != '\t'; });
+    }
+
+    // After a tab, libedit draws the whole line again. So it gets all the text that has arrived at once.
+    unsigned char insert_pasted() {
+        const auto is_text = [](unsigned char c) { return c == '\t' || (c >= ' ' && c != '\x7f'); };
+        std::wstring text = L"\t";
+        while (keys_->has_more_pasted() && is_text(static_cast<unsigned char>(keys_->typed_ahead().front()))) {
+            const auto next = next_character();
+            if (!next) break;
+            text += *next;
+        }
+        return ::el_winsertstr(editor_.get(), text.c_str()) == 0 ? CC_REFRESH : CC_ERROR;
+    }
+
     unsigned char complete() {
+        if (is_pasting()) return insert_pasted();
         const std::string line = encoded(before_cursor());
-        const bool is_pasted = std::ranges::any_of(keys_->typed_ahead(), [](char c) { return c != '\t'; });
-        const bool is_text = is_pasted || !typed_line{line}.flaw().empty();
+        const bool is_text = !typed_line{line}.flaw().empty();
         const completion found = is_text ? completion{.addition = "\t"} : guide_->complete(line);
         if (!found.addition.empty())
             return ::el_insertstr(editor_.get(), found.addition.c_str()) == 0 ? CC_REFRESH : CC_ERROR;

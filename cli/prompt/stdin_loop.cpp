@@ -1,6 +1,7 @@
 // Commands from a file or pipe, each with its reply.
 #include <poll.h>
 
+#include <algorithm>
 #include <stdexcept>
 #include <string>
 #include <utility>
@@ -8,6 +9,7 @@
 #include "cli/common/pipe_input.hpp"
 #include "cli/output/text.hpp"
 #include "cli/pipe/command_reader.hpp"
+#include "cli/pipe/input_warnings.hpp"
 #include "cli/pipe/known_command.hpp"
 #include "cli/prompt/input_loops.hpp"
 
@@ -47,11 +49,17 @@ void require_command(conversation& talk, const command_reader& reader) {
     throw std::runtime_error{no_command_sentence("stdin", reader.begin().line, words[0])};
 }
 
-}  // namespace
-
-bool run_stdin(conversation& talk, stdin_rules rules) {
-    pipe_input input{"-"};
+struct read_so_far {
     command_reader reader;
+    expiry_guard expiries{"-"};
+    std::uint64_t commands = 0;
+
+    void warn() const { std::ranges::for_each(input_warnings(expiries, reader.doubts(), commands), complain); }
+};
+
+bool run_lines(conversation& talk, stdin_rules rules, read_so_far& read) {
+    pipe_input input{"-"};
+    command_reader& reader = read.reader;
     bool has_failed = false;
     bool is_first = true;
     for (; read_command(reader, input); is_first = false) {
@@ -62,7 +70,7 @@ bool run_stdin(conversation& talk, stdin_rules rules) {
         // Input must not be able to send the password to another host.
         if (same_word(words[0], "CONNECT"))
             throw std::runtime_error{at_line(reader.begin()) + "CONNECT needs a terminal: use -h and -p"};
-        const command_outcome done = talk.run(words);
+        const command_outcome done = talk.run(read.expiries.pass(++read.commands, words));
         if (!done.has_failed) continue;
         has_failed = true;
         complain(at_line(reader.begin()) +
@@ -70,8 +78,22 @@ bool run_stdin(conversation& talk, stdin_rules rules) {
         if (rules.stops_at_error || done.stops_input) throw std::runtime_error{"the rest of the input has not run"};
     }
     if (is_first) talk.servers()->named().connect();  // no input is no success without a server
-    for (const auto& [doubt, line] : reader.doubts()) complain(sentence_of(doubt, line));
     return !has_failed;
+}
+
+}  // namespace
+
+bool run_stdin(conversation& talk, stdin_rules rules) {
+    read_so_far read;
+    bool has_worked = false;
+    try {
+        has_worked = run_lines(talk, rules, read);
+    } catch (const std::exception&) {
+        read.warn();
+        throw;
+    }
+    read.warn();
+    return has_worked;
 }
 
 }  // namespace valkeyxx::cli::prompting

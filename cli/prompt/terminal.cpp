@@ -129,6 +129,10 @@ const std::deque<char>& terminal::typed_ahead() {
     return pending_;
 }
 
+bool terminal::has_more_pasted() {
+    return !pending_.empty() || read_more(gap_in_a_paste);
+}
+
 bool terminal::drop_input() {
     if (typed_ahead().empty()) return false;
     while (read_more(gap_in_a_paste)) {

@@ -28,6 +28,8 @@ class terminal {
     char take();
     /// Input that has arrived and was not taken, as after pasting. Does not wait.
     const std::deque<char>& typed_ahead();
+    /// Whether there is such input, or it comes as soon as the next piece of a paste would.
+    bool has_more_pasted();
     /// Also drops the rest of a paste that is still arriving. Returns whether there was more than line ends.
     bool drop_input();
     /// Whether Ctrl-C was pressed since the last call. It drops what was typed ahead.

@@ -1,11 +1,10 @@
 #include "cli/sample/sampler.hpp"
 
-#include <fnmatch.h>
-
 #include <future>
 
 #include <valkeyxx/command_monitor.hpp>
 
+#include "cli/common/glob.hpp"
 #include "cli/common/signal_wait.hpp"
 #include "cli/connection/node_link.hpp"
 #include "cli/connection/server_replies.hpp"
@@ -53,7 +52,7 @@ class node_sampler {
             for (const reply_view key : keys.value().view()) ++uses[std::string{key.text()}];
         }
         for (const auto& [key, count] : uses) {
-            if (::fnmatch(plan_.match.c_str(), key.c_str(), 0) != 0) continue;
+            if (!glob_matches(plan_.match, key)) continue;
             rank(found_.most_used, {.name = key, .node = name_, .amount = count, .among = std::ssize(commands)});
         }
     }

@@ -22,7 +22,7 @@ void key_output::add(const std::vector<std::string>& keys) {
         if (kind_ == kind::count_by_prefix) {
             ++prefixes_[prefix_of(key)];
         } else {
-            lines += (json_ ? json_text(key) : result_text(key)) + "\n";
+            lines += (json_ ? json_text(key) : name_text(key)) + "\n";
         }
     }
     write_result(lines);

@@ -6,6 +6,7 @@
 
 #include "cli/common/split.hpp"
 #include "cli/doctor/rules/rules.hpp"
+#include "cli/output/text.hpp"
 
 namespace valkeyxx::cli::health {
 
@@ -83,7 +84,7 @@ void report_unusual(const comparisons& all, finding_kind what, const wording& wo
 }
 
 std::string with_values(const std::string& own, const std::string& usual) {
-    return "is \"" + own + "\", but \"" + usual + "\"";
+    return "is " + quoted_text(own) + ", but " + quoted_text(usual);
 }
 
 // The ACL rules of the first list that the second lacks, without the digests of passwords.

@@ -1,6 +1,7 @@
 // Which of the sampled keys are a problem.
 #include "cli/doctor/rules/rules.hpp"
 #include "cli/output/amounts.hpp"
+#include "cli/output/text.hpp"
 
 namespace valkeyxx::cli::health {
 
@@ -12,7 +13,8 @@ constexpr std::int64_t hot_uses = 200;    // within a second
 
 std::string short_key(const std::string& key) {
     constexpr std::size_t longest = 200;
-    return '"' + key.substr(0, longest) + (key.size() > longest ? "\"..." : "\"");
+    // The prompt refuses text directly after a quote, so a shortened name cannot stand for another key.
+    return quoted_text(key.substr(0, longest)) + (key.size() > longest ? "..." : "");
 }
 
 }  // namespace
