@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 
 namespace valkeyxx::cli::live {
 
@@ -23,6 +24,19 @@ tone tone_of(condition one) {
 
 int board::nodes_up() const {
     return static_cast<int>(std::ranges::count(rows, condition::up, &row::state));
+}
+
+bool board::lacks_primary() const {
+    std::map<int, bool> has_one;  // by shard
+    for (const row& one : rows) {
+        if (!one.is_in_shard) continue;
+        const bool may_run =
+            one.state != condition::down && one.state != condition::silent && one.state != condition::wrong_id;
+        bool& has = has_one[one.shard];
+        has = has || one.state == condition::unknown || (one.is == role::primary && may_run);
+    }
+    if (has_one.empty()) return !rows.empty() && std::ranges::count(rows, condition::unknown, &row::state) == 0;
+    return std::ranges::any_of(has_one, [](const auto& shard) { return !shard.second; });
 }
 
 figures board::totals() const {

@@ -90,6 +90,8 @@ struct board {
 
     [[nodiscard]] std::span<const event> news() const { return std::span{events}.last(new_events); }
     [[nodiscard]] int nodes_up() const;
+    /// A shard has no primary that runs commands. False while that is not known.
+    [[nodiscard]] bool lacks_primary() const;
     /// Clients and errors of all servers. The rest is only of primaries, since replicas repeat their data and writes.
     [[nodiscard]] figures totals() const;
 };

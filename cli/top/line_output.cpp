@@ -98,7 +98,8 @@ std::string totals_line(const board& shown, bool with_heading) {
            line(shown.time,
                 {text_of(sum.keys, all_digits), text_of(sum.memory, short_bytes), text_of(sum.clients, all_digits),
                  text_of(sum.blocked, all_digits), text_of(sum.ops, all_digits),
-                 std::to_string(shown.nodes_up()) + "/" + std::to_string(shown.rows.size())});
+                 std::to_string(shown.nodes_up()) + "/" + std::to_string(shown.rows.size()) +
+                     (shown.lacks_primary() && shown.nodes_up() == std::ssize(shown.rows) ? " no primary" : "")});
 }
 
 std::string latency_table(const board& shown, const std::map<endpoint, ping_tally>& pings) {
@@ -118,6 +119,7 @@ std::string latency_table(const board& shown, const std::map<endpoint, ping_tall
 
 std::string board_json(const board& shown, double time, bool with_nodes) {
     json all{{"time", time}, {"nodes_up", shown.nodes_up()}, {"nodes_known", shown.rows.size()}};
+    all["lacks_primary"] = shown.lacks_primary();
     if (shown.is_cluster) {
         all["served_slots"] = shown.served_slots;
         all["open_slots"] = shown.open_slots;

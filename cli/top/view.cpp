@@ -39,6 +39,7 @@ text_line summary_of(const board& shown, int width) {
     const auto add_share = [&](int part, std::ptrdiff_t whole, const char* what) {
         add(std::to_string(part) + " of " + std::to_string(whole) + what, part == whole ? tone::good : tone::bad);
     };
+    if (shown.lacks_primary()) add("no primary", tone::bad);
     add_share(shown.nodes_up(), std::ssize(shown.rows), " nodes ok");
     if (shown.is_cluster_down) add("cluster down", tone::bad);
     if (shown.is_cluster) add_share(shown.served_slots, slot_count, " slots served");
