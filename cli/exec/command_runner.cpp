@@ -69,10 +69,14 @@ class command_runner::state {
 
     int run(std::span<const std::string_view> words) {
         answered_by_.reset();
-        const call c = prepare(words);
+        call c = prepare(words);
         if (choices_.to && !choices_.to->many()) return print(c, run_only_at(c, choices_.to->nodes().at(0)));
         const named_node* const named = servers_.named(c.limit, c.request.encoded().name());
-        if (choices_.to) return run_each(c, *choices_.to, named);
+        if (choices_.to) {
+            require_consent(c, *choices_.to);
+            return run_each(c, *choices_.to, named);
+        }
+        if (stays_home(c)) return run_at_home(c, named);
         if (named != nullptr && belongs_on(c, *named)) {
             const auto reply = run_at(c, link_to(named->address));
             if (!running::is_redirect(reply)) return print_from(c, *named, reply);
@@ -82,13 +86,28 @@ class command_runner::state {
         if (c.needs_node() && (settings.cluster || !settings.service.empty())) {
             throw std::invalid_argument{std::string{words[0]} + " needs a node: use --node HOST:PORT"};
         }
+        if (sets_own_setting(words)) throw std::invalid_argument{own_setting_refusal};
         const auto group = implied_nodes(words);
+        require_consent(c, group.value_or(on_all_primaries()));
         if (group && has_several(*group)) return run_joined(c, nodes, *group);
         return run_anywhere(c, nodes, named != nullptr);
     }
 
     [[nodiscard]] const std::optional<endpoint>& answered_by() const { return answered_by_; }
     any_client& servers() { return servers_; }
+
+    named_server* home() {
+        if (!choices_.named || choices_.to) return nullptr;
+        if (!home_) home_.emplace(servers_.settings(), *choices_.named);
+        return &*home_;
+    }
+
+    void tell_if_elsewhere(std::string_view command, const std::optional<endpoint>& node) const {
+        const auto& named = choices_.named;
+        if (choices_.to || !named || !named->is_exact || !node || *node == named->address) return;
+        complain(std::string{command} + " was answered by " + node->text() + ", not by " + named->address.text() +
+                 "; to keep it there, use --node");
+    }
 
   private:
     using call = running::call;
@@ -110,8 +129,58 @@ class command_runner::state {
         return settings.cluster || (has_replicas && group.to() != target::where::all_primaries);
     }
 
+    bool stays_home(const call& c) {
+        named_server* const server = home();
+        if (server == nullptr) return false;
+        if (server->keeps(c.words)) return true;
+        // It may be a renamed one.
+        return c.route() == key_route::unlisted && server->name().is_exact && server->role() != standing::primary &&
+               !running::has_keys(c, server->link().server());
+    }
+
+    int run_at_home(call& c, const named_node* named) {
+        const config& settings = servers_.settings();
+        // As for other commands, a single server may be starting.
+        if (!settings.cluster && !may_end_a_node(c.words[0])) c.request = std::move(c.request).retry(settings.retries);
+        print(c, run_at(c, home_->link()));
+        if (named != nullptr && !named->has_peers) return 0;
+        if (const auto note = home_->note_on_kept(c.words); !note.empty()) {
+            complain(note);
+        } else if (settings.cluster && tells_of_its_node(c)) {
+            tell_node(c);
+        }
+        return 0;
+    }
+
+    void require_consent(call& c, const target& group) {
+        if (!choices_.confirm || !is_destructive(c.words)) return;
+        const std::string nodes = nodes_beyond_named(c, group);
+        const std::string name = c.request.encoded().name();
+        if (nodes.empty()) return;
+        if (!choices_.confirm(name + " would reach " + nodes))
+            throw std::invalid_argument{name + " was not sent; for one node, start with --node HOST:PORT"};
+        c.limit = time_limit{servers_.settings().command_timeout};  // the user has taken time
+    }
+
+    // Empty if the command reaches only what the user has named.
+    std::string nodes_beyond_named(const call& c, const target& group) {
+        if (!has_several(group)) {
+            const bool moves = home() != nullptr && home_->role() == standing::replica;
+            return moves ? "the primary of " + home_->name().address.text() : "";
+        }
+        client& nodes = servers_.get(c.limit);
+        nodes.execute(topology_refresh());
+        const auto known = nodes.topology();
+        std::string all;
+        const auto add = [&all](const node_info& node) { all += (all.empty() ? "" : ", ") + node.address.text(); };
+        for (const shard_info& shard : known->shards()) {
+            if (group.to() != target::where::all_replicas) add(shard.primary);
+            if (group.to() != target::where::all_primaries) std::ranges::for_each(shard.replicas, add);
+        }
+        return choices_.named && all == choices_.named->address.text() ? "" : all;
+    }
+
     bool belongs_on(const call& c, const named_node& named) {
-        if (c.needs_node()) return true;
         if (c.route() == key_route::unlisted) return !running::has_keys(c, link_to(named.address).server());
         // No client of the cluster finds its keys. For those of other nodes it redirects.
         const bool has_key = c.route() == key_route::slot && c.request.encoded().facts().how != handling::names_slot;
@@ -157,7 +226,11 @@ class command_runner::state {
         const auto made = watch_->take();
         answered_by_ = made.size() == 1 && !made.begin()->second ? std::optional{made.begin()->first} : std::nullopt;
         print(c, reply);
-        if (names_node && servers_.settings().cluster && nodes.topology()->nodes().size() > 1) tell_node(c);
+        if (names_node && servers_.settings().cluster && nodes.topology()->nodes().size() > 1) {
+            tell_node(c);
+        } else if (!servers_.settings().cluster) {
+            tell_if_elsewhere(c.words[0], answered_by_);
+        }
         return 0;
     }
 
@@ -242,6 +315,7 @@ class command_runner::state {
     run_choices choices_;
     std::shared_ptr<delivery_watch> watch_ = std::make_shared<delivery_watch>();
     any_client servers_;
+    std::optional<named_server> home_;
     std::optional<endpoint> answered_by_;
     std::array<std::optional<node_link>, 2> links_;  // without and with READONLY
 };
@@ -256,6 +330,14 @@ int command_runner::run(std::span<const std::string_view> command) {
 
 std::optional<endpoint> command_runner::answered_by() const {
     return state_->answered_by();
+}
+
+named_server* command_runner::home() {
+    return state_->home();
+}
+
+void command_runner::tell_if_elsewhere(std::string_view command, const std::optional<endpoint>& node) {
+    state_->tell_if_elsewhere(command, node);
 }
 
 any_client& command_runner::servers() {

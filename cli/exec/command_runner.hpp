@@ -1,6 +1,7 @@
 // Runs one command after the other on the right nodes, and prints the replies.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -8,6 +9,7 @@
 #include <string_view>
 
 #include "cli/connection/connect.hpp"
+#include "cli/connection/named_server.hpp"
 #include "cli/output/show.hpp"
 
 namespace valkeyxx::cli {
@@ -18,6 +20,9 @@ struct run_choices {
     std::optional<target> to{};  ///< one node, or all primaries, replicas or nodes
     bool across_slots = false;
     bool tells_node = true;  ///< on stderr, after a report about one node
+    std::optional<server_name> named{};
+    /// Is told which nodes a destructive command would reach besides the named one. Empty: nobody is asked.
+    std::function<bool(const std::string&)> confirm{};
 };
 
 /// Keeps its connections between commands.
@@ -37,6 +42,10 @@ class command_runner {
     [[nodiscard]] std::optional<endpoint> answered_by() const;
     /// For transactions, subscriptions and monitors.
     [[nodiscard]] any_client& servers();
+    /// nullptr if none is named, or an option chooses the nodes. Requires that servers().named() was called.
+    [[nodiscard]] named_server* home();
+    /// Says on stderr if this is not the server that -h, -p or -s has named.
+    void tell_if_elsewhere(std::string_view command, const std::optional<endpoint>& node);
 
   private:
     class state;

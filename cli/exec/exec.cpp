@@ -130,7 +130,8 @@ int exec::run() const {
     const auto line = command_words();
     const std::vector<std::string_view> command(line.begin(), line.end());
     const auto pause = parse_seconds(pause_).value_or(std::chrono::milliseconds{});
-    command_runner runner{options_.settings(), options_.choices()};
+    const config settings = options_.settings();
+    command_runner runner{settings, options_.choices(settings)};
     int exit_code = 0;
     for (std::int64_t done = 0; done != runs_ && (exit_code == 0 || !options_.stops_at_error()); ++done) {
         if (done != 0) std::this_thread::sleep_for(pause);

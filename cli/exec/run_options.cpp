@@ -71,14 +71,18 @@ std::optional<target> run_options::chosen_target() const {
 }
 
 config run_options::settings() const {
-    auto all = connection_.settings();
+    auto all = connection_.settings(node_.empty() ? "" : "valkey://" + parse_endpoint(node_)->text());
     if (resp2_ || !(resp3_ || json_)) all.protocol = 2;
     if (resp3_) all.protocol = 3;
     return all;
 }
 
-run_choices run_options::choices() const {
-    return {.how = chosen_format(), .delimiter = delimiter_, .to = chosen_target(), .across_slots = across_slots_};
+run_choices run_options::choices(const config& settings) const {
+    return {.how = chosen_format(),
+            .delimiter = delimiter_,
+            .to = chosen_target(),
+            .across_slots = across_slots_,
+            .named = connection_.name_in(settings)};
 }
 
 }  // namespace valkeyxx::cli

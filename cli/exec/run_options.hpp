@@ -20,7 +20,7 @@ class run_options {
 
     /// As connection_options::settings().
     [[nodiscard]] config settings() const;
-    [[nodiscard]] run_choices choices() const;
+    [[nodiscard]] run_choices choices(const config& settings) const;
     [[nodiscard]] bool names_server() const { return connection_.names_server(); }
     [[nodiscard]] bool stops_at_error() const { return stops_at_error_; }
 

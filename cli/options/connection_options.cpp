@@ -110,10 +110,17 @@ void connection_options::add_reads(CLI::App& app) {
         ->type_name("ZONE");
 }
 
-config connection_options::settings() const {
+std::optional<server_name> connection_options::name_in(const config& settings) const {
+    if (settings.seeds.size() != 1 || !settings.service.empty()) return std::nullopt;
+    return server_name{.address = settings.seeds.front(), .is_exact = said_.host || said_.port || said_.socket};
+}
+
+config connection_options::settings(const std::string& last_url) const {
+    auto around = environment();
+    if (around.url.empty()) around.url = last_url;
     auto said = said_;
     said.password_follows = ask_ || !password_file_.empty();
-    auto [settings, shows_password] = choose_servers(said, environment());
+    auto [settings, shows_password] = choose_servers(said, around);
     if (shows_password && !no_warning_) {
         std::cerr
             << "valkeyxx: warning: other users of this machine can see a password on the command line; use VALKEY_URL, "

@@ -8,6 +8,7 @@
 
 #include <valkeyxx/config.hpp>
 
+#include "cli/connection/command_scope.hpp"
 #include "cli/observation/observation.hpp"
 #include "cli/options/server_choice.hpp"
 #include "cli/options/transport_options.hpp"
@@ -29,7 +30,10 @@ class connection_options {
     /// The configuration from the URL and from the options, which take precedence, with the observer that the options
     /// request. Asks for the password if requested, and warns if other users can read it. Throws CLI::ParseError for
     /// wrong options, valkeyxx::exception for a wrong URL, and std::runtime_error if there is no password.
-    [[nodiscard]] config settings() const;
+    /// @param last_url  used if neither the options nor the environment name a server
+    [[nodiscard]] config settings(const std::string& last_url = {}) const;
+    /// nullopt if these settings have several hosts, or those of sentinels.
+    [[nodiscard]] std::optional<server_name> name_in(const config& settings) const;
     [[nodiscard]] bool has_deadline() const { return !deadline_.empty(); }
     /// On the command line, and not only in the environment.
     [[nodiscard]] bool names_server() const { return said_.url || said_.host || said_.port || said_.socket; }

@@ -143,7 +143,9 @@ class sorted_line {
         if (!plain_word_follows()) return false;
         if (left_[0] == "scan") return std::isdigit(static_cast<unsigned char>(left_[1][0])) != 0;
         if (left_[0] == "pubsub") return is_command(left_);
-        return left_[0] == "sentinel" && !servers_.empty() && subcommand(*namesake, left_[1]) == nullptr;
+        const bool names_service = left_.size() > 2 && !left_[2].starts_with('-');
+        return left_[0] == "sentinel" && !servers_.empty() &&
+               (names_service || subcommand(*namesake, left_[1]) == nullptr);
     }
 
     void take_option() {

@@ -26,7 +26,8 @@ std::optional<command<void>> command_feed::next() {
         switch (reader_.next()) {
             case command_reader::status::command:
                 words_ = expiries_.pass(++count_, reader_.words());
-                holds_ = must_wait_its_turn();
+                is_chosen_ = chooses_ && chooses_(words_);
+                holds_ = is_chosen_ || must_wait_its_turn();
                 if (holds_) return std::nullopt;
                 under_way_.push_back(last());
                 return raw<void>(words_);
@@ -64,6 +65,7 @@ std::optional<command_feed::held> command_feed::take_held() {
     if (!std::exchange(holds_, false)) return std::nullopt;
     filling_since_.reset();
     held one{.at = last(), .role = role_of(reader_.words())};
+    if (is_chosen_) one.for_one_node.assign(words_.begin(), words_.end());
     if (one.role == command_role::select) one.database = selected_database(reader_.words());
     if (words_.data() != reader_.words().data()) {  // not all of them are in the reader's memory
         one.to_send = raw<void>(words_);

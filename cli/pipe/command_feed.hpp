@@ -33,8 +33,9 @@ class command_feed {
     struct held {
         given at;
         command_role role;
-        std::optional<int> database{};           ///< of SELECT
-        std::optional<command<void>> to_send{};  ///< if it is a plain command
+        std::optional<int> database{};            ///< of SELECT
+        std::optional<command<void>> to_send{};   ///< if it is a plain command
+        std::vector<std::string> for_one_node{};  ///< its words, if the function of hold_if() has chosen it
     };
 
     /// All references must outlive this object.
@@ -42,6 +43,11 @@ class command_feed {
     command_feed(pipe_input& input, signal_wait& signals, expiry_guard& expiries,
                  std::function<command_reader::limits()> ask)
         : input_{input}, signals_{signals}, expiries_{expiries}, reader_{{}, std::move(ask)} {}
+
+    /// Also holds back the plain commands that must not go to whichever node a client chooses.
+    void hold_if(std::function<bool(std::span<const std::string_view>)> is_for_one_node) {
+        chooses_ = std::move(is_for_one_node);
+    }
 
     /// nullopt: there is no command for now, call take_held() and then wait(). While commands are in flight, this
     /// returns after about 100 ms, however slowly input arrives, so that their replies are read in time.
@@ -84,6 +90,8 @@ class command_feed {
     std::uint64_t count_ = 0;
     std::optional<signal_wait::clock::time_point> filling_since_{};  // since the last outcome
     bool holds_ = false;                                             // next() holds back the reader's last command
+    std::function<bool(std::span<const std::string_view>)> chooses_{};
+    bool is_chosen_ = false;
     bool over_ = false;
     bool interrupted_ = false;
     std::string failure_{};

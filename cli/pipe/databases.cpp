@@ -15,12 +15,18 @@ constexpr std::size_t most_open = 16;  // the default number of databases of a s
 
 }  // namespace
 
-databases::databases(config settings) : settings_{std::move(settings)} {
+databases::databases(config settings, std::optional<server_name> name)
+    : settings_{std::move(settings)}, name_{std::move(name)} {
     auto first = connected(settings_);
     settings_ = first.settings();
     if (const auto* named = first.named(time_limit{settings_.command_timeout})) named_id_ = named->id;
     if (auto* nodes = first.of_cluster()) prefer_named_node(*nodes);
     selected_ = &open_.emplace(settings_.database, std::move(first).take()).first->second;
+}
+
+named_server* databases::home() {
+    if (name_ && !home_) home_.emplace(settings_, *name_);
+    return home_ ? &*home_ : nullptr;
 }
 
 // For commands without keys.
@@ -58,7 +64,7 @@ result<void> databases::select(int number) {
         }
     }
     selected_ = &found->second;
-    settings_.database = number;
+    if (std::exchange(settings_.database, number) != number) home_.reset();
     return {};
 }
 

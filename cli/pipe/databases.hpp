@@ -2,10 +2,13 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 
 #include <valkeyxx/cluster.hpp>
 #include <valkeyxx/config.hpp>
+
+#include "cli/connection/named_server.hpp"
 
 namespace valkeyxx::cli {
 
@@ -13,12 +16,14 @@ namespace valkeyxx::cli {
 class databases {
   public:
     /// Connects to the database of the settings. Throws `exception`.
-    explicit databases(config settings);
+    databases(config settings, std::optional<server_name> name);
 
     /// Nothing may be in flight. After an error, the same database stays selected.
     result<void> select(int number);
     [[nodiscard]] client& selected() noexcept { return *selected_; }
     [[nodiscard]] int number() const noexcept { return settings_.database; }
+    /// With the selected database; nullptr if no server is named.
+    [[nodiscard]] named_server* home();
     /// See any_client::settings().
     [[nodiscard]] const config& settings() const noexcept { return settings_; }
 
@@ -27,6 +32,8 @@ class databases {
     void prefer_named_node(cluster& nodes) const;
 
     config settings_;
+    std::optional<server_name> name_;
+    std::optional<named_server> home_;
     std::string named_id_;  // of the node in the URL
     std::map<int, client> open_{};
     client* selected_;

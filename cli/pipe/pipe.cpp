@@ -13,6 +13,7 @@
 #include "cli/output/text.hpp"
 #include "cli/pipe/command_feed.hpp"
 #include "cli/pipe/databases.hpp"
+#include "cli/pipe/input_warnings.hpp"
 #include "cli/pipe/pipe_report.hpp"
 #include "cli/pipe/pipe_run.hpp"
 #include "cli/pipe/server_limits.hpp"
@@ -29,11 +30,7 @@ std::size_t longest_chunk(const config& settings) {
     return std::max<std::size_t>(std::min(of_shard, settings.max_in_flight) / 2, 1);
 }
 
-void tell_end(const command_feed& feed, std::uint64_t commands, std::uint64_t bytes) {
-    for (const auto& [doubt, line] : feed.doubts()) {
-        // If no command has run, this one may explain why. The others are about lines that were sent.
-        if (commands != 0 || doubt == line_doubt::typographic) complain(sentence_of(doubt, line));
-    }
+void tell_end(const command_feed& feed, std::uint64_t bytes) {
     if (!feed.failure().empty()) complain(feed.failure());
     if (feed.interrupted() || !feed.failure().empty()) {
         complain((feed.interrupted() ? "interrupted; " : "") + std::string{"only the first "} + std::to_string(bytes) +
@@ -68,7 +65,7 @@ int pipe::run() const {
     auto settings = connection_.settings();
     settings.limit_blocking = true;  // signals are noticed only between commands
     pipe_input input{file_};
-    databases to{settings};
+    databases to{settings, connection_.name_in(settings)};
     expiry_guard expiries{file_};
     signal_wait signals;  // until here, a signal ends the program at once
     command_feed feed{input, signals, expiries, [&to] { return limits_of(to.selected()); }};
@@ -82,8 +79,9 @@ int pipe::run() const {
                        time_limit{settings.command_timeout});
     }
     if (!feed.interrupted()) expiries.restore_last_times(to);
-    std::ranges::for_each(expiries.warnings(), complain);
-    tell_end(feed, report.tally().commands, all.bytes());
+    std::ranges::for_each(all.notes(), complain);
+    std::ranges::for_each(input_warnings(expiries, feed.doubts(), report.tally().commands), complain);
+    tell_end(feed, all.bytes());
     write_result(json_ ? report.tally().to_json() : report.tally().to_text());
     return report.tally().errors == 0 && feed.failure().empty() && !feed.interrupted() ? 0 : 1;
 }

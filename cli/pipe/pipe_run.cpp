@@ -30,6 +30,10 @@ error refused(std::string why) {
 }  // namespace
 
 void pipe_run::run() {
+    feed_.hold_if([this](std::span<const std::string_view> words) {
+        named_server* const home = to_.home();
+        return home != nullptr ? home->keeps(words) : sets_own_setting(words);
+    });
     try {
         for (;;) {
             stream();
@@ -91,6 +95,7 @@ void pipe_run::take_turn(command_feed::held one) {
     switch (one.role) {
         case command_role::plain:
             if (missing_since_) return report_.add(one.at, *missing_database());
+            if (!one.for_one_node.empty()) return report_.add(one.at, run_at_home(one));
             return report_.add(one.at, to_.selected().try_execute(*one.to_send));
         case command_role::select:
             return select(one);
@@ -101,6 +106,15 @@ void pipe_run::take_turn(command_feed::held one) {
         case command_role::discard:
             return report_.add(one.at, refused("DISCARD without MULTI"));
     }
+}
+
+result<void> pipe_run::run_at_home(const command_feed::held& one) {
+    named_server* const home = to_.home();
+    if (home == nullptr) return refused(own_setting_refusal);
+    const std::vector<std::string_view> words(one.for_one_node.begin(), one.for_one_node.end());
+    if (const auto reply = home->link().run(raw(std::span{words})); !reply) return reply.error();
+    if (auto note = home->note_on_kept(words); !note.empty()) notes_.insert(std::move(note));
+    return {};
 }
 
 // If SELECT fails, the commands after it must not run in another database.
@@ -135,7 +149,7 @@ void pipe_run::read_transaction(const command_feed::given& multi) {
             if (one->role == command_role::select) database = one->database.value_or(nowhere);
             // A nested MULTI is refused together with the transaction.
             if (one->role == command_role::multi) one->to_send = raw<void>("MULTI");
-            all.push_back({one->at, std::move(one->to_send), database});
+            all.push_back({one->at, std::move(one->to_send), database, !one->for_one_node.empty()});
         } else if (!feed_.wait()) {
             left_at_ = multi.begin.byte;
             if (feed_.interrupted() || !feed_.failure().empty()) return;
@@ -165,7 +179,10 @@ result<void> pipe_run::run_together(const std::vector<queued>& all, std::vector<
     const auto is_lost = [&](const queued& each) { return is_sent(each) && each.database == nowhere; };
     if (std::any_of(first, all.end(), is_lost)) return no_database();
     const auto elsewhere = [&](const queued& each) { return is_sent(each) && each.database != first->database; };
-    if (std::any_of(first, all.end(), elsewhere)) return run_in_several_databases(all);
+    const bool stays_home = std::ranges::any_of(all, &queued::is_for_one_node);
+    if (stays_home && to_.home() == nullptr) return refused(own_setting_refusal);
+    if (std::any_of(first, all.end(), elsewhere))
+        return stays_home ? run_as_written(to_.home()->link().server(), all) : run_in_several_databases(all);
     if (auto selected = to_.select(first->database); !selected) return selected;
     transaction t;
     try {
@@ -175,7 +192,7 @@ result<void> pipe_run::run_together(const std::vector<queued>& all, std::vector<
     } catch (const exception& failure) {
         return failure.error();
     }
-    const auto done = to_.selected().try_execute(t);
+    const auto done = (stays_home ? to_.home()->link().server() : to_.selected()).try_execute(t);
     if (!done) return done.error();
     std::size_t place = 0;
     for (std::size_t i = 0; i < all.size(); ++i) {

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -27,6 +28,8 @@ class pipe_run {
     void run();
     /// The offset in the input up to which all commands have an outcome.
     [[nodiscard]] std::uint64_t bytes() const noexcept { return left_at_.value_or(feed_.bytes()); }
+    /// About commands that have reached only the named node.
+    [[nodiscard]] const std::set<std::string>& notes() const noexcept { return notes_; }
     /// The name of the last command that was for all nodes, such as CONFIG SET; empty if there was none.
     [[nodiscard]] const std::string& for_all_nodes() const noexcept { return for_all_nodes_; }
 
@@ -35,6 +38,7 @@ class pipe_run {
         command_feed::given at;
         std::optional<command<void>> to_send;  // nullopt: it was a SELECT
         int database;
+        bool is_for_one_node = false;
     };
 
     std::optional<command<void>> next();
@@ -42,6 +46,7 @@ class pipe_run {
     bool begins_with_a_command(const command<void>& first);
     void stream();
     void take_turn(command_feed::held one);
+    result<void> run_at_home(const command_feed::held& one);
     void select(const command_feed::held& one);
     void read_transaction(const command_feed::given& multi);
     void end_transaction(const command_feed::given& multi, const command_feed::given& exec, std::vector<queued> all,
@@ -57,6 +62,7 @@ class pipe_run {
     pipe_report& report_;
     std::size_t chunk_;
     bool trusts_;
+    std::set<std::string> notes_{};
     std::string for_all_nodes_{};
     std::optional<std::uint64_t> missing_since_{};  // the line of a SELECT that failed
     std::optional<std::uint64_t> left_at_{};        // offset of the first command that was read but not sent

@@ -119,6 +119,8 @@ void conversation::run_ordinary(word_span words) {
     command_runner& runner = servers()->runner();
     outcome_.has_failed = runner.run(words) != 0;
     outcome_.node = runner.answered_by();
+    // The client may have followed the server to a primary that it has now left.
+    if (is_any_of(words[0], {"REPLICAOF", "SLAVEOF"}) && !servers_->has_several_nodes()) disconnect();
 }
 
 void conversation::run_in_transaction(word_span words) {
@@ -142,6 +144,7 @@ void conversation::execute_transaction(word_span words) {
     const value reply = ended->execute(used);
     const reply_view replies = reply;
     if (!replies.empty()) outcome_.node = used.last_node();
+    if (!used.is_cluster()) used.runner().tell_if_elsewhere(words[0], outcome_.node);
     outcome_.has_failed = std::any_of(replies.begin(), replies.end(), [](reply_view one) { return one.is_error(); });
     if (replies.is_null())
         outcome_.why = error{errc::transaction_conflict, "EXEC has run nothing: a watched key has changed"};
@@ -196,6 +199,7 @@ void conversation::change_server(word_span words) {
     known_nodes_.clear();
     settings_ = at_address(settings_, address);
     at_start_ = at_address(at_start_, address);
+    choices_.named = server_name{.address = address, .is_exact = true};
     if (choices_.to && !choices_.to->many()) choices_.to = on(address);
     print(status_reply("OK"), words);
 }

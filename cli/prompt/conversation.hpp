@@ -24,6 +24,9 @@ class conversation {
     /// Does not connect.
     conversation(config settings, run_choices choices);
 
+    /// See run_choices::confirm. Call this before the first command.
+    void confirm_with(std::function<bool(const std::string&)> ask) { choices_.confirm = std::move(ask); }
+
     /// Prints the reply. Throws std::system_error if that fails.
     command_outcome run(word_span words);
     /// A line was no command: an open transaction must not run without it.

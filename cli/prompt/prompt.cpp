@@ -28,9 +28,10 @@ int prompt::run() const {
         throw CLI::ValidationError{
             "to run the lines of stdin, name the server with -h, -p, -s or --url, or use valkeyxx pipe"};
     }
-    run_choices choices = options_.choices();
+    const config settings = options_.settings();
+    run_choices choices = options_.choices(settings);
     choices.tells_node = !on_terminal;
-    prompting::conversation talk{options_.settings(), choices};
+    prompting::conversation talk{settings, choices};
     bool has_worked = true;
     if (on_terminal) {
         prompting::run_terminal(talk);

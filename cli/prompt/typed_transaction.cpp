@@ -18,7 +18,9 @@ value typed_transaction::watch(const std::shared_ptr<server_access>& servers, wo
         session_.emplace(servers->routed().new_session());
         watching_ = servers;
     }
-    return session_->execute(request);
+    value reply = session_->execute(request);
+    watched_at_ = watching_->last_node();
+    return reply;
 }
 
 void typed_transaction::queue(server_access& servers, word_span words) {
@@ -40,8 +42,24 @@ void typed_transaction::queue(server_access& servers, word_span words) {
     }
     check_slot(servers, request.encoded().facts());
     check_arity(servers, words);
+    check_node(servers, words);
     queued_.add(request);
     typed_.push_back(request);
+}
+
+void typed_transaction::check_node(server_access& servers, word_span words) {
+    named_server* const home = servers.runner().home();
+    if (home == nullptr || !home->keeps(words)) return;
+    if (session_ && watched_at_ != home->name().address) {
+        throw std::invalid_argument{std::string{words[0]} + " is for " + home->name().address.text() +
+                                    ", but WATCH has run on another node: run it by itself"};
+    }
+    stays_home_ = true;
+}
+
+client& typed_transaction::client_in(server_access& servers) const {
+    if (stays_home_) return servers.runner().home()->link().server();
+    return has_keys_ || database_ ? servers.routed() : servers.named();
 }
 
 // A server reports these two mistakes at once, too.
@@ -71,8 +89,7 @@ void typed_transaction::check_slot(server_access& servers, const command_facts& 
 value typed_transaction::execute(server_access& servers) {
     if (is_spoiled_) throw std::invalid_argument{"EXECABORT Transaction discarded because of previous errors."};
     if (database_) return execute_as_typed(servers);
-    const auto done = session_ ? session_->try_execute(queued_)
-                               : (has_keys_ ? servers.routed() : servers.named()).try_execute(queued_);
+    const auto done = session_ ? session_->try_execute(queued_) : client_in(servers).try_execute(queued_);
     if (!done && done.error() == errc::transaction_conflict) return {};
     if (!done && session_ && done.error() == errc::connection_lost && !done.error().may_have_run()) {
         throw std::invalid_argument{
@@ -90,7 +107,7 @@ value typed_transaction::execute(server_access& servers) {
 
 // The library's transactions have one database. A session never goes on after a lost connection.
 value typed_transaction::execute_as_typed(server_access& servers) {
-    session own = session_ ? std::move(*session_) : servers.routed().new_session();
+    session own = session_ ? std::move(*session_) : client_in(servers).new_session();
     own.execute(raw("MULTI"));
     for (const command<value>& one : typed_) own.execute(one);
     return own.execute(raw("EXEC"));

@@ -37,6 +37,8 @@ class typed_transaction {
 
   private:
     value execute_as_typed(server_access& servers);
+    [[nodiscard]] client& client_in(server_access& servers) const;
+    void check_node(server_access& servers, word_span words);
     void check_arity(server_access& servers, word_span words);
     void check_slot(server_access& servers, const command_facts& facts);
 
@@ -47,6 +49,8 @@ class typed_transaction {
     std::optional<int> database_;
     std::map<std::string, std::optional<std::int64_t>> arities_;
     std::optional<std::uint16_t> slot_;
+    std::optional<endpoint> watched_at_;
+    bool stays_home_ = false;  // a command must run on the named node, and so must all
     bool has_keys_ = false;
     bool is_open_ = false;
     bool is_spoiled_ = false;
