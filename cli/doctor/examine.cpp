@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "cli/doctor/certificate_probe.hpp"
+#include "cli/doctor/failover_probe.hpp"
 #include "cli/doctor/port_probe.hpp"
 #include "cli/doctor/replies.hpp"
 #include "cli/doctor/rules/layout.hpp"
@@ -69,10 +70,13 @@ class examiner {
         // Last, since their connections would show in the counters.
         std::vector<std::future<void>> probes;
         for (examined_node& node : exam.nodes) {
+            if (node.state == contact::unreachable)
+                probes.push_back(std::async(std::launch::async, [this, &node] { probe_tls(node); }));
             if (node.state != contact::answers) continue;
             probes.push_back(std::async(std::launch::async, [this, &node] {
                 probe_certificate(node);
                 probe_writes(node);
+                if (!settings_.service.empty()) probe_failover(node, settings_, limit_);
             }));
         }
         for (auto& probe : probes) probe.get();
@@ -150,6 +154,15 @@ class examiner {
         ask(servers, {"TIME"}, read_time);
         std::erase_if(with_clients, [](const examined_node* node) { return node->state != contact::answers; });
         ask(with_clients, {"CLIENT", "LIST"}, read_clients);
+    }
+
+    // A port for TLS accepts the connection, and closes it at the first plain command.
+    void probe_tls(examined_node& node) const {
+        tls_options tls = tls_for(node.is_sentinel);
+        if (tls.enabled || !is_direct(node.address) || node.problem.starts_with("no connection within")) return;
+        tls.enabled = true;
+        node.expects_tls = probe_port(node.address, tls, limit_).certificate_left.has_value();
+        if (node.expects_tls) node.problem = "runs, but expects TLS on this port";
     }
 
     void probe_certificate(examined_node& node) const {

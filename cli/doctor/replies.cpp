@@ -190,6 +190,7 @@ void read_clients(const node_answers& answers, examined_node& node) {
                                 .address = client.text("addr"),
                                 .flags = client.text("flags"),
                                 .last_command = client.text("cmd"),
+                                .user = client.text("user"),
                                 .bytes = client.number("tot-mem")});
     }
 }

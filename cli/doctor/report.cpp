@@ -52,6 +52,12 @@ std::string fact_lines(const std::string& start, const std::vector<evidence>& fa
                : text + start + "and " + std::to_string(facts.size() - most) + " more; --json has all\n";
 }
 
+std::string advice_of(finding_kind what, const finding& one) {
+    std::string all;
+    for (const std::string& sentences : one.advice) all += (all.empty() ? "" : " ") + sentences;
+    return all.empty() ? std::string{describe(what).advice} : all;
+}
+
 std::string summary(const layout& plan, const diagnosis& found) {
     const auto& all = found.findings();
     const bool is_partial = std::ranges::any_of(plan.nodes, [](const auto* node) { return !node->unanswered.empty(); });
@@ -71,10 +77,13 @@ std::string report_text(const layout& plan, const diagnosis& found) {
         const description about = describe(what);
         text += (one.level == severity::critical ? "\nCRITICAL " : "\nWARNING ") + std::string{about.title} + " [" +
                 std::string{about.name} + "]\n";
-        text += fact_lines("  ", one.facts, 6) + wrapped("What to do: " + std::string{about.advice});
+        text += fact_lines("  ", one.facts, 6) + wrapped("What to do: " + to_line(advice_of(what, one)));
+        for (const std::string& step : one.steps) text += "      " + step + "\n";
     }
     if (!found.findings().empty())
         text += "\nTo send a command to one node: valkeyxx exec --url URL --node HOST:PORT COMMAND\n";
+    if (std::ranges::any_of(found.findings(), [](const auto& one) { return !one.second.steps.empty(); }))
+        text += "The steps take passwords and TLS options from VALKEY_URL; valkey-cli needs its own options.\n";
     if (!found.unchecked().empty()) text += "\nNot checked\n";
     for (const auto& [subject, reasons] : found.unchecked()) text += fact_lines("  " + subject + ": ", reasons, 2);
     return text;
@@ -91,7 +100,8 @@ std::string report_json(const layout& plan, const diagnosis& found) {
                             {"severity", level_name(one.level)},
                             {"title", about.title},
                             {"evidence", facts},
-                            {"advice", about.advice}});
+                            {"advice", advice_of(what, one)},
+                            {"steps", one.steps}});
     }
     json unchecked = json::array();
     for (const auto& [subject, reasons] : found.unchecked()) {

@@ -3,6 +3,8 @@
 
 #include "cli/doctor/rules/rules.hpp"
 
+#include "cli/doctor/rules/step.hpp"
+
 namespace valkeyxx::cli::health {
 
 namespace {
@@ -14,7 +16,9 @@ void report_state(const examined_node& node, severity level, const std::string& 
     };
     switch (node.state) {
         case contact::answers:
-            if (node.holds_writes) report(finding_kind::clients_paused, "answers reads, but holds writes back");
+            if (!node.holds_writes) return;
+            report(finding_kind::clients_paused, "answers reads, but holds writes back");
+            found.add_step(finding_kind::clients_paused, step_at(node, {"CLIENT", "UNPAUSE"}));
             return;
         case contact::unreachable:
             report(finding_kind::node_down, node.problem + opinion);
@@ -27,6 +31,10 @@ void report_state(const examined_node& node, severity level, const std::string& 
             break;
         case contact::busy:
             report(finding_kind::script_busy, "answers BUSY");
+            found.add_step(
+                finding_kind::script_busy,
+                step_at(node,
+                        {node.problem.find("FUNCTION KILL") == std::string::npos ? "SCRIPT" : "FUNCTION", "KILL"}));
             break;
         case contact::loading:
             report(finding_kind::loading,

@@ -21,6 +21,18 @@ void diagnosis::add(finding_kind what, severity level, const std::string& node, 
     merge_fact(found.facts, level, node, fact);
 }
 
+void diagnosis::advise(finding_kind what, const std::string& sentences) {
+    const auto found = findings_.find(what);
+    if (found != findings_.end() && std::ranges::count(found->second.advice, sentences) == 0)
+        found->second.advice.push_back(sentences);
+}
+
+void diagnosis::add_step(finding_kind what, const std::string& line) {
+    const auto found = findings_.find(what);
+    if (found != findings_.end() && std::ranges::count(found->second.steps, line) == 0)
+        found->second.steps.push_back(line);
+}
+
 void diagnosis::not_checked(const std::string& subject, const std::string& node, const std::string& reason) {
     merge_fact(unchecked_[subject], severity::ok, node, reason);
 }

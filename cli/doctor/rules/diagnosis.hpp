@@ -25,13 +25,18 @@ struct evidence {
 
 struct finding {
     severity level = severity::ok;
-    std::vector<evidence> facts{};  ///< the most severe first
+    std::vector<evidence> facts{};      ///< the most severe first
+    std::vector<std::string> advice{};  ///< sentences for this state; none: those of its kind apply
+    std::vector<std::string> steps{};   ///< lines for a shell, in their order
 };
 
 class diagnosis {
   public:
     /// @param node  empty for the whole deployment
     void add(finding_kind what, severity level, const std::string& node, const std::string& fact);
+    /// These two do nothing without such a finding, or if it has the same text already.
+    void advise(finding_kind what, const std::string& sentences);
+    void add_step(finding_kind what, const std::string& line);
     void not_checked(const std::string& subject, const std::string& node, const std::string& reason);
 
     [[nodiscard]] const std::map<finding_kind, finding>& findings() const { return findings_; }

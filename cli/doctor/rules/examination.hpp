@@ -40,6 +40,7 @@ struct connected_client {
     std::string address{};
     std::string flags{};
     std::string last_command{};
+    std::string user{};
     double bytes = 0;
 };
 
@@ -48,10 +49,23 @@ struct sentinel_report {
     fields primary{};
     bool is_unknown = false;  ///< it does not monitor this service
     std::string no_quorum{};  ///< the error of SENTINEL CKQUORUM
+    std::string own_id{};
+};
+
+/// A command that sentinels need for a failover, and that a server or another sentinel would refuse.
+struct refused_command {
+    std::string name{};  ///< as in an ACL rule
+    std::string user{};  ///< who lacks the right; empty: the command is renamed
 };
 
 /// What cannot be checked without INFO.
 inline constexpr const char* subject_of_info = "memory, saves, clients and replication";
+
+inline double key_count(const fields& info) {
+    double keys = 0;
+    for (const auto& db : info.starting_with("db")) keys += fields::of_list(db.second).number("keys");
+    return keys;
+}
 
 /// The server at one address. What it has not told is empty.
 struct examined_node {
@@ -63,6 +77,7 @@ struct examined_node {
     bool was_late = false;  ///< it has missed the time limit of a look
     std::string ping_error{};
     bool holds_writes = false;
+    bool expects_tls = false;  ///< and the URL does not use it
 
     std::string id{};
     std::vector<listed_node> view{};
@@ -71,6 +86,7 @@ struct examined_node {
     std::map<std::string, double> open_pings{};  ///< by ID: how long it has waited for a PONG on the bus
     std::map<std::uint16_t, std::uint64_t> stranded_keys{};  ///< how many it has in slots of other nodes
     sentinel_report watched{};
+    std::vector<refused_command> refused_to_sentinels{};
 
     fields info{};
     fields earlier{};     ///< INFO at the first look, which ended for all nodes a second before the next began
@@ -87,6 +103,7 @@ struct examined_node {
 
     [[nodiscard]] std::string name() const { return address.text(); }
     [[nodiscard]] bool is_replica() const { return info.text("role") == "slave"; }
+    [[nodiscard]] double keys() const { return key_count(info); }
     /// Of a counter in INFO between both looks; 0 if there was only one.
     /// @param part  of a value such as "calls=1,usec=5"
     [[nodiscard]] double growth(std::string_view field, std::string_view part = {}) const {

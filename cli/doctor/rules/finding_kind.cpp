@@ -9,8 +9,7 @@ description describe(finding_kind what) {
                     .title = "A node cannot be reached",
                     .advice =
                         "Read its log and the kernel's (out of memory?), and start it with its old files. If it runs, "
-                        "check the firewall and the address that it announces. If it is gone for good: CLUSTER FORGET "
-                        "ID on every node, or SENTINEL RESET on one sentinel after the other."};
+                        "check the firewall and the address that it announces."};
         case finding_kind::node_hung:
             return {
                 .name = "node_hung",
@@ -29,8 +28,8 @@ description describe(finding_kind what) {
             return {.name = "script_busy",
                     .title = "A script blocks a node",
                     .advice =
-                        "Send it SCRIPT KILL or FUNCTION KILL. If the script has written, only SHUTDOWN NOSAVE ends "
-                        "it: let a replica take over first."};
+                        "End the script. If it has written, the node refuses that, and only a restart ends it, which "
+                        "loses all writes that are neither saved nor on a replica."};
         case finding_kind::loading:
             return {.name = "loading",
                     .title = "A node is loading its data, and refuses commands",
@@ -64,15 +63,13 @@ description describe(finding_kind what) {
             return {.name = "node_reset",
                     .title = "A node has lost its place in the cluster",
                     .advice =
-                        "It was reset, or started without its nodes.conf. If it had slots, promote its replica first "
-                        "(CLUSTER FAILOVER FORCE). Remove an ID that no node has any more with CLUSTER FORGET on every "
-                        "node. Then add the node with CLUSTER MEET and CLUSTER REPLICATE."};
+                        "It was reset, or started without its nodes.conf. If that file still exists, start it with the "
+                        "file. Otherwise add its address to the URL, and run doctor again."};
         case finding_kind::node_forgotten:
             return {.name = "node_forgotten",
                     .title = "Some nodes do not know another one",
                     .advice =
-                        "Send them CLUSTER MEET with its address. If it was meant to leave, stop it, and send CLUSTER "
-                        "FORGET ID to every node within a minute."};
+                        "Unless it was meant to leave, introduce it again. If it was, stop it, and run doctor again."};
         case finding_kind::foreign_node:
             return {.name = "foreign_node",
                     .title = "A server in the URL does not belong to the others",
@@ -113,8 +110,14 @@ description describe(finding_kind what) {
             return {.name = "wrong_primary",
                     .title = "A server has the wrong role, or follows the wrong primary",
                     .advice =
-                        "Find out which server has the data to keep, and send the others REPLICAOF with its address "
-                        "(in a cluster: CLUSTER REPLICATE ID). They lose their own data."};
+                        "A server loses its own data when it follows another. Find out which one has the data to keep, "
+                        "before you change any role."};
+        case finding_kind::sync_loop:
+            return {.name = "sync_loop",
+                    .title = "Full copies to a replica begin again and again",
+                    .advice =
+                        "The writes during a copy do not fit into the replica's output buffer. Raise its limit, if the "
+                        "machine of the primary has that much free memory."};
         case finding_kind::replica_unlinked:
             return {.name = "replica_unlinked",
                     .title = "A replica is not connected to its primary",
@@ -131,8 +134,9 @@ description describe(finding_kind what) {
             return {.name = "replica_differs",
                     .title = "A replica has other keys than its primary",
                     .advice =
-                        "Do not fail over to it. Set replica-read-only and replica-ignore-maxmemory to yes, and "
-                        "restart it without its data files, so that it gets a full copy."};
+                        "A new copy loses the keys that only the replica has: first check that the primary has the "
+                        "data to keep. Then set replica-read-only and replica-ignore-maxmemory to yes, and restart the "
+                        "replica without its data files. Until then, do not fail over to it."};
         case finding_kind::too_few_replicas:
             return {
                 .name = "too_few_replicas",
@@ -143,51 +147,62 @@ description describe(finding_kind what) {
             return {.name = "failover_disabled",
                     .title = "No replica may replace its primary",
                     .advice =
-                        "Change the setting that is named. If the primary of a cluster is down now, send CLUSTER "
-                        "FAILOVER FORCE to the replica with the newest data."};
+                        "Unless it is intended, change the setting that is named. A replica whose data is too old "
+                        "needs its link back."};
+        case finding_kind::promotion_refused:
+            return {
+                .name = "promotion_refused",
+                .title = "A server refuses commands with which sentinels change its role",
+                .advice =
+                    "Give the user of the sentinels the right. For a renamed command, each sentinel needs the new name "
+                    "in its setting rename-command. Sentinels do not show that setting: if they have it, all is well."};
+        case finding_kind::vote_refused:
+            return {.name = "vote_refused",
+                    .title = "Sentinels may not ask each other for votes",
+                    .advice =
+                        "Give their user the right on each sentinel, or set sentinel-user and sentinel-pass to one who "
+                        "has it."};
+        case finding_kind::sentinel_id_shared:
+            return {.name = "sentinel_id_shared",
+                    .title = "Sentinels share an ID, and count as one",
+                    .advice =
+                        "Their configuration file was copied. For all of them but one: stop it, remove the line with "
+                        "myid from its file, and start it."};
         case finding_kind::sentinel_blind:
             return {.name = "sentinel_blind",
                     .title = "A sentinel does not see the whole service",
                     .advice =
-                        "Check its SENTINEL MONITOR, auth-pass, auth-user and sentinel-pass, and the network from "
+                        "Check its settings monitor, auth-pass, auth-user and sentinel-pass, and the network from "
                         "there. TILT mode ends 30 s after its clock jumped or its process stalled."};
         case finding_kind::sentinel_quorum:
             return {.name = "sentinel_quorum",
                     .title = "The sentinels cannot agree on a failover",
-                    .advice =
-                        "Start the missing sentinels, or correct the quorum with SENTINEL SET. Sentinels that were "
-                        "removed count until each of the others gets SENTINEL RESET."};
+                    .advice = "Start the missing sentinels. Those that were removed still count: see node_down."};
         case finding_kind::sentinels_disagree:
             return {.name = "sentinels_disagree",
                     .title = "Sentinels name different primaries",
                     .advice =
-                        "During a failover this lasts for seconds. Otherwise send SENTINEL REMOVE and SENTINEL MONITOR "
-                        "to those that are wrong."};
+                        "During a failover this lasts for seconds. Otherwise first mend the roles of the servers, and "
+                        "run doctor again."};
         case finding_kind::majority_lost:
             return {.name = "majority_lost",
                     .title = "Too few primaries are left to elect new ones",
-                    .advice =
-                        "Bring the primaries back. If they are surely gone, send CLUSTER FAILOVER TAKEOVER to one "
-                        "replica of each."};
+                    .advice = "Bring the primaries back. If they are gone for good, see primary_unavailable."};
         case finding_kind::slots_uncovered:
             return {.name = "slots_uncovered",
                     .title = "Slots belong to no node",
                     .advice =
-                        "Send CLUSTER ADDSLOTS to the primary that has their keys (CLUSTER COUNTKEYSINSLOT), or run "
-                        "valkey-cli --cluster fix."};
+                        "If the node that had them can come back with its files, start it: without it, their keys are "
+                        "lost. Otherwise give them to the nodes that have their keys."};
         case finding_kind::slots_disagree:
             return {.name = "slots_disagree",
                     .title = "Nodes disagree about who serves slots",
                     .advice =
-                        "During a failover or a move this lasts for seconds. Otherwise find the node with the keys "
-                        "(CLUSTER COUNTKEYSINSLOT), and send CLUSTER SETSLOT SLOT NODE ID to it, then to the other "
-                        "primaries."};
+                        "During a failover or a move this lasts for seconds. Otherwise tell the primaries who the "
+                        "owner is."};
         case finding_kind::primary_unavailable:
-            return {.name = "primary_unavailable",
-                    .title = "Keys cannot be reached",
-                    .advice =
-                        "Mend the cause above. To replace the primary now, send CLUSTER FAILOVER FORCE to a replica, "
-                        "or SENTINEL FAILOVER to a sentinel; without either, REPLICAOF NO ONE."};
+            return {
+                .name = "primary_unavailable", .title = "Keys cannot be reached", .advice = "Mend the cause above."};
         case finding_kind::cluster_down:
             return {.name = "cluster_down",
                     .title = "Nodes refuse commands with CLUSTERDOWN",
@@ -198,16 +213,14 @@ description describe(finding_kind what) {
             return {.name = "slots_open",
                     .title = "Slots are half moved",
                     .advice =
-                        "If no resharding is running, complete the move with valkey-cli --cluster fix. Use CLUSTER "
-                        "SETSLOT SLOT STABLE only if no key has moved. Until then, commands with several keys can fail "
-                        "with TRYAGAIN."};
+                        "If no resharding is running, complete the move. Until then, commands with several keys can "
+                        "fail with TRYAGAIN."};
         case finding_kind::keys_stranded:
             return {.name = "keys_stranded",
                     .title = "A primary has keys in slots of another, where no client finds them",
                     .advice =
-                        "If no resharding is running, one was broken off. CLUSTER GETKEYSINSLOT lists the keys, and "
-                        "valkey-cli --cluster fix with --cluster-search-multiple-owners joins them. The owner may have "
-                        "newer values by now."};
+                        "If no resharding is running, one was broken off. Joining the keys can bring back some that "
+                        "were deleted since; it stops at a key that has another value at the owner."};
         case finding_kind::users_differ:
             return {.name = "users_differ",
                     .title = "ACL users differ between nodes",
@@ -260,7 +273,7 @@ description describe(finding_kind what) {
         case finding_kind::replica_missing:
             return {.name = "replica_missing",
                     .title = "A primary lacks replicas",
-                    .advice = "Mend its replicas, or add one with CLUSTER REPLICATE ID or REPLICAOF."};
+                    .advice = "Mend its replicas, or add an empty server as one."};
         case finding_kind::failover_slow:
             return {.name = "failover_slow",
                     .title = "A failover would begin very late",
@@ -272,11 +285,10 @@ description describe(finding_kind what) {
                     .title = "A primary and all its replicas would fail together",
                     .advice = "Move a replica to another host or zone."};
         case finding_kind::majority_at_risk:
-            return {.name = "majority_at_risk",
-                    .title = "After one loss, no failover would be possible",
-                    .advice =
-                        "Spread the primaries (with Sentinel: the sentinels) over at least three hosts or zones. "
-                        "CLUSTER FAILOVER on a replica moves the role of primary there."};
+            return {
+                .name = "majority_at_risk",
+                .title = "After one loss, no failover would be possible",
+                .advice = "Spread the primaries (with Sentinel: the sentinels) over at least three hosts or zones."};
         case finding_kind::uneven_shards:
             return {.name = "uneven_shards",
                     .title = "One shard has far more than the others",

@@ -26,11 +26,15 @@ enum class finding_kind : std::uint8_t {
     save_failed,
     replication_login,
     wrong_primary,
+    sync_loop,
     replica_unlinked,
     replica_behind,
     replica_differs,
     too_few_replicas,
     failover_disabled,
+    promotion_refused,
+    vote_refused,
+    sentinel_id_shared,
     sentinel_blind,
     sentinel_quorum,
     sentinels_disagree,
@@ -63,7 +67,7 @@ enum class finding_kind : std::uint8_t {
 struct description {
     std::string_view name;  ///< for scripts, which rely on it
     std::string_view title;
-    std::string_view advice;
+    std::string_view advice;  ///< safe in any state; commands that change roles or members come from advice/
 };
 
 description describe(finding_kind what);

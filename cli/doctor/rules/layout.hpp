@@ -28,6 +28,10 @@ struct member {
     [[nodiscard]] const fields& info() const;
     /// It serves no client. One that only refuses new connections is not down. If false, there is a `node`.
     [[nodiscard]] bool is_down() const;
+    /// Neither this program nor other nodes can connect to it.
+    [[nodiscard]] bool is_gone() const {
+        return (node == nullptr || node->state == contact::unreachable) && !is_heard();
+    }
     [[nodiscard]] bool is_heard() const {
         return acknowledges || (calls_others && suspected_by.empty()) || linked_from.size() > lost_by.size();
     }

@@ -2,8 +2,12 @@
 #include <algorithm>
 #include <cmath>
 
+#include "cli/common/decimal.hpp"
+#include "cli/common/split.hpp"
+#include "cli/doctor/rules/promotion.hpp"
 #include "cli/doctor/rules/replica_login.hpp"
 #include "cli/doctor/rules/rules.hpp"
+#include "cli/doctor/rules/step.hpp"
 #include "cli/output/amounts.hpp"
 
 namespace valkeyxx::cli::health {
@@ -25,12 +29,6 @@ std::string link_state(const fields& info) {
     const double down = info.number("master_link_down_since_seconds");
     const bool never = down < 0 || down > info.number("uptime_in_seconds") + 1;
     return "its link to " + followed_by(info) + (never ? " has never been up" : " has been down for " + period(down));
-}
-
-double key_count(const fields& info) {
-    double keys = 0;
-    for (const auto& db : info.starting_with("db")) keys += fields::of_list(db.second).number("keys");
-    return keys;
 }
 
 // At the same offset, the counts are equal. Under load, they are from different moments.
@@ -80,26 +78,36 @@ void check_login(const member& of, const member& at, const std::string& when, di
     }
 }
 
-// Empty if nothing is known that keeps the replica from being promoted.
-std::string bar_to_promotion(const member& replica, const member& primary, deployment_kind kind) {
-    const fields& info = replica.info();
-    if (kind == deployment_kind::service) return info.text("slave_priority") == "0" ? "has replica-priority 0" : "";
-    if (replica.never_promoted) return "has cluster-replica-no-failover yes";
-    if (!primary.is_down() || !info.has("master_link_down_since_seconds")) return "";
-    const fields& settings = replica.node->settings;
-    const double factor = settings.number("cluster-replica-validity-factor");
-    const double limit =
-        ((factor + 1) * settings.number("cluster-node-timeout") / 1000) + settings.number("repl-ping-replica-period");
-    const double down = info.number("master_link_down_since_seconds");
-    return factor > 0 && (down < 0 || down > limit) ? "has data that is too old for cluster-replica-validity-factor"
-                                                    : "";
+// The server counts the clients of all kinds that it has closed at this limit.
+void check_sync_loop(const shard& one, diagnosis& found) {
+    const examined_node& primary = *one.primary.node;
+    const double closed = primary.info.number("client_output_buffer_limit_disconnections");
+    const double copies = primary.info.number("sync_full");
+    const auto is_copying = [](const member& replica) { return replica.info().number("master_sync_in_progress") > 0; };
+    const bool goes_on = primary.growth("sync_full") > 0 || std::ranges::any_of(one.replicas, is_copying);
+    if (closed < 2 || copies <= static_cast<double>(one.replicas.size()) || !goes_on) return;
+    found.add(finding_kind::sync_loop, severity::warning, primary.name(),
+              "has begun " + whole(copies) + " full copies, and closed " + whole(closed) +
+                  " connections at client-output-buffer-limit");
+    const std::string setting = primary.settings.text("client-output-buffer-limit");
+    const auto limits = parts_of(setting, " ");  // for each class: its name, hard limit, soft limit, seconds
+    if (limits.size() < 8) return;
+    constexpr double usual_limit = 256 << 20;
+    const double now =
+        std::max(parse_decimal(std::string{limits[5]}).value_or(0), parse_decimal(std::string{limits[6]}).value_or(0));
+    const std::vector<std::string> raise{"CONFIG", "SET", "client-output-buffer-limit",
+                                         "replica " + whole(std::max(usual_limit, 2 * now)) + " 0 0"};
+    found.add_step(finding_kind::sync_loop, step_at(primary, raise));
+    for (const member& replica : one.replicas) {
+        if (!replica.is_down()) found.add_step(finding_kind::sync_loop, step_at(*replica.node, raise));
+    }
 }
 
-void check_promotion(const shard& one, deployment_kind kind, diagnosis& found) {
+void check_promotion(const shard& one, const layout& plan, diagnosis& found) {
     std::map<std::string, std::string> bars;
     for (const member& replica : one.replicas) {
         if (replica.is_down()) continue;
-        const auto bar = bar_to_promotion(replica, one.primary, kind);
+        const auto bar = bar_to_promotion(replica, one.primary, plan);
         if (bar.empty()) return;
         bars[replica.name()] = bar + ", so nothing replaces " + one.primary.name();
     }
@@ -195,12 +203,13 @@ void check_replication(const layout& plan, diagnosis& found) {
     for (const shard& one : plan.shards) {
         if (!one.has_keys) continue;
         if (plan.kind != deployment_kind::cluster) check_roles(one, found);
-        if (fails_over) check_promotion(one, plan.kind, found);
+        if (fails_over) check_promotion(one, plan, found);
         if (one.primary.is_down()) {
             report_outage(one, plan, found);
             continue;  // which explains the state of its replicas
         }
         check_count(one, expected, found);
+        check_sync_loop(one, found);
         check_required_replicas(*one.primary.node, found);
         for (const member& replica : one.replicas) {
             if (replica.is_down()) continue;

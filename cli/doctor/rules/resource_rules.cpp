@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "cli/doctor/rules/rules.hpp"
+#include "cli/doctor/rules/step.hpp"
 #include "cli/output/amounts.hpp"
 
 namespace valkeyxx::cli::health {
@@ -53,6 +54,8 @@ void check_saves(const examined_node& node, diagnosis& found) {
         if (node.info.text(field) != "err") return;
         found.add(finding_kind::save_failed, critical_if(stops_writes && !node.is_replica()), node.name(),
                   field + " is err" + (stops_writes ? "; writes fail with MISCONF" : ""));
+        found.add_step(finding_kind::save_failed, field.starts_with("rdb") ? step_at(node, {"BGSAVE", "SCHEDULE"})
+                                                                           : step_at(node, {"BGREWRITEAOF"}));
     };
     check("rdb_last_bgsave_status", node.ping_error.starts_with("MISCONF"));
     check("aof_last_bgrewrite_status", false);
@@ -88,12 +91,15 @@ void check_clients(const examined_node& node, diagnosis& found) {
     }
     for (const connected_client& client : node.clients) {
         const auto& flags = client.flags;
-        if (flags.find('O') != std::string::npos)
+        if (flags.find('O') != std::string::npos) {
             found.add(finding_kind::monitor_running, severity::warning, node.name(), client_phrase(client));
+            found.add_step(finding_kind::monitor_running, step_at(node, {"CLIENT", "KILL", "ID", client.id}));
+        }
         const bool replicates = flags.find_first_of("SM") != std::string::npos;
         if (!replicates && client.bytes >= huge_buffer) {
             found.add(finding_kind::client_buffers, severity::warning, node.name(),
                       client_phrase(client) + " holds " + short_bytes(client.bytes) + " after " + client.last_command);
+            found.add_step(finding_kind::client_buffers, step_at(node, {"CLIENT", "KILL", "ID", client.id}));
         }
     }
     const double buffers = node.info.number("mem_clients_normal");

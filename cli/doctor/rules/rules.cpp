@@ -1,5 +1,7 @@
 #include "cli/doctor/rules/rules.hpp"
 
+#include "cli/doctor/advice/advice.hpp"
+
 namespace valkeyxx::cli::health {
 
 diagnosis diagnose(const examination& exam, const layout& plan) {
@@ -15,6 +17,7 @@ diagnosis diagnose(const examination& exam, const layout& plan) {
     if (plan.kind == deployment_kind::service) check_sentinels(plan, found);
     check_placement(plan, found);
     check_differences(plan, found);
+    add_advice(plan, found);
     return found;
 }
 

@@ -8,7 +8,7 @@
 
 namespace valkeyxx::cli::health {
 
-/// Applies the rules below, except check_keys().
+/// Applies the rules below, except check_keys(), and adds the advice.
 diagnosis diagnose(const examination& exam, const layout& plan);
 
 /// Nodes that do not answer, or not at their address.

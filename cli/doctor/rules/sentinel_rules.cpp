@@ -1,7 +1,10 @@
 // Whether the sentinels see the service, agree on its primary, and could replace it.
 #include <algorithm>
+#include <map>
 
 #include "cli/doctor/rules/rules.hpp"
+
+#include "cli/doctor/rules/promotion.hpp"
 
 namespace valkeyxx::cli::health {
 
@@ -47,6 +50,26 @@ void check_quorum(const layout& plan, const member& primary, diagnosis& found) {
     }
 }
 
+void check_refusals(const layout& plan, const member& primary, diagnosis& found) {
+    for (const examined_node* node : plan.nodes) {
+        const auto what = node->is_sentinel ? finding_kind::vote_refused : finding_kind::promotion_refused;
+        for (const refused_command& refused : node->refused_to_sentinels) {
+            found.add(what, critical_if(primary.is_down()), node->name(), refusal_phrase(refused));
+        }
+    }
+}
+
+void check_sentinel_ids(const layout& plan, const member& primary, diagnosis& found) {
+    std::map<std::string, std::vector<std::string>> by_id;
+    for (const member& one : plan.sentinels) by_id[one.node->watched.own_id].push_back(one.name());
+    for (const auto& [id, names] : by_id) {
+        if (id.empty() || names.size() < 2) continue;
+        for (const auto& name : names)
+            found.add(finding_kind::sentinel_id_shared, critical_if(primary.is_down()), name,
+                      "have the same ID, " + id);
+    }
+}
+
 }  // namespace
 
 void check_sentinels(const layout& plan, diagnosis& found) {
@@ -61,6 +84,8 @@ void check_sentinels(const layout& plan, diagnosis& found) {
     if (plan.shards.empty()) return;
     const member& primary = plan.shards.front().primary;
     check_sight(plan, found);
+    check_refusals(plan, primary, found);
+    check_sentinel_ids(plan, primary, found);
     check_quorum(plan, primary, found);
     for (const member& one : plan.sentinels) {
         if (const listed_node* named = named_primary(*one.node);

@@ -1,0 +1,120 @@
+// How to mend the members and slots of a cluster whose primaries run.
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "cli/doctor/advice/advice.hpp"
+#include "cli/doctor/rules/step.hpp"
+
+namespace valkeyxx::cli::health {
+
+namespace {
+
+bool is_joined(const examined_node* node) {
+    return node->state == contact::answers && node->view.size() > 1;
+}
+
+bool is_unused(const examined_node& node) {
+    const listed_node* own = line_of(node, node.id);
+    return own != nullptr && own->slots.empty() && own->open_slots.empty() && node.info.text("role") == "master" &&
+           node.keys() == 0;
+}
+
+std::string meet_step(const examined_node& at, const examined_node& other) {
+    std::vector<std::string> words{"CLUSTER", "MEET", other.address.host, std::to_string(other.address.port)};
+    for (const char* setting : {"cluster-announce-bus-port", "cluster-port"}) {
+        if (words.size() == 4 && other.settings.number(setting) > 0) words.push_back(other.settings.text(setting));
+    }
+    return step_at(at, words);
+}
+
+// A node that is not told would spread the ID again, and a replica cannot forget its primary.
+void forget_gone_nodes(const layout& plan, diagnosis& found) {
+    const auto members = plan.members();
+    if (std::ranges::any_of(
+            members, [](const member& who) { return !who.is_gone() && (who.is_down() || who.node->view.empty()); }))
+        return;
+    for (const member& who : members) {
+        const auto leads = [&who](const shard& one) { return one.primary.id == who.id && !one.replicas.empty(); };
+        if (!who.is_gone() || std::ranges::any_of(plan.shards, leads)) continue;
+        const auto what = who.node == nullptr ? finding_kind::node_reset : finding_kind::node_down;
+        found.advise(what, std::string{describe(what).advice});
+        found.advise(what,
+                     "A forgotten node takes no part in failovers. Only if it will not come back with its ID, run all "
+                     "its steps within a minute; newer servers tell each other, and then answer \"Unknown node\".");
+        for (const examined_node* viewer : plan.nodes) {
+            if (is_joined(viewer) && line_of(*viewer, who.id) != nullptr)
+                found.add_step(what, step_at(*viewer, {"CLUSTER", "FORGET", who.id}));
+        }
+    }
+}
+
+void introduce_nodes(const layout& plan, const examined_node& contact_node, diagnosis& found) {
+    auto all = plan.nodes;
+    all.insert(all.end(), plan.strangers.begin(), plan.strangers.end());
+    for (const examined_node* node : all) {
+        if (node->id.empty() || node->view.size() != 1 || !is_unused(*node)) continue;
+        found.advise(finding_kind::node_reset, node->name() + " is empty, and can join again. Then run doctor again.");
+        found.add_step(finding_kind::node_reset, meet_step(*node, contact_node));
+    }
+    for (const examined_node* viewer : plan.nodes) {
+        for (const examined_node* node : plan.nodes) {
+            if (is_joined(viewer) && is_joined(node) && line_of(*viewer, node->id) == nullptr)
+                found.add_step(finding_kind::node_forgotten, meet_step(*viewer, *node));
+        }
+    }
+}
+
+void assign_spare_nodes(const layout& plan, diagnosis& found) {
+    std::vector<const examined_node*> spare;
+    for (const shard& one : plan.shards) {
+        if (one.replicas.empty() && !one.primary.is_down() && is_unused(*one.primary.node))
+            spare.push_back(one.primary.node);
+    }
+    for (const shard& one : plan.shards) {
+        if (spare.empty() || !one.has_keys || !std::ranges::all_of(one.replicas, &member::is_gone) ||
+            line_of(*spare.back(), one.primary.id) == nullptr)
+            continue;
+        found.advise(finding_kind::replica_missing,
+                     spare.back()->name() +
+                         " has neither slots nor keys. Unless it is meant for a new shard, let it follow " +
+                         one.primary.name() + ".");
+        found.add_step(finding_kind::replica_missing, step_at(*spare.back(), {"CLUSTER", "REPLICATE", one.primary.id}));
+        spare.pop_back();
+    }
+}
+
+// A server refuses to give away a slot in which it has keys.
+void correct_owners(const layout& plan, const examined_node& viewer, diagnosis& found) {
+    int left = 16;  // for one run of doctor
+    for (const shard& one : plan.shards) {
+        const listed_node* line = line_of(viewer, one.primary.id);
+        const slot_set wrong = line == nullptr ? slot_set{} : one.slots & ~slots_of(*line);
+        for (std::size_t slot = wrong.any() ? 0 : slot_count; slot < slot_count && left > 0; ++slot) {
+            if (!wrong[slot]) continue;
+            found.add_step(finding_kind::slots_disagree,
+                           step_at(viewer, {"CLUSTER", "SETSLOT", std::to_string(slot), "NODE", one.primary.id}));
+            --left;
+        }
+    }
+}
+
+}  // namespace
+
+void advise_on_cluster(const layout& plan, diagnosis& found) {
+    const auto joined = std::ranges::find_if(plan.nodes, is_joined);
+    if (joined == plan.nodes.end()) return;
+    // Otherwise a node that is down may be the one that has the keys.
+    if (!found.findings().contains(finding_kind::slots_uncovered)) forget_gone_nodes(plan, found);
+    introduce_nodes(plan, **joined, found);
+    assign_spare_nodes(plan, found);
+    for (const examined_node* viewer : plan.nodes) {
+        if (is_joined(viewer) && !viewer->is_replica()) correct_owners(plan, *viewer, found);
+    }
+    const std::string fix = "valkey-cli --cluster fix " + shell_word((*joined)->name());
+    found.add_step(finding_kind::slots_uncovered, fix);
+    found.add_step(finding_kind::slots_open, fix);
+    found.add_step(finding_kind::keys_stranded, fix + " --cluster-search-multiple-owners");
+}
+
+}  // namespace valkeyxx::cli::health

@@ -1,0 +1,119 @@
+// How to replace a primary that is down, without losing what another node still has.
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "cli/doctor/advice/advice.hpp"
+#include "cli/doctor/rules/promotion.hpp"
+#include "cli/doctor/rules/step.hpp"
+
+namespace valkeyxx::cli::health {
+
+namespace {
+
+constexpr auto outage = finding_kind::primary_unavailable;
+
+// Empty if a replica may take over.
+std::string reason_to_wait(const shard& one, const member* newest) {
+    const member& primary = one.primary;
+    const contact state = primary.node == nullptr ? contact::unreachable : primary.node->state;
+    if ((state != contact::unreachable && state != contact::silent) || primary.is_heard()) {
+        return primary.name() +
+               " has the newest data, and seems to run: mend the cause above. If it has just failed, run doctor again "
+               "when the others have noticed.";
+    }
+    for (const member& replica : one.replicas) {
+        if (replica.node == nullptr || replica.node->state == contact::unreachable ||
+            replica.node->state == contact::silent)
+            continue;
+        if (replica.is_down() || !replica.info().has("role"))
+            return "A failover could lose data: " + replica.name() +
+                   " may have the newest, but does not tell now. Mend that first, and run doctor again.";
+    }
+    const std::string start =
+        "Start " + primary.name() + " with its files, which have the newest data, or with a backup.";
+    if (newest == nullptr) return start + " If it starts empty, its replicas lose their data when they connect.";
+    // Servers before version 7 count from 1970 if the link has never been up.
+    const double down = newest->info().number("master_link_down_since_seconds");
+    const bool was_linked = down >= 0 && down <= newest->info().number("uptime_in_seconds") + 1;
+    if (newest->node->keys() > 0 || was_linked) return "";
+    return "Do not promote " + newest->name() + ": it is empty, and all keys would be lost. " + start;
+}
+
+void promote_in_cluster(const member& newest, const layout& plan, diagnosis& found) {
+    const auto votes =
+        std::ranges::count_if(plan.voters(), [](const member& one) { return !one.is_down() || one.is_heard(); });
+    const bool can_elect = static_cast<std::size_t>(votes) >= plan.votes_needed();
+    if (!can_elect)
+        found.advise(outage,
+                     "TAKEOVER holds no election: if the old primaries still run behind a broken network, their writes "
+                     "are lost.");
+    found.add_step(outage, step_at(*newest.node, {"CLUSTER", "FAILOVER", can_elect ? "FORCE" : "TAKEOVER"}));
+}
+
+// Sentinels choose by priority before they look at the data. nullptr if none would promote this replica.
+const examined_node* sentinel_that_promotes(const member& newest, const shard& one, const layout& plan) {
+    if (!newest.node->is_replica() || !newest.node->refused_to_sentinels.empty() ||
+        is_too_old_for_sentinels(newest, plan))
+        return nullptr;
+    for (const member& sentinel : plan.sentinels) {
+        const listed_node* named = named_primary(*sentinel.node);
+        if (named != nullptr && named->address == one.primary.address &&
+            std::ranges::count(newest.linked_from, sentinel.name()) != 0)
+            return sentinel.node;
+    }
+    return nullptr;
+}
+
+bool is_passed_over(const member& newest, const shard& one) {
+    const double own = newest.info().number("slave_priority");
+    return own == 0 || std::ranges::any_of(one.replicas, [&](const member& other) {
+               const double priority = other.info().number("slave_priority");
+               return priority > 0 && priority < own &&
+                      other.info().number("slave_repl_offset") < newest.info().number("slave_repl_offset");
+           });
+}
+
+void promote_by_hand(const member& newest, const shard& one, const layout& plan, diagnosis& found) {
+    const endpoint& address = newest.address;
+    found.advise(outage, "Let " + one.primary.name() + " come back only as a replica of " + newest.name() + ".");
+    found.add_step(outage, step_at(*newest.node, {"REPLICAOF", "NO", "ONE"}));
+    for (const member& other : one.replicas) {
+        if (&other != &newest && !other.is_down() && other.node->is_replica())
+            found.add_step(outage, step_at(*other.node, {"REPLICAOF", address.host, std::to_string(address.port)}));
+    }
+    for (const member& sentinel : plan.sentinels) {
+        add_monitor_steps(outage, *sentinel.node, address, sentinel.node->watched.primary, found);
+    }
+    if (plan.sentinels.empty()) found.advise(outage, "Give the applications the new address.");
+}
+
+}  // namespace
+
+void advise_on_outage(const shard& one, const layout& plan, diagnosis& found) {
+    const member* newest = newest_replica(one);
+    if (const auto reason = reason_to_wait(one, newest); !reason.empty()) {
+        found.advise(outage, reason);
+        return;
+    }
+    found.advise(outage,
+                 "A failover loses the writes that no running replica has. To keep them, start the primary instead, "
+                 "but only if its files are recent: its replicas copy what it starts with, even nothing.");
+    found.advise(outage, "Of the running replicas of " + one.primary.name() + ", " + newest->name() +
+                             " has the newest data (" + whole(newest->node->keys()) + " keys).");
+    if (plan.kind == deployment_kind::cluster) {
+        promote_in_cluster(*newest, plan, found);
+        return;
+    }
+    const examined_node* sentinel = sentinel_that_promotes(*newest, one, plan);
+    if (sentinel == nullptr) {
+        promote_by_hand(*newest, one, plan, found);
+    } else if (is_passed_over(*newest, one)) {
+        found.advise(outage, "Its priority keeps the sentinels from choosing it. Change that, and run doctor again.");
+        found.add_step(outage, step_at(*newest->node, {"CONFIG", "SET", "replica-priority", "1"}));
+    } else {
+        found.add_step(outage, step_at(*sentinel, {"SENTINEL", "FAILOVER", sentinel->watched.primary.text("name")}));
+    }
+}
+
+}  // namespace valkeyxx::cli::health

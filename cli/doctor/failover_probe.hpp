@@ -1,0 +1,13 @@
+// Asks a server or sentinel whether it would accept what sentinels send it in a failover.
+#pragma once
+
+#include <chrono>
+
+#include "cli/doctor/rules/examination.hpp"
+
+namespace valkeyxx::cli::health {
+
+/// Fills `refused_to_sentinels`, and the ID of a sentinel. What the node does not tell counts as accepted.
+void probe_failover(examined_node& node, const config& settings, std::chrono::milliseconds limit);
+
+}  // namespace valkeyxx::cli::health
