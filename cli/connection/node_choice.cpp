@@ -10,10 +10,10 @@ namespace valkeyxx::cli {
 
 namespace {
 
-constexpr std::array<std::string_view, 20> of_one_node{
-    "ACL",       "BGREWRITEAOF", "BGSAVE", "CLIENT",   "CLUSTER", "COMMANDLOG", "CONFIG",
-    "DEBUG",     "FAILOVER",     "INFO",   "LASTSAVE", "LATENCY", "MEMORY",     "MODULE",
-    "REPLICAOF", "ROLE",         "SAVE",   "SHUTDOWN", "SLAVEOF", "SLOWLOG"};
+constexpr std::array<std::string_view, 22> of_one_node{
+    "ACL",       "BGREWRITEAOF", "BGSAVE",   "CLIENT",   "CLUSTER", "COMMANDLOG", "CONFIG",     "DEBUG",
+    "FAILOVER",  "INFO",         "LASTSAVE", "LATENCY",  "MEMORY",  "MODULE",     "PFSELFTEST", "REPLCONF",
+    "REPLICAOF", "ROLE",         "SAVE",     "SHUTDOWN", "SLAVEOF", "SLOWLOG"};
 // Subcommands of these commands that have the same reply on every node.
 constexpr std::array<std::string_view, 4> of_all{"CAT", "GENPASS", "HELP", "KEYSLOT"};
 

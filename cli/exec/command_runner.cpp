@@ -7,6 +7,7 @@
 #include <vector>
 
 #include <valkeyxx/observer.hpp>
+#include <valkeyxx/topology_refresh.hpp>
 
 #include "cli/common/same_word.hpp"
 #include "cli/connection/node_choice.hpp"

@@ -71,8 +71,13 @@ void assign_spare_nodes(const layout& plan, diagnosis& found) {
         if (one.replicas.empty() && !one.primary.is_down() && is_unused(*one.primary.node))
             spare.push_back(one.primary.node);
     }
+    const auto missing = found.findings().find(finding_kind::replica_missing);
+    if (missing == found.findings().end()) return;
     for (const shard& one : plan.shards) {
-        if (spare.empty() || !one.has_keys || !std::ranges::all_of(one.replicas, &member::is_gone) ||
+        const auto names_it = [&one](const evidence& fact) {
+            return std::ranges::count(fact.nodes, one.primary.name()) != 0;
+        };
+        if (spare.empty() || std::ranges::none_of(missing->second.facts, names_it) ||
             line_of(*spare.back(), one.primary.id) == nullptr)
             continue;
         found.advise(finding_kind::replica_missing,
