@@ -31,6 +31,7 @@ struct server_name {
     bool is_exact = false;  ///< by -h, -p, -s or CONNECT. A URL also stands for the deployment
 };
 
+/// A node that does not tell counts as one without slots.
 enum class standing : std::uint8_t { primary, replica, without_slots };
 
 /// Whether a destructive command has to stay at such a node.

@@ -41,12 +41,23 @@ standing named_server::ask_role() try {
     if (node && node->has_slots) return standing::primary;
     const auto hello = ask_hello(link(), limit);
     if (hello && map_field(*hello, "role").text() == "replica") return standing::replica;
-    if (!settings_.cluster) return standing::primary;
+    if (!settings_.cluster && hello) return standing::primary;
     if (!node || !node->listed) return standing::without_slots;
     // It is listed as a replica, or does not tell which of the listed nodes it is.
     return standing::replica;
 } catch (const exception&) {  // the command then stays, and reports why the node cannot be used
     return standing::without_slots;
+}
+
+// The usual connection is preferred: after a change of the password or port, only it still works.
+result<value> named_server::run(std::span<const std::string_view> words, const command<value>& c, client* usual) {
+    if (usual == nullptr) return link().run(c);
+    const auto known = usual->topology();
+    const bool has_moved = !known->shards().empty() && known->shards().front().primary.address != name_.address;
+    if (has_moved) return link().run(c);
+    // With a target, it would not wait for a server that is starting. No server redirects commands about itself.
+    const bool stays_anyway = is_alone() && (concerns_one_node(words) || role() == standing::primary);
+    return stays_anyway ? usual->try_execute(c) : usual->try_execute(c, on(name_.address));
 }
 
 node_link& named_server::link() {

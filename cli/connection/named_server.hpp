@@ -28,6 +28,9 @@ class named_server {
     /// As of the last command that concerned the node or was destructive.
     standing role();
     node_link& link();
+    /// Runs a command there or nowhere.
+    /// @param usual  the client of other commands; nullptr in a cluster
+    result<value> run(std::span<const std::string_view> words, const command<value>& c, client* usual);
     [[nodiscard]] const server_name& name() const { return name_; }
 
   private:

@@ -139,11 +139,11 @@ class command_runner::state {
                !running::has_keys(c, server->link().server());
     }
 
-    int run_at_home(call& c, const named_node* named) {
+    int run_at_home(const call& c, const named_node* named) {
         const config& settings = servers_.settings();
-        // As for other commands, a single server may be starting.
-        if (!settings.cluster && !may_end_a_node(c.words[0])) c.request = std::move(c.request).retry(settings.retries);
-        print(c, run_at(c, home_->link()));
+        const auto reply = home_->run(c.words, c.timed(), settings.cluster ? nullptr : &servers_.get(c.limit));
+        if (reply || is_error_reply(reply.error())) answered_by_ = home_->name().address;
+        print(c, reply);
         if (named != nullptr && !named->has_peers) return 0;
         if (const auto note = home_->note_on_kept(c.words); !note.empty()) {
             complain(note);

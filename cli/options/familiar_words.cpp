@@ -139,7 +139,9 @@ class sorted_line {
     // After a server, any other word than a subcommand is a command, even if only a module has it. So are "scan 0",
     // "pubsub channels" and "sentinel masters".
     [[nodiscard]] bool begins_command(const CLI::App* namesake) const {
-        if (namesake == nullptr) return !servers_.empty() || is_command(left_);
+        const bool has_node =
+            std::ranges::any_of(others_, [](const word_list& one) { return one[0].starts_with("--node"); });
+        if (namesake == nullptr) return !servers_.empty() || has_node || is_command(left_);
         if (!plain_word_follows()) return false;
         if (left_[0] == "scan") return std::isdigit(static_cast<unsigned char>(left_[1][0])) != 0;
         if (left_[0] == "pubsub") return is_command(left_);

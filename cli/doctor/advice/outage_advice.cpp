@@ -51,7 +51,7 @@ void promote_in_cluster(const member& newest, const layout& plan, diagnosis& fou
     found.add_step(outage, step_at(*newest.node, {"CLUSTER", "FAILOVER", can_elect ? "FORCE" : "TAKEOVER"}));
 }
 
-// Sentinels choose by priority before they look at the data. nullptr if none would promote this replica.
+// nullptr if none would promote this replica.
 const examined_node* sentinel_that_promotes(const member& newest, const shard& one, const layout& plan) {
     if (!newest.node->is_replica() || !newest.node->refused_to_sentinels.empty() ||
         is_too_old_for_sentinels(newest, plan))
@@ -65,6 +65,7 @@ const examined_node* sentinel_that_promotes(const member& newest, const shard& o
     return nullptr;
 }
 
+// Sentinels choose by priority before they look at the data.
 bool is_passed_over(const member& newest, const shard& one) {
     const double own = newest.info().number("slave_priority");
     return own == 0 || std::ranges::any_of(one.replicas, [&](const member& other) {
@@ -77,6 +78,11 @@ bool is_passed_over(const member& newest, const shard& one) {
 void promote_by_hand(const member& newest, const shard& one, const layout& plan, diagnosis& found) {
     const endpoint& address = newest.address;
     found.advise(outage, "Let " + one.primary.name() + " come back only as a replica of " + newest.name() + ".");
+    // First, since a sentinel that still has the old primary would spread it again, or promote another replica.
+    for (const member& sentinel : plan.sentinels) {
+        if (const fields& service = sentinel.node->watched.primary; service.has("name"))
+            found.add_step(outage, step_at(*sentinel.node, {"SENTINEL", "REMOVE", service.text("name")}));
+    }
     found.add_step(outage, step_at(*newest.node, {"REPLICAOF", "NO", "ONE"}));
     for (const member& other : one.replicas) {
         if (&other != &newest && !other.is_down() && other.node->is_replica())
@@ -100,7 +106,8 @@ void advise_on_outage(const shard& one, const layout& plan, diagnosis& found) {
                  "A failover loses the writes that no running replica has. To keep them, start the primary instead, "
                  "but only if its files are recent: its replicas copy what it starts with, even nothing.");
     found.advise(outage, "Of the running replicas of " + one.primary.name() + ", " + newest->name() +
-                             " has the newest data (" + whole(newest->node->keys()) + " keys).");
+                             " has the newest data (" +
+                             counted(static_cast<std::size_t>(std::max(0.0, newest->node->keys())), "key") + ").");
     if (plan.kind == deployment_kind::cluster) {
         promote_in_cluster(*newest, plan, found);
         return;
