@@ -45,8 +45,9 @@ bool is_among(std::span<const command_name> names, std::span<const std::string_v
     });
 }
 
-bool is_own_setting(std::string name) {
+bool is_own_setting(std::string name, bool with_certificates) {
     for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    if (!with_certificates && name.starts_with("tls-") && name != "tls-port") return false;
     return std::ranges::any_of(own_settings, [&name](std::string_view pattern) { return glob_matches(pattern, name); });
 }
 
@@ -69,10 +70,10 @@ bool is_keyless_script(std::span<const std::string_view> words) {
            (same_word(words[0], "EVAL") || same_word(words[0], "EVALSHA") || same_word(words[0], "FCALL"));
 }
 
-bool sets_own_setting(std::span<const std::string_view> words) {
+bool sets_own_setting(std::span<const std::string_view> words, bool with_certificates) {
     if (words.size() < 3 || !same_word(words[0], "CONFIG") || !same_word(words[1], "SET")) return false;
     for (std::size_t i = 2; i < words.size(); i += 2) {
-        if (scoping::is_own_setting(std::string{words[i]})) return true;
+        if (scoping::is_own_setting(std::string{words[i]}, with_certificates)) return true;
     }
     return false;
 }

@@ -23,7 +23,8 @@ bool is_destructive(std::span<const std::string_view> words);
 /// A script without keys that may write, and so may do the same.
 bool is_keyless_script(std::span<const std::string_view> words);
 /// CONFIG SET of an address, a file or the part of a node in failovers.
-bool sets_own_setting(std::span<const std::string_view> words);
+/// @param with_certificates  their files count too. With a URL they do not, so that one command renews all
+bool sets_own_setting(std::span<const std::string_view> words, bool with_certificates = false);
 
 /// The one server that the user has named.
 struct server_name {
@@ -31,12 +32,11 @@ struct server_name {
     bool is_exact = false;  ///< by -h, -p, -s or CONNECT. A URL also stands for the deployment
 };
 
-/// A node that does not tell counts as one without slots.
-enum class standing : std::uint8_t { primary, replica, without_slots };
+enum class standing : std::uint8_t { primary, replica, without_slots, unknown };
 
 /// Whether a destructive command has to stay at such a node.
 inline bool keeps_destructive(const server_name& name, standing is) {
-    return is == standing::without_slots || (is == standing::replica && name.is_exact);
+    return is == standing::replica ? name.is_exact : is != standing::primary;
 }
 
 }  // namespace valkeyxx::cli

@@ -1,30 +1,59 @@
 #include "cli/connection/named_server.hpp"
 
+#include <vector>
+
 #include "cli/common/same_word.hpp"
 #include "cli/connection/first_contact.hpp"
 #include "cli/connection/node_choice.hpp"
 
 namespace valkeyxx::cli {
 
-// The client of a single server follows it to its primary, and stays there.
+bool has_keys(std::span<const std::string_view> words, client& server, const time_limit& limit) {
+    std::vector<std::string_view> asked{"COMMAND", "GETKEYS"};
+    asked.insert(asked.end(), words.begin(), words.end());
+    const auto keys = server.try_execute(raw(std::span{std::as_const(asked)}).within(limit.left()));
+    return keys && keys->size() != 0;
+}
+
 bool named_server::keeps(std::span<const std::string_view> words) {
-    if (is_keyless_script(words)) return name_.is_exact && keeps_destructive(name_, role());
+    if (is_keyless_script(words)) return keeps_harmful();
     if (is_destructive(words)) {
         role_.reset();
-        return settings_.cluster ? keeps_destructive(name_, role()) : name_.is_exact;
+        return (name_.is_exact && !settings_.cluster) || keeps_harmful();
     }
+    // It may be a renamed SHUTDOWN or FLUSHALL.
+    if (is_unlisted(words[0]))
+        return (name_.is_exact || was_left()) && keeps_harmful() &&
+               !has_keys(words, link().server(), time_limit{settings_.command_timeout});
     const bool kills = words.size() == 2 && same_word(words[1], "KILL");
     if (!concerns_one_node(words) && !kills) return false;
-    role_.reset();
     const command_scope scope = scope_of(words);
-    return scope == command_scope::node || (scope == command_scope::deployment && is_alone());
+    if (scope == command_scope::node) role_.reset();
+    if (scope != command_scope::deployment) return scope == command_scope::node;
+    return is_alone() || sets_own_setting(words, name_.is_exact) ||
+           (settings_.cluster && role() == standing::without_slots);
+}
+
+// The client of a single server follows it to its primary, and stays there even if the server is promoted.
+bool named_server::keeps_harmful() {
+    if (was_left()) return name_.is_exact || ask_role() != standing::replica;
+    return (settings_.cluster || name_.is_exact) && keeps_destructive(name_, role());
+}
+
+bool named_server::is_unlisted(std::string_view name) {
+    if (name == last_listed_) return false;
+    if (encoded_command{std::span<const std::string_view>{&name, 1}}.facts().route == key_route::unlisted) return true;
+    last_listed_ = name;
+    return false;
 }
 
 std::string named_server::note_on_kept(std::span<const std::string_view> words) const {
     const auto group = implied_nodes(words);
-    if (!group || is_alone()) return "";
+    if (!group || is_alone() || (!settings_.cluster && group->to() != target::where::all_nodes)) return "";
+    const char* why = role_ == standing::unknown ? ", which does not tell if it has slots (that needs +cluster|myid)"
+                                                 : ", which is no primary with slots";
     return encoded_command{words}.name() + " reached only " + name_.address.text() +
-           (sets_own_setting(words) ? ", since the setting is its own" : ", which is no primary with slots") +
+           (sets_own_setting(words, name_.is_exact) ? ", since a setting is its own" : why) +
            "; for the other nodes too, use " +
            (group->to() == target::where::all_nodes ? "--all-nodes" : "--all-primaries");
 }
@@ -34,30 +63,33 @@ standing named_server::role() {
     return *role_;
 }
 
-// Needs no more rights than the first contact.
 standing named_server::ask_role() try {
     const time_limit limit{settings_.command_timeout};
     const auto node = settings_.cluster ? first_contact(link(), limit, false) : std::nullopt;
     if (node && node->has_slots) return standing::primary;
     const auto hello = ask_hello(link(), limit);
     if (hello && map_field(*hello, "role").text() == "replica") return standing::replica;
-    if (!settings_.cluster && hello) return standing::primary;
-    if (!node || !node->listed) return standing::without_slots;
-    // It is listed as a replica, or does not tell which of the listed nodes it is.
-    return standing::replica;
+    if (!node) return hello && !settings_.cluster ? standing::primary : standing::unknown;
+    if (node->id.empty()) return role_in_own_view(limit);
+    return node->listed ? standing::replica : standing::without_slots;
 } catch (const exception&) {  // the command then stays, and reports why the node cannot be used
-    return standing::without_slots;
+    return standing::unknown;
+}
+
+standing named_server::role_in_own_view(const time_limit& limit) {
+    const value view = link().run(raw("CLUSTER", "NODES").within(limit.left())).value();
+    for (const listed_node& line : read_cluster_nodes(view.text(), name_.address)) {
+        if (line.has_flag("myself")) return line.slots.empty() ? standing::without_slots : standing::primary;
+    }
+    return standing::unknown;
 }
 
 // The usual connection is preferred: after a change of the password or port, only it still works.
-result<value> named_server::run(std::span<const std::string_view> words, const command<value>& c, client* usual) {
-    if (usual == nullptr) return link().run(c);
-    const auto known = usual->topology();
-    const bool has_moved = !known->shards().empty() && known->shards().front().primary.address != name_.address;
-    if (has_moved) return link().run(c);
+result<value> named_server::run(std::span<const std::string_view> words, const command<value>& c) {
+    if (settings_.cluster || was_left()) return link().run(c);
     // With a target, it would not wait for a server that is starting. No server redirects commands about itself.
     const bool stays_anyway = is_alone() && (concerns_one_node(words) || role() == standing::primary);
-    return stays_anyway ? usual->try_execute(c) : usual->try_execute(c, on(name_.address));
+    return stays_anyway ? usual_().try_execute(c) : usual_().try_execute(c, on(name_.address));
 }
 
 node_link& named_server::link() {

@@ -1,13 +1,16 @@
 // The server that the user has named, for the commands that must run there or nowhere.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "cli/connection/command_scope.hpp"
 #include "cli/connection/node_link.hpp"
+#include "cli/connection/time_limit.hpp"
 
 namespace valkeyxx::cli {
 
@@ -15,11 +18,16 @@ namespace valkeyxx::cli {
 inline constexpr const char* own_setting_refusal =
     "CONFIG SET of a node's own address, file or priority needs a node: use exec with --node HOST:PORT or --all-nodes";
 
+/// For a command that only the server knows. False also if it does not tell.
+bool has_keys(std::span<const std::string_view> words, client& server, const time_limit& limit);
+
 class named_server {
   public:
     /// Does not connect.
     /// @param settings  see any_client::settings()
-    named_server(const config& settings, const server_name& name) : settings_{settings}, name_{name} {}
+    /// @param usual     returns the client of the other commands
+    named_server(config settings, server_name name, std::function<client&()> usual)
+        : settings_{std::move(settings)}, name_{std::move(name)}, usual_{std::move(usual)} {}
 
     /// Whether the command must not go to another node. May ask the server for its role.
     bool keeps(std::span<const std::string_view> words);
@@ -29,16 +37,21 @@ class named_server {
     standing role();
     node_link& link();
     /// Runs a command there or nowhere.
-    /// @param usual  the client of other commands; nullptr in a cluster
-    result<value> run(std::span<const std::string_view> words, const command<value>& c, client* usual);
+    result<value> run(std::span<const std::string_view> words, const command<value>& c);
     [[nodiscard]] const server_name& name() const { return name_; }
 
   private:
     standing ask_role();
+    standing role_in_own_view(const time_limit& limit);
+    bool keeps_harmful();
+    bool is_unlisted(std::string_view name);
+    bool was_left() { return !settings_.cluster && has_left(usual_(), name_.address); }
     [[nodiscard]] bool is_alone() const { return !settings_.cluster && settings_.replicas.empty(); }
 
     config settings_;
     server_name name_;
+    std::function<client&()> usual_;
+    std::string last_listed_;  // saves a look-up for most commands of a file
     std::optional<node_link> link_;
     std::optional<standing> role_;
 };

@@ -20,7 +20,8 @@ bool is_error_reply(const error& why) {
 
 config settings_for_node(config settings, const endpoint& address) {
     settings.seeds = {address};
-    settings.address_remap = [address](const endpoint& /*redirected_to*/) { return address; };
+    settings.address_remap = {};
+    settings.max_redirects = 0;
     settings.retries = retry_on::nothing;
     settings.repeat = repeat_policy::at_most_once;
     settings.limit_by_latency = false;
@@ -35,6 +36,11 @@ config settings_for_node(config settings, const endpoint& address) {
     return settings;
 }
 
+bool has_left(const client& server, const endpoint& address) {
+    const auto known = server.topology();
+    return !known->shards().empty() && known->shards().front().primary.address != address;
+}
+
 config with_sentinel_access(config settings) {
     settings.username = settings.sentinel_username;
     settings.password = settings.sentinel_password;
@@ -47,10 +53,18 @@ config with_sentinel_access(config settings) {
 }
 
 node_link::node_link(config settings, endpoint address)
-    : address_{std::move(address)}, server_{settings_for_node(std::move(settings), address_)} {}
+    : address_{std::move(address)}, settings_{settings_for_node(std::move(settings), address_)} {
+    clients_.emplace_back(settings_);
+}
+
+// After a REDIRECT, a client sends all that has no target to the primary.
+client& node_link::server() {
+    if (has_left(clients_.back(), address_)) clients_.emplace_back(settings_);
+    return clients_.back();
+}
 
 result<value> node_link::run(const command<value>& c) {
-    auto reply = server_.try_execute(c, on(address_));
+    auto reply = clients_.back().try_execute(c, on(address_));
     if (!reply) return in_words_of_server(reply.error());
     return reply;
 }
@@ -62,7 +76,7 @@ node_answers node_link::ask(std::span<const question> questions, std::chrono::mi
         all.add(raw(std::span{words}).within(limit), on(address_));
     }
     const auto start = std::chrono::steady_clock::now();
-    const auto done = server_.execute(all);
+    const auto done = clients_.back().execute(all);
     node_answers answers{
         .round_trip = std::chrono::ceil<std::chrono::microseconds>(std::chrono::steady_clock::now() - start),
         .answered_at = std::chrono::system_clock::now()};

@@ -51,14 +51,6 @@ config watched(config settings, std::shared_ptr<observer> watch) {
     return settings;
 }
 
-// For a command that only the server knows. False also if it does not tell.
-bool has_keys(const call& c, client& server) {
-    std::vector<std::string_view> words{"COMMAND", "GETKEYS"};
-    words.insert(words.end(), c.words.begin(), c.words.end());
-    const auto keys = server.try_execute(raw(std::span{std::as_const(words)}).within(c.limit.left()));
-    return keys && keys->size() != 0;
-}
-
 }  // namespace
 
 }  // namespace running
@@ -77,7 +69,7 @@ class command_runner::state {
             require_consent(c, *choices_.to);
             return run_each(c, *choices_.to, named);
         }
-        if (stays_home(c)) return run_at_home(c, named);
+        if (home() != nullptr && home_->keeps(words)) return run_at_home(c, named);
         if (named != nullptr && belongs_on(c, *named)) {
             const auto reply = run_at(c, link_to(named->address));
             if (!running::is_redirect(reply)) return print_from(c, *named, reply);
@@ -99,7 +91,10 @@ class command_runner::state {
 
     named_server* home() {
         if (!choices_.named || choices_.to) return nullptr;
-        if (!home_) home_.emplace(servers_.settings(), *choices_.named);
+        const auto usual = [this]() -> client& {
+            return servers_.get(time_limit{servers_.settings().command_timeout});
+        };
+        if (!home_) home_.emplace(servers_.settings(), *choices_.named, usual);
         return &*home_;
     }
 
@@ -130,18 +125,9 @@ class command_runner::state {
         return settings.cluster || (has_replicas && group.to() != target::where::all_primaries);
     }
 
-    bool stays_home(const call& c) {
-        named_server* const server = home();
-        if (server == nullptr) return false;
-        if (server->keeps(c.words)) return true;
-        // It may be a renamed one.
-        return c.route() == key_route::unlisted && server->name().is_exact && server->role() != standing::primary &&
-               !running::has_keys(c, server->link().server());
-    }
-
     int run_at_home(const call& c, const named_node* named) {
         const config& settings = servers_.settings();
-        const auto reply = home_->run(c.words, c.timed(), settings.cluster ? nullptr : &servers_.get(c.limit));
+        const auto reply = home_->run(c.words, c.timed());
         if (reply || is_error_reply(reply.error())) answered_by_ = home_->name().address;
         print(c, reply);
         if (named != nullptr && !named->has_peers) return 0;
@@ -182,7 +168,7 @@ class command_runner::state {
     }
 
     bool belongs_on(const call& c, const named_node& named) {
-        if (c.route() == key_route::unlisted) return !running::has_keys(c, link_to(named.address).server());
+        if (c.route() == key_route::unlisted) return !has_keys(c.words, link_to(named.address).server(), c.limit);
         // No client of the cluster finds its keys. For those of other nodes it redirects.
         const bool has_key = c.route() == key_route::slot && c.request.encoded().facts().how != handling::names_slot;
         if (c.route() != key_route::any) return has_key && named.has_slots && !named.listed;
@@ -221,7 +207,7 @@ class command_runner::state {
     int run_anywhere(const call& c, client& nodes, bool is_named) {
         const bool is_unknown = servers_.settings().cluster && !is_named && c.route() == key_route::unlisted;
         const bool names_node = tells_of_its_node(c) || (is_named && c.route() == key_route::any) ||
-                                (is_unknown && !running::has_keys(c, nodes));
+                                (is_unknown && !has_keys(c.words, nodes, c.limit));
         watch_->take();
         const auto reply = nodes.try_execute(c.timed());
         const auto made = watch_->take();

@@ -25,8 +25,18 @@ databases::databases(config settings, std::optional<server_name> name)
 }
 
 named_server* databases::home() {
-    if (name_ && !home_) home_.emplace(settings_, *name_);
+    if (name_ && !home_) home_.emplace(settings_, *name_, [this]() -> client& { return selected(); });
     return home_ ? &*home_ : nullptr;
+}
+
+void databases::return_home() {
+    if (!name_ || settings_.cluster) return;
+    for (auto& [number, server] : open_) {
+        if (!has_left(server, name_->address)) continue;
+        config settings = settings_;
+        settings.database = number;
+        server = client{settings};
+    }
 }
 
 // For commands without keys.

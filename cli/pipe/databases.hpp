@@ -24,6 +24,8 @@ class databases {
     [[nodiscard]] int number() const noexcept { return settings_.database; }
     /// With the selected database; nullptr if no server is named.
     [[nodiscard]] named_server* home();
+    /// Clients that have followed the named server to its primary begin at that server again.
+    void return_home();
     /// See any_client::settings().
     [[nodiscard]] const config& settings() const noexcept { return settings_; }
 

@@ -112,8 +112,9 @@ result<void> pipe_run::run_at_home(const command_feed::held& one) {
     named_server* const home = to_.home();
     if (home == nullptr) return refused(own_setting_refusal);
     const std::vector<std::string_view> words(one.for_one_node.begin(), one.for_one_node.end());
-    const auto reply = home->run(words, raw(std::span{words}), to_.settings().cluster ? nullptr : &to_.selected());
+    const auto reply = home->run(words, raw(std::span{words}));
     if (!reply) return reply.error();
+    to_.return_home();  // the command may have promoted it
     if (auto note = home->note_on_kept(words); !note.empty()) notes_.insert(std::move(note));
     return {};
 }

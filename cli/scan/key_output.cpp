@@ -64,7 +64,7 @@ void key_output::end() const {
         return std::string(width - number.size(), ' ') + number + "  " + name + "\n";
     };
     for (const auto& [prefix, keys] : by_size()) {
-        out += line(keys, prefix.empty() ? "(none)" : result_text(prefix + separator_));
+        out += line(keys, prefix.empty() ? "(none)" : name_text(prefix + separator_));
     }
     write_result(out + line(count_, "in all"));
 }

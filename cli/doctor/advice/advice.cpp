@@ -16,9 +16,8 @@ bool is_without_primary(const shard& one) {
 
 void postpone_changes(diagnosis& found) {
     using enum finding_kind;
-    for (const auto what :
-         {node_reset, node_forgotten, wrong_primary, failover_disabled, promotion_refused, vote_refused,
-          sentinels_disagree, slots_uncovered, slots_disagree, slots_open, keys_stranded, uneven_shards}) {
+    for (const auto what : {node_reset, node_forgotten, wrong_primary, failover_disabled, sentinels_disagree,
+                            slots_uncovered, slots_disagree, slots_open, keys_stranded, uneven_shards}) {
         found.advise(what,
                      "First bring the primary back or replace it (see primary_unavailable), then run doctor again.");
     }
@@ -59,8 +58,10 @@ void correct_roles(const shard& one, diagnosis& found) {
             info.text("master_link_status") == "up" && info.text("master_replid") != primary.info.text("master_replid");
         if (info.text("role") != "master" && !follows_another) continue;
         const auto step = step_at(*who.node, {"REPLICAOF", primary.address.host, std::to_string(primary.address.port)});
-        if (who.node->keys() == 0 || has_only_data_of(*who.node, primary)) {
-            found.advise(what, who.name() + " has no data of its own, and can follow " + primary.name() + ".");
+        if (who.node->keys() == 0 || (who.node->keys() <= primary.keys() && has_only_data_of(*who.node, primary))) {
+            found.advise(what, who.name() + " loses its copy (" + whole(who.node->keys()) +
+                                   " keys), but no writes of its own, when it follows " + primary.name() +
+                                   ", which has the newest data (" + whole(primary.keys()) + " keys).");
             found.add_step(what, step);
         } else {
             found.advise(
@@ -77,9 +78,11 @@ void correct_roles(const shard& one, diagnosis& found) {
 void add_advice(const layout& plan, diagnosis& found) {
     if (std::ranges::any_of(plan.nodes, &examined_node::expects_tls)) {
         for (const auto what : {finding_kind::node_down, finding_kind::wrong_address})
-            found.advise(what, "Run doctor again with --tls, or with a URL for TLS, such as valkeys://HOST:PORT.");
-        return;
+            found.advise(what,
+                         "For a node that expects TLS, run doctor again with --tls, or with a URL for TLS, such as "
+                         "valkeys://HOST:PORT.");
     }
+
     if (std::ranges::any_of(plan.shards, is_without_primary)) {
         postpone_changes(found);
         for (const shard& one : plan.shards) {

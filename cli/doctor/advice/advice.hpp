@@ -14,6 +14,8 @@ void add_advice(const layout& plan, diagnosis& found);
 
 /// For a shard whose primary is down.
 void advise_on_outage(const shard& one, const layout& plan, diagnosis& found);
+/// The rights and the quorum that sentinels need.
+void allow_elections(const layout& plan, diagnosis& found);
 /// These require that all primaries run.
 void advise_on_cluster(const layout& plan, diagnosis& found);
 void advise_on_sentinels(const layout& plan, diagnosis& found);

@@ -116,7 +116,8 @@ void advise_on_cluster(const layout& plan, diagnosis& found) {
     for (const examined_node* viewer : plan.nodes) {
         if (is_joined(viewer) && !viewer->is_replica()) correct_owners(plan, *viewer, found);
     }
-    const std::string fix = "valkey-cli --cluster fix " + shell_word((*joined)->name());
+    const std::string fix =
+        "valkey-cli --cluster fix " + shell_word((*joined)->name()) + ((*joined)->uses_tls ? " --tls" : "");
     found.add_step(finding_kind::slots_uncovered, fix);
     found.add_step(finding_kind::slots_open, fix);
     found.add_step(finding_kind::keys_stranded, fix + " --cluster-search-multiple-owners");

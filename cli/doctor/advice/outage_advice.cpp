@@ -13,11 +13,31 @@ namespace {
 
 constexpr auto outage = finding_kind::primary_unavailable;
 
+// Offsets say nothing about which is newer once a replica has been promoted by hand, and another had gone further.
+std::string diverged_replicas(const shard& one) {
+    for (const member& promoted : one.replicas) {
+        const fields& own = promoted.info();
+        if (own.text("role") != "master" || promoted.node->keys() == 0) continue;
+        for (const member& other : one.replicas) {
+            const auto history = other.info().text("master_replid");
+            if (history.empty() || history == own.text("master_replid") || other.node->keys() == 0) continue;
+            if (history == own.text("master_replid2") &&
+                other.info().number("master_repl_offset") < own.number("second_repl_offset"))
+                continue;
+            return "A failover loses data: " + promoted.name() + " is a primary already, and it and " + other.name() +
+                   " may each have writes that the other lacks. First copy what you need to one of them, and let the "
+                   "other follow it.";
+        }
+    }
+    return "";
+}
+
 // Empty if a replica may take over.
 std::string reason_to_wait(const shard& one, const member* newest) {
     const member& primary = one.primary;
     const contact state = primary.node == nullptr ? contact::unreachable : primary.node->state;
-    if ((state != contact::unreachable && state != contact::silent) || primary.is_heard()) {
+    if ((state != contact::unreachable && state != contact::silent) || primary.is_heard() ||
+        (primary.node != nullptr && primary.node->expects_tls)) {
         return primary.name() +
                " has the newest data, and seems to run: mend the cause above. If it has just failed, run doctor again "
                "when the others have noticed.";
@@ -30,6 +50,7 @@ std::string reason_to_wait(const shard& one, const member* newest) {
             return "A failover could lose data: " + replica.name() +
                    " may have the newest, but does not tell now. Mend that first, and run doctor again.";
     }
+    if (auto diverged = diverged_replicas(one); !diverged.empty()) return diverged;
     const std::string start =
         "Start " + primary.name() + " with its files, which have the newest data, or with a backup.";
     if (newest == nullptr) return start + " If it starts empty, its replicas lose their data when they connect.";
@@ -53,7 +74,8 @@ void promote_in_cluster(const member& newest, const layout& plan, diagnosis& fou
 
 // nullptr if none would promote this replica.
 const examined_node* sentinel_that_promotes(const member& newest, const shard& one, const layout& plan) {
-    if (!newest.node->is_replica() || !newest.node->refused_to_sentinels.empty() ||
+    if (!newest.node->is_replica() ||
+        std::ranges::count(newest.node->refused_to_sentinels, std::string{}, &refused_command::user) != 0 ||
         is_too_old_for_sentinels(newest, plan))
         return nullptr;
     for (const member& sentinel : plan.sentinels) {
@@ -75,23 +97,26 @@ bool is_passed_over(const member& newest, const shard& one) {
            });
 }
 
+// Sentinels often accept such a promotion by themselves, and then keep their settings.
 void promote_by_hand(const member& newest, const shard& one, const layout& plan, diagnosis& found) {
     const endpoint& address = newest.address;
     found.advise(outage, "Let " + one.primary.name() + " come back only as a replica of " + newest.name() + ".");
-    // First, since a sentinel that still has the old primary would spread it again, or promote another replica.
-    for (const member& sentinel : plan.sentinels) {
-        if (const fields& service = sentinel.node->watched.primary; service.has("name"))
-            found.add_step(outage, step_at(*sentinel.node, {"SENTINEL", "REMOVE", service.text("name")}));
-    }
+    found.advise(outage, plan.sentinels.empty()
+                             ? "Give the applications the new address."
+                             : "If the sentinels do not name it within their failover-timeout, run doctor again.");
     found.add_step(outage, step_at(*newest.node, {"REPLICAOF", "NO", "ONE"}));
     for (const member& other : one.replicas) {
         if (&other != &newest && !other.is_down() && other.node->is_replica())
             found.add_step(outage, step_at(*other.node, {"REPLICAOF", address.host, std::to_string(address.port)}));
     }
+    if (newest.node->is_replica()) return;
+    // All first, since a sentinel that still has the old primary would spread it again.
     for (const member& sentinel : plan.sentinels) {
-        add_monitor_steps(outage, *sentinel.node, address, sentinel.node->watched.primary, found);
+        if (const fields& service = sentinel.node->watched.primary; service.has("name"))
+            found.add_step(outage, step_at(*sentinel.node, {"SENTINEL", "REMOVE", service.text("name")}));
     }
-    if (plan.sentinels.empty()) found.advise(outage, "Give the applications the new address.");
+    for (const member& sentinel : plan.sentinels)
+        add_monitor_steps(outage, *sentinel.node, address, sentinel.node->watched.primary, found);
 }
 
 }  // namespace
@@ -116,9 +141,14 @@ void advise_on_outage(const shard& one, const layout& plan, diagnosis& found) {
     if (sentinel == nullptr) {
         promote_by_hand(*newest, one, plan, found);
     } else if (is_passed_over(*newest, one)) {
-        found.advise(outage, "Its priority keeps the sentinels from choosing it. Change that, and run doctor again.");
+        found.advise(outage,
+                     "Its priority keeps the sentinels from choosing it. Change that, and run doctor again. After the "
+                     "failover, set it back to " +
+                         newest->info().text("slave_priority") + ".");
         found.add_step(outage, step_at(*newest->node, {"CONFIG", "SET", "replica-priority", "1"}));
     } else {
+        allow_elections(plan, found);
+        found.advise(outage, "If the sentinel answers NOGOODSLAVE or INPROG, repeat the step after some seconds.");
         found.add_step(outage, step_at(*sentinel, {"SENTINEL", "FAILOVER", sentinel->watched.primary.text("name")}));
     }
 }

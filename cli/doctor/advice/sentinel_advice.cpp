@@ -88,6 +88,13 @@ void add_monitor_steps(finding_kind what, const examined_node& sentinel, const e
     found.add_step(what, step_at(sentinel, set));
 }
 
+void allow_elections(const layout& plan, diagnosis& found) {
+    for (const examined_node* node : plan.nodes) {
+        grant_rights(*node, found);
+        if (node->is_sentinel) lower_quorum(*node, plan, found);
+    }
+}
+
 void advise_on_sentinels(const layout& plan, diagnosis& found) {
     const member& primary = plan.shards.front().primary;
     const auto is_right = [&primary](const examined_node* node) {
@@ -97,10 +104,9 @@ void advise_on_sentinels(const layout& plan, diagnosis& found) {
     const auto model = std::ranges::find_if(plan.nodes, is_right);
     if (model == plan.nodes.end() || primary.info().text("role") != "master") return;
     reset_one_sentinel(plan, found);
+    allow_elections(plan, found);
     for (const examined_node* node : plan.nodes) {
-        grant_rights(*node, found);
         if (!node->is_sentinel) continue;
-        lower_quorum(*node, plan, found);
         const fields& service = (*model)->watched.primary;
         if (node->watched.is_unknown) {
             add_monitor_steps(finding_kind::sentinel_blind, *node, primary.address, service, found);

@@ -77,6 +77,7 @@ struct examined_node {
     bool was_late = false;  ///< it has missed the time limit of a look
     std::string ping_error{};
     bool holds_writes = false;
+    bool uses_tls = false;
     bool expects_tls = false;  ///< and the URL does not use it
 
     std::string id{};

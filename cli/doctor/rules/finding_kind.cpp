@@ -69,7 +69,8 @@ description describe(finding_kind what) {
             return {.name = "node_forgotten",
                     .title = "Some nodes do not know another one",
                     .advice =
-                        "Unless it was meant to leave, introduce it again. If it was, stop it, and run doctor again."};
+                        "Unless it was meant to leave, introduce it again, at least a minute after it was forgotten. "
+                        "If it was, stop it, and run doctor again."};
         case finding_kind::foreign_node:
             return {.name = "foreign_node",
                     .title = "A server in the URL does not belong to the others",
@@ -198,7 +199,8 @@ description describe(finding_kind what) {
             return {.name = "slots_disagree",
                     .title = "Nodes disagree about who serves slots",
                     .advice =
-                        "During a failover or a move this lasts for seconds. Otherwise tell the primaries who the "
+                        "During a failover or a move this lasts for seconds. A primary that gives up its last slot "
+                        "becomes a replica. Otherwise tell the primaries who the "
                         "owner is."};
         case finding_kind::primary_unavailable:
             return {
@@ -244,7 +246,7 @@ description describe(finding_kind what) {
                     .title = "Some keys are very large",
                     .advice =
                         "To read, move or delete one as a whole blocks its node. Split or trim them, and delete with "
-                        "UNLINK."};
+                        "UNLINK. The names are quoted for the prompt of valkeyxx, not for a shell."};
         case finding_kind::hot_keys:
             return {.name = "hot_keys",
                     .title = "A few keys get much of the load",

@@ -30,7 +30,7 @@ struct member {
     [[nodiscard]] bool is_down() const;
     /// Neither this program nor other nodes can connect to it.
     [[nodiscard]] bool is_gone() const {
-        return (node == nullptr || node->state == contact::unreachable) && !is_heard();
+        return (node == nullptr || (node->state == contact::unreachable && !node->expects_tls)) && !is_heard();
     }
     [[nodiscard]] bool is_heard() const {
         return acknowledges || (calls_others && suspected_by.empty()) || linked_from.size() > lost_by.size();

@@ -10,7 +10,7 @@
 namespace valkeyxx::cli::health {
 
 inline std::string step_at(const examined_node& node, const std::vector<std::string>& words) {
-    std::string line = "valkeyxx exec --node " + shell_word(node.name());
+    std::string line = "valkeyxx exec --node " + shell_word(node.name()) + (node.uses_tls ? " --tls" : "");
     for (const std::string& word : words) line += " " + shell_word(word);
     return line;
 }
