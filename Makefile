@@ -1,7 +1,7 @@
 # The short names for what people and CI do here; each recipe is one script.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo playground test check long docs quick chaos failovers maintenance scaling patterns repeat fuzz fleet simulation-coverage package compilers platforms servers boost opentelemetry bench bench-compile bench-isolation bench-patterns bench-replicas format tidy install-deps clean
+.PHONY: help demo playground test check long docs quick chaos failovers maintenance advice scaling patterns repeat fuzz fleet simulation-coverage package compilers platforms servers boost opentelemetry bench bench-compile bench-isolation bench-patterns bench-replicas format tidy install-deps clean
 
 help: ## Show this list
 	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/  make \1\t\2/p' $(MAKEFILE_LIST) | expand -t 24
@@ -35,6 +35,9 @@ failovers: ## Kill primaries with stalled replicas 20 times under load, and coun
 
 maintenance: ## Hand over and restart primaries 20 times under load, and count lost, doubled and failed writes; ROUNDS=
 	@scripts/test/maintenance.sh "$(or $(ROUNDS),20)"
+
+advice: ## Break clusters and Sentinel services, follow the steps that doctor prints, and check the data
+	@scripts/test/advice.sh
 
 scaling: ## Grow a cluster from three shards to five and back under load and 100,000 shard channels
 	@scripts/test/scaling.sh

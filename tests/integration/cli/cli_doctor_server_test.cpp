@@ -157,6 +157,13 @@ TEST(cli_doctor_server, finds_certificates_near_their_end_and_after_it) {
     EXPECT_TRUE(mentions(with_days(-1, "certificate!"), "expired"));
 }
 
+TEST(cli_doctor_server, tells_a_forgotten_tls_option_from_a_dead_server) {
+    certificate_authority authority;
+    const reserved_port port;
+    const ready_server server{authority.server_arguments(port.number(), authority.issue("IP:127.0.0.1"), "yes")};
+    EXPECT_TRUE(mentions(consult(url_of(port.number()), {"--deadline", "60s"}).run.out, "again with --tls"));
+}
+
 TEST(cli_doctor_server, lists_what_it_may_not_ask_and_fails_if_that_is_everything) {
     const ready_server server{{}, "secret"};
     server.admin()({"ACL", "SETUSER", "reader", "on", ">secret", "+ping", "+info"});

@@ -89,6 +89,49 @@ TEST(doctor_rules, a_replica_with_old_data_explains_a_missing_failover) {
     EXPECT_TRUE(finds(finding_kind::failover_disabled, exam));
 }
 
+TEST(doctor_rules, a_replica_that_has_restarted_empty_is_not_promoted) {
+    auto exam = cluster_of(3);
+    exam.nodes[0] = {.address = exam.nodes[0].address, .state = contact::unreachable};
+    for (examined_node& node : std::span{exam.nodes}.subspan(1)) node.view[0].flags = {"fail"};
+    exam.nodes[1].info = fields::of_info("role:slave\nmaster_link_down_since_seconds:-1");
+    EXPECT_EQ(report_of(exam).find("CLUSTER F"), std::string::npos) << report_of(exam);
+    exam.nodes[1].info = fields::of_info("role:slave\nmaster_link_down_since_seconds:-1\ndb0:keys=3");
+    EXPECT_NE(report_of(exam).find("--node r0:6379 CLUSTER FAILOVER FORCE"), std::string::npos) << report_of(exam);
+}
+
+TEST(doctor_rules, sentinels_pass_over_a_replica_that_lost_its_link_long_before_the_failure) {
+    const std::vector<listed_node> view{{.address = {.host = "p"}, .flags = {"s_down"}},
+                                        {.address = {.host = "r"}, .role = node_role::replica}};
+    examination exam{.kind = deployment_kind::service,
+                     .nodes = {{.address = {.host = "s"}, .is_sentinel = true, .view = view},
+                               {.address = {.host = "p"}, .state = contact::unreachable},
+                               {.address = {.host = "r"}}}};
+    exam.nodes[0].watched.primary = fields::of_list("name=m,down-after-milliseconds=1000,s-down-time=50000");
+    for (const int down : {55, 65}) {
+        exam.nodes[2].info = fields::of_info(
+            "role:slave\ndb0:keys=3\nslave_priority:100\nmaster_link_down_since_seconds:" + std::to_string(down));
+        EXPECT_EQ(finds(finding_kind::failover_disabled, exam), down == 65);
+        EXPECT_NE(report_of(exam).find(down == 65 ? "REPLICAOF NO ONE" : "SENTINEL FAILOVER m"), std::string::npos);
+        EXPECT_EQ(report_of(exam).find("SENTINEL RESET"), std::string::npos);
+    }
+}
+
+TEST(doctor_rules, no_step_chooses_between_replicas_that_each_have_writes_of_their_own) {
+    const std::vector<listed_node> view{{.address = {.host = "p"}, .flags = {"s_down"}}};
+    examination exam{.kind = deployment_kind::service,
+                     .nodes = {{.address = {.host = "s"}, .is_sentinel = true, .view = view},
+                               {.address = {.host = "p"}, .state = contact::unreachable},
+                               {.address = {.host = "a"}},
+                               {.address = {.host = "b"}}}};
+    exam.nodes[2].info = fields::of_info(
+        "role:master\ndb0:keys=3\nmaster_replid:new\nmaster_replid2:old\nsecond_repl_offset:11\nmaster_repl_offset:50");
+    for (const int offset : {10, 11}) {
+        exam.nodes[3].info =
+            fields::of_info("role:slave\ndb0:keys=3\nmaster_replid:old\nmaster_repl_offset:" + std::to_string(offset));
+        EXPECT_EQ(report_of(exam).find("REPLICAOF") == std::string::npos, offset == 11) << report_of(exam);
+    }
+}
+
 TEST(doctor_rules, contradictory_views_give_a_report_without_control_characters) {
     for (unsigned seed = 0; seed < 60; ++seed) {
         std::mt19937 random{seed};
