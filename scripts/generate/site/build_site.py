@@ -28,7 +28,8 @@ SECTIONS = {
     "Reference": ("docs/reference", "commands types options errors metrics guarantees exactly-once calls "
                                     "scans-and-locks locks rate-limiter stream-consumer cache-aside "
                                     "connections security pubsub caching modules threads asio testing "
-                                    "cli prompt doctor top playground installing platforms servers upgrading headers"),
+                                    "cli cli-nodes prompt doctor top playground "
+                                    "installing platforms servers upgrading headers"),
     "Internals": ("docs/internals", "architecture decisions benchmarks fuzzing"),
 }
 IMAGES = (".svg", ".png", ".jpg", ".gif")

@@ -82,6 +82,14 @@ struct watched {
     view layout;
 };
 
+TEST(top_summary, says_that_no_node_is_a_primary_although_all_are_up) {
+    board shown{.rows = {{.is = role::replica, .state = condition::up},
+                         {.shard = 1, .is_in_shard = false, .is = role::sentinel, .state = condition::up}}};
+    EXPECT_TRUE(view{}.lay_out(shown, {20, 4}).front().text({}).starts_with("no primary"));
+    shown.rows.front().is = role::primary;
+    EXPECT_FALSE(shown.lacks_primary());
+}
+
 TEST(top_model, a_failover_is_one_event_and_the_old_primary_stays_in_its_shard) {
     watched top;
     const reading outdated = top.answer_of(0);
