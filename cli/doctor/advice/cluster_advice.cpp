@@ -10,6 +10,8 @@ namespace valkeyxx::cli::health {
 
 namespace {
 
+constexpr int slots_per_run = 16;  // of one node; the next run of doctor has more
+
 bool is_joined(const examined_node* node) {
     return node->state == contact::answers && node->view.size() > 1;
 }
@@ -91,7 +93,7 @@ void assign_spare_nodes(const layout& plan, diagnosis& found) {
 
 // A server refuses to give away a slot in which it has keys.
 void correct_owners(const layout& plan, const examined_node& viewer, diagnosis& found) {
-    int left = 16;  // for one run of doctor
+    int left = slots_per_run;
     for (const shard& one : plan.shards) {
         const listed_node* line = line_of(viewer, one.primary.id);
         const slot_set wrong = line == nullptr ? slot_set{} : one.slots & ~slots_of(*line);
@@ -101,6 +103,25 @@ void correct_owners(const layout& plan, const examined_node& viewer, diagnosis& 
                            step_at(viewer, {"CLUSTER", "SETSLOT", std::to_string(slot), "NODE", one.primary.id}));
             --left;
         }
+    }
+}
+
+// valkey-cli completes an open move. Its --cluster-search-multiple-owners can leave the keys apart.
+void reopen_moves(const layout& plan, const examined_node& holder, diagnosis& found) {
+    constexpr auto what = finding_kind::keys_stranded;
+    if (found.findings().contains(finding_kind::slots_open)) return;
+    int left = slots_per_run;
+    for (const auto& stranded : holder.stranded_keys) {
+        const auto owner =
+            std::ranges::find_if(plan.shards, [&](const shard& one) { return one.slots[stranded.first]; });
+        if (owner == plan.shards.end() || left-- <= 0) continue;
+        const auto slot = std::to_string(stranded.first);
+        found.advise(what, std::string{describe(what).advice});
+        found.advise(what,
+                     "The owner has the newest data. Begin the move to the other node again, and run doctor again to "
+                     "complete it.");
+        found.add_step(what, step_at(holder, {"CLUSTER", "SETSLOT", slot, "IMPORTING", owner->primary.id}));
+        found.add_step(what, step_at(*owner->primary.node, {"CLUSTER", "SETSLOT", slot, "MIGRATING", holder.id}));
     }
 }
 
@@ -115,12 +136,12 @@ void advise_on_cluster(const layout& plan, diagnosis& found) {
     assign_spare_nodes(plan, found);
     for (const examined_node* viewer : plan.nodes) {
         if (is_joined(viewer) && !viewer->is_replica()) correct_owners(plan, *viewer, found);
+        reopen_moves(plan, *viewer, found);
     }
     const std::string fix =
         "valkey-cli --cluster fix " + shell_word((*joined)->name()) + ((*joined)->uses_tls ? " --tls" : "");
     found.add_step(finding_kind::slots_uncovered, fix);
     found.add_step(finding_kind::slots_open, fix);
-    found.add_step(finding_kind::keys_stranded, fix + " --cluster-search-multiple-owners");
 }
 
 }  // namespace valkeyxx::cli::health

@@ -178,16 +178,19 @@ class cli_comparison : public ::testing::Test {
 TEST_F(cli_comparison, a_primary_a_replica_and_a_node_without_slots_differ_only_as_documented) {
     valkey_cluster nodes{{.shards = 2, .replicas = 0, .node_timeout = std::chrono::seconds{15}}};
     nodes.wait();
-    const valkey_server& spare = nodes.add_shard();
+
     const valkey_server& replica = nodes.add_replica(0);
     const valkey_server& primary = nodes.node(0);
-    for (const valkey_server* named : {&replica, &spare, &primary}) {
-        SCOPED_TRACE(named == &spare ? "without slots" : named->role());
+    const auto compare_at = [&](const valkey_server* named) {
+        SCOPED_TRACE(named->role() + " " + named->address());
         primary.admin()({"SET", "b", "v"});  // with a key, it refuses CLUSTER FLUSHSLOTS
         nodes.wait_replicated();
-        comparison{*named, {named, &primary, &nodes.node(1), &spare}}.compare_all();
+        comparison{*named, {named, &primary, &nodes.node(1)}}.compare_all();
         EXPECT_EQ(primary.admin()({"DBSIZE"}), named == &primary ? "0" : "1");
-    }
+    };
+    compare_at(&replica);
+    compare_at(&primary);
+    compare_at(&nodes.add_shard());  // last, since it makes commands for several nodes slower
 }
 
 TEST_F(cli_comparison, a_replica_outside_of_a_cluster_differs_only_as_documented) {
