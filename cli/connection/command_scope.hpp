@@ -36,7 +36,7 @@ enum class standing : std::uint8_t { primary, replica, without_slots, unknown };
 
 /// Whether a destructive command has to stay at such a node.
 inline bool keeps_destructive(const server_name& name, standing is) {
-    return is == standing::replica ? name.is_exact : is != standing::primary;
+    return is == standing::without_slots || (is != standing::primary && name.is_exact);
 }
 
 }  // namespace valkeyxx::cli
