@@ -319,7 +319,7 @@ void request_preparer::choose_replicas(request& r) {
     if (replicas != 0) engine_.features().note_confirmed_write();
 }
 
-bool request_preparer::choose_substitute(request& r) {
+[[gnu::always_inline]] inline bool request_preparer::choose_substitute(request& r) {
     if (r.facts().how == handling::refreshes) {
         if (r.route.session != nullptr) return engine_.refuse_argument(r, "it cannot run in a session");
         r.route.substitute = std::make_unique<refresh_call>(engine_, r);
