@@ -211,8 +211,8 @@ class request : public timed,
         std::uint16_t waits_in = 0;  ///< its queue in the retry_queue or exclusive_pool
         bool named : 1 = false;      ///< it takes effect once under a user's name, so another call may have run it
         bool has_unnamed_keys : 1 = false;  ///< for the cache: see features::changed_keys::unnamed
-        bool lacks_script : 1 =
-            false;  ///< it waits since it has got NOSCRIPT, or is a read that has run before such a one
+        /// It waits since it has got NOSCRIPT, or is a read that has run before such a request.
+        bool lacks_script : 1 = false;
         bool behind_lost_script : 1 = false;  ///< it was in flight when an earlier request got NOSCRIPT
         bool after_multi : 1 = false;         ///< of its session: the server only queues it
         bool without_record : 1 = false;      ///< it is sent as it is, after its record was refused

@@ -5,6 +5,8 @@
 #pragma once
 
 #include <cstdint>
+#include <string_view>
+#include <vector>
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/slot.hpp>
@@ -29,5 +31,9 @@ inline constexpr order_key every_slot = slot_count + 1;
 [[nodiscard]] inline order_key order_key_of(const command_facts& command, bool one_server) noexcept {
     return one_server && spans_slots(command) ? every_slot : command.slot;
 }
+
+/// The same in detail: for `every_slot`, the slots of the keys that the request names. It stays `every_slot` for one
+/// that names none, or has a command of a module. Empty for `no_slot`.
+[[nodiscard]] std::vector<order_key> slots_of(order_key keys, const command_facts& command, std::string_view request);
 
 }  // namespace valkeyxx::routing

@@ -51,8 +51,7 @@ class warning_list final : public observer {
 
 struct warnings : ::testing::Test {
     [[nodiscard]] config watched(const deployment& servers) const {
-        config settings = parse_url(servers.url(patient)).value();
-        settings.cluster = settings.service.empty() && settings.seeds.size() > 1;
+        config settings = settings_for(servers);
         settings.watcher = seen;
         return settings;
     }

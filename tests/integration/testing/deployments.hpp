@@ -34,4 +34,11 @@ std::string what_is_thrown(const std::function<void()>& by) {
     return "nothing is thrown";
 }
 
+/// For a `client` or `async_client` of any kind of deployment. Each of the options begins with '&'.
+inline config settings_for(const deployment& servers, const std::string& options = {}) {
+    config settings = parse_url(servers.url(patient + options)).value();
+    settings.cluster = settings.service.empty() && settings.seeds.size() > 1;
+    return settings;
+}
+
 }  // namespace valkeyxx::testing

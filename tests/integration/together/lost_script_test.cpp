@@ -20,7 +20,8 @@ using namespace commands;
 const script appends{"return redis.call('APPEND', KEYS[1], ARGV[1])"};
 
 // The parameter has options of the URL.
-struct lost_script : ::testing::TestWithParam<std::string> {
+template <class Servers>
+struct lost_script_on : ::testing::TestWithParam<std::string> {
     // Each connection gets the script of `first`. Then the server loses it, and the calls start in one callback, so
     // that all are sent before the first reply.
     std::vector<result<value>> run_after_flush(const command<value>& first, const std::vector<command<value>>& calls) {
@@ -43,10 +44,12 @@ struct lost_script : ::testing::TestWithParam<std::string> {
         return all;
     }
 
-    local_cluster& servers = fresh<local_cluster>();
-    cluster admin{servers.url(patient)};
-    async_cluster c{servers.url(patient + GetParam())};
+    Servers& servers = fresh<Servers>();
+    client admin{settings_for(servers)};
+    async_client c{settings_for(servers, GetParam())};
 };
+using lost_script = lost_script_on<local_cluster>;
+using lost_script_of_two_slots = lost_script_on<local_sentinel>;
 
 INSTANTIATE_TEST_SUITE_P(with, lost_script,
                          ::testing::Values("", "&repeat=exactly_once", "&confirmed_by=1", "&cache=yes"));
@@ -90,6 +93,29 @@ TEST_P(lost_script, runs_before_a_later_write_that_has_not_been_sent) {
     const auto results = run_after_flush(call, {call, raw("APPEND", "k", "y").confirmed_by(1)});
     EXPECT_TRUE(results[0] && results[1]);
     EXPECT_EQ(admin.execute(get("k")), "xy");
+}
+
+INSTANTIATE_TEST_SUITE_P(with, lost_script_of_two_slots,
+                         ::testing::Values("", "&repeat=exactly_once", "&confirmed_by=1"));
+
+TEST_P(lost_script_of_two_slots, runs_in_spite_of_writes_for_other_slots) {
+    const auto call = appends.call({"k", "second"}, {"x"});
+    std::vector<command<value>> calls;
+    for (int i = 0; i < 1000; ++i)
+        calls.insert(calls.end(), {call, raw("SET", "a", i), raw("MSET", "a", i, "b", i), raw("STRLEN", "k")});
+    const auto results = run_after_flush(call, calls);
+    for (std::size_t i = 0; i < results.size(); ++i) ASSERT_TRUE(results[i]) << i << results[i].error().message();
+    for (std::size_t i = 3; i < results.size(); i += 4)
+        ASSERT_EQ(results[i].value().view().text(), std::to_string(i / 4 + 1)) << i;
+}
+
+TEST_P(lost_script_of_two_slots, never_runs_after_a_write_for_one_of_them) {
+    const auto call = appends.call({"k", "second"}, {"x"});
+    for (const auto& later : {raw("SET", "second", 1), raw("MSET", "a", 1, "{k}b", 2), raw("FLUSHDB")}) {
+        const auto results = run_after_flush(call, {call, later});
+        EXPECT_TRUE(!results[0] && results[1]);
+        EXPECT_EQ(admin.execute(exists("k")), 0);
+    }
 }
 
 TEST(script_after_multi, is_sent_whole_also_after_discard) {

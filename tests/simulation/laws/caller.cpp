@@ -138,8 +138,13 @@ void caller::pipeline() {
 // transaction::add() refuses the other options of a command.
 void caller::transaction(std::size_t key, tested_session* in, call_number session) {
     std::vector<call_record> commands;
+    const bool has_optional_record = in == nullptr && !stage_.plan.is_cluster() &&
+                                     stage_.settings().repeat == repeat_policy::exactly_once && random_.percent(30);
     for (auto n = random_.between(1, 3); n != 0; --n) {
-        call_record r = draw(random_.percent(70) ? write_for(key) : verb::read, key);
+        call_record r = draw(has_optional_record   ? verb::remove_nothing
+                             : random_.percent(70) ? write_for(key)
+                                                   : verb::read,
+                             key);
         r.options = {.within = {},
                      .read = {},
                      .at_most_stale = {},

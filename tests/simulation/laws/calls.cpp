@@ -48,7 +48,7 @@ command<value> calls::command_for(const call_record& r) const {
             case verb::cached_read:
                 return raw("GET", key).cached(std::chrono::seconds{30});
             case verb::read_many:
-                return across_slots(raw("MGET", key, stage_.name_of((r.key + 2) % stage_.data_keys()),
+                return across_slots(raw("MGET", key, stage_.name_of(stage_.key_beside(r.key)),
                                         stage_.servers.keys.keys()[r.key].tag + mark));
             case verb::set: {
                 const bool large = stage_.servers.random.percent(stage_.plan.large_percent);
@@ -57,7 +57,8 @@ command<value> calls::command_for(const call_record& r) const {
             case verb::append:
                 return raw(r.module_command != nullptr ? r.module_command : "APPEND", key, mark + ";");
             case verb::remove_nothing:
-                return raw("SREM", key, mark);
+                if (r.how != way::transaction) return raw("SREM", key, mark);
+                return across_slots(raw("DEL", stage_.servers.keys.keys()[r.key].tag + mark, "missing"));
             case verb::push:
                 return raw("RPUSH", key, mark);
             case verb::pop:

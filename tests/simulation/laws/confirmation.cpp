@@ -9,6 +9,7 @@ namespace {
 
 // Whether its server had the earlier write when it ran.
 bool follows_a_run(const stage& s, const call_record& again) {
+    if (again.about == 0) return false;
     const sighting* const first = s.calls.of(again.about).last_run();
     const sighting* const second = again.last_run();
     return first != nullptr && second != nullptr && first->when < again.started && first->by == second->by &&
@@ -48,7 +49,8 @@ void check_confirmation(stage& s) {
         if (!r.done || r.by == party::other_client) continue;
         if (r.what == verb::wait) check_own_wait(s, r);
         int wanted = s.confirmations_for(r);
-        if (r.what == verb::remove_nothing) wanted = std::min(wanted, s.confirmations_for(s.calls.of(r.about)));
+        if (r.what == verb::remove_nothing && r.about != 0)
+            wanted = std::min(wanted, s.confirmations_for(s.calls.of(r.about)));
         if (wanted != 0) check_confirmed_write(s, r, wanted);
     }
 }

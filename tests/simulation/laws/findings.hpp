@@ -30,6 +30,7 @@ enum class excuse : std::uint8_t {
     wait_cannot_count,
     lost_script,
     announced_failover,
+    left_after_read_only,
     // Recovery.
     new_client_fails_too,
     url_leads_there,
@@ -44,7 +45,7 @@ enum class excuse : std::uint8_t {
     // Confirmation.
     changed_nothing,
 };
-inline constexpr std::size_t excuse_count = 20;
+inline constexpr std::size_t excuse_count = 21;
 
 struct excuse_name {
     law of;
@@ -61,6 +62,7 @@ inline constexpr std::array<excuse_name, excuse_count> excuse_names{{
     {law::no_harm, "WAIT cannot count"},
     {law::no_harm, "lost script"},
     {law::no_harm, "announced failover"},
+    {law::no_harm, "left after READONLY"},
     {law::recovery, "a new client fails too"},
     {law::recovery, "URL leads there"},
     {law::recovery, "no node IDs"},

@@ -30,7 +30,7 @@ enum class verb : std::uint8_t {
     read_many,    ///< MGET, across slots
     set,
     append,
-    remove_nothing,  ///< SREM of a member that is not there
+    remove_nothing,  ///< SREM of a member that is not there; in a transaction, DEL of such keys in two slots
     push,            ///< RPUSH
     pop,             ///< BLPOP
     move,            ///< BLMOVE

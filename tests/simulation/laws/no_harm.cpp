@@ -120,6 +120,18 @@ class comparison {
         return (stage_.history.during(0, reported, *call_.done) & changing) != 0;
     }
 
+    // One script may stand for several commands of a pipeline.
+    [[nodiscard]] bool is_slot_of_script(std::uint16_t slot) const {
+        const auto& keys = stage_.servers.keys.keys();
+        const sighting& refusal = call_.seen.back();
+        return std::ranges::any_of(stage_.calls.all(), [&](const call_record& r) {
+            if (r.seen.empty() || r.seen.back().on != refusal.on || r.seen.back().replied != refusal.replied)
+                return false;
+            return keys[r.key].slot == slot ||
+                   (r.what == verb::read_many && keys[stage_.key_beside(r.key)].slot == slot);
+        });
+    }
+
     // The server had lost its script, and a later write for its slot was already on the same connection.
     [[nodiscard]] bool was_overtaken_without_script() const {
         if (failure_.server_code() != "NOSCRIPT" || call_.seen.empty() || call_.runs() != 0) return false;
@@ -128,7 +140,7 @@ class comparison {
         const auto follows = [&](const sighting& at) { return at.on == refusal.on && at.when >= refusal.when; };
         return std::ranges::any_of(stage_.calls.all(), [&](const call_record& r) {
             const bool may_share_keys =
-                keys[r.key].slot == keys[call_.key].slot || (!stage_.plan.is_cluster() && r.module_command != nullptr);
+                is_slot_of_script(keys[r.key].slot) || (!stage_.plan.is_cluster() && r.module_command != nullptr);
             return r.batch != call_.batch && (!r.reads() || r.how == way::transaction) && may_share_keys &&
                    r.started <= *call_.done && std::ranges::any_of(r.seen, follows);
         });
@@ -274,6 +286,8 @@ class comparison {
         const bool has_connection =
             before != nullptr && !needs_own_connection(call_) && !needs_own_connection(*before) && !may_have_closed;
         if ((met & no_new_connections) != 0 && !has_connection) return excuse::plain_fails_too;
+        if ((met & no_new_connections) != 0 && has_left_after_read_only(known_since))
+            return excuse::left_after_read_only;
 
         const config usual;
         const bool is_limited =
@@ -339,15 +353,21 @@ class comparison {
                (says("although the node works") || says("an earlier write for its slot was given up"));
     }
 
-    // Whether another call has got a REDIRECT just before.
-    [[nodiscard]] bool is_after_redirect() const {
-        const auto is_recent = [this](const sighting& at) {
-            return at.refusal.starts_with("REDIRECT") && at.when < *call_.done &&
-                   call_.started - at.when < stage_.settings().connect_timeout;
+    // Whether any call has got this error between that time and the end of this one.
+    [[nodiscard]] bool was_any_refused(std::string_view code, time_point since) const {
+        const auto fits = [&](const sighting& at) {
+            return at.refusal.starts_with(code) && at.when > since && at.when < *call_.done;
         };
-        const auto& all = stage_.calls.all();
-        return std::any_of(all.begin(), all.end(),
-                           [&](const call_record& r) { return std::any_of(r.seen.begin(), r.seen.end(), is_recent); });
+        return std::ranges::any_of(stage_.calls.all(),
+                                   [&](const call_record& r) { return std::ranges::any_of(r.seen, fits); });
+    }
+
+    [[nodiscard]] bool is_after_redirect() const {
+        return was_any_refused("REDIRECT", call_.started - stage_.settings().connect_timeout);
+    }
+
+    [[nodiscard]] bool has_left_after_read_only(time_point since) const {
+        return !stage_.plan.is_cluster() && !stage_.plan.has_sentinels() && was_any_refused("READONLY", since);
     }
 
     // A former primary may have joined another shard.

@@ -190,8 +190,9 @@ class option_check {
         if (stage_.plan.large_percent != 0) return stage_.found.except(excuse::other_rule);
         const auto& all = stage_.calls.all();
         const bool follows = std::any_of(all.begin(), all.end(), [&](const call_record& earlier) {
-            const bool was_given_up =
-                earlier.by == r.by && earlier.failure && earlier.failure->may_have_run() && *earlier.done <= *r.done;
+            // A command of a pipeline is done when all of them are.
+            const bool was_given_up = earlier.by == r.by && earlier.failure && earlier.failure->may_have_run() &&
+                                      std::min(*earlier.done, earlier.deadline) <= *r.done;
             const auto answered = earlier.seen.empty() ? std::nullopt : earlier.seen.back().reply_arrived();
             return was_given_up && (!earlier.reads() || earlier.how == way::transaction) &&
                    answered.value_or(*earlier.done + 15s) + stage_.plan.think >= r.started;

@@ -12,6 +12,23 @@ namespace {
 
 using namespace std::chrono_literals;
 
+bool is_single_server(const stage& s) {
+    return !s.plan.is_cluster() && !s.plan.has_sentinels();
+}
+
+// Where the first call of the old client has arrived; nullptr: none has.
+const sighting* first_sighting(const stage& s) {
+    const auto& all = s.calls.all();
+    const auto first = std::find_if(all.begin(), all.end(),
+                                    [](const call_record& r) { return r.by == party::old_client && !r.seen.empty(); });
+    return first != all.end() ? &first->seen.front() : nullptr;
+}
+
+bool has_stayed_at_replica(const stage& s, const sighting* run) {
+    const sighting* const first = first_sighting(s);
+    return is_single_server(s) && run != nullptr && first != nullptr && !first->as_primary && first->by == run->by;
+}
+
 class examination {
   public:
     examination(stage& s, tested_client& client, party who, other_clients& others)
@@ -79,6 +96,8 @@ class examination {
 
     // Any member of a cluster passes a message on. Otherwise only the primary does.
     void publish() {
+        // A lane checks its server when it publishes, and this one may not have done so since the faults.
+        if (is_single_server(stage_) && stage_.settings().lanes > 1) calls_.run(plain(verb::publish, 0));
         const call_record& r = calls_.run(plain(verb::publish, 0));
         const sighting* const run = r.last_run();
         const bool arrives =
@@ -130,10 +149,8 @@ bool has_url_led_to_neighbour(const stage& s) {
             return true;
     }
     // A name may be outdated when the client starts. It asks again later than a run lasts.
-    const auto& all = s.calls.all();
-    const auto first = std::find_if(all.begin(), all.end(),
-                                    [](const call_record& r) { return r.by == party::old_client && !r.seen.empty(); });
-    return first != all.end() && first->seen.front().foreign && seeds.front().host == "seed.sim";
+    const sighting* const first = first_sighting(s);
+    return first != nullptr && first->foreign && seeds.front().host == "seed.sim";
 }
 
 std::vector<attempt> examine(stage& s, tested_client& client, party who, receivers its, other_clients& others) {
@@ -156,13 +173,13 @@ void check_recovery(stage& s, const std::vector<attempt>& old_client, const std:
         const attempt& old = old_client[i];
         if (old.has_worked) continue;
         const sighting* const run = old.call->last_run();
+        const bool may_be_at_neighbour = old.if_not == symptom::cannot_receive || (run != nullptr && run->foreign);
         if (old.if_not == symptom::never_ends ? !new_one_works : !new_client[i].has_worked) {
             s.found.except(excuse::new_client_fails_too);
-        } else if ((old.if_not == symptom::cannot_receive || (run != nullptr && run->foreign)) &&
-                   has_url_led_to_neighbour(s)) {
+        } else if ((may_be_at_neighbour && has_url_led_to_neighbour(s)) ||
+                   (old.if_not == symptom::cannot_publish && has_stayed_at_replica(s, run))) {
             s.found.except(excuse::url_leads_there);
-        } else if (old.is_of_monitor && !s.plan.is_cluster() && !s.plan.has_sentinels() &&
-                   !s.servers.nodes.takeovers().empty()) {
+        } else if (old.is_of_monitor && is_single_server(s) && !s.servers.nodes.takeovers().empty()) {
             s.found.except(excuse::monitor_stays);
         } else {
             s.violates(old.if_not, *old.call, "a new client can do this, and the old one cannot");

@@ -34,6 +34,8 @@ struct stage {
     [[nodiscard]] std::size_t data_keys() const noexcept {
         return servers.keys.keys().size() - 2 * plan.servers.queues;
     }
+    /// The second key of a command with several.
+    [[nodiscard]] std::size_t key_beside(std::size_t key) const { return (key + 2) % data_keys(); }
     [[nodiscard]] static bool holds_tokens(std::size_t key) noexcept { return key % 2 == 0; }
     /// Each caller has a list of its own, and after it one for what BLMOVE takes.
     [[nodiscard]] std::size_t queue_of(std::size_t caller) const noexcept { return data_keys() + 2 * caller; }

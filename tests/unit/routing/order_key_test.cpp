@@ -38,5 +38,19 @@ TEST(order_keys, every_slot_shares_keys_with_all_that_have_some) {
     EXPECT_FALSE(may_share_keys(no_slot, no_slot));
 }
 
+TEST(order_keys, a_request_has_the_slots_of_the_keys_that_it_names) {
+    const auto slots = [](const std::vector<std::string_view>& words) {
+        const encoded_command request{words};
+        return slots_of(order_key_of(request.facts(), true), request.facts(), request.bytes());
+    };
+    const std::vector<order_key> both{key_slot("b"), key_slot("a")};
+    EXPECT_EQ(slots({"SET", "a", "b"}), std::vector{key_slot("a")});
+    EXPECT_EQ(slots({"MSET", "a", "1", "b", "2", "{a}x", "3"}), both);
+    EXPECT_EQ(slots({"EVAL", "return 1", "2", "a", "b", "c"}), both);
+    EXPECT_EQ(slots({"EVAL", "return 1", "0"}), std::vector{every_slot});
+    EXPECT_EQ(slots({"FLUSHALL"}), std::vector{every_slot});
+    EXPECT_EQ(slots({"UNKNOWN.COMMAND", "a"}), std::vector{every_slot});
+}
+
 }  // namespace
 }  // namespace valkeyxx::routing::order_key_test

@@ -62,7 +62,8 @@ bool once_calls::note_refusal(const request& r, const error& why) noexcept try {
         tell_unsupported(r, too_old);
         return true;
     }
-    if (least_replicas_for(r.facts()) != 0 || !features::is_record_refused(why)) return false;
+    const bool needs_record = least_replicas_for(r.facts()) != 0 && r.facts().how != handling::transaction;
+    if (needs_record || !features::is_record_refused(why)) return false;
     leaves_out_optional_ = engine_.settings().min_replicas_acknowledging == 0;
     tell_unsupported(r, no_right);
     return true;

@@ -35,7 +35,7 @@ class once_calls {
 
     /// For the error of a request whose record is optional. True: it has not run, since the user has no right to
     /// records. Optional ones are then left out, until a server keeps another record. With
-    /// `min_replicas_acknowledging`, no record is optional: the write would succeed without replicas.
+    /// `min_replicas_acknowledging`, each write asks again, and only a transaction may do without its record.
     [[nodiscard]] bool note_refusal(const request& r, const error& why) noexcept;
     void note_record() noexcept { leaves_out_optional_ = false; }
     [[nodiscard]] bool leaves_out_optional() const noexcept { return leaves_out_optional_; }

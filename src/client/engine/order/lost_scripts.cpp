@@ -1,5 +1,6 @@
 #include "client/engine/order/lost_scripts.hpp"
 
+#include <algorithm>
 #include <memory>
 #include <new>
 
@@ -27,6 +28,11 @@ bool was_refused(const request& r, reply_view reply) {
            routing::read_error_of(r.facts(), reply.text(), retry_on::everything).kind != routing::rejection::none;
 }
 
+bool has_given_up_write_for(engine& e, const request& r) {
+    return std::ranges::any_of(routing::slots_of(r.route.attempt.ordered_by(), r.facts(), r.bytes()),
+                               [&](routing::order_key slot) { return e.apart().has_given_up_on(*r.wire.on, slot); });
+}
+
 }  // namespace
 
 bool wait_for_later_calls(engine& e, request& refused) {
@@ -35,8 +41,7 @@ bool wait_for_later_calls(engine& e, request& refused) {
     // If an earlier attempt has run, that was in its order.
     refused.order.lacks_script = keeps_order_with_calls(refused) && !refused.may_have_run_before();
     const bool sibling_timed_out = is_ordered_by_server(refused) && refused.order.caller->timed_out != 0;
-    if (refused.order.lacks_script && !sibling_timed_out &&
-        e.apart().has_given_up_on(on, refused.route.attempt.ordered_by())) {
+    if (refused.order.lacks_script && !sibling_timed_out && has_given_up_write_for(e, refused)) {
         e.order().fail_as_overtaken(refused);
         return false;
     }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <new>
 #include <optional>
 #include <utility>
 
@@ -46,6 +47,11 @@ bool retry_queue::blocks(const request& r) const noexcept {
     });
 }
 
+bool retry_queue::has_only_later_than(const request& r) const noexcept {
+    return !any_for(queues_, r.route.attempt.ordered_by(),
+                    [&r](const queue& q) { return q.waiting.front().number() <= r.number(); });
+}
+
 bool retry_queue::is_earlier_sibling(const request& one, const request& of) noexcept {
     return one.order.caller == of.order.caller && one.number() < of.number() &&
            routing::may_share_keys(one.route.attempt.ordered_by(), of.route.attempt.ordered_by());
@@ -78,21 +84,6 @@ request* retry_queue::earlier_of_caller(const request& r, std::uint64_t after) n
     return first;
 }
 
-request* retry_queue::lost_script_before(const request& r) noexcept {
-    const routing::order_key keys = r.route.attempt.ordered_by();
-    request* found = nullptr;
-    any_for(queues_, keys, [&](queue& q) {
-        for (request& each : q.waiting) {
-            if (each.number() >= r.number()) break;
-            if (!each.order.lacks_script || !routing::may_share_keys(each.route.attempt.ordered_by(), keys)) continue;
-            found = &each;
-            return true;
-        }
-        return false;
-    });
-    return found;
-}
-
 void retry_queue::join_all(queue& common) noexcept {
     std::optional<routing::node_id> held_for;
     for (auto each = queues_.begin(); each != queues_.end();) {
@@ -121,6 +112,12 @@ auto retry_queue::place(request& r, std::uint16_t in, routing::node_id shard) ->
     if (shard != routing::no_node && shard >= loads_.size()) loads_.resize(shard + 1);
     const auto [entry, added] = queues_.try_emplace(key_of(in, shard), *this, key_of(in, shard));
     queue& together = entry->second;
+    try {
+        if (r.order.lacks_script) lost_scripts_.add(r, r.route.attempt.ordered_by());
+    } catch (const std::bad_alloc&) {
+        if (added) queues_.erase(entry);
+        throw;
+    }
     if (added && in == every_slot) join_all(together);
     r.order.waits_for = shard;
     if (shard != routing::no_node) {
@@ -215,6 +212,7 @@ void retry_queue::count_retries(request& r) noexcept {
 
 void retry_queue::leave(request& r) noexcept {
     count_retries(r);
+    if (r.order.lacks_script) lost_scripts_.remove(r);
     if (r.order.caller != nullptr) --r.order.caller->waiting;
     if (r.order.waits_for >= loads_.size()) return;
     --loads_[r.order.waits_for].count;

@@ -18,6 +18,7 @@
 
 #include "client/connection/request.hpp"
 #include "client/connection/timer_queue.hpp"
+#include "client/engine/order/requests_by_slot.hpp"
 
 namespace valkeyxx::clients {
 
@@ -44,6 +45,8 @@ class retry_queue {
     /// Whether an earlier request for its slot waits that this one must not overtake. If so, the caller adds this one,
     /// too.
     [[nodiscard]] bool blocks(const request& r) const noexcept;
+    /// Whether all requests that wait for its slot were submitted after it.
+    [[nodiscard]] bool has_only_later_than(const request& r) const noexcept;
     /// The request waits until `until`, or as long as those that already wait for its slot.
     /// @param own_reason  other requests for the slot need not wait behind it
     /// @param shard  the primary that it waits for, if known
@@ -74,7 +77,7 @@ class retry_queue {
     /// The first of them whose number is higher than `after`; nullptr if there is none.
     [[nodiscard]] request* earlier_of_caller(const request& r, std::uint64_t after) noexcept;
     /// The first request with `lacks_script` that was submitted before `r` and may share keys with it; or nullptr.
-    [[nodiscard]] request* lost_script_before(const request& r) noexcept;
+    [[nodiscard]] request* lost_script_before(const request& r) const noexcept { return lost_scripts_.first_before(r); }
     /// How many requests wait for a primary.
     [[nodiscard]] std::size_t count_for(routing::node_id shard) const noexcept {
         return shard < loads_.size() ? loads_[shard].count : 0;
@@ -190,6 +193,7 @@ class retry_queue {
                            boost::intrusive::constant_time_size<false>>
         to_release_;
     std::unordered_map<queue_key, queue> queues_;
+    requests_by_slot lost_scripts_;
     struct crowd {
         std::size_t count = 0;
         std::size_t bytes = 0;

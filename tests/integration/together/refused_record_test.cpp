@@ -1,0 +1,74 @@
+// With repeat=exactly_once, asynchronous transactions with a structure need no right to records, and keep their order.
+#include <gtest/gtest.h>
+
+#include <cstdint>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "integration/testing/deployments.hpp"
+#include "support/sample_types.hpp"
+
+#include <boost/asio/io_context.hpp>
+
+#include <valkeyxx/asio.hpp>
+
+namespace valkeyxx::testing::refused_record_test {
+namespace {
+
+// The parameters are the keys that the user may use, and options of the URL.
+struct first_transactions : ::testing::TestWithParam<std::tuple<std::string, std::string>> {
+    static void expect_order(deployment& servers) {
+        const auto& [keys, options] = GetParam();
+        client{settings_for(servers)}.execute("ACL", "SETUSER", "app", "reset", "on", ">secret", keys, "+@all");
+        config settings = settings_for(servers, "&repeat=exactly_once" + options);
+        settings.username = "app";
+        settings.password = "secret";
+        boost::asio::io_context loop;
+        async_client c{loop, settings};
+
+        // Each call pushes to one of three lists, whose length shows its place.
+        constexpr std::size_t calls = 1200;
+        std::vector<std::string> lengths(calls);
+        std::size_t open = calls;
+        for (std::size_t i = 0; i < calls; ++i) {
+            const auto note = [&, i](const result<std::int64_t>& length) {
+                lengths[i] = length ? std::to_string(*length) : length.error().message();
+                --open;
+            };
+            const std::string list = "k{" + std::to_string(i % 3) + "}";
+            const auto push = raw<std::int64_t>("RPUSH", list, i);
+            if (i % 2 == 1) {
+                c.execute(push.repeatable(), note);
+                continue;
+            }
+            transaction t;
+            t.add(write_hash(list + "hash", samples::account{}));
+            const auto pushed = t.add(push);
+            c.execute(std::move(t), [note, pushed](result<pipeline_result> done) {
+                note(done ? (*done)[pushed] : result<std::int64_t>{done.error()});
+            });
+        }
+        while (open != 0) loop.run_one();
+        for (std::size_t i = 0; i < calls; ++i) ASSERT_EQ(lengths[i], std::to_string(i / 3 + 1)) << i;
+    }
+};
+
+INSTANTIATE_TEST_SUITE_P(with, first_transactions,
+                         ::testing::Combine(::testing::Values("~k*", "~*"),
+                                            ::testing::Values("", "&protocol=2", "&confirmed_by=1",
+                                                              "&min_replicas_acknowledging=1",
+                                                              "&when_full=wait&max_in_flight=50",
+                                                              "&when_full=wait&max_in_flight_per_shard=5")));
+
+TEST_P(first_transactions, keep_their_order_in_a_cluster) {
+    expect_order(fresh<local_cluster>());
+}
+
+TEST_P(first_transactions, keep_their_order_without_a_cluster) {
+    expect_order(fresh<local_sentinel>());
+}
+
+}  // namespace
+}  // namespace valkeyxx::testing::refused_record_test
