@@ -212,7 +212,7 @@ class observer {
     virtual void subscription_changed(const subscription_event& /*what*/) {}
 
     /// One WAIT has confirmed so many writes at this primary.
-    /// @param took  from when the first of them was sent; for a write with a connection of its own, from its reply
+    /// The time counts from when the first of them was sent; for a write on its own connection, from its reply.
     virtual void writes_confirmed(const endpoint& /*node*/, std::size_t /*writes*/, std::chrono::nanoseconds /*took*/) {
     }
 

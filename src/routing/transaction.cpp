@@ -8,6 +8,7 @@
 #include "routing/fanout/fanout.hpp"
 #include "routing/option_rules.hpp"
 #include "routing/replication/confirmation_rules.hpp"
+#include "routing/retry/order_key.hpp"
 #include "routing/retry/repeat_rule.hpp"
 
 #include <valkeyxx/config.hpp>
@@ -66,6 +67,7 @@ void transaction::append(const encoded_command& c) {
     make_room(bytes_, command.size());
     make_room(entries_, 1);
     note_slot(facts);
+    if (impossible_) facts_.info = &routing::exec_across_slots();  // only a single server runs it
     bytes_.resize(bytes_.size() - exec_bytes.size());
     bytes_ += command;
     bytes_ += exec_bytes;

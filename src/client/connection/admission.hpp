@@ -68,7 +68,7 @@ class admission {
     [[nodiscard]] request& next() noexcept { return waiting_.front(); }
     /// Whether there is room for the next waiting request.
     [[nodiscard]] bool next_can_go() const noexcept {
-        return !waiting_.empty() && takes(waiting_.front().bytes().size());
+        return !waiting_.empty() && !paused_ && takes(waiting_.front().bytes().size());
     }
     void enqueue(request& r) noexcept {
         waiting_.push_back(r);
@@ -76,10 +76,14 @@ class admission {
     }
     void dequeue(request& r) noexcept {
         waiting_.erase(queue::s_iterator_to(r));
-        if (!waiting_.empty() || closed_) return;
-        open_to_ = most_commands_;
-        freely_open_to_ = unreserved_commands_;
+        review();
     }
+    /// While it is paused, no command may start, and none leaves the queue.
+    void set_paused(bool paused) noexcept {
+        paused_ = paused;
+        review();
+    }
+    [[nodiscard]] bool is_paused() const noexcept { return paused_; }
 
     /// From now on, no command may start immediately.
     void close() noexcept {
@@ -94,15 +98,22 @@ class admission {
     }
 
   private:
+    void review() noexcept {
+        const bool is_open = waiting_.empty() && !closed_ && !paused_;
+        open_to_ = is_open ? most_commands_ : 0;
+        freely_open_to_ = is_open ? unreserved_commands_ : 0;
+    }
+
     std::size_t most_commands_;
     std::size_t most_bytes_;
     std::size_t unreserved_commands_;
     std::size_t unreserved_bytes_;
-    std::size_t open_to_;         // commands; 0 while requests wait, and after close()
+    std::size_t open_to_;         // commands; 0 while requests wait, while paused, and after close()
     std::size_t freely_open_to_;  // the same without the reserve
     std::size_t commands_ = 0;
     std::size_t bytes_ = 0;
     bool closed_ = false;
+    bool paused_ = false;
     queue waiting_;
 };
 

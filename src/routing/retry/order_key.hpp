@@ -23,6 +23,9 @@ inline constexpr order_key every_slot = slot_count + 1;
     return a != no_slot && b != no_slot && (a == b || a == every_slot || b == every_slot);
 }
 
+/// The entry in the facts of a transaction that spans slots. Their `slot` is only that of its first key.
+[[nodiscard]] const listed_command& exec_across_slots() noexcept;
+
 /// For a server without cluster mode: whether the command may read or write data in more than one slot.
 [[nodiscard]] bool spans_slots(const command_facts& command) noexcept;
 
@@ -32,8 +35,8 @@ inline constexpr order_key every_slot = slot_count + 1;
     return one_server && spans_slots(command) ? every_slot : command.slot;
 }
 
-/// The same in detail: for `every_slot`, the slots of the keys that the request names. It stays `every_slot` for one
-/// that names none, or has a command of a module. Empty for `no_slot`.
+/// The same in detail: for `every_slot`, the slots of the keys that the request names. It stays `every_slot` if one of
+/// its commands names none, or is not known. Empty for `no_slot`.
 [[nodiscard]] std::vector<order_key> slots_of(order_key keys, const command_facts& command, std::string_view request);
 
 }  // namespace valkeyxx::routing

@@ -199,6 +199,24 @@ TEST_P(once_without_rights, write_that_replicas_must_acknowledge_fails) {
     EXPECT_EQ(ask({"EXISTS", "to", "k"}), "0");
 }
 
+TEST_P(once_without_rights, transaction_still_waits_for_the_replicas_that_must_acknowledge) {
+    settings.min_replicas_acknowledging = 1;
+    client c{settings};
+    transaction one;
+    one.add(move_one());
+    for (const char* const length : {"1", "2"}) {
+        const cancel_source stop;
+        auto written = std::async(std::launch::async, [&] {
+            const cancel_scope scope{stop};
+            return c.try_execute(one);
+        });
+        poll_until("the write", [&] { return ask({"LLEN", "to"}) == length; });
+        wait_for_blocked(node, 1);
+        stop.cancel();
+        EXPECT_FALSE(written.get());
+    }
+}
+
 TEST_P(once_without_rights, pipeline_is_not_sent_again_after_it_was_cancelled) {
     client c{settings};
     const cancel_source stop;

@@ -11,6 +11,7 @@
 #include "support/sample_types.hpp"
 
 #include <boost/asio/io_context.hpp>
+#include <boost/asio/use_future.hpp>
 
 #include <valkeyxx/asio.hpp>
 
@@ -22,7 +23,7 @@ struct first_transactions : ::testing::TestWithParam<std::tuple<std::string, std
     static void expect_order(deployment& servers) {
         const auto& [keys, options] = GetParam();
         client{settings_for(servers)}.execute("ACL", "SETUSER", "app", "reset", "on", ">secret", keys, "+@all");
-        config settings = settings_for(servers, "&repeat=exactly_once" + options);
+        config settings = settings_for(servers, "&repeat=exactly_once&suspect_after=30s" + options);
         settings.username = "app";
         settings.password = "secret";
         boost::asio::io_context loop;
@@ -43,8 +44,14 @@ struct first_transactions : ::testing::TestWithParam<std::tuple<std::string, std
                 c.execute(push.repeatable(), note);
                 continue;
             }
+            if (i % 4 == 2) {
+                pipeline batch;
+                const auto pushed = batch.add(push.repeatable());
+                c.execute(std::move(batch), [note, pushed](const pipeline_result& done) { note(done[pushed]); });
+                continue;
+            }
             transaction t;
-            t.add(write_hash(list + "hash", samples::account{}));
+            t.add(write_hash(settings.cluster ? list + "hash" : "khash", samples::account{}));
             const auto pushed = t.add(push);
             c.execute(std::move(t), [note, pushed](result<pipeline_result> done) {
                 note(done ? (*done)[pushed] : result<std::int64_t>{done.error()});
@@ -68,6 +75,30 @@ TEST_P(first_transactions, keep_their_order_in_a_cluster) {
 
 TEST_P(first_transactions, keep_their_order_without_a_cluster) {
     expect_order(fresh<local_sentinel>());
+}
+
+TEST(first_transaction, is_counted_by_a_later_wait) {
+    async_client c{settings_for(fresh<local_sentinel>(), "&repeat=exactly_once")};
+    c.execute(raw("GET", "k"), boost::asio::use_future).get();
+    transaction t;
+    t.add(write_hash("k", samples::account{}));
+    auto written = c.execute(std::move(t), boost::asio::use_future);
+    auto later = c.execute(raw<bool>("SET", "{k}2", 1), boost::asio::use_future);
+    EXPECT_GE(c.execute(raw<int>("WAIT", 1, 20000), boost::asio::use_future).get(), 1);
+    EXPECT_TRUE(written.get().ok() && later.get());
+}
+
+TEST(first_transaction, without_a_reply_does_not_stop_other_shards) {
+    auto& servers = fresh<local_cluster>();
+    async_client c{settings_for(servers, "&repeat=exactly_once")};
+    client admin{settings_for(servers)};
+    admin.execute(raw("CLIENT", "PAUSE", 600000, "WRITE"), on_slot(key_slot("a")));
+    transaction t;
+    t.add(write_hash("a", samples::account{}));
+    auto written = c.execute(std::move(t), boost::asio::use_future);
+    EXPECT_TRUE(c.try_execute(raw("GET", "b"), boost::asio::use_future).get());
+    admin.execute(raw("CLIENT", "UNPAUSE"), on_slot(key_slot("a")));
+    EXPECT_TRUE(written.get().ok());
 }
 
 }  // namespace

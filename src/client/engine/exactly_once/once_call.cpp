@@ -80,24 +80,20 @@ bool once_call::is_single() const noexcept {
 
 once_call::~once_call() {
     leave_order();
-    if (has_record_) engine_.once().records.give_back(reserved_);
+    if (!has_record_) return;
+    engine_.once().records.give_back(reserved_);
+    engine_.once().trial.end(call_);  // it has failed before its start
 }
 
 void once_call::start() {
     engine_.limits().count_substitute_of(whole_);
     call_.inherit(whole_);
-    const int least = engine_.once().least_replicas_for(whole_.facts());
-    if (least > call_.own().replicas()) call_.need_replicas(least);
+    engine_.once().need_least_replicas(call_);
     call_.insist_on_primary();  // a group may begin with a read, and the record is written in any case
     engine_.order().once_calls().enter(place_);
     call_.set_command(dialogue_.request().bytes(), call_.facts());
     if (features::is_group(dialogue_.form())) engine_.once().uncounted += std::ssize(commands_) - 1;
-    if (needs_trial()) engine_.order().trials().begin(call_, routing::order_key_of(call_.facts(), engine_.one_shard()));
     engine_.submit(call_);
-}
-
-bool once_call::needs_trial() const noexcept {
-    return is_transaction() && optional_since_ != 0 && !engine_.has_waiters() && !whole_.own().apart();
 }
 
 void once_call::leave_order() noexcept {
@@ -140,7 +136,6 @@ void once_call::replied(child_request& child, reply_view result) noexcept {
         return whole_.on_reply(result);
     }
     if (call_.has_waiting_siblings()) engine_.order().fail_overtaken(call_);
-    if (is_transaction()) engine_.order().trials().note_success();
     const auto status = features::status_of(result);
     if (!status) {
         fail(base::brief_error(errc::unexpected_reply, "the script that runs it once has returned something else"));
@@ -183,31 +178,32 @@ void once_call::deliver(reply_view reply) noexcept {
 
 void once_call::make_record_optional() noexcept {
     optional_since_ = engine_.once().requests_so_far();
+    if (dialogue_.form() == features::once_form::transaction && !whole_.own().apart())
+        engine_.once().trial.begin(call_);
 }
 
 bool once_call::does_without_record(const error& why) noexcept {
     const bool is_for_one_command = !dialogue_.beside_refusal().view().is_null();  // of a transaction
-    const bool was_on_trial = engine_.order().trials().end(call_);
     if (optional_since_ == 0 || is_for_one_command) return false;
     const bool is_moving = !why.may_have_run() && features::skips_record_after(whole_.facts(), why.text());
     if (!is_moving && !engine_.once().note_refusal(whole_, why)) return false;
-    if (is_transaction() && call_.route.last_error)
-        engine_.order().trials().note_refusal(*call_.route.last_error, engine_.counters().commands);
     if (whole_.has_caller()) return false;  // later commands of its pipeline may have run
     const bool has_order = !whole_.facts().info->has(command_flags::of_pattern) && !whole_.own().apart();
-    if (has_order && !was_on_trial && !engine_.once().can_restart_in_order(optional_since_)) return false;
+    if (has_order && !engine_.once().trial.is_for(call_) && !engine_.once().can_restart_in_order(optional_since_))
+        return false;
     try {
         auto again = std::make_unique<child_request>(engine_, *this);
         again->take_over(whole_, whole_.facts());
         again->facts().route = route_;
         again->order.without_record = true;
-        if (call_.is_confirmed()) again->need_replicas(call_.own().replicas());
+        engine_.once().need_least_replicas(*again);
         unrecorded_ = std::move(again);
     } catch (const std::bad_alloc&) {
         return false;  // it fails with the refusal
     }
     --engine_.once().uncounted;
     sent_ = unrecorded_.get();
+    engine_.once().trial.end(call_);
     engine_.submit(*sent_);
     return true;
 }
@@ -221,7 +217,7 @@ void once_call::failed(child_request& child, error why) noexcept {
         if (call_.waited.has_run) {
             if (call_.order.early_reply && features::is_group(dialogue_.form()))
                 keep_replies(features::reply_in(*call_.order.early_reply));
-        } else if (is_transaction() && by_server) {
+        } else if (dialogue_.form() == features::once_form::transaction && by_server) {
             // If an error comes instead of the replies to a transaction, none of its commands has run.
             if (why.executed() == executed::yes) why = engine_.with_circumstances(call_, why, executed::no);
             const auto nth = static_cast<std::size_t>(beside.view().as_integer().value_or(0));
@@ -261,6 +257,7 @@ void once_call::fail(error why) noexcept {
 
 void once_call::end(const error* why) noexcept {
     leave_order();
+    engine_.once().trial.end(call_);
     if (std::exchange(has_record_, false)) engine_.once().records.give_back(reserved_);
     whole_.route.attempt = sent_->route.attempt;
     whole_.facts().route = route_;  // again: the cache drops what the commands have changed

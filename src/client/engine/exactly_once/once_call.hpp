@@ -38,8 +38,6 @@ class once_call final : public substitute, public child_request::parent {
                                                        std::span<const features::once_member> commands,
                                                        const features::once_name* name) const;
     [[nodiscard]] bool is_single() const noexcept;
-    [[nodiscard]] bool is_transaction() const noexcept { return dialogue_.form() == features::once_form::transaction; }
-    [[nodiscard]] bool needs_trial() const noexcept;
     void replied(child_request& child, reply_view result) noexcept override;
     void failed(child_request& child, error why) noexcept override;
     [[nodiscard]] void* started() const noexcept override { return whole_.started(); }

@@ -10,7 +10,7 @@
 namespace valkeyxx::clients {
 
 once_calls::once_calls(engine& e, std::uint64_t client)
-    : records{client, e.settings().once_prefix}, eviction{e}, trimmer{e}, engine_{e} {}
+    : records{client, e.settings().once_prefix}, eviction{e}, trimmer{e}, trial{e}, engine_{e} {}
 
 void once_calls::learn_clock(routing::node_id node, std::chrono::milliseconds ahead) {
     if (node >= ahead_.size()) ahead_.resize(node + std::size_t{1});
@@ -50,10 +50,23 @@ int once_calls::least_replicas_for(const command_facts& write) const noexcept {
     return std::min(engine_.settings().min_replicas_acknowledging, detail::call_options::most_replicas);
 }
 
+void once_calls::need_least_replicas(request& write) const noexcept {
+    const int least = least_replicas_for(write.facts());
+    if (least <= write.own().replicas()) return;
+    write.need_replicas(least);
+    engine_.features().note_confirmed_write();
+}
+
 // The handshake tells the version only in RESP3. What transactions need came with the same one as EVAL_RO.
-bool once_calls::is_too_old_for_transactions(std::uint16_t slot) const noexcept {
+const char* once_calls::obstacle_for_transactions(std::uint16_t slot) const noexcept {
+    if (is_refused_) return no_right;
     const connection* const c = engine_.nodes().shared_connection(engine_.router().primary(slot));
-    return c != nullptr && c->ready() && c->protocol() == 3 ? c->server().lacks_eval_ro() : has_met_old_server_;
+    const bool is_known = c != nullptr && c->ready() && c->protocol() == 3;
+    return (is_known ? c->server().lacks_eval_ro() : has_met_old_server_) ? too_old : nullptr;
+}
+
+bool once_calls::leaves_out_optional() const noexcept {
+    return is_refused_ && engine_.settings().min_replicas_acknowledging == 0;
 }
 
 bool once_calls::note_refusal(const request& r, const error& why) noexcept try {
@@ -64,7 +77,7 @@ bool once_calls::note_refusal(const request& r, const error& why) noexcept try {
     }
     const bool needs_record = least_replicas_for(r.facts()) != 0 && r.facts().how != handling::transaction;
     if (needs_record || !features::is_record_refused(why)) return false;
-    leaves_out_optional_ = engine_.settings().min_replicas_acknowledging == 0;
+    is_refused_ = true;
     tell_unsupported(r, no_right);
     return true;
 } catch (const std::bad_alloc&) {

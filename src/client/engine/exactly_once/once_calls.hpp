@@ -11,6 +11,7 @@
 
 #include "client/connection/request.hpp"
 #include "client/engine/exactly_once/eviction_check.hpp"
+#include "client/engine/exactly_once/record_trial.hpp"
 #include "client/engine/exactly_once/record_trimmer.hpp"
 #include "features/exactly_once/once_records.hpp"
 #include "features/exactly_once/once_script.hpp"
@@ -35,19 +36,21 @@ class once_calls {
 
     /// For the error of a request whose record is optional. True: it has not run, since the user has no right to
     /// records. Optional ones are then left out, until a server keeps another record. With
-    /// `min_replicas_acknowledging`, each write asks again, and only a transaction may do without its record.
+    /// `min_replicas_acknowledging`, only that of a transaction is optional.
     [[nodiscard]] bool note_refusal(const request& r, const error& why) noexcept;
-    void note_record() noexcept { leaves_out_optional_ = false; }
-    [[nodiscard]] bool leaves_out_optional() const noexcept { return leaves_out_optional_; }
+    void note_record() noexcept { is_refused_ = false; }
+    [[nodiscard]] bool leaves_out_optional() const noexcept;
     /// The reason for tell_unsupported() in that case.
     static constexpr const char* no_right =
         "the server refuses its record: allow what docs/reference/exactly-once.md lists under Rights";
 
-    /// Then a transaction whose record is optional does without it.
-    [[nodiscard]] bool is_too_old_for_transactions(std::uint16_t slot) const noexcept;
+    /// Why a transaction whose record is optional does without it; nullptr: it asks for one.
+    [[nodiscard]] const char* obstacle_for_transactions(std::uint16_t slot) const noexcept;
     static constexpr const char* too_old = "exactly-once transactions need Valkey, or Redis 7.0";
     /// By config::min_replicas_acknowledging. A pattern has a number of its own.
     [[nodiscard]] int least_replicas_for(const command_facts& write) const noexcept;
+    /// The request waits for at least so many.
+    void need_least_replicas(request& write) const noexcept;
 
     /// Grows with each request that starts, except for the scripts that are sent in place of one.
     [[nodiscard]] std::uint64_t requests_so_far() const noexcept;
@@ -62,6 +65,7 @@ class once_calls {
     features::once_records records;
     eviction_check eviction;
     record_trimmer trimmer;
+    record_trial trial;
     /// For stats::commands: the users' commands minus the requests that have been started for them.
     std::int64_t uncounted = 0;
 
@@ -71,7 +75,7 @@ class once_calls {
     std::map<std::string, std::shared_ptr<const features::once_script>, std::less<>> scripts_;  // by the user's
     std::set<std::string> unsupported_;                                                         // names of commands
     std::uint64_t scripts_started_ = 0;
-    bool leaves_out_optional_ = false;
+    bool is_refused_ = false;
     bool has_met_old_server_ = false;
 };
 

@@ -32,8 +32,12 @@ const char* try_to_substitute(engine& e, request& r, bool named, bool asked_for)
     if (plan.obstacle() != nullptr) return plan.obstacle();
     const bool optional = !asked_for && plan.is_optional();
     if (optional && e.once().leaves_out_optional()) return once_calls::no_right;
-    if (optional && plan.form() == once_form::transaction && e.once().is_too_old_for_transactions(r.facts().slot))
-        return once_calls::too_old;
+    if (optional && plan.form() == once_form::transaction) {
+        if (const char* const why = e.once().obstacle_for_transactions(r.facts().slot)) {
+            e.once().need_least_replicas(r);
+            return why;
+        }
+    }
     auto observed = e.report().follows(r) ? std::vector{&r} : std::vector<request*>{};
     once_call& call = substitute_once(e, r, plan.form(), plan.commands(), std::move(observed), plan.name());
     if (optional) call.make_record_optional();

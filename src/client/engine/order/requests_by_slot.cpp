@@ -4,8 +4,8 @@
 
 namespace valkeyxx::clients {
 
-void requests_by_slot::add(request& r, routing::order_key keys) try {
-    auto slots = routing::slots_of(keys, r.facts(), r.bytes());
+void requests_by_slot::add(request& r) try {
+    auto slots = routing::slots_of(r.route.attempt.ordered_by(), r.facts(), r.bytes());
     slots.push_back(all);
     auto& own = entries_[&r];
     own.reserve(slots.size());
@@ -15,17 +15,11 @@ void requests_by_slot::add(request& r, routing::order_key keys) try {
     throw;
 }
 
-bool requests_by_slot::remove(const request& r) noexcept {
+void requests_by_slot::remove(const request& r) noexcept {
     const auto found = entries_.find(&r);
-    if (found == entries_.end()) return false;
+    if (found == entries_.end()) return;
     for (const auto entry : found->second) index_.erase(entry);
     entries_.erase(found);
-    return true;
-}
-
-void requests_by_slot::clear() noexcept {
-    index_.clear();
-    entries_.clear();
 }
 
 request* requests_by_slot::first_under(routing::order_key key, const request& before) const noexcept {
@@ -35,7 +29,7 @@ request* requests_by_slot::first_under(routing::order_key key, const request& be
 
 request* requests_by_slot::first_before(const request& r) const noexcept try {
     const routing::order_key keys = r.route.attempt.ordered_by();
-    if (empty() || keys == routing::no_slot) return nullptr;
+    if (index_.empty() || keys == routing::no_slot) return nullptr;
     request* first = first_under(routing::every_slot, r);
     for (const routing::order_key slot : routing::slots_of(keys, r.facts(), r.bytes())) {
         request* const earlier = first_under(slot == routing::every_slot ? all : slot, first != nullptr ? *first : r);

@@ -13,13 +13,10 @@ namespace valkeyxx::clients {
 
 class requests_by_slot {
   public:
-    [[nodiscard]] bool empty() const noexcept { return entries_.empty(); }
-    [[nodiscard]] bool contains(const request& r) const noexcept { return entries_.contains(&r); }
     /// Changes nothing if it throws.
-    void add(request& r, routing::order_key keys);
-    /// Returns whether the request was there.
-    bool remove(const request& r) noexcept;
-    void clear() noexcept;
+    void add(request& r);
+    /// Does nothing if the request is not there.
+    void remove(const request& r) noexcept;
 
     /// The first one that was submitted before `r` and may have a slot in common with it; or nullptr.
     [[nodiscard]] request* first_before(const request& r) const noexcept;

@@ -47,11 +47,6 @@ bool retry_queue::blocks(const request& r) const noexcept {
     });
 }
 
-bool retry_queue::has_only_later_than(const request& r) const noexcept {
-    return !any_for(queues_, r.route.attempt.ordered_by(),
-                    [&r](const queue& q) { return q.waiting.front().number() <= r.number(); });
-}
-
 bool retry_queue::is_earlier_sibling(const request& one, const request& of) noexcept {
     return one.order.caller == of.order.caller && one.number() < of.number() &&
            routing::may_share_keys(one.route.attempt.ordered_by(), of.route.attempt.ordered_by());
@@ -113,7 +108,7 @@ auto retry_queue::place(request& r, std::uint16_t in, routing::node_id shard) ->
     const auto [entry, added] = queues_.try_emplace(key_of(in, shard), *this, key_of(in, shard));
     queue& together = entry->second;
     try {
-        if (r.order.lacks_script) lost_scripts_.add(r, r.route.attempt.ordered_by());
+        if (r.order.lacks_script) lost_scripts_.add(r);
     } catch (const std::bad_alloc&) {
         if (added) queues_.erase(entry);
         throw;

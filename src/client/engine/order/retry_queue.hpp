@@ -45,8 +45,6 @@ class retry_queue {
     /// Whether an earlier request for its slot waits that this one must not overtake. If so, the caller adds this one,
     /// too.
     [[nodiscard]] bool blocks(const request& r) const noexcept;
-    /// Whether all requests that wait for its slot were submitted after it.
-    [[nodiscard]] bool has_only_later_than(const request& r) const noexcept;
     /// The request waits until `until`, or as long as those that already wait for its slot.
     /// @param own_reason  other requests for the slot need not wait behind it
     /// @param shard  the primary that it waits for, if known

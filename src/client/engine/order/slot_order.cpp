@@ -74,8 +74,7 @@ bool slot_order::passes(request& r, origin from, const routing::step& next) {
     if (check.topology && topology_.keeps_behind(r)) return false;
     // The retry queue must not grow beyond the limits of a shard.
     if (from == origin::submitted && owner_.is_kept_by_limits(r, from)) return false;
-    if (check.retries && is_kept_by_retries(r, from)) return false;
-    if (check.retries && !trials_.empty() && is_kept_by_trial(r)) return false;
+    if (check.retries && is_kept_by_retries(r)) return false;
     if (check.siblings && is_kept_by_siblings(r)) return false;
     if (from == origin::resumed && owner_.is_kept_by_limits(r, from)) return false;
     return from != origin::routed || !is_kept_by_own_connections(r, next);
@@ -100,27 +99,14 @@ bool slot_order::is_kept_by_first_attempt(request& r, routing::node_id next) {
     return true;
 }
 
-bool slot_order::is_kept_by_retries(request& r, origin from) {
+bool slot_order::is_kept_by_retries(request& r) {
     if (!barriers_.empty() && r.route.attempt.is_ordered() && is_held(r)) {
         const routing::order_key keys = r.route.attempt.ordered_by();
         wait(r, barriers_.hold(barriers_.for_all_with(keys), keys));
         return true;
     }
     if (retries_.empty() || !retries_.blocks(r)) return false;
-    if (from == origin::connection_ready && retries_.has_only_later_than(r))
-        return false;  // they may wait for its reply
-    wait(r, true);     // the request that waits already determines whether others have to
-    return true;
-}
-
-bool slot_order::is_kept_by_trial(request& r) {
-    if (const error* const refusal = trials_.refusal_for(r)) {
-        owner_.fail(r, *refusal, executed::no);  // its once_call sends it without a record
-        return true;
-    }
-    const request* const earlier = r.route.attempt.is_ordered() ? trials_.first_before(r) : nullptr;
-    if (earlier == nullptr || !earlier->has_left()) return false;
-    wait(r, barriers_.hold(barriers_.add(owner_.connection_of(*earlier), false), r.route.attempt.ordered_by()));
+    wait(r, true);  // the request that waits already determines whether others have to
     return true;
 }
 

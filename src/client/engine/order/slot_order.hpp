@@ -15,7 +15,6 @@
 #include "client/connection/request.hpp"
 #include "client/connection/timer_queue.hpp"
 #include "client/engine/order/once_order.hpp"
-#include "client/engine/order/record_trials.hpp"
 #include "client/engine/order/reply_barriers.hpp"
 #include "client/engine/order/retry_queue.hpp"
 #include "client/engine/order/topology_queue.hpp"
@@ -92,7 +91,7 @@ class slot_order final : private retry_queue::owner, private topology_queue::own
     }
     /// Whether nothing waits and nothing has to be waited for, except calls that take effect once.
     [[nodiscard]] bool idle() const noexcept {
-        return retries_.empty() && barriers_.empty() && trials_.empty() && !topology_.holds_others();
+        return retries_.empty() && barriers_.empty() && !topology_.holds_others();
     }
 
     // --- waiting ---
@@ -157,7 +156,6 @@ class slot_order final : private retry_queue::owner, private topology_queue::own
     /// The other commands of its caller for the slot wait for its reply.
     void sent_apart(source on, const reply_barriers::command& what) noexcept { barriers_.add(std::move(on), what); }
     [[nodiscard]] once_order& once_calls() noexcept { return once_; }
-    [[nodiscard]] record_trials& trials() noexcept { return trials_; }
 
     [[nodiscard]] bool has_barriers() const noexcept { return !barriers_.empty(); }
     /// Whether replies have arrived that requests wait for.
@@ -203,8 +201,7 @@ class slot_order final : private retry_queue::owner, private topology_queue::own
     [[nodiscard]] bool passes(request& r, origin from, const routing::step& next);
     // Each of these returns true if the request waits, or has failed.
     [[nodiscard]] bool is_kept_by_first_attempt(request& r, routing::node_id next);
-    [[nodiscard]] bool is_kept_by_retries(request& r, origin from);
-    [[nodiscard]] bool is_kept_by_trial(request& r);
+    [[nodiscard]] bool is_kept_by_retries(request& r);
     [[nodiscard]] bool is_kept_by_siblings(request& r);
     [[nodiscard]] bool is_kept_by_own_connections(request& r, const routing::step& next);
     // The request waits for an event, not for a time.
@@ -227,7 +224,6 @@ class slot_order final : private retry_queue::owner, private topology_queue::own
     retry_queue retries_;
     reply_barriers barriers_;
     once_order once_;
-    record_trials trials_;
     topology_queue topology_;
     std::size_t callers_ = 0;  // in progress
 };

@@ -9,10 +9,17 @@
 
 namespace valkeyxx::clients {
 
+bool request_limits::has_room_after_pause() const noexcept {
+    return admission_.is_paused() && in_progress() + admission_.waiting().size() < engine_.settings().max_in_flight;
+}
+
 bool request_limits::admits(request& r) {
-    const bool waits = (engine_.settings().when_full == full_policy::wait || r.room.waits) && !engine_.closed();
+    const bool is_paused = admission_.is_paused();
+    const bool may_wait = engine_.settings().when_full == full_policy::wait || r.room.waits || has_room_after_pause();
+    const bool waits = may_wait && !engine_.closed();
     if (waits && r.is_part()) return true;  // the whole command is admitted and waits for its parts
-    if (!engine_.closed() && admission_.waiting().empty() && admission_.takes(r.bytes().size())) return true;
+    if (!engine_.closed() && !is_paused && admission_.waiting().empty() && admission_.takes(r.bytes().size()))
+        return true;
     r.room.counted = false;
     if (!waits) {
         const bool is_full = !engine_.closed();
@@ -22,7 +29,8 @@ bool request_limits::admits(request& r) {
     }
     if (engine_.report().wants_commands()) engine_.report().started(r);
     r.move_to(request::place::awaiting_admission);
-    r.waited.reason = wait_reason::room;
+    r.waited.reason = is_paused ? wait_reason::earlier : wait_reason::room;
+    r.room.waits = true;  // for its parts, which start while later calls still wait
     admission_.enqueue(r);
     if (!r.has_own_clock()) engine_.timers().add(r, r.deadline());
     return false;

@@ -53,6 +53,13 @@ class request_limits {
         return admission_.next_can_go() || (!full_.empty() && any_shard_queue_moves());
     }
     void admit_waiting() noexcept;
+    /// New calls wait in their order until resume(). The parts of calls that have started do not.
+    void pause() noexcept { admission_.set_paused(true); }
+    [[nodiscard]] bool has_room_after_pause() const noexcept;
+    void resume() noexcept {
+        admission_.set_paused(false);
+        admit_waiting();
+    }
     void leave_client_queue(request& r) noexcept;
     static void leave_shard_queue(request& r) noexcept;
 
