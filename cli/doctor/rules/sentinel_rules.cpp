@@ -54,14 +54,24 @@ void check_refusals(const layout& plan, const member& primary, diagnosis& found)
     for (const examined_node* node : plan.nodes) {
         const auto what = node->is_sentinel ? finding_kind::vote_refused : finding_kind::promotion_refused;
         for (const refused_command& refused : node->refused_to_sentinels) {
-            found.add(what, critical_if(primary.is_down()), node->name(), refusal_phrase(refused));
+            if (refused.user.empty() && !primary.is_down()) {
+                found.not_checked("failover", node->name(),
+                                  refusal_phrase(refused) +
+                                      ". A failover fails unless each has the new name in its setting rename-command, "
+                                      "which they do not show");
+            } else {
+                found.add(what, critical_if(primary.is_down()), node->name(), refusal_phrase(refused));
+            }
         }
     }
 }
 
 void check_sentinel_ids(const layout& plan, const member& primary, diagnosis& found) {
     std::map<std::string, std::vector<std::string>> by_id;
-    for (const member& one : plan.sentinels) by_id[one.node->watched.own_id].push_back(one.name());
+    for (const member& one : plan.sentinels) {
+        // Without a run ID, two addresses may be those of one process.
+        if (one.info().has("run_id")) by_id[one.node->watched.own_id].push_back(one.name());
+    }
     for (const auto& [id, names] : by_id) {
         if (id.empty() || names.size() < 2) continue;
         for (const auto& name : names)

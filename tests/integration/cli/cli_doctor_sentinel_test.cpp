@@ -55,6 +55,25 @@ TEST(cli_doctor_sentinel, finds_a_sentinel_without_the_service_or_with_another_p
     EXPECT_TRUE(mentions(got.facts["wrong_primary"], other.address() + ": should follow " + set.server(0).address()));
 }
 
+TEST(cli_doctor_sentinel, a_renamed_command_is_a_finding_only_while_the_primary_is_down) {
+    sentinel_set set{{.down_after = std::chrono::minutes{3}, .extra = calm({"--rename-command", "CONFIG", "HIDDEN"})}};
+    set.wait();
+    EXPECT_TRUE(mentions(await_findings(set.url(), "").run.out, "sentinels need CONFIG"));
+    set.server(0).kill9();
+    await_findings(set.url(), "node_down! promotion_refused! primary_unavailable!");
+}
+
+TEST(cli_doctor_sentinel, names_sentinels_that_share_an_id) {
+    valkey_server primary{{.extra = calm()}};
+    const auto lines = "sentinel myid " + std::string(40, 'a') + "\nsentinel monitor m 127.0.0.1 " +
+                       std::to_string(primary.port()) + " 2\n";
+    valkey_server first{{.sentinel_config = lines}};
+    valkey_server second{{.sentinel_config = lines}};
+    for (valkey_server* node : {&primary, &first, &second}) node->wait();
+    auto got = consult("valkey+sentinel://" + first.address() + "," + second.address() + "/m", {"--deadline", "60s"});
+    EXPECT_TRUE(mentions(got.facts["sentinel_id_shared"], second.address()));
+}
+
 }  // namespace
 
 }  // namespace valkeyxx::testing::cli_doctor_sentinel_test
