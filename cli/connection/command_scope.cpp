@@ -33,10 +33,13 @@ constexpr auto destructive = std::to_array<command_name>({{"ACL", "DELUSER"},
 constexpr auto about_keys =
     std::to_array<command_name>({{"CLUSTER", "COUNTKEYSINSLOT"}, {"CLUSTER", "GETKEYSINSLOT"}, {"MEMORY", "USAGE"}});
 
-constexpr auto own_settings = std::to_array<std::string_view>(
-    {"*announce*", "*bind*", "port", "*-port", "unixsocket*", "dir", "*-dir", "*dirname", "*file", "*filename",
-     "*-file-pass", "availability-zone", "replica-priority", "slave-priority", "cluster-*-no-failover", "replicaof",
-     "slaveof"});
+constexpr auto addresses_and_files =
+    std::to_array<std::string_view>({"*announce*", "*bind*", "port", "*-port", "unixsocket*", "dir", "*-dir",
+                                     "*dirname", "*file", "*filename", "*-file-pass", "replicaof", "slaveof"});
+
+// These belong to a node too, but one value for all nodes can be intended.
+constexpr auto preferences = std::to_array<std::string_view>(
+    {"availability-zone", "replica-priority", "slave-priority", "cluster-*-no-failover"});
 
 bool is_among(std::span<const command_name> names, std::span<const std::string_view> words) {
     return std::ranges::any_of(names, [words](const command_name& name) {
@@ -45,10 +48,17 @@ bool is_among(std::span<const command_name> names, std::span<const std::string_v
     });
 }
 
-bool is_own_setting(std::string name, bool with_certificates) {
-    for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    if (!with_certificates && name.starts_with("tls-") && name != "tls-port") return false;
-    return std::ranges::any_of(own_settings, [&name](std::string_view pattern) { return glob_matches(pattern, name); });
+bool sets_any(std::span<const std::string_view> patterns, std::span<const std::string_view> words,
+              bool with_certificates = false) {
+    if (words.size() < 3 || !same_word(words[0], "CONFIG") || !same_word(words[1], "SET")) return false;
+    for (std::size_t i = 2; i < words.size(); i += 2) {
+        std::string name{words[i]};
+        for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+        if (!with_certificates && name.starts_with("tls-") && name != "tls-port") continue;
+        if (std::ranges::any_of(patterns, [&name](std::string_view one) { return glob_matches(one, name); }))
+            return true;
+    }
+    return false;
 }
 
 }  // namespace
@@ -71,11 +81,14 @@ bool is_keyless_script(std::span<const std::string_view> words) {
 }
 
 bool sets_own_setting(std::span<const std::string_view> words, bool with_certificates) {
-    if (words.size() < 3 || !same_word(words[0], "CONFIG") || !same_word(words[1], "SET")) return false;
-    for (std::size_t i = 2; i < words.size(); i += 2) {
-        if (scoping::is_own_setting(std::string{words[i]}, with_certificates)) return true;
-    }
-    return false;
+    return scoping::sets_any(scoping::addresses_and_files, words, with_certificates) ||
+           scoping::sets_any(scoping::preferences, words);
+}
+
+std::string_view refusal_without_node(std::span<const std::string_view> words, bool in_cluster) {
+    if (in_cluster && same_word(words[0], "SHUTDOWN")) return "SHUTDOWN needs a node: use exec with --node HOST:PORT";
+    if (!scoping::sets_any(scoping::addresses_and_files, words)) return {};
+    return "CONFIG SET of a node's own address or file needs a node: use exec with --node HOST:PORT or --all-nodes";
 }
 
 }  // namespace valkeyxx::cli

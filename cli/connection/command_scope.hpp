@@ -25,6 +25,8 @@ bool is_keyless_script(std::span<const std::string_view> words);
 /// CONFIG SET of an address, a file or the part of a node in failovers.
 /// @param with_certificates  their files count too. With a URL they do not, so that one command renews all
 bool sets_own_setting(std::span<const std::string_view> words, bool with_certificates = false);
+/// Why the command is refused if no node is named; empty if it is not.
+std::string_view refusal_without_node(std::span<const std::string_view> words, bool in_cluster);
 
 /// The one server that the user has named.
 struct server_name {

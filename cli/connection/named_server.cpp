@@ -5,6 +5,7 @@
 #include "cli/common/same_word.hpp"
 #include "cli/connection/first_contact.hpp"
 #include "cli/connection/node_choice.hpp"
+#include "cli/connection/own_standing.hpp"
 
 namespace valkeyxx::cli {
 
@@ -32,6 +33,12 @@ bool named_server::keeps(std::span<const std::string_view> words) {
     if (scope != command_scope::deployment) return scope == command_scope::node;
     return is_alone() || sets_own_setting(words, name_.is_exact) ||
            (settings_.cluster && role() == standing::without_slots);
+}
+
+bool named_server::also_needs(std::span<const std::string_view> words) {
+    return settings_.cluster && words.size() > 2 &&
+           (same_word(words[0], "SCRIPT") || same_word(words[0], "FUNCTION")) && same_word(words[1], "LOAD") &&
+           role() == standing::without_slots;
 }
 
 // The client of a single server follows it to its primary, and stays there even if the server is promoted.
@@ -70,17 +77,9 @@ standing named_server::ask_role() try {
     const auto hello = ask_hello(link(), limit);
     if (hello && map_field(*hello, "role").text() == "replica") return standing::replica;
     if (!node) return hello && !settings_.cluster ? standing::primary : standing::unknown;
-    if (node->id.empty()) return role_in_own_view(limit);
+    if (node->id.empty()) return ask_own_standing(link(), settings_, limit);
     return node->listed ? standing::replica : standing::without_slots;
 } catch (const exception&) {  // the command then stays, and reports why the node cannot be used
-    return standing::unknown;
-}
-
-standing named_server::role_in_own_view(const time_limit& limit) {
-    const value view = link().run(raw("CLUSTER", "NODES").within(limit.left())).value();
-    for (const listed_node& line : read_cluster_nodes(view.text(), name_.address)) {
-        if (line.has_flag("myself")) return line.slots.empty() ? standing::without_slots : standing::primary;
-    }
     return standing::unknown;
 }
 

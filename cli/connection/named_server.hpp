@@ -14,10 +14,6 @@
 
 namespace valkeyxx::cli {
 
-/// For a deployment of which no node is named.
-inline constexpr const char* own_setting_refusal =
-    "CONFIG SET of a node's own address, file or priority needs a node: use exec with --node HOST:PORT or --all-nodes";
-
 /// For a command that only the server knows. False also if it does not tell.
 bool has_keys(std::span<const std::string_view> words, client& server, const time_limit& limit);
 
@@ -31,21 +27,24 @@ class named_server {
 
     /// Whether the command must not go to another node. May ask the server for its role.
     bool keeps(std::span<const std::string_view> words);
+    /// Whether the command must run here as well as on the nodes that clients know: scripts without keys stay at a node
+    /// without slots, so their code must be loaded there.
+    bool also_needs(std::span<const std::string_view> words);
     /// What to tell the user after a command was kept that would otherwise reach more nodes; else empty.
     [[nodiscard]] std::string note_on_kept(std::span<const std::string_view> words) const;
     /// As of the last command that concerned the node or was destructive.
     standing role();
+    standing ask_role();
+    /// The client of the other commands has followed a redirect to the primary.
+    bool was_left() { return !settings_.cluster && has_left(usual_(), name_.address); }
     node_link& link();
     /// Runs a command there or nowhere.
     result<value> run(std::span<const std::string_view> words, const command<value>& c);
     [[nodiscard]] const server_name& name() const { return name_; }
 
   private:
-    standing ask_role();
-    standing role_in_own_view(const time_limit& limit);
     bool keeps_harmful();
     bool is_unlisted(std::string_view name);
-    bool was_left() { return !settings_.cluster && has_left(usual_(), name_.address); }
     [[nodiscard]] bool is_alone() const { return !settings_.cluster && settings_.replicas.empty(); }
 
     config settings_;

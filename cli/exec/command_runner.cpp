@@ -79,11 +79,17 @@ class command_runner::state {
         if (c.needs_node() && (settings.cluster || !settings.service.empty())) {
             throw std::invalid_argument{std::string{words[0]} + " needs a node: use --node HOST:PORT"};
         }
-        if (sets_own_setting(words)) throw std::invalid_argument{own_setting_refusal};
+        if (const auto why = refusal_without_node(words, settings.cluster); !why.empty())
+            throw std::invalid_argument{std::string{why}};
         const auto group = implied_nodes(words);
         require_consent(c, group.value_or(on_all_primaries()));
-        if (group && has_several(*group)) return run_joined(c, nodes, *group);
+        if (group && has_several(*group)) return run_joined(c, nodes, *group, named);
         return run_anywhere(c, nodes, named != nullptr);
+    }
+
+    void confirm_queued(std::span<const std::string_view> words) {
+        call c = prepare(words);
+        if (!servers_.settings().cluster) require_consent(c, on_all_primaries());
     }
 
     [[nodiscard]] const std::optional<endpoint>& answered_by() const { return answered_by_; }
@@ -222,8 +228,8 @@ class command_runner::state {
     }
 
     // The library joins the replies.
-    int run_joined(const call& c, client& nodes, const target& group) {
-        const roster expected{nodes, servers_.settings(), group, c.limit};
+    int run_joined(const call& c, client& nodes, const target& group, const named_node* named) {
+        roster expected{nodes, servers_.settings(), group, c.limit};
         if (const auto& wrong = expected.wrong_address()) {
             throw exception{error{
                 errc::unknown_node,
@@ -232,8 +238,14 @@ class command_runner::state {
         }
         watch_->take();
         const auto reply = nodes.try_execute(c.timed());
-        const auto made = watch_->take();
+        auto made = watch_->take();
         if (made.empty()) return print(c, reply);
+        if (reply && named != nullptr && !made.contains(named->address) && home() != nullptr &&
+            home()->also_needs(c.words)) {
+            expected.adopt(*named);
+            const auto own = home()->run(c.words, c.timed());
+            note_delivery(made, named->address, own ? nullptr : &own.error());
+        }
         const reach found = expected.compare(c.request.encoded().name(), made);
         if (reply) print(c, reply);
         // Health checks compare all output with PONG.
@@ -313,6 +325,10 @@ command_runner::~command_runner() = default;
 
 int command_runner::run(std::span<const std::string_view> command) {
     return state_->run(command);
+}
+
+void command_runner::confirm_queued(std::span<const std::string_view> command) {
+    state_->confirm_queued(command);
 }
 
 std::optional<endpoint> command_runner::answered_by() const {

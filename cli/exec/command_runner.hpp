@@ -21,7 +21,8 @@ struct run_choices {
     bool across_slots = false;
     bool tells_node = true;  ///< on stderr, after a report about one node
     std::optional<server_name> named{};
-    /// Is told which nodes a destructive command would reach besides the named one. Empty: nobody is asked.
+    /// Called with the question for the user before a destructive command reaches more than the named node; the command
+    /// runs if it returns true. Without this function, commands run without confirmation.
     std::function<bool(const std::string&)> confirm{};
 };
 
@@ -38,6 +39,8 @@ class command_runner {
     /// nodes failed. Throws `exception` if the command fails, and std::invalid_argument if it needs a node and none is
     /// named. Requires at least one word.
     int run(std::span<const std::string_view> command);
+    /// Applies run_choices::confirm to a command of a transaction. Throws std::invalid_argument if the user declines.
+    void confirm_queued(std::span<const std::string_view> command);
     /// The node that has answered the last command, also with an error; nullopt if there were several or none.
     [[nodiscard]] std::optional<endpoint> answered_by() const;
     /// For transactions, subscriptions and monitors.

@@ -31,12 +31,23 @@ named_server* databases::home() {
 
 void databases::return_home() {
     if (!name_ || settings_.cluster) return;
+    note_on_redirect_ = note_on_redirect();
     for (auto& [number, server] : open_) {
-        if (!has_left(server, name_->address)) continue;
+        if (!has_left(server, name_->address) || home()->ask_role() != standing::primary) continue;
         config settings = settings_;
         settings.database = number;
         server = client{settings};
     }
+}
+
+std::string databases::note_on_redirect() const {
+    if (!name_ || !name_->is_exact || settings_.cluster) return "";
+    for (const auto& [number, server] : open_) {
+        if (!has_left(server, name_->address)) continue;
+        return "commands were answered by the primary " + server.topology()->shards().front().primary.address.text() +
+               ", not by " + name_->address.text() + ", which has redirected them";
+    }
+    return note_on_redirect_;
 }
 
 // For commands without keys.
@@ -67,6 +78,7 @@ result<void> databases::select(int number) {
         if (!there) return there;
         try {
             auto one = open(settings);
+            note_on_redirect_ = note_on_redirect();
             if (open_.size() == most_open) open_.clear();
             found = open_.emplace(number, std::move(one)).first;
         } catch (const exception& failure) {

@@ -24,8 +24,10 @@ class databases {
     [[nodiscard]] int number() const noexcept { return settings_.database; }
     /// With the selected database; nullptr if no server is named.
     [[nodiscard]] named_server* home();
-    /// Clients that have followed the named server to its primary begin at that server again.
+    /// Clients that have followed the named server to its primary begin at that server again, if it was promoted.
     void return_home();
+    /// What to tell the user if commands have followed the server of -h, -p or -s to its primary; else empty.
+    [[nodiscard]] std::string note_on_redirect() const;
     /// See any_client::settings().
     [[nodiscard]] const config& settings() const noexcept { return settings_; }
 
@@ -36,7 +38,8 @@ class databases {
     config settings_;
     std::optional<server_name> name_;
     std::optional<named_server> home_;
-    std::string named_id_;  // of the node in the URL
+    std::string named_id_;          // of the node in the URL
+    std::string note_on_redirect_;  // of clients that are closed
     std::map<int, client> open_{};
     client* selected_;
 };

@@ -79,6 +79,7 @@ int pipe::run() const {
                        time_limit{settings.command_timeout});
     }
     if (!feed.interrupted()) expiries.restore_last_times(to);
+    if (const auto note = to.note_on_redirect(); !note.empty()) complain(note);
     std::ranges::for_each(all.notes(), complain);
     std::ranges::for_each(input_warnings(expiries, feed.doubts(), report.tally().commands), complain);
     tell_end(feed, all.bytes());

@@ -32,7 +32,8 @@ error refused(std::string why) {
 void pipe_run::run() {
     feed_.hold_if([this](std::span<const std::string_view> words) {
         named_server* const home = to_.home();
-        return home != nullptr ? home->keeps(words) : sets_own_setting(words);
+        return home != nullptr ? home->keeps(words) || home->also_needs(words)
+                               : !refusal_without_node(words, to_.settings().cluster).empty();
     });
     try {
         for (;;) {
@@ -67,7 +68,12 @@ std::optional<command<void>> pipe_run::next() {
         auto name = one->encoded().name();
         const auto words = parts_of(name, " ");
         const auto group = words.empty() ? std::nullopt : implied_nodes(words);
-        if (group && group->to() == target::where::all_nodes) for_all_nodes_ = std::move(name);
+        const bool for_all = group && group->to() == target::where::all_nodes;
+        if (group && name != "PING" && to_.settings().cluster && to_.home() != nullptr && to_.home()->name().is_exact) {
+            notes_.insert(name + " is for all " + (for_all ? "nodes" : "primaries") + ", not only for " +
+                          to_.home()->name().address.text() + "; for one node, use exec with --node");
+        }
+        if (for_all) for_all_nodes_ = std::move(name);
     }
     if (!one || accepts(*one)) return one;
     feed_.take_first();
@@ -110,8 +116,14 @@ void pipe_run::take_turn(command_feed::held one) {
 
 result<void> pipe_run::run_at_home(const command_feed::held& one) {
     named_server* const home = to_.home();
-    if (home == nullptr) return refused(own_setting_refusal);
     const std::vector<std::string_view> words(one.for_one_node.begin(), one.for_one_node.end());
+    if (home == nullptr) return refused(std::string{refusal_without_node(words, to_.settings().cluster)});
+    if (home->also_needs(words)) {
+        auto done = to_.selected().try_execute(*one.to_send);
+        if (const auto own = home->run(words, raw(std::span{words})); done && !own)
+            notes_.insert(own.error().message());
+        return done;
+    }
     const auto reply = home->run(words, raw(std::span{words}));
     if (!reply) return reply.error();
     to_.return_home();  // the command may have promoted it
@@ -165,6 +177,7 @@ void pipe_run::end_transaction(const command_feed::given& multi, const command_f
                                std::vector<queued> all, int last_database) {
     std::vector<result<void>> outcomes;
     const auto done = run_together(all, outcomes);
+    if (std::ranges::any_of(all, &queued::is_for_one_node)) to_.return_home();
     report_.add(multi, done);
     for (std::size_t i = 0; i < all.size(); ++i) report_.add(all[i].at, done ? outcomes[i] : result<void>{});
     // The commands after the transaction are for the database that it selected last.
@@ -182,7 +195,8 @@ result<void> pipe_run::run_together(const std::vector<queued>& all, std::vector<
     if (std::any_of(first, all.end(), is_lost)) return no_database();
     const auto elsewhere = [&](const queued& each) { return is_sent(each) && each.database != first->database; };
     const bool stays_home = std::ranges::any_of(all, &queued::is_for_one_node);
-    if (stays_home && to_.home() == nullptr) return refused(own_setting_refusal);
+    if (stays_home && to_.home() == nullptr)
+        return refused("a command of the transaction concerns one node: name it with -h and -p");
     if (std::any_of(first, all.end(), elsewhere))
         return stays_home ? run_as_written(to_.home()->link().server(), all) : run_in_several_databases(all);
     if (auto selected = to_.select(first->database); !selected) return selected;

@@ -119,8 +119,16 @@ void conversation::run_ordinary(word_span words) {
     command_runner& runner = servers()->runner();
     outcome_.has_failed = runner.run(words) != 0;
     outcome_.node = runner.answered_by();
-    // The client may have followed the server to a primary that it has now left.
-    if (is_any_of(words[0], {"REPLICAOF", "SLAVEOF"}) && !servers_->has_several_nodes()) disconnect();
+    return_to_named();
+}
+
+// A client that has followed the named server to its primary would stay there after a promotion of that server.
+void conversation::return_to_named() {
+    if (!servers_ || servers_->has_several_nodes()) return;
+    named_server* const home = servers_->runner().home();
+    if (home != nullptr && outcome_.node == home->name().address && home->was_left() &&
+        home->ask_role() == standing::primary)
+        disconnect();
 }
 
 void conversation::run_in_transaction(word_span words) {
@@ -152,6 +160,7 @@ void conversation::execute_transaction(word_span words) {
         settings_.database = *database;
         disconnect();
     }
+    return_to_named();
     print(reply, words);
 }
 

@@ -49,7 +49,11 @@ void typed_transaction::queue(server_access& servers, word_span words) {
 
 void typed_transaction::check_node(server_access& servers, word_span words) {
     named_server* const home = servers.runner().home();
-    if (home == nullptr || !home->keeps(words)) return;
+    if (home == nullptr) return;
+    if (!home->keeps(words)) {
+        servers.runner().confirm_queued(words);
+        return;
+    }
     if (session_ && watched_at_ != home->name().address) {
         throw std::invalid_argument{std::string{words[0]} + " is for " + home->name().address.text() +
                                     ", but WATCH has run on another node: run it by itself"};

@@ -59,11 +59,22 @@ TEST(cli_scope, a_cluster_is_emptied_only_from_a_primary_with_slots_and_the_prom
     other({"SET", "b", "v"});
     for (const char* mode : {"prompt", "pipe"}) {
         EXPECT_TRUE(mentions(feed(spare, mode, "GET b\nflushall\n").err, "reached only " + spare.address()));
+        EXPECT_EQ(feed(spare, mode,
+                       "SCRIPT FLUSH\nSCRIPT LOAD 'return 1'\nEVALSHA e0e1f9fabfc9d4800c877a703b823ac0578ff8db 0\n")
+                      .exit_code,
+                  0)
+            << mode;
         EXPECT_EQ(feed(nodes.node(1), mode, "CONFIG SET replica-priority 7\nCONFIG SET hz 11\n").exit_code, 0);
     }
-    EXPECT_EQ(cli({"--url", nodes.url(), "CONFIG", "SET", "replica-priority", "7"}).exit_code, 1);
+    EXPECT_EQ(cli({"--url", nodes.url(), "CONFIG", "SET", "cluster-announce-ip", "127.0.0.1"}).exit_code, 1);
+    EXPECT_TRUE(
+        mentions(run_program({"sh", "-c", R"(echo SHUTDOWN | "$0" pipe --url "$1")", VALKEYXX_CLI, nodes.url()}).err,
+                 "needs a node"));
+    EXPECT_TRUE(mentions(feed(nodes.node(1), "pipe", "SCRIPT FLUSH\n").err, "is for all nodes"));
     EXPECT_EQ(other({"CONFIG", "GET", "replica-priority"}), "replica-priority 100");
     EXPECT_EQ(other({"CONFIG", "GET", "hz"}), "hz 11");
+    EXPECT_EQ(cli({"--url", nodes.url(), "--deadline", "60s", "CONFIG", "SET", "replica-priority", "7"}).exit_code, 0);
+    EXPECT_EQ(other({"CONFIG", "GET", "replica-priority"}), "replica-priority 7");
 
     terminal_program user{{VALKEYXX_CLI, "--deadline", "60s", "--url", url_of(nodes.node(1).port())}};
     for (const std::string answer : {"no", "yes"}) {
@@ -75,6 +86,54 @@ TEST(cli_scope, a_cluster_is_emptied_only_from_a_primary_with_slots_and_the_prom
     }
     user.await("OK");
     EXPECT_EQ(other({"DBSIZE"}), "0");
+}
+
+TEST(cli_scope, flushall_at_an_unlisted_address_needs_no_right_to_tell_if_the_node_has_slots) {
+    valkey_cluster nodes{{.shards = 2, .replicas = 0, .node_timeout = std::chrono::seconds{15}}};
+    nodes.wait();
+    const fault_proxy spare{nodes.add_shard().port()};
+    const fault_proxy primary{nodes.node(1).port()};
+    for (int i = 0; i < nodes.size(); ++i)
+        nodes.node(i).admin()({"ACL", "SETUSER", "app", "on", "nopass", "~*", "+flushall", "+cluster|slots"});
+    auto other = nodes.node(0).admin();
+    for (const auto port : {spare.port(), primary.port()}) {
+        for (arguments words :
+             {arguments{"-h", "127.0.0.1", "-p", std::to_string(port)}, arguments{"--url", url_of(port)}}) {
+            other({"SET", "b", "v"});
+            words.insert(words.end(), {"--deadline", "60s", "--user", "app", "-a", "x", "FLUSHALL"});
+            const auto done = cli(words);
+            EXPECT_EQ(done.exit_code, 0) << done;
+            EXPECT_EQ(other({"DBSIZE"}), port == spare.port() ? "1" : "0") << done;
+        }
+    }
+}
+
+TEST(cli_scope, a_redirect_to_the_primary_is_reported_and_ends_with_a_promotion_in_a_transaction) {
+    valkey_server primary;
+    valkey_server replica;
+    primary.wait();
+    replica.wait();
+    if (replica.admin().call({"CLIENT", "CAPA", "redirect"}).is_error()) GTEST_SKIP() << "the server does not redirect";
+    const auto follow = [&] {
+        replica.admin()({"REPLICAOF", "127.0.0.1", std::to_string(primary.port())});
+        poll_until("the link", [&] { return replica.replication().is_linked; });
+    };
+    for (const char* mode : {"prompt", "pipe"}) {
+        follow();
+        EXPECT_TRUE(mentions(feed(replica, mode, "SET a 1\nMULTI\nREPLICAOF NO ONE\nEXEC\nSET a 2\n").err,
+                             primary.address() + ", not by"));
+        EXPECT_EQ(primary.admin()({"GET", "a"}), "1") << mode;
+        EXPECT_EQ(replica.admin()({"GET", "a"}), "2") << mode;
+    }
+    follow();
+    terminal_program user{{VALKEYXX_CLI, "--deadline", "60s", "--url", url_of(replica.port())}};
+    user.await("> ");
+    for (const auto& [line, reply] :
+         {std::pair{"MULTI\r", "(TX)> "}, {"FLUSHALL\r", "(yes/no)"}, {"no\r", "(TX)> "}, {"EXEC\r", "EXECABORT"}}) {
+        user.type(line);
+        user.await(reply);
+    }
+    EXPECT_EQ(primary.admin()({"DBSIZE"}), "1");
 }
 
 TEST(cli_scope, a_script_for_a_single_server_goes_on_after_it_has_set_a_password) {
