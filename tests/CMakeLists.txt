@@ -253,7 +253,7 @@ if(TARGET integration_cli)
   target_compile_definitions(integration_cli PRIVATE VALKEYXX_CLI="$<TARGET_FILE:valkeyxx_cli>")
   target_compile_definitions(integration_cli PRIVATE
     $<$<BOOL:$<TARGET_PROPERTY:valkeyxx_cli_code,HAS_PLAIN_PROMPT>>:VALKEYXX_PLAIN_PROMPT>)
-  target_link_libraries(integration_cli PRIVATE GTest::gmock)
+  target_link_libraries(integration_cli PRIVATE GTest::gmock valkeyxx_cli_code)
   add_dependencies(integration_cli valkeyxx_cli)
 endif()
 if(VALKEYXX_BUILD_EXAMPLES)

@@ -9,6 +9,7 @@
 #include "cli/doctor/examine.hpp"
 #include "cli/doctor/report.hpp"
 #include "cli/doctor/rules/rules.hpp"
+#include "cli/doctor/step_login.hpp"
 #include "cli/output/show.hpp"
 #include "cli/sample/sampler.hpp"
 
@@ -87,8 +88,9 @@ int doctor::run() const {
     auto settings = connection_.settings();
     if (!connection_.has_deadline()) settings.command_timeout = std::chrono::seconds{2};
     settings.connect_timeout = settings.command_timeout;
-    const auto exam = health::examine(settings, settings.command_timeout);
+    auto exam = health::examine(settings, settings.command_timeout);
     health::require_access(exam);
+    for (auto& node : exam.nodes) health::set_logins(node, settings, connection_.passwords());
     const auto plan = health::layout_of(exam);
     auto found = health::diagnose(exam, plan);
     if (keys_.big || keys_.hot) health::sample_primaries(settings, plan, keys_, found);

@@ -59,7 +59,6 @@ class examiner {
             const auto earlier = std::ranges::find(first, visit.address, &node_visit::address);
             examined_node& node =
                 exam.nodes.emplace_back(read_visits(earlier == first.end() ? nullptr : &*earlier, visit));
-            node.uses_tls = tls_for(node.is_sentinel).enabled;
             node.is_seed = position_in_url(node) < settings_.seeds.size();
             if (node.state == contact::silent) explain_silence(node, ports);
             if (visit.is_in_cluster && settings_.service.empty()) exam.kind = deployment_kind::cluster;

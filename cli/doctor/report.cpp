@@ -82,8 +82,6 @@ std::string report_text(const layout& plan, const diagnosis& found) {
     }
     if (!found.findings().empty())
         text += "\nTo send a command to one node: valkeyxx exec --url URL --node HOST:PORT COMMAND\n";
-    if (std::ranges::any_of(found.findings(), [](const auto& one) { return !one.second.steps.empty(); }))
-        text += "The steps take passwords and TLS options from VALKEY_URL; valkey-cli needs its own options.\n";
     if (!found.unchecked().empty()) text += "\nNot checked\n";
     for (const auto& [subject, reasons] : found.unchecked()) text += fact_lines("  " + subject + ": ", reasons, 2);
     return text;

@@ -115,6 +115,11 @@ std::optional<server_name> connection_options::name_in(const config& settings) c
     return server_name{.address = settings.seeds.front(), .is_exact = said_.host || said_.port || said_.socket};
 }
 
+password_sources connection_options::passwords() const {
+    const auto around = environment();
+    return {.around = around, .uses_url_variable = !around.url.empty() && !names_server(), .file = password_file_};
+}
+
 config connection_options::settings(const std::string& last_url) const {
     auto around = environment();
     if (around.url.empty()) around.url = last_url;

@@ -34,6 +34,7 @@ class connection_options {
     [[nodiscard]] config settings(const std::string& last_url = {}) const;
     /// nullopt if these settings have several hosts, or those of sentinels.
     [[nodiscard]] std::optional<server_name> name_in(const config& settings) const;
+    [[nodiscard]] password_sources passwords() const;
     [[nodiscard]] bool has_deadline() const { return !deadline_.empty(); }
     /// On the command line, and not only in the environment.
     [[nodiscard]] bool names_server() const { return said_.url || said_.host || said_.port || said_.socket; }

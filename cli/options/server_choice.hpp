@@ -25,6 +25,13 @@ struct surroundings {
     std::string password{};  ///< VALKEYCLI_AUTH or REDISCLI_AUTH
 };
 
+/// Where another run of the program in the same shell can find the passwords.
+struct password_sources {
+    surroundings around{};
+    bool uses_url_variable = false;  ///< the servers are those of VALKEY_URL
+    std::string file{};
+};
+
 struct chosen_servers {
     config settings;
     bool shows_password;  ///< it is on the command line, where all users of the machine can read it

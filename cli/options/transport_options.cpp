@@ -30,6 +30,16 @@ constexpr std::array tls_text_options{
 
 }  // namespace
 
+std::vector<std::string> tls_words(const tls_options& tls) {
+    if (!tls.enabled) return {};
+    std::vector<std::string> words{"--tls"};
+    for (const tls_text_option& one : tls_text_options) {
+        if (!(tls.*one.field).empty()) words.insert(words.end(), {one.name, tls.*one.field});
+    }
+    if (tls.verify == tls_verify::none) words.emplace_back("--insecure");
+    return words;
+}
+
 void transport_options::add_options(CLI::App& app) {
     app_ = &app;
     app.add_flag("--tls", tls_.enabled, "Use TLS; the other options for TLS imply this");

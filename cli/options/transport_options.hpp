@@ -2,12 +2,16 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include <CLI/App.hpp>
 
 #include <valkeyxx/config.hpp>
 
 namespace valkeyxx::cli {
+
+/// The options that give these settings, for this program and for valkey-cli.
+std::vector<std::string> tls_words(const tls_options& tls);
 
 class transport_options {
   public:

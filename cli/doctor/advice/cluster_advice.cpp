@@ -39,7 +39,9 @@ void forget_gone_nodes(const layout& plan, diagnosis& found) {
     for (const member& who : members) {
         const auto leads = [&who](const shard& one) { return one.primary.id == who.id && !one.replicas.empty(); };
         if (!who.is_gone() || std::ranges::any_of(plan.shards, leads)) continue;
-        const auto what = who.node == nullptr ? finding_kind::node_reset : finding_kind::node_down;
+        auto what = who.node == nullptr ? finding_kind::node_reset : finding_kind::node_down;
+        // It may have the keys, as that advice warns. valkey-cli covers no slot while a primary is unreachable.
+        if (found.findings().contains(finding_kind::slots_uncovered)) what = finding_kind::slots_uncovered;
         found.advise(what, std::string{describe(what).advice});
         found.advise(what,
                      "A forgotten node takes no part in failovers. Only if it will not come back with its ID, run all "
@@ -125,23 +127,30 @@ void reopen_moves(const layout& plan, const examined_node& holder, diagnosis& fo
     }
 }
 
+void even_out_slots(const layout& plan, const examined_node& contact_node, diagnosis& found) {
+    const std::size_t mean = slot_count / std::max<std::size_t>(plan.voters().size(), 1);
+    const auto has_too_many = [mean](const shard& one) { return one.slots.count() > mean + (mean / 2); };
+    if (found.worst() != severity::critical && !found.findings().contains(finding_kind::keys_stranded) &&
+        std::ranges::any_of(plan.shards, has_too_many))
+        found.add_step(finding_kind::uneven_shards, cluster_step_at(contact_node, "rebalance"));
+}
+
 }  // namespace
 
 void advise_on_cluster(const layout& plan, diagnosis& found) {
     const auto joined = std::ranges::find_if(plan.nodes, is_joined);
     if (joined == plan.nodes.end()) return;
-    // Otherwise a node that is down may be the one that has the keys.
-    if (!found.findings().contains(finding_kind::slots_uncovered)) forget_gone_nodes(plan, found);
+    forget_gone_nodes(plan, found);
     introduce_nodes(plan, **joined, found);
     assign_spare_nodes(plan, found);
     for (const examined_node* viewer : plan.nodes) {
         if (is_joined(viewer) && !viewer->is_replica()) correct_owners(plan, *viewer, found);
         reopen_moves(plan, *viewer, found);
     }
-    const std::string fix =
-        "valkey-cli --cluster fix " + shell_word((*joined)->name()) + ((*joined)->uses_tls ? " --tls" : "");
+    const std::string fix = cluster_step_at(**joined, "fix");
     found.add_step(finding_kind::slots_uncovered, fix);
     found.add_step(finding_kind::slots_open, fix);
+    even_out_slots(plan, **joined, found);
 }
 
 }  // namespace valkeyxx::cli::health

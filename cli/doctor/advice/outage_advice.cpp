@@ -148,7 +148,9 @@ void advise_on_outage(const shard& one, const layout& plan, diagnosis& found) {
         found.add_step(outage, step_at(*newest->node, {"CONFIG", "SET", "replica-priority", "1"}));
     } else {
         allow_elections(plan, found);
-        found.advise(outage, "If the sentinel answers NOGOODSLAVE or INPROG, repeat the step after some seconds.");
+        found.advise(outage,
+                     "SENTINEL FAILOVER holds no election: if the old primary still runs behind a broken network, its "
+                     "writes are lost. If the sentinel answers NOGOODSLAVE or INPROG, repeat the step every second.");
         found.add_step(outage, step_at(*sentinel, {"SENTINEL", "FAILOVER", sentinel->watched.primary.text("name")}));
     }
 }

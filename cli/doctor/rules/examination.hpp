@@ -58,6 +58,12 @@ struct refused_command {
     std::string user{};  ///< who lacks the right; empty: the command is renamed
 };
 
+/// What a line for a shell needs to log in at a node. Never contains a password.
+struct shell_login {
+    std::string variables{};  ///< before the program, each followed by a space
+    std::string options{};    ///< each after a space
+};
+
 /// What cannot be checked without INFO.
 inline constexpr const char* subject_of_info = "memory, saves, clients and replication";
 
@@ -77,8 +83,9 @@ struct examined_node {
     bool was_late = false;  ///< it has missed the time limit of a look
     std::string ping_error{};
     bool holds_writes = false;
-    bool uses_tls = false;
     bool expects_tls = false;  ///< and the URL does not use it
+    shell_login exec_login{};
+    shell_login valkey_cli_login{};
 
     std::string id{};
     std::vector<listed_node> view{};

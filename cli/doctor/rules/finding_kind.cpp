@@ -28,8 +28,9 @@ description describe(finding_kind what) {
             return {.name = "script_busy",
                     .title = "A script blocks a node",
                     .advice =
-                        "End the script. If it has written, the node refuses that, and only a restart ends it, which "
-                        "loses all writes that are neither saved nor on a replica."};
+                        "End the script. If it has written, the node refuses that, and only a restart ends it. That "
+                        "loses all unsaved writes, also on replicas, which copy what their primary starts with: first "
+                        "let a replica take over."};
         case finding_kind::loading:
             return {.name = "loading",
                     .title = "A node is loading its data, and refuses commands",
@@ -50,7 +51,8 @@ description describe(finding_kind what) {
             return {.name = "certificate",
                     .title = "A certificate is refused, or expires soon",
                     .advice =
-                        "Install a valid certificate, and load it with CONFIG SET tls-cert-file, which needs no "
+                        "Install a valid certificate, and load it with CONFIG SET tls-cert-file FILE tls-key-file "
+                        "FILE, which needs no "
                         "restart. If it is valid, check tls_ca and tls_server_name in the URL."};
         case finding_kind::wrong_address:
             return {.name = "wrong_address",
@@ -124,7 +126,8 @@ description describe(finding_kind what) {
                     .title = "A replica is not connected to its primary",
                     .advice =
                         "Its log has the reason. If full copies begin again and again, raise "
-                        "client-output-buffer-limit for replicas, repl-backlog-size and repl-timeout on the primary."};
+                        "client-output-buffer-limit for replicas and repl-backlog-size on the primary, and "
+                        "repl-timeout on both."};
         case finding_kind::replica_behind:
             return {.name = "replica_behind",
                     .title = "A replica is behind its primary",
@@ -151,12 +154,11 @@ description describe(finding_kind what) {
                         "Unless it is intended, change the setting that is named. A replica whose data is too old "
                         "needs its link back."};
         case finding_kind::promotion_refused:
-            return {
-                .name = "promotion_refused",
-                .title = "A server refuses commands with which sentinels change its role",
-                .advice =
-                    "Give the user of the sentinels the right. For a renamed command, each sentinel needs the new name "
-                    "in its setting rename-command. Sentinels do not show that setting: if they have it, all is well."};
+            return {.name = "promotion_refused",
+                    .title = "A server refuses commands with which sentinels change its role",
+                    .advice =
+                        "Give the user of the sentinels the right. If a command is renamed, tell each sentinel, unless "
+                        "it knows: SENTINEL SET SERVICE rename-command OLD NEW."};
         case finding_kind::vote_refused:
             return {.name = "vote_refused",
                     .title = "Sentinels may not ask each other for votes",
@@ -199,9 +201,8 @@ description describe(finding_kind what) {
             return {.name = "slots_disagree",
                     .title = "Nodes disagree about who serves slots",
                     .advice =
-                        "During a failover or a move this lasts for seconds. A primary that gives up its last slot "
-                        "becomes a replica. Otherwise tell the primaries who the "
-                        "owner is."};
+                        "A primary that gives up its last slot becomes a replica. During a failover or a move, nodes "
+                        "disagree for seconds. If it lasts, tell the primaries who the owner is."};
         case finding_kind::primary_unavailable:
             return {
                 .name = "primary_unavailable", .title = "Keys cannot be reached", .advice = "Mend the cause above."};
@@ -257,7 +258,7 @@ description describe(finding_kind what) {
                     .title = "Slow commands have kept other clients waiting",
                     .advice =
                         "SLOWLOG GET on the node shows their arguments. Use SCAN for KEYS and UNLINK for DEL, and read "
-                        "large values in parts."};
+                        "large values in parts. Afterwards, SLOWLOG RESET ends this finding."};
         case finding_kind::monitor_running:
             return {.name = "monitor_running",
                     .title = "A client runs MONITOR, which slows its node down",

@@ -1,6 +1,7 @@
 // Whether each primary has replicas that follow it and could replace it.
 #include <algorithm>
 #include <cmath>
+#include <set>
 
 #include "cli/common/decimal.hpp"
 #include "cli/common/split.hpp"
@@ -78,23 +79,53 @@ void check_login(const member& of, const member& at, const std::string& when, di
     }
 }
 
-// The server counts the clients of all kinds that it has closed at this limit.
-void check_sync_loop(const shard& one, diagnosis& found) {
+// The hard and the soft limit of a replica's output buffer, as far as they are set and known.
+std::set<double> buffer_limits(const examined_node& primary) {
+    const std::string setting = primary.settings.text("client-output-buffer-limit");
+    const auto words = parts_of(setting, " ");  // for each class: its name, hard limit, soft limit, seconds
+    if (words.size() < 8) return {};
+    std::set<double> limits{parse_decimal(std::string{words[5]}).value_or(0),
+                            parse_decimal(std::string{words[6]}).value_or(0)};
+    limits.erase(0);
+    return limits;
+}
+
+// Whether the present writes fill the buffer during a copy. To load a copy takes about as long as to save it.
+bool overflows_during_copy(const examined_node& primary, double limit) {
+    const double saving = std::max(
+        {1.0, primary.info.number("rdb_last_bgsave_time_sec"), primary.info.number("rdb_current_bgsave_time_sec")});
+    return primary.growth("master_repl_offset") * 2 * saving > limit * primary.interval ||
+           primary.info.number("mem_clients_slaves") > limit / 2;
+}
+
+bool is_copying(const shard& one) {
     const examined_node& primary = *one.primary.node;
-    const double closed = primary.info.number("client_output_buffer_limit_disconnections");
+    const bool has_begun = primary.growth("sync_full") > 0 ||
+                           std::ranges::any_of(primary.info.starting_with("slave"), [](const auto& line) {
+                               return fields::of_list(line.second).text("state") == "wait_bgsave";
+                           });
+    return std::ranges::any_of(one.replicas, [has_begun](const member& replica) {
+        return replica.info().text("master_link_status") == "down" &&
+               (has_begun || replica.info().number("master_sync_in_progress") > 0);
+    });
+}
+
+// The counters run since the server's start, and include clients of all kinds. So the cause must also be present now.
+void check_sync_loop(const shard& one, diagnosis& found) {
+    constexpr const char* closings = "client_output_buffer_limit_disconnections";
+    const examined_node& primary = *one.primary.node;
+    const double closed = primary.info.number(closings);
     const double copies = primary.info.number("sync_full");
-    const auto is_copying = [](const member& replica) { return replica.info().number("master_sync_in_progress") > 0; };
-    const bool goes_on = primary.growth("sync_full") > 0 || std::ranges::any_of(one.replicas, is_copying);
-    if (closed < 2 || copies <= static_cast<double>(one.replicas.size()) || !goes_on) return;
+    if (closed < 2 || copies <= static_cast<double>(one.replicas.size()) || !is_copying(one)) return;
+    const auto limits = buffer_limits(primary);
+    const bool has_just_restarted = primary.growth(closings) > 0 && primary.growth("sync_full") > 0;
+    if (!has_just_restarted && (limits.empty() || !overflows_during_copy(primary, *limits.begin()))) return;
     found.add(finding_kind::sync_loop, severity::warning, primary.name(),
               "has begun " + whole(copies) + " full copies, and closed " + whole(closed) +
                   " connections at client-output-buffer-limit");
-    const std::string setting = primary.settings.text("client-output-buffer-limit");
-    const auto limits = parts_of(setting, " ");  // for each class: its name, hard limit, soft limit, seconds
-    if (limits.size() < 8) return;
+    if (limits.empty()) return;
     constexpr double usual_limit = 256 << 20;
-    const double now =
-        std::max(parse_decimal(std::string{limits[5]}).value_or(0), parse_decimal(std::string{limits[6]}).value_or(0));
+    const double now = *limits.rbegin();
     const std::vector<std::string> raise{"CONFIG", "SET", "client-output-buffer-limit",
                                          "replica " + whole(std::max(usual_limit, 2 * now)) + " 0 0"};
     found.add_step(finding_kind::sync_loop, step_at(primary, raise));

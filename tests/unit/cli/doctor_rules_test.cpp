@@ -6,6 +6,7 @@
 
 #include "cli/doctor/report.hpp"
 #include "cli/doctor/rules/rules.hpp"
+#include "cli/doctor/step_login.hpp"
 
 namespace valkeyxx::cli::health::doctor_rules_test {
 
@@ -130,6 +131,30 @@ TEST(doctor_rules, no_step_chooses_between_replicas_that_each_have_writes_of_the
             fields::of_info("role:slave\ndb0:keys=3\nmaster_replid:old\nmaster_repl_offset:" + std::to_string(offset));
         EXPECT_EQ(report_of(exam).find("REPLICAOF") == std::string::npos, offset == 11) << report_of(exam);
     }
+}
+
+TEST(doctor_rules, a_full_copy_after_old_disconnections_is_a_loop_only_if_the_writes_fill_the_buffer) {
+    auto exam = cluster_of(3);
+    examined_node& primary = exam.nodes[0];
+    const std::string old =
+        "client_output_buffer_limit_disconnections:5\nsync_full:9\nrdb_last_bgsave_time_sec:60\nmaster_repl_offset:";
+    primary.earlier = fields::of_info(old + "0");
+    primary.interval = 1;
+    primary.settings = fields::of_list("client-output-buffer-limit=normal 0 0 0 slave 1000000 0 0");
+    exam.nodes[1].info = fields::of_info("master_link_status:down\nmaster_sync_in_progress:1");
+    for (const int written : {0, 1000, 20'000}) {
+        primary.info = fields::of_info(old + std::to_string(written));
+        EXPECT_EQ(finds(finding_kind::sync_loop, exam), written == 20'000);
+    }
+}
+
+TEST(doctor_rules, a_step_at_a_sentinel_never_uses_the_login_of_the_servers) {
+    const std::string url = "valkey+sentinel://app:one@s1/m?sentinel_username=watch&sentinel_password=two";
+    examined_node node{.address = {.host = "s2", .port = 26379}, .is_sentinel = true};
+    set_logins(node, parse_url(url).value(), {.around = {.url = url}, .uses_url_variable = true});
+    EXPECT_EQ(node.exec_login.options, " --user watch --url valkey://s2:26379 --askpass");
+    set_logins(node, parse_url("valkey+sentinel://app:one@s1/m").value(), {.around = {.password = "one"}});
+    EXPECT_EQ(node.exec_login.variables + node.exec_login.options, "VALKEYCLI_AUTH= REDISCLI_AUTH= ");
 }
 
 TEST(doctor_rules, contradictory_views_give_a_report_without_control_characters) {
