@@ -8,6 +8,6 @@ set_up demo test
 configure release
 compile release build --target integration_cli
 # The tests mostly wait, so several run at a time.
-parts=4
+parts=6
 seq 0 $((parts - 1)) | VALKEYXX_ALL_ADVICE=1 GTEST_TOTAL_SHARDS=$parts xargs -P "$parts" -I '{}' \
     "${in_memory[@]}" env 'GTEST_SHARD_INDEX={}' build/release/bin/integration_cli --only=cli_advice_test

@@ -14,8 +14,8 @@ void add_advice(const layout& plan, diagnosis& found);
 
 /// For a shard whose primary is down.
 void advise_on_outage(const shard& one, const layout& plan, diagnosis& found);
-/// The rights and the quorum that sentinels need.
-void allow_elections(const layout& plan, diagnosis& found);
+/// The steps that give sentinels the rights that they lack at this server or sentinel.
+void grant_rights(const examined_node& node, diagnosis& found);
 /// These require that all primaries run.
 void advise_on_cluster(const layout& plan, diagnosis& found);
 void advise_on_sentinels(const layout& plan, diagnosis& found);

@@ -61,9 +61,18 @@ std::string reason_to_wait(const shard& one, const member* newest) {
     return "Do not promote " + newest->name() + ": it is empty, and all keys would be lost. " + start;
 }
 
-void promote_in_cluster(const member& newest, const layout& plan, diagnosis& found) {
+// A primary gives no vote for slots that it assigns to a node with a newer epoch.
+bool would_vote(const member& voter, const shard& one) {
+    if (voter.is_down()) return voter.is_heard();
+    const listed_node* failed = line_of(*voter.node, one.primary.id);
+    return failed == nullptr || std::ranges::none_of(voter.node->view, [&](const listed_node& line) {
+               return line.epoch > failed->epoch && (slots_of(line) & one.slots).any();
+           });
+}
+
+void promote_in_cluster(const member& newest, const shard& one, const layout& plan, diagnosis& found) {
     const auto votes =
-        std::ranges::count_if(plan.voters(), [](const member& one) { return !one.is_down() || one.is_heard(); });
+        std::ranges::count_if(plan.voters(), [&one](const member& voter) { return would_vote(voter, one); });
     const bool can_elect = static_cast<std::size_t>(votes) >= plan.votes_needed();
     if (!can_elect)
         found.advise(outage,
@@ -119,6 +128,24 @@ void promote_by_hand(const member& newest, const shard& one, const layout& plan,
         add_monitor_steps(outage, *sentinel.node, address, sentinel.node->watched.primary, found);
 }
 
+bool is_failing_over(const member& sentinel) {
+    return sentinel.node->watched.primary.text("flags").find("failover_in_progress") != std::string::npos;
+}
+
+void force_failover(const examined_node& sentinel, const layout& plan, diagnosis& found) {
+    for (const examined_node* node : plan.nodes) {
+        if (!node->is_sentinel) grant_rights(*node, found);
+    }
+    for (const auto what : {finding_kind::vote_refused, finding_kind::sentinel_quorum})
+        found.advise(what,
+                     "First replace the primary (see primary_unavailable), then run doctor again. An election during "
+                     "that step can promote a second replica, with older data.");
+    found.advise(outage,
+                 "SENTINEL FAILOVER holds no election: if the old primary still runs behind a broken network, its "
+                 "writes are lost. If the sentinel answers NOGOODSLAVE or INPROG, run doctor again.");
+    found.add_step(outage, step_at(sentinel, {"SENTINEL", "FAILOVER", sentinel.watched.primary.text("name")}));
+}
+
 }  // namespace
 
 void advise_on_outage(const shard& one, const layout& plan, diagnosis& found) {
@@ -134,24 +161,24 @@ void advise_on_outage(const shard& one, const layout& plan, diagnosis& found) {
                              " has the newest data (" +
                              counted(static_cast<std::size_t>(std::max(0.0, newest->node->keys())), "key") + ").");
     if (plan.kind == deployment_kind::cluster) {
-        promote_in_cluster(*newest, plan, found);
+        promote_in_cluster(*newest, one, plan, found);
         return;
     }
     const examined_node* sentinel = sentinel_that_promotes(*newest, one, plan);
-    if (sentinel == nullptr) {
+    const bool needs_priority = sentinel != nullptr && is_passed_over(*newest, one);
+    if (!needs_priority && newest->node->refused_to_sentinels.empty() &&
+        std::ranges::any_of(plan.sentinels, is_failing_over)) {
+        found.advise(outage, "A sentinel is trying a failover now. Run doctor again in some seconds.");
+    } else if (sentinel == nullptr) {
         promote_by_hand(*newest, one, plan, found);
-    } else if (is_passed_over(*newest, one)) {
+    } else if (needs_priority) {
         found.advise(outage,
                      "Its priority keeps the sentinels from choosing it. Change that, and run doctor again. After the "
                      "failover, set it back to " +
                          newest->info().text("slave_priority") + ".");
         found.add_step(outage, step_at(*newest->node, {"CONFIG", "SET", "replica-priority", "1"}));
     } else {
-        allow_elections(plan, found);
-        found.advise(outage,
-                     "SENTINEL FAILOVER holds no election: if the old primary still runs behind a broken network, its "
-                     "writes are lost. If the sentinel answers NOGOODSLAVE or INPROG, repeat the step every second.");
-        found.add_step(outage, step_at(*sentinel, {"SENTINEL", "FAILOVER", sentinel->watched.primary.text("name")}));
+        force_failover(*sentinel, plan, found);
     }
 }
 

@@ -53,14 +53,6 @@ void reset_one_sentinel(const layout& plan, diagnosis& found) {
     }
 }
 
-void grant_rights(const examined_node& node, diagnosis& found) {
-    for (const refused_command& refused : node.refused_to_sentinels) {
-        if (refused.user.empty()) continue;
-        found.add_step(node.is_sentinel ? finding_kind::vote_refused : finding_kind::promotion_refused,
-                       step_at(node, {"ACL", "SETUSER", refused.user, "+" + refused.name}));
-    }
-}
-
 void lower_quorum(const examined_node& sentinel, const layout& plan, diagnosis& found) {
     const fields& service = sentinel.watched.primary;
     if (plan.sentinels.size() < 3 || service.number("quorum") <= static_cast<double>(plan.sentinels.size())) return;
@@ -88,10 +80,11 @@ void add_monitor_steps(finding_kind what, const examined_node& sentinel, const e
     found.add_step(what, step_at(sentinel, set));
 }
 
-void allow_elections(const layout& plan, diagnosis& found) {
-    for (const examined_node* node : plan.nodes) {
-        grant_rights(*node, found);
-        if (node->is_sentinel) lower_quorum(*node, plan, found);
+void grant_rights(const examined_node& node, diagnosis& found) {
+    for (const refused_command& refused : node.refused_to_sentinels) {
+        if (refused.user.empty()) continue;
+        found.add_step(node.is_sentinel ? finding_kind::vote_refused : finding_kind::promotion_refused,
+                       step_at(node, {"ACL", "SETUSER", refused.user, "+" + refused.name}));
     }
 }
 
@@ -104,9 +97,10 @@ void advise_on_sentinels(const layout& plan, diagnosis& found) {
     const auto model = std::ranges::find_if(plan.nodes, is_right);
     if (model == plan.nodes.end() || primary.info().text("role") != "master") return;
     reset_one_sentinel(plan, found);
-    allow_elections(plan, found);
     for (const examined_node* node : plan.nodes) {
+        grant_rights(*node, found);
         if (!node->is_sentinel) continue;
+        lower_quorum(*node, plan, found);
         const fields& service = (*model)->watched.primary;
         if (node->watched.is_unknown) {
             add_monitor_steps(finding_kind::sentinel_blind, *node, primary.address, service, found);

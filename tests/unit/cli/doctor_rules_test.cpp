@@ -98,6 +98,10 @@ TEST(doctor_rules, a_replica_that_has_restarted_empty_is_not_promoted) {
     EXPECT_EQ(report_of(exam).find("CLUSTER F"), std::string::npos) << report_of(exam);
     exam.nodes[1].info = fields::of_info("role:slave\nmaster_link_down_since_seconds:-1\ndb0:keys=3");
     EXPECT_NE(report_of(exam).find("--node r0:6379 CLUSTER FAILOVER FORCE"), std::string::npos) << report_of(exam);
+    listed_node& disputed = exam.nodes[2].view[4];  // so that this primary gives no vote
+    disputed.epoch = 9;
+    disputed.slots.push_back({.first = 0, .last = 0});
+    EXPECT_NE(report_of(exam).find("CLUSTER FAILOVER TAKEOVER"), std::string::npos) << report_of(exam);
 }
 
 TEST(doctor_rules, sentinels_pass_over_a_replica_that_lost_its_link_long_before_the_failure) {
@@ -115,6 +119,23 @@ TEST(doctor_rules, sentinels_pass_over_a_replica_that_lost_its_link_long_before_
         EXPECT_NE(report_of(exam).find(down == 65 ? "REPLICAOF NO ONE" : "SENTINEL FAILOVER m"), std::string::npos);
         EXPECT_EQ(report_of(exam).find("SENTINEL RESET"), std::string::npos);
     }
+}
+
+TEST(doctor_rules, no_step_leads_to_two_failovers_at_a_time) {
+    const std::vector<listed_node> view{{.address = {.host = "p"}, .flags = {"s_down"}},
+                                        {.address = {.host = "r"}, .role = node_role::replica}};
+    examination exam{.kind = deployment_kind::service,
+                     .nodes = {{.address = {.host = "p"}, .state = contact::unreachable}, {.address = {.host = "r"}}}};
+    exam.nodes[1].info = fields::of_info("role:slave\ndb0:keys=3\nslave_priority:100");
+    for (const char* host : {"a", "b", "c"})
+        exam.nodes.push_back({.address = {.host = host},
+                              .is_sentinel = true,
+                              .view = view,
+                              .watched = {.primary = fields::of_list("name=m,quorum=9")}});
+    EXPECT_NE(report_of(exam).find("SENTINEL FAILOVER m"), std::string::npos);
+    EXPECT_EQ(report_of(exam).find("SENTINEL SET m"), std::string::npos);
+    exam.nodes.back().watched.primary = fields::of_list("name=m,flags=failover_in_progress");
+    EXPECT_EQ(report_of(exam).find("SENTINEL FAILOVER m"), std::string::npos);
 }
 
 TEST(doctor_rules, no_step_chooses_between_replicas_that_each_have_writes_of_their_own) {
