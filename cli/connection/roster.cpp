@@ -58,13 +58,16 @@ bool roster::is_of_group(const listed_node& node) const {
     return group_.to() != others && !node.has_flag("handshake");
 }
 
-void roster::identify(client& nodes, const time_limit& limit) {
+void roster::identify(client& nodes, const time_limit& limit) try {
     const auto who = raw<std::string>("CLUSTER", "MYID").retry(retry_on::nothing).within(time_for_roster(limit));
     // There may be no replica to ask.
     const auto asked = group_.to() == target::where::all_replicas ? on_all_nodes() : group_;
     for (const auto& [address, id] : nodes.execute_each(who, asked)) {
         if (id || says_no_cluster(id.error())) ids_[address] = id ? *id : std::string{};
     }
+} catch (const exception& failure) {
+    // A node that hangs can delay the refresh before this question. The members can be listed without their answers.
+    if (failure.error() != errc::timed_out) throw;
 }
 
 void roster::check_addresses(const shard_map& known) {
