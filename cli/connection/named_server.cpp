@@ -86,8 +86,10 @@ standing named_server::ask_role() try {
 // The usual connection is preferred: after a change of the password or port, only it still works.
 result<value> named_server::run(std::span<const std::string_view> words, const command<value>& c) {
     if (settings_.cluster || was_left()) return link().run(c);
-    // With a target, it would not wait for a server that is starting. No server redirects commands about itself.
-    const bool stays_anyway = is_alone() && (concerns_one_node(words) || role() == standing::primary);
+    // With a target, it would not wait for a server that is starting. Of the commands about itself, a server redirects
+    // only CLUSTER FLUSHSLOT.
+    const bool is_about_itself = concerns_one_node(words) && !same_word(words[0], "CLUSTER");
+    const bool stays_anyway = is_alone() && (is_about_itself || role() == standing::primary);
     return stays_anyway ? usual_().try_execute(c) : usual_().try_execute(c, on(name_.address));
 }
 

@@ -119,6 +119,8 @@ void conversation::run_ordinary(word_span words) {
     command_runner& runner = servers()->runner();
     outcome_.has_failed = runner.run(words) != 0;
     outcome_.node = runner.answered_by();
+    // The client remembers that the server has refused writes.
+    if (is_any_of(words[0], {"REPLICAOF", "SLAVEOF"}) && !servers_->has_several_nodes()) disconnect();
     return_to_named();
 }
 
