@@ -110,10 +110,18 @@ void add_cluster_members(trials& all) {
                           .by_hand = [](ill_cluster& c) { c.tell_all("CONFIG SET cluster-node-timeout 15000"); }});
 }
 
-// A node that hears of a slot from its owner corrects its view.
-void mislead_a_deaf_node(ill_cluster& c) {
+// A node that hears of a slot from its owner corrects its view. A node that waits for a PONG sends no more PINGs.
+void assign_slot_wrongly(ill_cluster& c) {
     c.tell_all("CONFIG SET cluster-node-timeout 120000");
-    tell(c.node(1), "DEBUG DROP-CLUSTER-PACKET-FILTER -2");
+    c.tell_all("DEBUG DROP-CLUSTER-PACKET-FILTER 1");  // PONG
+    const auto has_open_ping = ::testing::ContainsRegex(c.id_of(c.node(1)) + " [^ ]+ master - [1-9]");
+    for (const int i : {0, 3, 6})
+        poll_until(
+            "the last PING",
+            [&] {
+                return ::testing::Value(c.node(i).admin()({"CLUSTER", "NODES"}), has_open_ping);
+            },
+            60s);
     tell(c.node(1), "CLUSTER SETSLOT 3300 NODE " + c.id_of(c.node(2)));
 }
 
@@ -158,8 +166,8 @@ void add_cluster_slots(trials& all) {
                           .variant = "at_the_owner",
                           .cause = [](ill_cluster& c) { tell(c.node(0), "CLUSTER DELSLOTS 3300"); },
                           .changes_roles = true});
-    all.add<ill_cluster>({.finding = "slots_disagree", .cause = mislead_a_deaf_node, .afterwards = [](ill_cluster& c) {
-                              tell(c.node(1), "DEBUG DROP-CLUSTER-PACKET-FILTER -1");
+    all.add<ill_cluster>({.finding = "slots_disagree", .cause = assign_slot_wrongly, .afterwards = [](ill_cluster& c) {
+                              c.tell_all("DEBUG DROP-CLUSTER-PACKET-FILTER -1");
                           }});
     all.add<ill_cluster>(
         {.finding = "slots_disagree",
