@@ -5,6 +5,7 @@
 #include "cli/common/same_word.hpp"
 #include "cli/connection/first_contact.hpp"
 #include "cli/connection/node_choice.hpp"
+#include "cli/connection/own_standing.hpp"
 
 namespace valkeyxx::cli {
 
@@ -32,6 +33,12 @@ bool named_server::keeps(std::span<const std::string_view> words) {
     if (scope != command_scope::deployment) return scope == command_scope::node;
     return is_alone() || sets_own_setting(words, name_.is_exact) ||
            (settings_.cluster && role() == standing::without_slots);
+}
+
+bool named_server::also_needs(std::span<const std::string_view> words) {
+    return settings_.cluster && words.size() > 2 &&
+           (same_word(words[0], "SCRIPT") || same_word(words[0], "FUNCTION")) && same_word(words[1], "LOAD") &&
+           role() == standing::without_slots;
 }
 
 // The client of a single server follows it to its primary, and stays there even if the server is promoted.
@@ -70,25 +77,19 @@ standing named_server::ask_role() try {
     const auto hello = ask_hello(link(), limit);
     if (hello && map_field(*hello, "role").text() == "replica") return standing::replica;
     if (!node) return hello && !settings_.cluster ? standing::primary : standing::unknown;
-    if (node->id.empty()) return role_in_own_view(limit);
+    if (node->id.empty()) return ask_own_standing(link(), settings_, limit);
     return node->listed ? standing::replica : standing::without_slots;
 } catch (const exception&) {  // the command then stays, and reports why the node cannot be used
-    return standing::unknown;
-}
-
-standing named_server::role_in_own_view(const time_limit& limit) {
-    const value view = link().run(raw("CLUSTER", "NODES").within(limit.left())).value();
-    for (const listed_node& line : read_cluster_nodes(view.text(), name_.address)) {
-        if (line.has_flag("myself")) return line.slots.empty() ? standing::without_slots : standing::primary;
-    }
     return standing::unknown;
 }
 
 // The usual connection is preferred: after a change of the password or port, only it still works.
 result<value> named_server::run(std::span<const std::string_view> words, const command<value>& c) {
     if (settings_.cluster || was_left()) return link().run(c);
-    // With a target, it would not wait for a server that is starting. No server redirects commands about itself.
-    const bool stays_anyway = is_alone() && (concerns_one_node(words) || role() == standing::primary);
+    // With a target, it would not wait for a server that is starting. Of the commands about itself, a server redirects
+    // only CLUSTER FLUSHSLOT.
+    const bool is_about_itself = concerns_one_node(words) && !same_word(words[0], "CLUSTER");
+    const bool stays_anyway = is_alone() && (is_about_itself || role() == standing::primary);
     return stays_anyway ? usual_().try_execute(c) : usual_().try_execute(c, on(name_.address));
 }
 

@@ -6,6 +6,7 @@
 
 #include "cli/doctor/report.hpp"
 #include "cli/doctor/rules/rules.hpp"
+#include "cli/doctor/step_login.hpp"
 
 namespace valkeyxx::cli::health::doctor_rules_test {
 
@@ -97,6 +98,10 @@ TEST(doctor_rules, a_replica_that_has_restarted_empty_is_not_promoted) {
     EXPECT_EQ(report_of(exam).find("CLUSTER F"), std::string::npos) << report_of(exam);
     exam.nodes[1].info = fields::of_info("role:slave\nmaster_link_down_since_seconds:-1\ndb0:keys=3");
     EXPECT_NE(report_of(exam).find("--node r0:6379 CLUSTER FAILOVER FORCE"), std::string::npos) << report_of(exam);
+    listed_node& disputed = exam.nodes[2].view[4];  // so that this primary gives no vote
+    disputed.epoch = 9;
+    disputed.slots.push_back({.first = 0, .last = 0});
+    EXPECT_NE(report_of(exam).find("CLUSTER FAILOVER TAKEOVER"), std::string::npos) << report_of(exam);
 }
 
 TEST(doctor_rules, sentinels_pass_over_a_replica_that_lost_its_link_long_before_the_failure) {
@@ -116,6 +121,23 @@ TEST(doctor_rules, sentinels_pass_over_a_replica_that_lost_its_link_long_before_
     }
 }
 
+TEST(doctor_rules, no_step_leads_to_two_failovers_at_a_time) {
+    const std::vector<listed_node> view{{.address = {.host = "p"}, .flags = {"s_down"}},
+                                        {.address = {.host = "r"}, .role = node_role::replica}};
+    examination exam{.kind = deployment_kind::service,
+                     .nodes = {{.address = {.host = "p"}, .state = contact::unreachable}, {.address = {.host = "r"}}}};
+    exam.nodes[1].info = fields::of_info("role:slave\ndb0:keys=3\nslave_priority:100");
+    for (const char* host : {"a", "b", "c"})
+        exam.nodes.push_back({.address = {.host = host},
+                              .is_sentinel = true,
+                              .view = view,
+                              .watched = {.primary = fields::of_list("name=m,quorum=9")}});
+    EXPECT_NE(report_of(exam).find("SENTINEL FAILOVER m"), std::string::npos);
+    EXPECT_EQ(report_of(exam).find("SENTINEL SET m"), std::string::npos);
+    exam.nodes.back().watched.primary = fields::of_list("name=m,flags=failover_in_progress");
+    EXPECT_EQ(report_of(exam).find("SENTINEL FAILOVER m"), std::string::npos);
+}
+
 TEST(doctor_rules, no_step_chooses_between_replicas_that_each_have_writes_of_their_own) {
     const std::vector<listed_node> view{{.address = {.host = "p"}, .flags = {"s_down"}}};
     examination exam{.kind = deployment_kind::service,
@@ -130,6 +152,30 @@ TEST(doctor_rules, no_step_chooses_between_replicas_that_each_have_writes_of_the
             fields::of_info("role:slave\ndb0:keys=3\nmaster_replid:old\nmaster_repl_offset:" + std::to_string(offset));
         EXPECT_EQ(report_of(exam).find("REPLICAOF") == std::string::npos, offset == 11) << report_of(exam);
     }
+}
+
+TEST(doctor_rules, a_full_copy_after_old_disconnections_is_a_loop_only_if_the_writes_fill_the_buffer) {
+    auto exam = cluster_of(3);
+    examined_node& primary = exam.nodes[0];
+    const std::string old =
+        "client_output_buffer_limit_disconnections:5\nsync_full:9\nrdb_last_bgsave_time_sec:60\nmaster_repl_offset:";
+    primary.earlier = fields::of_info(old + "0");
+    primary.interval = 1;
+    primary.settings = fields::of_list("client-output-buffer-limit=normal 0 0 0 slave 1000000 0 0");
+    exam.nodes[1].info = fields::of_info("master_link_status:down\nmaster_sync_in_progress:1");
+    for (const int written : {0, 1000, 20'000}) {
+        primary.info = fields::of_info(old + std::to_string(written));
+        EXPECT_EQ(finds(finding_kind::sync_loop, exam), written == 20'000);
+    }
+}
+
+TEST(doctor_rules, a_step_at_a_sentinel_never_uses_the_login_of_the_servers) {
+    const std::string url = "valkey+sentinel://app:one@s1/m?sentinel_username=watch&sentinel_password=two";
+    examined_node node{.address = {.host = "s2", .port = 26379}, .is_sentinel = true};
+    set_logins(node, parse_url(url).value(), {.around = {.url = url}, .uses_url_variable = true});
+    EXPECT_EQ(node.exec_login.options, " --user watch --url valkey://s2:26379 --askpass");
+    set_logins(node, parse_url("valkey+sentinel://app:one@s1/m").value(), {.around = {.password = "one"}});
+    EXPECT_EQ(node.exec_login.variables + node.exec_login.options, "VALKEYCLI_AUTH= REDISCLI_AUTH= ");
 }
 
 TEST(doctor_rules, contradictory_views_give_a_report_without_control_characters) {
