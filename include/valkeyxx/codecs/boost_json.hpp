@@ -7,15 +7,19 @@
 #include <cstddef>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 
+#include <boost/describe/members.hpp>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value_from.hpp>
 #include <boost/json/value_to.hpp>
+#include <boost/mp11/algorithm.hpp>
 #include <boost/version.hpp>
 
 #include <valkeyxx/codec.hpp>
+#include <valkeyxx/detail/for_each_part.hpp>
 #include <valkeyxx/detail/json_limits.hpp>
 
 namespace valkeyxx {
@@ -23,8 +27,9 @@ namespace valkeyxx {
 template <class T>
 struct boost_json_codec {
     /// Throws `exception` with `invalid_argument` for what could not be read back: infinity, NaN, or more than 128
-    /// levels.
+    /// levels. A tag_invoke() of your own runs before that check, and copies JSON members recursively.
     static std::string encode(const T& object) {
+        check_documents_in(object);
         const boost::json::value document = boost::json::value_from(object);
         check(document, 1);
         return boost::json::serialize(document);
@@ -46,6 +51,22 @@ struct boost_json_codec {
     }
 
   private:
+    // The conversion copies them recursively.
+    template <class Part>
+    static void check_documents_in(const Part& part) {
+        namespace describe = boost::describe;
+        if constexpr (std::is_same_v<Part, boost::json::value>) {
+            check(part, 1);
+        } else if constexpr (std::is_same_v<Part, boost::json::key_value_pair>) {
+            check(part.value(), 1);
+        } else if constexpr (boost::json::is_described_class<Part>::value) {
+            using members = describe::describe_members<Part, describe::mod_public | describe::mod_inherited>;
+            boost::mp11::mp_for_each<members>([&](auto member) -> void { check_documents_in(part.*member.pointer); });
+        } else {
+            detail::for_each_part(part, [](const auto& inner) -> void { check_documents_in(inner); });
+        }
+    }
+
     static void check(const boost::json::value& part, std::size_t depth) {
         if (part.is_double()) detail::require_json_number(part.get_double());
         if (part.is_structured()) detail::require_json_depth(depth);

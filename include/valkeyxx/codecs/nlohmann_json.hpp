@@ -6,10 +6,12 @@
 #include <cstddef>
 #include <string>
 #include <string_view>
+#include <type_traits>
 
 #include <nlohmann/json.hpp>
 
 #include <valkeyxx/codec.hpp>
+#include <valkeyxx/detail/for_each_part.hpp>
 #include <valkeyxx/detail/json_limits.hpp>
 
 namespace valkeyxx {
@@ -17,14 +19,14 @@ namespace valkeyxx {
 template <class T, class Json = nlohmann::json>
 struct nlohmann_json_codec {
     /// Throws `exception` with `invalid_argument` for what could not be read back: text that is not UTF-8, infinity,
-    /// NaN, or more than 128 levels.
+    /// NaN, or more than 128 levels. A to_json() of your own runs before that check, and copies JSON members
+    /// recursively.
     static std::string encode(const T& object) {
-        const Json document(object);
-        check(document, 1);
-        try {
-            return document.dump();
-        } catch (const typename Json::type_error&) {
-            detail::refuse_as_json("a string is not UTF-8");
+        if constexpr (std::is_same_v<T, Json>) {
+            return text_of(object);
+        } else {
+            check_documents_in(object);
+            return text_of(Json(object));
         }
     }
     static result<T> decode(std::string_view text) {
@@ -36,16 +38,39 @@ struct nlohmann_json_codec {
         } catch (const typename Json::parse_error& failure) {  // its message quotes the text, which may be a secret
             return detail::unreadable_json("syntax error at byte " + std::to_string(failure.byte));
         } catch (const typename Json::exception& failure) {
-            return detail::unreadable_json(failure.what());
+            return detail::nlohmann_failure(failure.id, failure.what(), text);
         }
     }
 
   private:
-    static void check(const Json& part, std::size_t depth) {
+    static std::string text_of(const Json& document) {
+        check(document, 1);
+        try {
+            return document.dump();
+        } catch (const typename Json::type_error&) {
+            detail::refuse_as_json("a string is not UTF-8");
+        }
+    }
+
+    // The conversion copies them recursively.
+    template <class Part>
+    static void check_documents_in(const Part& part) {
+        if constexpr (requires {
+                          typename Part::json_pointer;
+                          part.is_structured();
+                      }) {
+            check(part, 1);
+        } else {
+            detail::for_each_part(part, [](const auto& inner) -> void { check_documents_in(inner); });
+        }
+    }
+
+    template <class Document>
+    static void check(const Document& part, std::size_t depth) {
         if (part.is_number_float()) detail::require_json_number(part.template get<double>());
         if (!part.is_structured()) return;
         detail::require_json_depth(depth);
-        for (const Json& inner : part) check(inner, depth + 1);
+        for (const auto& inner : part) check(inner, depth + 1);
     }
 };
 

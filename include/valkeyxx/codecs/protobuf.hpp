@@ -3,9 +3,11 @@
 //   template <> struct vk::codec<shop::Order> : vk::protobuf_codec<shop::Order> {};
 #pragma once
 
+#include <cstddef>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include <valkeyxx/codec.hpp>
 
@@ -13,13 +15,17 @@ namespace valkeyxx {
 
 template <class Message>
 struct protobuf_codec {
-    /// Throws `exception` with `invalid_argument` if a required field is missing, or if the message exceeds 2 GiB.
+    /// Throws `exception` with `invalid_argument` for what could not be read back: a missing required field, more than
+    /// 2 GiB, or more than 100 levels of messages inside it.
     static std::string encode(const Message& object) {
+        const bool is_checked = check_depth(object, 0);
         std::string bytes;
         if (!object.IsInitialized() || !object.SerializeToString(&bytes)) {
-            const std::string name{object.GetTypeName()};
-            detail::throw_error(
-                error{errc::invalid_argument, "the " + name + " lacks a required field or exceeds 2 GiB"});
+            refuse(object, "lacks a required field or exceeds 2 GiB");
+        }
+        // Each level takes at least two bytes.
+        if (!is_checked && bytes.size() > 2 * deepest && !decode(bytes)) {
+            refuse(object, "has more than 100 levels of messages, or a string that is not UTF-8");
         }
         return bytes;
     }
@@ -29,6 +35,41 @@ struct protobuf_codec {
             return error{errc::unexpected_reply, "the value is no valid " + std::string{object.GetTypeName()}};
         }
         return object;
+    }
+
+  private:
+    static constexpr std::size_t deepest = 100;  // the limit of the parser
+
+    template <class Part>
+    [[noreturn]] static void refuse(const Part& part, const char* why) {
+        detail::throw_error(error{errc::invalid_argument, "the " + std::string{part.GetTypeName()} + ' ' + why});
+    }
+
+    // Returns false if it has left out a part: the lite runtime has no reflection, and reflection would copy a map.
+    template <class Part>
+    static bool check_depth(const Part& part, std::size_t depth) {
+        if (depth > deepest) refuse(part, "is inside more than 100 levels of messages");
+        if constexpr (requires { part.GetReflection(); }) {
+            const auto& reflection = *part.GetReflection();
+            std::vector<decltype(part.GetDescriptor()->field(0))> fields;
+            reflection.ListFields(part, &fields);
+            bool is_complete = true;
+            for (const auto* field : fields) {
+                if (field->message_type() == nullptr) continue;
+                if (field->is_map()) {
+                    is_complete &= depth < deepest && field->message_type()->map_value()->message_type() == nullptr;
+                } else if (field->is_repeated()) {
+                    for (int i = 0; i < reflection.FieldSize(part, field); ++i) {
+                        is_complete &= check_depth(reflection.GetRepeatedMessage(part, field, i), depth + 1);
+                    }
+                } else {
+                    is_complete &= check_depth(reflection.GetMessage(part, field), depth + 1);
+                }
+            }
+            return is_complete;
+        } else {
+            return false;
+        }
     }
 };
 

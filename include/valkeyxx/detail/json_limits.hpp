@@ -21,5 +21,7 @@ void require_json_depth(std::size_t depth);
 
 [[nodiscard]] error unreadable_json(std::string_view why);
 [[nodiscard]] error too_deep_json();
+/// For an exception of nlohmann/json about the text `json`. The error quotes no value of it.
+[[nodiscard]] error nlohmann_failure(int id, std::string_view message, std::string_view json);
 
 }  // namespace valkeyxx::detail

@@ -4,7 +4,11 @@
 
 #include <cstdint>
 #include <limits>
+#include <map>
+#include <optional>
 #include <string>
+#include <tuple>
+#include <variant>
 #include <vector>
 
 #include <boost/json/src.hpp>
@@ -27,6 +31,21 @@ struct order {
 };
 BOOST_DESCRIBE_STRUCT(order, (), (id, items, total))
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(order, id, items, total)
+
+struct envelope {
+    std::variant<int, boost::json::value> body;
+};
+BOOST_DESCRIBE_STRUCT(envelope, (), (body))
+
+// Uses stored values as a name and as a pointer.
+struct chosen {
+    int number = 0;
+};
+void from_json(const nlohmann::json& document, chosen& to) {
+    const auto& choice = document.at("choice").get_ref<const std::string&>();
+    (choice.starts_with('/') ? document.at(nlohmann::json::json_pointer{choice}) : document.at(choice))
+        .get_to(to.number);
+}
 
 }  // namespace
 }  // namespace valkeyxx::json_test
@@ -93,6 +112,43 @@ TEST(json_codecs, make_a_document_one_argument_and_one_reply) {
     const auto document = nlohmann::json::array({1, 2});
     EXPECT_EQ(commands::rpush("k", document).encoded().bytes(), commands::rpush("k", "[1,2]").encoded().bytes());
     EXPECT_EQ(decode<std::optional<nlohmann::json>>(value::of_text("[1,2]")).value().value().dump(), "[1,2]");
+}
+
+constexpr std::size_t too_deep_to_copy = 200'000;
+
+TEST(json_codecs, refuse_a_deep_nlohmann_document_before_they_copy_it) {
+    const std::string text = std::string(too_deep_to_copy, '[') + std::string(too_deep_to_copy, ']');
+    std::map<std::string, std::vector<std::tuple<int, nlohmann::json>>> around;
+    const auto& deep = std::get<1>(around["a"].emplace_back(1, nlohmann::json::parse(text)));
+    EXPECT_THROW(static_cast<void>(to_stored(deep)), exception);
+    EXPECT_THROW(nlohmann_json_codec<decltype(around)>::encode(around), exception);
+    EXPECT_THROW((nlohmann_json_codec<nlohmann::json, nlohmann::ordered_json>::encode(deep)), exception);
+}
+
+TEST(json_codecs, refuse_a_deep_boost_document_before_they_copy_it) {
+    boost::json::monotonic_resource memory;  // with which the destructor is not recursive
+    std::optional<envelope> around{std::in_place};
+    auto& deep = around->body.emplace<1>(boost::json::storage_ptr{&memory});
+    boost::json::value* last = &deep;
+    for (std::size_t i = 0; i < too_deep_to_copy; ++i) last = &last->emplace_object()["a"];
+    EXPECT_THROW(boost_json_codec<boost::json::value>::encode(deep), exception);
+    EXPECT_THROW(boost_json_codec<boost::json::object>::encode(deep.as_object()), exception);
+    EXPECT_THROW(boost_json_codec<decltype(around)>::encode(around), exception);
+}
+
+TYPED_TEST(json_codec, quotes_no_number_that_overflows) {
+    for (const std::string& text : {std::string{"777e777"}, std::string(1'000'000, '7')}) {
+        EXPECT_EQ(TypeParam::decode(text).error().text().find("777"), std::string::npos);
+    }
+}
+
+TEST(json_codecs, name_a_missing_member_unless_that_is_a_stored_value) {
+    using tested = nlohmann_json_codec<chosen>;
+    EXPECT_THAT(tested::decode(R"({"other":{"choice":1}})").error().text(), HasSubstr("'choice' not found"));
+    EXPECT_THAT(tested::decode(R"({"choice":"choice"})").error().text(), HasSubstr("must be number"));
+    for (const char* text : {R"({"choice":"secret"})", R"({"choice":"/choice/secret"})"}) {
+        EXPECT_THAT(tested::decode(text).error().text(), ::testing::Not(HasSubstr("secret")));
+    }
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 // The codec for Protocol Buffers, with a message of its library that has required fields.
 #include <google/protobuf/descriptor.pb.h>
+#include <google/protobuf/struct.pb.h>
 #include <gtest/gtest.h>
 
 #include <valkeyxx/codecs/protobuf.hpp>
@@ -17,6 +18,31 @@ TEST(protobuf_codec, reads_and_writes_only_complete_messages) {
     EXPECT_EQ(tested::decode(tested::encode(part)).value().name_part(), "name");
     EXPECT_EQ(tested::decode("\xff").error().text(),
               "the value is no valid google.protobuf.UninterpretedOption.NamePart");
+}
+
+TEST(protobuf_codec, writes_as_many_levels_as_it_reads) {
+    using message = google::protobuf::DescriptorProto;
+    using tested = protobuf_codec<message>;
+    google::protobuf::Arena memory;  // with which the destructor is not recursive
+    auto* const whole = message::default_instance().New(&memory);
+    auto* last = whole;
+    for (int i = 0; i < 100; ++i) last = last->add_nested_type();
+    EXPECT_TRUE(tested::decode(tested::encode(*whole)));
+    last->mutable_options();
+    EXPECT_FALSE(tested::decode(whole->SerializeAsString()));
+    EXPECT_THROW(tested::encode(*whole), exception);
+    for (int i = 0; i < 200'000; ++i) last = last->add_nested_type();
+    EXPECT_THROW(tested::encode(*whole), exception);
+}
+
+TEST(protobuf_codec, counts_the_levels_in_maps) {
+    using tested = protobuf_codec<google::protobuf::Struct>;
+    google::protobuf::Struct whole;
+    auto* last = &whole;
+    for (int i = 0; i < 33; ++i) last = (*last->mutable_fields())["a"].mutable_struct_value();  // three levels
+    EXPECT_TRUE(tested::decode(tested::encode(whole)));
+    (*last->mutable_fields())["a"].set_bool_value(true);
+    EXPECT_THROW(tested::encode(whole), exception);
 }
 
 }  // namespace
