@@ -71,14 +71,14 @@ class reply_view {
     /// of an error. Does not include the format of a verbatim string. Empty for null and aggregates.
     [[nodiscard]] std::string_view text() const noexcept { return is_aggregate() ? std::string_view{} : raw_text(); }
 
-    /// The integer, or the string as an integer. Error: `unexpected_reply`.
+    /// The integer, or the string as an integer, which may end in ".0". Error: `unexpected_reply`.
     [[nodiscard]] result<std::int64_t> as_integer() const;
     /// The same for numbers from 0 to 2^64 - 1. Servers send those above 2^63 - 1 as strings.
     [[nodiscard]] result<std::uint64_t> as_unsigned() const;
     /// The double or integer, or the string as a double. Accepts "inf", "-inf" and "nan". Error: `unexpected_reply`.
     [[nodiscard]] result<double> as_real() const;
-    /// The boolean; or true for an integer other than 0 and for the status "OK" and the string "1", and false for 0,
-    /// "0" and null. Error: `unexpected_reply`.
+    /// The boolean; or true for an integer other than 0, the status "OK" and the strings "1", "true", "True" and
+    /// "TRUE", and false for 0, null, "0", "false", "False" and "FALSE". Error: `unexpected_reply`.
     [[nodiscard]] result<bool> as_boolean() const;
 
     /// The number of direct elements of an aggregate; a map counts keys and values separately. 0 for scalars.

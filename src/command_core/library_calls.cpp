@@ -21,9 +21,10 @@ const listed_command& entry_of_hash_script() noexcept {
 
 // ARGV: the field of the version or '', the expected version, the lifetime or '', the index of the last value, then
 // names and values, then the names to remove. HSET is first, since a hash without fields would lose its time to live.
+// A version of "1.0" is read as 1, so it must match 1.
 std::string_view hash_script_text() noexcept {
     return R"(
-if ARGV[1] ~= '' and (redis.call('HGET', KEYS[1], ARGV[1]) or '0') ~= ARGV[2] then
+if ARGV[1] ~= '' and (redis.call('HGET', KEYS[1], ARGV[1]) or '0'):gsub('%.0+$', '') ~= ARGV[2] then
   return {err = 'HASHVERSION differs'}
 end
 local last = tonumber(ARGV[4])

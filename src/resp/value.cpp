@@ -24,6 +24,13 @@ error unexpected(std::string_view wanted, const reply_view& got, bool out_of_ran
     return error{{.code = errc::unexpected_reply, .text = std::move(text), .executed = executed::yes}};
 }
 
+// Other languages store 1 as "1.0". An exponent is not read, since a number that has one is often rounded.
+std::string_view without_zero_fraction(std::string_view number) noexcept {
+    if (!number.ends_with('0')) return number;
+    const std::size_t last = number.find_last_not_of('0');
+    return last != std::string_view::npos && number[last] == '.' ? number.substr(0, last) : number;
+}
+
 }  // namespace
 
 std::string_view to_string(value_kind kind) noexcept {
@@ -63,15 +70,17 @@ reply_view::reply_view() noexcept : reply_view{"", &null_node} {}
 result<std::int64_t> reply_view::as_integer() const {
     if (kind() == value_kind::integer || is_string()) {
         if (const auto n = resp::parse_integer(text())) return *n;
+        if (const auto n = resp::parse_integer(without_zero_fraction(text()))) return *n;
     }
-    return unexpected("an integer", *this, resp::is_integer(text()));
+    return unexpected("an integer", *this, resp::is_integer(without_zero_fraction(text())));
 }
 
 result<std::uint64_t> reply_view::as_unsigned() const {
     if (kind() == value_kind::integer || is_string()) {
-        if (const auto n = resp::parse_unsigned(text())) return *n;
+        if (const auto n = resp::parse_unsigned(without_zero_fraction(text()))) return *n;
     }
-    return unexpected("an integer that is not negative", *this, !text().starts_with('-') && resp::is_integer(text()));
+    return unexpected("an integer that is not negative", *this,
+                      !text().starts_with('-') && resp::is_integer(without_zero_fraction(text())));
 }
 
 result<double> reply_view::as_real() const {
@@ -94,7 +103,8 @@ result<bool> reply_view::as_boolean() const {
             if (text() == "OK") return true;
             [[fallthrough]];
         case value_kind::bulk_string:
-            if (text() == "1" || text() == "0") return text() == "1";
+            if (text() == "1" || text() == "true" || text() == "True" || text() == "TRUE") return true;
+            if (text() == "0" || text() == "false" || text() == "False" || text() == "FALSE") return false;
             break;
         default:
             break;

@@ -104,6 +104,16 @@ TEST_P(structure, works_in_transactions_streams_and_callbacks) {
     EXPECT_EQ(found.get_future().get(), ada);
 }
 
+TEST_P(structure, from_another_language_is_read_and_updated) {
+    c.execute(update(ada));
+    c.execute(hset("k", "balance", "20.0", "revision", "10.0", "active", "True"));
+    EXPECT_EQ(stored().balance, 20);
+    EXPECT_TRUE(c.execute(hget("k", "active").as<bool>()));
+    EXPECT_EQ(c.execute(update(stored())).version, 11);
+    c.execute(hset("k", "balance", "1.5"));
+    EXPECT_TRUE(c.try_execute(read_hash<account>("k")).error().text().starts_with("field \"balance\": "));
+}
+
 TEST_P(structure, with_an_outdated_version_is_not_written) {
     EXPECT_EQ(c.execute(update(ada)).version, 1);
     ada.balance = 5;

@@ -58,9 +58,25 @@ TEST(stored_time, is_read_as_any_type_that_can_hold_it) {
     }
 }
 
-TEST(stored_bool, is_one_or_zero_and_nothing_else) {
+TEST(stored_bool, is_written_as_one_or_zero_and_also_read_as_a_word) {
     EXPECT_EQ(sent(hset("k", "a", true, "b", false)), sent(hset("k", "a", "1", "b", "0")));
-    for (const auto* text : {"", "2", "01", "true", "OK"}) EXPECT_THAT(refusal<bool>(text), HasSubstr("a boolean"));
+    for (const auto* text : {"1", "true", "True", "TRUE"}) EXPECT_TRUE(from_stored<bool>(text).value()) << text;
+    for (const auto* text : {"0", "false", "False", "FALSE"}) EXPECT_FALSE(from_stored<bool>(text).value()) << text;
+    for (const auto* text : {"", "2", "01", "true ", "yes", "OK"})
+        EXPECT_THAT(refusal<bool>(text), HasSubstr("a boolean"));
+}
+
+TEST(stored_integer, may_have_a_fraction_of_zeros) {
+    EXPECT_EQ(from_stored<int>("-100.00").value(), -100);
+    EXPECT_EQ(from_stored<unsigned>("-0.0").value(), 0U);
+    EXPECT_EQ(from_stored<std::int64_t>("9007199254740993.0").value(), 9007199254740993);
+    EXPECT_EQ(from_stored<std::uint64_t>("18446744073709551615.0").value(), UINT64_MAX);
+    EXPECT_EQ(from_stored<priority>("-1.0").value(), priority::low);
+    EXPECT_THAT(refusal<std::int8_t>("128.0"), HasSubstr("range"));
+    EXPECT_THAT(refusal<std::int64_t>("9223372036854775808.0"), HasSubstr("out of range"));
+    for (const auto* text : {"1.5", "1.50", "1.00000000000000000001", "1.", ".0", "1.0.0", "1.23457e+10", "true"}) {
+        EXPECT_THAT(refusal<std::int64_t>(text), HasSubstr("an integer")) << text;
+    }
 }
 
 TEST(stored_enum, is_a_name_or_a_number) {
