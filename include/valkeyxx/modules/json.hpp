@@ -61,6 +61,7 @@ struct json_update {
 namespace valkeyxx::detail {
 
 encoded_command json_get(std::string_view key, std::optional<std::string_view> path);
+encoded_command json_get_in_lines(std::string_view key, std::string_view path);
 encoded_command json_mget(const strings& keys, std::string_view path);
 encoded_command json_numincrby(std::string_view key, std::string_view path, const argument& by);
 encoded_command json_nummultby(std::string_view key, std::string_view path, const argument& by);
@@ -69,7 +70,17 @@ encoded_command json_arrpop(std::string_view key, std::string_view path, std::in
 /// The matches in a reply: the elements of an array, or those of the JSON array in a string, whose nodes go to `room`.
 result<reply_view> json_elements(reply_view reply, std::vector<resp::node>& room);
 
-/// Like decode(), but with JSON's words for null and booleans.
+/// valkey-json writes the results of arithmetic through a double. Fails for a match that may have been rounded so.
+/// Replies of other commands have the same C++ type, but another form: an array, or a text with several lines.
+result<void> require_exact_integers(reply_view reply);
+
+/// Whether arithmetic can have such matches, and they hold more digits than a double.
+template <class T>
+inline constexpr bool is_wide_sum = false;
+template <std::integral T>
+inline constexpr bool is_wide_sum<std::optional<T>> = sizeof(T) >= sizeof(double);
+
+/// Like decode(), but with JSON's word for null.
 template <class T>
 result<T> decode_json(reply_view v) {
     if constexpr (requires { requires std::same_as<T, std::optional<typename T::value_type>>; }) {
@@ -78,11 +89,22 @@ result<T> decode_json(reply_view v) {
         if (!inner) return std::move(inner).error();
         return T{*std::move(inner)};
     } else {
-        if constexpr (std::same_as<T, bool>) {
-            if (v.text() == "true" || v.text() == "false") return v.text() == "true";
-        }
         return decode<T>(v);
     }
+}
+
+template <class T>
+result<commands::json_matches<T>> decode_matches(reply_view v) {
+    std::vector<resp::node> room;
+    const auto elements = json_elements(v, room);
+    if (!elements) return elements.error();
+    commands::json_matches<T> matches;
+    for (const reply_view element : *elements) {
+        auto match = decode_json<T>(element);
+        if (!match) return std::move(match).error();
+        matches.push_back(*std::move(match));
+    }
+    return matches;
 }
 
 }  // namespace valkeyxx::detail
@@ -92,16 +114,28 @@ struct valkeyxx::reply_to<valkeyxx::commands::json_matches<T>> {
     using built_in = valkeyxx::commands::json_matches<T>;
     using parts = std::tuple<T>;
     static result<commands::json_matches<T>> from(reply_view v) {
-        std::vector<resp::node> room;
-        const auto elements = detail::json_elements(v, room);
-        if (!elements) return elements.error();
-        commands::json_matches<T> matches;
-        for (const reply_view element : *elements) {
-            auto match = detail::decode_json<T>(element);
-            if (!match) return std::move(match).error();
-            matches.push_back(*std::move(match));
+        if constexpr (detail::is_wide_sum<T>) {
+            if (const auto exact = detail::require_exact_integers(v); !exact) return exact.error();
         }
-        return matches;
+        return detail::decode_matches<T>(v);
+    }
+};
+
+/// The reply of json_mget(), whose integers are exact.
+template <class T>
+    requires valkeyxx::detail::is_wide_sum<T> && valkeyxx::detail::read_by_library<valkeyxx::commands::json_matches<T>>
+struct valkeyxx::reply_to<std::vector<valkeyxx::commands::json_matches<T>>> {
+    using built_in = std::vector<commands::json_matches<T>>;
+    using parts = std::tuple<T>;
+    static result<built_in> from(reply_view v) {
+        if (!v.is_aggregate()) return detail::shape_error("an array", v);
+        built_in all;
+        for (const reply_view of_key : v) {
+            auto matches = detail::decode_matches<T>(of_key);
+            if (!matches) return std::move(matches).error();
+            all.push_back(*std::move(matches));
+        }
+        return all;
     }
 };
 
@@ -124,10 +158,22 @@ namespace valkeyxx::commands {
 
 /// Replaces the values at the path, or adds a member to an object. Returns false if `when` is not met. Not repeated if
 /// its reply is lost and it has a condition, or a path with a filter or `..`.
+///
+/// True does not prove a write: valkey-json also reports success if a filter, wildcard, slice or `..` selects nothing,
+/// or an index meets no array, whatever `when` is. To know, use json_set_if_match().
 [[nodiscard]] command<bool> json_set(std::string_view key, std::string_view path, const json_argument& json,
                                      set_if when = set_if::always);
 
+/// Like json_set(), but writes and returns true only if the path selects an existing value. With a filter, that is a
+/// compare-and-set: `json_set_if_match("order:1", "$.items[?(@.state==1)].state", 2)`. It is the call of a `script`,
+/// and needs the rights `+eval +evalsha +json.type +json.set`.
+[[nodiscard]] command<bool> json_set_if_match(std::string_view key, std::string_view path, const json_argument& json);
+
 /// Sets values in several documents at once. Errors: `cross_slot` if the keys are in different slots.
+///
+/// Throws `exception` with `invalid_argument` if an update may remove the path of a later one or change what its
+/// filter tests, or sets a whole document before a part of it: valkey-json may crash, or skip the later one. Use
+/// json_set() in a transaction for these.
 [[nodiscard]] command<void> json_mset(const std::vector<json_update>& updates);
 
 /// Returns the whole document; nullopt if the key does not exist.
@@ -140,7 +186,8 @@ template <class T = std::string>
 /// Returns the values at the path.
 template <class T = std::string>
 [[nodiscard]] command<json_matches<T>> json_get(std::string_view key, std::string_view path) {
-    return command<json_matches<T>>{detail::json_get(key, path)};
+    return command<json_matches<T>>{detail::is_wide_sum<T> ? detail::json_get_in_lines(key, path)
+                                                           : detail::json_get(key, path)};
 }
 
 /// Returns the values at the path for each key. Errors: `cross_slot` if the keys are in different slots.
@@ -152,20 +199,25 @@ template <class T = std::string>
 /// Removes the values, and returns their number. `$` removes the key.
 [[nodiscard]] command<std::int64_t> json_del(std::string_view key, std::string_view path);
 
-/// Empties arrays and objects, and sets numbers to 0. Returns how many values have changed.
+/// Empties arrays and objects, and sets numbers to 0. valkey-json also empties strings, and sets booleans to false.
+/// Returns how many values have changed.
 [[nodiscard]] command<std::int64_t> json_clear(std::string_view key, std::string_view path);
 
 /// Returns "object", "array", "string", "integer", "number", "boolean" or "null" for each value.
 [[nodiscard]] command<json_matches<std::string>> json_type(std::string_view key, std::string_view path);
 
 /// Adds to numbers. Returns the new ones; nullopt for other values.
+///
+/// valkey-json adds 64-bit integers exactly, but rounds its reply to a double. So with an integer as `T`, a result from
+/// 2^53 on can fail with `unexpected_reply`, after the write. For such numbers, leave out `T`, and add a json_get() in
+/// the same transaction.
 template <class T = double>
 [[nodiscard]] command<json_matches<std::optional<T>>> json_numincrby(std::string_view key, std::string_view path,
                                                                      const argument& by) {
     return command<json_matches<std::optional<T>>>{detail::json_numincrby(key, path, by)};
 }
 
-/// Multiplies numbers. Returns the new ones; nullopt for other values.
+/// Multiplies numbers, with results as for json_numincrby(). valkey-json also rounds what it stores to a double.
 template <class T = double>
 [[nodiscard]] command<json_matches<std::optional<T>>> json_nummultby(std::string_view key, std::string_view path,
                                                                      const argument& by) {

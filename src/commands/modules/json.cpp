@@ -2,10 +2,16 @@
 #include <valkeyxx/modules/json.hpp>
 
 #include <algorithm>
+#include <cstddef>
+#include <unordered_map>
 
+#include "base/immortal.hpp"
 #include "command_core/module_table.hpp"
 #include "commands/arguments.hpp"
+#include "commands/modules/json_path.hpp"
 #include "commands/modules/syntax.hpp"
+
+#include <valkeyxx/script.hpp>
 
 namespace valkeyxx {
 namespace {
@@ -29,6 +35,35 @@ command<R> at_path(command_id id, std::string_view key, std::string_view path, c
     return detail::by_first<R>(id, detail::arguments{key, checked_path(path), more...});
 }
 
+// valkey-json checks all paths of JSON.MSET before its first write. If one is gone when its turn comes, versions up to
+// 1.0.2 crash, and later ones skip it. The former also use freed memory if they replace a document whose key is there
+// twice, so the updates that such a replacement overwrites are left out.
+std::vector<const commands::json_update*> safe_updates(const std::vector<commands::json_update>& updates) {
+    std::vector<const commands::json_update*> kept;
+    std::vector<std::vector<detail::json_step>> steps;
+    std::unordered_map<std::string_view, std::vector<std::size_t>> by_key;
+    for (const commands::json_update& update : updates) {
+        steps.push_back(detail::json_steps(checked_path(update.path)));
+        std::vector<std::size_t>& before = by_key[update.key];
+        if (update.path == "$") {
+            for (const std::size_t overwritten : before) kept[overwritten] = nullptr;
+            before.clear();
+        }
+        for (const std::size_t i : before) {
+            if (!steps[i].empty() && !detail::may_remove_path(steps[i], updates[i].json, steps.back())) continue;
+            throw exception{
+                error{errc::invalid_argument,
+                      "update " + std::to_string(i + 1) + " of json_mset() may remove the path of update " +
+                          std::to_string(steps.size()) +
+                          ", which can crash valkey-json: combine them, or use json_set() in a transaction"}};
+        }
+        before.push_back(kept.size());
+        kept.push_back(&update);
+    }
+    std::erase(kept, nullptr);
+    return kept;
+}
+
 }  // namespace
 
 namespace detail {
@@ -36,6 +71,11 @@ namespace detail {
 encoded_command json_get(std::string_view key, std::optional<std::string_view> path) {
     constexpr command_id id = module_id("JSON.GET");
     return path ? at_path(id, key, *path).encoded() : encoded_command{id, key};
+}
+
+encoded_command json_get_in_lines(std::string_view key, std::string_view path) {
+    return by_first(module_id("JSON.GET"), arguments{key, "INDENT", " ", "NEWLINE", "\n", checked_path(path)})
+        .encoded();
 }
 
 encoded_command json_mget(const strings& keys, std::string_view path) {
@@ -78,9 +118,18 @@ command<bool> json_set(std::string_view key, std::string_view path, const json_a
     return detail::by_first<bool>(module_id("JSON.SET"), args);
 }
 
+command<bool> json_set_if_match(std::string_view key, std::string_view path, const json_argument& json) {
+    static const base::immortal<script> set_if_match{R"(
+local types = redis.call('JSON.TYPE', KEYS[1], ARGV[1])
+if not types or #types == 0 then return 0 end
+return redis.call('JSON.SET', KEYS[1], ARGV[1], ARGV[2]) and 1 or 0
+)"};
+    return (*set_if_match).call<bool>(key, checked_path(path), json.text());
+}
+
 command<void> json_mset(const std::vector<json_update>& updates) {
     detail::arguments args;
-    for (const json_update& update : updates) args << update.key << checked_path(update.path) << update.json;
+    for (const json_update* update : safe_updates(updates)) args << update->key << update->path << update->json;
     return args.as<void>(module_id("JSON.MSET"), encoded_command::keys::by_table);
 }
 

@@ -1,9 +1,13 @@
 // The little of JSON that the client reads and writes itself: strings, and where the elements of an array end.
+#include "commands/modules/json_text.hpp"
+
 #include <algorithm>
 #include <charconv>
+#include <cmath>
 #include <cstddef>
 
 #include "commands/arguments.hpp"
+#include "resp/number.hpp"
 #include "resp/utf8.hpp"
 
 #include <valkeyxx/modules/json.hpp>
@@ -15,13 +19,7 @@ namespace {
 constexpr std::string_view json_escaped = "\"\\\b\f\n\r\t/";
 constexpr std::string_view json_escapes = "\"\\bfnrt/";
 
-std::string_view without_json_space(std::string_view text) noexcept {
-    constexpr std::string_view space = " \t\r\n";
-    text.remove_prefix(std::min(text.find_first_not_of(space), text.size()));
-    return text.substr(0, text.find_last_not_of(space) + 1);
-}
-
-// The position of the comma or bracket that follows the first value; the size of the text if there is none.
+// The position of the comma, colon or bracket that follows the first value; the size of the text if there is none.
 std::size_t end_of_json_value(std::string_view text) noexcept {
     std::size_t depth = 0;
     for (std::size_t i = 0; i < text.size(); ++i) {
@@ -30,9 +28,9 @@ std::size_t end_of_json_value(std::string_view text) noexcept {
             for (++i; i < text.size() && text[i] != '"';) i += text[i] == '\\' ? 2U : 1U;
         } else if (c == '[' || c == '{') {
             ++depth;
-        } else if (c == ']' || c == '}' || c == ',') {
+        } else if (c == ']' || c == '}' || c == ',' || c == ':') {
             if (depth == 0) return i;
-            if (c != ',') --depth;
+            if (c == ']' || c == '}') --depth;
         }
     }
     return text.size();
@@ -67,7 +65,41 @@ void append_code_point(std::string& to, std::uint32_t code) {
     while (more-- > 0) to += static_cast<char>(0x80U | ((code >> (6 * more)) & 0x3FU));
 }
 
+// Whether "%.17g" may have made this text of another integer. From 1e17 on, that format has an exponent.
+bool may_be_rounded(std::string_view number) noexcept {
+    const auto real = resp::parse_real(number);
+    if (!real || std::abs(*real) < 0x1p53) return false;
+    if (!resp::is_integer(number)) return true;
+    return std::abs(*real) < 1e17 && resp::parse_integer(number) == static_cast<std::int64_t>(*real);
+}
+
 }  // namespace
+
+std::string_view detail::without_json_space(std::string_view text) noexcept {
+    constexpr std::string_view space = " \t\r\n";
+    text.remove_prefix(std::min(text.find_first_not_of(space), text.size()));
+    return text.substr(0, text.find_last_not_of(space) + 1);
+}
+
+std::vector<std::string_view> detail::json_parts(std::string_view json) {
+    std::vector<std::string_view> parts;
+    do {
+        json.remove_prefix(1);
+        const std::size_t end = end_of_json_value(json);
+        if (const auto part = without_json_space(json.substr(0, end)); !part.empty()) parts.push_back(part);
+        json.remove_prefix(end);
+    } while (json.starts_with(',') || json.starts_with(':'));
+    return parts;
+}
+
+result<void> detail::require_exact_integers(reply_view reply) {
+    const std::string_view text = reply.text();
+    if (!text.starts_with('[') || text.find('\n') != std::string_view::npos) return {};
+    if (std::ranges::none_of(json_parts(text), may_be_rounded)) return {};
+    return error{errc::unexpected_reply,
+                 "the command has run, but the server may have rounded its result, which is 2^53 or more in size: "
+                 "read the exact number with json_get()"};
+}
 
 result<reply_view> detail::json_elements(reply_view reply, std::vector<resp::node>& room) {
     if (reply.is_null() || reply.is_aggregate()) return reply;
@@ -102,7 +134,7 @@ std::string commands::json_quote(std::string_view text) {
 
 result<std::string> commands::json_unquote(std::string_view json) {
     const auto wrong = [] { return error{errc::invalid_argument, "the JSON text is not a valid string"}; };
-    json = without_json_space(json);
+    json = detail::without_json_space(json);
     if (!json.starts_with('"')) return wrong();
     json.remove_prefix(1);
     std::string text;

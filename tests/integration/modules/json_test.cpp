@@ -83,5 +83,107 @@ TEST_P(json, names_and_strings_of_users_stay_text) {
     }
 }
 
+TEST_P(json, a_compare_and_set_succeeds_once) {
+    c.execute(json_set("k", R"({"items":[{"state":1}],"n":null})"));
+    const char* const open = "$.items[?(@.state==1)].state";
+    EXPECT_TRUE(c.execute(json_set_if_match("k", open, 2)));
+    for (const char* nothing : {open, "$..none", "$.n[0]", "$.none", "$.none.a", "$.items[5]"}) {
+        EXPECT_FALSE(c.execute(json_set_if_match("k", nothing, 3))) << nothing;
+    }
+    EXPECT_FALSE(c.execute(json_set_if_match("missing", "$", 3)));
+    EXPECT_TRUE(c.execute(json_set_if_match("k", "$.n", 4)));
+    EXPECT_EQ(c.execute(json_get("k")), R"({"items":[{"state":2}],"n":4})");
+}
+
+TEST_P(json, a_whole_document_is_replaced_only_in_the_expected_version) {
+    if (on_kvrocks()) GTEST_SKIP() << "Kvrocks has no filter for an object itself";
+    EXPECT_TRUE(c.execute(json_set_if_match("k", "$[?(@.n==1)]", R"({"n":2})")));
+    EXPECT_FALSE(c.execute(json_set_if_match("k", "$[?(@.n==1)]", R"({"n":3})")));
+    EXPECT_EQ(c.execute(json_get("k")), R"({"n":2})");
+}
+
+TEST_P(json, a_large_sum_is_exact_or_an_error_and_can_be_read) {
+    using number = std::optional<std::int64_t>;
+    for (const std::int64_t before : {9007199254740992, 9007199254740993, -9007199254740994, 100000000000000000}) {
+        c.execute(json_set("k", "$.a[1]", before));
+        EXPECT_EQ(c.execute(json_get<number>("k", "$.a[1]")).at(0), before);
+        EXPECT_EQ(c.execute(json_mget<number>({"k"}, "$.a[1]")).at(0).at(0), before);
+        if (on_kvrocks()) continue;  // which adds doubles
+        const auto sum = c.try_execute(json_numincrby<std::int64_t>("k", "$.a[1]", 1));
+        EXPECT_TRUE(sum ? sum->at(0) == before + 1 : sum.error().executed() == executed::yes) << before;
+        transaction both;
+        both.add(json_numincrby("k", "$.a[1]", 1));
+        const auto exact = both.add(json_get<std::int64_t>("k", "$.a[1]"));
+        EXPECT_EQ(c.execute(both)[exact].value().at(0), before + 2);
+    }
+}
+
+TEST_P(json, two_updates_of_a_key_are_refused_or_work_as_two_commands_do) {
+    if (on_kvrocks()) GTEST_SKIP() << "Kvrocks has no paths that match as those of valkey-json";
+    const texts paths{"$",
+                      "$.",
+                      "$.o",
+                      "$['o'].p",
+                      "$.o.p.q",
+                      "$.o.*",
+                      "$.*",
+                      "$.*.p",
+                      "$..p",
+                      "$.o..q",
+                      "$.o['p','v']",
+                      "$.a",
+                      "$.a[0]",
+                      "$.a[-1].p",
+                      "$.a[1].p.q",
+                      "$.a[0:2]",
+                      "$.a[0,1].p",
+                      "$.a[*].v",
+                      "$.a[?(@.v==1)]",
+                      "$.a[?(@.v==1)].p.q",
+                      "$.a[*][?(@.v==1)].p",
+                      "$.o.v",
+                      "$.o[?(@.v==1)]",
+                      "$.o[?(@.v==1)].p",
+                      "$.o[?(@.v==2)].x.y",
+                      "$.a[?(@.v==$.o.v)].p"};
+    const auto reset = json_set("k", R"({"a":[{"v":1,"p":{"q":1}},{"v":3,"p":{"q":1}}],"o":{"v":1,"p":{"q":1}}})");
+    std::size_t compared = 0;
+    const auto compare = [&](const json_update& first, const json_update& second) {
+        SCOPED_TRACE(first.path + " = " + first.json + ", " + second.path);
+        std::optional<command<void>> both;
+        try {
+            both = json_mset({first, second});
+        } catch (const exception&) {
+            return;  // the unit tests say which must not be refused
+        }
+        c.execute(reset);
+        if (const auto done = c.try_execute(*both); !done) {
+            ASSERT_EQ(done.error(), errc::server_error);
+            return;
+        }
+        const auto together = c.execute(json_get("k"));
+        c.execute(reset);
+        const bool has_first = c.try_execute(json_set("k", first.path, first.json)).has_value();
+        EXPECT_TRUE(has_first || second.path == "$");
+        EXPECT_TRUE(c.try_execute(json_set("k", second.path, second.json)));
+        EXPECT_EQ(c.execute(json_get("k")), together);
+        ++compared;
+    };
+    for (const std::string& first : paths) {
+        for (const std::string& second : paths) {
+            for (const char* text : {"2", "{}", "[{}]", R"({"p":{}})"}) {
+                ASSERT_NO_FATAL_FAILURE(compare({"k", first, text}, {"k", second, "7"}));
+            }
+        }
+    }
+    EXPECT_GT(compared, paths.size() * paths.size());
+}
+
+TEST_P(json, clearing_also_resets_strings_and_booleans) {
+    if (on_kvrocks()) GTEST_SKIP() << "Kvrocks has no clearing of strings and booleans";
+    EXPECT_EQ(c.execute(json_clear("k", "$.*")), 5);
+    EXPECT_EQ(c.execute(json_get("k")), R"({"a":[],"b":false,"n":0,"o":{},"s":""})");
+}
+
 }  // namespace
 }  // namespace valkeyxx::testing::json_test

@@ -90,8 +90,9 @@ TEST_F(module_cluster, json_takes_effect_once_and_reaches_the_replica) {
         servers().lose_next_reply("JSON.TOGGLE");
         EXPECT_EQ(c.execute(both)[sum].value().at(0), 1);
         EXPECT_EQ(servers().lost_replies(), 2);
+        EXPECT_TRUE(c.execute(json_set_if_match("a", "$[1][?(@==7)]", 8).exactly_once()));
         servers().fail_over("a");
-        EXPECT_EQ(c.execute(json_get("a")), "[1,[7],false]");
+        EXPECT_EQ(c.execute(json_get("a")), "[1,[8],false]");
     }
 }
 

@@ -96,5 +96,76 @@ TEST(json_wire, any_text_returns_from_an_array_as_it_was_quoted) {
     }
 }
 
+TEST(json_wire, a_sum_that_may_be_rounded_is_no_integer) {
+    for (const char* text : {"[9007199254740992]", "[1,null,-9007199254740996]", "[1e+17]", "[9007199254740992.0]"}) {
+        const auto sum = answered(json_numincrby<std::int64_t>("k", "$", 1), bulk(text));
+        ASSERT_FALSE(sum) << text;
+        EXPECT_NE(sum.error().text().find("json_get()"), std::string::npos) << text;
+        EXPECT_FALSE(answered(json_nummultby<std::uint64_t>("k", "$", 1), bulk(text))) << text;
+        EXPECT_TRUE(answered(json_numincrby("k", "$", 1), bulk(text))) << text;
+    }
+    for (const std::string& exact : {bulk("[9007199254740991,100000000000000000]"), array({":9007199254740992\r\n"})}) {
+        EXPECT_TRUE(answered(json_numincrby<std::int64_t>("k", "$", 1), exact)) << exact;
+    }
+}
+
+struct two_updates {
+    const char* first;
+    const char* json;
+    const char* second;
+};
+
+TEST(json_wire, an_update_must_not_remove_the_path_of_a_later_one) {
+    const std::vector<two_updates> all{{"$", "{}", "$.a"},
+                                       {"$.o.v", "3", "$.o[?(@.v==3)].x.y"},
+                                       {"$.v", "3", "$.a[?(@.n==$.v)].b"},
+                                       {"$.a", "1", "$.a.b"},
+                                       {"$['a']", "[]", R"($.[ "a" ].b)"},
+                                       {R"($["\u0061"])", "1", "$.a.b"},
+                                       {"$.a", R"({"b":1})", "$.a.b.c"},
+                                       {"$.a", "[1]", "$.a[1]"},
+                                       {"$.a", "[1]", "$.a[-2]"},
+                                       {"$.a", "{}", "$.a[0:1]"},
+                                       {"$.a[-1]", "1", "$.a[0].b"},
+                                       {"$.a[0:2]", "1", "$.a[1].b"},
+                                       {"$.*", "1", "$.a.b"},
+                                       {"$.a", "1", "$[*].b"},
+                                       {"$..b", "1", "$.a.b.c"},
+                                       {"$.a[?(@.b==']')]", "1", "$.a[0].b"},
+                                       {"$[?(@.v==1)].a", "1", "$.a.b"},
+                                       {"$.a.b", "1", "$[?(@.v==1)].a.b.c"},
+                                       {"$.a[*][?(@.b)]", "1", "$.a[0].b"}};
+    for (const two_updates& u : all) {
+        VALKEYXX_EXPECT_REFUSED(json_mset({{"k", u.first, u.json}, {"l", "$", "1"}, {"k", u.second, "2"}}))
+            << u.first << ' ' << u.second;
+        EXPECT_NO_THROW(static_cast<void>(json_mset({{"k", u.first, u.json}, {"l", u.second, "2"}})));
+    }
+}
+
+TEST(json_wire, other_updates_of_one_key_are_sent) {
+    const std::vector<two_updates> all{{"$.a", "1", "$.ab.c"},
+                                       {"$.a", "1", "$.a"},
+                                       {"$.a.b", "1", "$.a"},
+                                       {"$.a", "1", "$['a.b']"},
+                                       {"$.a[1]", "1", "$.a[10].b"},
+                                       {"$.a[*].b", "1", "$.a[*].c.d"},
+                                       {"$.a[?(@.n==1)].b", "1", "$.a[?(@.n==2)].b"},
+                                       {"$..a", "1", "$..b"},
+                                       {"$.a[0].id", "1", "$.a[?(@.uid==1)].b"},
+                                       {"$..a", "1", "$.b.c"},
+                                       {"$.a", "{}", "$.a.b"},
+                                       {"$.a", R"({ "x":":", "b" : [0,{}] })", "$.a.b[1].c"},
+                                       {"$[", "1", "$['"}};
+    for (const two_updates& u : all) {
+        EXPECT_EQ(json_mset({{"k", u.first, u.json}, {"k", u.second, "2"}}).encoded().bytes(),
+                  request({"JSON.MSET", "k", u.first, u.json, "k", u.second, "2"}));
+    }
+}
+
+TEST(json_wire, updates_that_a_whole_document_overwrites_are_left_out) {
+    EXPECT_EQ(sent(json_mset({{"k", "$.a", "1"}, {"l", "$", "2"}, {"k", "$", "3"}, {"k", "$", "4"}})),
+              "JSON.MSET l $ 2 k $ 4");
+}
+
 }  // namespace
 }  // namespace valkeyxx::testing::json_wire_test

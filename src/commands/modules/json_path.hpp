@@ -1,0 +1,34 @@
+// Decides whether a write to one JSON path can remove another path, without knowing the document.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string_view>
+#include <vector>
+
+namespace valkeyxx::detail {
+
+struct json_step {
+    enum class kind : std::uint8_t {
+        member,    ///< of an object
+        element,   ///< of an array
+        wildcard,  ///< either
+        filter,    ///< elements of an array; for any other value, that value itself
+        descent,   ///< `..`: any number of levels
+    };
+
+    kind is;
+    std::optional<std::string_view> name{};  ///< of a member; nullopt for several, or one with escapes
+    std::optional<std::int64_t> index{};     ///< of an element; nullopt for several
+    std::string_view condition{};            ///< of a filter
+};
+
+/// The steps after the `$` with which `path` begins. They refer to `path`. Wrong syntax is left to the server.
+std::vector<json_step> json_steps(std::string_view path);
+
+/// Whether writing `json` at `earlier` may leave no place for a write at `later`, or change a member that its filter
+/// tests. In doubt, true.
+bool may_remove_path(std::span<const json_step> earlier, std::string_view json, std::span<const json_step> later);
+
+}  // namespace valkeyxx::detail
