@@ -25,8 +25,12 @@
 namespace valkeyxx::search {
 
 struct options {
-    std::vector<std::string> fields{};  ///< to return; empty: all, or the whole JSON document
-    std::string sort_by{};              ///< a field, only for whole documents; empty: the nearest first, or no order
+    /// To return; empty: all, or the whole JSON document. A member of a JSON document that is not indexed needs its
+    /// path, `$.title`. A map has it under that path, and a structure in its member `title`.
+    std::vector<std::string> fields{};
+    /// A field, only for whole documents; empty: the nearest first, or no order. With nearest("v", ...), RediSearch
+    /// needs "__v_score" here for `offset`, `limit` and ft_search_keys(). valkey-search 1.2.1 refuses that name.
+    std::string sort_by{};
     commands::sort_order order = commands::sort_order::ascending;
     std::int64_t offset = 0;              ///< hits to skip
     std::optional<std::int64_t> limit{};  ///< hits to return; by default 10, or the count of nearest()
@@ -61,8 +65,14 @@ namespace valkeyxx::detail {
 encoded_command ft_search(std::string_view index, const search::query& what, const search::options& how,
                           bool only_keys);
 
-/// A document is its names and values. With `unwraps_json`, a whole JSON document is its text instead.
-result<search::results<reply_view>> search_hits(reply_view reply, bool unwraps_json);
+/// What the type of a document is.
+struct search_reading {
+    bool is_map = false;       ///< otherwise a whole JSON document is read from its text
+    bool has_members = false;  ///< a described structure: names lose a leading `$.`
+};
+
+/// A document is its names and values, or JSON text. Its nodes go to `room`.
+result<search::results<reply_view>> search_hits(reply_view reply, search_reading how, std::vector<resp::node>& room);
 
 /// Says which hit could not be decoded.
 error error_in_hit(std::int64_t nth, const error& why);
@@ -73,6 +83,7 @@ namespace valkeyxx::commands {
 
 /// Returns the documents that match. A `Document` is read from the names and values of the fields, as a map or a
 /// described structure is. For a whole JSON document it is read from the JSON text, which a map has under `$`.
+/// Later commands on the connection wait for the search, so give a slow one apart().
 template <class Document = std::map<std::string, std::string>>
 [[nodiscard]] command<search::results<Document>> ft_search(std::string_view index, const search::query& what,
                                                            const search::options& how = {}) {
@@ -97,7 +108,9 @@ struct reply_to<search::results<Document>> {
     using parts = std::tuple<Document>;
     static result<search::results<Document>> from(reply_view v) {
         constexpr bool is_map = requires { typename Document::mapped_type; };
-        auto found = detail::search_hits(v, !is_map);
+        constexpr bool has_members = requires { typename reply_to<Document>::by_name; };
+        std::vector<resp::node> room;
+        auto found = detail::search_hits(v, {.is_map = is_map, .has_members = has_members}, room);
         if (!found) return std::move(found).error();
         search::results<Document> all{.total = found->total};
         all.hits.reserve(found->hits.size());

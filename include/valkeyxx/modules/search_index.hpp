@@ -26,7 +26,8 @@ struct text_field {
     bool stemming = true;  ///< "run" finds "running"
 };
 
-/// A list of values that are compared as a whole, for tag().
+/// A list of values that are compared as a whole, for tag(). Store it as one string with separators, also in JSON:
+/// valkey-search does not read an array as a list.
 struct tag_field {
     std::string name;
     std::string source{};

@@ -1,6 +1,9 @@
 // Encodes FT.SEARCH, and finds the hits in its reply.
 #include <valkeyxx/modules/search.hpp>
 
+#include <algorithm>
+#include <cmath>
+
 #include "command_core/module_table.hpp"
 #include "commands/arguments.hpp"
 #include "commands/modules/syntax.hpp"
@@ -12,21 +15,28 @@ namespace {
 // Servers return the distance as a field, with these around the name of the vector field.
 constexpr std::string_view before_distance = "__";
 constexpr std::string_view after_distance = "_score";
+// RediSearch orders by distance only with a SORTBY that valkey-search refuses, so the decoder sorts. It sees only the
+// reply. A request with another order therefore adds this to the name of the distance, and the decoder removes it.
+constexpr std::string_view keeps_order = "_in_order";
 
-std::string query_text(const search::query& what) {
+bool is_distance(std::string_view name) noexcept {
+    return name.starts_with(before_distance) && name.ends_with(after_distance);
+}
+
+std::string query_text(const search::query& what, std::string_view distance) {
     std::string text{what.among.text()};
     if (what.vector_field.empty()) return text;
     text.append("=>[KNN ").append(std::to_string(what.count));
     text.append(" @").append(detail::checked_field(what.vector_field)).append(" $vector");
     if (what.ef_runtime != 0) text.append(" EF_RUNTIME ").append(std::to_string(what.ef_runtime));
+    if (distance.ends_with(keeps_order)) text.append(" AS ").append(distance);
     return text + ']';
 }
 
 // `fields` has an even size.
 std::optional<double> distance_in(reply_view fields) {
     for (auto it = fields.begin(); it != fields.end(); ++it) {
-        const std::string_view name = (*it++).text();
-        if (!name.starts_with(before_distance) || !name.ends_with(after_distance)) continue;
+        if (!is_distance((*it++).text())) continue;
         if (const auto number = (*it).as_real()) return *number;  // otherwise it is a field of the user
     }
     return std::nullopt;
@@ -48,9 +58,33 @@ result<search::results<reply_view>> listed_hits(reply_view reply, bool with_fiel
         if (!key.is_string()) return wrong();
         if (with_fields && fields.is_null()) continue;  // the key has expired during the search
         if (with_fields && (!fields.is_aggregate() || fields.size() % 2 != 0)) return wrong();
-        all.hits.push_back({std::string{key.text()}, distance_in(fields), fields});
+        all.hits.push_back({std::string{key.text()}, std::nullopt, fields});
     }
     return all;
+}
+
+// Servers put the distance before the stored fields.
+bool begins_with_distance(const search::hit<reply_view>& hit) noexcept {
+    return !hit.document.empty() && is_distance(hit.document[0].text());
+}
+
+double rank_of(const search::hit<reply_view>& hit) noexcept {
+    return hit.distance && !std::isnan(*hit.distance) ? *hit.distance : HUGE_VAL;
+}
+
+// Gives the fields the names that the caller expects. Their nodes are in `room`.
+void rename_fields(reply_view fields, bool has_members, std::vector<resp::node>& room) {
+    for (auto it = fields.begin(); it != fields.end(); ++it) {
+        const reply_view field = *it++;
+        const std::string_view name = field.text();
+        resp::node& node = room[static_cast<std::size_t>(field.node() - room.data())];
+        if (name.ends_with(keeps_order) && is_distance(name.substr(0, name.size() - keeps_order.size()))) {
+            node.size -= static_cast<std::uint32_t>(keeps_order.size());
+        } else if (has_members && name.starts_with("$.") && resp::field(fields, name.substr(2)).is_null()) {
+            node.at += 2;
+            node.size -= 2;
+        }
+    }
 }
 
 }  // namespace
@@ -62,11 +96,13 @@ encoded_command detail::ft_search(std::string_view index, const search::query& w
     if (how.offset < 0 || limit < 0 || how.timeout.count() < 0) {
         refuse("the offset, limit and timeout of a search must not be negative");
     }
-    if (!how.sort_by.empty() && (only_keys || !how.fields.empty())) {
+    std::string distance = std::string{before_distance}.append(what.vector_field).append(after_distance);
+    const bool by_distance = by_vector && how.sort_by == distance;
+    if (!how.sort_by.empty() && !by_distance && (only_keys || !how.fields.empty())) {
         refuse("valkey-search may ignore sort_by unless it returns whole documents: use ft_search() without `fields`");
     }
-    const std::string text = query_text(what);
-    const std::string distance = std::string{before_distance}.append(what.vector_field).append(after_distance);
+    if (!how.sort_by.empty()) distance += keeps_order;
+    const std::string text = query_text(what, distance);
     arguments args{index, text};
     if (only_keys) {
         args << "NOCONTENT";
@@ -79,7 +115,8 @@ encoded_command detail::ft_search(std::string_view index, const search::query& w
         }
     }
     if (!how.sort_by.empty()) {
-        args << "SORTBY" << how.sort_by << (how.order == commands::sort_order::descending ? "DESC" : "ASC");
+        args << "SORTBY" << (by_distance ? distance : how.sort_by)
+             << (how.order == commands::sort_order::descending ? "DESC" : "ASC");
     }
     args << "LIMIT" << how.offset << limit;
     add_if_set(args, "TIMEOUT", how.timeout.count());
@@ -88,12 +125,19 @@ encoded_command detail::ft_search(std::string_view index, const search::query& w
     return by_first(module_id("FT.SEARCH"), args).encoded();
 }
 
-result<search::results<reply_view>> detail::search_hits(reply_view reply, bool unwraps_json) {
-    auto all = listed_hits(reply, true);
-    if (!all || !unwraps_json) return all;
+result<search::results<reply_view>> detail::search_hits(reply_view reply, search_reading how,
+                                                        std::vector<resp::node>& room) {
+    room.assign(reply.node(), reply.node() + reply.node()->span);
+    auto all = listed_hits(reply_view{reply.bytes(), room.data()}, true);
+    if (!all) return all;
+    const bool nearest_first = std::ranges::all_of(all->hits, begins_with_distance);
     for (search::hit<reply_view>& hit : all->hits) {
+        rename_fields(hit.document, how.has_members, room);
+        hit.distance = distance_in(hit.document);
+        if (how.is_map) continue;
         if (const reply_view json = resp::field(hit.document, "$"); !json.is_null()) hit.document = json;
     }
+    if (nearest_first) std::ranges::stable_sort(all->hits, {}, rank_of);
     return all;
 }
 

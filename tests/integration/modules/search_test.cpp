@@ -70,7 +70,7 @@ TEST_P(searches, an_index_exists_until_it_is_dropped) {
 TEST_P(searches, filters_combine) {
     add_films();
     const auto space = search::tag("genre", "Space");
-    EXPECT_EQ(found({}), (keys{"f1", "f2", "f3"}));
+    EXPECT_EQ(found(search::at_least("year", 0)), (keys{"f1", "f2", "f3"}));
     EXPECT_EQ(found(search::tag("genre", {"horror", "comedy"})), (keys{"f1", "f3"}));
     EXPECT_EQ(found(search::between("year", 1959, 1968)), (keys{"f2", "f3"}));
     EXPECT_EQ(found(space && (search::above("year", 1968) || search::below("year", 1968))), keys{"f1"});
@@ -81,7 +81,7 @@ TEST_P(searches, filters_combine) {
 TEST_P(searches, hits_are_sorted_paged_and_read_by_name) {
     add_films();
     const search::options page{.sort_by = "year", .order = sort_order::descending, .offset = 2};
-    const auto hits = c.execute(ft_search<film>("films", {}, page)).hits;
+    const auto hits = c.execute(ft_search<film>("films", search::at_least("year", 0), page)).hits;
     ASSERT_EQ(hits.size(), 1U);
     EXPECT_EQ(hits[0].document.year, 1959);
     const search::options only_year{.fields = {"year"}};
@@ -112,6 +112,77 @@ TEST_P(searches, json_documents_are_indexed) {
     c.execute(json_set("f1", R"({"year":1979})"));
     c.execute(json_set("f2", R"({"year":1968})"));
     EXPECT_EQ(found(search::at_least("year", 1979)), keys{"f1"});
+}
+
+TEST_P(searches, the_filter_of_all_documents_finds_them_or_is_refused) {
+    add_films();
+    const auto all = c.try_execute(ft_search("films", {}));
+    EXPECT_TRUE(all ? all->hits.size() == 3 : !on_kvrocks() && all.error() == errc::server_error);
+}
+
+TEST_P(searches, the_nearest_can_be_filtered_paged_and_sorted) {
+    if (on_kvrocks()) GTEST_SKIP() << "Kvrocks has no filter for vectors";
+    for (const auto algorithm : {search::vector_algorithm::hnsw, search::vector_algorithm::flat}) {
+        const search::vector_field place{.name = "place",
+                                         .source = "the place",
+                                         .dimensions = 1,
+                                         .distance = search::metric::euclidean,
+                                         .algorithm = algorithm};
+        c.execute(ft_create("films", {.prefixes = {"f"}}, {place, search::numeric_field{"year"}}));
+        for (int i = 0; i < 9; ++i) {
+            c.execute(hset("f" + std::to_string(i), "year", i, "the place",
+                           search::vector_bytes(std::array{static_cast<float>(i)})));
+        }
+        auto what = search::nearest("place", std::array{3.25F}, 4, search::above("year", 1));
+        if (algorithm == search::vector_algorithm::hnsw) what.ef_runtime = 50;
+        const auto years = [&](const search::options& how) {
+            std::string all;
+            for (const auto& hit : c.execute(ft_search<film>("films", what, how).apart()).hits) {
+                all += std::to_string(hit.document.year);
+                EXPECT_EQ(hit.distance, (hit.document.year - 3.25) * (hit.document.year - 3.25));
+            }
+            return all;
+        };
+        EXPECT_EQ(years({.timeout = std::chrono::seconds{30}}), "3425");
+        EXPECT_EQ(years({.fields = {"year"}, .offset = 1, .limit = 2}), "42");
+        EXPECT_EQ(years({.sort_by = "year", .order = sort_order::descending}), "5432");
+        EXPECT_EQ(c.execute(ft_search_keys("films", what)).keys, (std::vector<std::string>{"f3", "f4", "f2", "f5"}));
+        c.execute(ft_dropindex("films"));
+    }
+}
+
+TEST_P(searches, a_json_member_that_is_not_indexed_is_returned_for_its_path) {
+    VALKEYXX_NEEDS_COMMAND("JSON.SET");
+    if (on_kvrocks()) GTEST_SKIP() << "Kvrocks has no hits with fields that are not indexed";
+    c.execute(ft_create("films", {search::key_type::json, {"f"}}, {search::numeric_field{"year"}}));
+    const std::string whole = R"({"year":1979,"genre":"horror"})";
+    c.execute(json_set("f1", whole));
+    const auto all = search::at_least("year", 0);
+    const search::options by_path{.fields = {"year", "$.genre"}};
+    EXPECT_EQ(c.execute(ft_search("films", all, by_path)).hits.at(0).document.at("$.genre"), "horror");
+    EXPECT_EQ(c.execute(ft_search<film>("films", all, by_path)).hits.at(0).document.genre, "horror");
+    EXPECT_FALSE(c.execute(ft_search<film>("films", all, {.fields = {"year", "genre"}})).hits.at(0).document.genre);
+    EXPECT_EQ(c.execute(ft_search<std::string>("films", all)).hits.at(0).document, whole);
+}
+
+TEST_P(searches, chosen_fields_keep_all_their_digits) {
+    if (on_kvrocks()) GTEST_SKIP() << "Kvrocks has no choice of fields for vectors";
+    c.execute(ft_create("films", {},
+                        {search::vector_field{.name = "place", .dimensions = 1}, search::numeric_field{"year"}}));
+    const std::array place{1.0F};
+    c.execute(hset("f1", "year", 123456789, "place", search::vector_bytes(place)));
+    for (const auto& what : {search::query{search::at_least("year", 0)}, search::nearest("place", place, 1)}) {
+        EXPECT_EQ(c.execute(ft_search<film>("films", what, {.fields = {"year"}})).hits.at(0).document.year, 123456789);
+    }
+}
+
+TEST_P(searches, tags_in_json_are_one_string) {
+    VALKEYXX_NEEDS_COMMAND("JSON.SET");
+    if (on_kvrocks()) GTEST_SKIP() << "Kvrocks has no such limit for tags";
+    c.execute(ft_create("films", {search::key_type::json, {"f"}}, {search::tag_field{"genre"}}));
+    c.execute(json_set("f1", R"({"genre":"horror,space"})"));
+    c.execute(json_set("f2", R"({"genre":["horror","space"]})"));
+    EXPECT_EQ(found(search::tag("genre", "space")), keys{"f1"});
 }
 
 }  // namespace

@@ -140,5 +140,21 @@ TEST(search_wire, the_description_of_an_index_is_read_by_name) {
     }
 }
 
+TEST(search_wire, the_nearest_come_first_unless_another_order_is_asked_for) {
+    const auto keys_of = [](const char* name) {
+        const auto at = [name](const char* distance) { return array({bulk(name), bulk(distance)}); };
+        const auto reply = array({integer(3), bulk("c"), at("nan"), bulk("b"), at("10"), bulk("a"), at("9")});
+        const auto found = answered(ft_search("i", {}), reply).value();
+        std::string all;
+        for (const auto& hit : found.hits) all += hit.key + hit.document.at("__v_score");
+        return all;
+    };
+    EXPECT_EQ(keys_of("__v_score"), "a9b10cnan");
+    EXPECT_EQ(keys_of("__v_score_in_order"), "cnanb10a9");
+    EXPECT_EQ(sent(ft_search_keys("i", nearest("v", point, 3), {.sort_by = "__v_score"})),
+              "FT.SEARCH i <*=>[KNN 3 @v $vector AS __v_score_in_order]> NOCONTENT SORTBY __v_score_in_order ASC "
+              "LIMIT 0 3 PARAMS 2 vector AAAA DIALECT 2");
+}
+
 }  // namespace
 }  // namespace valkeyxx::testing::search_wire_test
