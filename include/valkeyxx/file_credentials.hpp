@@ -15,7 +15,7 @@ namespace valkeyxx {
 /// Where file_credentials() finds user and password; an aggregate.
 ///
 /// A file has one line, and at most 64 KiB. Line ends after it (LF, CRLF) and a UTF-8 byte-order mark before it are
-/// left out; blanks are kept. The files should be local: the client waits while they are read.
+/// left out; blanks are kept. UTF-16 is refused. The files should be local: the client waits while they are read.
 struct file_credentials_options {
     /// The file with the password or token.
     std::string password_file = {};

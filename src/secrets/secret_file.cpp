@@ -25,13 +25,21 @@ result<std::string> bytes_of(const std::string& path) {
     return std::move(file.bytes);
 }
 
+// Without a byte-order mark, UTF-16 shows by its zero bytes. An odd number of bytes is a binary password instead,
+// unless the last is what remains of a big-endian line end.
+bool is_utf16(std::string_view line) noexcept {
+    if (line.starts_with("\xFF\xFE") || line.starts_with("\xFE\xFF")) return true;
+    return line.find('\0') != std::string_view::npos && (line.size() % 2 == 0 || line.ends_with('\0'));
+}
+
 result<std::string> only_line_of(std::string_view text) {
     constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
-    if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF")) {
+    while (text.ends_with('\n') || text.ends_with('\r')) text.remove_suffix(1);
+    if (text.starts_with(byte_order_mark)) {
+        text.remove_prefix(byte_order_mark.size());
+    } else if (is_utf16(text)) {
         return unusable("it is in UTF-16; save it as UTF-8");
     }
-    if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
-    while (text.ends_with('\n') || text.ends_with('\r')) text.remove_suffix(1);
     // An empty password would mean that the client does not authenticate.
     if (text.empty()) return unusable("it is empty");
     if (text.find_first_of("\r\n") != std::string_view::npos) {

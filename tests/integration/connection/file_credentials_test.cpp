@@ -14,6 +14,7 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/clients/first_connection.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
+#include "support/saved_text.hpp"
 #include "testing/system/temp_dir.hpp"
 
 #include <valkeyxx/file_credentials.hpp>
@@ -107,6 +108,19 @@ TEST_F(credential_files, that_cannot_be_used_are_named_with_the_reason) {
         expect_refused("username" + said, {.password_file = good, .username_file = path});
     }
     EXPECT_TRUE(file_credentials({.password_file = write("largest", std::string(64 * 1024, 'x'))}));
+}
+
+TEST_F(credential_files, in_utf16_are_refused_without_a_byte_order_mark_too) {
+    const std::string good = write("good", "hush");
+    for (const char* text : {"h", "hush", "hush\n", "hush\r\n", "€hush€", "тихо\n"}) {
+        for (const bool big_endian : {false, true}) {
+            for (const char* appended : {"", "\n"}) {
+                const std::string path = write("wide", in_units_of(2, big_endian, text) + appended);
+                expect_refused("it is in UTF-16", {.password_file = path});
+                expect_refused("it is in UTF-16", {.password_file = good, .username_file = path});
+            }
+        }
+    }
 }
 
 TEST_F(credential_files, need_valid_options) {
