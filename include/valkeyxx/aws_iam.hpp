@@ -31,7 +31,7 @@ struct aws_iam_options {
     std::string cache_name = {};
     /// Such as "eu-west-1".
     std::string region = {};
-    /// The user of the cache, whose authentication mode is IAM. For ElastiCache, it is converted to lower case.
+    /// The user of the cache, whose authentication mode is IAM. It is converted to lower case, too.
     std::string user = {};
     /// Open connections authenticate with a new token after this time: more than 0, and at most 14 minutes. A token is
     /// valid for 15 minutes, and the services close a connection 12 hours after it has last authenticated.

@@ -38,7 +38,7 @@ bool has_blanks(std::string_view text) noexcept {
 // With the names as the services store them.
 result<aws_iam_options> normalized(aws_iam_options o) {
     o.cache_name = in_lower_case(std::move(o.cache_name));
-    if (o.service != aws_service::memorydb) o.user = in_lower_case(std::move(o.user));
+    o.user = in_lower_case(std::move(o.user));
     if (!is_aws_name(o.cache_name)) {
         return bad_iam("cache_name must be the name of the cache (letters, digits and hyphens), not its host name");
     }

@@ -76,6 +76,14 @@ TEST(aws_iam, memorydb_has_tokens_of_its_own) {
     EXPECT_EQ(signature_of(token), "b79ecb133c9b1797ec77e8bc5e99b7a6b1848bc3b53c39eb6d7706d58420eeab");
 }
 
+TEST(aws_iam, the_user_is_in_lower_case_for_each_service) {
+    for (const auto service : {aws_service::elasticache, aws_service::elasticache_serverless, aws_service::memorydb}) {
+        const auto token = aws_iam_token({.service = service, .cache_name = "c", .region = "r", .user = "My-App"},
+                                         {.access_key_id = "id", .secret_access_key = "key"});
+        expect_in("&User=my-app&", token.value());
+    }
+}
+
 TEST(aws_iam, values_are_percent_encoded) {
     const auto token = aws_iam_token({.cache_name = "c", .region = "r", .user = "a.b~@&\xC3\xA9"},
                                      {.access_key_id = "id", .secret_access_key = "key", .session_token = "a/b+c=="});
