@@ -72,7 +72,12 @@ class PackageRecipes(unittest.TestCase):
     def test_vcpkg(self):
         port = ROOT / "packaging/vcpkg/valkeyxx"
         self.assertEqual(json.loads((port / "vcpkg.json").read_text())["version"], VERSION)
-        subprocess.run(["cmake", f"-DPORT={port}", f"-DWORK={self.work}", "-P", HERE / "stand_ins.cmake"], check=True)
+        self.assertIn("vcpkg install valkeyxx --editable", (ROOT / "docs/reference/installing.md").read_text())
+        for editable in (0, 1):  # only that keeps the build out of the binary cache
+            ran = subprocess.run(["cmake", f"-DPORT={port}", f"-DWORK={self.work}", f"-D_VCPKG_EDITABLE={editable}",
+                                  "-P", HERE / "stand_ins.cmake"], stderr=subprocess.PIPE, text=True)
+            self.assertEqual(ran.returncode, 0, ran.stderr)
+            self.assertEqual("--editable" in ran.stderr, not editable)
 
     def test_conan_exports_all_that_the_build_needs(self):
         recipe = conan_recipe()

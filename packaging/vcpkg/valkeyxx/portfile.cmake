@@ -1,6 +1,12 @@
 # An overlay port: it builds the source tree that contains it.
 get_filename_component(SOURCE_PATH "${CURRENT_PORT_DIR}/../../.." ABSOLUTE)
 
+# The key of vcpkg's binary cache covers only the folder of the port, and a port cannot turn the cache off.
+if(NOT _VCPKG_EDITABLE)
+  message(WARNING "vcpkg's binary cache may restore this build after the sources in ${SOURCE_PATH} have changed. "
+    "Install valkeyxx with --editable; with a manifest, set VCPKG_BINARY_SOURCES=clear.")
+endif()
+
 vcpkg_cmake_configure(
   SOURCE_PATH "${SOURCE_PATH}"
   OPTIONS
