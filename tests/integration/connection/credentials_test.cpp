@@ -129,6 +129,24 @@ TEST_P(asked, again_by_all_that_stand_however_many_have_gone) {
     poll_until("all to be somebody else", [&] { return users() == renamed(left, "bob"); });
 }
 
+TEST_P(asked, again_by_a_monitor_in_resp2_only_when_it_reconnects) {
+    vault v{"ada", "first"};
+    async_client started{settings(v.source())};
+    auto feed = started.command_monitor();
+    const auto monitors_as = [](const std::string& user) {
+        const auto lines = clients_with(server(), " flags=O ");
+        return lines.size() == 1 && field_of(lines[0], "user") == user;
+    };
+    const auto whoami = [&] { return started.execute(raw<std::string>("ACL", "WHOAMI"), asio::use_future).get(); };
+    poll_until("both connections", [&] { return whoami() == "ada" && monitors_as("ada"); });
+    v.rotate("bob", "second");
+    poll_until("commands to have the new user", [&] { return whoami() == "bob"; });
+    if (GetParam() == 2) {
+        EXPECT_EQ(server().admin()({"CLIENT", "KILL", "USER", "ada"}), "1");
+    }
+    poll_until("the monitor to have the new user", [&] { return monitors_as("bob"); });
+}
+
 TEST_P(asked, again_by_what_blocks_by_what_subscribes_and_by_sessions_when_they_are_over) {
     vault v{"ada", "first"};
     const config c = settings(v.source());
