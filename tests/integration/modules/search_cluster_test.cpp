@@ -1,6 +1,7 @@
 // valkey-search in a cluster, with its coordinator.
 #include <gtest/gtest.h>
 
+#include <deque>
 #include <future>
 #include <optional>
 
@@ -26,7 +27,8 @@ struct search_cluster : ::testing::TestWithParam<int> {
             extra.push_back("--loadmodule \"" + loaded.items.at(5).text + "\" --debug-mode yes --use-coordinator");
         }
         // Without proxies, since coordinators find each other by the ports that the nodes announce.
-        servers.emplace(cluster_options{.replicas = 0, .node_timeout = std::chrono::minutes{1}, .extra = extra});
+        servers.emplace(cluster_options{
+            .replicas = 0, .node_timeout = std::chrono::minutes{1}, .extra = extra, .first_port = first_port()});
         servers->wait();
         c.emplace(servers->url() + "?" + patient + "&protocol=" + std::to_string(GetParam()));
         const search::vector_field place{.name = "place", .dimensions = 1, .distance = search::metric::euclidean};
@@ -37,6 +39,15 @@ struct search_cluster : ::testing::TestWithParam<int> {
         }
     }
 
+    // A coordinator listens 20294 ports above its node. For the usual ports, a client socket may be there.
+    std::uint16_t first_port() {
+        while (ports.size() < 3) {
+            ports.emplace_back();
+            while (ports.back().number() - ports.front().number() + 1 != std::ssize(ports)) ports.pop_front();
+        }
+        return static_cast<std::uint16_t>(ports.front().number() - 20294);
+    }
+
     std::string found(const search::query& what, const search::options& how) {
         std::string keys;
         for (const auto& hit : c->execute(ft_search("films", what, how)).hits) keys += hit.key;
@@ -45,6 +56,7 @@ struct search_cluster : ::testing::TestWithParam<int> {
 
     static constexpr int films = 30;
     search::filter all = search::at_least("year", 0);
+    std::deque<reserved_port> ports;  // of the coordinators
     std::optional<valkey_cluster> servers;
     std::optional<cluster> c;
 };
@@ -67,13 +79,14 @@ TEST_P(search_cluster, an_index_with_a_hash_tag_is_for_its_slot) {
     EXPECT_EQ(c->execute(ft_search_keys("plays{eu}", all)).keys, std::vector<std::string>{"p{eu}1"});
 }
 
-TEST_P(search_cluster, a_dead_shard_is_an_error_only_with_all_shards) {
-    const int asked = servers->shard_of(servers->node_serving(key_slot("films")));
-    servers->primary((asked + 1) % servers->shards()).kill9();
-    search::options how{.timeout = std::chrono::seconds{3}};  // for which the search may wait for the dead shard
-    EXPECT_LT(c->execute(ft_search_keys("films", all, how)).total, films);
-    how.all_shards = true;
-    EXPECT_EQ(c->try_execute(ft_search_keys("films", all, how)).error(), errc::server_error);
+TEST_P(search_cluster, a_dead_shard_is_an_error_only_with_all_shards_or_a_timeout) {
+    valkey_server& asked = servers->node_serving(key_slot("films"));
+    servers->primary((servers->shard_of(asked) + 1) % servers->shards()).kill9();
+    EXPECT_EQ(c->try_execute(ft_search_keys("films", all, {.timeout = std::chrono::milliseconds{100}})).error(),
+              errc::server_error);
+    asked.admin()({"CONFIG", "SET", "search.coordinator-query-timeout-secs", "1"});
+    EXPECT_LT(c->execute(ft_search_keys("films", all)).total, films);
+    EXPECT_EQ(c->try_execute(ft_search_keys("films", all, {.all_shards = true})).error(), errc::server_error);
 }
 
 TEST_P(search_cluster, a_slow_search_holds_up_other_calls_unless_it_is_apart) {
