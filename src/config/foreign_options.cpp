@@ -92,6 +92,12 @@ bool take_skip_verify(config& c, std::string_view text) {
     return wanted.has_value();
 }
 
+bool take_keep_alive(config& c, std::string_view text) {
+    const auto wanted = flag(text);
+    if (wanted == false) c.tcp_keepalive = {};
+    return wanted.has_value();
+}
+
 constexpr auto true_or_false = "true or false"sv;
 constexpr auto in_seconds = "a number of seconds, such as 5 or 0.5"sv;
 constexpr auto with_unit =
@@ -103,12 +109,13 @@ constexpr foreign_option renamed(std::string_view theirs, std::string_view ours)
     return {{theirs, {}, nullptr}, ours};
 }
 
-// Options of redis-py, Lettuce, go-redis, redis-rs and Redis-Sentinel-Url.
+// Options of redis-py, Lettuce, go-redis, redis-rs, redis-plus-plus and Redis-Sentinel-Url.
 constexpr std::array foreign{
     renamed("clientName", "client_name"),
     foreign_option{{"database", a_number, take_database}, "database"},
     foreign_option{{"db", a_number, take_database}, "database"},
     foreign_option{{"dial_timeout", in_seconds, take_seconds<&config::connect_timeout>}, "connect_timeout"},
+    foreign_option{{"keep_alive", true_or_false, take_keep_alive}, "tcp_keepalive"},
     foreign_option{{"pass", "a password", take_part<&config::password>}, "password"},
     foreign_option{{"password", "a password", take_part<&config::password>}, "password"},
     foreign_option{{"read_timeout", in_seconds, take_seconds<&config::command_timeout>}, "command_timeout"},

@@ -47,6 +47,7 @@ constexpr std::array schemes{
     known_scheme{"rediss+sentinel", servers::of_sentinels, true},
     known_scheme{"redis-sentinel", servers::of_sentinels, false},
     known_scheme{"rediss-sentinel", servers::of_sentinels, true},
+    known_scheme{"tcp", servers::named, false},
     known_scheme{"unix", servers::at_a_socket, false},
     known_scheme{"valkey+unix", servers::at_a_socket, false},
     known_scheme{"redis+unix", servers::at_a_socket, false},
@@ -186,7 +187,10 @@ result<config> read_url(std::string_view url) {
         return urls::bad_url("a service needs the URL of its sentinels: valkey+sentinel://sentinel,sentinel/service");
     }
     if (parts->user) {
-        if (auto taken = take_user(c, *parts->user); !taken) return taken.error();
+        // redis-plus-plus, whose scheme this is, writes "tcp://password@host".
+        const bool is_password = scheme->name == "tcp" && parts->user->find(':') == std::string_view::npos;
+        if (auto taken = take_user(c, (is_password ? ":" : "") + std::string{*parts->user}); !taken)
+            return taken.error();
     }
     if (scheme->kind == servers::at_a_socket) {
         if (c.tls.enabled) return urls::bad_url("a Unix socket cannot use TLS; leave it out");

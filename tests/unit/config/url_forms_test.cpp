@@ -26,6 +26,8 @@ const std::vector<row> same_meaning{
     {{"REDISS://h:7000"}, "valkeys://h:7000"},
     {{"redis+ssl://h", "redis+tls://h"}, "valkeys://h"},
     {{"redis://:pa^ss@h:7000/2/"}, "valkey://:pa%5Ess@h:7000/2"},
+    {{"tcp://pw@h/2", "tcp://:pw@h/2?keep_alive=true"}, "valkey://:pw@h/2"},
+    {{"tcp://ada:pw@h?keep_alive=false"}, "valkey://ada:pw@h?tcp_keepalive=0s"},
     {{"redis://h//2"}, "valkey://h/2"},
     {{"redis://a:1, b:2", "valkey+cluster://a:1,b:2?cluster=no"}, "valkey://a:1,b:2"},
     {{"redis+cluster://a:1,b:2", "valkey+cluster://a:1,b:2"}, "valkey://a:1,b:2?cluster=yes"},
