@@ -117,7 +117,7 @@ void waiters(client& db, int scale) {
     for (const bool wakes : {false, true}) {
         const lock_options options{.wake_waiters = wakes};
         lock first{db, "l", options};
-        first.try_acquire();
+        if (!first.try_acquire()) throw std::runtime_error{"the lock has another owner"};
         std::list<std::future<bool>> all;
         for (int i = 0; i < count; ++i)
             all.push_back(std::async(std::launch::async, [&] { return lock{db, "l", options}.acquire(5min); }));

@@ -42,7 +42,8 @@ void databases::return_home() {
 // For commands without keys.
 void databases::prefer_named_node(cluster& nodes) const {
     if (named_id_.empty()) return;
-    if (const auto named = nodes.find_node_by_id(named_id_)) nodes.set_default_node(named->address);
+    const auto named = nodes.find_node_by_id(named_id_);
+    if (named) static_cast<void>(nodes.set_default_node(named->address));  // if it has left, any node will do
 }
 
 client databases::open(const config& settings) const {

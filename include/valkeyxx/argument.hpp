@@ -59,8 +59,8 @@ class argument {
         }
     }
     /// "1" or "0".
-    template <std::same_as<bool> Bool>
-    argument(Bool on) noexcept : text_{on ? "1" : "0"}, size_{1} {}
+    template <std::same_as<bool> Truth>
+    argument(Truth on) noexcept : text_{on ? "1" : "0"}, size_{1} {}
     template <class Span>
         requires detail::is_byte_span<Span>
     argument(Span bytes) noexcept : text_{reinterpret_cast<const char*>(bytes.data())}, size_{bytes.size()} {}

@@ -24,6 +24,7 @@
 #include <valkeyxx/detail/movable_state.hpp>
 #include <valkeyxx/detail/no_url.hpp>
 #include <valkeyxx/detail/receiver.hpp>
+#include <valkeyxx/detail/same_asio.hpp>
 #include <valkeyxx/detail/several_commands.hpp>
 #include <valkeyxx/detail/visit_call.hpp>
 #include <valkeyxx/pipeline.hpp>
@@ -79,7 +80,7 @@ class async_client {
     async_client(std::string_view, int) = delete;    // write "valkey://host:port" or config{.seeds = {{host, port}}}
     explicit async_client(detail::no_url) = delete;  // write "valkey://host:port" or config{.seeds = {{host, port}}}
     /// A client that uses your io_context. At least one thread has to run it, and it must outlive the client.
-    async_client(boost::asio::io_context& loop, config settings);
+    [[VALKEYXX_SAME_ASIO]] async_client(boost::asio::io_context& loop, config settings);
     /// A client that uses the io_context of an executor, which may be a strand or an any_io_executor. Requires
     /// <valkeyxx/asio.hpp>.
     template <class Executor>
@@ -278,7 +279,7 @@ class async_client {
     /// The io_context that the client uses; with several lanes, that of the first one. If it belongs to the client, it
     /// ends with it and its subscribers: functions that were posted still run, but waits for timers and the coroutines
     /// that wait for them are destroyed.
-    [[nodiscard]] boost::asio::io_context& context() const;
+    [[nodiscard, VALKEYXX_SAME_ASIO]] boost::asio::io_context& context() const;
 
   private:
     struct not_owned {

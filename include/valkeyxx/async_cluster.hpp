@@ -18,6 +18,7 @@
 
 #include <valkeyxx/async_client.hpp>
 #include <valkeyxx/detail/no_url.hpp>
+#include <valkeyxx/detail/same_asio.hpp>
 #include <valkeyxx/shard_map.hpp>
 
 namespace valkeyxx {
@@ -32,7 +33,7 @@ class async_cluster : public async_client {
     async_cluster(std::string_view, int) = delete;    // write "valkey://host:port" or config{.seeds = {{host, port}}}
     explicit async_cluster(detail::no_url) = delete;  // write "valkey://host:port" or config{.seeds = {{host, port}}}
     /// A client that uses your io_context. At least one thread has to run it, and it must outlive the client.
-    async_cluster(boost::asio::io_context& loop, config settings);
+    [[VALKEYXX_SAME_ASIO]] async_cluster(boost::asio::io_context& loop, config settings);
     /// A client that uses the io_context of an executor, which may be a strand or an any_io_executor. Requires
     /// <valkeyxx/asio.hpp>.
     template <class Executor>
@@ -59,7 +60,7 @@ class async_cluster : public async_client {
     /// command.
     [[nodiscard]] std::optional<endpoint> default_node() const;
     /// Chooses the default node. Returns false, and changes nothing, if the node is not in the topology.
-    bool set_default_node(const endpoint& node);
+    [[nodiscard]] bool set_default_node(const endpoint& node);
 };
 
 }  // namespace valkeyxx

@@ -48,7 +48,7 @@ class async_command_monitor {
         return feed_.ask(detail::monitored_question{}, std::forward<Handler>(handler));
     }
     /// Returns what has already arrived, or nullopt. Throws as subscriber::next().
-    std::optional<monitored_command> try_next() {
+    [[nodiscard]] std::optional<monitored_command> try_next() {
         auto received = feed_.try_next();
         if (!received) return std::nullopt;
         return detail::read_monitored(*std::move(received));

@@ -9,6 +9,7 @@
 
 #include <valkeyxx/async_client.hpp>
 #include <valkeyxx/detail/movable_state.hpp>
+#include <valkeyxx/detail/same_asio.hpp>
 
 namespace valkeyxx {
 
@@ -69,7 +70,7 @@ class async_session {
     /// See session::harmless().
     [[nodiscard]] bool harmless() const;
     /// The io_context of the client.
-    [[nodiscard]] boost::asio::io_context& context() const;
+    [[nodiscard, VALKEYXX_SAME_ASIO]] boost::asio::io_context& context() const;
 
   private:
     friend class async_client;

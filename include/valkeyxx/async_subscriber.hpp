@@ -186,9 +186,9 @@ class async_subscriber : public basic_subscriber {
     }
     /// Returns a message that has already arrived, or nullopt. Throws as subscriber::next(). Use it after next() to
     /// take further messages without a turn of the event loop for each.
-    std::optional<message> try_next();
+    [[nodiscard]] std::optional<message> try_next();
     /// As try_next(), but discards the events before the message.
-    std::optional<message> try_next_message();
+    [[nodiscard]] std::optional<message> try_next_message();
 
     /// Waits until the servers have confirmed all subscriptions, without a time limit. The handler is a callback that
     /// takes a `result<void>`, or an Asio token with the signature `void(std::exception_ptr)`. Errors: `server_error`

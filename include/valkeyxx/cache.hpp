@@ -15,6 +15,8 @@
 #include <string>
 #include <vector>
 
+#include <valkeyxx/detail/requirements.hpp>
+
 namespace valkeyxx {
 
 class shared_cache;

@@ -14,6 +14,8 @@
 #include <memory>
 #include <utility>
 
+#include <valkeyxx/detail/requirements.hpp>
+
 namespace valkeyxx {
 
 /// A request to stop, which cannot be taken back. Copies share it. Thread-safe.

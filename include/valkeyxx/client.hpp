@@ -138,8 +138,9 @@ class client {
 
     /// Runs several commands as one pipeline, and returns the result of each.
     template <class A, class B, class... More>
-    std::tuple<result<A>, result<B>, result<More>...> try_execute(const command<A>& a, const command<B>& b,
-                                                                  const command<More>&... more) {
+    [[nodiscard]] std::tuple<result<A>, result<B>, result<More>...> try_execute(const command<A>& a,
+                                                                                const command<B>& b,
+                                                                                const command<More>&... more) {
         using several = detail::several_commands<true, A, B, More...>;
         return several::read(execute(several{a, b, more...}.batch));
     }
@@ -147,7 +148,7 @@ class client {
     /// Runs a command on several nodes and returns the result of each, in no particular order. Throws `exception` if
     /// the command cannot be started: there is no topology, or no such node.
     template <class R>
-    std::vector<node_result<R>> execute_each(const command<R>& c, const target& to) {
+    [[nodiscard]] std::vector<node_result<R>> execute_each(const command<R>& c, const target& to) {
         struct call final : detail::part_collector<R, node_result<R>> {
         } call;
         run_each(c.encoded(), to, call);

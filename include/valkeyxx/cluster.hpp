@@ -42,7 +42,7 @@ class cluster : public client {
     /// command.
     [[nodiscard]] std::optional<endpoint> default_node() const;
     /// Chooses the default node. Returns false, and changes nothing, if the node is not in the topology.
-    bool set_default_node(const endpoint& node);
+    [[nodiscard]] bool set_default_node(const endpoint& node);
 };
 
 }  // namespace valkeyxx

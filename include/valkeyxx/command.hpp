@@ -216,7 +216,7 @@ struct reply_check {
 
 /// A command whose reply is decoded into an `R`; convert.hpp lists the possible types. A value. Thread-safe to read.
 template <class R>
-class command {
+class [[nodiscard]] command {
   public:
     using reply_type = R;
 

@@ -80,9 +80,11 @@ class command_monitor {
     /// Waits for the next command or event. Throws as subscriber::next().
     monitored_command next() { return detail::read_monitored(feed_.next()); }
     /// Waits up to `timeout`; nullopt if nothing has arrived by then.
-    std::optional<monitored_command> next(std::chrono::milliseconds timeout) { return read(feed_.next(timeout)); }
+    [[nodiscard]] std::optional<monitored_command> next(std::chrono::milliseconds timeout) {
+        return read(feed_.next(timeout));
+    }
     /// Returns what has already arrived, or nullopt. Does not wait.
-    std::optional<monitored_command> try_next() { return read(feed_.try_next()); }
+    [[nodiscard]] std::optional<monitored_command> try_next() { return read(feed_.try_next()); }
 
     /// Waits up to `timeout` until all selected nodes report their commands. Errors: `timed_out`, with the last problem
     /// in its text (the client continues to retry); `server_error` or `access_denied` if a node rejects MONITOR;

@@ -8,6 +8,8 @@
 #include <string>
 #include <string_view>
 
+#include <valkeyxx/detail/requirements.hpp>
+
 namespace valkeyxx {
 
 /// A host (name or IP address; IPv6 without brackets) and a TCP port; or the absolute path of a Unix socket and port 0.
@@ -28,7 +30,7 @@ struct endpoint {
 /// Parses "host:port" as servers write it. They write IPv6 addresses without brackets ("::1:7000"), so the last colon
 /// precedes the port; brackets are accepted as well. The host may be empty. Returns nullopt if there is no port from 1
 /// to 65535.
-std::optional<endpoint> parse_endpoint(std::string_view text);
+[[nodiscard]] std::optional<endpoint> parse_endpoint(std::string_view text);
 
 }  // namespace valkeyxx
 

@@ -96,10 +96,10 @@ class lock : public basic_lock {
 
     /// Makes one attempt. Returns false if another owner has the lock. If it is held already, its lease starts again,
     /// but never becomes shorter. Throws `exception`.
-    bool try_acquire();
+    [[nodiscard]] bool try_acquire();
     /// Makes attempts, also through an outage, until it has the lock or `patience` is over. The first one gets up to a
     /// second in any case. Returns whether it has the lock. Throws `exception` if the last attempt has failed.
-    bool acquire(std::chrono::milliseconds patience);
+    [[nodiscard]] bool acquire(std::chrono::milliseconds patience);
 
     /// Releases the lock, also in a `cancel_scope` that is cancelled. Errors: `lock_lost` if its lease had ended;
     /// `invalid_argument` if it was not acquired. After any other error, the lock may still exist on the server, and

@@ -122,7 +122,7 @@ class pipeline {
 
 /// The results of a pipeline: a reply or an error for each command. To reuse its memory, pass the same object to
 /// `execute` again. Only one thread may use it at a time.
-class pipeline_result {
+class [[nodiscard]] pipeline_result {
   public:
     pipeline_result();
     pipeline_result(pipeline_result&&) noexcept;

@@ -78,10 +78,10 @@ class [[nodiscard]] result {
     [[nodiscard]] bool has_value() const noexcept { return has_value_; }
     explicit operator bool() const noexcept { return has_value_; }
     /// The same, with a warning, for an unnamed result whose value is itself a yes or no, such as a `rate_decision`.
-    template <class Bool>
-        requires std::is_same_v<Bool, bool> && requires { typename T::has_own_truth; }
+    template <class Truth>
+        requires std::is_same_v<Truth, bool> && requires { typename T::has_own_truth; }
     [[deprecated("this is also true for a refusal: name the result and test ->allowed, or call has_value()")]] explicit
-    operator Bool() && noexcept {
+    operator Truth() && noexcept {
         return has_value_;
     }
 

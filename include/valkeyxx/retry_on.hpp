@@ -6,6 +6,8 @@
 
 #include <cstdint>
 
+#include <valkeyxx/detail/requirements.hpp>
+
 namespace valkeyxx {
 
 /// Failures after which the client tries a command again, until its deadline. A set. Redirects (MOVED, ASK) are

@@ -5,6 +5,8 @@
 #include <cstdint>
 #include <string_view>
 
+#include <valkeyxx/detail/requirements.hpp>
+
 namespace valkeyxx {
 
 /// Options of scan(). The views have to remain valid until scan() has returned.

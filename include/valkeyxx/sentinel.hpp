@@ -20,6 +20,7 @@
 #include <valkeyxx/client.hpp>
 #include <valkeyxx/detail/listener.hpp>
 #include <valkeyxx/detail/no_url.hpp>
+#include <valkeyxx/detail/same_asio.hpp>
 #include <valkeyxx/endpoint.hpp>
 #include <valkeyxx/sentinel_commands.hpp>
 
@@ -75,7 +76,7 @@ class async_sentinel : public async_client {
     explicit async_sentinel(detail::no_url) = delete;  // write "valkey+sentinel://host:port"
     /// The object and its clients use your io_context. At least one thread has to run it, and it must outlive them. The
     /// clients share their connections to the sentinels (see sentinel_link.hpp).
-    async_sentinel(boost::asio::io_context& loop, config settings);
+    [[VALKEYXX_SAME_ASIO]] async_sentinel(boost::asio::io_context& loop, config settings);
     template <std::convertible_to<std::string_view> Url>
     async_sentinel(boost::asio::io_context& loop, const Url& url) : async_sentinel{loop, parse_url(url).value()} {}
 

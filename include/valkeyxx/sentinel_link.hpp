@@ -11,6 +11,7 @@
 
 #include <valkeyxx/async_client.hpp>
 #include <valkeyxx/config.hpp>
+#include <valkeyxx/detail/same_asio.hpp>
 
 namespace valkeyxx {
 
@@ -36,7 +37,7 @@ class sentinel_link : private async_client {
     explicit sentinel_link(config settings);
     /// A link that uses your io_context. At least one thread has to run it, and it must outlive the link and its
     /// clients.
-    sentinel_link(boost::asio::io_context& loop, config settings);
+    [[VALKEYXX_SAME_ASIO]] sentinel_link(boost::asio::io_context& loop, config settings);
     sentinel_link(const sentinel_link&) = delete;
     sentinel_link& operator=(const sentinel_link&) = delete;
     ~sentinel_link();

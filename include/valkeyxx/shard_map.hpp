@@ -15,6 +15,10 @@
 #include <valkeyxx/endpoint.hpp>
 #include <valkeyxx/slot.hpp>
 
+// Qt has a macro with this name.
+#pragma push_macro("slots")
+#undef slots
+
 namespace valkeyxx {
 
 /// A node of the cluster.
@@ -41,6 +45,9 @@ struct shard_info {
     std::vector<slot_range> slots = {};  ///< in ascending order, not overlapping
 
     bool operator==(const shard_info&) const = default;
+
+    /// `slots`, for files in which Qt has made that a macro.
+    [[nodiscard]] const std::vector<slot_range>& ranges() const noexcept { return slots; }
 };
 
 /// An immutable map from slots to shards. Thread-safe to read.
@@ -79,3 +86,5 @@ class shard_map {
 std::ostream& operator<<(std::ostream& out, const shard_map& t);
 
 }  // namespace valkeyxx
+
+#pragma pop_macro("slots")

@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <string_view>
 
+#include <valkeyxx/detail/requirements.hpp>
+
 namespace valkeyxx {
 
 /// The number of hash slots in a cluster.

@@ -184,13 +184,13 @@ class subscriber : public basic_subscriber {
     /// `queue_full` after `overflow::fail`.
     message next();
     /// Waits up to `timeout`; nullopt if nothing has arrived by then. Throws as next().
-    std::optional<message> next(std::chrono::milliseconds timeout);
+    [[nodiscard]] std::optional<message> next(std::chrono::milliseconds timeout);
     /// Returns a message that has already arrived, or nullopt. Does not wait. Throws as next().
-    std::optional<message> try_next();
+    [[nodiscard]] std::optional<message> try_next();
     /// As next() and try_next(), but discard the events before the message.
     message next_message();
-    std::optional<message> next_message(std::chrono::milliseconds timeout);
-    std::optional<message> try_next_message();
+    [[nodiscard]] std::optional<message> next_message(std::chrono::milliseconds timeout);
+    [[nodiscard]] std::optional<message> try_next_message();
 
     /// Sends a PING on each connection that has subscriptions of this client, and returns how long the slowest answer
     /// took. Connections that are being made count as well. Errors: `timed_out`; `client_closed`; `queue_full`;

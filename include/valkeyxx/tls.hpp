@@ -8,6 +8,8 @@
 #include <cstdint>
 #include <string>
 
+#include <valkeyxx/detail/requirements.hpp>
+
 namespace valkeyxx {
 
 /// What the client verifies before it sends commands to a server.

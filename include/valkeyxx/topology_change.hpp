@@ -12,6 +12,10 @@
 #include <valkeyxx/endpoint.hpp>
 #include <valkeyxx/shard_map.hpp>
 
+// Qt has a macro with this name.
+#pragma push_macro("slots")
+#undef slots
+
 namespace valkeyxx {
 
 /// The differences between two topologies. Nodes are identified by their addresses. All lists are in ascending order.
@@ -28,6 +32,9 @@ struct topology_change {
         std::optional<endpoint> from = {};  ///< nullopt: the slots were not served
         std::optional<endpoint> to = {};    ///< nullopt: the slots are not served
         bool operator==(const move&) const = default;
+
+        /// `slots`, for files in which Qt has made that a macro.
+        [[nodiscard]] const slot_range& range() const noexcept { return slots; }
     };
 
     std::vector<endpoint> came = {};       ///< nodes that were added
@@ -51,3 +58,5 @@ struct topology_change {
 topology_change compare(const shard_map& before, const shard_map& now);
 
 }  // namespace valkeyxx
+
+#pragma pop_macro("slots")

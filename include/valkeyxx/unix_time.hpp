@@ -7,6 +7,8 @@
 #include <cstdint>
 #include <limits>
 
+#include <valkeyxx/detail/requirements.hpp>
+
 namespace valkeyxx {
 
 /// Converts from any time point of the system clock. Rounds down to milliseconds. A time that is out of range becomes

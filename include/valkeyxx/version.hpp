@@ -3,6 +3,8 @@
 
 #include <string_view>
 
+#include <valkeyxx/detail/requirements.hpp>
+
 namespace valkeyxx {
 
 /// Major.minor.patch, as in semantic versioning. Before 1.0, a release with another ABI has another minor version.

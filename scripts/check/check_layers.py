@@ -31,6 +31,7 @@ SYSTEM_HEADER = re.compile(r"(?!boost/|openssl/|zstd|\w+intrin\.h|cpuid\.h).*\.h
 PORTABLE_MACRO = re.compile(
     r"VALKEYXX_\w+|__cpp_\w+|BOOST_VERSION|OPENTELEMETRY_\w+|OPENSSL_VERSION_\w+|NDEBUG|defined|__GNUC__|__clang__"
     r"|_MSC_VER|__x86_64__|__SANITIZE_\w+|__has_feature|\w+_sanitizer"
+    r"|__cplusplus|_MSVC_LANG|_GLIBCXX_DEBUG|BOOST_ASIO_\w+|__has_include"
 )
 CONDITION = re.compile(r"\s*#\s*(?:if|ifdef|ifndef|elif)\b(.*)")
 # <windows.h> has macros with these names, unless a program defines NOMINMAX.
@@ -109,7 +110,7 @@ def wrong_for_other_systems(name, line):
     if SYSTEM_FOLDER.match(name):
         return None
     if condition := CONDITION.match(line):
-        for macro in re.findall(r"\b[A-Za-z_]\w*", condition[1]):
+        for macro in re.findall(r"\b[A-Za-z_]\w*", condition[1].replace("<boost/version.hpp>", "")):
             if not PORTABLE_MACRO.fullmatch(macro):
                 return f"only the folders for a system may ask for {macro}: see src/io/system/system.hpp"
     include = INCLUDE.match(line)

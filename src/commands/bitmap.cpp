@@ -79,6 +79,10 @@ command<bool> setbit(std::string_view key, std::int64_t offset, bool bit) {
     return arguments{key, offset, digit(bit)}.as<bool>(command_id::setbit, where::first);
 }
 
+command<bool> setbit_at(std::string_view key, std::int64_t offset, bool bit) {
+    return setbit(key, offset, bit);
+}
+
 command<std::int64_t> bitcount(std::string_view key, bitmap_range range) {
     arguments args{key};
     add_range(args, range);

@@ -7,7 +7,11 @@
 #include <boost/asio/async_result.hpp>
 #include <boost/asio/io_context.hpp>
 
+#include <valkeyxx/detail/same_asio.hpp>
+
 namespace valkeyxx::detail {
+
+inline const bool has_same_asio = asio_support();  // or the program does not link
 
 template <class R>
 struct signature_or_throw {

@@ -67,15 +67,15 @@ class async_lock : public detail::lock_operations {
     }
 
     /// The same for coroutines.
-    boost::asio::awaitable<bool> try_acquire() { return try_acquire(boost::asio::use_awaitable); }
-    boost::asio::awaitable<bool> acquire(std::chrono::milliseconds patience) {
+    [[nodiscard]] boost::asio::awaitable<bool> try_acquire() { return try_acquire(boost::asio::use_awaitable); }
+    [[nodiscard]] boost::asio::awaitable<bool> acquire(std::chrono::milliseconds patience) {
         return acquire(patience, boost::asio::use_awaitable);
     }
-    boost::asio::awaitable<result<void>> release() { return release(boost::asio::use_awaitable); }
-    boost::asio::awaitable<result<void>> extend(std::chrono::milliseconds lease) {
+    [[nodiscard]] boost::asio::awaitable<result<void>> release() { return release(boost::asio::use_awaitable); }
+    [[nodiscard]] boost::asio::awaitable<result<void>> extend(std::chrono::milliseconds lease) {
         return extend(lease, boost::asio::use_awaitable);
     }
-    boost::asio::awaitable<result<void>> prolong(std::chrono::milliseconds more) {
+    [[nodiscard]] boost::asio::awaitable<result<void>> prolong(std::chrono::milliseconds more) {
         return prolong(more, boost::asio::use_awaitable);
     }
     [[nodiscard]] boost::asio::awaitable<bool> owned() { return owned(boost::asio::use_awaitable); }

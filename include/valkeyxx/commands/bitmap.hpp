@@ -14,6 +14,10 @@
 #include <valkeyxx/command_id.hpp>
 #include <valkeyxx/strings.hpp>
 
+// <sys/param.h> has a macro with this name.
+#pragma push_macro("setbit")
+#undef setbit
+
 namespace valkeyxx::commands {
 
 /// Returns a bit; false if it is beyond the end or the key does not exist. `offset` is from 0 to 2^32 - 1, unless the
@@ -25,6 +29,8 @@ namespace valkeyxx::commands {
 /// lost.
 /// Source: https://valkey.io/commands/setbit
 [[nodiscard]] command<bool> setbit(std::string_view key, std::int64_t offset, bool bit);
+/// The same, for files in which `<sys/param.h>` has made `setbit` a macro.
+[[nodiscard]] command<bool> setbit_at(std::string_view key, std::int64_t offset, bool bit);
 
 /// The unit of a bitmap_range.
 enum class bitmap_unit : std::uint8_t { bytes, bits };
@@ -168,3 +174,5 @@ struct bitfield_place {
                                                              const std::vector<bitfield_place>& places);
 
 }  // namespace valkeyxx::commands
+
+#pragma pop_macro("setbit")

@@ -25,6 +25,10 @@
 #include <valkeyxx/commands/sort_order.hpp>
 #include <valkeyxx/shard_map.hpp>
 
+// Qt has a macro with this name.
+#pragma push_macro("slots")
+#undef slots
+
 namespace valkeyxx::commands {
 
 // --- state of the cluster --------------------------------------------------------------------------------------------
@@ -63,6 +67,9 @@ struct cluster_node {
     std::vector<std::pair<std::uint16_t, std::string>> migrating = {};
     /// slots that are being imported, with the ID of the source
     std::vector<std::pair<std::uint16_t, std::string>> importing = {};
+
+    /// `slots`, for files in which Qt has made that a macro.
+    [[nodiscard]] const std::vector<slot_range>& ranges() const noexcept { return slots; }
 };
 
 /// Returns all nodes.
@@ -95,6 +102,9 @@ struct cluster_shard {
     std::string id = {};  ///< empty before Valkey 9.1
     std::vector<slot_range> slots = {};
     std::vector<cluster_shard_node> nodes = {};
+
+    /// `slots`, for files in which Qt has made that a macro.
+    [[nodiscard]] const std::vector<slot_range>& ranges() const noexcept { return slots; }
 };
 
 /// Returns all shards, including those without slots.
@@ -113,6 +123,9 @@ struct cluster_slots_node {
 struct cluster_slots_range {
     slot_range slots{};
     std::vector<cluster_slots_node> nodes = {};
+
+    /// `slots`, for files in which Qt has made that a macro.
+    [[nodiscard]] const slot_range& range() const noexcept { return slots; }
 };
 
 /// Returns all ranges of slots that are served.
@@ -257,6 +270,9 @@ struct cluster_slot_migration {
     std::string message = {};  ///< the reason if it failed
     std::int64_t cow_size = 0;
     std::int64_t remaining_repl_size = 0;  ///< bytes that still have to be sent
+
+    /// `slots`, for files in which Qt has made that a macro.
+    [[nodiscard]] const std::vector<slot_range>& ranges() const noexcept { return slots; }
 };
 
 /// Returns the slot migrations from and to the node, the newest first. Since Valkey 9.0.
@@ -372,3 +388,5 @@ struct reply_to<commands::cluster_link> {
 };
 
 }  // namespace valkeyxx
+
+#pragma pop_macro("slots")

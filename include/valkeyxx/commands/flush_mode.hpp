@@ -3,6 +3,8 @@
 
 #include <cstdint>
 
+#include <valkeyxx/detail/requirements.hpp>
+
 namespace valkeyxx::commands {
 
 /// In each mode, the data is deleted when the reply arrives. The modes differ in when the server frees the memory.

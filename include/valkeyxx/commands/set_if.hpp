@@ -3,6 +3,8 @@
 
 #include <cstdint>
 
+#include <valkeyxx/detail/requirements.hpp>
+
 namespace valkeyxx::commands {
 
 /// Whether the key or field has to exist already.

@@ -3,6 +3,8 @@
 
 #include <cstdint>
 
+#include <valkeyxx/detail/requirements.hpp>
+
 namespace valkeyxx::commands {
 
 /// From the smallest to the largest, or the reverse. Members of a sorted set with the same score are compared byte by

@@ -9,6 +9,8 @@
 #include <optional>
 #include <string_view>
 
+#include <valkeyxx/detail/requirements.hpp>
+
 namespace valkeyxx::commands {
 
 /// A limit of a range of scores. A plain number is an inclusive limit.

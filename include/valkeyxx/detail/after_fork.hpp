@@ -1,6 +1,8 @@
 // What calls need to know in a forked child process. Internal.
 #pragma once
 
+#include <valkeyxx/detail/requirements.hpp>
+
 namespace valkeyxx::detail {
 
 /// Whether this thread is in a call to an inherited client, which refuses the call before it returns. The handler of

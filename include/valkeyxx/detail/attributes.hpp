@@ -1,6 +1,8 @@
 // The names of attributes for each compiler, as in [[VALKEYXX_NOINLINE]]. Internal.
 #pragma once
 
+#include <valkeyxx/detail/requirements.hpp>
+
 #if defined(__GNUC__) || defined(__clang__)
 #    define VALKEYXX_ALWAYS_INLINE gnu::always_inline
 #    define VALKEYXX_NOINLINE gnu::noinline

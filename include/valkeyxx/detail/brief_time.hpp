@@ -5,6 +5,8 @@
 #include <chrono>
 #include <cstdint>
 
+#include <valkeyxx/detail/requirements.hpp>
+
 namespace valkeyxx::detail {
 
 /// Exact up to four seconds; above that, at most a thousandth too short, up to 139 years. Negative durations become

@@ -6,6 +6,8 @@
 #include <new>
 #include <utility>
 
+#include <valkeyxx/detail/requirements.hpp>
+
 namespace valkeyxx::detail {
 
 /// Each thread keeps one freed block for each of a few sizes: handlers of different types have calls of different

@@ -4,6 +4,8 @@
 #include <atomic>
 #include <memory>
 
+#include <valkeyxx/detail/requirements.hpp>
+
 namespace valkeyxx::clients {
 template <class Call>
 class cancellable;

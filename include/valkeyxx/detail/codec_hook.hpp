@@ -8,6 +8,8 @@
 #include <type_traits>
 #include <vector>
 
+#include <valkeyxx/detail/requirements.hpp>
+
 namespace valkeyxx {
 
 template <class T>

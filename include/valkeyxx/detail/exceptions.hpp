@@ -1,6 +1,8 @@
 // What the headers need to throw and catch, also in programs that are compiled with -fno-exceptions. Internal.
 #pragma once
 
+#include <valkeyxx/detail/requirements.hpp>
+
 // Such a program has neither try nor catch. Use one VALKEYXX_CATCH, without a name, after each VALKEYXX_TRY.
 #if defined(__cpp_exceptions)
 #    define VALKEYXX_TRY try

@@ -3,6 +3,8 @@
 
 #include <cstdint>
 
+#include <valkeyxx/detail/requirements.hpp>
+
 namespace valkeyxx {
 
 enum class handling : std::uint8_t {

@@ -5,6 +5,8 @@
 #include <memory>
 #include <span>
 
+#include <valkeyxx/detail/requirements.hpp>
+
 namespace valkeyxx::clients {
 class engine;
 class topology_updater;

@@ -6,6 +6,8 @@
 #include <string_view>
 #include <type_traits>
 
+#include <valkeyxx/detail/requirements.hpp>
+
 namespace valkeyxx::detail {
 
 /// `client c{{"127.0.0.1", 6379}}` would create a std::string_view of 6379 bytes, and `{{"one:7000", "two:7000"}}` one

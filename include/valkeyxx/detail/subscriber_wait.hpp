@@ -4,6 +4,8 @@
 #include <chrono>
 #include <cstdint>
 
+#include <valkeyxx/detail/requirements.hpp>
+
 namespace valkeyxx::detail {
 
 /// What a call of a subscriber waits for.

@@ -50,7 +50,7 @@ struct rate_request {
     std::string_view id = {};
 };
 
-struct rate_decision {
+struct [[nodiscard]] rate_decision {
     bool allowed = false;
     /// The whole tokens that the subject has left.
     std::int64_t remaining = 0;

@@ -112,7 +112,7 @@ asio::awaitable<void> errors(connection& c) {
 #endif
 
 namespace vk = valkeyxx;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 
 namespace to_valkeyxx {
 
@@ -125,18 +125,18 @@ asio::awaitable<vk::async_client> connect() {
 
 asio::awaitable<void> set_and_get(
     vk::async_client& client) {
-    co_await client.execute(set("user:1", "ada"),
+    co_await client.execute(cmd::set("user:1", "ada"),
                             asio::use_awaitable);
     const std::optional<std::string> name =
-        co_await client.execute(get("user:1"),
+        co_await client.execute(cmd::get("user:1"),
                                 asio::use_awaitable);
     std::cout << name.value_or("nobody");
 }
 
 asio::awaitable<void> pipeline(vk::async_client& client) {
     vk::pipeline batch;
-    const auto visits = batch.add(incr("visits"));
-    const auto users = batch.add(incr("users"));
+    const auto visits = batch.add(cmd::incr("visits"));
+    const auto users = batch.add(cmd::incr("users"));
     const auto done =
         co_await client.execute(batch, asio::use_awaitable);
     std::cout << done[visits].value() << '\n'
@@ -146,8 +146,8 @@ asio::awaitable<void> pipeline(vk::async_client& client) {
 asio::awaitable<void> transaction(
     vk::async_client& client) {
     vk::transaction buy;
-    buy.add(decr("stock"));
-    const auto sold = buy.add(incr("sold"));
+    buy.add(cmd::decr("stock"));
+    const auto sold = buy.add(cmd::incr("sold"));
     const auto done =
         co_await client.execute(buy, asio::use_awaitable);
     std::cout << done[sold].value() << " sold\n";
@@ -174,7 +174,7 @@ vk::config sentinel() {
 
 asio::awaitable<void> errors(vk::async_client& client) {
     const vk::result<std::int64_t> count =
-        co_await client.try_execute(incr("hits"),
+        co_await client.try_execute(cmd::incr("hits"),
                                     asio::use_awaitable);
     if (!count) {
         std::cerr << count.error().message() << '\n';
@@ -188,7 +188,7 @@ asio::awaitable<void> cluster() {
     vk::async_cluster cluster{
         co_await asio::this_coro::executor,
         "valkey://127.0.0.1:7000,127.0.0.1:7001"};
-    co_await cluster.execute(set("user:1", "ada"),
+    co_await cluster.execute(cmd::set("user:1", "ada"),
                              asio::use_awaitable);
 }
 

@@ -94,7 +94,7 @@ void errors(redisContext* c) {
 #endif
 
 namespace vk = valkeyxx;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 
 namespace to_valkeyxx {
 
@@ -105,16 +105,16 @@ vk::client connect() {
 }
 
 void set_and_get(vk::client& client) {
-    client.execute(set("user:1", "ada"));
+    client.execute(cmd::set("user:1", "ada"));
     const std::optional<std::string> name =
-        client.execute(get("user:1"));
+        client.execute(cmd::get("user:1"));
     if (name) std::cout << *name;
 }
 
 void pipeline(vk::client& client) {
     vk::pipeline batch;
-    const auto visits = batch.add(incr("visits"));
-    const auto users = batch.add(incr("users"));
+    const auto visits = batch.add(cmd::incr("visits"));
+    const auto users = batch.add(cmd::incr("users"));
     const auto done = client.execute(batch);
     std::cout << done[visits].value() << '\n'
               << done[users].value() << '\n';
@@ -122,8 +122,8 @@ void pipeline(vk::client& client) {
 
 void transaction(vk::client& client) {
     vk::transaction buy;
-    buy.add(decr("stock"));
-    const auto sold = buy.add(incr("sold"));
+    buy.add(cmd::decr("stock"));
+    const auto sold = buy.add(cmd::incr("sold"));
     const auto done = client.execute(buy);
     std::cout << done[sold].value() << " sold\n";
 }
@@ -144,7 +144,8 @@ vk::client sentinel() {
 }
 
 void errors(vk::client& client) {
-    const auto count = client.try_execute(incr("hits"));
+    const auto count =
+        client.try_execute(cmd::incr("hits"));
     if (!count) {  // the client reconnects by itself
         std::cerr << count.error().message() << '\n';
         if (count.error().may_have_run()) {

@@ -40,20 +40,20 @@ void each_node(valkeyClusterContext* c) {
 #endif
 
 namespace vk = valkeyxx;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 
 namespace to_valkeyxx {
 
 void cluster() {
     vk::cluster cluster{
         "valkey://127.0.0.1:7000,127.0.0.1:7001"};
-    const auto name = cluster.execute(get("user:1"));
+    const auto name = cluster.execute(cmd::get("user:1"));
     if (name) std::cout << *name << '\n';
 }
 
 void each_node(vk::cluster& cluster) {
     const auto sizes = cluster.execute_each(
-        dbsize(), vk::on_all_primaries());
+        cmd::dbsize(), vk::on_all_primaries());
     for (const auto& [node, size] : sizes) {
         std::cout << size.value() << '\n';
     }

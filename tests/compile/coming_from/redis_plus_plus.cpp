@@ -110,7 +110,7 @@ void errors(Redis& redis) {
 #endif
 
 namespace vk = valkeyxx;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 using namespace std::chrono_literals;
 
 namespace to_valkeyxx {
@@ -124,28 +124,31 @@ vk::client connect() {
 }
 
 void set_and_get(vk::client& client) {
-    client.execute(set("user:1", "ada", {.expiry = 10min}));
+    client.execute(
+        cmd::set("user:1", "ada", {.expiry = 10min}));
     const std::optional<std::string> name =
-        client.execute(get("user:1"));
+        client.execute(cmd::get("user:1"));
     const auto both =
-        client.execute(mget("user:1", "user:2"));
+        client.execute(cmd::mget("user:1", "user:2"));
     std::cout << name.value_or("nobody") << both.size();
 }
 
 void pipeline(vk::client& client) {
-    const auto [visits, name] =
-        client.execute(incr("visits"), get("user:1"));
+    const auto [visits, name] = client.execute(
+        cmd::incr("visits"), cmd::get("user:1"));
     std::cout << visits << name.value_or("nobody");
 }
 
 void transaction(vk::client& client) {
     const auto buy = [](auto& session, auto& transaction) {
-        const auto left = session.execute(get("stock"));
+        const auto left =
+            session.execute(cmd::get("stock"));
         if (left && *left != "0") {
-            transaction.add(decr("stock"));
+            transaction.add(cmd::decr("stock"));
         }
     };
-    vk::optimistic(client, {"stock"}, buy);
+    vk::optimistic(client, {"stock"}, buy)
+        .throw_first_error();
 }
 
 void subscribe(vk::client& client) {
@@ -159,9 +162,10 @@ void subscribe(vk::client& client) {
 void cluster() {
     vk::cluster cluster{
         "valkey://127.0.0.1:7000,127.0.0.1:7001"};
-    cluster.execute(set("user:1", "ada"));
+    cluster.execute(cmd::set("user:1", "ada"));
     // The keys of a pipeline can be in any slots.
-    cluster.execute(incr("visits"), incr("users"));
+    cluster.execute(cmd::incr("visits"),
+                    cmd::incr("users"));
 }
 
 vk::client sentinel() {
@@ -172,7 +176,7 @@ vk::client sentinel() {
 
 void errors(vk::client& client) {
     try {
-        client.execute(incr("hits"));
+        client.execute(cmd::incr("hits"));
     } catch (const vk::exception& e) {
         std::cerr << e.what() << '\n';
         if (e.error().may_have_run()) {

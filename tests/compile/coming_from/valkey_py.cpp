@@ -15,7 +15,7 @@
 
 namespace asio = boost::asio;
 namespace vk = valkeyxx;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 using namespace std::chrono_literals;
 
 namespace to_valkeyxx {
@@ -26,26 +26,29 @@ vk::client connect() {
 }
 
 void set_and_get(vk::client& client) {
-    client.execute(set("user:1", "ada", {.expiry = 10min}));
+    client.execute(
+        cmd::set("user:1", "ada", {.expiry = 10min}));
     const std::optional<std::string> name =
-        client.execute(get("user:1"));
+        client.execute(cmd::get("user:1"));
     std::cout << name.value_or("nobody");
 }
 
 void pipeline(vk::client& client) {
-    const auto [visits, name] =
-        client.execute(incr("visits"), get("user:1"));
+    const auto [visits, name] = client.execute(
+        cmd::incr("visits"), cmd::get("user:1"));
     std::cout << visits << name.value_or("nobody");
 }
 
 void transaction(vk::client& client) {
     const auto buy = [](auto& session, auto& transaction) {
-        const auto left = session.execute(get("stock"));
+        const auto left =
+            session.execute(cmd::get("stock"));
         if (left && *left != "0") {
-            transaction.add(decr("stock"));
+            transaction.add(cmd::decr("stock"));
         }
     };
-    vk::optimistic(client, {"stock"}, buy);
+    vk::optimistic(client, {"stock"}, buy)
+        .throw_first_error();
 }
 
 void subscribe(vk::client& client) {
@@ -60,7 +63,7 @@ void cluster() {
     vk::cluster cluster{
         "valkey://127.0.0.1:7000,127.0.0.1:7001"};
     const auto facts = cluster.execute_each(
-        info("memory"), vk::on_all_nodes());
+        cmd::info("memory"), vk::on_all_nodes());
     for (const auto& [node, memory] : facts) {
         std::cout << node.text() << memory.value();
     }
@@ -71,14 +74,14 @@ void sentinel() {
         "valkey+sentinel://10.0.0.1,10.0.0.2/orders"};
     vk::client primary = sentinel.primary();
     vk::client replica = sentinel.replica();
-    primary.execute(set("order:1", "open"));
-    const auto order = replica.execute(get("order:1"));
+    primary.execute(cmd::set("order:1", "open"));
+    const auto order = replica.execute(cmd::get("order:1"));
     std::cout << order.value_or("not there yet");
 }
 
 void errors(vk::client& client) {
     try {
-        client.execute(incr("hits"));
+        client.execute(cmd::incr("hits"));
     } catch (const vk::exception& e) {
         std::cerr << e.what() << '\n';
         if (e.error().may_have_run()) {
@@ -92,7 +95,7 @@ asio::awaitable<void> coroutine() {
         co_await asio::this_coro::executor,
         "valkey://127.0.0.1:6379"};
     const std::optional<std::string> name =
-        co_await client.execute(get("user:1"),
+        co_await client.execute(cmd::get("user:1"),
                                 asio::use_awaitable);
     std::cout << name.value_or("nobody");
 }

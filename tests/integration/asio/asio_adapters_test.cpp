@@ -270,7 +270,7 @@ asio::awaitable<void> use_all_coroutines(async_client& c, handler_log& log) {
 
     const std::size_t streamed = co_await std::move(streaming);
     EXPECT_EQ(streamed, 2U);
-    co_await std::move(trying);
+    static_cast<void>(co_await std::move(trying));
     EXPECT_TRUE(log.executor.running_in_this_thread());
     const bool acquired = co_await held.try_acquire();
     EXPECT_TRUE(acquired && log.executor.running_in_this_thread());

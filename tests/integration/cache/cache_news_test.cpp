@@ -198,7 +198,7 @@ TEST(cache, sees_what_was_written_by_other_connections_of_the_client) {
         t.add(rpush("list", "x"));
         auto session = one.new_session();
         session.execute(raw("WATCH", "k"));
-        session.execute(t);
+        static_cast<void>(session.execute(t));
         EXPECT_EQ(read(), std::to_string(i));
         EXPECT_EQ(length(), 1);
         one.execute(raw("BLPOP", "list", "1"));

@@ -48,11 +48,11 @@ struct cancelling : ::testing::Test {
             [&] { c.execute(incr("n"), blpop("jobs", 0s)); },
             [&] { c.execute_each(dbsize(), on_all_nodes()).at(0).reply.value(); },
             [&] { c.new_session().execute(incr("n")); },
-            [&] { optimistic(c, {"n"}, [](session&, transaction& t) { t.add(incr("n")); }); },
+            [&] { static_cast<void>(optimistic(c, {"n"}, [](session&, transaction& t) { t.add(incr("n")); })); },
             [&] {
                 transaction t;
                 t.add(incr("n"));
-                c.execute(t);
+                static_cast<void>(c.execute(t));
             },
             [&] {
                 execute_stream(

@@ -152,7 +152,7 @@ TEST_F(command_starts, a_transaction_names_its_commands) {
     transaction same;
     same.add(set("k", "1"));
     same.add(set("k", ""));
-    c.execute(same);
+    static_cast<void>(c.execute(same));
     auto all = seen->take();
     ASSERT_EQ(all.size(), 1U);
     EXPECT_EQ(all[0].commands, 2U);
@@ -161,7 +161,7 @@ TEST_F(command_starts, a_transaction_names_its_commands) {
     mixed.add(set("k", "1"));
     mixed.add(get("k"));
     mixed.add(raw("STRLEN", "k"));
-    c.execute(mixed);
+    static_cast<void>(c.execute(mixed));
     all = seen->take();
     ASSERT_EQ(all.size(), 1U);
     EXPECT_EQ(all[0].commands, 3U);
@@ -186,7 +186,7 @@ TEST_F(command_starts, commands_know_their_pipeline) {
     for (int i = 0; i < 100; ++i) batch.add(incr("k" + std::to_string(i)));
     batch.add(dbsize());  // with parts of its own
     for (int i = 0; i < 2; ++i) {
-        c.execute(batch);
+        static_cast<void>(c.execute(batch));
         const auto all = seen->take();
         ASSERT_EQ(all.size(), 1U + 101U + 3U);
         EXPECT_TRUE(all[0].is_pipeline);
@@ -196,7 +196,7 @@ TEST_F(command_starts, commands_know_their_pipeline) {
     }
     pipeline single;
     single.add(get("k"));
-    c.execute(single);
+    static_cast<void>(c.execute(single));
     const auto all = seen->take();
     ASSERT_EQ(all.size(), 1U) << "a pipeline of one command is that command";
     EXPECT_EQ(all[0].whole, nullptr);
@@ -276,7 +276,7 @@ TEST_F(command_starts, each_of_several_observers_gets_its_own_values) {
     cluster c{settings};
     pipeline batch;
     for (int i = 0; i < 10; ++i) batch.add(incr("k" + std::to_string(i)));
-    c.execute(batch);
+    static_cast<void>(c.execute(batch));
     c.execute(dbsize());
     EXPECT_EQ(seen->take().size(), 11U + 4U);
     EXPECT_EQ(other->take().size(), 11U + 4U);

@@ -250,8 +250,8 @@ class world_of_clients {
     void use(const std::shared_ptr<subscriber>& feed, dice& d) {
         subscribe(*feed, d);
         try_to([&] {
-            if (d() % 2 == 0) feed->next(1ms);
-            feed->try_next();
+            if (d() % 2 == 0) static_cast<void>(feed->next(1ms));
+            static_cast<void>(feed->try_next());
             if (d() % 16 == 0) {  // its own reason is none of this test's
                 if (const auto r = feed->ready(1ms); !r && r.error() != errc::timed_out) book_.note(r);
             }
@@ -331,7 +331,7 @@ class world_of_clients {
                 feed->ready(book_.handler());
                 break;
             case 3:
-                try_to([&] { feed->try_next(); });
+                try_to([&] { static_cast<void>(feed->try_next()); });
                 break;
             case 4:
                 if (d() % 16 == 0) feed->close();

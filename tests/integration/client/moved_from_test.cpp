@@ -134,7 +134,7 @@ TEST(what_was_moved_from, refuses_of_sessions_and_subscribers) {
     EXPECT_EQ(s.try_execute(get("k")).error(), errc::client_closed);
     EXPECT_EQ(s.try_execute(transaction{}).error(), errc::client_closed);
     EXPECT_EQ(thrown_by([&] { feed.subscribe("news"); }), errc::client_closed);
-    EXPECT_EQ(thrown_by([&] { feed.next(std::chrono::milliseconds{1}); }), errc::client_closed);
+    EXPECT_EQ(thrown_by([&] { static_cast<void>(feed.next(std::chrono::milliseconds{1})); }), errc::client_closed);
     EXPECT_EQ(feed.ready().error(), errc::client_closed);
     EXPECT_EQ(feed.ping().error(), errc::client_closed);
     EXPECT_EQ(commands.ready().error(), errc::client_closed);
@@ -228,9 +228,9 @@ TEST(what_was_moved_from, is_refused_as_a_transaction_until_it_gets_a_command) {
     t.add(set("k", "first"));
     const transaction now{std::move(t)};
     // NOLINTBEGIN(bugprone-use-after-move): that is the point
-    EXPECT_EQ(thrown_by([&] { c.execute(t); }), errc::client_closed);
-    EXPECT_EQ(thrown_by([&] { c.new_session().execute(t); }), errc::client_closed);
-    EXPECT_EQ(thrown_by([&] { a.execute(t, boost::asio::use_future).get(); }), errc::client_closed);
+    EXPECT_EQ(thrown_by([&] { static_cast<void>(c.execute(t)); }), errc::client_closed);
+    EXPECT_EQ(thrown_by([&] { static_cast<void>(c.new_session().execute(t)); }), errc::client_closed);
+    EXPECT_EQ(thrown_by([&] { static_cast<void>(a.execute(t, boost::asio::use_future).get()); }), errc::client_closed);
     EXPECT_EQ(c.execute(now).size(), 1U);
     EXPECT_EQ(c.execute(get("k")), "first");
     t.add(set("k", "second"));
@@ -249,7 +249,7 @@ TEST(what_was_moved_from, is_refused_as_a_lock_or_script) {
     const async_lock theirs_now{std::move(theirs)};
     const script text_now{std::move(text)};
     // NOLINTBEGIN(bugprone-use-after-move): that is the point
-    EXPECT_EQ(thrown_by([&] { mine.try_acquire(); }), errc::client_closed);
+    EXPECT_EQ(thrown_by([&] { static_cast<void>(mine.try_acquire()); }), errc::client_closed);
     EXPECT_EQ(thrown_by([&] { static_cast<void>(mine.owned()); }), errc::client_closed);
     EXPECT_EQ(thrown_by([&] { static_cast<void>(mine.locked()); }), errc::client_closed);
     EXPECT_EQ(mine.release().error(), errc::client_closed);

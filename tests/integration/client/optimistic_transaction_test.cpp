@@ -204,8 +204,9 @@ TEST_P(optimistic_transactions, are_not_begun_again_for_ever_nor_for_every_reaso
                   .server_code(),
               "WRONGTYPE");
     EXPECT_EQ(calls, 1);
-    EXPECT_THROW(optimistic(c, {"d"}, [](session&, transaction&) { throw std::runtime_error{"mine"}; }),
-                 std::runtime_error);
+    EXPECT_THROW(
+        static_cast<void>(optimistic(c, {"d"}, [](session&, transaction&) { throw std::runtime_error{"mine"}; })),
+        std::runtime_error);
     EXPECT_EQ(optimistic(c, {"d"}, [](session&, transaction&) {}).size(), 0U);
     EXPECT_EQ(try_optimistic(c, {"a", "b"}, [](session&, transaction&) {}).error().which(), errc::cross_slot);
     // Another node has what else is read or written.
@@ -239,7 +240,7 @@ TEST_P(optimistic_transactions, begun_again_in_coroutines_lose_no_update) {
                 for (int n = 0; n < 10; ++n) {
                     std::vector<std::string> keys{"sum"};
                     auto run = optimistic(c, std::move(keys), build);
-                    co_await std::move(run);
+                    static_cast<void>(co_await std::move(run));
                 }
                 if (--left == 0) c.close();
             },

@@ -64,7 +64,7 @@ TEST_P(order_of_keys, holds_for_the_second_key_of_a_write) {
         p.add(commands::rename(key('a', i), key('b', i)));
         p.add(append(key('b', i), ", second"));
     }
-    run_while_server_restarts(p);
+    static_cast<void>(run_while_server_restarts(p));
     for (int i = 0; i < rounds; ++i) EXPECT_EQ(value_of(key('b', i)), "first, second") << i;
 }
 
@@ -87,7 +87,7 @@ TEST_P(order_of_keys, holds_for_a_command_without_keys) {
     for (int i = 0; i < rounds; ++i) p.add(set(key('a', i), "before"));
     p.add(flushall());
     for (int i = 0; i < rounds; ++i) p.add(set(key('b', i), "after"));
-    run_while_server_restarts(p);
+    static_cast<void>(run_while_server_restarts(p));
     for (int i = 0; i < rounds; ++i) {
         EXPECT_EQ(value_of(key('a', i)), std::nullopt) << i;
         EXPECT_EQ(value_of(key('b', i)), "after") << i;

@@ -241,7 +241,7 @@ TEST_P(transactions, may_have_run_when_the_reply_to_exec_is_lost) {
     const std::string key = key_served_by(nodes(), nodes().primary(0), "lost");
     transaction t;
     t.add(incr(key));
-    c.execute(t);  // of a connection's first one MULTI is sent alone
+    static_cast<void>(c.execute(t));  // of a connection's first one MULTI is sent alone
     valkey_server& primary = nodes().primary(0);
     primary.pause();
     auto lost = std::async(std::launch::async, [&] { return c.try_execute(t); });

@@ -242,7 +242,7 @@ TEST_F(caller_order_in_cluster, redirected_command_does_not_wait_for_those_that_
     auto given_up = client.execute(large, asio::use_future);
     way.set([](toxics& now) { now.blackhole_down = false; });
     poll_until("the redirect", [&] { return client.statistics().moved != 0; });
-    given_up.get();
+    static_cast<void>(given_up.get());
     way.clear();
     EXPECT_EQ(redirected.get()[read].value(), "v");
 }

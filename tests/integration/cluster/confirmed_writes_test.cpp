@@ -220,7 +220,7 @@ TEST_F(confirmed_writes, run_on_the_connection_of_their_session) {
         t.add(incr(key));
         t.confirmed_by(1);
     };
-    optimistic(c, {key}, build);
+    static_cast<void>(optimistic(c, {key}, build));
     EXPECT_EQ(tries, 2);
     EXPECT_EQ(at_replica(home_replica, key), "11");
 

@@ -313,7 +313,7 @@ TEST_F(group_commit, leaves_wait_alone_after_the_end_of_a_connection_that_has_on
     pipeline reads;
     reads.add(get(key));
     for (int i = 0; i < 2; ++i) {
-        c.execute(reads);
+        static_cast<void>(c.execute(reads));
         c.execute(get(key));
     }
     cut_clients(home);
@@ -350,7 +350,7 @@ TEST_F(group_commit, reports_its_groups) {
     c.execute(incr(key));
     pipeline batch;
     for (int i = 0; i < 9; ++i) batch.add(incr(key));
-    c.execute(batch);
+    static_cast<void>(c.execute(batch));
     const std::string page = counts->prometheus_text();
     const std::string node = "{node=\"127.0.0.1:" + std::to_string(home.port()) + "\"} ";
     EXPECT_NE(page.find("valkeyxx_confirmed_writes_total" + node + "10\n"), std::string::npos) << page;

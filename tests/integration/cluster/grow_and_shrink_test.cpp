@@ -113,7 +113,7 @@ class scaled_cluster {
         worker of_async{async, "async", used_slots_};
 
         const std::array running{repeat([&] { of_sync.pass_job(); }), repeat([&] { of_async.pass_job(); }),
-                                 repeat([&] { sync_feed.next(50ms); })};
+                                 repeat([&] { static_cast<void>(sync_feed.next(50ms)); })};
         const std::unique_ptr<std::atomic<bool>, void (*)(std::atomic<bool>*)> ending{
             &is_over_, [](std::atomic<bool>* flag) { *flag = true; }};
         poll_until(

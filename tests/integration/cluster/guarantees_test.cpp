@@ -46,7 +46,7 @@ TEST_F(guarantees, group_that_is_not_safe_to_repeat_runs_once) {
         for (const bool atomic : {false, true}) {
             SCOPED_TRACE(g.key + (atomic ? " in a transaction" : " in a pipeline"));
             client.execute(del("{t}hits", "{t}n", "{t}m", "{t}final", "{t}q"));
-            client.execute(first);
+            static_cast<void>(client.execute(first));
             const auto losses = seen->losses().size();
             proxy().cut_next_reply();
             if (atomic) {

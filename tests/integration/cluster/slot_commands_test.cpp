@@ -118,7 +118,8 @@ TEST_F(slot_commands, what_changes_the_node_that_runs_it_is_not_sent_without_a_t
     client.each(cluster_replicate(from), refused);
     client.each(cluster_reset(), refused);
     client.each(cluster_setslot_importing(slot, from), on_primary(), refused);
-    EXPECT_THROW(client.waiting.execute_each(cluster_setslot_importing(slot, from), on_primary()), exception);
+    EXPECT_THROW(static_cast<void>(client.waiting.execute_each(cluster_setslot_importing(slot, from), on_primary())),
+                 exception);
 
     const endpoint named{"127.0.0.1", to.port()};
     const std::string mark = "[" + std::to_string(slot) + "-<-" + from + "]";

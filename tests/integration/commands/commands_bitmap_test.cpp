@@ -29,7 +29,7 @@ TEST_P(commands, setbit_returns_what_the_bit_was) {
     EXPECT_FALSE(run(getbit("k", 6)));
     EXPECT_FALSE(run(getbit("k", 1000)));
     EXPECT_EQ(run(get("k")), "\x01"s);
-    EXPECT_TRUE(run(setbit("k", 7, false)));
+    EXPECT_TRUE(run(setbit_at("k", 7, false)));
     EXPECT_EQ(run(get("k")), "\0"s);
     EXPECT_EQ(refusal(setbit("k", -1, true)), "ERR");
 }

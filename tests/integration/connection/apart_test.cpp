@@ -399,7 +399,7 @@ TEST_F(apart, write_follows_one_that_was_given_up_on_the_shared_connection) {
     p.add(append("a", "+"));
     auto single = std::async(std::launch::async, [&] { c.execute(append("a", "+")); });
     auto asked = std::async(std::launch::async, [&] { c.execute(append("a", "+").apart()); });
-    auto several = std::async(std::launch::async, [&] { c.execute(p); });
+    auto several = std::async(std::launch::async, [&] { static_cast<void>(c.execute(p)); });
     poll_until("the three calls", [&c] { return c.statistics().under_way == 4; });
     proxy.clear();
     single.get();

@@ -76,7 +76,7 @@ struct everything_waiting {
         messages->subscribe("news");
         if (auto r = messages->ready(stretched(5s)); !r) throw exception{r.error()};
         held.emplace(*of, "held");
-        held->acquire(1s);
+        static_cast<void>(held->acquire(1s));
     }
 
     static target on_primary_of(std::string_view key) { return on_slot(key_slot(key)); }
@@ -212,7 +212,7 @@ struct everything_started {
         auto keys = scan(*of);
         ended([&](auto done) { keys.try_next(done); });
         try {
-            messages->try_next();
+            static_cast<void>(messages->try_next());
             throw complaint{"a subscriber was not refused"};
         } catch (const exception& e) {
             expect_refused(result<int>{e.error()}, "a message");

@@ -58,11 +58,11 @@ TEST_F(observed_sends, each_kind_of_command_is_sent_to_the_address_behind_the_na
     transaction both;
     both.add(get("k"));
     both.add(get("k"));
-    c.execute(both);
+    static_cast<void>(c.execute(both));
     pipeline batch;
     batch.add(get("k"));
     batch.add(get("k"));
-    c.execute(batch);
+    static_cast<void>(c.execute(batch));
     EXPECT_EQ(seen->calls.size(), 7U);
     for (const call& one : seen->calls) EXPECT_EQ(one.peers, once_to_the_server);
 }

@@ -259,7 +259,7 @@ TEST_F(exactly_once, transaction_waits_if_a_moving_slot_would_cut_it_in_two) {
     transaction t;
     const auto gone = t.add(del(key));
     const auto count = t.add(incr(key));
-    client.execute(t, asio::use_future).get();  // from now on there is a record
+    static_cast<void>(client.execute(t, asio::use_future).get());  // from now on there is a record
     const std::uint16_t slot = key_slot(key);
     valkey_server& target = nodes().node(1);
     nodes().begin_migration(slot, target);

@@ -116,8 +116,8 @@ class caller {
 
     command<value> scripted(const std::string& tag) {
         static const script push_and_count{"redis.call('RPUSH', KEYS[1], ARGV[1]) return redis.call('INCR', KEYS[2])"};
-        add(change::kind::push, tag);
-        add(change::kind::increment, tag);
+        static_cast<void>(add(change::kind::push, tag));
+        static_cast<void>(add(change::kind::increment, tag));
         const change& push = changes_[first_open_];
         return push_and_count.call<value>({push.key, changes_.back().key}, push.token);
     }

@@ -246,7 +246,7 @@ TEST_F(opentelemetry, a_pipeline_is_one_span) {
     cluster c{settings};
     pipeline same;
     for (int i = 0; i < 100; ++i) same.add(incr("k" + std::to_string(i)));
-    c.execute(same);
+    static_cast<void>(c.execute(same));
     const span one = take_one();
     EXPECT_EQ(one.name, "PIPELINE INCR");
     EXPECT_EQ(one.attributes, (texts{{"db.system.name", "valkey"},
@@ -270,15 +270,15 @@ TEST_F(opentelemetry, a_transaction_is_one_span) {
     cluster c{settings};
     transaction t;
     t.add(set("k", "1"));
-    c.execute(t);
+    static_cast<void>(c.execute(t));
     const span single = take_one();
     EXPECT_EQ(single.name, "SET");
     EXPECT_FALSE(single.attributes.contains("db.operation.batch.size"));
     t.add(set("k", "2"));
-    c.execute(t);
+    static_cast<void>(c.execute(t));
     EXPECT_EQ(take_one().name, "MULTI SET");
     t.add(incr("k"));
-    c.execute(t);
+    static_cast<void>(c.execute(t));
     const span one = take_one();
     EXPECT_EQ(one.name, "MULTI");
     EXPECT_EQ(one.attributes, at(nodes().node_serving(key_slot("k")),
@@ -307,7 +307,7 @@ TEST_F(opentelemetry, parts_have_spans_if_they_are_wanted) {
     pipeline batch;
     batch.add(get("k"));
     batch.add(dbsize());
-    c.execute(batch);
+    static_cast<void>(c.execute(batch));
     all = take();
     ASSERT_EQ(all.size(), 1U + 2U + 3U);
     EXPECT_EQ(all.back().name, "PIPELINE");
@@ -344,11 +344,11 @@ TEST_F(opentelemetry, spans_name_the_script_that_all_their_commands_call) {
     pipeline batch;
     batch.add(one.call({"k"}));
     batch.add(one.call({"k"}));
-    c.execute(batch);
+    static_cast<void>(c.execute(batch));
     EXPECT_EQ(take_one().attributes.at("db.stored_procedure.name"), one.digest());
     batch.add(two.call({"k"}));
     batch.add(one.call({"k"}));
-    c.execute(batch);
+    static_cast<void>(c.execute(batch));
     EXPECT_FALSE(take_one().attributes.contains("db.stored_procedure.name"));
     for (const measured& m : durations()) EXPECT_FALSE(m.attributes.contains("db.stored_procedure.name"));
 }

@@ -68,7 +68,8 @@ TEST(lock_without_pttl, is_extended_without_scripts) {
     ASSERT_TRUE(mine.try_acquire());
     mine.extend(1h).value();
     EXPECT_GT(lease_at(node), 50min);
-    EXPECT_THROW(mine.try_acquire(), exception) << "it cannot tell whether it would shorten the lease";
+    EXPECT_THROW(static_cast<void>(mine.try_acquire()), exception)
+        << "it cannot tell whether it would shorten the lease";
     EXPECT_GT(lease_at(node), 50min);
     EXPECT_TRUE(mine.release());
 }

@@ -65,7 +65,7 @@ TEST_F(many_locks, that_give_up_pass_their_turn_on) {
     const auto before = db.statistics().commands;
     auto impatient = std::async(std::launch::async, [&] {
         const cancel_scope scope{stop};
-        EXPECT_THROW(lock(db, "l", woken).acquire(1h), exception);
+        EXPECT_THROW(static_cast<void>(lock(db, "l", woken).acquire(1h)), exception);
     });
     poll_until("its subscription", [&] { return db.statistics().commands >= before + 2; });
     auto next = wait_for_lock(1h);

@@ -35,6 +35,7 @@ namespace valkeyxx::testing::user_functions_test {
 namespace {
 
 namespace asio = boost::asio;
+namespace cmd = commands;
 using namespace std::chrono_literals;
 using namespace commands;
 
@@ -56,7 +57,7 @@ class user_functions : public ::testing::Test {
 
 asio::awaitable<void> send_all(async_client& servers, async_group_consumer& consumer) {
     const auto send = [&](const job& mail) -> asio::awaitable<void> {
-        co_await servers.execute(incr("sent:" + mail.field("to").value()), asio::use_awaitable);
+        co_await servers.execute(cmd::incr("sent:" + mail.field("to").value()), asio::use_awaitable);
     };
     co_await consumer.run(send, asio::use_awaitable);  // until consumer.stop()
 }

@@ -78,7 +78,7 @@ TEST_F(channels_by_slot, leave_targets_transactions_and_chosen_nodes_alone) {
     with_key.add(commands::incr(key_served_by(nodes, nodes.node(1), "count")));
     const auto counted = with_key.add(publish(channel, "in a transaction"));
     EXPECT_EQ(c.execute(with_key)[counted].value(), 1);
-    c.set_default_node(address_of(1));
+    static_cast<void>(c.set_default_node(address_of(1)));
     EXPECT_EQ(c.execute(publish(channel, "at the default node")), 1);
 }
 

@@ -223,7 +223,7 @@ TYPED_TEST(monitor_of, end_of_the_client_is_told) {
               }),
               errc::client_closed);
     c.reset();
-    EXPECT_EQ(thrown_by([&] { feed.try_next(); }), errc::client_closed);
+    EXPECT_EQ(thrown_by([&] { static_cast<void>(feed.try_next()); }), errc::client_closed);
 }
 
 TEST(command_monitor, of_a_cluster_reports_every_node) {

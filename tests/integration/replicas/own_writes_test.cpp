@@ -44,7 +44,7 @@ std::vector<way_to_write> ways_to_write(deployment_kind deployed) {
          [](const any_client& c, key_name key, key_name) {
              transaction t;
              t.add(set(key, "new"));
-             c.execute_all(t);
+             static_cast<void>(c.execute_all(t));
          },
          false},
         {"across slots",
@@ -74,11 +74,11 @@ std::vector<way_to_write> ways_to_write(deployment_kind deployed) {
              if (c.waiting) {
                  session own = c.waiting->new_session();
                  own.execute(raw("WATCH", key));
-                 own.execute(t);
+                 static_cast<void>(own.execute(t));
              } else {
                  async_session own = c.async->new_session();
                  own.execute(raw("WATCH", key), asio::use_future).get();
-                 own.execute(t, asio::use_future).get();
+                 static_cast<void>(own.execute(t, asio::use_future).get());
              }
          },
          false},
@@ -143,7 +143,7 @@ std::vector<way_to_write> ways_to_write(deployment_kind deployed) {
                                 transaction t;
                                 t.add(set(other, "new"));
                                 t.add(set(key, "new"));
-                                c.execute_all(t);
+                                static_cast<void>(c.execute_all(t));
                             },
                             false},
                            {"script without keys",

@@ -145,12 +145,12 @@ void write_in_pipeline(client& c, const std::string& key) {
     pipeline all;
     all.add(commands::set(key, "v"));
     all.add(commands::get(key));
-    c.execute(all);
+    static_cast<void>(c.execute(all));
 }
 void write_in_transaction(client& c, const std::string& key) {
     transaction all;
     all.add(commands::set(key, "v"));
-    c.execute(all);
+    static_cast<void>(c.execute(all));
 }
 void write_in_session(client& c, const std::string& key) {
     c.new_session().execute(commands::set(key, "v"));

@@ -89,7 +89,7 @@ TEST_P(every_server, fields_of_a_hash_are_scanned_without_their_values) {
     std::set<std::string> fields;
     pipeline fill;
     for (int i = 0; i < 600; ++i) fill.add(hset("h", *fields.insert("f" + std::to_string(i)).first, "value"));
-    db.execute(fill);
+    static_cast<void>(db.execute(fill));
     std::set<std::string> found;
     for (const std::string& field : hscan_fields(db, "h", {.count = 100})) found.insert(field);
     EXPECT_EQ(found, fields);

@@ -88,7 +88,7 @@ TEST_P(cache_beside, a_users_script_shows_its_undeclared_writes) {
         EXPECT_EQ(c.execute(read), ++count);
         transaction t;
         t.add(call);
-        c.new_session().execute(t);
+        static_cast<void>(c.new_session().execute(t));
         EXPECT_EQ(c.execute(read), ++count);
         pipeline batch;
         batch.add(call);

@@ -99,7 +99,7 @@ TEST_F(neighbours, exactly_once_of_a_transaction_covers_all_and_outlasts_clear) 
     servers.lose_next_reply("INCR k");
     EXPECT_EQ(c.execute(t)[count].value(), 2);
     EXPECT_EQ(servers.lost_replies(), 1U);
-    EXPECT_THAT(what_is_thrown([&] { c.new_session().execute(t); }),
+    EXPECT_THAT(what_is_thrown([&] { static_cast<void>(c.new_session().execute(t)); }),
                 ::testing::HasSubstr("exactly_once() cannot be used in a session"));
 }
 

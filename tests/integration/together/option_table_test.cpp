@@ -318,7 +318,7 @@ TEST(at_most_stale, is_refused_in_a_transaction_of_a_session_at_a_replica) {
         if (own.execute<std::string>("INFO", "replication").find("role:slave") == std::string::npos) return false;
         transaction t;
         t.add(get("k").at_most_stale(1s));
-        EXPECT_THAT(what_is_thrown([&] { own.execute(t); }), HasSubstr("at_most_stale()"));
+        EXPECT_THAT(what_is_thrown([&] { static_cast<void>(own.execute(t)); }), HasSubstr("at_most_stale()"));
         return true;
     });
 }

@@ -5,6 +5,8 @@
 #include <functional>
 #include <memory>
 
+#include <valkeyxx/detail/requirements.hpp>
+
 namespace valkeyxx::detail {
 
 /// Copies refer to the same event. Thread-safe.

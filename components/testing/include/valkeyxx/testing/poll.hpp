@@ -8,6 +8,8 @@
 #include <stdexcept>
 #include <string_view>
 
+#include <valkeyxx/detail/requirements.hpp>
+
 namespace valkeyxx::testing {
 
 /// A predicate of poll_until() throws this if waiting longer is pointless. It reaches the caller at once.

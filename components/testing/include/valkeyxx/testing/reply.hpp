@@ -15,6 +15,8 @@
 #include <utility>
 #include <vector>
 
+#include <valkeyxx/detail/requirements.hpp>
+
 namespace valkeyxx::testing {
 
 /// A value, an error, silence or a closed connection. Values have the shape that the server's documentation gives, and

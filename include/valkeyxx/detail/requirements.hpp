@@ -1,0 +1,19 @@
+// What the library requires of each file that includes one of its headers. Internal.
+#pragma once
+
+#if __cplusplus < 202002L && !(defined(_MSVC_LANG) && _MSVC_LANG >= 202002L)
+#    error "valkeyxx needs C++20: compile this file with -std=c++20. Other files may stay older: see examples/cxx17."
+// After #error, compilers go on and print hundreds of errors. A missing file stops them.
+#    include <stopped, since valkeyxx needs C++20>
+#endif
+
+#ifdef _GLIBCXX_DEBUG
+namespace valkeyxx::detail {
+
+/// This mode changes the layout of containers. Only a library in the same mode has the function, so the linker names
+/// the cause.
+bool library_must_also_be_built_with_GLIBCXX_DEBUG() noexcept;  // NOLINT(readability-identifier-naming): a macro's name
+inline const bool has_same_containers = library_must_also_be_built_with_GLIBCXX_DEBUG();
+
+}  // namespace valkeyxx::detail
+#endif
