@@ -32,12 +32,16 @@ endif()
 
 find_package(Threads REQUIRED)
 if(VALKEYXX_TLS)
-  find_package(OpenSSL 3.0 REQUIRED)
+  include(cmake/openssl.cmake)
 endif()
 find_package(Boost 1.81 REQUIRED)  # headers only
 
+if(NOT PROJECT_IS_TOP_LEVEL)
+  include(cmake/parent_flags.cmake)
+endif()
 include(cmake/warnings.cmake)
 include(cmake/exports.cmake)
+include(cmake/private_boost.cmake)
 include(cmake/modules.cmake)
 include(cmake/unity.cmake)
 include(cmake/optimization.cmake)

@@ -30,6 +30,14 @@ function(valkeyxx_headers_of target folder)
   target_include_directories(${target} PUBLIC ${root})
 endfunction()
 
+# For the thread sanitizer of users: see src/base/race_detector.hpp.
+function(valkeyxx_annotate_atomics target)
+  if(CMAKE_EXECUTABLE_FORMAT STREQUAL "ELF")
+    target_compile_definitions(${target} PRIVATE VALKEYXX_WEAK_SYMBOLS)
+    target_compile_options(${target} PRIVATE "SHELL:-include base/race_detector.hpp")
+  endif()
+endfunction()
+
 # The OBJECT library valkeyxx_part_NAME, of these modules. A unity build compiles it as one file: reading the headers
 # and instantiating their templates would take half of the time if each module did it again.
 function(valkeyxx_part name)
@@ -43,6 +51,7 @@ function(valkeyxx_part name)
     target_link_libraries(${target} PUBLIC valkeyxx_${module})
   endforeach()
   valkeyxx_hide_internals(${target})
+  valkeyxx_annotate_atomics(${target})
   # Nobody replaces our functions at load time: lets GCC inline across functions of one file, as Clang does anyway.
   target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-fno-semantic-interposition>)
   # Files are compiled together, yet a program takes only the functions that it needs: see --gc-sections in src/.

@@ -18,7 +18,7 @@ if(WIN32 AND (BUILD_SHARED_LIBS OR VALKEYXX_SHARED_TOO))
 endif()
 
 # What the library links of the system, and the linker's option that leaves out functions which nothing calls.
-set(VALKEYXX_SYSTEM_LIBRARIES "")
+set(VALKEYXX_SYSTEM_LIBRARIES ${CMAKE_DL_LIBS})
 set(VALKEYXX_DROP_UNUSED "")
 if(WIN32)
   set(VALKEYXX_SYSTEM_LIBRARIES ws2_32 mswsock bcrypt crypt32)

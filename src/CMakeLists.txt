@@ -63,6 +63,10 @@ function(valkeyxx_library target)
   target_include_directories(${target} PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>)
   target_compile_features(${target} PUBLIC cxx_std_20)
   target_link_libraries(${target} PUBLIC Boost::headers Threads::Threads ${VALKEYXX_SYSTEM_LIBRARIES} PRIVATE ${openssl})
+  valkeyxx_private_boost(${target})
+  if(NOT PROJECT_IS_TOP_LEVEL)  # as if it were installed: the warnings of the parent do not apply to the headers
+    set_target_properties(${target} PROPERTIES SYSTEM ON)
+  endif()
   # Before 1.0 every minor version may change the ABI.
   set_target_properties(${target} PROPERTIES
     VERSION ${PROJECT_VERSION} SOVERSION ${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR})

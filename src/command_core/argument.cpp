@@ -6,6 +6,7 @@
 #include <cmath>
 #include <utility>
 
+#include "base/annotated_atomic.hpp"
 #include "resp/number.hpp"
 
 namespace valkeyxx {
@@ -13,7 +14,7 @@ namespace valkeyxx {
 // Not a std::shared_ptr, whose code every program would compile for each argument.
 struct argument::shared_text {
     std::string text;
-    std::atomic<std::size_t> owners = 1;
+    base::annotated_atomic<std::size_t> owners{1};
 };
 
 void argument::own(std::string text) {
@@ -23,11 +24,11 @@ void argument::own(std::string text) {
 }
 
 void argument::share(shared_text* text) noexcept {
-    ++text->owners;
+    ++text->owners.plain();
 }
 
 void argument::release(shared_text* text) noexcept {
-    if (--text->owners == 0) delete text;
+    if (text->owners.fetch_sub(1) == 1) delete text;
 }
 
 argument& argument::operator=(const argument& other) noexcept {

@@ -48,7 +48,7 @@ std::uint32_t event::before_sleep() const noexcept {
 // @param deadline  nullptr: none
 // @returns false if it has passed
 bool event::sleep(std::uint32_t before, const steady_clock::time_point* deadline) noexcept {
-    if (group_ == nullptr) return system::sleep(state_, before, every_thread, deadline);
+    if (group_ == nullptr) return system::sleep(state_.plain(), before, every_thread, deadline);
     return system::sleep(group_->calls_[place_.word], before, place_.bit, deadline);
 }
 

@@ -6,6 +6,8 @@
 #include <chrono>
 #include <cstdint>
 
+#include "base/annotated_atomic.hpp"
+
 namespace valkeyxx::io {
 
 class event;
@@ -78,7 +80,7 @@ class event {
     [[nodiscard]] std::uint32_t before_sleep() const noexcept;
     bool sleep(std::uint32_t before, const std::chrono::steady_clock::time_point* deadline) noexcept;
 
-    std::atomic<std::uint32_t> state_{news::none};
+    base::annotated_atomic<std::uint32_t> state_{news::none};
     wake_group::place place_{};
     wake_group* group_ = nullptr;
 };

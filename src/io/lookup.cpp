@@ -12,6 +12,7 @@
 #include <boost/asio/error.hpp>
 #include <boost/asio/ip/tcp.hpp>
 
+#include "base/annotated_atomic.hpp"
 #include "io/system/system.hpp"
 #include "io/thread.hpp"
 
@@ -94,7 +95,7 @@ class office {
 
 // A forked child has none of these threads, and the mutex may be locked for ever. So the child creates its own object.
 office& the_office() {
-    static std::atomic<office*> there = nullptr;  // deliberately of a type without a destructor
+    static base::annotated_atomic<office*> there{nullptr};  // deliberately of a type without a destructor
     office* current = there.load(std::memory_order_acquire);
     if (current != nullptr && current->of_this_process()) return *current;
     auto made = std::make_unique<office>();

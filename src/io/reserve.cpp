@@ -4,6 +4,8 @@
 #include <atomic>
 #include <functional>
 
+#include "base/annotated_atomic.hpp"
+
 namespace valkeyxx::io {
 namespace {
 
@@ -13,7 +15,7 @@ struct alignas(std::max_align_t) block {
 
 // These types have no destructors: clients with static storage duration use the memory until the process ends.
 std::array<block, reserve::count> blocks;
-std::array<std::atomic<bool>, blocks.size()> taken;
+std::array<base::annotated_atomic<bool>, blocks.size()> taken;
 
 }  // namespace
 

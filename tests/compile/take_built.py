@@ -15,6 +15,8 @@ import shlex
 import shutil
 import sys
 
+WITHOUT_EFFECT = {"-MD", "-w", "-fexceptions", "-frtti", "-fno-fast-math"}  # the last three are defaults
+
 
 def meaning(words: list[str]) -> list[str]:
     """What decides about the object: not warnings, the compiler's memory, names of outputs, or launchers before it."""
@@ -24,7 +26,7 @@ def meaning(words: list[str]) -> list[str]:
     for word in rest:
         if word in ("-o", "-MT", "-MF"):
             next(rest)
-        elif word != "-MD" and not word.startswith(("-W", "--param=ggc")):
+        elif word not in WITHOUT_EFFECT and not word.startswith(("-W", "--param=ggc")):
             kept.append(word)
     return kept
 

@@ -33,14 +33,13 @@ poll_thread::~poll_thread() {
 
 void poll_thread::run_inside(std::function<void()> job) {
     if (std::this_thread::get_id() == thread_.get_id()) return job();
-    std::packaged_task<void()> task(std::move(job));
-    auto done = task.get_future();
+    awaited_job task{std::move(job)};
     {
         const std::lock_guard guard(mutex_);
-        jobs_.push_back(std::move(task));
+        jobs_.push_back(&task);
     }
     woken_.set();
-    done.get();
+    task.wait();
 }
 
 void poll_thread::run() {
@@ -69,12 +68,12 @@ void poll_thread::run() {
 }
 
 void poll_thread::run_jobs() {
-    std::deque<std::packaged_task<void()>> jobs;
+    std::deque<awaited_job*> jobs;
     {
         const std::lock_guard guard(mutex_);
         jobs.swap(jobs_);
     }
-    for (auto& job : jobs) job();
+    for (awaited_job* job : jobs) job->run();
 }
 
 }  // namespace valkeyxx::testing

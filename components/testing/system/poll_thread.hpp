@@ -4,11 +4,11 @@
 #include <chrono>
 #include <deque>
 #include <functional>
-#include <future>
 #include <mutex>
 #include <thread>
 #include <vector>
 
+#include "testing/system/awaited_job.hpp"
 #include "testing/system/native.hpp"
 #include "testing/system/socket.hpp"
 
@@ -62,7 +62,7 @@ class poll_thread {
     std::function<void(turn&)> prepare_;
     native::wake_flag woken_;
     std::mutex mutex_;
-    std::deque<std::packaged_task<void()>> jobs_;
+    std::deque<awaited_job*> jobs_;
     bool stopping_ = false;
     std::thread thread_;
 };

@@ -27,7 +27,8 @@ class timed {
     friend bool operator<(const timed& a, const timed& b) noexcept { return a.due_ < b.due_; }
 
   protected:
-    timed() = default;
+    // The hook leaves one bit of this pointer, its colour, uninitialized. Valgrind would report each test of it.
+    timed() noexcept { in_tree_.parent_ = nullptr; }
     timed(const timed&) = delete;
     timed& operator=(const timed&) = delete;
     virtual ~timed() = default;

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/immortal.hpp"
 #include "client/engine/engine.hpp"
 #include "io/system/system.hpp"
 
@@ -27,11 +28,11 @@ void in_child();
 
 // Never destroyed, since clients may be destroyed later.
 registry& everybody() {
-    static registry& all = []() -> registry& {
+    static const base::immortal<registry*> all{[] {
         io::system::on_fork(prepare, in_parent, in_child);
-        return *new registry;
-    }();
-    return all;
+        return new registry;
+    }()};
+    return **all;
 }
 
 // While the mutex is locked, no other thread changes the list, so it is valid in the child.

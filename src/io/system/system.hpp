@@ -71,6 +71,7 @@ std::error_code lookup_failure(int code) noexcept;
 // --- threads and processes ---
 
 /// The thread leaves signals to those of the program. Throws std::system_error if it cannot be created.
+/// It may outlive all clients, so a plugin with the library stays in memory from now on, also if it is unloaded.
 std::thread start_thread(std::function<void()> body);
 /// Differs among the living threads as far as is cheap, and is small. Threads that share one wake each other in vain.
 std::uint32_t number_of_thread() noexcept;

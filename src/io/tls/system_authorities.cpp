@@ -12,6 +12,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/annotated_atomic.hpp"
 #include "io/system/system.hpp"
 #include "io/tls/certificates.hpp"
 
@@ -30,7 +31,7 @@ struct process_store {
 
 // Never destroyed. A forked child gets its own: a thread of the parent may have held the mutex, or a lock in the store.
 process_store& store_of_process() {
-    static std::atomic<process_store*> current{nullptr};
+    static base::annotated_atomic<process_store*> current{nullptr};
     process_store* known = current.load();
     if (known != nullptr && known->process == system::process_id()) return *known;
     auto made = std::make_unique<process_store>();

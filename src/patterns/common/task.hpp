@@ -11,6 +11,8 @@
 #include <optional>
 #include <utility>
 
+#include "base/annotated_atomic.hpp"
+
 namespace valkeyxx::patterns {
 
 /// Continues a coroutine when it has suspended and what it waits for has finished, in any order and on any threads. If
@@ -29,7 +31,7 @@ class continuation {
 
   private:
     std::coroutine_handle<> waiting_;
-    std::atomic<bool> other_is_done_ = false;
+    base::annotated_atomic<bool> other_is_done_{false};
 };
 
 template <class T>

@@ -69,7 +69,7 @@ void split_call::add_parts(lanes all) {
         parts_.push_back(std::make_unique<part>(*this, all[i], commands));
         results_[i] = &parts_.back()->result();
     }
-    open_ = parts_.size();
+    open_.store(parts_.size());
 }
 
 void split_call::start(detail::cancel_ticket* ticket) noexcept {

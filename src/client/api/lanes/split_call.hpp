@@ -10,6 +10,7 @@
 #include <span>
 #include <vector>
 
+#include "base/annotated_atomic.hpp"
 #include "client/api/calls/cancellable.hpp"
 #include "client/api/lanes/pipeline_split.hpp"
 #include "client/engine/engine.hpp"
@@ -51,7 +52,7 @@ class split_call final : public std::enable_shared_from_this<split_call>, privat
     std::shared_ptr<engine> first_;                // the ticket refers to it
     std::vector<std::unique_ptr<part>> parts_;     // one for each lane that has commands
     std::vector<const pipeline_result*> results_;  // of each lane; nullptr: it has no commands
-    std::atomic<std::size_t> open_ = 0;            // parts that have not ended
+    base::annotated_atomic<std::size_t> open_{0};  // parts that have not ended
     bool has_ticket_ = false;
     std::shared_ptr<split_call> self_;
 };

@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <utility>
 
+#include "base/annotated_atomic.hpp"
+
 namespace valkeyxx::clients {
 
 /// Something to start under the engine's lock. It belongs to the thread that passes it on, and exists until that thread
@@ -25,7 +27,7 @@ class call_queue {
         do {
             if (last == &closed()) return taken::no;
             e.next = last;
-        } while (!last_.compare_exchange_weak(last, &e, std::memory_order_seq_cst, std::memory_order_relaxed));
+        } while (!last_.compare_exchange_strong(last, &e));
         return last == nullptr ? taken::first : taken::yes;
     }
     /// Whether add() may succeed. This can change at any time.
@@ -62,7 +64,7 @@ class call_queue {
         while (first != nullptr) begin(*std::exchange(first, first->next));  // `begin` may destroy the queued call
     }
 
-    std::atomic<queued_call*> last_{&closed()};
+    base::annotated_atomic<queued_call*> last_{&closed()};
 };
 
 }  // namespace valkeyxx::clients

@@ -14,6 +14,7 @@
 #include <span>
 #include <utility>
 
+#include "base/annotated_atomic.hpp"
 #include "client/connection/request.hpp"
 #include "io/thread_id.hpp"
 
@@ -68,7 +69,7 @@ class staged_commands {
     }
 
     std::atomic<io::thread_id> adder_{};
-    std::atomic<std::size_t> added_ = 0;
+    base::annotated_atomic<std::size_t> added_{0};
     std::size_t taken_ = 0;
     std::array<request*, most> commands_{};
 };

@@ -8,6 +8,7 @@
 
 #include <boost/intrusive/list.hpp>
 
+#include "base/immortal.hpp"
 #include "io/system/system.hpp"
 
 namespace valkeyxx::io::system {
@@ -33,8 +34,9 @@ struct sleeper_table {
         on_fork(nullptr, nullptr, [] { std::construct_at(&the().lists); });
     }
     static sleeper_table& the() {
-        static sleeper_table& table = *new sleeper_table;  // threads may sleep until the process ends
-        return table;
+        static const base::immortal<sleeper_table*> table{
+            new sleeper_table};  // threads may sleep until the process ends
+        return **table;
     }
 
     std::array<sleeper_list, list_count> lists;

@@ -1,9 +1,11 @@
 // The functions for threads and the process that Linux and the other POSIX systems share.
+#include <dlfcn.h>
 #include <pthread.h>
 #include <signal.h>  // NOLINT(modernize-deprecated-headers): <csignal> need not have the functions of POSIX
 #include <sys/random.h>
 #include <unistd.h>
 
+#include <atomic>
 #include <new>
 #include <utility>
 
@@ -34,9 +36,21 @@ class signals_blocked {
     bool blocked_ = false;
 };
 
+// Takes a reference to the shared object with this code, and never returns it. There is no lock, since the caller may
+// hold that of the loader.
+void keep_code_loaded() noexcept {
+    static constinit std::atomic<bool> is_kept = false;
+    Dl_info ours{};
+    if (is_kept.exchange(true) || ::dladdr(&is_kept, &ours) == 0) return;
+    // Fails for the main program, which is never unloaded. The program must not find that error later.
+    if (::dlopen(ours.dli_fname, RTLD_LAZY | RTLD_NOLOAD) == nullptr)
+        ::dlerror();  // NOLINT(concurrency-mt-unsafe): per thread
+}
+
 }  // namespace
 
 std::thread start_thread(std::function<void()> body) {
+    keep_code_loaded();
     const signals_blocked here;
     return std::thread{std::move(body)};
 }

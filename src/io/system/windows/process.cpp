@@ -9,6 +9,10 @@
 namespace valkeyxx::io::system {
 
 std::thread start_thread(std::function<void()> body) {
+    static const wchar_t in_our_module = 0;
+    HMODULE ours = nullptr;
+    // Only fails for code that the system has not loaded, and so does not unload.
+    ::GetModuleHandleExW(GET_MODULE_HANDLE_EX_FLAG_FROM_ADDRESS | GET_MODULE_HANDLE_EX_FLAG_PIN, &in_our_module, &ours);
     return std::thread{std::move(body)};
 }
 

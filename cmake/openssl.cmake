@@ -1,0 +1,21 @@
+# Finds OpenSSL 3. Its forks have headers of the same names, but lack functions that src/io/tls/ calls.
+find_package(OpenSSL 3.0)
+
+set(unsupported "")
+foreach(folder IN LISTS OPENSSL_INCLUDE_DIR)
+  foreach(header ${folder}/openssl/opensslv.h ${folder}/openssl/base.h)
+    if(EXISTS ${header})
+      file(READ ${header} text)
+      if(text MATCHES "define[ \t]+(OPENSSL_IS_|LIB)?(LIBRESSL|BORINGSSL|AWSLC|WOLFSSL)")
+        set(unsupported "${folder} has ${CMAKE_MATCH_2}, which is not supported")
+      endif()
+    endif()
+  endforeach()
+endforeach()
+if(NOT unsupported AND NOT OpenSSL_FOUND)
+  set(unsupported "that was not found")
+endif()
+if(unsupported)
+  message(FATAL_ERROR "valkeyxx needs OpenSSL 3.0 or newer for TLS, but ${unsupported}. Set OPENSSL_ROOT_DIR to such an \
+OpenSSL, or build without TLS: -DVALKEYXX_TLS=OFF")
+endif()
