@@ -1,7 +1,7 @@
 # The short names for what people and CI do here; each recipe is one script.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo playground test check long docs quick chaos failovers maintenance advice scaling patterns repeat fuzz fleet simulation-coverage package compilers platforms servers boost opentelemetry bench bench-compile bench-isolation bench-patterns bench-replicas format tidy install-deps clean
+.PHONY: help demo playground test check long docs quick chaos failovers maintenance advice scaling patterns repeat fuzz fleet simulation-coverage package compilers platforms servers boost hosts opentelemetry bench bench-compile bench-isolation bench-patterns bench-replicas format tidy install-deps clean
 
 help: ## Show this list
 	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/  make \1\t\2/p' $(MAKEFILE_LIST) | expand -t 24
@@ -71,6 +71,9 @@ servers: ## Run the integration tests on other versions of Valkey and on Redis; 
 
 boost: ## Test Asio's requirements with the newest Boost of conda-forge, or with the one in BOOST=
 	@scripts/test/boost.sh $(BOOST)
+
+hosts: ## Use the installed library in plugins, beside other headers, and under sanitizers and Valgrind; BOOST=
+	@scripts/test/hosts.sh $(BOOST)
 
 opentelemetry: ## Build and test the optional component for OpenTelemetry
 	@scripts/test/opentelemetry.sh

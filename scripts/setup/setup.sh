@@ -2,7 +2,7 @@
 # Looks for what a profile needs, and says nothing if all is there. On Debian 12 it installs what is missing. Elsewhere
 # it names the packages for apt, dnf, apk or Homebrew, and fails. It works with bash 3.2, which macOS has.
 #
-#   scripts/setup/setup.sh demo|playground|test|quick|check|docs|bench|fuzz|package|compilers|opentelemetry|platforms ...
+#   scripts/setup/setup.sh demo|playground|test|quick|check|docs|bench|fuzz|package|compilers|opentelemetry|platforms|hosts ...
 #   scripts/setup/setup.sh --check demo ...        only looks: exit code 0 if nothing is missing
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -37,7 +37,7 @@ test,fuzz,compilers      clang-16               clang16          clang16       -
 test,compilers           libc++-16-dev          libcxx-devel     libc++-dev    llvm          file     lib/llvm-*/include/c++/v1/version opt/llvm/include/c++/v1/version include/c++/v1/version
 test,compilers           libc++abi-16-dev       libcxxabi-devel  libc++-dev    llvm          file     lib/llvm-*/lib/libc++abi.* opt/llvm/lib/*/libc++abi.* lib64/libc++abi.* lib/libc++abi.*
 compilers                clang-19               clang19          clang19       -             command  clang++-19
-check,fuzz               libclang-rt-16-dev     -                -             -             file     lib/llvm-16/lib/clang/16*/lib/linux/libclang_rt.tsan*.a
+check,fuzz,hosts         libclang-rt-16-dev     -                -             -             file     lib/llvm-16/lib/clang/16*/lib/linux/libclang_rt.tsan*.a
 fuzz                     llvm                   llvm             llvm          llvm          command  llvm-symbolizer
 check,quick              clang-format-16        -                -             -             command  clang-format-16
 check                    clang-tidy-22          -                -             -             command  clang-tidy-22
@@ -46,7 +46,10 @@ check                    shellcheck             ShellCheck       shellcheck    s
 check                    flake8                 python3-flake8   py3-flake8    flake8        command  flake8
 check                    mypy                   python3-mypy     py3-mypy      mypy          command  mypy
 test,bench               libhiredis-dev         hiredis-devel    hiredis-dev   hiredis       header   hiredis/hiredis.h
-check,bench              valgrind               valgrind         valgrind      -             command  valgrind
+check,hosts              libuv1-dev             libuv-devel      libuv-dev     libuv         header   uv.h
+hosts                    qtbase5-dev            qt5-qtbase-devel qt5-qtbase-dev qt@5         header   qt5/QtCore/QtCore
+hosts                    libx11-dev             libX11-devel     libx11-dev    libx11        header   X11/Xlib.h
+check,bench,hosts        valgrind               valgrind         valgrind      -             command  valgrind
 check,bench              strace                 strace           strace        -             command  strace
 docs                     mkdocs-material        -                -             -             file     share/mkdocs/themes/material/base.html
 docs                     doxygen                doxygen          doxygen       doxygen       command  doxygen
@@ -58,7 +61,7 @@ test,opentelemetry       libprotobuf-dev        protobuf-devel   protobuf-dev  p
 opentelemetry            protobuf-compiler-grpc grpc-plugins     grpc-plugins  grpc          command  grpc_cpp_plugin
 platforms                g++-aarch64-linux-gnu  -                -             -             command  aarch64-linux-gnu-g++
 platforms                qemu-user              qemu-user        qemu-aarch64  -             command  qemu-aarch64
-platforms                g++-mingw-w64-x86-64-posix -            -             -             command  x86_64-w64-mingw32-g++-posix
+platforms,hosts          g++-mingw-w64-x86-64-posix -            -             -             command  x86_64-w64-mingw32-g++-posix
 platforms                wine64                 wine             wine          -             file     lib/wine/wine64 bin/wine64
 platforms                wine64-preloader       wine             wine          -             file     lib/wine/wine64-preloader bin/wine64-preloader
 platforms                wine                   wine             wine          -             command  wine

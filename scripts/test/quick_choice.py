@@ -79,6 +79,7 @@ CONCERNS = [
     (r"examples/(modules|similar_documents)", "integration.modules"),
     (r"examples/commands", "structure.reference"),
     (r"examples/testing/", "packaging.consumer"),
+    (r"examples/(cxx17|libuv)/|tests/hosts/|cmake/\w+_boost", "packaging.hosts"),
     (r"bench/", "bench.*"),
 
     # Programs that test it.
@@ -119,6 +120,7 @@ OPTIONAL = {"integration.opentelemetry_test"}
 # The targets that tests need although they are not their programs.
 NEEDS = {
     "packaging.consumer": "valkeyxx valkeyxx_shared valkeyxx_testing",
+    "packaging.hosts": "valkeyxx valkeyxx_shared valkeyxx_testing",
     "packaging.exports": "valkeyxx_shared valkeyxx_examples valkeyxx_coming_from",
     "packaging.playground": "example_00_first",
     "bench.costs": "bench/all",

@@ -156,6 +156,11 @@ if(VALKEYXX_INSTALL AND NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
     set(shared valkeyxx_shared)
     set_target_properties(valkeyxx_shared PROPERTIES EXCLUDE_FROM_ALL OFF)
   endif()
+  if(TARGET valkeyxx_shared)  # `make hosts` runs the rest
+    add_test(NAME packaging.hosts COMMAND ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tests/hosts/hosts_test.py
+      ${PROJECT_BINARY_DIR} ${CMAKE_CXX_COMPILER} Quick)
+    set_tests_properties(packaging.hosts PROPERTIES LABELS packaging TIMEOUT 900 COST 50)
+  endif()
   set(users $<TARGET_OBJECTS:valkeyxx_coming_from>)
   if(VALKEYXX_BUILD_EXAMPLES)
     file(GLOB examples CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/examples/*.cpp)

@@ -29,7 +29,7 @@ SECTIONS = {
                                     "scans-and-locks locks rate-limiter stream-consumer cache-aside "
                                     "connections security pubsub caching modules threads asio testing "
                                     "cli cli-nodes prompt doctor top playground "
-                                    "installing platforms servers upgrading headers"),
+                                    "installing embedding platforms servers upgrading headers"),
     "Internals": ("docs/internals", "architecture decisions benchmarks fuzzing"),
 }
 IMAGES = (".svg", ".png", ".jpg", ".gif")

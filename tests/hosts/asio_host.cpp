@@ -1,0 +1,33 @@
+// A program with an Asio of its own, which calls plugin.cpp from a handler, and uses Asio in its callback.
+//
+//   asio_host URL [PLUGIN]     without PLUGIN, that code is linked into the program
+#include <dlfcn.h>
+
+#include <utility>
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/steady_timer.hpp>
+
+namespace {
+
+void in_own_loop(const auto& work) {
+    boost::asio::io_context loop;
+    const boost::asio::ip::tcp::socket unused{loop, boost::asio::ip::tcp::v4()};
+    boost::asio::steady_timer timer{loop, std::chrono::milliseconds{1}};
+    timer.async_wait([&](auto) { work(); });
+    loop.run();
+}
+
+}  // namespace
+
+int main(int argc, char** argv) try {
+    void* const plugin = dlopen(argc > 2 ? argv[2] : nullptr, RTLD_NOW);
+    if (plugin == nullptr) return 2;
+    const auto use = reinterpret_cast<bool (*)(const char*, void (*)())>(dlsym(plugin, "use_clients"));
+    bool worked = false;
+    in_own_loop([&] { worked = use(argv[1], [] { in_own_loop([] {}); }); });
+    return worked ? 0 : 1;
+} catch (const std::exception&) {
+    return 3;
+}
