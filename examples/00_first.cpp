@@ -9,7 +9,7 @@
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace vk = valkeyxx;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 
 int main(int argc, char** argv) {
     if (argc != 2) {
@@ -19,15 +19,15 @@ int main(int argc, char** argv) {
     try {
         vk::cluster cluster{argv[1]};  // any node of the cluster; the first command connects
 
-        cluster.execute(set("user:1", "ada"));
-        const std::optional<std::string> name = cluster.execute(get("user:1"));  // nullopt: the key does not exist
+        cluster.execute(cmd::set("user:1", "ada"));
+        const std::optional<std::string> name = cluster.execute(cmd::get("user:1"));  // nullopt: the key does not exist
         std::cout << "user:1 is " << name.value_or("unknown") << '\n';
 
         // A pipeline takes keys of any slots. Each command has its own typed result.
         vk::pipeline batch;
-        batch.add(set("visits", "41"));
-        const auto visits = batch.add(incr("visits"));
-        const auto users = batch.add(exists("user:1"));
+        batch.add(cmd::set("visits", "41"));
+        const auto visits = batch.add(cmd::incr("visits"));
+        const auto users = batch.add(cmd::exists("user:1"));
         const vk::pipeline_result results = cluster.execute(batch);
         std::cout << results[visits].value() << " visits by " << results[users].value() << " user\n";
 
@@ -35,7 +35,7 @@ int main(int argc, char** argv) {
         vk::subscriber feed = cluster.subscriber({.events = false});  // messages only
         feed.subscribe("news");
         feed.ready().value();  // throws if the server does not confirm the subscription
-        cluster.execute(publish("news", "hello"));
+        cluster.execute(cmd::publish("news", "hello"));
         std::cout << "news: " << feed.next().payload << '\n';
     } catch (const std::exception& failure) {
         std::cerr << failure.what() << '\n';

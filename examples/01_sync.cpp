@@ -12,7 +12,7 @@
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace vk = valkeyxx;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 using namespace std::chrono_literals;
 
 namespace {
@@ -20,10 +20,10 @@ namespace {
 void greet(const std::string& url) {
     vk::cluster cluster{url};  // any node of the cluster; connects on first use
 
-    cluster.execute(set("user:1", "ada", {.expiry = 10min}));
-    std::optional<std::string> name = cluster.execute(get("user:1"));  // nullopt: the key does not exist
-    cluster.execute(hset("user:1:profile", "born", "1815", "city", "London"));
-    auto profile = cluster.execute(hgetall("user:1:profile"));  // an unordered_map
+    cluster.execute(cmd::set("user:1", "ada", {.expiry = 10min}));
+    std::optional<std::string> name = cluster.execute(cmd::get("user:1"));  // nullopt: the key does not exist
+    cluster.execute(cmd::hset("user:1:profile", "born", "1815", "city", "London"));
+    auto profile = cluster.execute(cmd::hgetall("user:1:profile"));  // an unordered_map
     std::cout << name.value_or("nobody") << ", born " << profile["born"] << '\n';
 
     // Commands without a typed function: give their arguments and the type of the reply.

@@ -10,7 +10,7 @@
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace vk = valkeyxx;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 
 namespace {
 
@@ -28,14 +28,14 @@ void write_and_read_back(const std::string& url) {
 
     vk::async_cluster cluster{url};
     for (int user = 0; user < users; ++user) {
-        cluster.execute(set(key_of(user), "here"), [&, user](const vk::result<bool>& written) {
+        cluster.execute(cmd::set(key_of(user), "here"), [&, user](const vk::result<bool>& written) {
             if (!written) {
                 std::cerr << written.error().message() << '\n';
                 if (--open == 0) all_done.set_value();
                 return;
             }
             // A callback may start the next command.
-            cluster.execute(get(key_of(user)), [&](const vk::result<std::optional<std::string>>& found) {
+            cluster.execute(cmd::get(key_of(user)), [&](const vk::result<std::optional<std::string>>& found) {
                 if (found && *found == "here") ++right;
                 if (--open == 0) all_done.set_value();
             });

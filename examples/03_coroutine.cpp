@@ -19,36 +19,36 @@
 
 namespace asio = boost::asio;
 namespace vk = valkeyxx;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 
 namespace {
 
 asio::awaitable<void> greet(vk::config settings) {
     vk::async_cluster cluster{co_await asio::this_coro::executor, settings};
 
-    co_await cluster.execute(set("user:3", "grace"), asio::use_awaitable);
-    std::optional<std::string> name = co_await cluster.execute(get("user:3"), asio::use_awaitable);
+    co_await cluster.execute(cmd::set("user:3", "grace"), asio::use_awaitable);
+    std::optional<std::string> name = co_await cluster.execute(cmd::get("user:3"), asio::use_awaitable);
     std::cout << "hello, " << name.value_or("nobody") << '\n';
 
     // try_execute returns a vk::result instead of throwing.
-    auto count = co_await cluster.try_execute(incr("user:3"), asio::use_awaitable);
+    auto count = co_await cluster.try_execute(cmd::incr("user:3"), asio::use_awaitable);
     if (!count) std::cout << "not counted: " << count.error().text() << '\n';
 }
 
 asio::awaitable<void> wait_for_a_job(vk::config settings) {
-    using namespace asio::experimental::awaitable_operators;
+    using asio::experimental::awaitable_operators::operator||;
     const auto executor = co_await asio::this_coro::executor;
     vk::async_cluster cluster{executor, settings};
     asio::steady_timer patience{executor, std::chrono::milliseconds{50}};
 
     // The operation that completes first cancels the other one.
-    const auto next_job = blpop({"jobs:none"}, std::chrono::seconds{0});
+    const auto next_job = cmd::blpop({"jobs:none"}, std::chrono::seconds{0});
     const auto first =
         co_await (cluster.execute(next_job, asio::use_awaitable) || patience.async_wait(asio::use_awaitable));
     if (first.index() == 1) std::cout << "there is no job\n";
 
     // GCC 12 does not compile braces inside a co_await expression: name the command first.
-    const auto forget = del({"user:3", "user:4"});
+    const auto forget = cmd::del({"user:3", "user:4"});
     co_await cluster.execute(forget, asio::use_awaitable);
 }
 

@@ -10,13 +10,13 @@
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace vk = valkeyxx;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 
 namespace {
 
 void fill(vk::cluster& cluster) {
     vk::pipeline batch;
-    for (int i = 0; i < 1000; ++i) batch.add(set("square:" + std::to_string(i), std::to_string(i * i)));
+    for (int i = 0; i < 1000; ++i) batch.add(cmd::set("square:" + std::to_string(i), std::to_string(i * i)));
     const vk::pipeline_result done = cluster.execute(batch);  // one write to each node
     done.throw_first_error();
     std::cout << done.size() << " keys written\n";
@@ -24,9 +24,9 @@ void fill(vk::cluster& cluster) {
 
 void mixed_types(vk::cluster& cluster) {
     vk::pipeline batch;
-    batch.add(del("pipeline:hits"));
-    const auto hits = batch.add(incr("pipeline:hits"));
-    const auto square = batch.add(get("square:12").as<std::int64_t>());
+    batch.add(cmd::del("pipeline:hits"));
+    const auto hits = batch.add(cmd::incr("pipeline:hits"));
+    const auto square = batch.add(cmd::get("square:12").as<std::int64_t>());
     const auto wrong = batch.add(vk::raw<std::int64_t>("LPUSH", "square:12", "x"));
 
     const vk::pipeline_result done = cluster.execute(batch);

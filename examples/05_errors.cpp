@@ -9,7 +9,7 @@
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace vk = valkeyxx;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 using namespace std::chrono_literals;
 
 namespace {
@@ -31,14 +31,14 @@ void show(const vk::error& e) {
 }
 
 void as_values(vk::cluster& cluster) {
-    cluster.execute(set("user:5", "barbara"));
+    cluster.execute(cmd::set("user:5", "barbara"));
 
-    if (auto count = cluster.try_execute(incr("user:5")); !count) {
+    if (auto count = cluster.try_execute(cmd::incr("user:5")); !count) {
         std::cout << count.error().server_code() << " from the server: " << count.error().text() << '\n';
         show(count.error());
     }
     // The client detects different slots before it sends anything.
-    if (auto both = cluster.try_execute(mget("user:5", "user:6")); !both) show(both.error());
+    if (auto both = cluster.try_execute(cmd::mget("user:5", "user:6")); !both) show(both.error());
 }
 
 void as_exceptions(vk::cluster& cluster) {
@@ -55,7 +55,7 @@ void with_timeouts(vk::config settings) {
     settings.command_timeout = 2s;  // for every command; in a URL: ?command_timeout=2s
     vk::cluster cluster{settings};
 
-    const auto name = cluster.try_execute(get("user:5").within(50ms));  // for this command
+    const auto name = cluster.try_execute(cmd::get("user:5").within(50ms));  // for this command
     const bool too_slow = !name && name.error() == vk::errc::timed_out;
     if (!name && !too_slow) show(name.error());
 }

@@ -8,15 +8,15 @@
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace vk = valkeyxx;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 
 namespace {
 
 void write_keys(vk::cluster& cluster) {
     vk::pipeline batch;
-    for (int i = 0; i < 1000; ++i) batch.add(set("scan:" + std::to_string(i), "v"));
+    for (int i = 0; i < 1000; ++i) batch.add(cmd::set("scan:" + std::to_string(i), "v"));
     cluster.execute(batch).throw_first_error();
-    cluster.execute(hset("scan-hash", {{"one", "1"}, {"two", "2"}}));
+    cluster.execute(cmd::hset("scan-hash", {{"one", "1"}, {"two", "2"}}));
 }
 
 int count_all(vk::cluster& cluster) {

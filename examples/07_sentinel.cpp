@@ -10,7 +10,7 @@
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace vk = valkeyxx;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 
 namespace {
 
@@ -19,13 +19,13 @@ void follow(const std::string& url) {
     vk::client primary = watch.primary();  // follows it over any number of failovers
     vk::client replica = watch.replica();  // reads from the replicas in turn, which may lag behind
 
-    primary.execute(set("user:6", "hopper"));
-    std::cout << "the primary has " << primary.execute(get("user:6")).value_or("nothing") << '\n';
-    const std::optional<std::string> lagging = replica.execute(get("user:6"));
+    primary.execute(cmd::set("user:6", "hopper"));
+    std::cout << "the primary has " << primary.execute(cmd::get("user:6")).value_or("nothing") << '\n';
+    const std::optional<std::string> lagging = replica.execute(cmd::get("user:6"));
     if (lagging && *lagging != "hopper") std::cout << "a replica has " << *lagging << '\n';
 
     // Runs any Sentinel command. If a sentinel does not answer, the client uses the next one.
-    for (const auto& service : watch.execute(sentinel_masters())) {
+    for (const auto& service : watch.execute(cmd::sentinel_masters())) {
         std::cout << service.name << " has " << service.replicas << " replica(s), quorum " << service.quorum << '\n';
     }
     if (watch.find_primary() == primary.topology()->shards().front().primary.address) {
@@ -38,8 +38,8 @@ void share_connections(const std::string& url) {
     settings.shared_sentinels = std::make_shared<vk::sentinel_link>(settings);  // one connection to each sentinel
     vk::client orders{settings};  // settings.service can name another service for each client
     vk::client users{settings};
-    orders.execute(set("order:1", "open"));
-    std::cout << "the order is " << users.execute(get("order:1")).value_or("gone") << '\n';
+    orders.execute(cmd::set("order:1", "open"));
+    std::cout << "the order is " << users.execute(cmd::get("order:1")).value_or("gone") << '\n';
 }
 
 }  // namespace

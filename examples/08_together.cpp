@@ -14,22 +14,22 @@
 
 namespace vk = valkeyxx;
 using namespace std::chrono_literals;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 
 namespace {
 
 void transact(vk::cluster& cluster) {
     vk::transaction move;
-    move.add(decrby("{account}:1", 100));
-    const auto arrived = move.add(incrby("{account}:2", 100));
+    move.add(cmd::decrby("{account}:1", 100));
+    const auto arrived = move.add(cmd::incrby("{account}:2", 100));
     std::cout << cluster.execute(move)[arrived].value() << " arrived\n";
 }
 
 void decide(vk::cluster& cluster) {
-    cluster.execute(set("stock", "1"));
+    cluster.execute(cmd::set("stock", "1"));
     const auto buy = [](vk::session& s, vk::transaction& t) {
-        const auto left = s.execute(get("stock").as<std::int64_t>());
-        if (left > 0) t.add(decr("stock"));
+        const auto left = s.execute(cmd::get("stock").as<std::int64_t>());
+        if (left > 0) t.add(cmd::decr("stock"));
     };
     std::cout << "bought " << vk::optimistic(cluster, {"stock"}, buy).size() << '\n';
     std::cout << "bought " << vk::optimistic(cluster, {"stock"}, buy).size() << '\n';
@@ -40,7 +40,7 @@ void run_script(vk::cluster& cluster) {
         "local now = tonumber(redis.call('GET', KEYS[1]) or '0')\n"
         "if now < tonumber(ARGV[1]) then redis.call('SET', KEYS[1], ARGV[1]) end\n"
         "return now"};
-    cluster.execute(set("level", "3"));
+    cluster.execute(cmd::set("level", "3"));
     std::cout << "it was " << cluster.execute(raise_to.call<std::int64_t>({"level"}, 7)) << ", and is "
               << cluster.execute(raise_to.call<std::int64_t>({"level"}, 5)) << '\n';
 }
@@ -58,7 +58,7 @@ void stream(vk::cluster& cluster) {
     const auto next = [&]() -> std::optional<vk::command<bool>> {
         if (made == 10'000) return std::nullopt;
         ++made;
-        return set("streamed:" + std::to_string(made), "x");
+        return cmd::set("streamed:" + std::to_string(made), "x");
     };
     int failed = 0;
     const auto told = [&](std::size_t, const vk::result<bool>& r) { failed += r ? 0 : 1; };
@@ -74,7 +74,7 @@ int main(int argc, char** argv) {
     }
     try {
         vk::cluster cluster{argv[1]};
-        cluster.execute(mset({{"{account}:1", "500"}, {"{account}:2", "0"}}));
+        cluster.execute(cmd::mset({{"{account}:1", "500"}, {"{account}:2", "0"}}));
         transact(cluster);
         decide(cluster);
         run_script(cluster);

@@ -17,7 +17,7 @@
 
 namespace asio = boost::asio;
 namespace vk = valkeyxx;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 
 namespace {
 
@@ -44,9 +44,9 @@ void read_the_news(const std::string& url) {
     feed.ssubscribe("orders:eu", "orders:us");  // shard channels, of any slots
     feed.ready().value();                       // waits until the servers have confirmed all of them
 
-    cluster.execute(publish("news", "all is well"));
+    cluster.execute(cmd::publish("news", "all is well"));
     print_next(feed);
-    cluster.execute(spublish("orders:us", "two hats"));
+    cluster.execute(cmd::spublish("orders:us", "two hats"));
     print_next(feed);
 }
 
@@ -59,9 +59,9 @@ void count_orders(const std::string& url) {
     feed.subscribe("closing", {.confirmations = false});  // without an event when the server has confirmed it
     feed.ready().value();
 
-    cluster.execute(spublish("orders:eu", "a hat"));
+    cluster.execute(cmd::spublish("orders:eu", "a hat"));
     while (orders == 0) static_cast<void>(feed.next(std::chrono::milliseconds{100}));
-    cluster.execute(publish("closing", "now"));
+    cluster.execute(cmd::publish("closing", "now"));
     std::cout << feed.next_message().payload << ": " << orders << " order(s)\n";
 }
 
@@ -72,7 +72,7 @@ asio::awaitable<void> read_more(std::string url) {
     feed.psubscribe("weather:*");
     co_await feed.ready(asio::use_awaitable);
 
-    auto report = publish("weather:north", "rain");
+    auto report = cmd::publish("weather:north", "rain");
     co_await cluster.execute(report, asio::use_awaitable);
     const vk::message m = co_await feed.next(asio::use_awaitable);
     std::cout << m.channel << ": " << m.payload << " (by " << m.pattern << ")\n";

@@ -8,7 +8,7 @@
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace vk = valkeyxx;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 
 int main(int argc, char** argv) {
     if (argc != 2) {
@@ -29,15 +29,15 @@ int main(int argc, char** argv) {
         });
         c.credentials = source;
         vk::cluster cluster{c};
-        cluster.execute(set("who", cluster.execute(acl_whoami())));
+        cluster.execute(cmd::set("who", cluster.execute(cmd::acl_whoami())));
 
         set_passwords(">tuesday");  // both passwords are valid now
         password = "tuesday";
         source->changed();
-        cluster.execute(set("who", cluster.execute(acl_whoami())));
+        cluster.execute(cmd::set("who", cluster.execute(cmd::acl_whoami())));
         set_passwords("<monday");
 
-        std::cout << cluster.execute(get("who")).value_or("nobody") << " was interrupted "
+        std::cout << cluster.execute(cmd::get("who")).value_or("nobody") << " was interrupted "
                   << cluster.statistics().disconnects << " times\n";
     } catch (const vk::exception& e) {
         std::cerr << e.what() << '\n';

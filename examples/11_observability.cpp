@@ -11,14 +11,14 @@
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace vk = valkeyxx;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 
 namespace {
 
 void use(vk::cluster& cluster) {
-    cluster.execute(set("user:10", "ada"));
-    for (int i = 0; i < 99; ++i) cluster.execute(get("user:10"));
-    if (!cluster.try_execute(incr("user:10"))) std::cout << "ada is no number\n";
+    cluster.execute(cmd::set("user:10", "ada"));
+    for (int i = 0; i < 99; ++i) cluster.execute(cmd::get("user:10"));
+    if (!cluster.try_execute(cmd::incr("user:10"))) std::cout << "ada is no number\n";
 }
 
 // The sum of a metric's samples.

@@ -12,7 +12,7 @@
 
 namespace vk = valkeyxx;
 using namespace std::chrono_literals;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 
 namespace {
 
@@ -21,17 +21,17 @@ void read_often(const std::string& url) {
     settings.cache.enabled = true;
     vk::cluster cluster{settings};
 
-    cluster.execute(set("user:10", "ada"));
+    cluster.execute(cmd::set("user:10", "ada"));
     for (int i = 0; i < 1000; ++i) {
-        const std::optional<std::string> name = cluster.execute(get("user:10").cached(30s));
+        const std::optional<std::string> name = cluster.execute(cmd::get("user:10").cached(30s));
         if (name != "ada") std::cout << "who is " << name.value_or("nobody") << "?\n";
     }
     const vk::cache_stats done = cluster.cache_statistics();
     std::cout << done.hits << " of " << done.hits + done.misses << " came from memory\n";
 
     vk::cluster other{url};
-    other.execute(set("user:10", "grace"));
-    while (cluster.execute(get("user:10").cached(30s)) != "grace") {
+    other.execute(cmd::set("user:10", "grace"));
+    while (cluster.execute(cmd::get("user:10").cached(30s)) != "grace") {
     }
     std::cout << "and the news of a change came\n";
 }
@@ -42,8 +42,8 @@ void share_a_cache(const std::string& url) {
     vk::cluster one{settings};
     vk::cluster another{settings};
 
-    one.execute(get("user:10").cached(30s));
-    std::cout << "both know " << another.execute(get("user:10").cached(30s)).value_or("nobody") << '\n';
+    one.execute(cmd::get("user:10").cached(30s));
+    std::cout << "both know " << another.execute(cmd::get("user:10").cached(30s)).value_or("nobody") << '\n';
 }
 
 }  // namespace

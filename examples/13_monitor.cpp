@@ -7,7 +7,7 @@
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace vk = valkeyxx;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 
 int main(int argc, char** argv) {
     if (argc != 2) {
@@ -19,7 +19,7 @@ int main(int argc, char** argv) {
         vk::command_monitor feed = cluster.command_monitor(vk::on_all_primaries());
         feed.ready().value();  // waits until all of them report their commands
 
-        cluster.execute(set("user:1", "ada"));
+        cluster.execute(cmd::set("user:1", "ada"));
         for (;;) {
             const vk::monitored_command c = feed.next();
             if (c.what == vk::monitor_event::gap) std::cerr << c.node.text() << ": commands are missing\n";

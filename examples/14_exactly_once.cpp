@@ -10,7 +10,7 @@
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace vk = valkeyxx;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 using namespace std::chrono_literals;
 
 int main(int argc, char** argv) {
@@ -22,13 +22,13 @@ int main(int argc, char** argv) {
         vk::config settings = vk::parse_url(argv[1]).value();
         settings.repeat = vk::repeat_policy::exactly_once;
         vk::cluster cluster{settings};
-        cluster.execute(incr("orders"));  // the setting holds for every command
+        cluster.execute(cmd::incr("orders"));  // the setting holds for every command
 
         vk::cluster other{argv[1]};
-        other.execute(incr("orders").exactly_once());  // for one command of any client
+        other.execute(cmd::incr("orders").exactly_once());  // for one command of any client
 
-        other.execute(set("stock:7", "10"));
-        const auto order = decrby("stock:7", 2).exactly_once("order-4711", 24h);  // with a name of your own
+        other.execute(cmd::set("stock:7", "10"));
+        const auto order = cmd::decrby("stock:7", 2).exactly_once("order-4711", 24h);  // with a name of your own
         std::cout << other.execute(order) << " left\n";
         std::cout << "sent again: " << cluster.execute(order) << " left\n";
 

@@ -10,7 +10,7 @@
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace vk = valkeyxx;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 
 namespace {
 
@@ -20,8 +20,8 @@ int failed(const vk::error& why) {
 }
 
 int greet(vk::cluster& cluster) {
-    if (const auto done = cluster.try_execute(set("user:15", "radia")); !done) return failed(done.error());
-    const auto name = cluster.try_execute(get("user:15"));
+    if (const auto done = cluster.try_execute(cmd::set("user:15", "radia")); !done) return failed(done.error());
+    const auto name = cluster.try_execute(cmd::get("user:15"));
     if (!name) return failed(name.error());
     std::cout << "hello, " << name->value_or("nobody") << '\n';
     return 0;
@@ -29,9 +29,9 @@ int greet(vk::cluster& cluster) {
 
 int count(vk::cluster& cluster) {
     vk::pipeline batch;
-    batch.add(set("visits:15", "41"));
-    const auto visits = batch.add(incr("visits:15"));
-    const auto no_number = batch.add(incr("user:15"));
+    batch.add(cmd::set("visits:15", "41"));
+    const auto visits = batch.add(cmd::incr("visits:15"));
+    const auto no_number = batch.add(cmd::incr("user:15"));
     const vk::pipeline_result results = cluster.execute(batch);  // does not throw: each command has its own result
     if (!results[visits]) return failed(results[visits].error());
     std::cout << *results[visits] << " visits\n";
@@ -42,7 +42,8 @@ int count(vk::cluster& cluster) {
 int later(const vk::config& settings) {
     vk::async_cluster cluster{settings};
     std::promise<vk::result<std::optional<std::string>>> reply;
-    cluster.execute(get("user:15"), [&](vk::result<std::optional<std::string>> r) { reply.set_value(std::move(r)); });
+    cluster.execute(cmd::get("user:15"),
+                    [&](vk::result<std::optional<std::string>> r) { reply.set_value(std::move(r)); });
     const auto name = reply.get_future().get();
     if (!name) return failed(name.error());
     std::cout << "and later, " << name->value_or("nobody") << '\n';

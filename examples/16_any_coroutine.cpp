@@ -14,7 +14,7 @@
 #include <valkeyxx/coroutine.hpp>
 
 namespace vk = valkeyxx;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 
 namespace {
 
@@ -36,17 +36,17 @@ struct task {
 };
 
 task greet(vk::async_cluster* cluster) {
-    co_await vk::co_execute(*cluster, set("user:5", "barbara"));
-    const std::optional<std::string> name = co_await vk::co_execute(*cluster, get("user:5"));
+    co_await vk::co_execute(*cluster, cmd::set("user:5", "barbara"));
+    const std::optional<std::string> name = co_await vk::co_execute(*cluster, cmd::get("user:5"));
     std::cout << "hello, " << name.value_or("nobody") << '\n';
 
     // co_try_execute returns a vk::result instead of throwing.
-    const auto count = co_await vk::co_try_execute(*cluster, incr("user:5"));
+    const auto count = co_await vk::co_try_execute(*cluster, cmd::incr("user:5"));
     if (!count) std::cout << "not counted: " << count.error().text() << '\n';
 }
 
 void measure(vk::async_cluster& cluster, std::promise<void> done) {
-    cluster.visit(get("user:5"), [done = std::move(done)](const vk::result<vk::reply_view>& reply) mutable {
+    cluster.visit(cmd::get("user:5"), [done = std::move(done)](const vk::result<vk::reply_view>& reply) mutable {
         if (reply) std::cout << reply->text().size() << " bytes\n";  // the text is gone after this callback
         done.set_value();
     });

@@ -12,7 +12,7 @@
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace vk = valkeyxx;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 using namespace std::chrono_literals;
 
 namespace {
@@ -22,7 +22,7 @@ std::int64_t remove_deposits(vk::cluster& cluster) {
     std::vector<std::string> keys;
     keys.reserve(5000);
     for (int i = 0; i < 5000; ++i) keys.push_back("deposit:" + std::to_string(i));
-    return cluster.execute(del(keys));
+    return cluster.execute(cmd::del(keys));
 }
 
 }  // namespace
@@ -39,12 +39,12 @@ int main(int argc, char** argv) {
         settings.command_timeout = 60s;                        // enough for a failover, and for a replica to return
         vk::cluster cluster{settings};
 
-        cluster.execute(set("balance", "0"));
+        cluster.execute(cmd::set("balance", "0"));
         for (int i = 0; i < 5000; ++i) {  // a primary may die at any moment
-            cluster.execute(set("deposit:" + std::to_string(i), "10"));
-            cluster.execute(incrby("balance", 10));
+            cluster.execute(cmd::set("deposit:" + std::to_string(i), "10"));
+            cluster.execute(cmd::incrby("balance", 10));
         }
-        const auto balance = cluster.execute(get("balance"));  // 50000, and no deposit is missing
+        const auto balance = cluster.execute(cmd::get("balance"));  // 50000, and no deposit is missing
         std::cout << "balance: " << balance.value() << '\n';
 
         if (remove_deposits(cluster) != 5000) {

@@ -23,7 +23,7 @@
 
 namespace asio = boost::asio;
 namespace vk = valkeyxx;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 
 namespace {
 
@@ -34,12 +34,12 @@ void report(const vk::error& why) {
 }
 
 void serve_one_request(vk::cluster& cluster) {
-    if (const auto count = cluster.try_execute(incr("served")); !count) return report(count.error());
+    if (const auto count = cluster.try_execute(cmd::incr("served")); !count) return report(count.error());
     ++served;
 }
 
 asio::awaitable<void> serve_one_request(vk::async_cluster& cluster) {
-    const auto count = co_await cluster.try_execute(incr("served"), asio::use_awaitable);
+    const auto count = co_await cluster.try_execute(cmd::incr("served"), asio::use_awaitable);
     if (!count) co_return report(count.error());
     ++served;
 }

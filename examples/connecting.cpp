@@ -9,7 +9,7 @@
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace vk = valkeyxx;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 using namespace std::chrono_literals;
 
 namespace {
@@ -25,13 +25,13 @@ void configure(const std::string& url) {
     settings.client_name = "checkout";
     settings.connect_timeout = 2s;
     vk::cluster cluster{settings};
-    cluster.execute(set("motto", "festina lente"));
+    cluster.execute(cmd::set("motto", "festina lente"));
 }
 
 void read_from_a_replica(vk::client& client) {
-    const auto motto = client.execute(get("motto").read(vk::read_from::prefer_replica));
+    const auto motto = client.execute(cmd::get("motto").read(vk::read_from::prefer_replica));
     std::cout << "the motto is " << motto.value_or("not there yet") << '\n';
-    const auto recent = client.execute(get("motto").at_most_stale(500ms));
+    const auto recent = client.execute(cmd::get("motto").at_most_stale(500ms));
     std::cout << "half a second ago or later, it was " << recent.value_or("not there yet") << '\n';
 }
 
@@ -44,7 +44,7 @@ void reach_containers(const std::string& url) {
         return announced;
     };
     vk::cluster cluster{settings};
-    std::cout << "it has " << cluster.execute(get("motto")).value_or("").size() << " bytes\n";
+    std::cout << "it has " << cluster.execute(cmd::get("motto")).value_or("").size() << " bytes\n";
 }
 
 // main() does not call the next two functions, which need a mounted secret and an account at AWS.

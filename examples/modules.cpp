@@ -13,28 +13,29 @@
 
 namespace vk = valkeyxx;
 namespace search = vk::search;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 
 namespace {
 
 void change_a_document(vk::client& client, const std::string& city) {
-    client.execute(json_set("user:1", R"({"visits":0})"));
-    client.execute(json_set("user:1", "$.city", json_quote(city)));
-    client.execute(json_numincrby("user:1", "$.visits", 1));
-    for (int visits : client.execute(json_get<int>("user:1", "$.visits"))) std::cout << visits << " visit\n";
+    client.execute(cmd::json_set("user:1", R"({"visits":0})"));
+    client.execute(cmd::json_set("user:1", "$.city", cmd::json_quote(city)));
+    client.execute(cmd::json_numincrby("user:1", "$.visits", 1));
+    for (int visits : client.execute(cmd::json_get<int>("user:1", "$.visits"))) std::cout << visits << " visit\n";
 }
 
 void remember(vk::client& client, const std::string& page) {
-    client.execute(bf_reserve("seen", {.capacity = 100'000, .error_rate = 0.001}));
-    if (client.execute(bf_add("seen", page))) std::cout << page << " is new\n";
+    client.execute(cmd::bf_reserve("seen", {.capacity = 100'000, .error_rate = 0.001}));
+    if (client.execute(cmd::bf_add("seen", page))) std::cout << page << " is new\n";
 }
 
 void find_films(vk::client& client, const std::string& genre) {
     client.execute(
-        ft_create("films", {.prefixes = {"film:"}}, {search::tag_field{"genre"}, search::numeric_field{"year"}}));
-    client.execute(hset("film:alien", "genre", "science fiction", "year", 1979));
+        cmd::ft_create("films", {.prefixes = {"film:"}}, {search::tag_field{"genre"}, search::numeric_field{"year"}}));
+    client.execute(cmd::hset("film:alien", "genre", "science fiction", "year", 1979));
 
-    const auto found = client.execute(ft_search("films", search::tag("genre", genre) && search::below("year", 2000)));
+    const auto found =
+        client.execute(cmd::ft_search("films", search::tag("genre", genre) && search::below("year", 2000)));
     for (const auto& hit : found.hits) std::cout << hit.key << " is from " << hit.document.at("year") << '\n';
 }
 

@@ -15,6 +15,7 @@
 #include <valkeyxx/structures.hpp>
 
 namespace vk = valkeyxx;
+namespace cmd = vk::commands;
 using namespace std::chrono_literals;
 
 namespace {
@@ -69,7 +70,7 @@ int main(int argc, char** argv) {
         vk::config settings = vk::parse_url(argv[1]).value();
         settings.cache.enabled = true;
         vk::cluster cluster{settings};
-        cluster.execute(vk::commands::del("shop:user:1"));
+        cluster.execute(cmd::del("shop:user:1"));
 
         user_repository users{cluster};
         users.store(1, {.name = "Ada"});

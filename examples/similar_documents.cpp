@@ -10,7 +10,7 @@
 #include <valkeyxx/modules/vector_sets.hpp>
 #include <valkeyxx/slot.hpp>
 
-using namespace valkeyxx::commands;
+namespace cmd = valkeyxx::commands;
 
 namespace {
 // Counts groups of three letters by their hash. With a language model's embedding, the search is by meaning.
@@ -28,9 +28,9 @@ int main(int argc, char** argv) try {
     }
     valkeyxx::client client{argv[1]};
     for (const char* text : {"how to bake bread", "repairing bicycles", "bread with olives", "the moons of Jupiter"}) {
-        client.execute(vadd("documents", text, embed(text)));
+        client.execute(cmd::vadd("documents", text, embed(text)));
     }
-    for (const auto& [text, score] : client.execute(vsim("documents", embed(argv[2]), {.count = 2}))) {
+    for (const auto& [text, score] : client.execute(cmd::vsim("documents", embed(argv[2]), {.count = 2}))) {
         std::cout << text << " (" << score << ")\n";
     }
 } catch (const std::exception& failure) {

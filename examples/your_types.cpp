@@ -17,7 +17,7 @@
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace vk = valkeyxx;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 using namespace std::chrono_literals;
 
 namespace {
@@ -55,12 +55,12 @@ struct vk::codec<mail> {
 namespace {
 
 void numbers(vk::cluster& cluster) {
-    cluster.execute(set("score", 42));
-    const std::optional<int> score = cluster.execute(get("score").as<std::optional<int>>());
+    cluster.execute(cmd::set("score", 42));
+    const std::optional<int> score = cluster.execute(cmd::get("score").as<std::optional<int>>());
 
     const std::map<std::string, double> prices{{"tea", 2.5}, {"cake", 4}};
-    cluster.execute(hset("prices", prices));
-    const auto stored = cluster.execute(hgetall("prices").as<std::map<std::string, double>>());
+    cluster.execute(cmd::hset("prices", prices));
+    const auto stored = cluster.execute(cmd::hgetall("prices").as<std::map<std::string, double>>());
     std::cout << "score " << score.value_or(0) << ", tea " << stored.at("tea") << '\n';
 }
 
@@ -75,8 +75,8 @@ void structures(vk::cluster& cluster) {
     const auto [born, city] = cluster.execute(vk::read_fields<&person::born, &person::city>("person:1"));  // optionals
     std::cout << born.value_or(0) << ", " << city.value_or("no city") << '\n';
 
-    const std::string id = cluster.execute(xadd("arrivals", vk::fields_of(ada)));
-    for (const stream_entry& entry : cluster.execute(xrange("arrivals", id))) {
+    const std::string id = cluster.execute(cmd::xadd("arrivals", vk::fields_of(ada)));
+    for (const cmd::stream_entry& entry : cluster.execute(cmd::xrange("arrivals", id))) {
         const vk::result<person> who = vk::from_fields<person>(entry.fields);
         std::cout << who.value().name << " has arrived\n";
     }
@@ -84,25 +84,25 @@ void structures(vk::cluster& cluster) {
 
 void own_encoding(vk::cluster& cluster) {
     const mail address{.user = "ada", .domain = "example.com"};
-    cluster.execute(hset("account:1", "mail", address, "plan", plan::premium, "verified", true));
-    const std::optional<plan> chosen = cluster.execute(hget("account:1", "plan").as<std::optional<plan>>());
-    const mail contact = cluster.execute(hget("account:1", "mail").as<mail>());
+    cluster.execute(cmd::hset("account:1", "mail", address, "plan", plan::premium, "verified", true));
+    const std::optional<plan> chosen = cluster.execute(cmd::hget("account:1", "plan").as<std::optional<plan>>());
+    const mail contact = cluster.execute(cmd::hget("account:1", "mail").as<mail>());
     std::cout << (chosen == plan::premium ? "premium" : "not premium") << " at " << contact.domain << '\n';
 }
 
 void several_keys(vk::cluster& cluster) {
-    cluster.execute(mset({{"{user:7}:name", "ada"}, {"{user:7}:city", "London"}}));  // one slot, atomic
-    const auto names = cluster.execute(vk::across_slots(mget("{user:7}:name", "{user:8}:name")));
+    cluster.execute(cmd::mset({{"{user:7}:name", "ada"}, {"{user:7}:city", "London"}}));  // one slot, atomic
+    const auto names = cluster.execute(vk::across_slots(cmd::mget("{user:7}:name", "{user:8}:name")));
     std::cout << names[0].value_or("nobody") << " and " << names[1].value_or("nobody") << '\n';
 
-    cluster.execute(del("{user:7}:visits"));
-    const auto [name, visits] = cluster.execute(get("{user:7}:name"), incr("{user:7}:visits"));
+    cluster.execute(cmd::del("{user:7}:visits"));
+    const auto [name, visits] = cluster.execute(cmd::get("{user:7}:name"), cmd::incr("{user:7}:visits"));
     std::cout << name.value_or("nobody") << ", visit " << visits << '\n';
 }
 
 void wait_for_a_job(vk::cluster& cluster) {
-    cluster.execute(rpush("chores", "wash"));
-    if (const auto job = cluster.execute(blpop("chores", 30s))) {  // nullopt after 30 s without a job
+    cluster.execute(cmd::rpush("chores", "wash"));
+    if (const auto job = cluster.execute(cmd::blpop("chores", 30s))) {  // nullopt after 30 s without a job
         std::cout << "next: " << job->element << '\n';
     }
 }
@@ -111,7 +111,7 @@ void stop_a_worker(vk::cluster& cluster) {
     const vk::cancel_source stop;
     std::thread worker{[&] {
         const vk::cancel_scope scope{stop};  // or the std::stop_token of a std::jthread
-        const auto job = cluster.try_execute(blpop("chores", 0s));
+        const auto job = cluster.try_execute(cmd::blpop("chores", 0s));
         if (!job && job.error() == vk::errc::cancelled) std::cout << "stopped\n";
     }};
     stop.cancel();  // from any thread, or from a signal handler

@@ -19,7 +19,7 @@
 #include <valkeyxx/commands/strings.hpp>
 
 namespace vk = valkeyxx;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 using google::protobuf::Timestamp;
 
 namespace {
@@ -52,18 +52,18 @@ int main(int argc, char** argv) {
     try {
         vk::cluster cluster{argv[1]};
 
-        cluster.execute(set("order:7", order{.id = 7, .items = {"tea", "cake"}}));
-        const order found = cluster.execute(get("order:7").as<order>());
-        std::cout << found.items.size() << " items in " << cluster.execute<std::string>(get("order:7")) << '\n';
+        cluster.execute(cmd::set("order:7", order{.id = 7, .items = {"tea", "cake"}}));
+        const order found = cluster.execute(cmd::get("order:7").as<order>());
+        std::cout << found.items.size() << " items in " << cluster.execute<std::string>(cmd::get("order:7")) << '\n';
 
-        cluster.execute(set("catalogue", catalogue{std::vector<std::string>(1000, "green tea")}));
-        std::cout << cluster.execute<catalogue>(get("catalogue")).products.size() << " products in "
-                  << (cluster.execute(vk::commands::strlen("catalogue")) < 100 ? "under" : "over") << " 100 bytes\n";
+        cluster.execute(cmd::set("catalogue", catalogue{std::vector<std::string>(1000, "green tea")}));
+        std::cout << cluster.execute<catalogue>(cmd::get("catalogue")).products.size() << " products in "
+                  << (cluster.execute(cmd::strlen("catalogue")) < 100 ? "under" : "over") << " 100 bytes\n";
 
         Timestamp opened;
         opened.set_seconds(946'684'800);
-        cluster.execute(set("opened", opened));
-        std::cout << "opened at " << cluster.execute<Timestamp>(get("opened")).seconds() << '\n';
+        cluster.execute(cmd::set("opened", opened));
+        std::cout << "opened at " << cluster.execute<Timestamp>(cmd::get("opened")).seconds() << '\n';
     } catch (const std::exception& failure) {
         std::cerr << failure.what() << '\n';
         return 1;

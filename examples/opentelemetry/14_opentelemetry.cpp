@@ -23,7 +23,7 @@
 
 namespace vk = valkeyxx;
 namespace otel = opentelemetry;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 
 namespace {
 
@@ -51,8 +51,8 @@ void trace(const std::string& url) {
     const auto tracer = traces->GetTracer("shop");
     {
         const otel::trace::Scope request{tracer->StartSpan("show user")};
-        cluster.execute(set("user:10", "ada"));
-        cluster.execute(get("user:10"));  // its span is a child of "show user"
+        cluster.execute(cmd::set("user:10", "ada"));
+        cluster.execute(cmd::get("user:10"));  // its span is a child of "show user"
     }
     traces->ForceFlush();
 }

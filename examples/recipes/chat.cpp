@@ -20,7 +20,7 @@
 
 namespace vk = valkeyxx;
 using namespace std::chrono_literals;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 
 namespace {
 
@@ -47,7 +47,7 @@ class chat_room {
     std::optional<std::string> next() {
         for (;;) {
             if (!unread_.empty()) {
-                const stream_entry entry = std::move(unread_.front());
+                const cmd::stream_entry entry = std::move(unread_.front());
                 unread_.pop_front();
                 last_ = entry.id;
                 return entry.fields.front().second;
@@ -70,7 +70,7 @@ class chat_room {
     void read_log() {
         from_log_.clear();
         // With the server's defaults, a failover takes more than 15 s.
-        for (stream_entry& entry : cluster_.execute(xrange(log_, "(" + last_).within(30s))) {
+        for (cmd::stream_entry& entry : cluster_.execute(cmd::xrange(log_, "(" + last_).within(30s))) {
             from_log_.insert(entry.id);
             unread_.push_back(std::move(entry));
         }
@@ -83,7 +83,7 @@ class chat_room {
     vk::subscriber feed_ = cluster_.subscriber({.when_full = vk::overflow::wait});
     bool interrupted_ = false;
     std::string last_ = "0-0";  // the ID of the last message that next() has returned
-    std::deque<stream_entry> unread_;
+    std::deque<cmd::stream_entry> unread_;
     std::set<std::string> from_log_;  // IDs of messages that may also come from the channel
 };
 

@@ -32,6 +32,7 @@ namespace asio = boost::asio;
 namespace beast = boost::beast;
 namespace http = boost::beast::http;
 namespace vk = valkeyxx;
+namespace cmd = vk::commands;
 using asio::ip::tcp;
 using namespace std::chrono_literals;
 
@@ -46,12 +47,12 @@ asio::awaitable<response> answer_to(const request& asked, vk::async_cluster& not
     const std::string key = "note:" + std::string{asked.target()};
     std::optional<vk::error> failure;
     if (asked.method() == http::verb::get) {
-        auto found = co_await notes.try_execute(vk::commands::get(key), asio::use_awaitable);
+        auto found = co_await notes.try_execute(cmd::get(key), asio::use_awaitable);
         if (!found) failure = found.error();
         if (found && !*found) answer.result(http::status::not_found);
         answer.body() = std::move(found).value_or(std::nullopt).value_or("");
     } else if (asked.method() == http::verb::put) {
-        const auto stored = co_await notes.try_execute(vk::commands::set(key, asked.body()), asio::use_awaitable);
+        const auto stored = co_await notes.try_execute(cmd::set(key, asked.body()), asio::use_awaitable);
         if (!stored) failure = stored.error();
         answer.result(http::status::no_content);
     } else {

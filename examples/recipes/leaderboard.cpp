@@ -23,7 +23,7 @@
 
 namespace vk = valkeyxx;
 using namespace std::chrono_literals;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 
 namespace {
 
@@ -42,8 +42,8 @@ class leaderboard {
     bool flush() {
         if (unsent_.empty()) return true;
         vk::transaction t;
-        t.add(zadd(key_, unsent_, {.condition = zadd_if::greater}));
-        t.add(incr("{" + key_ + "}:flushes"));  // so that there is a write to confirm, also the second time
+        t.add(cmd::zadd(key_, unsent_, {.condition = cmd::zadd_if::greater}));
+        t.add(cmd::incr("{" + key_ + "}:flushes"));  // so that there is a write to confirm, also the second time
         t.confirmed_by(1);
         const auto done = cluster_.try_execute(t);
         if (!done || !done->ok()) return false;
@@ -51,13 +51,13 @@ class leaderboard {
         return true;
     }
 
-    member_scores best(std::int64_t count) {
-        return cluster_.execute(zrange_with_scores(key_, 0, count - 1, sort_order::descending));
+    cmd::member_scores best(std::int64_t count) {
+        return cluster_.execute(cmd::zrange_with_scores(key_, 0, count - 1, cmd::sort_order::descending));
     }
 
     /// Returns 1 for the best player; nullopt for one without a score.
     std::optional<std::int64_t> place_of(const std::string& player) {
-        const std::optional<std::int64_t> better = cluster_.execute(zrevrank(key_, player));
+        const std::optional<std::int64_t> better = cluster_.execute(cmd::zrevrank(key_, player));
         if (!better) return std::nullopt;
         return *better + 1;
     }
@@ -82,7 +82,7 @@ void play(leaderboard& board) {
 
 // Without a replica, no write is ever confirmed.
 bool has_replicas(const vk::config& settings) {
-    const auto primaries = vk::cluster{settings}.execute_each(info("replication"), vk::on_all_primaries());
+    const auto primaries = vk::cluster{settings}.execute_each(cmd::info("replication"), vk::on_all_primaries());
     return std::ranges::none_of(primaries, [](const auto& primary) {
         return primary.reply.value().find("connected_slaves:0") != std::string::npos;
     });

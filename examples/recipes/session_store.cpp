@@ -23,7 +23,7 @@
 
 namespace vk = valkeyxx;
 using namespace std::chrono_literals;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 
 namespace {
 
@@ -39,8 +39,8 @@ class session_store {
         std::string id;
         while (id.size() < 32) id += "0123456789abcdef"[random() % 16];
         vk::transaction t;
-        t.add(hset(key(id), "user", user));
-        t.add(expire(key(id), lifetime));
+        t.add(cmd::hset(key(id), "user", user));
+        t.add(cmd::expire(key(id), lifetime));
         cluster_.execute(t).throw_first_error();
         return id;
     }
@@ -48,8 +48,8 @@ class session_store {
     /// Returns the fields of a session and prolongs it; nullopt if it has ended.
     std::optional<fields> find(const std::string& id) {
         vk::transaction t;
-        const auto all = t.add(hgetall(key(id)));
-        t.add(expire(key(id), lifetime));
+        const auto all = t.add(cmd::hgetall(key(id)));
+        t.add(cmd::expire(key(id), lifetime));
         fields found = cluster_.execute(t)[all].value();
         if (!found.contains("user")) return std::nullopt;
         return found;
@@ -67,9 +67,9 @@ class session_store {
     /// Returns true when a replica has the logout as well. If false, call it again: a failover could undo the logout.
     bool end(const std::string& id) {
         vk::transaction t;
-        t.add(del(key(id)));
-        t.add(hset(key(id), "ended", "yes"));  // so that there is a write to confirm, also the second time
-        t.add(expire(key(id), lifetime));
+        t.add(cmd::del(key(id)));
+        t.add(cmd::hset(key(id), "ended", "yes"));  // so that there is a write to confirm, also the second time
+        t.add(cmd::expire(key(id), lifetime));
         t.confirmed_by(1);
         return cluster_.try_execute(t).has_value();
     }
@@ -104,7 +104,7 @@ void log_in_and_out(session_store& store) {
 
 // Without a replica, no write is ever confirmed.
 bool has_replicas(const vk::config& settings) {
-    const auto primaries = vk::cluster{settings}.execute_each(info("replication"), vk::on_all_primaries());
+    const auto primaries = vk::cluster{settings}.execute_each(cmd::info("replication"), vk::on_all_primaries());
     return std::ranges::none_of(primaries, [](const auto& primary) {
         return primary.reply.value().find("connected_slaves:0") != std::string::npos;
     });

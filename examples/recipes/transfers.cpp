@@ -22,7 +22,7 @@
 
 namespace vk = valkeyxx;
 using namespace std::chrono_literals;
-using namespace vk::commands;
+namespace cmd = vk::commands;
 
 namespace {
 
@@ -30,20 +30,20 @@ class bank {
   public:
     explicit bank(vk::config settings) : cluster_{once(std::move(settings))} {}
 
-    void open(int account, std::int64_t money) { cluster_.execute(set(key_of(account), std::to_string(money))); }
+    void open(int account, std::int64_t money) { cluster_.execute(cmd::set(key_of(account), std::to_string(money))); }
 
     /// After an error with `may_have_run()`, for example because the cluster was down for 30 s, another call could move
     /// the money twice.
     void transfer(int from, int to, std::int64_t money) {
         vk::transaction t;
-        t.add(decrby(key_of(from), money));
-        t.add(incrby(key_of(to), money));
-        t.add(incr(transfers));
+        t.add(cmd::decrby(key_of(from), money));
+        t.add(cmd::incrby(key_of(to), money));
+        t.add(cmd::incr(transfers));
         cluster_.execute(t).throw_first_error();
     }
 
-    std::int64_t balance(int account) { return cluster_.execute(get(key_of(account)).as<std::int64_t>()); }
-    std::int64_t count() { return cluster_.execute(get(transfers).as<std::int64_t>()); }
+    std::int64_t balance(int account) { return cluster_.execute(cmd::get(key_of(account)).as<std::int64_t>()); }
+    std::int64_t count() { return cluster_.execute(cmd::get(transfers).as<std::int64_t>()); }
 
   private:
     static constexpr auto transfers = "{bank}:transfers";

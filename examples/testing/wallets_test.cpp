@@ -8,13 +8,13 @@
 #include <valkeyxx/testing.hpp>
 
 namespace vkt = valkeyxx::testing;
-using namespace valkeyxx::commands;
+namespace cmd = valkeyxx::commands;
 
 namespace {
 
 TEST(wallets, begin_empty_and_report_a_full_server) {
     vkt::scripted_server server;
-    server.expect(get("wallet:ada"), std::nullopt);
+    server.expect(cmd::get("wallet:ada"), std::nullopt);
     server.expect("INCRBY wallet:*", vkt::reply::error("OOM command not allowed"));
 
     wallets all{server.url()};
@@ -33,11 +33,11 @@ TEST(wallets, count_a_deposit_once_if_its_reply_is_lost) {
     auto& servers = fresh_cluster();
     wallets all{servers.url()};
 
-    servers.lose_next_reply(incrby("wallet:bob", 5));
+    servers.lose_next_reply(cmd::incrby("wallet:bob", 5));
     all.deposit_with_naive_retry("bob", 5);
     EXPECT_EQ(all.balance("bob"), 10);  // it has counted twice
 
-    servers.lose_next_reply(incrby("wallet:ada", 5));
+    servers.lose_next_reply(cmd::incrby("wallet:ada", 5));
     all.deposit("ada", 5);
     EXPECT_EQ(all.balance("ada"), 5);
     EXPECT_EQ(servers.lost_replies(), 2);
