@@ -94,8 +94,10 @@ void print_cost_of_rest(int own_threads) {
 void locks(client& db, int scale) {
     const int own_threads = thread_count();
     std::list<lock> all;
-    for (int i = 0; i < 1000 * scale; ++i)
-        all.emplace_back(db, "l" + std::to_string(i), lock_options{.renew = true}).try_acquire();
+    for (int i = 0; i < 1000 * scale; ++i) {
+        lock& next = all.emplace_back(db, "l" + std::to_string(i), lock_options{.renew = true});
+        if (!next.try_acquire()) throw std::runtime_error{"the lock has another owner"};
+    }
     std::cout << all.size() << " locks that renew themselves: ";
     print_cost_of_rest(own_threads);
     testing::poll_until("their renewal",
