@@ -11,7 +11,7 @@
 namespace vk = valkeyxx;
 namespace cmd = vk::commands;
 
-class uv_inbox {
+class uv_inbox {  // NOLINT(misc-use-internal-linkage): meant for a header of yours
   public:
     explicit uv_inbox(uv_loop_t* loop) {
         const auto woken = [](uv_async_t* handle) {

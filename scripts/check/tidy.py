@@ -42,14 +42,14 @@ FAMILIES = ("src/", "cli/", "examples/", "tests/unit/", "tests/integration/", "t
             "tests/simulation/")
 # Units whose names are known to collide with those of others.
 ALONE = ("examples/codecs/", "examples/recipes/session_store.cpp", "tests/compile/coming_from/",
-         "tests/integration/commands/")
+         "tests/integration/commands/", "examples/libuv/", "tests/hosts/unloading_host.cpp")
 # For what no build compiles: headers that no checked source includes, and the sources of the next two lists.
 PLAIN_OPTIONS = ["-std=c++20", f"-iquote{ROOT}", *(f"-I{ROOT / folder}" for folder in (
     "include", "src", "components", "components/testing/include", "tests"))]
 BUILT_BY_SCRIPTS = ("examples/testing/", "tests/compatibility/", "tests/compile/consumer/", "tests/fuzz/main.cpp",
                     "tests/compile/tested_decision.cpp", "examples/cxx17/", "examples/libuv/", "tests/hosts/")
 MUST_NOT_COMPILE = ("tests/compile/unreadable_types.cpp", "tests/compile/view_of_reply.cpp",
-                    "tests/compile/wrong_guesses.cpp", "tests/hosts/ignored_results.cpp")
+                    "tests/compile/wrong_guesses.cpp")
 # Checked only if one of the builds has them; otherwise the output names them.
 NEEDS = {
     "the SDK of OpenTelemetry": ("components/opentelemetry/", "examples/opentelemetry/",

@@ -4,8 +4,8 @@
 
 namespace vk = valkeyxx;
 
-void ignore(vk::cluster& client, vk::session& session, vk::lock& lock, vk::subscriber& feed,
-            vk::rate_limiter& limiter) {
+inline void ignore(vk::cluster& client, vk::session& session, vk::lock& lock, vk::subscriber& feed,
+                   vk::rate_limiter& limiter) {
     const auto count = vk::commands::incr("n");
     const std::chrono::seconds second{1};
     client.execute(count);
