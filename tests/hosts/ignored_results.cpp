@@ -4,8 +4,10 @@
 
 namespace vk = valkeyxx;
 
-inline void ignore(vk::cluster& client, vk::session& session, vk::lock& lock, vk::subscriber& feed,
-                   vk::rate_limiter& limiter) {
+namespace {
+
+[[maybe_unused]] void ignore(vk::cluster& client, vk::session& session, vk::lock& lock, vk::subscriber& feed,
+                             vk::rate_limiter& limiter) {
     const auto count = vk::commands::incr("n");
     const std::chrono::seconds second{1};
     client.execute(count);
@@ -24,3 +26,5 @@ inline void ignore(vk::cluster& client, vk::session& session, vk::lock& lock, vk
     limiter.take("ada");                             // warns
     vk::parse_endpoint("");                          // warns
 }
+
+}  // namespace
