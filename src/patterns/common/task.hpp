@@ -107,7 +107,7 @@ class [[nodiscard]] task {
     std::coroutine_handle<promise_type> frame_;
 };
 
-/// A coroutine that nobody waits for.
+/// A coroutine whose caller does not wait for it.
 struct detached {
     struct promise_type {
         detached get_return_object() noexcept { return {}; }
