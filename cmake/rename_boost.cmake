@@ -9,17 +9,23 @@ set(shared "^_Z(GV)?Z?NK?8valkeyxx|^_ZTS|10call_stack.*4top_E$|15keyword_tss_ptr
 execute_process(COMMAND ${NM} --defined-only ${ARCHIVE} OUTPUT_VARIABLE listed ERROR_VARIABLE why RESULT_VARIABLE failed)
 if(NOT failed)
   # Local symbols too: some of them name groups of sections, of which the linker keeps one for each name.
-  string(REGEX MATCHALL " (DW\\.ref\\.)?_Z[^\n]*5boost[^\n]*" symbols "${listed}")
+  # The function in which a thread of Asio starts has a C name.
+  string(REGEX MATCHALL " ((DW\\.ref\\.)?_Z[^\n]*5boost|(boost_)?asio_)[^\n]*" symbols "${listed}")
   list(TRANSFORM symbols STRIP)
   list(REMOVE_DUPLICATES symbols)
   list(FILTER symbols EXCLUDE REGEX "${shared}")
   list(TRANSFORM symbols REPLACE ".+" "\\0 \\0${SUFFIX}\n")
   file(WRITE ${ARCHIVE}.renamed ${symbols})
   # Clang's table of addresses refers to symbols by their position, which changes.
-  execute_process(COMMAND ${OBJCOPY} --redefine-syms=${ARCHIVE}.renamed --remove-section=.llvm_addrsig ${ARCHIVE}
-    ERROR_VARIABLE why RESULT_VARIABLE failed)
+  # To another file: if objcopy cannot read the members, it may write an archive without an index.
+  execute_process(ERROR_VARIABLE why RESULT_VARIABLE failed
+    COMMAND ${OBJCOPY} --redefine-syms=${ARCHIVE}.renamed --remove-section=.llvm_addrsig ${ARCHIVE} ${ARCHIVE}.new)
 endif()
 if(failed OR why)
-  message(WARNING "valkeyxx could not rename its copy of Boost, as is usual with link-time optimization. All code in a \
-process with this static library must use the same Boost.\n${why}")
+  message(WARNING "valkeyxx could not rename its copy of Boost, so all code in a process with this static library must \
+use the same Boost. Switch off link-time optimization, or set CMAKE_NM and CMAKE_OBJCOPY to programs for the target \
+system. They are ${NM} and ${OBJCOPY}, with the result: ${failed}\n${why}")
+else()
+  file(RENAME ${ARCHIVE}.new ${ARCHIVE})
 endif()
+file(REMOVE ${ARCHIVE}.new ${ARCHIVE}.renamed)

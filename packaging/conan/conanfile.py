@@ -68,7 +68,7 @@ class Valkeyxx(ConanFile):
         client.set_property("cmake_target_name", "valkeyxx::valkeyxx")
         client.set_property("pkg_config_name", "valkeyxx")
         client.libs = ["valkeyxx"]
-        client.system_libs = ["pthread"]
+        client.system_libs = ["pthread", "dl"]
         client.requires = ["boost::headers", "openssl::ssl"]
         if not self.options.shared:
             client.exelinkflags = ["-Wl,--gc-sections"]  # programs leave out what they do not call

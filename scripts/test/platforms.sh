@@ -83,7 +83,8 @@ freebsd() { only_compiled FreeBSD amd64 x86_64-freebsd BSD-x86_64; }
 aarch64() {
     local triple=aarch64-linux-gnu
     export QEMU_LD_PREFIX=/usr/$triple VALKEYXX_TEST_TIME_FACTOR=5
-    toolchain Linux aarch64 $triple-gcc $triple-g++ "set(CMAKE_CROSSCOMPILING_EMULATOR qemu-aarch64)"
+    toolchain Linux aarch64 $triple-gcc $triple-g++ "set(CMAKE_CROSSCOMPILING_EMULATOR qemu-aarch64)" \
+        "set(CMAKE_NM $triple-nm)" "set(CMAKE_OBJCOPY $triple-objcopy)"
     write_script "$work/bin/clang++" "exec clang++-16 --target=$triple \"\$@\""
     step "$name: OpenSSL" add_openssl_package arm64 $triple
     step "$name: GoogleTest" add_gtest

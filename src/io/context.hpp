@@ -28,6 +28,11 @@ class work_guard : public boost::asio::executor_work_guard<context::executor_typ
     explicit work_guard(context& loop) noexcept : executor_work_guard{loop.get_executor()} {}
 };
 
+/// Asio finds the scheduler of an event loop by its type. If that fails, it starts a second one on a new thread.
+inline bool finds_scheduler(context& loop) {
+    return boost::asio::has_service<boost::asio::detail::io_context_impl>(loop);
+}
+
 /// Runs the handler that `make()` returns once, from the event loop, even if memory for it cannot be allocated now. A
 /// failed attempt consumes the handler, so `make` may be called twice.
 template <class Make>

@@ -8,6 +8,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <boost/asio/thread_pool.hpp>
 
 namespace {
 
@@ -25,6 +26,9 @@ int main(int argc, char** argv) try {
     void* const plugin = dlopen(argc > 2 ? argv[2] : nullptr, RTLD_NOW);
     if (plugin == nullptr) return 2;
     const auto use = reinterpret_cast<bool (*)(const char*, void (*)())>(dlsym(plugin, "use_clients"));
+#ifndef BOOST_ASIO_DISABLE_THREADS
+    boost::asio::thread_pool{1}.join();
+#endif
     bool worked = false;
     in_own_loop([&] { worked = use(argv[1], [] { in_own_loop([] {}); }); });
     return worked ? 0 : 1;

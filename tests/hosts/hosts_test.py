@@ -131,6 +131,7 @@ class Situations(unittest.TestCase):
         for library in static(), SHARED:
             run(loader, url(), linked("plugin.so", "-shared", plugin_code(), *library))
             run(linked("in_one", "-rdynamic", host, plugin_code(), *library), url())
+        run(linked("library_first", "-rdynamic", plugin_code(), *static(), host), url())
 
     def does_not_link(self, code: Path, cause: str) -> None:
         for library in static(), SHARED:
@@ -159,7 +160,7 @@ class Quick(Situations):
     def test_a_program_shares_its_io_context_with_either_library(self) -> None:
         for library in static(), SHARED:
             program = linked("shared_loop", compiled("shared_loop.cpp"), *library)
-            self.assertEqual(run(program, url()), "written\nend of file\n")
+            self.assertEqual(run(program, url()), "written\naborted\nend of file\n")
 
     def test_a_plugin_can_be_unloaded_during_a_lookup(self) -> None:
         exports = written("exports.map", "{ global: use_clients; local: *; };")
@@ -168,9 +169,23 @@ class Quick(Situations):
             plugin = linked("plugin.so", "-shared", plugin_code(), *library, f"-Wl,--version-script={exports}")
             run(host, url().replace("127.0.0.1", "localhost") + "?command_timeout=300ms", plugin)
 
-    def test_debug_containers_do_not_link(self) -> None:
+    def test_the_archive_has_no_function_with_a_name_of_asio(self) -> None:
+        symbols = run("nm", "--defined-only", next(PREFIX.rglob("libvalkeyxx.a")))
+        self.assertEqual(re.findall(r" [TW] (?!_ZZ?NK?8valkeyxx)(\w*asio\w*)\n", symbols), [])
+
+    def test_an_archive_that_cannot_be_renamed_stays_as_it_is(self) -> None:
+        source = written("bitcode.cpp", "namespace boost { void function() {} }")
+        run("ar", "rcs", "bitcode.a", compiled(source, "-flto", compiler="clang++-16"))
+        before = (WORK / "bitcode.a").read_bytes()
+        said = run("cmake", "-DARCHIVE=bitcode.a", "-DNM=nm", "-DOBJCOPY=objcopy", "-DSUFFIX=.ours",
+                   "-P", ROOT / "cmake/rename_boost.cmake")
+        self.assertIn("could not rename", said)
+        self.assertEqual((WORK / "bitcode.a").read_bytes(), before)
+
+    def test_containers_with_another_layout_do_not_link(self) -> None:
         source = written("debug.cpp", includes(["valkeyxx/version.hpp"]) + "int main() {}")
         self.does_not_link(compiled(source, "-D_GLIBCXX_DEBUG"), "built_with_GLIBCXX_DEBUG")
+        self.does_not_link(compiled(source, "-D_GLIBCXX_USE_CXX11_ABI=0"), "built_with_GLIBCXX_USE_CXX11_ABI_0")
 
     def test_ignored_failures_are_warnings_also_after_common_macros(self) -> None:
         source = HERE / "ignored_results.cpp"
@@ -210,6 +225,11 @@ class Long(Situations):
             self.does_not_link(compiled("shared_loop.cpp", f"-DBOOST_ASIO_{name}"), name)
         tokens = written("tokens.cpp", includes(["valkeyxx/asio.hpp"]) + "int main() {}")
         self.does_not_link(compiled(tokens, OTHER_SETTING), "DISABLE_THREADS")
+
+    def test_an_io_context_without_rtti_is_refused(self) -> None:
+        for library in static(), SHARED:
+            program = linked("shared_loop", compiled("shared_loop.cpp", "-fno-rtti"), *library)
+            self.assertIn("such as -fno-rtti", run(program, url(), fails=True))
 
     def test_headers_compile_beside_posix_libuv_qt_and_x11(self) -> None:
         use = "struct window : QObject { public slots: Bool set(char* bits) { return setbit(bits, 1); } };"

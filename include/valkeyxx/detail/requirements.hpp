@@ -7,6 +7,8 @@
 #    include <stopped, since valkeyxx needs C++20>
 #endif
 
+#include <version>
+
 #ifdef _GLIBCXX_DEBUG
 namespace valkeyxx::detail {
 
@@ -14,6 +16,16 @@ namespace valkeyxx::detail {
 /// the cause.
 bool library_must_also_be_built_with_GLIBCXX_DEBUG() noexcept;  // NOLINT(readability-identifier-naming): a macro's name
 inline const bool has_same_containers = library_must_also_be_built_with_GLIBCXX_DEBUG();
+
+}  // namespace valkeyxx::detail
+#endif
+
+#if defined(_GLIBCXX_USE_CXX11_ABI) && !_GLIBCXX_USE_CXX11_ABI
+namespace valkeyxx::detail {
+
+/// The same for the layout of std::string.
+bool library_must_also_be_built_with_GLIBCXX_USE_CXX11_ABI_0() noexcept;  // NOLINT(readability-identifier-naming)
+inline const bool has_same_strings = library_must_also_be_built_with_GLIBCXX_USE_CXX11_ABI_0();
 
 }  // namespace valkeyxx::detail
 #endif

@@ -30,6 +30,15 @@ config with_one_lane(config settings) {
     return settings;
 }
 
+io::context& of_same_asio(io::context& users) {
+    if (!io::finds_scheduler(users)) {
+        throw exception{error{errc::invalid_argument,
+                              "your io_context was compiled with other settings than valkeyxx, such as -fno-rtti: "
+                              "use the same ones, or leave the io_context out, so that the client has its own"}};
+    }
+    return users;
+}
+
 // Sentinels get few commands.
 bool is_for_sentinels(detail::layout servers) noexcept {
     return servers == detail::layout::sentinels || servers == detail::layout::link;
@@ -38,7 +47,7 @@ bool is_for_sentinels(detail::layout servers) noexcept {
 }  // namespace
 
 async_client::state::state(io::context& users, config settings, detail::server_kind servers)
-    : lanes{std::make_shared<clients::engine>(users,
+    : lanes{std::make_shared<clients::engine>(of_same_asio(users),
                                               detail::checked(with_one_lane(std::move(settings)), servers.layout),
                                               servers, clients::drive::by_loop)},
       engine{lanes.front()} {}
