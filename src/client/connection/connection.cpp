@@ -83,7 +83,7 @@ auto connection::progress_now() const noexcept -> progress {
             .oldest = mux_.front(),
             .next = mux_.next(),
             .in_flight = in_flight(),
-            .has_queued = !queue_.empty(),
+            .has_queued = has_unwritten(),
             .is_down = !ready() && backlog() == 0,
             .first_without_room = line.empty() ? std::nullopt : std::optional{line.front().number()}};
 }

@@ -96,12 +96,18 @@ class connection final : public std::enable_shared_from_this<connection>,
     }
     /// The number of requests that are queued or in flight, including those that were given up, but without the
     /// client's own commands.
-    [[nodiscard]] std::size_t backlog() const noexcept { return mux_.requests() + queue_.backlog(); }
+    [[nodiscard]] std::size_t backlog() const noexcept {
+        return mux_.requests() + queue_.backlog() + (writer_.transactions().has_only_begun() ? 1 : 0);
+    }
     [[nodiscard]] bool connecting() const noexcept { return state_ != state::idle && state_ != state::ready; }
     [[nodiscard]] std::size_t in_flight() const noexcept {
         return state_ == state::ready ? mux_.size() - mux_.withdrawn() : 0;
     }
     [[nodiscard]] std::size_t queued() const noexcept { return queue_.count(); }
+    /// Whether a request has no position yet, so that next() does not cover it.
+    [[nodiscard]] bool has_unwritten() const noexcept {
+        return !queue_.empty() || writer_.transactions().has_only_begun();
+    }
     /// Bytes that have not been passed to the socket yet.
     [[nodiscard]] std::size_t queued_bytes() const noexcept { return out_.size(); }
     [[nodiscard]] bool receives_large_reply() const noexcept { return in_.has_begun(routing::least_large_transfer); }

@@ -49,6 +49,7 @@ class request_writer {
 
     // These also take the replies to what they have written.
     [[nodiscard]] transaction_writer& transactions() noexcept { return transactions_; }
+    [[nodiscard]] const transaction_writer& transactions() const noexcept { return transactions_; }
     [[nodiscard]] blocking_writer& blocking() noexcept { return blocking_; }
 
     /// The connection has ended.

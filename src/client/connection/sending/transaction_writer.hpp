@@ -27,6 +27,8 @@ class transaction_writer {
 
     /// Whether the first transaction is in progress. Nothing else may be written then.
     [[nodiscard]] bool is_in_first() const noexcept { return queue_.is_parked(parked_by::transaction); }
+    /// Whether only its MULTI has been written.
+    [[nodiscard]] bool has_only_begun() const noexcept { return state_ == state::begun; }
     /// Calls `write` when the first transaction has ended, unless the connection ends before.
     template <class Write>
     void after_first(Write&& write) {

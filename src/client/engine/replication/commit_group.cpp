@@ -22,7 +22,7 @@ bool takes_commands(const replica_wait& link) noexcept {
 void commit_group::enter(request& r, std::uint64_t turn, bool after_shared) {
     const connection* const shared = after_shared ? engine_.nodes().shared_connection(node_) : nullptr;
     const std::uint64_t end = shared == nullptr || shared->backlog() == 0 ? 0
-                              : shared->queued() == 0                     ? shared->next()
+                              : !shared->has_unwritten()                  ? shared->next()
                                                                           : not_known;
     if (front_ != 0 && front_ >= queue_.size() / 2) {
         queue_.erase(queue_.begin(), queue_.begin() + static_cast<std::ptrdiff_t>(std::exchange(front_, 0)));
@@ -58,7 +58,7 @@ void commit_group::forget(request& r) noexcept {
 }
 
 bool commit_group::has_queued_before(const request& r) const noexcept {
-    if (current_ != nullptr && current_->on()->queued() != 0) return true;
+    if (current_ != nullptr && current_->on()->has_unwritten()) return true;
     return std::ranges::any_of(queue_,
                                [&r](const entry& e) { return e.who != nullptr && e.who->number() < r.number(); });
 }
@@ -136,7 +136,7 @@ bool commit_group::is_due(const entry& e) const noexcept {
 }
 
 bool commit_group::can_fix_ends() const noexcept {
-    return has_unknown_ends_ && engine_.nodes().shared_connection(node_)->queued() == 0;
+    return has_unknown_ends_ && !engine_.nodes().shared_connection(node_)->has_unwritten();
 }
 
 // nullptr: there is none, or the requests on another one have no replies yet.
@@ -199,7 +199,7 @@ void commit_group::send_queued() noexcept {
         request& r = take(front_);
         engine_.proceed(r, [&] { send(r); });
     } while (can_send());
-    if (current_ == nullptr || checkpoint_turn_ > first_open_ || current_->on()->queued() != 0) return;
+    if (current_ == nullptr || checkpoint_turn_ > first_open_ || current_->on()->has_unwritten()) return;
     checkpoint_position_ = current_->on()->next();
     checkpoint_turn_ = first_queued();
 }
