@@ -59,6 +59,10 @@ bool may_end_a_node(std::string_view name) noexcept {
     return same_word(name, "SHUTDOWN") || same_word(name, "DEBUG");
 }
 
+bool changes_primary(std::string_view name) noexcept {
+    return same_word(name, "REPLICAOF") || same_word(name, "SLAVEOF");
+}
+
 std::string check_endpoint(const std::string& text) {
     const auto address = parse_endpoint(text);
     return address && !address->host.empty() ? "" : "\"" + text + "\" is not a host with a port";

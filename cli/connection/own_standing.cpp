@@ -21,15 +21,27 @@ struct client_id_range {
     [[nodiscard]] bool contains(std::int64_t id) const { return before && after && *before < id && id < *after; }
 };
 
+auto hello_at(const endpoint& address, const config& settings, const time_limit& limit) {
+    node_link fresh{settings, address};
+    return ask_hello(fresh, time_limit{limit.left() / 4});  // a silent node must leave time for the command
+}
+
+// The IDs of some new connections, except those that a load balancer has led to replicas.
+std::vector<std::int64_t> sample_ids(const endpoint& address, const config& settings, const time_limit& limit) {
+    constexpr int samples = 4;
+    std::vector<std::int64_t> ids;
+    for (int i = 0; i < samples; ++i) {
+        const value hello = hello_at(address, settings, limit).value();
+        if (map_field(hello, "role").text() != "replica") ids.push_back(map_field(hello, "id").as_integer().value());
+    }
+    return ids;
+}
+
 // A server numbers its connections, and HELLO tells the number to every user. So connections to the named address
 // lead to a listed primary if their IDs lie between those of an earlier and a later connection to that primary.
 standing standing_by_client_ids(node_link& node, const config& settings, const time_limit& limit) {
-    const auto hello_at = [&](const endpoint& address) {
-        node_link fresh{settings, address};
-        return ask_hello(fresh, time_limit{limit.left() / 4});  // a silent node must leave time for the command
-    };
     const auto id_at = [&](const endpoint& address) {
-        const auto hello = hello_at(address);
+        const auto hello = hello_at(address, settings, limit);
         return hello ? std::optional{map_field(*hello, "id").as_integer().value()} : std::nullopt;
     };
     const value slots = node.run(raw("CLUSTER", "SLOTS").within(limit.left())).value();
@@ -37,22 +49,24 @@ standing standing_by_client_ids(node_link& node, const config& settings, const t
     for (const listed_node& line : read_cluster({.slots = slots}, node.address(), false)) {
         if (!line.slots.empty()) primaries.push_back({.address = line.address, .before = id_at(line.address)});
     }
-    constexpr int samples = 8;  // a single ID could fall into the range of another server by chance
-    std::vector<std::int64_t> own;
-    for (int i = 0; i < samples; ++i) {
-        const value hello = hello_at(node.address()).value();
-        // A load balancer also leads to replicas.
-        if (map_field(hello, "role").text() != "replica") own.push_back(map_field(hello, "id").as_integer().value());
-    }
-    for (client_id_range& primary : primaries) {
-        if (primary.before) primary.after = id_at(primary.address);
-    }
     const auto is_at_primary = [&primaries](std::int64_t id) {
         return std::ranges::any_of(primaries, [id](const client_id_range& range) { return range.contains(id); });
     };
-    if (own.empty()) return standing::replica;
-    if (std::ranges::all_of(own, is_at_primary)) return standing::primary;
-    return std::ranges::all_of(primaries, &client_id_range::is_known) ? standing::without_slots : standing::unknown;
+    // The counter of a busy primary can pass that of another node in one round, but is then ahead in the next.
+    constexpr int rounds = 4;
+    int matches = 0;
+    for (int round = 0; round < rounds; ++round) {
+        const auto own = sample_ids(node.address(), settings, limit);
+        for (client_id_range& primary : primaries) {
+            if (primary.before) primary.after = id_at(primary.address);
+        }
+        if (!std::ranges::all_of(own, is_at_primary))
+            return std::ranges::all_of(primaries, &client_id_range::is_known) ? standing::without_slots
+                                                                              : standing::unknown;
+        if (!own.empty()) ++matches;
+        for (client_id_range& primary : primaries) primary.before = primary.after;
+    }
+    return matches > 1 ? standing::primary : standing::replica;
 }
 
 }  // namespace

@@ -29,11 +29,12 @@ named_server* databases::home() {
     return home_ ? &*home_ : nullptr;
 }
 
-void databases::return_home() {
+void databases::return_home(bool has_changed_primary) {
     if (!name_ || settings_.cluster) return;
     note_on_redirect_ = note_on_redirect();
     for (auto& [number, server] : open_) {
-        if (!has_left(server, name_->address) || home()->ask_role() != standing::primary) continue;
+        if (!has_left(server, name_->address)) continue;
+        if (!has_changed_primary && home()->ask_role() != standing::primary) continue;
         config settings = settings_;
         settings.database = number;
         server = client{settings};

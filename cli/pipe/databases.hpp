@@ -24,8 +24,9 @@ class databases {
     [[nodiscard]] int number() const noexcept { return settings_.database; }
     /// With the selected database; nullptr if no server is named.
     [[nodiscard]] named_server* home();
-    /// Clients that have followed the named server to its primary begin at that server again, if it was promoted.
-    void return_home();
+    /// Clients that have followed the named server to its primary begin at that server again, if it was promoted or has
+    /// another primary.
+    void return_home(bool has_changed_primary);
     /// What to tell the user if commands have followed the server of -h, -p or -s to its primary; else empty.
     [[nodiscard]] std::string note_on_redirect() const;
     /// See any_client::settings().

@@ -126,7 +126,7 @@ result<void> pipe_run::run_at_home(const command_feed::held& one) {
     }
     const auto reply = home->run(words, raw(std::span{words}));
     if (!reply) return reply.error();
-    to_.return_home();  // the command may have promoted it
+    to_.return_home(changes_primary(words[0]));
     if (auto note = home->note_on_kept(words); !note.empty()) notes_.insert(std::move(note));
     return {};
 }
@@ -177,7 +177,10 @@ void pipe_run::end_transaction(const command_feed::given& multi, const command_f
                                std::vector<queued> all, int last_database) {
     std::vector<result<void>> outcomes;
     const auto done = run_together(all, outcomes);
-    if (std::ranges::any_of(all, &queued::is_for_one_node)) to_.return_home();
+    if (std::ranges::any_of(all, &queued::is_for_one_node)) {
+        to_.return_home(std::ranges::any_of(
+            all, [](const queued& each) { return each.to_send && changes_primary(each.to_send->encoded().name()); }));
+    }
     report_.add(multi, done);
     for (std::size_t i = 0; i < all.size(); ++i) report_.add(all[i].at, done ? outcomes[i] : result<void>{});
     // The commands after the transaction are for the database that it selected last.

@@ -7,6 +7,7 @@
 #include <valkeyxx/cancel.hpp>
 #include <valkeyxx/print.hpp>
 
+#include "cli/connection/node_choice.hpp"
 #include "cli/connection/roster.hpp"
 #include "cli/prompt/listening.hpp"
 #include "cli/prompt/made_reply.hpp"
@@ -119,17 +120,15 @@ void conversation::run_ordinary(word_span words) {
     command_runner& runner = servers()->runner();
     outcome_.has_failed = runner.run(words) != 0;
     outcome_.node = runner.answered_by();
-    // The client remembers that the server has refused writes.
-    if (is_any_of(words[0], {"REPLICAOF", "SLAVEOF"}) && !servers_->has_several_nodes()) disconnect();
-    return_to_named();
+    return_to_named(changes_primary(words[0]));
 }
 
-// A client that has followed the named server to its primary would stay there after a promotion of that server.
-void conversation::return_to_named() {
+// A client remembers that the named server has refused writes, and stays at the primary to which it was redirected.
+void conversation::return_to_named(bool has_changed_primary) {
     if (!servers_ || servers_->has_several_nodes()) return;
     named_server* const home = servers_->runner().home();
-    if (home != nullptr && outcome_.node == home->name().address && home->was_left() &&
-        home->ask_role() == standing::primary)
+    if (has_changed_primary || (home != nullptr && outcome_.node == home->name().address && home->was_left() &&
+                                home->ask_role() == standing::primary))
         disconnect();
 }
 
@@ -162,7 +161,7 @@ void conversation::execute_transaction(word_span words) {
         settings_.database = *database;
         disconnect();
     }
-    return_to_named();
+    return_to_named(ended->has_change_of_primary());
     print(reply, words);
 }
 

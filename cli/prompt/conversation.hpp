@@ -42,7 +42,7 @@ class conversation {
     void dispatch(word_span words);
     void run_in_transaction(word_span words);
     void run_ordinary(word_span words);
-    void return_to_named();
+    void return_to_named(bool has_changed_primary);
     void execute_transaction(word_span words);
     void listen(word_span words);
     void change_settings(word_span words);

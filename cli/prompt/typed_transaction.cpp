@@ -43,6 +43,7 @@ void typed_transaction::queue(server_access& servers, word_span words) {
     check_slot(servers, request.encoded().facts());
     check_arity(servers, words);
     check_node(servers, words);
+    has_change_of_primary_ = has_change_of_primary_ || changes_primary(words[0]);
     queued_.add(request);
     typed_.push_back(request);
 }

@@ -34,6 +34,7 @@ class typed_transaction {
     value execute(server_access& servers);
     /// That of the last SELECT among the commands.
     [[nodiscard]] std::optional<int> last_database() const { return database_; }
+    [[nodiscard]] bool has_change_of_primary() const { return has_change_of_primary_; }
 
   private:
     value execute_as_typed(server_access& servers);
@@ -52,6 +53,7 @@ class typed_transaction {
     std::optional<endpoint> watched_at_;
     bool stays_home_ = false;  // a command must run on the named node, and so must all
     bool has_keys_ = false;
+    bool has_change_of_primary_ = false;
     bool is_open_ = false;
     bool is_spoiled_ = false;
 };

@@ -127,8 +127,33 @@ void reopen_moves(const layout& plan, const examined_node& holder, diagnosis& fo
     }
 }
 
+// The slots that move may hold all keys of their owners.
+std::vector<member> receivers_without_room(const layout& plan, std::size_t mean_slots) {
+    double may_move = 0;
+    for (const shard& one : plan.shards) {
+        if (one.slots.count() > mean_slots) may_move += one.primary.info().number("used_memory");
+    }
+    std::vector<member> small;
+    for (const shard& one : plan.shards) {
+        const fields& info = one.primary.info();
+        const double limit = info.number("maxmemory");
+        if (one.slots.any() && one.slots.count() < mean_slots && limit > 0 &&
+            info.number("used_memory") + may_move > limit)
+            small.push_back(one.primary);
+    }
+    return small;
+}
+
 void even_out_slots(const layout& plan, const examined_node& contact_node, diagnosis& found) {
     const std::size_t mean = slot_count / std::max<std::size_t>(plan.voters().size(), 1);
+    if (const auto small = receivers_without_room(plan, mean); !small.empty()) {
+        found.advise(
+            finding_kind::uneven_shards,
+            "Moving slots can lose data: " + names_of(small) +
+                " could reach maxmemory, and then evict keys or refuse them. First make sure that the keys fit.");
+        found.advise(finding_kind::uneven_shards, std::string{describe(finding_kind::uneven_shards).advice});
+        return;
+    }
     const auto has_too_many = [mean](const shard& one) { return one.slots.count() > mean + (mean / 2); };
     if (found.worst() != severity::critical && !found.findings().contains(finding_kind::keys_stranded) &&
         std::ranges::any_of(plan.shards, has_too_many))

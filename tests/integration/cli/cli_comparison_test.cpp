@@ -356,6 +356,10 @@ TEST_F(cli_comparison, changes_in_a_cluster_differ_only_as_documented) {
         record.shut_down(spare, {&primary, &other});
         record.make(replica, {&primary, &other}, {{"CLUSTER FAILOVER TAKEOVER", "ROLE", "^master"}});
         poll_until("the old primary to follow", [&] { return other.role() == "replica"; });
+        poll_until("the other shard to know the new primary", [&] {
+            return ::testing::Value(primary.admin()({"CLUSTER", "NODES"}),
+                                    ::testing::ContainsRegex(nodes.id_of(replica) + " [^ ]+ master"));
+        });
         record.shut_down(other, {&primary, &replica});
         record.make(primary, {&replica},
                     {{"CLUSTER FORGET " + nodes.id_of(spare), "CLUSTER INFO", "known_nodes:3"},

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <string>
+#include <utility>
 
 #include "integration/fixtures/processes/cli_doctor_program.hpp"
 #include "integration/fixtures/processes/terminal_program.hpp"
@@ -88,10 +89,16 @@ TEST(cli_scope, a_cluster_is_emptied_only_from_a_primary_with_slots_and_the_prom
     EXPECT_EQ(other({"DBSIZE"}), "0");
 }
 
+void overtake_client_ids(const valkey_server& node, const valkey_server& other) {
+    const int goal = std::stoi(other.admin()({"CLIENT", "ID"})) + 40;
+    for (int id = 0; id < goal;) id = std::stoi(node.admin()({"CLIENT", "ID"}));
+}
+
 TEST(cli_scope, flushall_at_an_unlisted_address_needs_no_right_to_tell_if_the_node_has_slots) {
     valkey_cluster nodes{{.shards = 2, .replicas = 0, .node_timeout = std::chrono::seconds{15}}};
     nodes.wait();
-    const fault_proxy spare{nodes.add_shard().port()};
+    const valkey_server& without_slots = nodes.add_shard();
+    fault_proxy spare{without_slots.port()};
     const fault_proxy primary{nodes.node(1).port()};
     for (int i = 0; i < nodes.size(); ++i)
         nodes.node(i).admin()({"ACL", "SETUSER", "app", "on", "nopass", "~*", "+flushall", "+cluster|slots"});
@@ -106,6 +113,20 @@ TEST(cli_scope, flushall_at_an_unlisted_address_needs_no_right_to_tell_if_the_no
             EXPECT_EQ(other({"DBSIZE"}), port == spare.port() ? "1" : "0") << done;
         }
     }
+
+    // The connection IDs of a primary pass those of the named node while the program compares them.
+    overtake_client_ids(without_slots, nodes.node(0));
+    spare.set([&](toxics& t) {
+        t.mangle = [&, compares = false](const std::string& bytes, direction) mutable {
+            compares = compares || bytes.find("NODES") != std::string::npos;
+            if (bytes.find("HELLO") != std::string::npos && std::exchange(compares, false))
+                overtake_client_ids(nodes.node(0), without_slots);
+        };
+    });
+    other({"SET", "b", "v"});
+    const auto done = cli({"--url", url_of(spare.port()), "--deadline", "60s", "--user", "app", "-a", "x", "FLUSHALL"});
+    EXPECT_TRUE(mentions(done.err, "reached only"));
+    EXPECT_EQ(other({"DBSIZE"}), "1");
 }
 
 TEST(cli_scope, a_redirect_to_the_primary_is_reported_and_ends_with_a_promotion_in_a_transaction) {
@@ -134,6 +155,24 @@ TEST(cli_scope, a_redirect_to_the_primary_is_reported_and_ends_with_a_promotion_
         user.await(reply);
     }
     EXPECT_EQ(primary.admin()({"DBSIZE"}), "1");
+}
+
+TEST(cli_scope, nothing_reaches_the_old_primary_after_the_replica_got_another_one) {
+    valkey_server former;
+    valkey_server next;
+    valkey_server replica;
+    for (valkey_server* node : {&former, &next, &replica}) node->wait();
+    if (replica.admin().call({"CLIENT", "CAPA", "redirect"}).is_error()) GTEST_SKIP() << "the server does not redirect";
+    const auto target = " 127.0.0.1 " + std::to_string(next.port()) + "\n";
+    for (const char* mode : {"prompt", "pipe"}) {
+        for (const std::string& change : {"REPLICAOF" + target, "MULTI\nslaveof" + target + "EXEC\n"}) {
+            replica.insist({"REPLICAOF", "127.0.0.1", std::to_string(former.port())});
+            poll_until("the link", [&] { return replica.replication().is_linked; });
+            const auto done = feed(replica, mode, "SET a 1\n" + change + "SET a 2\n");
+            EXPECT_EQ(former.admin()({"GETDEL", "a"}), "1") << mode << change << done;
+            EXPECT_EQ(next.admin()({"GETDEL", "a"}), "2") << mode << change << done;
+        }
+    }
 }
 
 TEST(cli_scope, a_script_for_a_single_server_goes_on_after_it_has_set_a_password) {

@@ -121,6 +121,22 @@ TEST(doctor_rules, sentinels_pass_over_a_replica_that_lost_its_link_long_before_
     }
 }
 
+TEST(doctor_rules, no_step_rebalances_slots_to_a_node_that_could_reach_its_memory_limit) {
+    auto exam = cluster_of(2);
+    for (examined_node& node : exam.nodes) {
+        node.view[0].slots[0].last = 15'000;
+        node.view[2].slots[0].first = 15'001;
+    }
+    exam.nodes[0].info = fields::of_info("used_memory:900\nused_memory_dataset:800");
+    for (const int limit : {0, 500, 2000}) {
+        exam.nodes[2].info =
+            fields::of_info("used_memory:100\nused_memory_dataset:1\nmaxmemory:" + std::to_string(limit));
+        const auto text = report_of(exam);
+        EXPECT_EQ(text.find("rebalance p0:6379") == std::string::npos, limit == 500) << text;
+        EXPECT_EQ(text.find("can lose data: p1:6379") != std::string::npos, limit == 500) << text;
+    }
+}
+
 TEST(doctor_rules, no_step_leads_to_two_failovers_at_a_time) {
     const std::vector<listed_node> view{{.address = {.host = "p"}, .flags = {"s_down"}},
                                         {.address = {.host = "r"}, .role = node_role::replica}};
