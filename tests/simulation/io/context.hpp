@@ -113,4 +113,8 @@ class timer {
     time_point when_{};
 };
 
+inline bool finds_scheduler(context& /*loop*/) {
+    return true;
+}
+
 }  // namespace valkeyxx::io
