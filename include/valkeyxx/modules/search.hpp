@@ -29,7 +29,7 @@ struct options {
     /// path, `$.title`. A map has it under that path, and a structure in its member `title`.
     std::vector<std::string> fields{};
     /// A field, only for whole documents; empty: the nearest first, or no order. With nearest("v", ...), RediSearch
-    /// needs "__v_score" here for `offset`, `limit` and ft_search_keys(). valkey-search 1.2.1 refuses that name.
+    /// needs "__v_score" here for `offset`, `limit`, doubles and ft_search_keys(). valkey-search 1.2.1 refuses it.
     std::string sort_by{};
     commands::sort_order order = commands::sort_order::ascending;
     std::int64_t offset = 0;              ///< hits to skip

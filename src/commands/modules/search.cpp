@@ -16,8 +16,8 @@ namespace {
 constexpr std::string_view before_distance = "__";
 constexpr std::string_view after_distance = "_score";
 // RediSearch orders by distance only with a SORTBY that valkey-search refuses, so the decoder sorts. It sees only the
-// reply. A request with another order therefore adds this to the name of the distance, and the decoder removes it.
-constexpr std::string_view keeps_order = "_in_order";
+// reply, so a request asks for that by adding this to the name of the distance. The decoder removes it again.
+constexpr std::string_view to_be_sorted = "_nearest_first";
 
 bool is_distance(std::string_view name) noexcept {
     return name.starts_with(before_distance) && name.ends_with(after_distance);
@@ -29,7 +29,7 @@ std::string query_text(const search::query& what, std::string_view distance) {
     text.append("=>[KNN ").append(std::to_string(what.count));
     text.append(" @").append(detail::checked_field(what.vector_field)).append(" $vector");
     if (what.ef_runtime != 0) text.append(" EF_RUNTIME ").append(std::to_string(what.ef_runtime));
-    if (distance.ends_with(keeps_order)) text.append(" AS ").append(distance);
+    if (distance.ends_with(to_be_sorted)) text.append(" AS ").append(distance);
     return text + ']';
 }
 
@@ -63,28 +63,26 @@ result<search::results<reply_view>> listed_hits(reply_view reply, bool with_fiel
     return all;
 }
 
-// Servers put the distance before the stored fields.
-bool begins_with_distance(const search::hit<reply_view>& hit) noexcept {
-    return !hit.document.empty() && is_distance(hit.document[0].text());
-}
-
 double rank_of(const search::hit<reply_view>& hit) noexcept {
     return hit.distance && !std::isnan(*hit.distance) ? *hit.distance : HUGE_VAL;
 }
 
-// Gives the fields the names that the caller expects. Their nodes are in `room`.
-void rename_fields(reply_view fields, bool has_members, std::vector<resp::node>& room) {
+// Gives the fields the names that the caller expects. Their nodes are in `room`. Returns whether to sort.
+bool rename_fields(reply_view fields, bool has_members, std::vector<resp::node>& room) {
+    bool sorts = false;
     for (auto it = fields.begin(); it != fields.end(); ++it) {
         const reply_view field = *it++;
         const std::string_view name = field.text();
         resp::node& node = room[static_cast<std::size_t>(field.node() - room.data())];
-        if (name.ends_with(keeps_order) && is_distance(name.substr(0, name.size() - keeps_order.size()))) {
-            node.size -= static_cast<std::uint32_t>(keeps_order.size());
+        if (name.ends_with(to_be_sorted) && is_distance(name.substr(0, name.size() - to_be_sorted.size()))) {
+            node.size -= static_cast<std::uint32_t>(to_be_sorted.size());
+            sorts = true;
         } else if (has_members && name.starts_with("$.") && resp::field(fields, name.substr(2)).is_null()) {
             node.at += 2;
             node.size -= 2;
         }
     }
+    return sorts;
 }
 
 }  // namespace
@@ -101,7 +99,8 @@ encoded_command detail::ft_search(std::string_view index, const search::query& w
     if (!how.sort_by.empty() && !by_distance && (only_keys || !how.fields.empty())) {
         refuse("valkey-search may ignore sort_by unless it returns whole documents: use ft_search() without `fields`");
     }
-    if (!how.sort_by.empty()) distance += keeps_order;
+    // Kvrocks cannot name the distance, and has only vectors of doubles.
+    if (what.has_floats && how.sort_by.empty() && !only_keys) distance += to_be_sorted;
     const std::string text = query_text(what, distance);
     arguments args{index, text};
     if (only_keys) {
@@ -115,8 +114,7 @@ encoded_command detail::ft_search(std::string_view index, const search::query& w
         }
     }
     if (!how.sort_by.empty()) {
-        args << "SORTBY" << (by_distance ? distance : how.sort_by)
-             << (how.order == commands::sort_order::descending ? "DESC" : "ASC");
+        args << "SORTBY" << how.sort_by << (how.order == commands::sort_order::descending ? "DESC" : "ASC");
     }
     args << "LIMIT" << how.offset << limit;
     add_if_set(args, "TIMEOUT", how.timeout.count());
@@ -130,9 +128,9 @@ result<search::results<reply_view>> detail::search_hits(reply_view reply, search
     room.assign(reply.node(), reply.node() + reply.node()->span);
     auto all = listed_hits(reply_view{reply.bytes(), room.data()}, true);
     if (!all) return all;
-    const bool nearest_first = std::ranges::all_of(all->hits, begins_with_distance);
+    bool nearest_first = false;
     for (search::hit<reply_view>& hit : all->hits) {
-        rename_fields(hit.document, how.has_members, room);
+        nearest_first |= rename_fields(hit.document, how.has_members, room);
         hit.distance = distance_in(hit.document);
         if (how.is_map) continue;
         if (const reply_view json = resp::field(hit.document, "$"); !json.is_null()) hit.document = json;

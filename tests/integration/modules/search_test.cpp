@@ -146,6 +146,9 @@ TEST_P(searches, the_nearest_can_be_filtered_paged_and_sorted) {
         EXPECT_EQ(years({.timeout = std::chrono::seconds{30}}), "3425");
         EXPECT_EQ(years({.fields = {"year"}, .offset = 1, .limit = 2}), "42");
         EXPECT_EQ(years({.sort_by = "year", .order = sort_order::descending}), "5432");
+        const auto own = raw<search::results<film>>("FT.SEARCH", "films", "*=>[KNN 4 @place $v]", "SORTBY", "year",
+                                                    "DESC", "PARAMS", 2, "v", what.vector, "DIALECT", 2);
+        EXPECT_EQ(c.execute(own).hits.at(0).key, "f5");
         EXPECT_EQ(c.execute(ft_search_keys("films", what)).keys, (std::vector<std::string>{"f3", "f4", "f2", "f5"}));
         c.execute(ft_dropindex("films"));
     }
@@ -183,6 +186,14 @@ TEST_P(searches, tags_in_json_are_one_string) {
     c.execute(json_set("f1", R"({"genre":"horror,space"})"));
     c.execute(json_set("f2", R"({"genre":["horror","space"]})"));
     EXPECT_EQ(found(search::tag("genre", "space")), keys{"f1"});
+}
+
+TEST_P(searches, a_stored_field_with_the_name_of_a_distance_does_not_change_the_order) {
+    c.execute(ft_create("films", {.prefixes = {"f"}}, {search::numeric_field{"__my_score"}}));
+    c.execute(hset("f1", "__my_score", 1));
+    c.execute(hset("f2", "__my_score", 2));
+    const search::options best{.sort_by = "__my_score", .order = sort_order::descending};
+    EXPECT_EQ(c.execute(ft_search("films", search::above("__my_score", 0), best)).hits.at(0).key, "f2");
 }
 
 }  // namespace

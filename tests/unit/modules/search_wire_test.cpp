@@ -93,7 +93,8 @@ TEST(search_wire, searches_have_the_documented_syntax) {
     query near = nearest("v", point, 20, tag("t", "a"));
     near.ef_runtime = 50;
     EXPECT_EQ(sent(ft_search("i", near, {.fields = {"a"}})),
-              "FT.SEARCH i <(@t:{a})=>[KNN 20 @v $vector EF_RUNTIME 50]> RETURN 2 __v_score a LIMIT 0 20 "
+              "FT.SEARCH i <(@t:{a})=>[KNN 20 @v $vector EF_RUNTIME 50 AS __v_score_nearest_first]> "
+              "RETURN 2 __v_score_nearest_first a LIMIT 0 20 "
               "PARAMS 2 vector AAAA DIALECT 2");
 }
 
@@ -149,10 +150,10 @@ TEST(search_wire, the_nearest_come_first_unless_another_order_is_asked_for) {
         for (const auto& hit : found.hits) all += hit.key + hit.document.at("__v_score");
         return all;
     };
-    EXPECT_EQ(keys_of("__v_score"), "a9b10cnan");
-    EXPECT_EQ(keys_of("__v_score_in_order"), "cnanb10a9");
+    EXPECT_EQ(keys_of("__v_score_nearest_first"), "a9b10cnan");
+    EXPECT_EQ(keys_of("__v_score"), "cnanb10a9");
     EXPECT_EQ(sent(ft_search_keys("i", nearest("v", point, 3), {.sort_by = "__v_score"})),
-              "FT.SEARCH i <*=>[KNN 3 @v $vector AS __v_score_in_order]> NOCONTENT SORTBY __v_score_in_order ASC "
+              "FT.SEARCH i <*=>[KNN 3 @v $vector]> NOCONTENT SORTBY __v_score ASC "
               "LIMIT 0 3 PARAMS 2 vector AAAA DIALECT 2");
 }
 
