@@ -171,9 +171,9 @@ namespace valkeyxx::commands {
 
 /// Sets values in several documents at once. Errors: `cross_slot` if the keys are in different slots.
 ///
-/// Throws `exception` with `invalid_argument` if an update may remove the path of a later one or change what its
-/// filter tests, or sets a whole document before a part of it: valkey-json may crash, or skip the later one. Use
-/// json_set() in a transaction for these.
+/// If an update removes the path of a later one, JSON.MSET of valkey-json crashes or skips it. Where that may happen,
+/// this is the call of a `script`, which fails for such a path and leaves the documents as they were. It needs the
+/// rights `+eval +evalsha +json.get +json.set +json.del +pttl +pexpire`.
 [[nodiscard]] command<void> json_mset(const std::vector<json_update>& updates);
 
 /// Returns the whole document; nullopt if the key does not exist.

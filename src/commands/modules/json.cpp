@@ -37,31 +37,62 @@ command<R> at_path(command_id id, std::string_view key, std::string_view path, c
 
 // valkey-json checks all paths of JSON.MSET before its first write. If one is gone when its turn comes, versions up to
 // 1.0.2 crash, and later ones skip it. The former also use freed memory if they replace a document whose key is there
-// twice, so the updates that such a replacement overwrites are left out.
-std::vector<const commands::json_update*> safe_updates(const std::vector<commands::json_update>& updates) {
-    std::vector<const commands::json_update*> kept;
-    std::vector<std::vector<detail::json_step>> steps;
+// twice, so a whole document must be the only update of its key. Returns nullopt if no safe list has the same effect.
+std::optional<std::vector<commands::json_update>> safe_updates(const std::vector<commands::json_update>& updates) {
+    std::vector<commands::json_update> kept;
+    std::vector<std::vector<detail::json_step>> kept_steps;
     std::unordered_map<std::string_view, std::vector<std::size_t>> by_key;
     for (const commands::json_update& update : updates) {
-        steps.push_back(detail::json_steps(checked_path(update.path)));
+        auto steps = detail::json_steps(update.path);
         std::vector<std::size_t>& before = by_key[update.key];
         if (update.path == "$") {
-            for (const std::size_t overwritten : before) kept[overwritten] = nullptr;
+            for (const std::size_t overwritten : before) kept[overwritten].path.clear();
             before.clear();
+        } else if (!before.empty() && kept[before.front()].path == "$") {
+            if (!detail::set_in_text(kept[before.front()].json, steps, update.json)) return std::nullopt;
+            continue;
         }
         for (const std::size_t i : before) {
-            if (!steps[i].empty() && !detail::may_remove_path(steps[i], updates[i].json, steps.back())) continue;
-            throw exception{
-                error{errc::invalid_argument,
-                      "update " + std::to_string(i + 1) + " of json_mset() may remove the path of update " +
-                          std::to_string(steps.size()) +
-                          ", which can crash valkey-json: combine them, or use json_set() in a transaction"}};
+            if (kept_steps[i].empty() || detail::may_remove_path(kept_steps[i], kept[i].json, steps))
+                return std::nullopt;
         }
         before.push_back(kept.size());
-        kept.push_back(&update);
+        kept.push_back(update);
+        kept_steps.push_back(std::move(steps));
     }
-    std::erase(kept, nullptr);
+    std::erase_if(kept, [](const commands::json_update& update) { return update.path.empty(); });
     return kept;
+}
+
+// One JSON.SET for each update. If one fails, the documents are put back, since JSON.MSET writes all or nothing.
+command<void> set_in_turn(const std::vector<commands::json_update>& updates) {
+    static const base::immortal<script> in_turn{R"(
+local before = {}
+for _, key in ipairs(KEYS) do
+  before[key] = before[key] or {json = redis.call('JSON.GET', key), ttl = redis.call('PTTL', key)}
+end
+for i, key in ipairs(KEYS) do
+  local done = redis.pcall('JSON.SET', key, ARGV[2 * i - 1], ARGV[2 * i])
+  if not done or done.err then
+    for k, old in pairs(before) do
+      if old.changed then
+        if old.json then redis.call('JSON.SET', k, '$', old.json) else redis.call('JSON.DEL', k) end
+        if old.ttl >= 0 then redis.call('PEXPIRE', k, old.ttl) end
+      end
+    end
+    return {err = (done and done.err or 'ERR the path does not exist') .. ' (update ' .. i .. ' of json_mset)'}
+  end
+  before[key].changed = true
+end
+return {ok = 'OK'}
+)"};
+    std::vector<std::string_view> keys;
+    std::vector<std::string_view> args;
+    for (const commands::json_update& update : updates) {
+        keys.emplace_back(update.key);
+        args.insert(args.end(), {update.path, update.json});
+    }
+    return (*in_turn).call<void>(keys, args);
 }
 
 }  // namespace
@@ -128,8 +159,11 @@ return redis.call('JSON.SET', KEYS[1], ARGV[1], ARGV[2]) and 1 or 0
 }
 
 command<void> json_mset(const std::vector<json_update>& updates) {
+    for (const json_update& update : updates) checked_path(update.path);
+    const auto safe = safe_updates(updates);
+    if (!safe) return set_in_turn(updates);
     detail::arguments args;
-    for (const json_update* update : safe_updates(updates)) args << update->key << update->path << update->json;
+    for (const json_update& update : *safe) args << update.key << update.path << update.json;
     return args.as<void>(module_id("JSON.MSET"), encoded_command::keys::by_table);
 }
 

@@ -68,6 +68,15 @@ bool may_test(std::string_view condition, std::span<const json_step> path) {
     return path.back().is == step_kind::wildcard || std::ranges::any_of(path, is_named);
 }
 
+// For a path that begins with a filter: whether a value that it selects may have no place for the write. One that has
+// a member is an object, to which any member can be added.
+bool needs_more_than_a_match(std::span<const json_step> path) noexcept {
+    const std::string_view condition = path.front().condition;
+    const bool selects_objects =
+        condition.starts_with("?(@.") && condition.find_first_of("|!*") == std::string_view::npos;
+    return path.size() > 2 || (path.size() == 2 && (!path.back().name || !selects_objects));
+}
+
 // The values that the step may select in an array or object.
 std::vector<std::string_view> selected_by(const json_step& step, std::string_view json) {
     std::vector<std::string_view> parts = json_parts(json);
@@ -132,7 +141,7 @@ bool may_remove_path(std::span<const json_step> earlier, std::string_view json, 
     }
     for (; !earlier.empty(); later = later.subspan(1)) {
         if (later.empty() || later.front().is == step_kind::descent) return false;  // which takes what it finds
-        if (may_test(later.front().condition, earlier)) return true;
+        if (needs_more_than_a_match(later) && may_test(later.front().condition, earlier)) return true;
         const json_step& step = earlier.front();
         const bool descends = step.is == step_kind::descent;
         if ((descends || may_stay(step, later.front())) && may_remove_path(earlier.subspan(1), json, later))
@@ -143,6 +152,27 @@ bool may_remove_path(std::span<const json_step> earlier, std::string_view json, 
         earlier = earlier.subspan(1);
     }
     return !has_place_for(later, without_json_space(json));
+}
+
+bool set_in_text(std::string& document, std::span<const json_step> path, std::string_view json) {
+    // Text such as `1,"admin":true` must not become valid by its surroundings.
+    const std::string listed = '[' + std::string{json} + ']';
+    if (path.empty() || json_parts(listed) != std::vector{without_json_space(json)}) return false;
+    std::string_view place = without_json_space(document);
+    const auto offset = [&] { return static_cast<std::size_t>(place.data() - document.data()); };
+    for (const json_step& step : path) {
+        if (!(step.name && place.starts_with('{')) && !(step.index && place.starts_with('['))) return false;
+        const auto values = selected_by(step, place);
+        if (values.empty() && step.name && &step == &path.back()) {
+            const std::string comma = json_parts(place).empty() ? "" : ",";
+            document.insert(offset() + place.size() - 1, (comma + commands::json_quote(*step.name) + ':').append(json));
+            return true;
+        }
+        if (values.size() != 1) return false;
+        place = values.front();
+    }
+    document.replace(offset(), place.size(), json);
+    return true;
 }
 
 }  // namespace valkeyxx::detail

@@ -1,9 +1,10 @@
-// Decides whether a write to one JSON path can remove another path, without knowing the document.
+// How a write to one JSON path affects a later one, without knowing the stored document.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -27,8 +28,12 @@ struct json_step {
 /// The steps after the `$` with which `path` begins. They refer to `path`. Wrong syntax is left to the server.
 std::vector<json_step> json_steps(std::string_view path);
 
-/// Whether writing `json` at `earlier` may leave no place for a write at `later`, or change a member that its filter
-/// tests. In doubt, true.
+/// Whether writing `json` at `earlier` may leave no place for a write at `later`, also by changing what its filter
+/// selects. In doubt, true.
 bool may_remove_path(std::span<const json_step> earlier, std::string_view json, std::span<const json_step> later);
+
+/// Does to the text `document` what JSON.SET does, if the path has only single names and indexes, and there is a place
+/// for it. Otherwise returns false.
+bool set_in_text(std::string& document, std::span<const json_step> path, std::string_view json);
 
 }  // namespace valkeyxx::detail

@@ -70,7 +70,10 @@ bool may_be_rounded(std::string_view number) noexcept {
     const auto real = resp::parse_real(number);
     if (!real || std::abs(*real) < 0x1p53) return false;
     if (!resp::is_integer(number)) return true;
-    return std::abs(*real) < 1e17 && resp::parse_integer(number) == static_cast<std::int64_t>(*real);
+    if (std::abs(*real) >= 1e17) return false;
+    const auto as_double = [](std::int64_t n) { return static_cast<std::int64_t>(static_cast<double>(n)); };
+    const std::int64_t n = resp::parse_integer(number).value_or(0);
+    return as_double(n - 1) == n || as_double(n + 1) == n;
 }
 
 }  // namespace

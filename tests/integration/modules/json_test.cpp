@@ -118,7 +118,7 @@ TEST_P(json, a_large_sum_is_exact_or_an_error_and_can_be_read) {
     }
 }
 
-TEST_P(json, two_updates_of_a_key_are_refused_or_work_as_two_commands_do) {
+TEST_P(json, two_updates_of_a_key_change_nothing_or_work_as_two_commands_do) {
     if (on_kvrocks()) GTEST_SKIP() << "Kvrocks has no paths that match as those of valkey-json";
     const texts paths{"$",
                       "$.",
@@ -144,21 +144,20 @@ TEST_P(json, two_updates_of_a_key_are_refused_or_work_as_two_commands_do) {
                       "$.o.v",
                       "$.o[?(@.v==1)]",
                       "$.o[?(@.v==1)].p",
+                      "$.o[?(@.v==2)].x",
+                      "$.a[?(@.v==2)].x",
+                      "$.a[?(@.v==2)]",
                       "$.o[?(@.v==2)].x.y",
                       "$.a[?(@.v==$.o.v)].p"};
     const auto reset = json_set("k", R"({"a":[{"v":1,"p":{"q":1}},{"v":3,"p":{"q":1}}],"o":{"v":1,"p":{"q":1}}})");
     std::size_t compared = 0;
     const auto compare = [&](const json_update& first, const json_update& second) {
         SCOPED_TRACE(first.path + " = " + first.json + ", " + second.path);
-        std::optional<command<void>> both;
-        try {
-            both = json_mset({first, second});
-        } catch (const exception&) {
-            return;  // the unit tests say which must not be refused
-        }
         c.execute(reset);
-        if (const auto done = c.try_execute(*both); !done) {
+        const auto before = c.execute(json_get("k"));
+        if (const auto done = c.try_execute(json_mset({first, second})); !done) {
             ASSERT_EQ(done.error(), errc::server_error);
+            EXPECT_EQ(c.execute(json_get("k")), before);
             return;
         }
         const auto together = c.execute(json_get("k"));
@@ -177,6 +176,26 @@ TEST_P(json, two_updates_of_a_key_are_refused_or_work_as_two_commands_do) {
         }
     }
     EXPECT_GT(compared, paths.size() * paths.size());
+}
+
+TEST_P(json, a_whole_document_and_then_its_parts_are_set) {
+    for (const char* part : {"$.a[0].v", "$.a[*].v", "$.a[?(@.v==1)].v"}) {
+        c.execute(json_mset({{"k", "$", R"({"a":[{"v":1}]})"}, {"k", part, "2"}}));
+        EXPECT_EQ(c.execute(json_get("k")), R"({"a":[{"v":2}]})") << part;
+    }
+}
+
+TEST_P(json, an_update_whose_path_was_removed_undoes_the_others) {
+    if (on_kvrocks()) GTEST_SKIP() << "Kvrocks has no error for such a path";
+    const std::string before = R"({"a":{"b":9007199254740993},"c":0.1})";
+    c.execute(json_set("k", before));
+    c.execute(raw("EXPIRE", "k", 3600));
+    const auto done = c.try_execute(json_mset({{"new", "$", "1"}, {"k", "$.a", "1"}, {"k", "$.a.b", "2"}}));
+    ASSERT_FALSE(done);
+    EXPECT_NE(done.error().text().find("update 3"), std::string::npos);
+    EXPECT_EQ(c.execute(json_get("k")), before);
+    EXPECT_GT(c.execute(raw<int>("TTL", "k")), 0);
+    EXPECT_FALSE(c.execute(json_get("new")));
 }
 
 TEST_P(json, clearing_also_resets_strings_and_booleans) {

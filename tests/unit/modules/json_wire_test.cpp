@@ -104,7 +104,8 @@ TEST(json_wire, a_sum_that_may_be_rounded_is_no_integer) {
         EXPECT_FALSE(answered(json_nummultby<std::uint64_t>("k", "$", 1), bulk(text))) << text;
         EXPECT_TRUE(answered(json_numincrby("k", "$", 1), bulk(text))) << text;
     }
-    for (const std::string& exact : {bulk("[9007199254740991,100000000000000000]"), array({":9007199254740992\r\n"})}) {
+    for (const std::string& exact :
+         {bulk("[9007199254740991,9007199254740994,100000000000000000]"), array({":9007199254740992\r\n"})}) {
         EXPECT_TRUE(answered(json_numincrby<std::int64_t>("k", "$", 1), exact)) << exact;
     }
 }
@@ -115,8 +116,8 @@ struct two_updates {
     const char* second;
 };
 
-TEST(json_wire, an_update_must_not_remove_the_path_of_a_later_one) {
-    const std::vector<two_updates> all{{"$", "{}", "$.a"},
+TEST(json_wire, an_update_that_may_remove_the_path_of_a_later_one_needs_the_script) {
+    const std::vector<two_updates> all{{"$", "{}", "$.a.b"},
                                        {"$.o.v", "3", "$.o[?(@.v==3)].x.y"},
                                        {"$.v", "3", "$.a[?(@.n==$.v)].b"},
                                        {"$.a", "1", "$.a.b"},
@@ -136,9 +137,10 @@ TEST(json_wire, an_update_must_not_remove_the_path_of_a_later_one) {
                                        {"$.a.b", "1", "$[?(@.v==1)].a.b.c"},
                                        {"$.a[*][?(@.b)]", "1", "$.a[0].b"}};
     for (const two_updates& u : all) {
-        VALKEYXX_EXPECT_REFUSED(json_mset({{"k", u.first, u.json}, {"l", "$", "1"}, {"k", u.second, "2"}}))
+        EXPECT_TRUE(
+            sent(json_mset({{"k", u.first, u.json}, {"l", "$", "1"}, {"k", u.second, "2"}})).starts_with("EVAL"))
             << u.first << ' ' << u.second;
-        EXPECT_NO_THROW(static_cast<void>(json_mset({{"k", u.first, u.json}, {"l", u.second, "2"}})));
+        EXPECT_TRUE(sent(json_mset({{"k", u.first, u.json}, {"l", u.second, "2"}})).starts_with("JSON.MSET"));
     }
 }
 
@@ -150,6 +152,7 @@ TEST(json_wire, other_updates_of_one_key_are_sent) {
                                        {"$.a[1]", "1", "$.a[10].b"},
                                        {"$.a[*].b", "1", "$.a[*].c.d"},
                                        {"$.a[?(@.n==1)].b", "1", "$.a[?(@.n==2)].b"},
+                                       {"$.a[?(@.n==1)].n", "3", "$.a[?(@.n==2)].n"},
                                        {"$..a", "1", "$..b"},
                                        {"$.a[0].id", "1", "$.a[?(@.uid==1)].b"},
                                        {"$..a", "1", "$.b.c"},
@@ -165,6 +168,15 @@ TEST(json_wire, other_updates_of_one_key_are_sent) {
 TEST(json_wire, updates_that_a_whole_document_overwrites_are_left_out) {
     EXPECT_EQ(sent(json_mset({{"k", "$.a", "1"}, {"l", "$", "2"}, {"k", "$", "3"}, {"k", "$", "4"}})),
               "JSON.MSET l $ 2 k $ 4");
+}
+
+TEST(json_wire, parts_are_written_into_the_whole_document_before_them) {
+    const json_update whole{"k", "$", R"({"a":[1,{}],"b":2})"};
+    EXPECT_EQ(json_mset({whole, {"k", "$.a[-1].c", "3"}, {"k", "$['b']", "[4]"}, {"k", "$.d", "5"}}).encoded().bytes(),
+              request({"JSON.MSET", "k", "$", R"({"a":[1,{"c":3}],"b":[4],"d":5})"}));
+    for (const char* invalid : {"", R"(1,"admin":true)", "1]", "[1", "\"a", "1,"}) {
+        EXPECT_TRUE(sent(json_mset({whole, {"k", "$.b", invalid}})).starts_with("EVAL")) << invalid;
+    }
 }
 
 }  // namespace
