@@ -1,5 +1,7 @@
 #include "secrets/secret_file.hpp"
 
+#include <algorithm>
+#include <array>
 #include <cstddef>
 #include <string_view>
 #include <utility>
@@ -25,11 +27,17 @@ result<std::string> bytes_of(const std::string& path) {
     return std::move(file.bytes);
 }
 
-// Without a byte-order mark, UTF-16 shows by its zero bytes. An odd number of bytes is a binary password instead,
-// unless the last is what remains of a big-endian line end.
+// Without a byte-order mark, UTF-16 shows by zero bytes. A binary password can have some too, so half of the 16-bit
+// units must also be below U+1000, where ASCII and most alphabets are.
 bool is_utf16(std::string_view line) noexcept {
     if (line.starts_with("\xFF\xFE") || line.starts_with("\xFE\xFF")) return true;
-    return line.find('\0') != std::string_view::npos && (line.size() % 2 == 0 || line.ends_with('\0'));
+    if (line.find('\0') == std::string_view::npos) return false;
+    std::array<std::size_t, 2> small{};  // for each byte order
+    for (std::size_t i = 0; i < line.size(); ++i) {
+        if (static_cast<unsigned char>(line[i]) < 0x10) ++small[i % 2];
+    }
+    const std::size_t units = std::max(small[0], small[1]);
+    return line.size() == 2 || (units >= 2 && 4 * units >= line.size());
 }
 
 result<std::string> only_line_of(std::string_view text) {

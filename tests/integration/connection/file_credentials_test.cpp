@@ -81,7 +81,9 @@ TEST_F(credential_files, line_ends_and_a_byte_order_mark_are_left_out) {
 }
 
 TEST_F(credential_files, all_other_bytes_belong_to_the_password) {
-    for (const std::string& password : {std::string{" hush\t "}, std::string{"a\0\xFF", 3}, std::string(10'000, 't')}) {
+    for (const std::string& password :
+         {std::string{" hush\t "}, std::string{"a\0\xFF", 3}, std::string{"ab\0c", 4}, std::string{"hush\0", 5},
+          std::string{"two\0zero\0bytes", 14}, std::string(10'000, 't')}) {
         allow("ada", password);
         client c{reading({.password_file = write("p", password + "\n"), .username = "ada"})};
         EXPECT_EQ(c.execute(acl_whoami()), "ada");
