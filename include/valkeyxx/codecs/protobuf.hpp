@@ -4,8 +4,10 @@
 #pragma once
 
 #include <cstddef>
+#include <memory>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -24,7 +26,7 @@ struct protobuf_codec {
             refuse(object, "lacks a required field or exceeds 2 GiB");
         }
         // Each level takes at least two bytes.
-        if (!is_checked && bytes.size() > 2 * deepest && !decode(bytes)) {
+        if (!is_checked && bytes.size() > 2 * deepest && !can_read(object, bytes)) {
             refuse(object, "has more than 100 levels of messages, or a string that is not UTF-8");
         }
         return bytes;
@@ -43,6 +45,12 @@ struct protobuf_codec {
     template <class Part>
     [[noreturn]] static void refuse(const Part& part, const char* why) {
         detail::throw_error(error{errc::invalid_argument, "the " + std::string{part.GetTypeName()} + ' ' + why});
+    }
+
+    // Not by decode(): `Message` may be a base class.
+    static bool can_read(const Message& like, const std::string& bytes) {
+        const std::unique_ptr<std::remove_pointer_t<decltype(like.New())>> copy{like.New()};
+        return copy->ParsePartialFromString(bytes);
     }
 
     // Returns false if it has left out a part: the lite runtime has no reflection, and reflection would copy a map.

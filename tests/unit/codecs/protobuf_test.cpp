@@ -45,5 +45,12 @@ TEST(protobuf_codec, counts_the_levels_in_maps) {
     EXPECT_THROW(tested::encode(whole), exception);
 }
 
+TEST(protobuf_codec, writes_a_message_by_its_base_class) {
+    google::protobuf::Struct whole;
+    (*whole.mutable_fields())["a"].set_string_value(std::string(300, 'x'));
+    EXPECT_EQ(protobuf_codec<google::protobuf::Message>::encode(whole), whole.SerializeAsString());
+    EXPECT_EQ(protobuf_codec<google::protobuf::MessageLite>::encode(whole), whole.SerializeAsString());
+}
+
 }  // namespace
 }  // namespace valkeyxx::protobuf_test
