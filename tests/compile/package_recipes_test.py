@@ -79,6 +79,15 @@ class PackageRecipes(unittest.TestCase):
             self.assertEqual(ran.returncode, 0, ran.stderr)
             self.assertEqual("--editable" in ran.stderr, not editable)
 
+    def test_a_triplet_can_hash_the_sources(self) -> None:
+        triplet = self.work / "triplet.cmake"
+        triplet.write_text(f'include("{ROOT}/packaging/vcpkg/valkeyxx/hash_sources.cmake")\n'
+                           'message("${VCPKG_HASH_ADDITIONAL_FILES}")\n')
+        for port in ("valkeyxx", "openssl"):
+            ran = subprocess.run(["cmake", f"-DPORT={port}", "-P", triplet], check=True, capture_output=True, text=True)
+            for file in ("CMakeLists.txt", "include/valkeyxx/version.hpp", "src/resp/value.cpp"):
+                self.assertEqual(str(ROOT / file) in ran.stderr.strip().split(";"), port == "valkeyxx", file)
+
     def test_conan_exports_all_that_the_build_needs(self):
         recipe = conan_recipe()
         recipe.recipe_folder = ROOT / "packaging/conan"

@@ -1,10 +1,10 @@
 # An overlay port: it builds the source tree that contains it.
 get_filename_component(SOURCE_PATH "${CURRENT_PORT_DIR}/../../.." ABSOLUTE)
 
-# The key of vcpkg's binary cache covers only the folder of the port, and a port cannot turn the cache off.
-if(NOT _VCPKG_EDITABLE)
+# The key of vcpkg's binary cache covers only the folder of the port, and is computed before this file runs.
+if(NOT _VCPKG_EDITABLE AND NOT valkeyxx_hashed_sources)
   message(WARNING "vcpkg's binary cache may restore this build after the sources in ${SOURCE_PATH} have changed. "
-    "Install valkeyxx with --editable; with a manifest, set VCPKG_BINARY_SOURCES=clear.")
+    "Install valkeyxx with --editable, or include ${CURRENT_PORT_DIR}/hash_sources.cmake in your triplet.")
 endif()
 
 vcpkg_cmake_configure(
