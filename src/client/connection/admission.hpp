@@ -72,10 +72,12 @@ class admission {
     }
     void enqueue(request& r) noexcept {
         waiting_.push_back(r);
+        waiting_bytes_ += r.bytes().size();
         open_to_ = freely_open_to_ = 0;
     }
     void dequeue(request& r) noexcept {
         waiting_.erase(queue::s_iterator_to(r));
+        waiting_bytes_ -= r.bytes().size();
         review();
     }
     /// While it is paused, no command may start, and none leaves the queue.
@@ -84,6 +86,12 @@ class admission {
         review();
     }
     [[nodiscard]] bool is_paused() const noexcept { return paused_; }
+    /// Whether it is paused, and would take one more command of `size` bytes after those that wait.
+    [[nodiscard]] bool takes_after_pause(std::size_t size) const noexcept {
+        const std::size_t bytes = bytes_ + waiting_bytes_;
+        return paused_ && (bytes == 0 || (commands_ + waiting_.size() < most_commands_ && bytes + size <= most_bytes_));
+    }
+    [[nodiscard]] std::size_t waiting_bytes() const noexcept { return waiting_bytes_; }
 
     /// From now on, no command may start immediately.
     void close() noexcept {
@@ -115,6 +123,7 @@ class admission {
     bool closed_ = false;
     bool paused_ = false;
     queue waiting_;
+    std::size_t waiting_bytes_ = 0;
 };
 
 }  // namespace valkeyxx::clients

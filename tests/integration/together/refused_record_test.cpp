@@ -101,5 +101,29 @@ TEST(first_transaction, without_a_reply_does_not_stop_other_shards) {
     EXPECT_TRUE(written.get().ok());
 }
 
+TEST(first_transaction, runs_while_later_calls_reach_the_limits) {
+    auto& servers = fresh<local_cluster>();
+    for (const std::string limit : {"&max_in_flight=10", "&max_bytes_in_flight=1000000"}) {
+        boost::asio::io_context loop;
+        async_client c{loop, settings_for(servers, "&repeat=exactly_once" + limit)};
+        int open = 31;
+        int refused = 0;
+        transaction t;
+        t.add(write_hash("k", samples::account{}));
+        c.execute(std::move(t), [&](const result<pipeline_result>& done) {
+            EXPECT_TRUE(done) << limit;
+            --open;
+        });
+        for (int i = 0; i < 30; ++i) {
+            c.execute(raw("SET", i, std::string(100'000, 'x')), [&](const result<value>& done) {
+                refused += !done && done.error() == errc::queue_full ? 1 : 0;
+                --open;
+            });
+        }
+        while (open != 0) loop.run_one();
+        EXPECT_EQ(refused, 21) << limit;
+    }
+}
+
 }  // namespace
 }  // namespace valkeyxx::testing::refused_record_test

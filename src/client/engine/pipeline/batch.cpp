@@ -147,7 +147,7 @@ void batch::start(clients::engine& e, const pipeline& commands, io::time_point d
     open_.begin(size_);
     // If there is room for the first command, the others wait for room instead of failing, however many they are.
     let_in_ = continues || size_ == 0 || e.limits().has_room(1, commands.entries_.front().size) ||
-              e.limits().has_room_after_pause();
+              e.limits().has_room_after_pause(commands.entries_.front().size);
     leases_.reset();
     shares_.clear();
     stage_ = stage::last;

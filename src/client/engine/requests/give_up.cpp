@@ -86,7 +86,10 @@ void end_early(engine& e, request& r, giving_up why, bool& may_have_run) {
         return error{cancelled ? errc::cancelled : errc::timed_out, what + crowd};
     };
     if (r.where() == request::place::awaiting_admission) {
-        error why_not = no_room(e.limits().load()).with(r.name(), {}, 0, executed::no);
+        const bool was_paused = r.waited.reason == wait_reason::earlier;
+        error why_not =
+            no_room(was_paused ? "the client waits for its first exactly-once transaction" : e.limits().load())
+                .with(r.name(), {}, 0, executed::no);
         e.limits().leave_client_queue(r);
         e.refuse_as_is(r, std::move(why_not));
         return;

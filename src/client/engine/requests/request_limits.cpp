@@ -9,13 +9,11 @@
 
 namespace valkeyxx::clients {
 
-bool request_limits::has_room_after_pause() const noexcept {
-    return admission_.is_paused() && in_progress() + admission_.waiting().size() < engine_.settings().max_in_flight;
-}
-
 bool request_limits::admits(request& r) {
     const bool is_paused = admission_.is_paused();
-    const bool may_wait = engine_.settings().when_full == full_policy::wait || r.room.waits || has_room_after_pause();
+    const bool may_wait = engine_.settings().when_full == full_policy::wait || r.room.waits ||
+                          has_room_after_pause(r.bytes().size()) ||
+                          r.facts().how == handling::once_script;  // which takes the room of its call
     const bool waits = may_wait && !engine_.closed();
     if (waits && r.is_part()) return true;  // the whole command is admitted and waits for its parts
     if (!engine_.closed() && !is_paused && admission_.waiting().empty() && admission_.takes(r.bytes().size()))
@@ -203,7 +201,10 @@ std::string request_limits::load_of(const connection& c) const {
 }
 
 std::string request_limits::load() const {
-    return std::to_string(admission_.commands()) + " commands of " + std::to_string(admission_.bytes()) +
+    const amount paused =
+        admission_.is_paused() ? amount{admission_.waiting().size(), admission_.waiting_bytes()} : amount{0, 0};
+    return std::to_string(admission_.commands() + paused.commands) + " commands of " +
+           std::to_string(admission_.bytes() + paused.bytes) +
            " bytes are in progress (see config::max_in_flight and max_bytes_in_flight)";
 }
 

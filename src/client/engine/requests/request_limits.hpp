@@ -55,7 +55,9 @@ class request_limits {
     void admit_waiting() noexcept;
     /// New calls wait in their order until resume(). The parts of calls that have started do not.
     void pause() noexcept { admission_.set_paused(true); }
-    [[nodiscard]] bool has_room_after_pause() const noexcept;
+    [[nodiscard]] bool has_room_after_pause(std::size_t bytes) const noexcept {
+        return admission_.takes_after_pause(bytes);
+    }
     void resume() noexcept {
         admission_.set_paused(false);
         admit_waiting();
