@@ -362,8 +362,10 @@ class comparison {
                                    [&](const call_record& r) { return std::ranges::any_of(r.seen, fits); });
     }
 
+    // A script gets READONLY instead, and the client then asks for the REDIRECT.
     [[nodiscard]] bool is_after_redirect() const {
-        return was_any_refused("REDIRECT", call_.started - stage_.settings().connect_timeout);
+        const time_point since = call_.started - stage_.settings().connect_timeout;
+        return was_any_refused("REDIRECT", since) || was_any_refused("READONLY", since);
     }
 
     [[nodiscard]] bool has_left_after_read_only(time_point since) const {
