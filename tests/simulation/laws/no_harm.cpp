@@ -340,8 +340,9 @@ class comparison {
             takeovers.front().when >= call_.started)
             return false;
         // Each lane learns of the change by itself, and a replica accepts WATCH and PING.
-        if (stage_.settings().lanes > 1 && (call_.how == way::session ? says("REDIRECT") : call_.is_keyless()))
-            return true;
+        const bool has_no_slot =
+            call_.is_keyless() || (call_.how == way::transaction && call_.what == verb::remove_nothing);
+        if (stage_.settings().lanes > 1 && (call_.how == way::session ? says("REDIRECT") : has_no_slot)) return true;
         if ((says("closed by the server") || says("did not answer earlier commands")) &&
             (stage_.history.during(all_nodes, call_.started, *call_.done) & broken) != 0)
             return true;
@@ -362,10 +363,8 @@ class comparison {
                                    [&](const call_record& r) { return std::ranges::any_of(r.seen, fits); });
     }
 
-    // A script gets READONLY instead, and the client then asks for the REDIRECT.
     [[nodiscard]] bool is_after_redirect() const {
-        const time_point since = call_.started - stage_.settings().connect_timeout;
-        return was_any_refused("REDIRECT", since) || was_any_refused("READONLY", since);
+        return was_any_refused("REDIRECT", call_.started - stage_.settings().connect_timeout);
     }
 
     [[nodiscard]] bool has_left_after_read_only(time_point since) const {

@@ -152,7 +152,7 @@ TEST(decode, booleans) {
     EXPECT_FALSE(good<bool>(":0\r\n"));
     EXPECT_FALSE(good<bool>("$-1\r\n"));  // SET NX that did not hold
     EXPECT_EQ(misfit<bool>("*0\r\n"), "expected a boolean, got an array");
-    EXPECT_EQ(misfit<bool>("$4\r\ntrue\r\n"), "expected a boolean, got a bulk string that holds none");
+    EXPECT_EQ(misfit<bool>("$4\r\nsure\r\n"), "expected a boolean, got a bulk string that holds none");
 }
 
 TEST(decode, null_is_no_value) {
