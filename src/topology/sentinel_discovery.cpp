@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 namespace valkeyxx::topology {
@@ -374,12 +375,12 @@ void sentinel_discovery::settle(const claim* believed) {
 void sentinel_discovery::note_left_out(const sentinel_finding& finding) {
     auto& missing = left_out_.replicas;
     missing.clear();
+    std::set<endpoint> seen{finding.primary};
+    for (const auto& r : finding.replicas) seen.insert(r.at);
     for (const testimony& t : heard_) {
         if (!t.unfit.empty()) continue;
         for (const auto& r : t.report.replicas) {
-            const bool is_used = r.address == finding.primary ||
-                                 std::ranges::count(finding.replicas, r.address, &sentinel_finding::replica::at) != 0;
-            if (!is_used && !contains(missing, r.address)) missing.push_back(r.address);
+            if (seen.insert(r.address).second) missing.push_back(r.address);
         }
     }
 }
