@@ -10,8 +10,9 @@ while [[ $1 != "$replaced" ]]; do
     launcher+=("$1")
     shift
 done
-# Clang would read a precompiled header that is being replaced as part of its successor.
 for argument; do
-    [[ $argument != *.gch ]] || rm -f "$argument"
+    [[ $argument == *.gch ]] || continue
+    rm -f "$argument"    # Clang would read a precompiled header that is being replaced as part of its successor
+    unset CCACHE_BASEDIR # it contains absolute paths, so another clone cannot use it
 done
 exec "${launcher[@]}" "$other" "${@:2}"
