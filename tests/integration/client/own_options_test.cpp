@@ -13,6 +13,7 @@
 
 #include "integration/fixtures/clients/all_faces.hpp"
 #include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/clients/sent_calls.hpp"
 #include "integration/fixtures/faults/paused_node.hpp"
 #include "integration/fixtures/replicas/reads_world.hpp"
 #include "support/features.hpp"
@@ -73,6 +74,8 @@ TEST(within, holds_for_single_commands_of_a_pipeline) {
     std::optional<paused_node> silent{nodes().primary(0)};
     auto one = std::async(std::launch::async, [&] { return waiting.execute(batch); });
     auto other = started.execute(batch, asio::use_future);
+    wait_until_sent(waiting);
+    wait_until_sent(started);
     const auto given_up = [&](auto& client) { return client.try_execute(get("k").within(1ms)); };
     EXPECT_EQ(given_up(waiting).error(), errc::timed_out);
     EXPECT_EQ(one.wait_for(stretched(500ms)), std::future_status::timeout);

@@ -18,6 +18,7 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/asio/use_future.hpp>
 
+#include "integration/fixtures/clients/sent_calls.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
 #include "integration/fixtures/servers/replicated_cluster.hpp"
 #include "support/thrown.hpp"
@@ -245,7 +246,7 @@ TEST_P(transactions, may_have_run_when_the_reply_to_exec_is_lost) {
     valkey_server& primary = nodes().primary(0);
     primary.pause();
     auto lost = std::async(std::launch::async, [&] { return c.try_execute(t); });
-    poll_until("the transaction to be sent", [&] { return c.statistics().under_way == 1; });
+    wait_until_sent(c);
     primary.kill9();
     const auto done = lost.get();
     ASSERT_FALSE(done.has_value());

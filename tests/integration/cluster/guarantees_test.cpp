@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "integration/fixtures/clients/sent_calls.hpp"
 #include "integration/fixtures/fakes/fake_node.hpp"
 #include "integration/fixtures/servers/proxied_cluster.hpp"
 #include "support/features.hpp"
@@ -109,6 +110,7 @@ TEST_F(guarantees, pipeline_keeps_its_order_while_its_slot_moves) {
     pipeline p;
     for (int i = 1; i <= 10; ++i) p.add(rpush("{t}list", std::to_string(i)));
     auto running = std::async(std::launch::async, [&] { return client.execute(p); });
+    wait_until_sent(client, 5);
     nodes().move_slot(slot, other_primary(nodes(), slot));
     poll_until("the client to know the slot's new node", [&] { return client.node_for("{t}list") != old; });
     way.clear();

@@ -509,9 +509,8 @@ TEST_F(lanes, commands_take_effect_exactly_once) {
     for (int i = 0; i < rounds; ++i) {
         pipeline batch;
         for (const auto& key : keys) batch.add(incr(key));
-        auto running = client.execute(std::move(batch), asio::use_future);
         if (i % 5 == 0) nodes().proxy_of(nodes().primary(i / 5 % 3)).cut_next_reply();
-        running.get().throw_first_error();
+        client.execute(std::move(batch), asio::use_future).get().throw_first_error();
     }
     for (const auto& key : keys) {
         EXPECT_EQ(client.execute(get(key).as<std::int64_t>(), asio::use_future).get(), rounds) << key;

@@ -9,6 +9,7 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/clients/either_client.hpp"
+#include "integration/fixtures/clients/sent_calls.hpp"
 #include "support/server_report.hpp"
 #include "support/thrown.hpp"
 #include "support/world.hpp"
@@ -74,10 +75,7 @@ TEST(disconnect, ends_commands_under_way_as_any_loss_does) {
     server.pause();
     auto safe = c.execute(get("k"), asio::use_future);
     auto unsafe = c.try_execute(incr("n"), asio::use_future);
-    poll_until("the commands to be sent", [&] {
-        const node_stats n = c.node_statistics().at(0);
-        return n.in_flight >= 2 && n.queued_bytes == 0;
-    });
+    wait_until_sent(c, 2);
     c.disconnect();
     const auto failed = unsafe.get();
     ASSERT_FALSE(failed);

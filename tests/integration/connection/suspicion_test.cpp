@@ -19,6 +19,7 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/clients/sent_calls.hpp"
 #include "integration/fixtures/faults/suspicion_world.hpp"
 #include "support/server_report.hpp"
 #include "testing/servers/cluster.hpp"
@@ -283,14 +284,20 @@ TEST_F(suspicion, reaches_calls_that_have_a_connection_to_themselves) {
     own.execute(get(key));
     writes.execute(set(key, "v").confirmed_by(1));
     calm_down(reads, [&] { reads.execute(get(key).apart()); });
+    victim.admin()({"CLIENT", "PAUSE", "60000", "WRITE"});
+    auto written = std::async(std::launch::async, [&] { return writes.try_execute(incr(key).confirmed_by(1)); });
+    wait_for_blocked(victim, 1);  // a write that was not sent would rightly go to the successor
     victim.pause();
     auto read = std::async(std::launch::async, [&] { return reads.execute(get(key).apart()); });
     auto in_session = std::async(std::launch::async, [&] { return own.try_execute(get(key)); });
-    auto written = std::async(std::launch::async, [&] { return writes.try_execute(incr(key).confirmed_by(1)); });
+    wait_until_sent(reads);
+    wait_until_sent(with_session);
     successor.admin()({"CLUSTER", "FAILOVER", "TAKEOVER"});
     EXPECT_EQ(read.get(), "v");
     EXPECT_EQ(in_session.get().error(), errc::connection_lost);
     EXPECT_EQ(written.get().error(), errc::connection_lost);
+    victim.resume();
+    victim.insist({"CLIENT", "UNPAUSE"});
 }
 
 TEST_F(suspicion, does_not_end_a_slow_command_that_names_a_replica) {
@@ -316,7 +323,6 @@ TEST_F(suspicion, ends_what_was_in_flight_when_the_node_is_replaced_and_not_at_t
     const std::string text = key_served_by(nodes(), victim, "t:");
     client.execute(set(text, "v"), asio::use_future).get();
     poll_until("the successor to have it all", [&] { return victim.admin()({"WAIT", "1", "500"}) == "1"; });
-    let_fail_over_after(1s);
     victim.pause();
     std::atomic<int> lost{0};
     std::atomic<int> open{300};
@@ -344,6 +350,8 @@ TEST_F(suspicion, ends_what_was_in_flight_when_the_node_is_replaced_and_not_at_t
             --open;
         });
     }
+    wait_until_sent(client, 300);
+    successor.admin()({"CLUSTER", "FAILOVER", "TAKEOVER"});
     poll_until("all to end", [&] { return open == 0; });
     EXPECT_EQ(lost, 100);
     EXPECT_EQ(unexpected, std::vector<std::string>{});
