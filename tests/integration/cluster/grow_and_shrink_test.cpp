@@ -14,6 +14,7 @@
 #include <memory>
 #include <mutex>
 #include <set>
+#include <stdexcept>
 #include <string>
 #include <utility>
 #include <vector>
@@ -70,15 +71,31 @@ class worker {
         ASSERT_EQ(read.value_or(std::to_string(slots_[one])), std::to_string(slots_[one]));
     }
 
-    // The pop waits for as long as the rounds take.
+    // The pop waits for as long as the rounds take. A failure is reported here, and closes the client, since the
+    // destructor of the future waits for the pop.
     void pass_job() {
         const std::string queue = key_in(slots_[++jobs_ % slots_.size()], name_ + ":jobs");
         auto job = std::async(std::launch::async, [&] { return execute(client_, blpop(queue, 600s)); });
-        for (int i = 0; i < 20; ++i) count_and_read();
-        execute(client_, rpush(queue, std::to_string(jobs_)));
+        try {
+            for (int i = 0; i < 20; ++i) count_and_read();
+            execute(client_, rpush(queue, std::to_string(jobs_)));
+            if (job.wait_for(stretched(30s)) == std::future_status::timeout) {
+                throw std::runtime_error{"BLPOP still waits, and the length of " + queue + " is " +
+                                         std::to_string(execute(client_, llen(queue)))};
+            }
+        } catch (const std::exception& why) {
+            ADD_FAILURE() << name_ << ": " << why.what();
+            return client_.close();
+        }
         const auto popped = job.get();
         ASSERT_TRUE(popped);
         ASSERT_EQ(popped->element, std::to_string(jobs_));
+    }
+
+    // Until the calls that are in progress have ended, and later ones have been redirected.
+    void await_whole_job() const {
+        poll_until(
+            "a whole job", [this, goal = jobs_ + 2] { return jobs_ >= goal || ::testing::Test::HasFailure(); }, 120s);
     }
 
   private:
@@ -87,7 +104,7 @@ class worker {
     const std::vector<std::uint16_t>& slots_;
     std::vector<std::int64_t> counts_;
     std::size_t round_ = 0;
-    std::size_t jobs_ = 0;
+    std::atomic<std::size_t> jobs_ = 0;
 };
 
 class scaled_cluster {
@@ -102,6 +119,8 @@ class scaled_cluster {
         settings.cluster = true;
         settings.command_timeout = 120s;
         settings.subscription_timeout = 120s;
+        // An atomic migration pauses writes. If their node is suspected when it loses its last slot, they fail.
+        settings.suspect_after = 60s;
         client sync{settings};
         async_client async{settings};
         prepare(sync);
@@ -121,6 +140,8 @@ class scaled_cluster {
         for (const int shard : {0, 1}) move_part_of(shard, nodes_.primary(shard), nodes_.add_shard());
         for (const int shard : {1, 0}) {
             move_part_of(shard, nodes_.primary(3 + shard), nodes_.primary(shard));
+            of_sync.await_whole_job();
+            of_async.await_whole_job();
             // A server redirects blocked clients of a moved slot a moment later.
             poll_until("the node to be drained", [&] {
                 return nodes_.primary(3 + shard).admin()({"INFO", "clients"}).find("blocked_clients:0") !=
@@ -128,6 +149,7 @@ class scaled_cluster {
             });
             nodes_.remove_last_shard();
         }
+        if (::testing::Test::HasFailure()) return;
         for (const std::string& channel : channels_) {
             if (moves(key_slot(channel))) expect_delivery(sync, channel);
         }
