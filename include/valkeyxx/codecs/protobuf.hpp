@@ -11,6 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include <google/protobuf/struct.pb.h>
+
 #include <valkeyxx/codec.hpp>
 
 namespace valkeyxx {
@@ -18,7 +20,8 @@ namespace valkeyxx {
 template <class Message>
 struct protobuf_codec {
     /// Throws `exception` with `invalid_argument` for what could not be read back: a missing required field, more than
-    /// 2 GiB, or more than 100 levels of messages inside it.
+    /// 2 GiB, or more than 100 levels of messages inside it. Protobuf gives no access to lite messages, or to maps
+    /// other than that of `Struct`, so their levels are counted after its own recursive serialization.
     static std::string encode(const Message& object) {
         const bool is_checked = check_depth(object, 0);
         std::string bytes;
@@ -53,11 +56,21 @@ struct protobuf_codec {
         return copy->ParsePartialFromString(bytes);
     }
 
+    // By its reflection, which works without RTTI, and differs for a DynamicMessage.
+    static const google::protobuf::Struct* as_struct(const google::protobuf::Message& part) {
+        using google::protobuf::Struct;
+        return part.GetReflection() == Struct::GetReflection() ? static_cast<const Struct*>(&part) : nullptr;
+    }
+
     // Returns false if it has left out a part: the lite runtime has no reflection, and reflection would copy a map.
     template <class Part>
     static bool check_depth(const Part& part, std::size_t depth) {
         if (depth > deepest) refuse(part, "is inside more than 100 levels of messages");
         if constexpr (requires { part.GetReflection(); }) {
+            if (const auto* const object = as_struct(part)) {
+                for (const auto& entry : object->fields()) check_depth(entry.second, depth + 2);
+                return true;
+            }
             const auto& reflection = *part.GetReflection();
             std::vector<decltype(part.GetDescriptor()->field(0))> fields;
             reflection.ListFields(part, &fields);

@@ -45,6 +45,39 @@ TEST(protobuf_codec, counts_the_levels_in_maps) {
     EXPECT_THROW(tested::encode(whole), exception);
 }
 
+TEST(protobuf_codec, checks_a_struct_before_it_is_serialized) {
+    google::protobuf::Arena memory;
+    auto* const whole = google::protobuf::Value::default_instance().New(&memory);
+    auto* last = whole;
+    for (int i = 0; i < 100'000; ++i) last = &(*last->mutable_struct_value()->mutable_fields())["a"];
+    EXPECT_THROW(protobuf_codec<google::protobuf::Value>::encode(*whole), exception);
+}
+
+TEST(protobuf_codec, refuses_exactly_what_the_parser_refuses) {
+    using google::protobuf::Value;
+    const auto expect_agreement = [](const Value& whole) {
+        const std::string bytes = whole.SerializeAsString();
+        if (Value{}.ParseFromString(bytes)) {
+            EXPECT_EQ(protobuf_codec<Value>::encode(whole), bytes);
+            EXPECT_EQ(protobuf_codec<google::protobuf::MessageLite>::encode(whole), bytes);
+        } else {
+            EXPECT_THROW(protobuf_codec<Value>::encode(whole), exception);
+            EXPECT_THROW(protobuf_codec<google::protobuf::MessageLite>::encode(whole), exception);
+        }
+    };
+    for (const int lists : {0, 1, 2, 49, 50}) {
+        Value whole;
+        Value* last = &whole;
+        for (int i = 0; i < lists; ++i) last = last->mutable_list_value()->add_values();
+        for (int i = 0; i < 36; ++i) {
+            expect_agreement(whole);
+            auto* const object = last->mutable_struct_value();
+            expect_agreement(whole);
+            last = &(*object->mutable_fields())["a"];
+        }
+    }
+}
+
 TEST(protobuf_codec, writes_a_message_by_its_base_class) {
     google::protobuf::Struct whole;
     (*whole.mutable_fields())["a"].set_string_value(std::string(300, 'x'));
