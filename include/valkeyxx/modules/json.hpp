@@ -61,7 +61,6 @@ struct json_update {
 namespace valkeyxx::detail {
 
 encoded_command json_get(std::string_view key, std::optional<std::string_view> path);
-encoded_command json_get_in_lines(std::string_view key, std::string_view path);
 encoded_command json_mget(const strings& keys, std::string_view path);
 encoded_command json_numincrby(std::string_view key, std::string_view path, const argument& by);
 encoded_command json_nummultby(std::string_view key, std::string_view path, const argument& by);
@@ -79,6 +78,19 @@ template <class T>
 inline constexpr bool is_wide_sum = false;
 template <std::integral T>
 inline constexpr bool is_wide_sum<std::optional<T>> = sizeof(T) >= sizeof(double);
+
+/// Has no effect on other commands than JSON.GET.
+void ask_for_json_lines(encoded_command& request, bool wanted);
+
+template <class T>
+    requires is_wide_sum<T>
+struct reply_mark<commands::json_matches<T>> {
+    using family = commands::json_counts;
+    static void add(encoded_command& request) { ask_for_json_lines(request, true); }
+    static void remove(encoded_command& request) { ask_for_json_lines(request, false); }
+};
+template <class T>
+struct reply_mark<std::optional<commands::json_matches<T>>> : reply_mark<commands::json_matches<T>> {};
 
 /// Like decode(), but with JSON's word for null.
 template <class T>
@@ -171,23 +183,22 @@ namespace valkeyxx::commands {
 
 /// Sets values in several documents at once. Errors: `cross_slot` if the keys are in different slots.
 ///
-/// If an update removes the path of a later one, JSON.MSET of valkey-json crashes or skips it. Where that may happen,
-/// this is the call of a `script`, which fails for such a path and leaves the documents as they were. It needs the
-/// rights `+eval +evalsha +json.get +json.set +json.del +pttl +pexpire`.
+/// Throws `exception` with `invalid_argument` if an update removes the path of a later one, on which valkey-json can
+/// crash. If that depends on the stored document, as with a filter, the later one is skipped where its path is missing.
+/// Also throws if an update may remove the `$.limit` of a later filter such as `[?(@.n<$.limit)]`.
 [[nodiscard]] command<void> json_mset(const std::vector<json_update>& updates);
 
 /// Returns the whole document; nullopt if the key does not exist.
 template <class T = std::string>
 [[nodiscard]] command<std::optional<T>> json_get(std::string_view key) {
     static_assert(!std::same_as<T, bool>, "for a document that is true or false, write json_get<bool>(key, \"$\")");
-    return command<std::optional<T>>{detail::json_get(key, std::nullopt)};
+    return command<std::optional<T>>{detail::marked_for<T, value>(detail::json_get(key, std::nullopt))};
 }
 
 /// Returns the values at the path.
 template <class T = std::string>
 [[nodiscard]] command<json_matches<T>> json_get(std::string_view key, std::string_view path) {
-    return command<json_matches<T>>{detail::is_wide_sum<T> ? detail::json_get_in_lines(key, path)
-                                                           : detail::json_get(key, path)};
+    return command<json_matches<T>>{detail::marked_for<json_matches<T>, value>(detail::json_get(key, path))};
 }
 
 /// Returns the values at the path for each key. Errors: `cross_slot` if the keys are in different slots.
@@ -208,9 +219,9 @@ template <class T = std::string>
 
 /// Adds to numbers. Returns the new ones; nullopt for other values.
 ///
-/// valkey-json adds 64-bit integers exactly, but rounds its reply to a double. So with an integer as `T`, a result from
-/// 2^53 on can fail with `unexpected_reply`, after the write. For such numbers, leave out `T`, and add a json_get() in
-/// the same transaction.
+/// valkey-json adds 64-bit integers exactly, but rounds its reply to a double. With an integer as `T`, a reply that
+/// several integers are rounded to fails with `unexpected_reply`, after the write: in size, multiples of 4 from 2^53
+/// on, and all from 2^54 on. For such numbers, leave out `T`, and add a json_get() in the same transaction.
 template <class T = double>
 [[nodiscard]] command<json_matches<std::optional<T>>> json_numincrby(std::string_view key, std::string_view path,
                                                                      const argument& by) {

@@ -65,6 +65,15 @@ namespace valkeyxx::detail {
 encoded_command ft_search(std::string_view index, const search::query& what, const search::options& how,
                           bool only_keys);
 
+/// ft_search() gives the distance another name if search_hits() is to sort by it. This takes that back.
+void keep_name_of_distance(encoded_command& request);
+
+template <class Document>
+struct reply_mark<search::results<Document>> {
+    using family = search::query;
+    static void remove(encoded_command& request) { keep_name_of_distance(request); }
+};
+
 /// What the type of a document is.
 struct search_reading {
     bool is_map = false;       ///< otherwise a whole JSON document is read from its text

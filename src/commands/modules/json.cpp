@@ -2,13 +2,13 @@
 #include <valkeyxx/modules/json.hpp>
 
 #include <algorithm>
-#include <cstddef>
-#include <unordered_map>
+#include <array>
 
 #include "base/immortal.hpp"
 #include "command_core/module_table.hpp"
 #include "commands/arguments.hpp"
-#include "commands/modules/json_path.hpp"
+#include "commands/modules/json_updates.hpp"
+#include "commands/modules/request_words.hpp"
 #include "commands/modules/syntax.hpp"
 
 #include <valkeyxx/script.hpp>
@@ -35,65 +35,8 @@ command<R> at_path(command_id id, std::string_view key, std::string_view path, c
     return detail::by_first<R>(id, detail::arguments{key, checked_path(path), more...});
 }
 
-// valkey-json checks all paths of JSON.MSET before its first write. If one is gone when its turn comes, versions up to
-// 1.0.2 crash, and later ones skip it. The former also use freed memory if they replace a document whose key is there
-// twice, so a whole document must be the only update of its key. Returns nullopt if no safe list has the same effect.
-std::optional<std::vector<commands::json_update>> safe_updates(const std::vector<commands::json_update>& updates) {
-    std::vector<commands::json_update> kept;
-    std::vector<std::vector<detail::json_step>> kept_steps;
-    std::unordered_map<std::string_view, std::vector<std::size_t>> by_key;
-    for (const commands::json_update& update : updates) {
-        auto steps = detail::json_steps(update.path);
-        std::vector<std::size_t>& before = by_key[update.key];
-        if (update.path == "$") {
-            for (const std::size_t overwritten : before) kept[overwritten].path.clear();
-            before.clear();
-        } else if (!before.empty() && kept[before.front()].path == "$") {
-            if (!detail::set_in_text(kept[before.front()].json, steps, update.json)) return std::nullopt;
-            continue;
-        }
-        for (const std::size_t i : before) {
-            if (kept_steps[i].empty() || detail::may_remove_path(kept_steps[i], kept[i].json, steps))
-                return std::nullopt;
-        }
-        before.push_back(kept.size());
-        kept.push_back(update);
-        kept_steps.push_back(std::move(steps));
-    }
-    std::erase_if(kept, [](const commands::json_update& update) { return update.path.empty(); });
-    return kept;
-}
-
-// One JSON.SET for each update. If one fails, the documents are put back, since JSON.MSET writes all or nothing.
-command<void> set_in_turn(const std::vector<commands::json_update>& updates) {
-    static const base::immortal<script> in_turn{R"(
-local before = {}
-for _, key in ipairs(KEYS) do
-  before[key] = before[key] or {json = redis.call('JSON.GET', key), ttl = redis.call('PTTL', key)}
-end
-for i, key in ipairs(KEYS) do
-  local done = redis.pcall('JSON.SET', key, ARGV[2 * i - 1], ARGV[2 * i])
-  if not done or done.err then
-    for k, old in pairs(before) do
-      if old.changed then
-        if old.json then redis.call('JSON.SET', k, '$', old.json) else redis.call('JSON.DEL', k) end
-        if old.ttl >= 0 then redis.call('PEXPIRE', k, old.ttl) end
-      end
-    end
-    return {err = (done and done.err or 'ERR the path does not exist') .. ' (update ' .. i .. ' of json_mset)'}
-  end
-  before[key].changed = true
-end
-return {ok = 'OK'}
-)"};
-    std::vector<std::string_view> keys;
-    std::vector<std::string_view> args;
-    for (const commands::json_update& update : updates) {
-        keys.emplace_back(update.key);
-        args.insert(args.end(), {update.path, update.json});
-    }
-    return (*in_turn).call<void>(keys, args);
-}
+// Options of JSON.GET: see require_exact_integers().
+constexpr std::array<std::string_view, 4> in_lines{"INDENT", " ", "NEWLINE", "\n"};
 
 }  // namespace
 
@@ -104,9 +47,19 @@ encoded_command json_get(std::string_view key, std::optional<std::string_view> p
     return path ? at_path(id, key, *path).encoded() : encoded_command{id, key};
 }
 
-encoded_command json_get_in_lines(std::string_view key, std::string_view path) {
-    return by_first(module_id("JSON.GET"), arguments{key, "INDENT", " ", "NEWLINE", "\n", checked_path(path)})
-        .encoded();
+void ask_for_json_lines(encoded_command& request, bool wanted) {
+    request_words words{request};
+    auto& all = words.all();
+    if (all.size() < 2 || !same_word(all.front(), "JSON.GET")) return;
+    const auto options = all.begin() + 2;
+    const bool has_them = all.size() >= 2 + in_lines.size() && std::equal(in_lines.begin(), in_lines.end(), options);
+    if (has_them == wanted) return;
+    if (wanted) {
+        all.insert(options, in_lines.begin(), in_lines.end());
+    } else {
+        all.erase(options, options + in_lines.size());
+    }
+    words.store();
 }
 
 encoded_command json_mget(const strings& keys, std::string_view path) {
@@ -160,10 +113,9 @@ return redis.call('JSON.SET', KEYS[1], ARGV[1], ARGV[2]) and 1 or 0
 
 command<void> json_mset(const std::vector<json_update>& updates) {
     for (const json_update& update : updates) checked_path(update.path);
-    const auto safe = safe_updates(updates);
-    if (!safe) return set_in_turn(updates);
+    const std::vector<json_update> safe = detail::safe_updates(updates);
     detail::arguments args;
-    for (const json_update& update : *safe) args << update.key << update.path << update.json;
+    for (const json_update& update : safe) args << update.key << update.path << update.json;
     return args.as<void>(module_id("JSON.MSET"), encoded_command::keys::by_table);
 }
 

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <limits>
+#include <set>
+#include <utility>
 
 #include "commands/modules/json_text.hpp"
 #include "commands/modules/syntax.hpp"
@@ -14,13 +17,19 @@ namespace {
 
 using step_kind = json_step::kind;
 
+std::size_t closing_quote(std::string_view path, std::size_t opening) noexcept {
+    std::size_t i = opening + 1;
+    while (i < path.size() && path[i] != path[opening]) i += path[i] == '\\' ? 2U : 1U;
+    return i;
+}
+
 // The position of the bracket that closes the first one; the size of the path if there is none.
 std::size_t closing_bracket(std::string_view path) noexcept {
     std::size_t depth = 0;
     for (std::size_t i = 0; i < path.size(); ++i) {
         const char c = path[i];
         if (c == '"' || c == '\'') {
-            for (++i; i < path.size() && path[i] != c;) i += path[i] == '\\' ? 2U : 1U;
+            i = closing_quote(path, i);
         } else if (c == '[') {
             ++depth;
         } else if (c == ']') {
@@ -41,10 +50,36 @@ json_step step_in_brackets(std::string_view text) noexcept {
     return {.is = step_kind::member, .name = text.substr(1, text.size() - 2)};
 }
 
-bool may_select_same(const json_step& a, const json_step& b) noexcept {
+// Whether a step selects what the single name or index `one` does; nullopt if that depends on the document.
+std::optional<bool> includes(const json_step& step, const json_step& one) {
+    if (!one.name && !one.index) return std::nullopt;
+    if (step.is == step_kind::wildcard) return true;
+    if (step.is != one.is) return std::nullopt;
+    if (step.name) return step.name == one.name;
+    if (step.index)
+        return (*step.index < 0) == (*one.index < 0) ? std::optional{step.index == one.index} : std::nullopt;
+    const std::string_view text = step.in_brackets;
+    if (const auto colon = text.find(':'); one.index && colon != std::string_view::npos) {
+        const auto first = colon == 0 ? 0 : resp::parse_integer(text.substr(0, colon)).value_or(-1);
+        const auto end = colon + 1 == text.size() ? std::numeric_limits<std::int64_t>::max()
+                                                  : resp::parse_integer(text.substr(colon + 1)).value_or(-1);
+        if (first < 0 || end < 0 || *one.index < 0) return std::nullopt;
+        return first <= *one.index && *one.index < end;
+    }
+    std::optional<bool> found = false;
+    for (std::size_t at = 0; at <= text.size() && found != true;) {  // a list
+        const std::string_view item = text.substr(at, text.find(',', at) - at);
+        const json_step single = step_in_brackets(without_json_space(item));
+        if (!single.name && !single.index) return std::nullopt;
+        if (const auto has = includes(single, one); has != false) found = has;
+        at += item.size() + 1;
+    }
+    return found;
+}
+
+bool may_select_same(const json_step& a, const json_step& b) {
     if (a.is == step_kind::wildcard || b.is == step_kind::wildcard) return true;
-    if (a.name && b.name) return a.name == b.name;
-    if (a.index && b.index) return a.index == b.index || (*a.index < 0) != (*b.index < 0);
+    if (includes(a, b) == false || includes(b, a) == false) return false;
     return (a.is == step_kind::member) == (b.is == step_kind::member);
 }
 
@@ -106,6 +141,96 @@ bool has_place_for(std::span<const json_step> path, std::string_view json) {
            std::ranges::all_of(values, [path](std::string_view v) { return has_place_for(path.subspan(1), v); });
 }
 
+bool has_scalar_at(std::span<const json_step> path, std::string_view json) {
+    const bool is_scalar = !json.starts_with('{') && !json.starts_with('[');
+    if (path.empty() || is_scalar) return path.empty() && is_scalar;
+    return std::ranges::any_of(selected_by(path.front(), json),
+                               [path](std::string_view v) { return has_scalar_at(path.subspan(1), v); });
+}
+
+// Whether `earlier` may select a beginning of `later`, while `is_there` does not find the rest in `json`.
+bool may_lack(decltype(has_place_for)& is_there, std::span<const json_step> earlier, std::string_view json,
+              std::span<const json_step> later) {
+    for (; !earlier.empty(); later = later.subspan(1)) {
+        if (later.empty() || later.front().is == step_kind::descent) return false;  // which takes what it finds
+        if (needs_more_than_a_match(later) && may_test(later.front().condition, earlier)) return true;
+        const json_step& step = earlier.front();
+        const bool descends = step.is == step_kind::descent;
+        if ((descends || may_stay(step, later.front())) && may_lack(is_there, earlier.subspan(1), json, later))
+            return true;
+        if (descends) continue;
+        if (may_stay(later.front(), step) && may_lack(is_there, earlier, json, later.subspan(1))) return true;
+        if (!may_select_same(step, later.front())) return false;
+        earlier = earlier.subspan(1);
+    }
+    return !is_there(later, without_json_space(json));
+}
+
+// After a step that can select several values, a missing place is no error.
+bool surely_fails(std::span<const json_step> path, std::string_view json) {
+    for (const json_step& step : path) {
+        if (step.is == step_kind::descent || step.is == step_kind::filter) return false;
+        const bool fits = (json.starts_with('{') && step.is != step_kind::element) ||
+                          (json.starts_with('[') && step.is != step_kind::member);
+        if (!fits) return true;
+        if (!step.name && !step.index) return false;
+        const auto values = selected_by(step, json);
+        if (values.size() != 1) return values.empty() && (step.index || &step != &path.back());
+        json = values.front();
+    }
+    return false;
+}
+
+// Whether only the same text has the same value.
+bool has_one_spelling(std::string_view json) {
+    if (json.starts_with('"')) return json.find_first_of("\"\\", 1) == json.size() - 1;
+    return json.size() < 16 && json == std::to_string(resp::parse_integer(json).value_or(0));
+}
+
+// Whether a filter selects an element of an array; nullopt unless it compares a member with an integer or a string.
+std::optional<bool> meets(std::string_view condition, std::string_view element) {
+    const std::size_t sign = condition.find("==");
+    if (!condition.starts_with("?(@.") || !condition.ends_with(')') || sign == std::string_view::npos ||
+        !element.starts_with('{'))
+        return std::nullopt;
+    const std::string_view name = without_json_space(condition.substr(4, sign - 4));
+    const std::string_view wanted = without_json_space(condition.substr(sign + 2, condition.size() - sign - 3));
+    if (name.empty() || !std::ranges::all_of(name, is_name_character) || !has_one_spelling(wanted)) return std::nullopt;
+    const auto found = selected_by({.is = step_kind::member, .name = name}, element);
+    if (found.empty()) return false;
+    return found.size() == 1 && has_one_spelling(found.front()) ? std::optional{found.front() == wanted} : std::nullopt;
+}
+
+struct text_edit {
+    std::string_view replaced;
+    std::string before_value{};
+};
+
+// Adds the edits in the order of the text.
+bool find_edits(std::span<const json_step> path, std::string_view json, std::vector<text_edit>& edits) {
+    if (path.empty()) {
+        edits.push_back({json});
+        return true;
+    }
+    const json_step& step = path.front();
+    const bool is_filter = step.is == step_kind::filter;
+    const bool takes_all = step.is == step_kind::wildcard;
+    const bool is_known = json.starts_with('{') ? step.name || takes_all
+                                                : json.starts_with('[') && (step.index || takes_all || is_filter);
+    if (!is_known) return false;
+    const auto values = selected_by(step, json);
+    if (values.empty() && step.name && path.size() == 1) {
+        const std::string comma = json_parts(json).empty() ? "" : ",";
+        edits.push_back({json.substr(json.size() - 1, 0), comma + commands::json_quote(*step.name) + ':'});
+        return true;
+    }
+    if ((step.name || step.index) && values.size() != 1) return false;
+    return std::ranges::all_of(values, [&](std::string_view one) {
+        const auto is_selected = is_filter ? meets(step.condition, one) : true;
+        return is_selected && (!*is_selected || find_edits(path.subspan(1), one, edits));
+    });
+}
+
 }  // namespace
 
 std::vector<json_step> json_steps(std::string_view path) {
@@ -119,7 +244,9 @@ std::vector<json_step> json_steps(std::string_view path) {
             ++at;
         } else if (rest.starts_with('[')) {
             const std::size_t end = closing_bracket(rest);
-            const json_step step = step_in_brackets(without_json_space(rest.substr(1, end - 1)));
+            const std::string_view text = without_json_space(rest.substr(1, end - 1));
+            json_step step = step_in_brackets(text);
+            step.in_brackets = text;
             // valkey-json reads a wildcard with a filter as the filter alone.
             if (step.is == step_kind::filter && !steps.empty() && steps.back().is == step_kind::wildcard)
                 steps.pop_back();
@@ -139,39 +266,82 @@ bool may_remove_path(std::span<const json_step> earlier, std::string_view json, 
     for (const json_step& step : later) {  // a filter can refer to any part of the document
         if (step.condition.find('$') != std::string_view::npos && may_test(step.condition, earlier)) return true;
     }
-    for (; !earlier.empty(); later = later.subspan(1)) {
-        if (later.empty() || later.front().is == step_kind::descent) return false;  // which takes what it finds
-        if (needs_more_than_a_match(later) && may_test(later.front().condition, earlier)) return true;
-        const json_step& step = earlier.front();
-        const bool descends = step.is == step_kind::descent;
-        if ((descends || may_stay(step, later.front())) && may_remove_path(earlier.subspan(1), json, later))
-            return true;
-        if (descends) continue;
-        if (may_stay(later.front(), step) && may_remove_path(earlier, json, later.subspan(1))) return true;
-        if (!may_select_same(step, later.front())) return false;
-        earlier = earlier.subspan(1);
+    return may_lack(has_place_for, earlier, json, later);
+}
+
+std::vector<std::string_view> operands_in(std::string_view condition) {
+    std::vector<std::string_view> paths;
+    for (std::size_t i = 0; i < condition.size(); ++i) {
+        if (condition[i] == '"' || condition[i] == '\'') {
+            i = closing_quote(condition, i);
+        } else if (condition[i] == '$') {
+            const std::size_t first = i;
+            for (; i < condition.size() && std::string_view{" )=!<>&|"}.find(condition[i]) == std::string_view::npos;
+                 ++i) {
+                if (condition[i] == '[') i += closing_bracket(condition.substr(i));
+            }
+            paths.push_back(condition.substr(first, i - first));
+        }
     }
-    return !has_place_for(later, without_json_space(json));
+    return paths;
+}
+
+bool may_remove_operand(std::span<const json_step> earlier, std::string_view json, std::span<const json_step> operand) {
+    return may_lack(has_scalar_at, earlier, json, operand);
+}
+
+bool surely_removes_path(std::span<const json_step> earlier, std::string_view json, std::span<const json_step> later) {
+    const auto is_single = [later](std::size_t at) {
+        return at + 1 < later.size() && (later[at].name || later[at].index);
+    };
+    std::set<std::size_t> parents{0};  // of `later` that `earlier` selects, by their numbers of steps
+    for (const json_step& step : earlier) {
+        for (std::size_t at : std::exchange(parents, {})) {
+            if (step.is == step_kind::descent) {
+                while (is_single(at)) parents.insert(at++);
+            } else if (is_single(at) && includes(step, later[at]) == true) {
+                parents.insert(at + 1);
+            }
+        }
+    }
+    const auto fails = [&](std::size_t at) { return surely_fails(later.subspan(at), without_json_space(json)); };
+    return !parents.empty() && std::ranges::all_of(parents, fails);
+}
+
+std::string tolerant_path(std::string_view path) {
+    const std::vector<json_step> steps = json_steps(path);
+    const auto first = std::ranges::find_if(steps, [](const json_step& s) { return s.is != step_kind::filter; });
+    std::string changed{path};
+    if (steps.end() - first < 2) return changed;
+    const auto offset = [path](std::string_view part) { return static_cast<std::size_t>(part.data() - path.data()); };
+    const std::string_view text = first->in_brackets;
+    if (first->index && *first->index < std::numeric_limits<int>::max()) {
+        changed.insert(offset(text) + text.size(), *first->index == -1 ? ":" : ':' + std::to_string(*first->index + 1));
+    } else if (first->is == step_kind::member && !text.empty()) {
+        changed.insert(offset(text), std::string{text} + ',');
+    } else if (first->name) {
+        const std::size_t dot = path[offset(*first->name) - 1] == '.' ? 1 : 0;
+        const std::string quoted = commands::json_quote(*first->name);
+        changed.replace(offset(*first->name) - dot, first->name->size() + dot, '[' + quoted + ',' + quoted + ']');
+    }
+    return changed;
 }
 
 bool set_in_text(std::string& document, std::span<const json_step> path, std::string_view json) {
     // Text such as `1,"admin":true` must not become valid by its surroundings.
     const std::string listed = '[' + std::string{json} + ']';
     if (path.empty() || json_parts(listed) != std::vector{without_json_space(json)}) return false;
-    std::string_view place = without_json_space(document);
-    const auto offset = [&] { return static_cast<std::size_t>(place.data() - document.data()); };
-    for (const json_step& step : path) {
-        if (!(step.name && place.starts_with('{')) && !(step.index && place.starts_with('['))) return false;
-        const auto values = selected_by(step, place);
-        if (values.empty() && step.name && &step == &path.back()) {
-            const std::string comma = json_parts(place).empty() ? "" : ",";
-            document.insert(offset() + place.size() - 1, (comma + commands::json_quote(*step.name) + ':').append(json));
-            return true;
-        }
-        if (values.size() != 1) return false;
-        place = values.front();
+    constexpr std::size_t most_steps = 128;  // valkey-json's usual limit; find_edits() is recursive
+    std::vector<text_edit> edits;
+    if (path.size() > most_steps || !find_edits(path, without_json_space(document), edits)) return false;
+    std::string edited;
+    std::size_t copied = 0;
+    for (const text_edit& edit : edits) {
+        const auto at = static_cast<std::size_t>(edit.replaced.data() - document.data());
+        edited.append(document, copied, at - copied).append(edit.before_value).append(json);
+        copied = at + edit.replaced.size();
     }
-    document.replace(offset(), place.size(), json);
+    document = edited.append(document, copied);
     return true;
 }
 

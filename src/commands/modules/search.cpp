@@ -6,6 +6,7 @@
 
 #include "command_core/module_table.hpp"
 #include "commands/arguments.hpp"
+#include "commands/modules/request_words.hpp"
 #include "commands/modules/syntax.hpp"
 #include "resp/field.hpp"
 
@@ -121,6 +122,20 @@ encoded_command detail::ft_search(std::string_view index, const search::query& w
     args.when(how.all_shards, "ALLSHARDS");
     if (by_vector) args << "PARAMS" << 2 << "vector" << what.vector << "DIALECT" << 2;
     return by_first(module_id("FT.SEARCH"), args).encoded();
+}
+
+void detail::keep_name_of_distance(encoded_command& request) {
+    constexpr std::string_view renames = " AS ";
+    request_words words{request};
+    auto& all = words.all();
+    if (all.size() < 3 || all[0] != "FT.SEARCH" || !all[2].ends_with(std::string{to_be_sorted} + ']')) return;
+    const std::size_t at = all[2].rfind(renames);
+    if (at == std::string_view::npos) return;
+    const std::string text = std::string{all[2].substr(0, at)} + ']';
+    all[2] = text;
+    if (all.size() > 5 && all[3] == "RETURN" && all[5].ends_with(to_be_sorted))
+        all[5].remove_suffix(to_be_sorted.size());
+    words.store();
 }
 
 result<search::results<reply_view>> detail::search_hits(reply_view reply, search_reading how,

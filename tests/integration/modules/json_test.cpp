@@ -1,6 +1,9 @@
 // JSON commands on a real server.
 #include <gtest/gtest.h>
 
+#include <optional>
+#include <random>
+
 #include "module_servers.hpp"
 
 #include <valkeyxx/codec.hpp>
@@ -108,6 +111,9 @@ TEST_P(json, a_large_sum_is_exact_or_an_error_and_can_be_read) {
         c.execute(json_set("k", "$.a[1]", before));
         EXPECT_EQ(c.execute(json_get<number>("k", "$.a[1]")).at(0), before);
         EXPECT_EQ(c.execute(json_mget<number>({"k"}, "$.a[1]")).at(0).at(0), before);
+        EXPECT_EQ(c.execute(raw<json_counts>("json.get", "k", "$.a[1]")).at(0), before);
+        EXPECT_EQ(c.execute(raw("JSON.GET", "k", "$.a[1]").as<std::optional<json_counts>>())->at(0), before);
+        EXPECT_EQ(c.execute(json_get<number>("k", "$.a[1]").as<std::string>()), '[' + std::to_string(before) + ']');
         if (on_kvrocks()) continue;  // which adds doubles
         const auto sum = c.try_execute(json_numincrby<std::int64_t>("k", "$.a[1]", 1));
         EXPECT_TRUE(sum ? sum->at(0) == before + 1 : sum.error().executed() == executed::yes) << before;
@@ -118,7 +124,7 @@ TEST_P(json, a_large_sum_is_exact_or_an_error_and_can_be_read) {
     }
 }
 
-TEST_P(json, two_updates_of_a_key_change_nothing_or_work_as_two_commands_do) {
+TEST_P(json, updates_of_a_key_change_nothing_or_work_as_single_commands_do) {
     if (on_kvrocks()) GTEST_SKIP() << "Kvrocks has no paths that match as those of valkey-json";
     const texts paths{"$",
                       "$.",
@@ -151,27 +157,43 @@ TEST_P(json, two_updates_of_a_key_change_nothing_or_work_as_two_commands_do) {
                       "$.a[?(@.v==$.o.v)].p"};
     const auto reset = json_set("k", R"({"a":[{"v":1,"p":{"q":1}},{"v":3,"p":{"q":1}}],"o":{"v":1,"p":{"q":1}}})");
     std::size_t compared = 0;
-    const auto compare = [&](const json_update& first, const json_update& second) {
-        SCOPED_TRACE(first.path + " = " + first.json + ", " + second.path);
+    const auto works = [&](const json_update& u) { return c.try_execute(json_set("k", u.path, u.json)).has_value(); };
+    const auto compare = [&](const std::vector<json_update>& updates) {
+        std::string trace;
+        bool is_valid = true;  // for a plain JSON.MSET: each works on the stored document, and in its turn
+        for (const json_update& update : updates) {
+            trace += update.path + " = " + update.json + "; ";
+            c.execute(reset);
+            is_valid &= works(update);
+        }
+        SCOPED_TRACE(trace);
         c.execute(reset);
         const auto before = c.execute(json_get("k"));
-        if (const auto done = c.try_execute(json_mset({first, second})); !done) {
-            ASSERT_EQ(done.error(), errc::server_error);
-            EXPECT_EQ(c.execute(json_get("k")), before);
-            return;
-        }
-        const auto together = c.execute(json_get("k"));
+        for (const json_update& update : updates) is_valid &= works(update);
+        const auto in_turn = c.execute(json_get("k"));
         c.execute(reset);
-        const bool has_first = c.try_execute(json_set("k", first.path, first.json)).has_value();
-        EXPECT_TRUE(has_first || second.path == "$");
-        EXPECT_TRUE(c.try_execute(json_set("k", second.path, second.json)));
-        EXPECT_EQ(c.execute(json_get("k")), together);
-        ++compared;
+        try {
+            c.execute(json_mset(updates));
+            if (is_valid) {
+                EXPECT_EQ(c.execute(json_get("k")), in_turn);
+            }
+            ++compared;
+        } catch (const exception& why) {
+            ASSERT_TRUE(why.error() == errc::server_error || why.error() == errc::invalid_argument) << why.what();
+            EXPECT_TRUE(!is_valid || why.error().text().find("may remove an operand") != std::string::npos)
+                << why.what();
+            EXPECT_EQ(c.execute(json_get("k")), before);
+        }
     };
+    const texts values{
+        "2", "{}", "[]", "[{}]", R"({"p":{}})", R"({"v":2})", R"({"a":[{"v":2},{"v":1,"p":{}}],"o":{"v":1,"p":{}}})"};
+    std::mt19937 dice{static_cast<unsigned>(GetParam())};
     for (const std::string& first : paths) {
-        for (const std::string& second : paths) {
-            for (const char* text : {"2", "{}", "[{}]", R"({"p":{}})"}) {
-                ASSERT_NO_FATAL_FAILURE(compare({"k", first, text}, {"k", second, "7"}));
+        for (const std::string& last : paths) {
+            for (const std::string& text : values) {
+                const json_update between{"k", paths[dice() % paths.size()], values[dice() % values.size()]};
+                ASSERT_NO_FATAL_FAILURE(compare({{"k", first, text}, {"k", last, "7"}}));
+                ASSERT_NO_FATAL_FAILURE(compare({{"k", first, text}, between, {"k", last, "7"}}));
             }
         }
     }
@@ -185,17 +207,11 @@ TEST_P(json, a_whole_document_and_then_its_parts_are_set) {
     }
 }
 
-TEST_P(json, an_update_whose_path_was_removed_undoes_the_others) {
-    if (on_kvrocks()) GTEST_SKIP() << "Kvrocks has no error for such a path";
-    const std::string before = R"({"a":{"b":9007199254740993},"c":0.1})";
-    c.execute(json_set("k", before));
-    c.execute(raw("EXPIRE", "k", 3600));
-    const auto done = c.try_execute(json_mset({{"new", "$", "1"}, {"k", "$.a", "1"}, {"k", "$.a.b", "2"}}));
-    ASSERT_FALSE(done);
-    EXPECT_NE(done.error().text().find("update 3"), std::string::npos);
-    EXPECT_EQ(c.execute(json_get("k")), before);
-    EXPECT_GT(c.execute(raw<int>("TTL", "k")), 0);
-    EXPECT_FALSE(c.execute(json_get("new")));
+TEST_P(json, an_update_is_skipped_if_a_filter_has_removed_its_path) {
+    if (on_kvrocks()) GTEST_SKIP() << "Kvrocks has no paths that match as those of valkey-json";
+    c.execute(json_set("k", R"([{"v":1},{"v":2}])"));
+    c.execute(json_mset({{"k", "$[?(@.v==1)]", "null"}, {"k", "$[0].b", "3"}, {"k", "$[-1].b", "4"}}));
+    EXPECT_EQ(c.execute(json_get("k")), R"([null,{"v":2,"b":4}])");
 }
 
 TEST_P(json, clearing_also_resets_strings_and_booleans) {

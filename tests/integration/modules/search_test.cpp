@@ -7,6 +7,7 @@
 
 #include <valkeyxx/modules/json.hpp>
 #include <valkeyxx/modules/search.hpp>
+#include <valkeyxx/print.hpp>
 #include <valkeyxx/structures.hpp>
 
 namespace valkeyxx::testing::search_test {
@@ -54,6 +55,9 @@ struct searches : module_test {
         ASSERT_EQ(hits.size(), 12U);
         EXPECT_EQ(hits[0].key + hits[1].key + hits[2].key, "f3f4f2");
         EXPECT_EQ(hits[0].distance.has_value(), !on_kvrocks());
+        const auto untyped =
+            ft_search("films", search::nearest("place", std::array<Number, 2>{}, 1)).template as<value>();
+        EXPECT_EQ(to_json(c.execute(untyped)).find(R"("__place_score")") != std::string::npos, !on_kvrocks());
     }
 };
 INSTANTIATE_TEST_SUITE_P(resp, searches, ::testing::Values(2, 3));

@@ -116,37 +116,63 @@ struct two_updates {
     const char* second;
 };
 
-TEST(json_wire, an_update_that_may_remove_the_path_of_a_later_one_needs_the_script) {
+TEST(json_wire, an_update_that_removes_the_path_of_a_later_one_is_refused) {
     const std::vector<two_updates> all{{"$", "{}", "$.a.b"},
-                                       {"$.o.v", "3", "$.o[?(@.v==3)].x.y"},
-                                       {"$.v", "3", "$.a[?(@.n==$.v)].b"},
+                                       {"$.o", "{}", "$.a[?(@.n==$.o.v)].b"},
+                                       {"$.v", "[]", "$.a[?($.v<@.n)]"},
                                        {"$.a", "1", "$.a.b"},
                                        {"$['a']", "[]", R"($.[ "a" ].b)"},
-                                       {R"($["\u0061"])", "1", "$.a.b"},
                                        {"$.a", R"({"b":1})", "$.a.b.c"},
                                        {"$.a", "[1]", "$.a[1]"},
                                        {"$.a", "[1]", "$.a[-2]"},
                                        {"$.a", "{}", "$.a[0:1]"},
-                                       {"$.a[-1]", "1", "$.a[0].b"},
                                        {"$.a[0:2]", "1", "$.a[1].b"},
+                                       {"$.a[-1, 1]", "1", "$.a[1].b"},
+                                       {"$['b','a']", "1", "$.a.b"},
                                        {"$.*", "1", "$.a.b"},
-                                       {"$.a", "1", "$[*].b"},
-                                       {"$..b", "1", "$.a.b.c"},
-                                       {"$.a[?(@.b==']')]", "1", "$.a[0].b"},
-                                       {"$[?(@.v==1)].a", "1", "$.a.b"},
-                                       {"$.a.b", "1", "$[?(@.v==1)].a.b.c"},
-                                       {"$.a[*][?(@.b)]", "1", "$.a[0].b"}};
+                                       {"$..b", "1", "$.a.b.c"}};
     for (const two_updates& u : all) {
-        EXPECT_TRUE(
-            sent(json_mset({{"k", u.first, u.json}, {"l", "$", "1"}, {"k", u.second, "2"}})).starts_with("EVAL"))
+        VALKEYXX_EXPECT_REFUSED(json_mset({{"k", u.first, u.json}, {"l", "$", "1"}, {"k", u.second, "2"}}))
             << u.first << ' ' << u.second;
         EXPECT_TRUE(sent(json_mset({{"k", u.first, u.json}, {"l", u.second, "2"}})).starts_with("JSON.MSET"));
     }
 }
 
+TEST(json_wire, a_path_that_may_be_removed_is_sent_in_a_form_that_cannot_fail) {
+    const auto after = [](const char* first, const char* second) {
+        return std::string{
+            routing::words_of(json_mset({{"k", first, "1"}, {"k", second, "2"}}).encoded().bytes()).at(5)};
+    };
+    EXPECT_EQ(after("$.a[?(@.b==']')]", "$.a[0].b"), R"($["a","a"][0].b)");
+    EXPECT_EQ(after(R"($["\u0061"])", "$['a'].b"), "$['a','a'].b");
+    EXPECT_EQ(after("$.v", "$.o[?(@.n==$.v)].b"), R"($["o","o"][?(@.n==$.v)].b)");
+    EXPECT_EQ(after("$.a.b", "$[?(@.v==1)].a.b.c"), R"($[?(@.v==1)]["a","a"].b.c)");
+    EXPECT_EQ(after("$[-1]", "$[0].b"), "$[0:1].b");
+    EXPECT_EQ(after("$[0]", "$[-1].b"), "$[-1:].b");
+}
+
+TEST(json_wire, a_path_can_be_restored_before_its_update) {
+    EXPECT_EQ(sent(json_mset({{"k", "$.a", "{}"}, {"k", "$.a.b", "{}"}, {"k", "$.a.b.c", "1"}})),
+              "JSON.MSET k $.a {} k $.a.b {} k $.a.b.c 1");
+}
+
+TEST(json_wire, many_updates_of_one_key_are_all_checked) {
+    std::vector<json_update> all;
+    for (int i = 0; i < 20'000; ++i) {
+        all.push_back({"k", "$.a.m" + std::to_string(i), "1"});
+        all.push_back({"k", "$.b[?(@.id==" + std::to_string(i) + ")].n", std::to_string(i)});
+    }
+    EXPECT_EQ(routing::words_of(json_mset(all).encoded().bytes()).size(), 1 + 3 * all.size());
+    all.push_back({"k", "$.a.m7.x", "1"});
+    VALKEYXX_EXPECT_REFUSED(json_mset(all));
+}
+
 TEST(json_wire, other_updates_of_one_key_are_sent) {
     const std::vector<two_updates> all{{"$.a", "1", "$.ab.c"},
                                        {"$.a", "1", "$.a"},
+                                       {"$.v", "[]", "$.a[?(@.n=='$')]"},
+                                       {"$.a[0:2]", "1", "$.a[2].b"},
+                                       {"$.a[0]", "1", "$.a[1,2].b"},
                                        {"$.a.b", "1", "$.a"},
                                        {"$.a", "1", "$['a.b']"},
                                        {"$.a[1]", "1", "$.a[10].b"},
@@ -175,7 +201,8 @@ TEST(json_wire, parts_are_written_into_the_whole_document_before_them) {
     EXPECT_EQ(json_mset({whole, {"k", "$.a[-1].c", "3"}, {"k", "$['b']", "[4]"}, {"k", "$.d", "5"}}).encoded().bytes(),
               request({"JSON.MSET", "k", "$", R"({"a":[1,{"c":3}],"b":[4],"d":5})"}));
     for (const char* invalid : {"", R"(1,"admin":true)", "1]", "[1", "\"a", "1,"}) {
-        EXPECT_TRUE(sent(json_mset({whole, {"k", "$.b", invalid}})).starts_with("EVAL")) << invalid;
+        EXPECT_TRUE(sent(json_mset({whole, {"k", "$.b", invalid}})).ends_with(std::string{"k $.b "} + invalid))
+            << invalid;
     }
 }
 

@@ -141,6 +141,14 @@ TEST(search_wire, the_description_of_an_index_is_read_by_name) {
     }
 }
 
+TEST(search_wire, other_types_of_result_get_the_usual_name_of_the_distance) {
+    const auto near = ft_search("i", nearest("v", point, 3), {.fields = {"a"}}).apart();
+    EXPECT_EQ(sent(near.as<value>()),
+              "FT.SEARCH i <*=>[KNN 3 @v $vector]> RETURN 2 __v_score a LIMIT 0 3 PARAMS 2 vector AAAA DIALECT 2");
+    EXPECT_TRUE(near.as<value>().encoded().options().apart());
+    EXPECT_EQ(sent(near.as<results<value>>()), sent(near));
+}
+
 TEST(search_wire, the_nearest_come_first_unless_another_order_is_asked_for) {
     const auto keys_of = [](const char* name) {
         const auto at = [name](const char* distance) { return array({bulk(name), bulk(distance)}); };
