@@ -26,7 +26,7 @@ ASIO_FACE = re.compile(r"asio(\.hpp$|/)|patterns/(asio\.hpp$|detail/asio_)")
 
 # The only code that may know the operating system.
 SYSTEM_FOLDER = re.compile(r"src/io/system/|(components/.*|cli/system)/(linux|posix)/")
-SYSTEM_HEADER = re.compile(r"(?!boost/|openssl/|zstd|\w+intrin\.h|cpuid\.h).*\.h$|csignal$")
+SYSTEM_HEADER = re.compile(r"(?!boost/|openssl/|google/protobuf/|zstd|\w+intrin\.h|cpuid\.h).*\.h$|csignal$")
 # Besides those of the project and of the language. They name compilers, processors and libraries.
 PORTABLE_MACRO = re.compile(
     r"VALKEYXX_\w+|__cpp_\w+|BOOST_VERSION|OPENTELEMETRY_\w+|OPENSSL_VERSION_\w+|NDEBUG|defined|__GNUC__|__clang__"
