@@ -69,7 +69,7 @@ struct protobuf_codec {
         if constexpr (requires { part.GetReflection(); }) {
             if (const auto* const object = as_struct(part)) {
                 for (const auto& entry : object->fields()) check_depth(entry.second, depth + 2);
-                return true;
+                return false;  // its strings are not checked
             }
             const auto& reflection = *part.GetReflection();
             std::vector<decltype(part.GetDescriptor()->field(0))> fields;

@@ -183,9 +183,10 @@ namespace valkeyxx::commands {
 
 /// Sets values in several documents at once. Errors: `cross_slot` if the keys are in different slots.
 ///
-/// Throws `exception` with `invalid_argument` if an update removes the path of a later one, on which valkey-json can
-/// crash. If that depends on the stored document, as with a filter, the later one is skipped where its path is missing.
-/// Also throws if an update may remove the `$.limit` of a later filter such as `[?(@.n<$.limit)]`.
+/// If an update removes the path of a later one, valkey-json up to 1.0.2 crashes, and later versions skip it. Throws
+/// `exception` with `invalid_argument` if the list shows that. It cannot where a filter or a negative index decides.
+/// Those versions can also crash if `$` is followed by a path of the same key with more than names, indexes, wildcards
+/// and filters like `[?(@.id==7)]`, or with a missing part. For such lists, use json_set() in a transaction.
 [[nodiscard]] command<void> json_mset(const std::vector<json_update>& updates);
 
 /// Returns the whole document; nullopt if the key does not exist.

@@ -113,9 +113,9 @@ return redis.call('JSON.SET', KEYS[1], ARGV[1], ARGV[2]) and 1 or 0
 
 command<void> json_mset(const std::vector<json_update>& updates) {
     for (const json_update& update : updates) checked_path(update.path);
-    const std::vector<json_update> safe = detail::safe_updates(updates);
+    const std::vector<json_update> checked = detail::checked_updates(updates);
     detail::arguments args;
-    for (const json_update& update : safe) args << update.key << update.path << update.json;
+    for (const json_update& update : checked) args << update.key << update.path << update.json;
     return args.as<void>(module_id("JSON.MSET"), encoded_command::keys::by_table);
 }
 

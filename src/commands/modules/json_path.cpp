@@ -41,7 +41,7 @@ std::size_t closing_bracket(std::string_view path) noexcept {
 
 json_step step_in_brackets(std::string_view text) noexcept {
     if (text == "*") return {.is = step_kind::wildcard};
-    if (text.starts_with('?')) return {.is = step_kind::filter, .condition = text};
+    if (text.starts_with('?')) return {.is = step_kind::filter};
     if (!text.starts_with('"') && !text.starts_with('\''))
         return {.is = step_kind::element, .index = resp::parse_integer(text)};
     const bool is_plain_name =
@@ -88,30 +88,6 @@ bool may_stay(const json_step& step, const json_step& other) noexcept {
     return step.is == step_kind::filter && (other.is == step_kind::member || other.is == step_kind::wildcard);
 }
 
-// Whether the condition of a filter may test a member on this path.
-bool may_test(std::string_view condition, std::span<const json_step> path) {
-    if (condition.empty() || path.empty()) return false;
-    const auto is_named = [condition](const json_step& step) {
-        if (!step.name) return step.is == step_kind::member;
-        for (auto at = condition.find(*step.name, 1); at < condition.size(); at = condition.find(*step.name, at + 1)) {
-            const std::string_view after = condition.substr(at + step.name->size());
-            if (!is_name_character(condition[at - 1]) && (after.empty() || !is_name_character(after.front())))
-                return true;
-        }
-        return false;
-    };
-    return path.back().is == step_kind::wildcard || std::ranges::any_of(path, is_named);
-}
-
-// For a path that begins with a filter: whether a value that it selects may have no place for the write. One that has
-// a member is an object, to which any member can be added.
-bool needs_more_than_a_match(std::span<const json_step> path) noexcept {
-    const std::string_view condition = path.front().condition;
-    const bool selects_objects =
-        condition.starts_with("?(@.") && condition.find_first_of("|!*") == std::string_view::npos;
-    return path.size() > 2 || (path.size() == 2 && (!path.back().name || !selects_objects));
-}
-
 // The values that the step may select in an array or object.
 std::vector<std::string_view> selected_by(const json_step& step, std::string_view json) {
     std::vector<std::string_view> parts = json_parts(json);
@@ -129,41 +105,6 @@ std::vector<std::string_view> selected_by(const json_step& step, std::string_vie
         if (step.is == step_kind::wildcard || (name && step.name == *name)) values.push_back(parts[i + 1]);
     }
     return values;
-}
-
-bool has_place_for(std::span<const json_step> path, std::string_view json) {
-    if (path.empty()) return true;
-    if (!json.starts_with('{') && !json.starts_with('[')) return false;
-    if (path.front().is == step_kind::descent) return true;
-    if (path.size() == 1 && path.front().is == step_kind::member) return json.starts_with('{');  // it can be added
-    const auto values = selected_by(path.front(), json);
-    return !values.empty() &&
-           std::ranges::all_of(values, [path](std::string_view v) { return has_place_for(path.subspan(1), v); });
-}
-
-bool has_scalar_at(std::span<const json_step> path, std::string_view json) {
-    const bool is_scalar = !json.starts_with('{') && !json.starts_with('[');
-    if (path.empty() || is_scalar) return path.empty() && is_scalar;
-    return std::ranges::any_of(selected_by(path.front(), json),
-                               [path](std::string_view v) { return has_scalar_at(path.subspan(1), v); });
-}
-
-// Whether `earlier` may select a beginning of `later`, while `is_there` does not find the rest in `json`.
-bool may_lack(decltype(has_place_for)& is_there, std::span<const json_step> earlier, std::string_view json,
-              std::span<const json_step> later) {
-    for (; !earlier.empty(); later = later.subspan(1)) {
-        if (later.empty() || later.front().is == step_kind::descent) return false;  // which takes what it finds
-        if (needs_more_than_a_match(later) && may_test(later.front().condition, earlier)) return true;
-        const json_step& step = earlier.front();
-        const bool descends = step.is == step_kind::descent;
-        if ((descends || may_stay(step, later.front())) && may_lack(is_there, earlier.subspan(1), json, later))
-            return true;
-        if (descends) continue;
-        if (may_stay(later.front(), step) && may_lack(is_there, earlier, json, later.subspan(1))) return true;
-        if (!may_select_same(step, later.front())) return false;
-        earlier = earlier.subspan(1);
-    }
-    return !is_there(later, without_json_space(json));
 }
 
 // After a step that can select several values, a missing place is no error.
@@ -226,7 +167,7 @@ bool find_edits(std::span<const json_step> path, std::string_view json, std::vec
     }
     if ((step.name || step.index) && values.size() != 1) return false;
     return std::ranges::all_of(values, [&](std::string_view one) {
-        const auto is_selected = is_filter ? meets(step.condition, one) : true;
+        const auto is_selected = is_filter ? meets(step.in_brackets, one) : true;
         return is_selected && (!*is_selected || find_edits(path.subspan(1), one, edits));
     });
 }
@@ -262,32 +203,17 @@ std::vector<json_step> json_steps(std::string_view path) {
     return steps;
 }
 
-bool may_remove_path(std::span<const json_step> earlier, std::string_view json, std::span<const json_step> later) {
-    for (const json_step& step : later) {  // a filter can refer to any part of the document
-        if (step.condition.find('$') != std::string_view::npos && may_test(step.condition, earlier)) return true;
+bool may_select_parent(std::span<const json_step> earlier, std::span<const json_step> later) {
+    for (; !earlier.empty() && !later.empty(); later = later.subspan(1)) {
+        const json_step& step = earlier.front();
+        if (later.front().is == step_kind::descent || later.front().is == step_kind::filter) return true;
+        const bool descends = step.is == step_kind::descent;
+        if ((descends || may_stay(step, later.front())) && may_select_parent(earlier.subspan(1), later)) return true;
+        if (descends) continue;
+        if (!may_select_same(step, later.front())) return false;
+        earlier = earlier.subspan(1);
     }
-    return may_lack(has_place_for, earlier, json, later);
-}
-
-std::vector<std::string_view> operands_in(std::string_view condition) {
-    std::vector<std::string_view> paths;
-    for (std::size_t i = 0; i < condition.size(); ++i) {
-        if (condition[i] == '"' || condition[i] == '\'') {
-            i = closing_quote(condition, i);
-        } else if (condition[i] == '$') {
-            const std::size_t first = i;
-            for (; i < condition.size() && std::string_view{" )=!<>&|"}.find(condition[i]) == std::string_view::npos;
-                 ++i) {
-                if (condition[i] == '[') i += closing_bracket(condition.substr(i));
-            }
-            paths.push_back(condition.substr(first, i - first));
-        }
-    }
-    return paths;
-}
-
-bool may_remove_operand(std::span<const json_step> earlier, std::string_view json, std::span<const json_step> operand) {
-    return may_lack(has_scalar_at, earlier, json, operand);
+    return !later.empty();
 }
 
 bool surely_removes_path(std::span<const json_step> earlier, std::string_view json, std::span<const json_step> later) {
@@ -306,25 +232,6 @@ bool surely_removes_path(std::span<const json_step> earlier, std::string_view js
     }
     const auto fails = [&](std::size_t at) { return surely_fails(later.subspan(at), without_json_space(json)); };
     return !parents.empty() && std::ranges::all_of(parents, fails);
-}
-
-std::string tolerant_path(std::string_view path) {
-    const std::vector<json_step> steps = json_steps(path);
-    const auto first = std::ranges::find_if(steps, [](const json_step& s) { return s.is != step_kind::filter; });
-    std::string changed{path};
-    if (steps.end() - first < 2) return changed;
-    const auto offset = [path](std::string_view part) { return static_cast<std::size_t>(part.data() - path.data()); };
-    const std::string_view text = first->in_brackets;
-    if (first->index && *first->index < std::numeric_limits<int>::max()) {
-        changed.insert(offset(text) + text.size(), *first->index == -1 ? ":" : ':' + std::to_string(*first->index + 1));
-    } else if (first->is == step_kind::member && !text.empty()) {
-        changed.insert(offset(text), std::string{text} + ',');
-    } else if (first->name) {
-        const std::size_t dot = path[offset(*first->name) - 1] == '.' ? 1 : 0;
-        const std::string quoted = commands::json_quote(*first->name);
-        changed.replace(offset(*first->name) - dot, first->name->size() + dot, '[' + quoted + ',' + quoted + ']');
-    }
-    return changed;
 }
 
 bool set_in_text(std::string& document, std::span<const json_step> path, std::string_view json) {

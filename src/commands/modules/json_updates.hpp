@@ -1,4 +1,4 @@
-// Makes a list of updates safe for JSON.MSET.
+// Avoids the faults of JSON.MSET, as far as a list of updates shows them.
 #pragma once
 
 #include <vector>
@@ -11,8 +11,7 @@ namespace valkeyxx::detail {
 /// 1.0.2 crash, and later ones skip it. The former also use freed memory after they have replaced a document whose key
 /// is there twice.
 ///
-/// Returns a list with the same effect. Throws `exception` with `invalid_argument` for a path that is surely gone. One
-/// that may be gone becomes a tolerant_path().
-std::vector<commands::json_update> safe_updates(const std::vector<commands::json_update>& updates);
+/// Returns a list with the same effect. Throws `exception` with `invalid_argument` for a path that is surely gone.
+std::vector<commands::json_update> checked_updates(const std::vector<commands::json_update>& updates);
 
 }  // namespace valkeyxx::detail

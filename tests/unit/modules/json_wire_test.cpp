@@ -118,8 +118,7 @@ struct two_updates {
 
 TEST(json_wire, an_update_that_removes_the_path_of_a_later_one_is_refused) {
     const std::vector<two_updates> all{{"$", "{}", "$.a.b"},
-                                       {"$.o", "{}", "$.a[?(@.n==$.o.v)].b"},
-                                       {"$.v", "[]", "$.a[?($.v<@.n)]"},
+
                                        {"$.a", "1", "$.a.b"},
                                        {"$['a']", "[]", R"($.[ "a" ].b)"},
                                        {"$.a", R"({"b":1})", "$.a.b.c"},
@@ -136,19 +135,6 @@ TEST(json_wire, an_update_that_removes_the_path_of_a_later_one_is_refused) {
             << u.first << ' ' << u.second;
         EXPECT_TRUE(sent(json_mset({{"k", u.first, u.json}, {"l", u.second, "2"}})).starts_with("JSON.MSET"));
     }
-}
-
-TEST(json_wire, a_path_that_may_be_removed_is_sent_in_a_form_that_cannot_fail) {
-    const auto after = [](const char* first, const char* second) {
-        return std::string{
-            routing::words_of(json_mset({{"k", first, "1"}, {"k", second, "2"}}).encoded().bytes()).at(5)};
-    };
-    EXPECT_EQ(after("$.a[?(@.b==']')]", "$.a[0].b"), R"($["a","a"][0].b)");
-    EXPECT_EQ(after(R"($["\u0061"])", "$['a'].b"), "$['a','a'].b");
-    EXPECT_EQ(after("$.v", "$.o[?(@.n==$.v)].b"), R"($["o","o"][?(@.n==$.v)].b)");
-    EXPECT_EQ(after("$.a.b", "$[?(@.v==1)].a.b.c"), R"($[?(@.v==1)]["a","a"].b.c)");
-    EXPECT_EQ(after("$[-1]", "$[0].b"), "$[0:1].b");
-    EXPECT_EQ(after("$[0]", "$[-1].b"), "$[-1:].b");
 }
 
 TEST(json_wire, a_path_can_be_restored_before_its_update) {
@@ -170,7 +156,9 @@ TEST(json_wire, many_updates_of_one_key_are_all_checked) {
 TEST(json_wire, other_updates_of_one_key_are_sent) {
     const std::vector<two_updates> all{{"$.a", "1", "$.ab.c"},
                                        {"$.a", "1", "$.a"},
-                                       {"$.v", "[]", "$.a[?(@.n=='$')]"},
+                                       {"$.a[?(@.v==1)]", "null", "$.a[5].x"},
+                                       {"$.a[-1]", "1", "$.a[0].b"},
+                                       {"$", R"({"a":[{"v":3}]})", "$.a[?(@.v>1)].v"},
                                        {"$.a[0:2]", "1", "$.a[2].b"},
                                        {"$.a[0]", "1", "$.a[1,2].b"},
                                        {"$.a.b", "1", "$.a"},
