@@ -9,6 +9,7 @@
 
 #include "c_client.hpp"
 #include "increments.hpp"
+#include "large_value.hpp"
 #include "service.hpp"
 #include "threads.hpp"
 
@@ -146,6 +147,21 @@ void run_with_wait(job& j) {
 }
 
 const registration confirmed_by_hand{"hiredis+wait", increment_scenarios, run_with_wait};
+
+void run_large(job& j) {
+    const large_value value{j};
+    const auto contexts = hiredis_api::connect(j);
+    std::array words{j.what.writes ? "SET" : "GET", large_value::key.data(), value.bytes.data()};
+    const std::array<std::size_t, 3> sizes{3, large_value::key.size(), value.bytes.size()};
+    j.repeat([&] {
+        const c_reply<hiredis_api> reply{static_cast<redisReply*>(
+            redisCommandArgv(contexts.front().get(), j.what.writes ? 3 : 2, words.data(), sizes.data()))};
+        if (!reply || reply->type != (j.what.writes ? REDIS_REPLY_STATUS : REDIS_REPLY_STRING)) j.wrong_reply(0);
+        if (!j.what.writes) value.check({reply->str, reply->len});
+    });
+}
+
+const registration large{"hiredis", large_scenarios, run_large};
 
 #ifdef VALKEYXX_BENCH_HIREDIS_TLS
 

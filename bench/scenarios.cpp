@@ -41,6 +41,12 @@ constexpr scenario distant(scenario s) {
     return s;
 }
 
+constexpr scenario large(std::string_view name, bool writes, std::size_t kibibytes, std::string_view command) {
+    scenario s{name, shape::sync, 1, false, writes, 16, false, 0, command};
+    s.large_size = 1024 * kibibytes;
+    return s;
+}
+
 constexpr std::array table{
     scenario{"get16", shape::sync, 1, false, false, 16},
     scenario{"set16", shape::sync, 1, false, true, 16},
@@ -75,6 +81,12 @@ constexpr std::array table{
     scenario{"moved_of_1k", shape::sync, 1, false, false, 16, false, 0, "a moved shard channel of 1,000, without I/O"},
     scenario{"moved_of_100k", shape::sync, 1, false, false, 16, false, 0,
              "a moved shard channel of 100,000, without I/O"},
+    large("large_get64k", false, 64, "GET of 64 KiB"),
+    large("large_get1m", false, 1024, "GET of 1 MiB"),
+    large("large_get8m", false, 8192, "GET of 8 MiB"),
+    large("large_get64m", false, 65536, "GET of 64 MiB"),
+    large("large_set8m", true, 8192, "SET of 8 MiB"),
+    large("large_set64m", true, 65536, "SET of 64 MiB"),
     with_replica({"replica_get16", shape::sync, 1, false, false, 16}),
     with_replica({"replica_set16", shape::sync, 1, false, true, 16}),
     with_replica({"replica_async1024", shape::async, 1024, false, false, 16}),

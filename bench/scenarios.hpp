@@ -28,9 +28,10 @@ struct scenario {
     std::size_t lanes = 0;
     std::string_view command = {};  // for the title, if it is not a plain GET or SET
     bool tls = false;
-    bool replica = false;    // each primary has a replica
-    bool half_gets = false;  // in a scenario of INCRs: every other key gets a GET instead
-    bool distant = false;    // client and replica reach the primary with a round trip of 1 ms
+    bool replica = false;        // each primary has a replica
+    bool half_gets = false;      // in a scenario of INCRs: every other key gets a GET instead
+    bool distant = false;        // client and replica reach the primary with a round trip of 1 ms
+    std::size_t large_size = 0;  // bytes of its only value; 0: it uses the keyspace
 };
 
 std::span<const scenario> all_scenarios();

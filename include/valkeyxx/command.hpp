@@ -13,15 +13,18 @@
 #include <cstring>
 #include <initializer_list>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 
 #include <valkeyxx/argument.hpp>
 #include <valkeyxx/convert.hpp>
 #include <valkeyxx/detail/brief_time.hpp>
 #include <valkeyxx/detail/call_options.hpp>
+#include <valkeyxx/detail/caller_memory.hpp>
 #include <valkeyxx/detail/handling.hpp>
 #include <valkeyxx/retry_on.hpp>
 #include <valkeyxx/slot.hpp>
@@ -120,7 +123,7 @@ class encoded_command {
     }
     ~encoded_command() = default;
 
-    /// The request in RESP.
+    /// The request in RESP. A `borrowed` argument is empty there.
     [[nodiscard]] std::string_view bytes() const noexcept { return {heap_ ? heap_.get() : inline_.data(), size_}; }
     /// Whether bytes() are stored inside the object.
     [[nodiscard]] bool is_inline() const noexcept { return !heap_; }
@@ -163,6 +166,14 @@ class encoded_command {
     /// What the command says about its own execution: see command::within(), read() and repeatable().
     [[nodiscard]] const detail::call_options& options() const noexcept { return options_; }
     [[nodiscard]] detail::call_options& options() noexcept { return options_; }
+    /// Sends `bytes` in place of the empty word with this index; see `borrowed`.
+    void borrow(std::size_t word, std::string_view bytes);
+    /// See command::into().
+    void reply_into(std::span<char> buffer);
+    /// nullptr without borrow() and reply_into(). Valid as long as bytes().
+    [[nodiscard]] const detail::caller_memory* memory() const noexcept {
+        return has_memory_ != 0 ? stored_memory() : nullptr;
+    }
     /// The command's name as in Valkey's documentation ("CLUSTER INFO"), or as given if it is not in the table.
     [[nodiscard]] std::string name() const;
 
@@ -175,8 +186,9 @@ class encoded_command {
     }
     // For a command whose only argument is its key, of any length.
     void encode_with_any_key(std::string_view key);
-    // Without memory for them, the command stays as it is.
-    void set_bytes(std::string_view all);
+    // If an allocation fails, the command stays as it is.
+    void set_bytes(std::string_view all, const detail::caller_memory* with);
+    [[nodiscard]] const detail::caller_memory* stored_memory() const noexcept;
     void set_facts(std::span<const std::string_view> words);
     void set_keys(std::span<const std::string_view> args, keys where);
     void set_keys_by_table(std::span<const std::string_view> words);
@@ -184,10 +196,12 @@ class encoded_command {
     void move_from(encoded_command& other) noexcept {
         facts_ = other.facts_;
         options_ = other.options_;
+        has_memory_ = other.has_memory_;
         size_ = other.size_;
         heap_ = std::move(other.heap_);
         if (heap_) {
             other.size_ = 0;
+            other.has_memory_ = 0;
             other.facts_.route = key_route::any;
             other.facts_.how = handling::moved_from;
         } else {  // fixed sizes need no call
@@ -202,6 +216,9 @@ class encoded_command {
     request_memory heap_;
     std::array<char, inline_bytes> inline_;  // only the first size_ bytes have a meaning
     detail::call_options options_;
+    // Not 0: a caller_memory follows the request in `heap_`. It is no bool, so that one instruction copies
+    // it and `options_`.
+    std::uint32_t has_memory_ = 0;
 };
 
 namespace detail {
@@ -240,6 +257,26 @@ class [[nodiscard]] command {
         detail::reply_check<T, R>::run(encoded_);
         return command<T>{std::move(encoded_)};
     }
+
+    /// The same command, but the string that it returns is read into `buffer`. The result is its size, or nullopt if
+    /// there is none. Example: `get("weights").into(bytes)`
+    ///
+    /// The buffer must exist, and must not be used otherwise, from the start of each call to its result. After that the
+    /// client never touches it. Only the bytes that the result counts have a meaning: a call that fails may have
+    /// written a part. If the buffer is too small, the call fails with `unexpected_reply` and error::needed_size(),
+    /// although the command has run. docs/reference/threads.md says which replies are copied nevertheless.
+    [[nodiscard]] command<std::optional<std::size_t>> into(std::span<char> buffer) const
+        requires(std::is_same_v<R, std::string> || std::is_same_v<R, std::optional<std::string>> ||
+                 std::is_same_v<R, value>)
+    {
+        encoded_command filling{encoded_};
+        filling.reply_into(buffer);
+        return command<std::optional<std::size_t>>{std::move(filling)};
+    }
+    [[nodiscard]] auto into(std::span<std::byte> buffer) const {
+        return into(std::span{reinterpret_cast<char*>(buffer.data()), buffer.size()});
+    }
+    [[nodiscard]] auto into(std::span<std::uint8_t> buffer) const { return into(std::as_writable_bytes(buffer)); }
 
     /// The same command, but its reply may come from the client-side cache (`config::cache`), unless it is older than
     /// `ttl` or a server has reported that one of its keys has changed. Example: `get("user:1").cached(30s)`

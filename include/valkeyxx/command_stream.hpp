@@ -101,6 +101,8 @@ struct stream_chunk {
 /// Calls `next()` for commands, as `optional<command<R>>`, until it returns nullopt, and runs them. Calls `tell(n,
 /// result<R>)` for each command in order; n starts at 0. Returns the number of commands.
 ///
+/// A `borrowed` value, or the buffer of into(), is in use until `tell` gets the result of its command.
+///
 /// Commands for the same slot take effect in order. As in a pipeline, each succeeds or fails separately. Both functions
 /// run on the calling thread and may use the client. The time that they take does not count towards
 /// `config::command_timeout`. If one throws, execute_stream() waits for the commands that have been sent, does not

@@ -91,6 +91,7 @@ class error {
         std::string refused = {};                  ///< for a transaction: the command that the server rejected
         std::optional<std::size_t> position = {};  ///< for a command of a pipeline or transaction: its index there
         bool unconfirmed = false;                  ///< a write that has run, and that too few replicas have confirmed
+        std::optional<std::size_t> needed_size = {};  ///< of a reply for which the caller's buffer is too small
     };
 
     explicit error(parts p);
@@ -115,6 +116,8 @@ class error {
     [[nodiscard]] const std::string& refused_command() const noexcept;
     /// For a command of a pipeline or transaction: its index there, which starts at 0. message() contains it, too.
     [[nodiscard]] std::optional<std::size_t> position() const noexcept;
+    /// If the buffer of command::into() is too small: the size of the string, in bytes.
+    [[nodiscard]] std::optional<std::size_t> needed_size() const noexcept;
     [[nodiscard]] const std::string& node() const noexcept;
     [[nodiscard]] int attempts() const noexcept;  ///< how often the client tried to send the command
     [[nodiscard]] enum executed executed() const noexcept;

@@ -26,6 +26,17 @@ namespace detail {
 class batch;
 class pipeline_split;
 class result_writer;
+/// The parts of a command, wherever it is stored.
+struct command_view {
+    std::string_view bytes;
+    command_facts facts;
+    call_options options;
+    const caller_memory* memory = nullptr;
+
+    static command_view of(const encoded_command& c) noexcept {
+        return {c.bytes(), c.facts(), c.options(), c.memory()};
+    }
+};
 struct batch_deleter {
     void operator()(batch* b) const noexcept;
 };
@@ -44,7 +55,7 @@ class pipeline {
         std::size_t index;
     };
 
-    /// Appends a copy of the command.
+    /// Appends a copy of the command, but not of a `borrowed` value.
     template <class R>
     handle<R> add(const command<R>& c) {
         append(c.encoded());
@@ -54,7 +65,7 @@ class pipeline {
     /// Appends a command that runs on the nodes that `to` selects. The replies of several nodes are combined.
     template <class R>
     handle<R> add(const command<R>& c, target to) {
-        append_for(std::move(to), c.encoded().bytes(), c.encoded().facts(), c.encoded().options());
+        append_for(std::move(to), detail::command_view::of(c.encoded()));
         return {entries_.size() - 1};
     }
 
@@ -71,12 +82,13 @@ class pipeline {
     [[nodiscard]] std::size_t size() const noexcept { return entries_.size(); }
     [[nodiscard]] bool empty() const noexcept { return entries_.empty(); }
     /// The total size of the encoded commands.
-    [[nodiscard]] std::size_t bytes() const noexcept { return bytes_.size(); }
+    [[nodiscard]] std::size_t bytes() const noexcept { return bytes_.size() + (memory_.empty() ? 0 : borrowed_); }
     /// Removes all commands, but keeps the allocated memory.
     void clear() noexcept {
         bytes_.clear();
         entries_.clear();
         targets_.clear();
+        memory_.clear();
         all_plain_ = true;
         once_ = false;
         own_options_ = {};
@@ -103,18 +115,28 @@ class pipeline {
         const std::string_view bytes = c.bytes();
         const bool usual = c.is_inline() && detail::is_plain(c.facts(), c.options()) && bytes_.has_room(bytes.size());
         if (!usual) [[unlikely]]
-            return append(bytes, c.facts(), c.options());
+            return append_unusual(c);
         entries_.emplace_back(bytes_.size(), bytes.size(), c.facts(), detail::call_options{});
         bytes_.append_in_room(bytes, true);
     }
-    void append(std::string_view bytes, const command_facts& facts, const detail::call_options& options);
-    void append_for(target to, std::string_view bytes, const command_facts& facts, const detail::call_options& options);
+    void append_unusual(const encoded_command& c);
+    void append(const detail::command_view& c);
+    void append_for(target to, const detail::command_view& c);
+    [[nodiscard]] const detail::caller_memory* memory_of(std::size_t index) const noexcept {
+        return index < memory_.size() && memory_[index] ? &*memory_[index] : nullptr;
+    }
+    [[nodiscard]] std::size_t wire_size(std::size_t index) const noexcept {
+        const detail::caller_memory* const memory = memory_of(index);
+        return entries_[index].size + (memory != nullptr ? memory->added : 0);
+    }
 
     detail::command_bytes bytes_;
     std::vector<entry> entries_;
     std::vector<target> targets_;
-    detail::call_options options_;      // for all commands
-    detail::call_options own_options_;  // whether a command is apart
+    std::vector<std::optional<detail::caller_memory>> memory_;  // up to the last command that has some
+    std::size_t borrowed_ = 0;                                  // bytes, unless `memory_` is empty
+    detail::call_options options_;                              // for all commands
+    detail::call_options own_options_;                          // whether a command is apart
     bool follows_ = true;
     bool all_plain_ = true;  // none has a target, and each is detail::is_plain()
     bool once_ = false;      // one of them takes effect exactly once

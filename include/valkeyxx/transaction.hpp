@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -43,8 +44,8 @@ class transaction {
   public:
     transaction();
 
-    /// Appends a copy of the command. Throws `exception` with `invalid_argument` if the command is not allowed in a
-    /// transaction (WATCH, SUBSCRIBE). Commands that can block (BLPOP) do not block in a transaction.
+    /// Appends a copy of the command, also of a `borrowed` value. Throws `exception` with `invalid_argument` if the
+    /// command is not allowed in a transaction (WATCH, SUBSCRIBE). Commands that can block (BLPOP) do not block there.
     ///
     /// exactly_once() and retry() of a command apply to the whole transaction. It is retried only after the failures
     /// that each retry() allows.
@@ -85,7 +86,8 @@ class transaction {
 
     struct entry {
         const listed_command* info;
-        bool sent;  // false: it has no keys, so the client answers it
+        bool sent;                                   // false: it has no keys, so the client answers it
+        std::optional<std::span<char>> buffer = {};  // of command::into()
     };
 
     std::string bytes_;  // from MULTI to EXEC

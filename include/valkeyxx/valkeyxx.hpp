@@ -9,6 +9,7 @@
 #include <valkeyxx/async_session.hpp>
 #include <valkeyxx/async_subscriber.hpp>
 #include <valkeyxx/aws_iam.hpp>
+#include <valkeyxx/borrowed.hpp>
 #include <valkeyxx/client.hpp>
 #include <valkeyxx/cluster.hpp>
 #include <valkeyxx/command_monitor.hpp>

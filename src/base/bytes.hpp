@@ -59,10 +59,6 @@ class bytes {
     void pull(std::size_t from, std::size_t to, std::size_t size) noexcept {
         if (size != 0) std::memmove(memory_.get() + begin_ + to, memory_.get() + begin_ + from, size);
     }
-    /// Replaces bytes of the contents. `at` is an offset from the front.
-    void overwrite(std::size_t at, std::string_view with) noexcept {
-        if (!with.empty()) std::memcpy(memory_.get() + begin_ + at, with.data(), with.size());
-    }
     /// Keeps the first `size` bytes and drops the rest.
     void cut_to(std::size_t size) noexcept {
         end_ = begin_ + size;

@@ -209,6 +209,10 @@ const std::string& error::refused_command() const noexcept {
     return get().known.refused;
 }
 
+std::optional<std::size_t> error::needed_size() const noexcept {
+    return get().known.needed_size;
+}
+
 std::optional<std::size_t> error::position() const noexcept {
     return get().known.position;
 }

@@ -68,6 +68,12 @@ bool can_be_cached(const command_facts& facts) noexcept {
     return has_keys && facts.info->how == handling::ordinary && reads_only_its_keys(*facts.info);
 }
 
+// Like that of every command, the memory has room for a copy of fixed size: see copy_padded().
+constexpr std::size_t offset_of_memory(std::size_t request_size) noexcept {
+    constexpr std::size_t unit = alignof(detail::caller_memory);
+    return (std::max(request_size, detail::padded_size) + unit - 1) / unit * unit;
+}
+
 }  // namespace
 
 encoded_command::encoded_command(command_id id, std::span<const std::string_view> args, keys where)
@@ -196,16 +202,37 @@ void encoded_command::set_keys_by_table(std::span<const std::string_view> words)
     set_keys(key_list, keys::all);
 }
 
-void encoded_command::set_bytes(std::string_view all) {
-    if (all.size() <= inline_bytes) heap_.reset();
-    std::memcpy(reserve(all.size()), all.data(), all.size());
+// If `with` is set, it and `all` may point into this command.
+void encoded_command::set_bytes(std::string_view all, const detail::caller_memory* with) {
+    if (with != nullptr) {
+        auto both = detail::allocate_request(offset_of_memory(all.size()) + sizeof *with);
+        std::memcpy(both.get(), all.data(), all.size());
+        new (both.get() + offset_of_memory(all.size())) detail::caller_memory{*with};
+        heap_ = std::move(both);
+        options_.set_special(true);
+    } else {
+        if (all.size() <= inline_bytes) heap_.reset();
+        std::memcpy(reserve(all.size()), all.data(), all.size());
+    }
     size_ = all.size();
+    has_memory_ = with != nullptr ? 1 : 0;
+}
+
+const detail::caller_memory* encoded_command::stored_memory() const noexcept {
+    const void* const stored = heap_.get() + offset_of_memory(size_);
+    return std::launder(static_cast<const detail::caller_memory*>(stored));
+}
+
+void encoded_command::reply_into(std::span<char> buffer) {
+    detail::caller_memory with = has_memory_ != 0 ? *stored_memory() : detail::caller_memory{};
+    with.buffer = buffer;
+    set_bytes(bytes(), &with);
 }
 
 void encoded_command::attach_digest(std::string_view digest) {
     std::string whole{bytes()};
     whole += digest;
-    set_bytes(whole);
+    set_bytes(whole, memory());
     facts_.how = handling::script;
 }
 
@@ -219,7 +246,7 @@ void encoded_command::take_effect_once(std::string_view name, std::chrono::milli
     std::string whole{bytes()};
     if (how == handling::script) whole.resize(whole.size() - script_request::digest_size);
     resp::append_command(whole, words);
-    set_bytes(whole);
+    set_bytes(whole, memory());
     if (how != handling::uncacheable) facts_.how = handling::named_once;
     options_.set_once(true);
     options_.set_named();
@@ -237,7 +264,7 @@ void encoded_command::allow_cache(std::chrono::milliseconds ttl) noexcept {
     const std::chrono::milliseconds bound{facts_.kept_for};
     facts_.kept_for = detail::brief_time{options_.bounded() ? std::min(ttl, bound) : ttl};
     if (facts_.how == handling::cached && facts_.kept_for.is_zero()) facts_.how = handling::ordinary;
-    options_.set_cached(facts_.how != handling::ordinary);
+    options_.set_special(facts_.how != handling::ordinary || has_memory_ != 0);
 }
 
 void encoded_command::limit_staleness(std::chrono::milliseconds bound) noexcept {
@@ -248,7 +275,7 @@ void encoded_command::limit_staleness(std::chrono::milliseconds bound) noexcept 
     options_.set_bounded();
     if (is_cached && facts_.kept_for.is_zero()) {
         facts_.how = handling::ordinary;
-        options_.set_cached(false);
+        options_.set_special(has_memory_ != 0);
     }
 }
 
@@ -257,7 +284,7 @@ std::string encoded_command::name() const {
 }
 
 void encoded_command::copy_from(const encoded_command& other) {
-    set_bytes(other.bytes());
+    set_bytes(other.bytes(), other.memory());
     facts_ = other.facts_;
     options_ = other.options_;
 }

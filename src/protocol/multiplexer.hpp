@@ -214,6 +214,11 @@ class multiplexer {
         const auto end = at(position).end();
         return end <= written_ ? 0 : static_cast<std::size_t>(end - std::max(written_, begin(position)));
     }
+    /// How many bytes must still be sent until the entry is complete, with those of earlier entries.
+    [[nodiscard]] std::size_t until_end_of(const entry& e) const noexcept {
+        return sent(e) ? 0 : static_cast<std::size_t>(e.end() - written_);
+    }
+    [[nodiscard]] const entry& at(std::uint64_t position) const noexcept { return ring_[position & mask_]; }
     [[nodiscard]] entry_kind kind_at(std::uint64_t position) const noexcept { return at(position).kind(); }
     [[nodiscard]] Request* owner_at(std::uint64_t position) const noexcept { return at(position).owner; }
 
@@ -318,7 +323,6 @@ class multiplexer {
         mask_ = larger_mask;
     }
 
-    [[nodiscard]] const entry& at(std::uint64_t position) const noexcept { return ring_[position & mask_]; }
     // Where an entry begins. For the oldest entry this is not known, and the result is 0.
     [[nodiscard]] std::uint64_t begin(std::uint64_t position) const noexcept {
         return position > head_ ? at(position - 1).end() : 0;

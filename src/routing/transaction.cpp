@@ -62,7 +62,9 @@ void transaction::append(const encoded_command& c) {
         entries_.push_back({facts.info, false});
         return;
     }
-    const std::string_view command = facts.how == handling::script ? script_request{c.bytes()}.whole() : c.bytes();
+    std::string room;
+    const std::string_view command = facts.how == handling::script ? script_request{c.bytes()}.whole()
+                                                                   : detail::whole_request(c.bytes(), c.memory(), room);
     // Everything that can fail comes first. Without EXEC, the transaction would take in the commands of other callers.
     make_room(bytes_, command.size());
     make_room(entries_, 1);
@@ -78,7 +80,7 @@ void transaction::append(const encoded_command& c) {
         facts_.own_retries = true;
     }
     has_writes_ = has_writes_ || (routing::is_confirmed_by_default(facts) && !c.options().unconfirmed());
-    entries_.push_back({facts.info, true});
+    entries_.push_back({facts.info, true, c.memory() != nullptr ? c.memory()->buffer : std::nullopt});
     ++sent_;
     routing::repeat_rule rule{true, static_cast<routing::repeat_rule::stage>(stage_)};
     rule.add(routing::second_run_of(facts));

@@ -56,7 +56,8 @@ bool matches_glob(std::string_view glob, std::string_view word) {
 
 command_pattern::command_pattern(const encoded_command& typed) {
     request_reader reader;
-    reader.feed(typed.bytes());
+    std::string room;
+    reader.feed(valkeyxx::detail::whole_request(typed.bytes(), typed.memory(), room));
     auto wanted = reader.next();
     if (!wanted) throw std::invalid_argument{"the command for a pattern is empty: it may have been moved from"};
     text_ = command_text(*wanted);

@@ -34,8 +34,8 @@ class call_options {
     }
     constexpr void set_repeatable(bool yes = true) noexcept { set(repeats, yes); }
     constexpr void set_apart(bool yes = true) noexcept { set(own_connection, yes); }
-    /// Only notes that the command needs attention: `command_facts` has the details.
-    constexpr void set_cached(bool yes) noexcept { set(cached, yes); }
+    /// Only notes that the command needs attention: `command_facts` or `caller_memory` has the details.
+    constexpr void set_special(bool yes) noexcept { set(special, yes); }
     constexpr void set_bounded() noexcept { set(staleness_bound, true); }
     constexpr void set_once(bool yes) noexcept { set(effective_once, yes); }
     /// Notes that a name follows the command in its bytes; see command::exactly_once().
@@ -71,7 +71,7 @@ class call_options {
     [[nodiscard]] constexpr bool apart() const noexcept { return (flags_ & own_connection) != 0; }
 
   private:
-    static constexpr std::uint8_t cached = 1;
+    static constexpr std::uint8_t special = 1;
     static constexpr std::uint8_t repeats = 2;
     static constexpr std::uint8_t no_time = 4;
     static constexpr std::uint8_t effective_once = 8;

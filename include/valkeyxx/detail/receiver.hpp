@@ -140,7 +140,7 @@ class part_collector : public receiver {
 /// Memory for the client's state of a call, so that both need only one allocation. It should be the last member
 /// of its receiver: when a reply arrives, the client prefetches the bytes before it.
 struct call_storage {
-    static constexpr std::size_t size = 400;
+    static constexpr std::size_t size = 416;
     alignas(std::max_align_t) std::byte bytes[size];
 };
 

@@ -171,7 +171,7 @@ void async_client::refuse_all(const pipeline& batch, pipeline_result& into) {
     if (!lane) {
         try {
             detail::pipeline_split parts{state_->rule};
-            parts.add(c.bytes(), c.facts(), c.options(), to);
+            parts.add(detail::command_view::of(c), to);
             lane = parts.only_lane();
             if (!lane) {
                 std::make_shared<clients::split_call>(state_->lanes, std::move(parts), r)->start(ticket);

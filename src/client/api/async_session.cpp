@@ -32,7 +32,7 @@ void start(clients::engine& e, const encoded_command& c, clients::session_bindin
            detail::call_storage& storage, Ticket&... ticket) {
     const auto submit = [&](clients::request& request) {
         request.set_command(c.bytes(), c.facts());
-        if (!e.preparer().adopt(request, c.options())) return;
+        if (!e.preparer().adopt(request, c)) return;
         request.run_on(session);
         e.submit(request);
     };

@@ -26,7 +26,7 @@ void session::run(const encoded_command& c, detail::receiver& r) {
     if (!state_) return detail::refuse_moved_from(r);
     state_->of.run(r, c.options(), [&](clients::engine& e, clients::waiting_request& request) {
         request.set_command(c.bytes(), c.facts());
-        if (!e.preparer().adopt(request, c.options())) return;
+        if (!e.preparer().adopt(request, c)) return;
         request.run_on(state_->held);
         e.submit(request);
     });

@@ -68,16 +68,16 @@ class admission {
     [[nodiscard]] request& next() noexcept { return waiting_.front(); }
     /// Whether there is room for the next waiting request.
     [[nodiscard]] bool next_can_go() const noexcept {
-        return !waiting_.empty() && !paused_ && takes(waiting_.front().bytes().size());
+        return !waiting_.empty() && !paused_ && takes(waiting_.front().wire_size());
     }
     void enqueue(request& r) noexcept {
         waiting_.push_back(r);
-        waiting_bytes_ += r.bytes().size();
-        open_to_ = freely_open_to_ = 0;
+        waiting_bytes_ += r.wire_size();
+        review();
     }
     void dequeue(request& r) noexcept {
         waiting_.erase(queue::s_iterator_to(r));
-        waiting_bytes_ -= r.bytes().size();
+        waiting_bytes_ -= r.wire_size();
         review();
     }
     /// While it is paused, no command may start, and none leaves the queue.
@@ -96,7 +96,7 @@ class admission {
     /// From now on, no command may start immediately.
     void close() noexcept {
         closed_ = true;
-        open_to_ = freely_open_to_ = 0;
+        review();
     }
     /// For a forked child, where no command is in progress. Returns the waiting requests, which belong to the parent.
     [[nodiscard]] queue inherit() noexcept {

@@ -120,7 +120,7 @@ void connection::note_end_of_wait(request& r) noexcept {
 void connection::not_taken(const request& r) noexcept {
     const bool is_here = r.where() == request::place::in_flight || r.where() == request::place::queued;
     if (is_here) return;
-    limit_.leave(r.bytes().size());
+    limit_.leave(r.wire_size());
     out_.drop_incomplete();
 }
 
@@ -144,7 +144,7 @@ void connection::write_or_hold(request& r) {
     } else if (r.room.counted && !r.route.asking &&
                (is_common() || is_for_commits() || context_.router().status(node()).is_leaving()) &&
                context_.request_listener().held_back(r)) {
-        limit_.leave(r.bytes().size());
+        limit_.leave(r.wire_size());
     } else {
         write(r, r.route.asking);
     }
@@ -162,7 +162,7 @@ void connection::give_back(const error& why) {
             continue;
         }
         r->move_to(request::place::nowhere);
-        limit_.leave(r->bytes().size());
+        limit_.leave(r->wire_size());
         context_.request_listener().unsent(*r, why);
     }
 }
@@ -226,8 +226,10 @@ std::vector<request*> connection::tracked_in_flight() const {
 
 bool connection::abandon(request& r) noexcept {
     const bool is_written = r.where() == request::place::in_flight;
-    if (is_written) out_.give_back();
-    limit_.leave(r.bytes().size());
+    if (is_written && r.wire.position == mux_.front()) {
+        if (resp::string_in_buffer* const text = in_.text_in_buffer()) text->leave_buffer();
+    }
+    limit_.leave(r.wire_size());
     if (is_written) return writer_.abandon(r);
     queue_.remove(r);
     return false;
@@ -519,9 +521,8 @@ void connection::fail(const error& why, ended_by whom) noexcept {
         const auto entry = mux_.match();
         const bool is_request = takes_room(entry.kind()) || entry.kind() == protocol::entry_kind::question;
         if (entry.owner != nullptr && is_request) {
-            all.add({.who = entry.owner,
-                     .sent = mux_.sent(entry),
-                     .begun = mux_.begun(entry, entry.owner->bytes().size())});
+            all.add(
+                {.who = entry.owner, .sent = mux_.sent(entry), .begun = mux_.begun(entry, entry.owner->wire_size())});
         } else if (entry.owner != nullptr && entry.kind() == protocol::entry_kind::multi) {
             all.add({entry.owner, false});
         }

@@ -122,7 +122,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     void count_refusal() noexcept { record_.count_without_effect(); }
     /// Whether there is room for the request, and no other request waits for it. False if the request exceeds the limit
     /// by itself: see shard_limit::takes().
-    [[nodiscard]] bool has_room(const request& r) const noexcept { return limit_.open_to(backlog(), r.bytes().size()); }
+    [[nodiscard]] bool has_room(const request& r) const noexcept { return limit_.open_to(backlog(), r.wire_size()); }
     [[nodiscard]] shard_limit& limit() noexcept { return limit_; }
     [[nodiscard]] const shard_limit& limit() const noexcept { return limit_; }
     /// Whether the connection has no requests and no listener.
@@ -143,7 +143,7 @@ class connection final : public std::enable_shared_from_this<connection>,
         if (r.wire.blocking) [[unlikely]]
             ask_if_too_late(r);
         r.wire.on = this;
-        limit_.enter(r.bytes().size());
+        limit_.enter(r.wire_size());
         try {
             if (state_ == state::ready && !queue_.is_parked()) [[likely]] {
                 write(r, asking);
@@ -485,7 +485,7 @@ class connection final : public std::enable_shared_from_this<connection>,
             note_end_of_wait(r);
         if (request_writer::is_needed_for(r, asking)) [[unlikely]] {
             writer_.write(r, asking);
-        } else if (out_.try_copy(r.bytes())) [[likely]] {
+        } else if (!r.borrows() && out_.try_copy(r.bytes())) [[likely]] {
             r.wire.position = mux_.add(&r, r.bytes().size());
         } else {
             r.wire.position = out_.add_large(r);
@@ -519,11 +519,12 @@ class connection final : public std::enable_shared_from_this<connection>,
     // `whose` is nullptr if the request was given up.
     void answer(request* whose, reply_view reply) {
         if (whose == nullptr) return;
-        limit_.leave(whose->bytes().size());
+        limit_.leave(whose->wire_size());
         context_.replied(*whose, reply);
     }
     void blocking_reply(request* whose, reply_view reply);
     bool begin_text();
+    bool read_into_buffer(resp::string_in_buffer& text, std::unique_lock<std::mutex>& lock);
     bool text_arrived(std::size_t bytes) noexcept;
     void take_text();
     [[nodiscard]] bool get_past_reply();

@@ -191,7 +191,7 @@ class connection_context : public std::enable_shared_from_this<connection_contex
 
     /// Called before the owner gets the result. @param why  nullptr: there is a reply
     void finished(request& r, const error* why) noexcept {
-        if (r.room.counted) admission_.leave(r.bytes().size());  // the client's own commands do not count
+        if (r.room.counted) admission_.leave(r.wire_size());  // the client's own commands do not count
         if (!r.at_end.empty()) {
             if (r.at_end.has_other_than(on_end::leave_timers)) [[unlikely]]
                 tell_end(r, why);
@@ -219,7 +219,8 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     void replied_once(request& r, reply_view result) noexcept;
     /// The same for a long bulk string whose memory the result may take over.
     void replied(request& r, std::string text) {
-        if (r.is_confirmed() || r.order.behind_lost_script) return replied(r, reply_view{detail::text_reply{text}});
+        if (r.is_confirmed() || r.order.behind_lost_script || r.fills_buffer())
+            return replied(r, reply_view{detail::text_reply{text}});
         finished(r, nullptr);
         r.on_text(std::move(text));
     }

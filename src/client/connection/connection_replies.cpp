@@ -8,6 +8,7 @@
 #include "client/connection/connection.hpp"
 #include "io/stream.hpp"
 #include "resp/server_error.hpp"
+#include "resp/size_reply.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -112,11 +113,22 @@ bool connection::read_what_came(int most_reads) {
 }
 
 bool connection::read_directly(std::unique_lock<std::mutex>& lock) {
+    if (resp::string_in_buffer* const text = in_.text_in_buffer()) [[unlikely]]
+        return read_into_buffer(*text, lock);
     // The engine keeps a common connection until it is closed, and then connection_socket does until the read has
     // ended.
     const auto self = is_common() ? nullptr : shared_from_this();
     const auto free = space();
     return free.empty() || end_direct_read(socket_.read_directly(free, lock));
+}
+
+// The buffer of a caller is written only under the lock, since another thread may end its call meanwhile. So the read
+// that blocks takes only a few bytes.
+[[gnu::noinline]] bool connection::read_into_buffer(resp::string_in_buffer& text, std::unique_lock<std::mutex>& lock) {
+    const auto self = shared_from_this();
+    if (!end_direct_read(socket_.read_directly(text.own_space(), lock))) return false;
+    if (in_.reads_text()) look(1);
+    return true;
 }
 
 // Data that TLS has already taken from the socket completes no wait. False: the connection has ended.
@@ -193,7 +205,7 @@ inline void connection::take(reply_view reply) {
             answer(entry.owner, reply);
             return;
         case protocol::entry_kind::large:
-            if (!mux_.sent(entry)) out_.give_back();
+            out_.give_back(entry);
             answer(entry.owner, reply);
             return;
         case protocol::entry_kind::part:
@@ -250,7 +262,7 @@ void connection::blocking_reply(request* whose, reply_view reply) {
         answer(whose, reply);
         return;
     }
-    limit_.leave(whose->bytes().size());
+    limit_.leave(whose->wire_size());
     context_.request_listener().blocked_in_vain(*whose, reply);
 }
 
@@ -335,16 +347,20 @@ bool connection::parse() noexcept try {
     return false;
 }
 
-// A long string has begun. Only single commands get it without a copy: replies that the client keeps or joins itself,
-// such as those of a pipeline, need one in any case. False: there is no memory for it, and the connection has ended.
+// A long string has begun. Replies that the client keeps or joins itself, such as the plain ones of a pipeline, need a
+// copy in any case. False: there is no memory for it, and the connection has ended.
 bool connection::begin_text() {
     if (mux_.empty() || has_listener()) return true;
     const auto kind = mux_.front_kind();
     const bool is_single = kind == protocol::entry_kind::request || kind == protocol::entry_kind::large ||
                            kind == protocol::entry_kind::plain;
     if (!is_single) return true;
+    const request* const whose = mux_.owner_at(mux_.front());
+    const bool has_buffer = whose != nullptr && whose->fills_buffer();
+    // The reply of a write is needed even if it does not fit: the write may have to be confirmed.
+    const bool discards = whose == nullptr || (has_buffer && whose->facts().info->has(command_flags::readonly));
     try {
-        in_.begin_text();
+        in_.begin_text(has_buffer ? whose->buffer() : std::span<char>{}, discards);
     } catch (const std::bad_alloc&) {
         too_large();
         return false;
@@ -382,12 +398,18 @@ void connection::take_text() {
     request* const whose = entry.owner;
     if (entry.kind() == protocol::entry_kind::plain) {
         context_.request_listener().track(*whose, *this, position);
-    } else if (entry.kind() == protocol::entry_kind::large && !mux_.sent(entry)) {
-        out_.give_back();
     }
+    out_.give_back(entry);
     if (whose == nullptr) return;  // given up meanwhile
-    limit_.leave(whose->bytes().size());
-    context_.replied(*whose, in_.take_text());
+    limit_.leave(whose->wire_size());
+    const resp::string_in_buffer* const text = in_.text_in_buffer();
+    if (text == nullptr) {
+        context_.replied(*whose, in_.take_text());
+    } else if (text->text().empty()) {
+        context_.request_listener().unreadable(*whose, resp::too_small(whose->buffer().size(), text->size() - 2));
+    } else {
+        context_.replied(*whose, reply_view{detail::text_reply{text->text()}});
+    }
 }
 
 // Only the request that this reply belongs to gets the reason. For the others, the connection was lost.
@@ -402,12 +424,12 @@ void connection::too_large() noexcept {
 // @param is_reply  false: it is a push, which belongs to no request
 void connection::unreadable(const error& why, const error& whole, bool is_reply) noexcept {
     track_plain();
-    out_.give_back_borrowed();  // the first request ends before the connection does
     // The request that this reply belongs to is not retried: it would get the same reply again, which may be too large.
     if (is_reply && !mux_.empty() && !in_.skips()) {
         // In a transaction, this may be one of the earlier replies. The reply to EXEC will not arrive any more.
         auto entry = mux_.match();
         while (entry.kind() == protocol::entry_kind::part) entry = mux_.match();
+        out_.give_back(entry);  // it ends before the connection does
         if (entry.owner != nullptr) context_.request_listener().unreadable(*entry.owner, why);
     }
     fail(whole);
@@ -439,9 +461,9 @@ bool connection::get_past_reply() {
 void connection::refuse_reply() {
     const auto entry = mux_.match();
     if (entry.kind() == protocol::entry_kind::blocking) liveness_.end_block();
-    if (entry.kind() == protocol::entry_kind::large && !mux_.sent(entry)) out_.give_back();
+    out_.give_back(entry);
     if (entry.owner != nullptr) {
-        limit_.leave(entry.owner->bytes().size());
+        limit_.leave(entry.owner->wire_size());
         context_.request_listener().unreadable(*entry.owner, error{errc::protocol_error,
                                                                    "the reply is above the client's limits "
                                                                    "(config::max_reply_bytes, max_reply_values): " +

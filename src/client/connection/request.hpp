@@ -287,6 +287,22 @@ class request : public timed,
         facts_ = facts;
     }
     [[nodiscard]] std::string_view bytes() const noexcept { return bytes_; }
+    /// The command refers to this memory of its caller, if it is not nullptr. Then the request is never plain.
+    void set_memory(const detail::caller_memory* memory) noexcept {
+        memory_ = memory;
+        if (memory != nullptr) takes_replies_ = false;
+    }
+    [[nodiscard]] const detail::caller_memory* memory() const noexcept { return memory_; }
+    /// Whether bytes() lack a borrowed value.
+    [[nodiscard]] bool borrows() const noexcept { return memory_ != nullptr && !memory_->value.empty(); }
+    /// The size of bytes() with that value.
+    [[nodiscard]] std::size_t wire_size() const noexcept {
+        return memory_ == nullptr ? bytes_.size() : bytes_.size() + memory_->added;
+    }
+    /// Whether its reply belongs in the buffer of memory(). Not so for a part, whose reply may not be the result.
+    [[nodiscard]] bool fills_buffer() const noexcept { return memory_ != nullptr && memory_->buffer && !part_; }
+    /// Requires fills_buffer().
+    [[nodiscard]] std::span<char> buffer() const noexcept { return memory_->buffer.value_or(std::span<char>{}); }
     [[nodiscard]] const command_facts& facts() const noexcept { return facts_; }
     /// For what is found out after the submission.
     [[nodiscard]] command_facts& facts() noexcept { return facts_; }
@@ -445,6 +461,7 @@ class request : public timed,
     engine* engine_ = nullptr;
     std::string_view bytes_;
     command_facts facts_;
+    const detail::caller_memory* memory_ = nullptr;
     std::uint64_t number_ = 0;
     io::time_point deadline_{};
     place place_ = place::nowhere;

@@ -73,7 +73,7 @@ routing::retry_policy engine::policy_for(const request& r) const noexcept {
 }
 
 void engine::submit_tracked(request& r) noexcept try {
-    if (limits_.has_room(1, r.bytes().size()) || limits_.admits(r)) dispatcher_.start(r);
+    if (limits_.has_room(1, r.wire_size()) || limits_.admits(r)) dispatcher_.start(r);
 } catch (const std::bad_alloc&) {
     no_memory(r, executed::no);
 }

@@ -112,7 +112,7 @@ std::vector<once_group> group_once(std::span<const once_member> all, once_scope 
         if (!of_slot.open || !shares || of_slot.stretch != stretch ||
             !have_same_retries(*c.facts, *all[groups[of_slot.all.back()].harmful].facts) ||
             groups[of_slot.all.back()].commands.size() == most_commands ||
-            of_slot.bytes + c.bytes.size() > most_bytes) {
+            of_slot.bytes + c.bytes.size() + c.borrowed > most_bytes) {
             of_slot.all.push_back(groups.size());
             of_slot.bytes = 0;
             of_slot.open = shares;
@@ -120,7 +120,7 @@ std::vector<once_group> group_once(std::span<const once_member> all, once_scope 
             groups.push_back({.commands = {}, .harmful = i});
         }
         add(groups[of_slot.all.back()], i, all);
-        of_slot.bytes += c.bytes.size();
+        of_slot.bytes += c.bytes.size() + c.borrowed;
         of_slot.plain.add(routing::second_run_of(*c.facts));
         of_slot.writes = of_slot.writes || weight_of(*c.facts) != 0;
         of_slot.note(c, which);

@@ -23,7 +23,8 @@ struct once_member {
     std::string_view bytes;  ///< the encoded command
     const command_facts* facts;
     sharing shares = sharing::any;
-    bool marked = false;  ///< with exactly_once()
+    bool marked = false;       ///< with exactly_once()
+    std::size_t borrowed = 0;  ///< bytes that `bytes` lacks so far
 };
 
 /// Whether the command is harmful_twice(), and changes data or reaches subscribers. Not so for commands that manage the

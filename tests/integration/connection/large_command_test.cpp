@@ -5,6 +5,7 @@
 #include <future>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -201,6 +202,25 @@ TEST(large_command, is_not_copied_to_be_sent) {
                   expect(more < size / 4, std::to_string(more) + " bytes more");
               }),
               "");
+}
+
+TEST(large_command, needs_no_memory_for_values_and_buffers_of_the_caller) {
+    if (sanitized) GTEST_SKIP() << "a sanitizer has memory of its own";
+    const auto measure = [] {
+        client c{settings()};
+        const std::string from = value('x');
+        std::string to = value('y');
+        c.execute(ping());
+        const memory_peak peak;
+        c.execute(set("k", borrowed{from}));
+        c.execute(get("k").into(to));
+        expect(!c.try_execute(get("k").into(std::span{to}.first(10))), "it fits into 10 bytes");
+        c.execute(set("k", borrowed{from}), set("k", borrowed{from}), get("k").into(to));
+        const auto more = peak.bytes();
+        expect(more < size / 4, std::to_string(more) + " bytes more");
+        expect(to == from, "the value has changed");
+    };
+    EXPECT_EQ(in_child(measure), "");
 }
 
 }  // namespace

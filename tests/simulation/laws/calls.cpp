@@ -5,6 +5,9 @@
 #include <string>
 #include <utility>
 
+#include <valkeyxx/borrowed.hpp>
+#include <valkeyxx/detail/text_reply.hpp>
+
 namespace valkeyxx::simulation::laws {
 namespace {
 
@@ -36,26 +39,36 @@ time_point deadline_for(const call_record& r, const config& c) {
 
 }  // namespace
 
-command<value> calls::command_for(const call_record& r) const {
+command<value> calls::command_for(const call_record& r) {
     const std::string& key = stage_.name_of(r.key);
     const std::string mark = "@" + std::to_string(r.number);
     const auto ms = r.blocks_for / std::chrono::milliseconds{1};
     const std::string seconds = std::to_string(ms / 1000) + "." + std::to_string(1000 + ms % 1000).substr(1);
+    const bool has_large = stage_.plan.large_percent != 0;
+    const bool lends = r.number % (has_large ? 2 : 7) == 0;
+    const auto read = [&](const command<value>& c) {
+        if (!lends || r.options.target != aim::none) return c;
+        return c.into(memory_.lend(r, std::string(32768 + (has_large ? large_value : 0), '\0'))).as<value>();
+    };
+    const auto write = [&](const char* name, std::string text) {
+        return lends ? raw(name, key, borrowed{memory_.lend(r, std::move(text))}) : raw(name, key, text);
+    };
     const auto plain = [&]() -> command<value> {
         switch (r.what) {
             case verb::read:
-                return raw("GETRANGE", key, "0", std::to_string(range_base + r.number));
+                return read(raw("GETRANGE", key, "0", std::to_string(range_base + r.number)));
             case verb::cached_read:
-                return raw("GET", key).cached(std::chrono::seconds{30});
+                return read(raw("GET", key)).cached(std::chrono::seconds{30});
             case verb::read_many:
                 return across_slots(raw("MGET", key, stage_.name_of(stage_.key_beside(r.key)),
                                         stage_.servers.keys.keys()[r.key].tag + mark));
             case verb::set: {
                 const bool large = stage_.servers.random.percent(stage_.plan.large_percent);
-                return raw("SET", key, mark + std::string(large ? large_value : 0, ' '));
+                return write("SET", mark + std::string(large ? large_value : 0, ' '));
             }
             case verb::append:
-                return raw(r.module_command != nullptr ? r.module_command : "APPEND", key, mark + ";");
+                return r.module_command != nullptr ? raw(r.module_command, key, mark + ";")
+                                                   : write("APPEND", mark + ";");
             case verb::remove_nothing:
                 if (r.how != way::transaction) return raw("SREM", key, mark);
                 return across_slots(raw("DEL", stage_.servers.keys.keys()[r.key].tag + mark, "missing"));
@@ -96,6 +109,12 @@ call_record& calls::enter(call_record r) {
 }
 
 void calls::finish(call_record& r, reply_view reply) {
+    const std::string* const buffer = r.reads() && !reply.is_null() ? memory_.of(r) : nullptr;
+    const detail::text_reply in_buffer{
+        buffer != nullptr ? std::string_view{*buffer}.substr(0, reply.as_unsigned().value()) : ""};
+    if (buffer != nullptr) reply = in_buffer;
+    if (reply.text().find(lent_memory::overwritten) != std::string_view::npos)
+        stage_.violates(symptom::wrong_reply, r, "it has read a value that was borrowed after the end of its call");
     if (reply.is_aggregate()) r.reply_size = reply.size();
     const bool has_text_inside = reply.is_aggregate() && !reply.empty() && r.what != verb::exec;
     const reply_view text = !has_text_inside ? reply : reply[r.what == verb::pop ? 1 : 0];
@@ -119,6 +138,7 @@ on_result<value> calls::finisher(call_record& r) {
         } else {
             stage_.calls.finish(r, outcome.error());
         }
+        memory_.take_back(r);
         ended();
     };
 }
@@ -132,6 +152,7 @@ on_result<pipeline_result> calls::finisher(std::vector<call_record*> batch) {
             } else {
                 stage_.calls.finish(*batch[i], outcome ? outcome->failure(i) : outcome.error());
             }
+            memory_.take_back(*batch[i]);
         }
         ended();
     };

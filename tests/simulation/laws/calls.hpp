@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <vector>
 
+#include "laws/lent_memory.hpp"
 #include "laws/stage.hpp"
 #include "laws/tested_client.hpp"
 
@@ -12,7 +13,7 @@ namespace valkeyxx::simulation::laws {
 /// For one simulated thread.
 class calls {
   public:
-    calls(stage& s, tested_client& client, party who) noexcept : stage_{s}, client_{client}, party_{who} {}
+    calls(stage& s, tested_client& client, party who) : stage_{s}, client_{client}, party_{who} {}
 
     /// The records must have what the caller decides: verb, key, options and time to block.
     /// @param in  the session; null: none
@@ -33,7 +34,7 @@ class calls {
 
   private:
     call_record& enter(call_record r);
-    [[nodiscard]] command<value> command_for(const call_record& r) const;
+    [[nodiscard]] command<value> command_for(const call_record& r);
     [[nodiscard]] on_result<value> finisher(call_record& r);
     [[nodiscard]] on_result<pipeline_result> finisher(std::vector<call_record*> batch);
     void finish(call_record& r, reply_view reply);
@@ -42,6 +43,7 @@ class calls {
     stage& stage_;
     tested_client& client_;
     party party_;
+    lent_memory memory_{stage_};
     std::size_t under_way_ = 0;
     wakeup all_ended_;
 };

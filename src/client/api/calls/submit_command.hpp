@@ -14,7 +14,7 @@ namespace valkeyxx::clients {
 [[gnu::always_inline]] inline void submit_command(engine& e, request& r, const encoded_command& c, const target* to,
                                                   bool each) noexcept {
     r.set_command(c.bytes(), c.facts());
-    if (c.options().any() && !e.preparer().adopt(r, c.options())) [[unlikely]]
+    if (c.options().any() && !e.preparer().adopt(r, c)) [[unlikely]]
         return;
     if (to == nullptr) [[likely]] {
         e.submit(r);

@@ -7,6 +7,7 @@
 #include "client/connection/plain_io.hpp"
 #include "client/connection/request.hpp"
 #include "client/engine/exclusive/session_binding.hpp"
+#include "client/engine/requests/buffer_delivery.hpp"
 #include "client/engine/threads/leader_follower.hpp"
 
 #include <valkeyxx/detail/receiver.hpp>
@@ -23,7 +24,7 @@ class waiting_request final : public request, public waiter {
 
     void on_reply(reply_view reply) noexcept override {
         if (session() != nullptr) session()->replied(*this, reply);
-        receiver_.deliver(reply);
+        fills_buffer() ? deliver_to_buffer(owner(), *this, reply, receiver_) : receiver_.deliver(reply);
         delivered();
     }
     taken take_replies(const unread_replies& offered) noexcept override {

@@ -37,34 +37,34 @@ void pipeline_split::add(const pipeline& whole) {
         part.options_ = whole.options_;
         if (whole.own_options_.apart()) part.apart();
     }
-    for (const auto& e : whole.entries_) {
-        add({whole.bytes_.data() + e.at, e.size}, e.facts, e.options,
+    for (std::size_t i = 0; i < whole.size(); ++i) {
+        const auto& e = whole.entries_[i];
+        add({{whole.bytes_.data() + e.at, e.size}, e.facts, e.options, whole.memory_of(i)},
             e.target != 0 ? &whole.targets_[e.target - 1] : nullptr);
     }
 }
 
-void pipeline_split::add(std::string_view bytes, const command_facts& facts, const call_options& options,
-                         const target* to) {
-    only_reads_ = only_reads_ && facts.info->has(command_flags::readonly);
-    if (const auto lane = lanes_.of(facts, to)) {
-        places_.push_back(append(*lane, bytes, facts, options, to));
+void pipeline_split::add(const command_view& c, const target* to) {
+    only_reads_ = only_reads_ && c.facts.info->has(command_flags::readonly);
+    // One engine has to see the whole reply of a command with into().
+    if (const auto lane = lanes_.of(c.facts, to); lane || c.memory != nullptr) {
+        places_.push_back(append(lane.value_or(routing::lane_rule::first), c, to));
         return;
     }
-    taken_apart command{.info = facts.info, .split = routing::split_by_slot(bytes, facts), .places = {}};
+    taken_apart command{.info = c.facts.info, .split = routing::split_by_slot(c.bytes, c.facts), .places = {}};
     for (const routing::fragment& f : command.split.fragments) {
-        command.places.push_back(append(lanes_.of(f.facts.slot), f.bytes, f.facts, options, to));
+        command.places.push_back(append(lanes_.of(f.facts.slot), {f.bytes, f.facts, c.options}, to));
     }
     places_.push_back({.lane = in_parts, .index = static_cast<std::uint32_t>(parts_.size())});
     parts_.push_back(std::move(command));
 }
 
-auto pipeline_split::append(std::size_t lane, std::string_view bytes, const command_facts& facts,
-                            const call_options& options, const target* to) -> place {
+auto pipeline_split::append(std::size_t lane, const command_view& c, const target* to) -> place {
     pipeline& part = of_lane_[lane];
     if (to == nullptr) {
-        part.append(bytes, facts, options);
+        part.append(c);
     } else {
-        part.append_for(*to, bytes, facts, options);
+        part.append_for(*to, c);
     }
     return {.lane = static_cast<std::uint32_t>(lane), .index = static_cast<std::uint32_t>(part.size() - 1)};
 }

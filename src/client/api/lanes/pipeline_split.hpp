@@ -29,7 +29,7 @@ class pipeline_split {
     void add(const pipeline& whole);
     /// Adds one command. If it is split by slot, each part goes to its own lane.
     /// @param to  nullptr: no target
-    void add(std::string_view bytes, const command_facts& facts, const call_options& options, const target* to);
+    void add(const command_view& c, const target* to);
 
     [[nodiscard]] std::size_t size() const noexcept { return places_.size(); }
     /// The lane that gets all commands; nullopt: several do.
@@ -59,8 +59,7 @@ class pipeline_split {
     };
     static constexpr std::uint32_t in_parts = 0xFFFFFFFF;  // as a lane: `index` is one of parts_
 
-    place append(std::size_t lane, std::string_view bytes, const command_facts& facts, const call_options& options,
-                 const target* to);
+    place append(std::size_t lane, const command_view& c, const target* to);
     static void join_parts(const taken_apart& command, std::span<const pipeline_result* const> of_lane,
                            result_writer& into, std::size_t index);
 

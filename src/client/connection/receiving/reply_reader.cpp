@@ -53,10 +53,15 @@ std::span<char> reply_reader::space_for_rest() {
     return free.first(std::min(free.size(), longest_read));
 }
 
-void reply_reader::begin_text() {
+void reply_reader::begin_text(std::span<char> buffer, bool discards) {
     assert(long_text_has_begun() && !text_ && !skipper_);
     const std::string_view begun = bytes_.view().substr(decoder_.begun_text());
-    text_.emplace(begun.size() + decoder_.missing() - 2, begun, io::prefer_large_pages);
+    const std::size_t size = begun.size() + decoder_.missing() - 2;
+    if (discards || size <= buffer.size()) {
+        text_.emplace(resp::string_in_buffer{size, begun, buffer});
+    } else {
+        text_.emplace(resp::long_string{size, begun, io::prefer_large_pages});
+    }
     bytes_.clear();
     bytes_.trim(kept_capacity);
     decoder_.reset();
@@ -64,13 +69,19 @@ void reply_reader::begin_text() {
 
 reply_reader::text_status reply_reader::commit_text(std::size_t bytes) noexcept {
     assert(text_ && bytes_.empty());
-    text_->commit(bytes);
-    if (!text_->complete()) return text_status::incomplete;
-    return text_->is_valid() ? text_status::complete : text_status::invalid;
+    return with_text(*text_, [bytes](auto& text) {
+        text.commit(bytes);
+        if (!text.complete()) return text_status::incomplete;
+        return text.is_valid() ? text_status::complete : text_status::invalid;
+    });
+}
+
+std::size_t reply_reader::arrived_of_text() const noexcept {
+    return with_text(*text_, [](const auto& text) { return text.arrived(); });
 }
 
 std::string reply_reader::text_problem() const {
-    return "there is no line end after the " + std::to_string(text_->arrived() - 2) + " bytes of a bulk string";
+    return "there is no line end after the " + std::to_string(arrived_of_text() - 2) + " bytes of a bulk string";
 }
 
 bool reply_reader::skip() {
@@ -88,7 +99,7 @@ bool reply_reader::skip() {
 }
 
 std::size_t reply_reader::release() noexcept {
-    const auto arrived = text_ ? text_->arrived() : bytes_.size();
+    const auto arrived = text_ ? arrived_of_text() : bytes_.size();
     text_.reset();
     bytes_.clear();
     bytes_.trim(0);

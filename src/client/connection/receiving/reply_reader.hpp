@@ -2,8 +2,8 @@
 //
 // Usually the bytes are read into a buffer and parsed there. There are two exceptions:
 //
-// - A long string is read directly into the memory of its user's result, which is then the only copy. The string takes
-//   the place of the buffer from the time when its beginning has been parsed until it is complete.
+// - A long string is read directly into its user's result or buffer, which is then the only copy. The string takes the
+//   place of the input buffer from the time when its beginning has been parsed until it is complete.
 // - A reply or push above the limits is skipped.
 #pragma once
 
@@ -15,17 +15,26 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <variant>
 
 #include "base/bytes.hpp"
 #include "resp/decoder.hpp"
 #include "resp/long_string.hpp"
 #include "resp/skipper.hpp"
+#include "resp/string_in_buffer.hpp"
 
 #include <valkeyxx/config.hpp>
 
 namespace valkeyxx::clients {
 
 class reply_reader {
+    // Unlike std::visit(), this does not throw by itself.
+    template <class Text, class Use>
+    static auto with_text(Text& text, Use use) {
+        auto* const own = std::get_if<resp::long_string>(&text);
+        return own != nullptr ? use(*own) : use(*std::get_if<resp::string_in_buffer>(&text));
+    }
+
   public:
     explicit reply_reader(const config& settings);
 
@@ -34,7 +43,7 @@ class reply_reader {
     /// Where to read into; never empty. Call commit() or commit_text() afterwards.
     [[nodiscard]] std::span<char> space() {
         if (text_) [[unlikely]]
-            return text_->space();
+            return with_text(*text_, [](auto& text) { return text.space(); });
         return bytes_.empty() ? bytes_.prepare(read_chunk) : space_for_rest();
     }
     void commit(std::size_t bytes) noexcept {
@@ -58,7 +67,7 @@ class reply_reader {
     [[nodiscard]] const resp::decoder& decoder() const noexcept { return decoder_; }
     /// Whether a reply has begun that is known to have at least so many bytes.
     [[nodiscard]] bool has_begun(std::size_t least) const noexcept {
-        if (text_) return text_->size() >= least;
+        if (text_) return with_text(*text_, [](const auto& text) { return text.size(); }) >= least;
         if (skips()) return skipped_ >= least;
         return !bytes_.empty() && bytes_.size() + decoder_.missing() >= least;
     }
@@ -90,14 +99,20 @@ class reply_reader {
         return decoder_.missing() >= resp::long_string::least && decoder_.begun_text() != 0;
     }
     /// Requires long_text_has_begun().
-    void begin_text();
+    /// @param buffer    gets the string if that fits
+    /// @param discards  otherwise nobody needs it
+    void begin_text(std::span<char> buffer, bool discards);
+    /// nullptr unless a string is being read into such a buffer.
+    [[nodiscard]] resp::string_in_buffer* text_in_buffer() noexcept {
+        return text_ ? std::get_if<resp::string_in_buffer>(&*text_) : nullptr;
+    }
     [[nodiscard]] bool reads_text() const noexcept { return text_.has_value(); }
     enum class text_status : std::uint8_t { incomplete, invalid, complete };
     [[nodiscard]] text_status commit_text(std::size_t bytes) noexcept;
     /// After text_status::invalid.
     [[nodiscard]] std::string text_problem() const;
-    /// After text_status::complete. The reader is not idle before end_text().
-    [[nodiscard]] std::string take_text() { return std::move(*text_).text(); }
+    /// After text_status::complete, without text_in_buffer(). The reader is not idle before end_text().
+    [[nodiscard]] std::string take_text() { return std::get<resp::long_string>(std::move(*text_)).text(); }
     void end_text() noexcept { text_.reset(); }
 
     // --- replies that cannot be read ---
@@ -123,6 +138,7 @@ class reply_reader {
     static constexpr std::size_t kept_capacity = 262144;  // bytes; an idle connection releases a larger buffer
 
     [[nodiscard]] std::span<char> space_for_rest();
+    [[nodiscard]] std::size_t arrived_of_text() const noexcept;
     void restore_limits() noexcept;
 
     base::bytes bytes_;  // empty while `text_` is set
@@ -130,7 +146,7 @@ class reply_reader {
     resp::limits limits_;
     resp::decoder decoder_;
     bool lifted_ = false;  // see lift_limits()
-    std::optional<resp::long_string> text_;
+    std::optional<std::variant<resp::long_string, resp::string_in_buffer>> text_;
     std::optional<resp::skipper> skipper_;
     std::size_t skipped_ = 0;  // bytes, while `skipper_` is set
 };

@@ -9,7 +9,7 @@ namespace valkeyxx::clients {
 std::size_t request_queue::bytes() const noexcept {
     std::size_t sum = 0;
     for (const request* const r : requests_) {
-        if (r != nullptr) sum += r->bytes().size();
+        if (r != nullptr) sum += r->wire_size();
     }
     return sum;
 }

@@ -30,6 +30,8 @@ void request_writer::write(request& r, bool asking) {
         transactions_.write(r);
     } else if (r.facts().how == handling::cached) {
         tracking_.write(r, asking);
+    } else if (r.borrows()) {
+        r.wire.position = out_.add_large(r);
     } else {
         r.wire.position =
             out_.add(r, r.bytes(), r.room.counted ? protocol::entry_kind::request : protocol::entry_kind::question);
@@ -92,9 +94,10 @@ void request_writer::write_once(request& r) {
 bool request_writer::abandon(request& r) noexcept {
     assert(r.wire.position >= mux_.front() && r.wire.position < mux_.next() && mux_.owner_at(r.wire.position) == &r);
     if (withdraw(r)) return false;
+    out_.give_back(mux_.at(r.wire.position));
     const std::uint64_t before = r.wire.transaction ? r.wire.transaction->before : 0;
     const auto first = std::max(r.wire.position - before, mux_.front());
-    const auto left = std::min(mux_.unsent(first), r.bytes().size());
+    const auto left = std::min(mux_.unsent(first), r.wire_size());
     for (auto each = first; each <= r.wire.position; ++each) mux_.abandon(each);
     if (left != 0) out_.abandon(left);
     return true;

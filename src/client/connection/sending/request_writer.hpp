@@ -38,8 +38,7 @@ class request_writer {
         return asking || r.facts().how >= handling::blocks || !r.room.counted || r.order.has_unnamed_keys;
     }
     void write(request& r, bool asking);
-    /// For a request in flight that was given up. Returns whether the node may still run it. Requires that
-    /// send_buffer::give_back() was called.
+    /// For a request in flight that was given up. Returns whether the node may still run it.
     bool abandon(request& r) noexcept;
 
     /// The server does not know the script of this request: it has lost all that were sent before the request.

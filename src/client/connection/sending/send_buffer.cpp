@@ -1,5 +1,6 @@
 #include "client/connection/sending/send_buffer.hpp"
 
+#include <algorithm>
 #include <cassert>
 #include <new>
 #include <string_view>
@@ -7,6 +8,7 @@
 
 #include "client/connection/connection.hpp"
 #include "io/stream.hpp"
+#include "routing/borrowed_value.hpp"
 
 namespace valkeyxx::clients {
 
@@ -21,11 +23,11 @@ send_buffer::send_buffer(connection& owner, connection_context& context, protoco
 
 void send_buffer::reserve(std::size_t entries, std::size_t bytes) {
     mux_.reserve(entries);
-    bytes_.prepare(bytes);
+    bytes_.copied().prepare(bytes);
 }
 
 std::uint64_t send_buffer::add(request& r, std::string_view bytes, protocol::entry_kind kind) {
-    bytes_.append(bytes);
+    append(bytes);
     return mux_.add(&r, bytes.size(), kind);
 }
 
@@ -36,56 +38,47 @@ std::uint64_t send_buffer::add_part(request& r, std::string_view bytes, protocol
 }
 
 void send_buffer::add_own(std::string_view bytes, protocol::entry_kind kind) {
-    bytes_.append(bytes);
+    append(bytes);
     mux_.add(nullptr, bytes.size(), kind);
     ++not_requests_;
 }
 
 std::uint64_t send_buffer::add_large(request& r) {
-    const std::string_view bytes = r.bytes();
-    const bool is_lent = bytes.size() > kept_capacity;
-    const bool is_borrowed = !is_lent && bytes.size() > longest_copied && socket_.stream().gathers();
-    const auto has_room = [&] { return bytes_.size() + bytes.size() <= kept_capacity && !borrowed_.is_full(); };
-    mux_.reserve(1);
-    if ((is_lent || is_borrowed) && !bytes_.empty() && !has_room() && may_write_at_once()) write_at_once();
-    if (is_borrowed && has_room() && may_write_at_once()) {
-        // In one step, since each would copy the places of the earlier ones.
-        if (bytes_.room() < bytes.size()) bytes_.prepare(kept_capacity - bytes_.size());
-        borrowed_.append(bytes_, bytes);
-        return mux_.add(&r, bytes.size(), protocol::entry_kind::large);
+    if (r.borrows()) {
+        const routing::around_value parts{r.bytes(), *r.memory()};
+        append(parts.head());
+        append(parts.header());
+        append_long(r.memory()->value);
+        append(parts.tail());
+    } else {
+        append_long(r.bytes());
     }
-    if (!is_lent || writing_ || !bytes_.empty()) return add(r, bytes);
-    assert(!lends_);
-    const auto position = mux_.add(&r, bytes.size(), protocol::entry_kind::large);
-    lent_ = bytes;
-    lends_ = writing_ = true;
-    socket_.suspend_blocking();  // a thread has to run the event loop, which writes the rest
-    return position;
+    return mux_.add(&r, r.wire_size(), protocol::entry_kind::large);
+}
+
+void send_buffer::append_long(std::string_view bytes) {
+    if (bytes.size() <= (socket_.stream().gathers() ? longest_copied : longest_copied_for_tls)) {
+        append(bytes);
+    } else {
+        bytes_.borrow(bytes);
+    }
 }
 
 void send_buffer::flush() noexcept {
-    if (!socket_.is_open() || writing_) {
-        if (lends_ && !waits_for_lent_) write_lent();
-        return;
-    }
+    if (!socket_.is_open() || writing_) return;
     delayed_ = false;
     if (may_delay_ && !delay_.measures()) time_write();
-    if (!borrowed_.empty()) [[unlikely]]
-        write_at_once();
-    if (unwritable_) [[unlikely]] {
-        write_failed(std::exchange(unwritable_, {}));
-        return;
-    }
     // A failure that has to wait for a direct read may have left bytes without an entry.
     assert(mux_.unwritten() == bytes_.size() || socket_.has_deferred_failure());
-    assert(!lends_ && borrowed_.empty());
     while (!bytes_.empty()) {
         if (mux_.withdrawn() != 0) [[unlikely]] {
             bytes_.consume(mux_.pass_gap());
             if (abandoned_ > bytes_.size()) set_abandoned(bytes_.size());
             if (bytes_.empty()) break;
         }
-        const io::transfer done = socket_.stream().write(bytes_.view().substr(0, mux_.before_gap(bytes_.size())));
+        const std::size_t most = mux_.before_gap(bytes_.size());
+        const io::transfer done =
+            bytes_.borrows() ? write_pieces(most) : socket_.stream().write(bytes_.copied().view().substr(0, most));
         if (!done) {
             write_failed(done.failure);
             return;
@@ -99,7 +92,7 @@ void send_buffer::flush() noexcept {
         if (abandoned_ > bytes_.size()) [[unlikely]]
             set_abandoned(bytes_.size());
     }
-    bytes_.trim(kept_capacity);
+    bytes_.copied().trim(kept_capacity);
 }
 
 // Without measurements, nothing is delayed.
@@ -122,89 +115,32 @@ void send_buffer::await_writable() noexcept {
     socket_.watch_writable(true);
     owner_.or_fail([this] {
         socket_.stream().wait_writable(socket_.handler([this](boost::system::error_code) {
-            writing_ = false;
+            writing_ = static_cast<bool>(unwritable_);
             flush();
         }));
     });
 }
 
-bool send_buffer::may_write_at_once() const noexcept {
-    return !writing_ && !unwritable_ && mux_.withdrawn() == 0 && abandoned_ == 0;
-}
-
-// Requires may_write_at_once(), or that there are borrowed parts. flush() handles what is left, and errors.
-void send_buffer::write_at_once() noexcept {
-    assert(!bytes_.empty() && !lends_);
-    protocol::borrowed_parts::pieces pieces;
+[[gnu::noinline]] io::transfer send_buffer::write_pieces(std::size_t most) noexcept {
+    protocol::output_queue::pieces room;
+    const auto pieces = bytes_.gather(most, room);
     io::stream& stream = socket_.stream();
-    const io::transfer done =
-        borrowed_.empty() ? stream.write(bytes_.view()) : stream.write_gathered(borrowed_.gather(bytes_, pieces));
-    if (!done && !unwritable_) unwritable_ = done.failure;
-    borrowed_.give_back(bytes_, done.bytes);
-    mux_.wrote(done.bytes);
-    bytes_.consume(done.bytes);
-}
-
-void send_buffer::write_lent() {
-    assert(writing_ && borrowed_.empty());
-    while (!lent_.empty()) {
-        const io::transfer done = socket_.stream().write(lent_);
-        if (!done) {
-            waits_for_lent_ = true;
-            write_failed(done.failure);
-            return;
-        }
-        if (done.bytes == 0) {
-            waits_for_lent_ = true;
-            socket_.watch_writable(true);
-            owner_.or_fail([this] {
-                socket_.stream().wait_writable(socket_.handler([this](boost::system::error_code) {
-                    waits_for_lent_ = false;
-                    if (!lends_) writing_ = false;
-                    flush();
-                }));
-            });
-            return;
-        }
-        mux_.wrote(done.bytes);
-        lent_.remove_prefix(done.bytes);
-    }
-    end_loan();
-    writing_ = false;
-    flush();
-}
-
-void send_buffer::end_loan() noexcept {
-    lent_ = {};
-    lends_ = false;
-    socket_.restore_blocking();
-}
-
-void send_buffer::give_back() noexcept {
-    give_back_borrowed();
-    if (lends_) give_back_lent();
+    return stream.gathers() ? stream.write_gathered(pieces) : stream.write(pieces.front());
 }
 
 // The rest of the request must still be sent, but its memory may be freed soon. So it is copied.
-void send_buffer::give_back_lent() noexcept {
-    try {
-        base::bytes all;
-        all.append(lent_);
-        all.append(bytes_.view());
-        bytes_ = std::move(all);
-        if (!waits_for_lent_) writing_ = false;
-        owner_.mark();
-    } catch (const std::bad_alloc&) {
-        // reading finds the end; `writing_` stays set, so that nothing follows an incomplete request
-        socket_.stream().interrupt();
-        unwritable_ = std::make_error_code(std::errc::not_enough_memory);
-        waits_for_lent_ = true;
-    }
-    end_loan();
+void send_buffer::give_back(const protocol::multiplexer<request>::entry& of) noexcept try {
+    if (!bytes_.borrows() || of.kind() != protocol::entry_kind::large || of.owner == nullptr || unwritable_) return;
+    const std::size_t end = mux_.until_end_of(of);
+    bytes_.give_back(end - std::min(end, of.owner->wire_size()), end);
+} catch (const std::bad_alloc&) {
+    // reading finds the end; `writing_` stays set, so that the memory is not read any more
+    socket_.stream().interrupt();
+    unwritable_ = std::make_error_code(std::errc::not_enough_memory);
+    writing_ = true;
 }
 
 bool send_buffer::withdraw(std::uint64_t first, std::uint64_t last) noexcept {
-    assert(borrowed_.empty() && !lends_);  // give_back() comes first
     if (!mux_.withdraw(first, last, socket_.stream().promised())) return false;
     ++not_requests_;
     return true;
@@ -219,8 +155,9 @@ bool send_buffer::has_many_gaps() const noexcept {
 
 void send_buffer::close_gaps() noexcept {
     const auto before = mux_.size();
-    bytes_.cut_to(
-        mux_.close_gaps([this](std::size_t from, std::size_t to, std::size_t size) { bytes_.pull(from, to, size); },
+    protocol::output_queue::compactor rest{bytes_};
+    rest.finish(
+        mux_.close_gaps([&rest](std::size_t from, std::size_t to, std::size_t size) { rest.keep(from, to, size); },
                         [](request& r, std::uint64_t position) { r.wire.position = position; }));
     not_requests_ -= before - mux_.size();
     delay_.moved();
@@ -235,14 +172,12 @@ void send_buffer::set_abandoned(std::size_t bytes) noexcept {
 
 void send_buffer::reset() noexcept {
     assert(mux_.unwritten() == 0);
-    lent_ = {};
-    borrowed_.forget();
     unwritable_.clear();
-    bytes_.clear();
-    bytes_.trim(kept_capacity);
+    bytes_.cut_to(0);
+    bytes_.copied().trim(kept_capacity);
     set_abandoned(0);
     delay_ = {};
-    delayed_ = writing_ = lends_ = waits_for_lent_ = false;
+    delayed_ = writing_ = false;
 }
 
 }  // namespace valkeyxx::clients

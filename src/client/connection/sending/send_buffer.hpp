@@ -1,16 +1,8 @@
 // The bytes that a connection has not passed to its socket yet. Each of them belongs to an entry of the multiplexer, so
 // multiplexer::unwritten() equals size().
 //
-// Long requests are sent directly from the memory of their owners, without a copy. The connection returns these bytes
-// before a request ends, for whatever reason it ends.
-//
-// What is borrowed is the encoded command, which has a copy of the value that the caller has passed. It needs one: it
-// may be sent again after a redirect or a lost connection, and executed again when the caller's string is gone.
-//
-// - Up to `kept_capacity`, requests are borrowed until the next write, which several of them share. What the socket
-//   does not accept then is copied: see borrowed_parts.hpp.
-// - A longer one may be more than a socket ever accepts at once, and the buffer would need new memory for it. It is
-//   lent until all of it has been sent, before all others. Requests that are written meanwhile are copied.
+// A long request, or the `borrowed` value of one, is sent directly from the memory of its owner. If the request ends
+// before that, for whatever reason, it is withdrawn, or give_back() copies its rest.
 #pragma once
 
 #include <algorithm>
@@ -22,13 +14,13 @@
 #include <system_error>
 #include <utility>
 
-#include "base/bytes.hpp"
 #include "client/connection/connection_context.hpp"
 #include "client/connection/request.hpp"
 #include "client/connection/shard_limit.hpp"
 #include "client/connection/transport/connection_socket.hpp"
-#include "protocol/borrowed_parts.hpp"
+#include "io/forward.hpp"
 #include "protocol/multiplexer.hpp"
+#include "protocol/output_queue.hpp"
 #include "protocol/write_delay.hpp"
 
 namespace valkeyxx::clients {
@@ -38,8 +30,7 @@ class send_buffer {
     send_buffer(connection& owner, connection_context& context, protocol::multiplexer<request>& mux,
                 connection_socket& socket, shard_limit& limit) noexcept;
 
-    [[nodiscard]] std::size_t size() const noexcept { return lent_.size() + bytes_.size(); }
-    /// Whether there is nothing to send, apart from a request that is lent.
+    [[nodiscard]] std::size_t size() const noexcept { return bytes_.size(); }
     [[nodiscard]] bool empty() const noexcept { return bytes_.empty(); }
     /// The number of all requests that were ever written.
     [[nodiscard]] std::uint64_t requests() const noexcept { return mux_.next() - not_requests_; }
@@ -54,35 +45,31 @@ class send_buffer {
     std::uint64_t add_part(request& r, std::string_view bytes, protocol::entry_kind kind);
     /// Adds a command of the connection itself, which the node's tally does not count.
     void add_own(std::string_view bytes, protocol::entry_kind kind);
-    /// Adds a request for which try_copy() has failed: it is long, or larger than the free space.
+    /// Adds a request that is long, has a borrowed value, or is larger than the free space.
     std::uint64_t add_large(request& r);
 
     // The caller of these adds the entries to the multiplexer.
-    void append(std::string_view bytes) { bytes_.append(bytes); }
+    void append(std::string_view bytes) { bytes_.copied().append(bytes); }
     [[nodiscard, gnu::always_inline]] bool try_copy(std::string_view request) noexcept {
-        return request.size() <= longest_copied && bytes_.append_if_room(request);
+        return request.size() <= longest_copied && bytes_.copied().append_if_room(request);
     }
     /// Free memory for requests that are short enough to be copied. Fill it, then call commit().
     [[nodiscard]] std::span<char> free() noexcept {
-        return bytes_.free().first(std::min(bytes_.room(), longest_copied));
+        return bytes_.copied().free().first(std::min(bytes_.copied().room(), longest_copied));
     }
-    void commit(std::size_t filled) noexcept { bytes_.commit(filled); }
+    void commit(std::size_t filled) noexcept { bytes_.copied().commit(filled); }
     /// After std::bad_alloc: removes the bytes at the end that have no entry.
-    void drop_incomplete() noexcept { bytes_.cut_to(mux_.unwritten() - lent_.size()); }
+    void drop_incomplete() noexcept { bytes_.cut_to(mux_.unwritten()); }
 
     // --- sending ---
 
     /// Sends as much as the socket accepts, and the rest when it is writable again. The connection may fail.
     void flush() noexcept;
-    /// Why nothing more can be written, if flush() has not handled that yet. The socket reports it only once.
+    /// Why the client has ended the connection in the middle of a request; otherwise no error.
     [[nodiscard]] std::error_code unwritable() const noexcept { return unwritable_; }
 
     /// Whether the node is so busy that the bytes may wait for more: see protocol::write_delay.
-    [[nodiscard]] bool can_wait() const noexcept {
-        static_assert(protocol::write_delay::full_write <= longest_copied,
-                      "requests that are not copied must not wait");
-        return delay_.waits(mux_.unwritten(), mux_.unanswered());
-    }
+    [[nodiscard]] bool can_wait() const noexcept { return delay_.waits(mux_.unwritten(), mux_.unanswered()); }
     /// Instead of flush().
     void delay() noexcept { delayed_ = true; }
     [[nodiscard]] bool is_delayed() const noexcept { return delayed_; }
@@ -94,10 +81,8 @@ class send_buffer {
 
     // --- requests that end early ---
 
-    /// A request that may not have been sent completely is about to end.
-    void give_back() noexcept;
-    /// The same if nothing more will be sent.
-    void give_back_borrowed() noexcept { borrowed_.give_back(bytes_); }
+    /// The owner of this entry is about to end, and may not have been sent completely.
+    void give_back(const protocol::multiplexer<request>::entry& of) noexcept;
     /// Removes the entries of one request, if none of their bytes have been sent. This leaves a gap.
     [[nodiscard]] bool withdraw(std::uint64_t first, std::uint64_t last) noexcept;
     [[nodiscard]] bool has_many_gaps() const noexcept;
@@ -110,18 +95,16 @@ class send_buffer {
     void reset() noexcept;
 
   private:
-    static constexpr std::size_t longest_copied = protocol::borrowed_parts::longest_copied;
+    static constexpr std::size_t longest_copied = 16384;  // bytes
+    // With TLS, a piece that is not copied needs records and system calls of its own.
+    static constexpr std::size_t longest_copied_for_tls = 65536;
     static constexpr std::size_t kept_capacity = 262144;  // bytes; an idle connection releases a larger buffer
 
     void time_write() noexcept;
     void write_failed(std::error_code why) noexcept;
     void await_writable() noexcept;
-    // Whether the socket would get the buffer as it is, if it were written now.
-    [[nodiscard]] bool may_write_at_once() const noexcept;
-    void write_at_once() noexcept;
-    void write_lent();
-    void end_loan() noexcept;
-    void give_back_lent() noexcept;
+    void append_long(std::string_view bytes);
+    [[nodiscard]] io::transfer write_pieces(std::size_t most) noexcept;
     void set_abandoned(std::size_t bytes) noexcept;
 
     connection& owner_;
@@ -129,20 +112,14 @@ class send_buffer {
     protocol::multiplexer<request>& mux_;
     connection_socket& socket_;
     shard_limit& limit_;
-    base::bytes bytes_;
-    // What is left to send of a large request, in its owner's memory. It is sent before `bytes_`. Meanwhile `writing_`
-    // holds back the rest.
-    std::string_view lent_;
+    protocol::output_queue bytes_;
     std::error_code unwritable_;
     std::size_t abandoned_ = 0;       // in `bytes_`, of commands that were given up; at most its size
     std::uint64_t not_requests_ = 0;  // entries of the multiplexer that are no requests: handshakes, ASKING and others
     protocol::write_delay delay_;
-    const bool may_delay_;               // otherwise writes are not timed
-    bool delayed_ = false;               // delay() has left data in `bytes_`
-    bool writing_ = false;               // waiting until the socket is writable
-    bool lends_ = false;                 // a large request is being sent from `lent_`
-    bool waits_for_lent_ = false;        // until the socket accepts more of it
-    protocol::borrowed_parts borrowed_;  // of `bytes_`, until the next write
+    const bool may_delay_;  // otherwise writes are not timed
+    bool delayed_ = false;  // delay() has left data in `bytes_`
+    bool writing_ = false;  // waiting until the socket is writable
 };
 
 }  // namespace valkeyxx::clients

@@ -63,7 +63,7 @@ void transaction_writer::multi_reply(request* whose, reply_view reply) {
     }
     request& r = *whose;
     if (reply.is_error()) {
-        owner_.limit().leave(r.bytes().size());
+        owner_.limit().leave(r.wire_size());
         context_.request_listener().rejected(r, reply.text());
         end_first(state::untried);
         return;

@@ -85,9 +85,6 @@ class connection_socket {
 
     /// Allows them, if the stream does.
     void allow_blocking();
-    /// Forbids them until restore_blocking(), so that a thread runs the event loop.
-    void suspend_blocking() noexcept { blocking_was_allowed_ = std::exchange(blocking_allowed_, false); }
-    void restore_blocking() noexcept { blocking_allowed_ = blocking_was_allowed_; }
     [[nodiscard, gnu::always_inline]] bool can_read_directly() const noexcept {
         return !read_directly_ && blocking_allowed_ && !paused_;
     }
@@ -127,7 +124,6 @@ class connection_socket {
     bool read_directly_ = false;  // a thread is in read_directly()
     bool blocking_allowed_ = false;
     bool paused_ = false;
-    bool blocking_was_allowed_ = false;  // before suspend_blocking()
     std::optional<deferred_failure> failure_;
 };
 

@@ -23,7 +23,7 @@ class cache_front final : public cache_events {
     /// Whether the command has cached(), and no option that only a tracked request can check or follow.
     [[nodiscard]] static bool suits(const encoded_command& c) noexcept {
         const detail::call_options& own = c.options();
-        return c.facts().how == handling::cached && c.facts().route == key_route::slot &&
+        return c.facts().how == handling::cached && c.facts().route == key_route::slot && c.memory() == nullptr &&
                (!own.for_this_call() ||
                 (!own.has_no_time() && !own.has_reads() && own.replicas() == 0 && !own.apart()));
     }

@@ -28,7 +28,8 @@ once_call& substitute_once(engine& e, request& r, once_form how, std::span<const
 
 // Returns why the request cannot take effect once; nullptr: it has its substitute.
 const char* try_to_substitute(engine& e, request& r, bool named, bool asked_for) {
-    const features::once_plan plan{r.bytes(), r.facts(), named, e.one_shard()};
+    std::string room;
+    const features::once_plan plan{detail::whole_request(r.bytes(), r.memory(), room), r.facts(), named, e.one_shard()};
     if (plan.obstacle() != nullptr) return plan.obstacle();
     const bool optional = !asked_for && plan.is_optional();
     if (optional && e.once().leaves_out_optional()) return once_calls::no_right;

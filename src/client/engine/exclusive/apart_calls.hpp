@@ -58,7 +58,7 @@ class apart_calls final : private timed {
     /// For a request that is about to be sent. False: the caller sends it as usual.
     [[nodiscard]] bool send(request& r, const routing::step& s) {
         const bool is_usual = !is_active() && r.lease_reason() == routing::lease_reason::none && !r.is_part() &&
-                              r.bytes().size() < routing::least_large_transfer;
+                              r.wire_size() < routing::least_large_transfer;
         return !is_usual && send_unusual(r, s);
     }
 

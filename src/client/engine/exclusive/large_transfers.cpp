@@ -41,7 +41,7 @@ void large_transfers::watch(const connection& on, std::uint64_t call) noexcept t
 void large_transfers::note_request(const request& r, const routing::step& s) {
     const connection& on = engine_.nodes().connection_to(s.node, s.reading);
     const std::size_t before = r.is_part() ? on.limit().bytes() : 0;
-    if (before + r.bytes().size() >= routing::least_large_transfer) watch(on, r.number());
+    if (before + r.wire_size() >= routing::least_large_transfer) watch(on, r.number());
 }
 
 void large_transfers::note_pipeline() noexcept {

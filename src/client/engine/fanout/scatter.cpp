@@ -305,6 +305,7 @@ void scatter::start_at_nodes() {
     for (part& p : parts()) {
         const destination& to = destinations_[p.index()];
         p.set_command(whole_.bytes(), whole_.facts());
+        p.set_memory(whole_.memory());
         p.facts().route = key_route::any;
         if (to.follows_primary) {
             p.lead_to_shard_of(to.node);

@@ -117,7 +117,7 @@ auto retry_queue::place(request& r, std::uint16_t in, routing::node_id shard) ->
     r.order.waits_for = shard;
     if (shard != routing::no_node) {
         ++loads_[shard].count;
-        loads_[shard].bytes += r.bytes().size();
+        loads_[shard].bytes += r.wire_size();
         r.waited.failed_probes = loads_[shard].failed_probes;
     }
     if (r.order.caller != nullptr) ++r.order.caller->waiting;
@@ -211,7 +211,7 @@ void retry_queue::leave(request& r) noexcept {
     if (r.order.caller != nullptr) --r.order.caller->waiting;
     if (r.order.waits_for >= loads_.size()) return;
     --loads_[r.order.waits_for].count;
-    loads_[r.order.waits_for].bytes -= r.bytes().size();
+    loads_[r.order.waits_for].bytes -= r.wire_size();
 }
 
 void retry_queue::remove(request& r) noexcept {

@@ -10,6 +10,7 @@
 #include "client/engine/exactly_once/once_calls.hpp"
 #include "client/engine/pipeline/batch_part.hpp"
 #include "client/engine/pipeline/batch_report.hpp"
+#include "resp/size_reply.hpp"
 #include "routing/option_rules.hpp"
 #include "routing/replication/confirmation_rules.hpp"
 #include "routing/replication/replication.hpp"
@@ -47,6 +48,7 @@ void batch::prepare(std::size_t index) noexcept {
     part& p = parts_[index];
     p.prepare();
     p.set_command({commands_->bytes_.data() + entry.at, entry.size}, entry.facts);
+    p.set_memory(commands_->memory_of(index));
     p.set_deadline(usual_deadline_);
     if (!commands_->follows_) [[unlikely]]
         p.refuse_redirects();
@@ -103,6 +105,7 @@ void batch::start_groups() noexcept {
             const auto& entry = commands_->entries_[i];
             all.push_back(
                 features::member_of_pipeline(parts_[i].bytes(), entry.facts, entry.options, entry.target != 0));
+            all.back().borrowed = parts_[i].wire_size() - entry.size;
         }
         const auto which = !engine_->runs_once()                   ? features::once_scope::marked
                            : engine_->once().leaves_out_optional() ? features::once_scope::required
@@ -146,8 +149,8 @@ void batch::start(clients::engine& e, const pipeline& commands, io::time_point d
     first_open_ = 0;
     open_.begin(size_);
     // If there is room for the first command, the others wait for room instead of failing, however many they are.
-    let_in_ = continues || size_ == 0 || e.limits().has_room(1, commands.entries_.front().size) ||
-              e.limits().has_room_after_pause(commands.entries_.front().size);
+    let_in_ = continues || size_ == 0 || e.limits().has_room(1, commands.wire_size(0)) ||
+              e.limits().has_room_after_pause(commands.wire_size(0));
     leases_.reset();
     shares_.clear();
     stage_ = stage::last;
@@ -233,6 +236,15 @@ void* batch::started() noexcept {
         has_report_ = true;
     }
     return static_cast<batch_report*>(owner_)->started();
+}
+
+void batch::store_in_buffer(std::size_t index, reply_view reply) noexcept {
+    resp::size_reply room;
+    if (const auto size = room.fill(parts_[index].buffer(), reply)) {
+        out_.store(index, *size);
+    } else {
+        out_.store(index, engine_->with_circumstances(parts_[index], size.error(), executed::yes));
+    }
 }
 
 void batch::store(std::size_t index, error why) noexcept {

@@ -107,6 +107,7 @@ class batch final : private clients::timed, private clients::plain_writer::liste
 
     void store(std::size_t index, reply_view reply) noexcept;
     void store(std::size_t index, error why) noexcept;
+    void store_in_buffer(std::size_t index, reply_view reply) noexcept;
     void one_done() noexcept;
     void on_due(io::time_point now) noexcept override;
     // The observer's value for this pipeline. Called when one of its commands starts.

@@ -24,11 +24,6 @@ inline void batch::ended(std::size_t requests) noexcept {
     owner_->batch_done();
 }
 
-inline void batch::store(std::size_t index, reply_view reply) noexcept {
-    out_.store(index, reply);
-    one_done();
-}
-
 class batch::part final : public clients::request {
   public:
     part() : request{true} {}
@@ -80,5 +75,10 @@ class batch::part final : public clients::request {
     std::size_t index_ = 0;
     features::once_group* group_ = nullptr;
 };
+
+inline void batch::store(std::size_t index, reply_view reply) noexcept {
+    parts_[index].fills_buffer() ? store_in_buffer(index, reply) : out_.store(index, reply);
+    one_done();
+}
 
 }  // namespace valkeyxx::detail

@@ -1,7 +1,9 @@
 #include "client/engine/pipeline/group_request.hpp"
 
 #include <algorithm>
+#include <forward_list>
 #include <new>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -43,10 +45,14 @@ void batch::group_request::submit() noexcept {
     }
     std::vector<features::once_member> members;
     std::vector<clients::request*> observed;
+    std::forward_list<std::string> with_values;
     try {
         members.reserve(group_.commands.size());
         for (const auto index : group_.commands) {
-            members.push_back({of_.parts_[index].bytes(), &facts_of(index)});
+            const part& p = of_.parts_[index];
+            members.push_back(
+                {p.borrows() ? whole_request(p.bytes(), p.memory(), with_values.emplace_front()) : p.bytes(),
+                 &facts_of(index)});
             if (e.report().wants_starts()) observed.push_back(&of_.parts_[index]);
         }
     } catch (const std::bad_alloc&) {

@@ -197,7 +197,7 @@ connection* replica_reads::connection_for_promise(const request& r, routing::nod
     connection* const c = engine_.nodes().shared_connection(replica, true);
     if (c == nullptr) return nullptr;
     if (c->may_have_ended()) c->check_after_rest();
-    return c->is_open_to(1, r.bytes().size()) ? c : nullptr;
+    return c->is_open_to(1, r.wire_size()) ? c : nullptr;
 }
 
 // A read leaves only one node in this way: it may be the read itself that takes so long.

@@ -36,7 +36,7 @@ void commit_group::enter(request& r, std::uint64_t turn, bool after_shared) {
     next_turn_ = turn + 1;
     has_unknown_ends_ = has_unknown_ends_ || end == not_known;
     ++queued_;
-    queued_bytes_ += r.bytes().size();
+    queued_bytes_ += r.wire_size();
     r.wire.on = nullptr;
     r.wire.position = queue_.size() - 1;
     r.order.waits_for = node_;
@@ -46,7 +46,7 @@ void commit_group::enter(request& r, std::uint64_t turn, bool after_shared) {
 request& commit_group::take(std::size_t index) noexcept {
     request& r = *std::exchange(queue_[index].who, nullptr);
     --queued_;
-    queued_bytes_ -= r.bytes().size();
+    queued_bytes_ -= r.wire_size();
     while (front_ != queue_.size() && queue_[front_].who == nullptr) ++front_;
     r.move_to(request::place::nowhere);
     return r;

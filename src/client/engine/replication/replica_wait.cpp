@@ -89,7 +89,7 @@ void replica_wait::keep(request& write, reply_view reply) {
     write.wire.position = kept_.size() - 1;
     write.move_to(request::place::confirming);
     ++count_;
-    bytes_ += write.bytes().size();
+    bytes_ += write.wire_size();
     expect(write);
 }
 
@@ -97,7 +97,7 @@ auto replica_wait::take(std::size_t index) noexcept -> kept {
     kept k = std::move(kept_[index]);
     kept_[index].write = nullptr;
     --count_;
-    bytes_ -= k.write->bytes().size();
+    bytes_ -= k.write->wire_size();
     k.write->move_to(request::place::nowhere);
     return k;
 }

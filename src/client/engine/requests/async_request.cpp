@@ -6,6 +6,7 @@
 
 #include "client/connection/plain_io.hpp"
 #include "client/engine/exclusive/session_binding.hpp"
+#include "client/engine/requests/buffer_delivery.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -28,7 +29,7 @@ void prefetch_receiver(const async_request& of) noexcept {
 
 void async_request::on_reply(reply_view reply) noexcept {
     if (session() != nullptr) session()->replied(*this, reply);
-    receiver_.deliver(reply);
+    fills_buffer() ? deliver_to_buffer(owner(), *this, reply, receiver_) : receiver_.deliver(reply);
     delivered();
 }
 

@@ -58,6 +58,7 @@ class child_request final : public request {
     void take_over(const request& whole, const command_facts& facts) {
         prepare(owner());
         set_command(whole.bytes(), facts);
+        set_memory(whole.memory());
         inherit(whole);
         if (whole.session() != nullptr) run_on(*whole.session());
         room.waits = true;

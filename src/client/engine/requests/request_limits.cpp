@@ -12,12 +12,11 @@ namespace valkeyxx::clients {
 bool request_limits::admits(request& r) {
     const bool is_paused = admission_.is_paused();
     const bool may_wait = engine_.settings().when_full == full_policy::wait || r.room.waits ||
-                          has_room_after_pause(r.bytes().size()) ||
+                          has_room_after_pause(r.wire_size()) ||
                           r.facts().how == handling::once_script;  // which takes the room of its call
     const bool waits = may_wait && !engine_.closed();
     if (waits && r.is_part()) return true;  // the whole command is admitted and waits for its parts
-    if (!engine_.closed() && !is_paused && admission_.waiting().empty() && admission_.takes(r.bytes().size()))
-        return true;
+    if (!engine_.closed() && !is_paused && admission_.waiting().empty() && admission_.takes(r.wire_size())) return true;
     r.room.counted = false;
     if (!waits) {
         const bool is_full = !engine_.closed();
@@ -64,7 +63,7 @@ void request_limits::leave_client_queue(request& r) noexcept {
 }
 
 void request_limits::count_substitute_of(request& whole) noexcept {
-    if (std::exchange(whole.room.counted, false)) admission_.leave(whole.bytes().size());
+    if (std::exchange(whole.room.counted, false)) admission_.leave(whole.wire_size());
 }
 
 bool request_limits::shard_admits(request& r, connection& c) {
@@ -90,7 +89,7 @@ bool request_limits::is_kept_by_retries(request& r) {
 
 void request_limits::wait_for_room(request& r, connection& c) {
     assert(r.room.counted);
-    admission_.leave(r.bytes().size());
+    admission_.leave(r.wire_size());
     r.room.counted = false;
     r.route.attempt.reset(engine_.preparer().subject_of(r));  // it has not been sent
     r.wire.on = &c;
@@ -141,12 +140,12 @@ bool request_limits::shard_takes(const connection& c, const request& r) const no
         own.commands += routing::shard_reserve::of(engine_.settings().max_in_flight_per_shard);
         own.bytes += routing::shard_reserve::of(engine_.settings().max_bytes_in_flight_per_shard);
     }
-    return c.limit().takes(own.commands, r.bytes().size(), own.bytes - c.limit().bytes()) &&
+    return c.limit().takes(own.commands, r.wire_size(), own.bytes - c.limit().bytes()) &&
            (own.commands == 0 || leaves_room_for_others(c, r));
 }
 
 bool request_limits::leaves_room_for_others(const connection& c, const request& r) const noexcept {
-    const amount more = r.room.counted ? amount{0, 0} : amount{1, r.bytes().size()};
+    const amount more = r.room.counted ? amount{0, 0} : amount{1, r.wire_size()};
     if (!admission_.needs_reserve(more.commands, more.bytes)) return true;
     const routing::router& router = engine_.router();
     std::size_t shards = 1;
@@ -162,13 +161,13 @@ bool request_limits::leaves_room_for_others(const connection& c, const request& 
     }
     const amount own = held_by(c.node());
     return commands.takes(admission_.commands() + more.commands, own.commands + 1) &&
-           bytes.takes(admission_.bytes() + more.bytes, own.bytes + r.bytes().size());
+           bytes.takes(admission_.bytes() + more.bytes, own.bytes + r.wire_size());
 }
 
 bool request_limits::shard_queue_moves(connection& c) const noexcept {
     if (c.limit().waiting().empty()) return false;
     const request& r = c.limit().next();
-    if (!r.is_part() && !admission_.takes(r.bytes().size())) return false;  // the whole command of a part is admitted
+    if (!r.is_part() && !admission_.takes(r.wire_size())) return false;  // the whole command of a part is admitted
     const bool elsewhere = r.route.attempt.has_slot() && !r.route.attempt.reads() &&
                            engine_.router().primary(r.route.attempt.slot()) != c.node();
     // The requests before it are redirected to the new node, too, and must not be overtaken.

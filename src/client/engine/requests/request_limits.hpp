@@ -32,7 +32,7 @@ class request_limits {
     [[nodiscard]] bool admits(request& r);
     /// From now on the request counts towards the limits of the client.
     void count(request& r) noexcept {
-        admission_.enter(r.bytes().size());
+        admission_.enter(r.wire_size());
         r.room.counted = true;
     }
     /// The same for plain requests.

@@ -102,6 +102,10 @@ void request_preparer::submit_to(request& r, const target& to, bool each) noexce
                        error{errc::invalid_argument, "it cannot have a target: the client chooses the nodes to ask"});
         return;
     }
+    if (each && r.fills_buffer()) {
+        engine_.refuse(r, error{errc::invalid_argument, "into() has room for one reply: use execute() with a target"});
+        return;
+    }
     // Another lane has other connections.
     if (routing::asks_for_replicas(r.facts()) && to.to() != target::where::slot && !engine_.has_waiters() &&
         engine_.settings().lanes > 1) {
@@ -227,6 +231,8 @@ bool request_preparer::prepare_special(request& r) {
                                     : "it changes the state of the connection, which is shared: run it in a session";
         return engine_.refuse_argument(r, why);
     }
+    if (r.route.session != nullptr && r.route.session->in_multi() && r.fills_buffer())
+        return engine_.refuse_argument(r, "after MULTI it is only queued, so it cannot have into(): use a transaction");
     if (r.facts().how == handling::blocks) prepare_blocking(r, words);
     if (r.facts().how == handling::transaction && engine_.settings().once_prefix != features::usual_once_prefix &&
         features::asks_for_outcome(r.bytes())) {

@@ -19,6 +19,11 @@ class request_preparer {
     /// Takes over what the command says about its own execution: command::within(), read(), repeatable(),
     /// confirmed_by(), apart(). Called before engine::submit(). False: the request has failed.
     [[nodiscard]] bool adopt(request& r, const detail::call_options& own) noexcept;
+    /// The same with the memory of the caller that the command refers to.
+    [[nodiscard]] bool adopt(request& r, const encoded_command& c) noexcept {
+        r.set_memory(c.memory());
+        return adopt(r, c.options());
+    }
     /// Submits a request for nodes that the caller has chosen.
     /// @param each  the owner wants the reply of each node
     void submit_to(request& r, const target& to, bool each) noexcept;

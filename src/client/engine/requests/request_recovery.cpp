@@ -210,13 +210,13 @@ void request_recovery::blocked_in_vain(request& r, reply_view reply) noexcept {
 void request_recovery::unreadable(request& r, const error& why) noexcept {
     // Also if it only reads: the error is about what it has found before the earlier commands.
     if (r.has_waiting_siblings()) engine_.order().fail_overtaken(r);
-    engine_.fail(r, why, why == errc::out_of_memory ? executed::yes : executed::unknown);
+    engine_.fail(r, why, why == errc::protocol_error ? executed::unknown : executed::yes);
 }
 
 void request_recovery::unsent(request& r, const error& why) noexcept {
     late_number none{};
     const routing::loss loss{
-        .no_way = why == errc::cannot_connect, .by_client = why == errc::client_closed, .bytes = r.bytes().size()};
+        .no_way = why == errc::cannot_connect, .by_client = why == errc::client_closed, .bytes = r.wire_size()};
     const connection_end end{.why = why, .node = routing::no_node, .client_id = 0, .since = {}, .by_server = true};
     engine_.proceed(r, [&] { lost(r, loss, end, none); });
 }
@@ -268,7 +268,7 @@ void request_recovery::lost(std::span<const casualty> all, const connection_end&
                         .cut_off = c.begun && how.by_server,
                         .served = how.served,
                         .no_way = how.why == errc::cannot_connect,
-                        .bytes = c.who->bytes().size()};
+                        .bytes = c.who->wire_size()};
         if (c.sent && avoids_repeats(c)) {
             l.repeatable = decided->may_repeat;
             l.on_its_way = !how.by_server && decided->again != routing::second_run::reads &&
@@ -329,7 +329,7 @@ void request_recovery::lost(request& r, const routing::loss& how, const connecti
 void request_recovery::repeat(request& r, const error& why) {
     late_number none{};
     const connection_end end{.why = why, .node = routing::no_node, .client_id = 0, .since = {}, .by_server = true};
-    lost(r, {.sent = true, .bytes = r.bytes().size()}, end, none);
+    lost(r, {.sent = true, .bytes = r.wire_size()}, end, none);
 }
 
 // Nothing has failed for the request: it only wanted to be faster than on the shared connection.

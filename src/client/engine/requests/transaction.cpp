@@ -5,6 +5,7 @@
 #include "client/engine/pipeline/result_writer.hpp"
 #include "command_core/table.hpp"
 #include "command_core/without_keys.hpp"
+#include "resp/size_reply.hpp"
 #include "routing/request_text.hpp"
 #include "routing/retry/needed_version.hpp"
 
@@ -62,6 +63,10 @@ result<pipeline_result> read_transaction(const transaction& t, reply_view reply)
             if (requests.empty()) requests = routing::queued_in(t.bytes_);
             const error why = routing::read_error_to(requests[nth], each.text());
             out.store(i, why.with(std::string{info.name}, {}, 0, executed::yes));
+        } else if (const auto& buffer = t.entries_[i].buffer) {
+            resp::size_reply room;
+            const auto size = room.fill(*buffer, each);
+            size ? out.store(i, *size) : out.store(i, size.error().with(std::string{info.name}, {}, 0, executed::yes));
         } else {
             out.store(i, each);
         }
