@@ -7,7 +7,6 @@ namespace {
 
 // In bytes, for one read.
 constexpr std::size_t most_into_buffer = 1048576;  // it holds the client's lock
-constexpr std::size_t most_to_copy = 1024;
 constexpr std::size_t most_to_discard = 32768;
 
 }  // namespace

@@ -13,6 +13,11 @@ namespace valkeyxx::resp {
 
 class string_in_buffer {
   public:
+    /// Shorter strings are cheaper to copy than to read by themselves.
+    static constexpr std::size_t least = 32768;
+    /// For a read into other memory.
+    static constexpr std::size_t most_to_copy = 1024;
+
     /// @param size     of the text
     /// @param arrived  the part of it that is there already
     /// @param buffer   if it is too small, the text is discarded

@@ -524,7 +524,9 @@ class connection final : public std::enable_shared_from_this<connection>,
     }
     void blocking_reply(request* whose, reply_view reply);
     bool begin_text();
-    bool read_into_buffer(resp::string_in_buffer& text, std::unique_lock<std::mutex>& lock);
+    [[nodiscard]] bool awaits_text_for_buffer() const noexcept;
+    std::span<char> space_before_buffer() noexcept;
+    bool read_into_buffer(std::unique_lock<std::mutex>& lock);
     bool text_arrived(std::size_t bytes) noexcept;
     void take_text();
     [[nodiscard]] bool get_past_reply();

@@ -1,4 +1,5 @@
 // How a connection reads replies and assigns them to requests.
+#include <algorithm>
 #include <cassert>
 #include <new>
 #include <string>
@@ -71,6 +72,19 @@ std::span<char> connection::space() noexcept {
     }
 }
 
+// Whether the next reply may be read directly into a buffer of its caller.
+inline bool connection::awaits_text_for_buffer() const noexcept {
+    if (mux_.empty() || is_plain(mux_.front_kind())) return false;
+    const request* const whose = mux_.owner_at(mux_.front());
+    return whose != nullptr && whose->fills_buffer() && whose->buffer().size() >= resp::string_in_buffer::least;
+}
+
+// In place of space(), if so. What arrives together with the header has to be copied.
+std::span<char> connection::space_before_buffer() noexcept {
+    const auto free = space();
+    return in_.is_idle() ? free.first(std::min(free.size(), resp::string_in_buffer::most_to_copy)) : free;
+}
+
 // Bytes were read into space(). False: the connection has ended.
 inline bool connection::received(std::size_t bytes) noexcept {
     if (suspected()) [[unlikely]]
@@ -96,7 +110,7 @@ inline bool connection::received(std::size_t bytes) noexcept {
 // False: the connection has ended, or is paused.
 bool connection::read_what_came(int most_reads) {
     for (int i = 0; i < most_reads; ++i) {
-        const auto free = space();
+        const auto free = awaits_text_for_buffer() ? space_before_buffer() : space();
         if (free.empty()) [[unlikely]]
             return false;
         const io::transfer got = socket_.stream().read(free);
@@ -113,8 +127,8 @@ bool connection::read_what_came(int most_reads) {
 }
 
 bool connection::read_directly(std::unique_lock<std::mutex>& lock) {
-    if (resp::string_in_buffer* const text = in_.text_in_buffer()) [[unlikely]]
-        return read_into_buffer(*text, lock);
+    if (awaits_text_for_buffer()) [[unlikely]]
+        return read_into_buffer(lock);
     // The engine keeps a common connection until it is closed, and then connection_socket does until the read has
     // ended.
     const auto self = is_common() ? nullptr : shared_from_this();
@@ -124,10 +138,13 @@ bool connection::read_directly(std::unique_lock<std::mutex>& lock) {
 
 // The buffer of a caller is written only under the lock, since another thread may end its call meanwhile. So the read
 // that blocks takes only a few bytes.
-[[gnu::noinline]] bool connection::read_into_buffer(resp::string_in_buffer& text, std::unique_lock<std::mutex>& lock) {
+[[gnu::noinline]] bool connection::read_into_buffer(std::unique_lock<std::mutex>& lock) {
     const auto self = shared_from_this();
-    if (!end_direct_read(socket_.read_directly(text.own_space(), lock))) return false;
-    if (in_.reads_text()) look(1);
+    resp::string_in_buffer* const text = in_.text_in_buffer();
+    const auto free = text != nullptr ? text->own_space() : space_before_buffer();
+    if (free.empty()) return true;
+    if (!end_direct_read(socket_.read_directly(free, lock))) return false;
+    if (in_.text_in_buffer() != nullptr) look(1);
     return true;
 }
 
@@ -324,7 +341,7 @@ bool connection::parse() noexcept try {
                 return false;
             }
             if (before != generation()) return false;
-            if (incomplete && in_.long_text_has_begun() && !begin_text()) return false;
+            if (incomplete && in_.long_text_has_begun(awaits_text_for_buffer()) && !begin_text()) return false;
             if (incomplete || in_.skips()) {
                 if (latency_.is_answered(mux_.front())) end_measurement();
                 if (receives_large_reply()) context_.node_listener().large_reply(*this);

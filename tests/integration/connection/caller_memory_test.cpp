@@ -66,7 +66,8 @@ void expect_round_trip(Client& c, const std::string& key, std::size_t size) {
 TEST(caller_memory, has_values_of_any_size) {
     for (const char* const options : {"", "?protocol=2", "?cache=yes", "?repeat=exactly_once"}) {
         with_both_clients(to_server(options), [](auto& c) {
-            for (const std::size_t size : {0U, 1U, 16'384U, 16'385U, 65'536U, 81'920U, 300'000U, 9'000'000U})
+            for (const std::size_t size :
+                 {0U, 1U, 16'384U, 16'385U, 33'783U, 33'784U, 65'536U, 81'920U, 300'000U, 9'000'000U})
                 expect_round_trip(c, "sized", size);
         });
     }

@@ -54,7 +54,7 @@ std::span<char> reply_reader::space_for_rest() {
 }
 
 void reply_reader::begin_text(std::span<char> buffer, bool discards) {
-    assert(long_text_has_begun() && !text_ && !skipper_);
+    assert(long_text_has_begun(true) && !text_ && !skipper_);
     const std::string_view begun = bytes_.view().substr(decoder_.begun_text());
     const std::size_t size = begun.size() + decoder_.missing() - 2;
     if (discards || size <= buffer.size()) {

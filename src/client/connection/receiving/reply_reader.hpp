@@ -95,8 +95,9 @@ class reply_reader {
     // --- long strings ---
 
     /// Whether the incomplete reply is a string of which much is missing.
-    [[nodiscard]] bool long_text_has_begun() const noexcept {
-        return decoder_.missing() >= resp::long_string::least && decoder_.begun_text() != 0;
+    [[nodiscard]] bool long_text_has_begun(bool for_buffer) const noexcept {
+        const std::size_t least = for_buffer ? resp::string_in_buffer::least : resp::long_string::least;
+        return decoder_.missing() >= least + 2 && decoder_.begun_text() != 0;  // with the line end
     }
     /// Requires long_text_has_begun().
     /// @param buffer    gets the string if that fits
