@@ -23,8 +23,8 @@ HERE = Path(__file__).resolve().parent
 HEADERS = "docs/reference/headers"
 # The navigation. What is in one of the folders and not named here follows in alphabetical order.
 SECTIONS = {
-    "Guide": ("docs/guide", "start commands types modules failures connecting pubsub-and-cache threads patterns "
-                            "recipes testing operating observing coming-from performance"),
+    "Guide": ("docs/guide", "start settings commands types modules failures connecting pubsub-and-cache threads "
+                            "patterns recipes testing operating observing coming-from performance"),
     "Reference": ("docs/reference", "commands types options errors metrics guarantees exactly-once calls "
                                     "scans-and-locks locks rate-limiter stream-consumer cache-aside "
                                     "connections security pubsub caching modules threads asio testing "
