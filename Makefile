@@ -1,7 +1,7 @@
 # The short names for what people and CI do here; each recipe is one script.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo playground test check long docs quick chaos failovers maintenance advice scaling patterns repeat fuzz fleet simulation-coverage package compilers platforms servers boost hosts opentelemetry bench bench-compile bench-isolation bench-patterns bench-replicas format tidy install-deps clean
+.PHONY: help demo playground test check long docs quick chaos failovers maintenance advice scaling patterns repeat fuzz fleet simulation-coverage package compilers platforms servers boost hosts opentelemetry bench bench-compile bench-figures bench-isolation bench-patterns bench-replicas format tidy install-deps clean
 
 help: ## Show this list
 	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/  make \1\t\2/p' $(MAKEFILE_LIST) | expand -t 24
@@ -83,6 +83,11 @@ bench: ## Build and run the benchmarks; some of them by make bench ARGS="--only 
 
 bench-compile: ## Measure what a small program with valkeyxx costs to compile
 	@scripts/setup/setup.sh bench && bench/run_compile.py $(ARGS)
+
+bench-figures: ## Measure all figures of docs/guide/performance.md in one run, and draw its plots
+	@scripts/bench/bench.sh --rounds 9 --seconds 0.3 --no-callgrind --no-strace --plots docs/images \
+		--only get16 --only cached16 --only '*pipe1000' --only casync1024 --only 'threads*[28]' --only 'lanes[12]' \
+		--only tls_get16 --only service --only incr1 --only incr32 --only incr256 --only 'incr*_shards' $(ARGS)
 
 bench-isolation: ## Measure what healthy shards feel while another one hangs
 	@scripts/bench/bench.sh isolation $(ARGS)

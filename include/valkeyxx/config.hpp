@@ -35,8 +35,9 @@ enum class repeat_policy : std::uint8_t {
     at_most_once,
     /// Always: a counter may count twice.
     at_least_once,
-    /// Until it has a reply, and the server ignores repeated attempts. Only for commands with keys of one slot that do
-    /// not block; for others, as `at_most_once`. See docs/reference/exactly-once.md.
+    /// Until it has a reply, and the server ignores repeated attempts. Commands that cannot have this, such as those
+    /// that
+    /// block, run at most once. See docs/reference/exactly-once.md.
     exactly_once,
 };
 

@@ -1,4 +1,4 @@
-// What not every supported server has. The table is in features.cpp, and docs/reference/servers.md repeats it.
+// What not every supported server has. The table is in features.cpp, and tests/integration/README.md repeats it.
 //
 //     TEST(shards, are_listed) {
 //         SKIP_WITHOUT("CLUSTER SHARDS");

@@ -18,7 +18,7 @@ std::string cell_for(const std::optional<version_number>& first) {
 
 /// The rows of the page's table of features, without the marks for code.
 std::set<std::string> rows_on_the_page() {
-    std::ifstream page{VALKEYXX_DOCS "/reference/servers.md"};
+    std::ifstream page{VALKEYXX_DOCS "/../tests/integration/README.md"};
     std::string line;
     while (std::getline(page, line) && !line.starts_with("| feature |")) continue;
     std::getline(page, line);  // below the heading
@@ -35,7 +35,7 @@ TEST(support_features, are_those_in_the_documentation) {
     for (const server_feature& each : server_features()) {
         const std::string row =
             "| " + std::string{each.name} + " | " + cell_for(each.valkey) + " | " + cell_for(each.redis) + " |";
-        EXPECT_EQ(rows.erase(row), 1U) << "docs/reference/servers.md lacks " << row;
+        EXPECT_EQ(rows.erase(row), 1U) << "tests/integration/README.md lacks " << row;
     }
     EXPECT_EQ(rows, std::set<std::string>{});
 }
