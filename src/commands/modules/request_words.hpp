@@ -28,9 +28,10 @@ class request_words {
     [[nodiscard]] std::vector<std::string_view>& all() noexcept { return all_; }
 
     void store() {
+        if (request_.memory() != nullptr) return;  // a borrowed value has a fixed position
         std::string bytes;
         resp::append_command(bytes, all_);
-        request_.set_bytes(bytes.append(rest_));
+        request_.set_bytes(bytes.append(rest_), nullptr);
     }
 
   private:
