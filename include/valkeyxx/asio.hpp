@@ -31,6 +31,7 @@
 #include <boost/asio/strand.hpp>
 
 #include <valkeyxx/asio/cancellation.hpp>
+#include <valkeyxx/asio/frame_hints.hpp>
 #include <valkeyxx/asio/hand_over.hpp>
 #include <valkeyxx/asio/initiation.hpp>
 #include <valkeyxx/asio/subscriber.hpp>
@@ -162,6 +163,7 @@ template <class R, class Handler>
 struct throwing_callback {
     using allocator_type = allocator_for<Handler>;
 
+    frame_hints awaiting_frames;
     asio_handler<Handler> done;
 
     [[nodiscard]] cancel_ticket* ticket() const noexcept { return done.ticket(); }
@@ -180,7 +182,7 @@ struct throwing_callback {
 
 template <class R, class Handler>
 throwing_callback<R, Handler> value_or_throw(asio_handler<Handler>&& done) {
-    return {std::move(done)};
+    return {{}, std::move(done)};
 }
 
 /// A callback that completes with the result itself.
@@ -188,6 +190,7 @@ template <class Outcome, class Handler>
 struct plain_callback {
     using allocator_type = allocator_for<Handler>;
 
+    frame_hints awaiting_frames;
     asio_handler<Handler> done;
 
     [[nodiscard]] cancel_ticket* ticket() const noexcept { return done.ticket(); }
@@ -197,7 +200,7 @@ struct plain_callback {
 
 template <class Outcome, class Handler>
 plain_callback<Outcome, Handler> as_it_is(asio_handler<Handler>&& done) {
-    return {std::move(done)};
+    return {{}, std::move(done)};
 }
 
 /// execute() of a command or a transaction: the value or an exception. `to`: nothing, or a target.
@@ -207,9 +210,10 @@ struct send_or_throw {
     static auto execute(Client& client, Sent&& sent, T&& token, To... to) {
         return detail::start_operation<typename signature_or_throw<R>::type>(
             client.context(),
-            [&client](auto handler, auto&& started, To... where) {
+            [&client, caller = address_number(&sent)](auto handler, auto&& started, To... where) {
+                const frame_hints frames{detail::entry_frame_of(handler), address_number(&started), caller};
                 client.execute(std::forward<decltype(started)>(started), std::move(where)...,
-                               throwing_callback<R, decltype(handler)>{{std::move(handler), client.context()}});
+                               throwing_callback<R, decltype(handler)>{frames, {std::move(handler), client.context()}});
             },
             std::forward<T>(token), std::forward<Sent>(sent), std::move(to)...);
     }
@@ -222,10 +226,11 @@ struct send_as_it_is {
     static auto execute(Client& client, Sent&& sent, T&& token, To... to) {
         return detail::start_operation<void(result<R>)>(
             client.context(),
-            [&client](auto handler, auto&& started, To... where) {
+            [&client, caller = address_number(&sent)](auto handler, auto&& started, To... where) {
+                const frame_hints frames{detail::entry_frame_of(handler), address_number(&started), caller};
                 client.try_execute(
                     std::forward<decltype(started)>(started), std::move(where)...,
-                    plain_callback<result<R>, decltype(handler)>{{std::move(handler), client.context()}});
+                    plain_callback<result<R>, decltype(handler)>{frames, {std::move(handler), client.context()}});
             },
             std::forward<T>(token), std::forward<Sent>(sent), std::move(to)...);
     }

@@ -9,10 +9,4 @@ namespace valkeyxx::base {
 #endif
 }
 
-[[gnu::always_inline]] inline void prefetch_to_write([[maybe_unused]] const void* memory) noexcept {
-#ifdef __GNUC__
-    __builtin_prefetch(memory, 1);
-#endif
-}
-
 }  // namespace valkeyxx::base

@@ -47,7 +47,7 @@ enum class entry_kind : std::uint8_t {
     last_id,     ///< the reply to a question for the next `blocking` request: see features::blocking_call
     blocking,    ///< as `request`, but after a null reply the request may be sent again
     large,       ///< as `request`, but its bytes may still be sent from the owner's memory
-    plain_part,  ///< as `request`, but for a part of a pipeline or split command that has no state yet: see track()
+    plain_part,  ///< as `request`, but for a part of a pipeline or split command that has no state yet
     plain,       ///< the same for a single command
 };
 
@@ -192,12 +192,41 @@ class multiplexer {
     [[nodiscard]] std::span<const entry> first_entries() const noexcept {
         return {&at(head_), std::min(size(), static_cast<std::size_t>(mask_ + 1 - (head_ & mask_)))};
     }
-    /// The owner of the plain entry at `position` gets its state now.
-    Request& track(std::uint64_t position) noexcept {
-        entry& e = ring_[position & mask_];
-        e = {e.owner, e.end(), entry_kind::request};
-        return *e.owner;
+
+    // --- plain entries ---
+
+    /// Turns all of them into requests. Looks only at the entries that were added since the last call.
+    /// @param track  track(owner, position) gives the owner its state
+    template <class Track>
+    void track_plain(Track track) {
+        for (auto position = std::max(head_, plain_from_); position != tail_; ++position) {
+            if (is_plain(kind_at(position))) track(make_request(position), position);
+        }
+        note_none_plain();
     }
+    /// Returns the earliest `deadline()` of the single commands that stay plain, which is after `now`; max(): none
+    /// does.
+    ///
+    /// Deadlines have no order, so each must be read. To read it only once, this tracks the commands that the last call
+    /// has seen. If a deadline has passed, it tracks all, since others are likely to follow.
+    template <class Time, class Track>
+    Time track_overdue(Time now, Track track) {
+        Time earliest = Time::max();
+        for (auto position = std::max(head_, seen_from_); position != tail_; ++position) {
+            if (kind_at(position) != entry_kind::plain) continue;
+            if (position < seen_until_) {
+                track(make_request(position), position);
+            } else {
+                earliest = std::min(earliest, owner_at(position)->deadline());
+            }
+        }
+        seen_from_ = std::exchange(seen_until_, tail_);
+        if (earliest > now) return earliest;
+        track_plain(track);
+        return Time::max();
+    }
+
+    // --- entries by position ---
 
     /// The owner at `position` no longer wants its reply, which will be discarded.
     void abandon(std::uint64_t position) noexcept {
@@ -292,6 +321,7 @@ class multiplexer {
         others_ -= tail_ - to;
         withdrawn_ -= tail_ - to;
         tail_ = to;
+        note_none_plain();
         queued_ -= closed;
         gap_bytes_ = 0;
         gap_ = no_gap;
@@ -319,6 +349,12 @@ class multiplexer {
     }
 
     [[nodiscard]] const entry& at(std::uint64_t position) const noexcept { return ring_[position & mask_]; }
+    Request& make_request(std::uint64_t position) noexcept {
+        entry& e = ring_[position & mask_];
+        e = {e.owner, e.end(), entry_kind::request};
+        return *e.owner;
+    }
+    void note_none_plain() noexcept { plain_from_ = seen_from_ = seen_until_ = tail_; }
     // Where an entry begins. For the oldest entry this is not known, and the result is 0.
     [[nodiscard]] std::uint64_t begin(std::uint64_t position) const noexcept {
         return position > head_ ? at(position - 1).end() : 0;
@@ -344,11 +380,14 @@ class multiplexer {
     std::uint64_t tail_ = 0;
     std::uint64_t queued_ = 0;
     std::uint64_t written_ = 0;
-    std::uint64_t others_ = 0;     // entries that are not requests of users
-    std::uint64_t withdrawn_ = 0;  // those of them that were removed
-    std::uint64_t gap_bytes_ = 0;  // that have not been skipped yet
-    std::uint64_t gap_ = no_gap;   // the position of the next gap
-    std::uint64_t gap_begin_ = 0;  // where the bytes of that gap begin
+    std::uint64_t others_ = 0;      // entries that are not requests of users
+    std::uint64_t withdrawn_ = 0;   // those of them that were removed
+    std::uint64_t gap_bytes_ = 0;   // that have not been skipped yet
+    std::uint64_t gap_ = no_gap;    // the position of the next gap
+    std::uint64_t gap_begin_ = 0;   // where the bytes of that gap begin
+    std::uint64_t plain_from_ = 0;  // no entry before this position is plain
+    std::uint64_t seen_from_ = 0;   // the entries whose deadlines the last track_overdue() has read
+    std::uint64_t seen_until_ = 0;
 };
 
 }  // namespace valkeyxx::protocol

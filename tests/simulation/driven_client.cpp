@@ -87,7 +87,7 @@ class driven_client::command_call final : public call, private detail::receiver 
 
     void start(time_point usual) override {
         clients::engine& e = engine();
-        if (how().cancellable || !clients::async_request::suits(command_, *this)) {
+        if (!clients::async_request::suits(command_, *this)) {
             request_ = new (storage_.bytes) clients::async_request{e, *this};
             request_->set_command(command_.bytes(), command_.facts());
             request_->set_deadline(usual);
@@ -95,7 +95,7 @@ class driven_client::command_call final : public call, private detail::receiver 
             return;
         }
         request_ = &clients::async_request::make_plain(e, command_, *this, storage_);
-        request_->set_deadline(usual);
+        request_->start_clock(command_.options());
         if (first() % 2 == 0 && e.turns().staged().open()) {  // as if a callback had started it
             e.turns().staged().add(*request_);
             e.turns().start_staged();
@@ -128,7 +128,7 @@ class driven_client::command_call final : public call, private detail::receiver 
     void give_up() override { engine().give_up(*request_, clients::giving_up::cancelled); }
 
     encoded_command command_;
-    clients::request* request_ = nullptr;  // in storage_
+    clients::async_request* request_ = nullptr;  // in storage_
     detail::call_storage storage_;
 };
 

@@ -31,8 +31,7 @@ class driven_client {
     [[nodiscard]] static std::shared_ptr<stream> make_stream();
 
     struct call_options {
-        std::function<void()> done;  ///< runs where a callback would
-        bool cancellable = false;
+        std::function<void()> done;            ///< runs where a callback would
         std::shared_ptr<stream> part_of = {};  ///< only for a pipeline
     };
 
@@ -41,7 +40,7 @@ class driven_client {
     void start(command_number n, encoded_command c, call_options how);
     void start(command_number first, pipeline commands, call_options how);
     void start(command_number first, transaction commands, call_options how);
-    /// Requires that the call is cancellable. Does nothing if it has its result.
+    /// Does nothing if the call has its result.
     void cancel(command_number first);
     /// Whether this single command waits for a retry, or behind one that does.
     [[nodiscard]] bool waits_for_retry(command_number n) const;

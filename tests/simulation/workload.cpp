@@ -67,8 +67,7 @@ driven_client::call_options workload::begin_call(command_number first, std::uint
     driven_client::call_options how{.done = [this, caller, of] { ended(caller, of); }};
     if (of) how.part_of = of->stream;
     // No interface cancels one pipeline of a stream.
-    how.cancellable = caller != nobody_waits && !how.part_of && world_.random.percent(world_.settings.cancel_percent);
-    if (how.cancellable) {
+    if (caller != nobody_waits && !how.part_of && world_.random.percent(world_.settings.cancel_percent)) {
         // While it is on its way, or while it waits for something that takes longer.
         const duration latest =
             world_.random.percent(60) ? 2 * world_.settings.far : world_.settings.client.command_timeout / 2;

@@ -13,6 +13,7 @@
 #include <valkeyxx/detail/cancel_ticket.hpp>
 #include <valkeyxx/detail/handler_kinds.hpp>
 #include <valkeyxx/detail/handler_memory.hpp>
+#include <valkeyxx/detail/prefetch.hpp>
 #include <valkeyxx/detail/receiver.hpp>
 #include <valkeyxx/detail/spare_text.hpp>
 #include <valkeyxx/pipeline.hpp>
@@ -81,6 +82,10 @@ inline constexpr bool decodes_unlocked = false;
 template <class R>
 inline constexpr bool decodes_unlocked<command<R>> = is_known<R>;
 
+/// The handler has `frame_hints`.
+template <class Handler>
+concept knows_frames = requires(const Handler& handler) { handler.awaiting_frames.prefetch(); };
+
 /// A request with a single reply: a command or a transaction.
 template <class Sent, class Handler>
 class call final : public receiver, public in_call_memory {
@@ -98,8 +103,15 @@ class call final : public receiver, public in_call_memory {
     void deliver_text(std::string text) noexcept override { keep(read_text(sent_, std::move(text))); }
     void fail(error why) noexcept override { out_.emplace(std::move(why)); }
     void finish() override { detail::finish_call(this, *out_); }
+    void prefetch() const noexcept override {
+        if constexpr (knows_frames<Handler>) {
+            handler_.awaiting_frames.prefetch();
+            prefetch_range<-80, call_storage::size>(address_number(&storage_));  // for the next call of the coroutine
+        }
+    }
     bool complete(reply_view reply, spare_text& spare) override {
         if constexpr (detail::decodes_unlocked<Sent>) {
+            if constexpr (knows_frames<Handler>) prefetch_follower(storage_);
             auto&& outcome = read_reply(sent_, reply, spare);
             if (!outcome) [[unlikely]] {
                 note_misread(out_.emplace(std::move(outcome)));

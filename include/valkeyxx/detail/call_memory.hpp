@@ -16,7 +16,10 @@ struct spare_block {
     static constexpr std::size_t closed = 0;      ///< the thread has not freed a call yet, or is ending
     static constexpr std::size_t vacant = 1;      ///< no call is that small
     static constexpr std::size_t largest = 4096;  ///< a handler may contain a large object
-    static constexpr std::size_t per_thread = 8;
+    /// What a call needs beside its own block, such as a cancel_ticket, is smaller than this, and has other places.
+    static constexpr std::size_t least_call = 256;
+    static constexpr std::size_t places = 8;  ///< for each of the two
+    static constexpr std::size_t per_thread = 2 * places;
 
     void* memory = nullptr;
     std::size_t size = closed;
@@ -26,7 +29,8 @@ struct spare_block {
 /// function of the user, but a fiber can change its thread in the middle of one.
 [[nodiscard]] spare_block* spare_blocks() noexcept;
 [[nodiscard]] inline spare_block& spare_block_for(std::size_t size) noexcept {
-    return spare_blocks()[size / alignof(std::max_align_t) % spare_block::per_thread];
+    const std::size_t first = size < spare_block::least_call ? spare_block::places : 0;
+    return spare_blocks()[first + size / alignof(std::max_align_t) % spare_block::places];
 }
 /// For free_call(), if the place of the block is not vacant.
 void replace_spare_block(void* memory, std::size_t size) noexcept;

@@ -4,6 +4,7 @@
 #include <atomic>
 #include <memory>
 
+#include <valkeyxx/detail/call_memory.hpp>
 #include <valkeyxx/detail/requirements.hpp>
 
 namespace valkeyxx::clients {
@@ -16,7 +17,7 @@ namespace valkeyxx::detail {
 
 /// Refers to a call until it has finished or its client is gone. The cancellation signal holds one end, the handler of
 /// the call the other.
-class cancel_ticket {
+class cancel_ticket : public in_call_memory {
   public:
     /// Ends the call with `errc::cancelled` if it is in progress. The handler is called from the event loop, never from
     /// this function. Any thread may call it, but not while the call is being started.

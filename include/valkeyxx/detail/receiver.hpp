@@ -37,6 +37,8 @@ class receiver {
     /// Instead of deliver and finish, without the lock. False: misread() says why the reply could not be decoded, and
     /// fail and finish must follow. Requires decodes_unlocked().
     virtual bool complete(reply_view /*reply*/, spare_text& /*spare*/) { return false; }
+    /// Begins to load the memory that complete() will need.
+    virtual void prefetch() const noexcept {}
     /// Whether decoding runs no code of the user, which needs the lock.
     [[nodiscard]] bool decodes_unlocked() const noexcept { return decodes_unlocked_; }
     /// After deliver: the error if the reply could not be decoded, otherwise nullptr. The client then also calls fail,
@@ -138,10 +140,13 @@ class part_collector : public receiver {
 };
 
 /// Memory for the client's state of a call, so that both need only one allocation. It should be the last member
-/// of its receiver: when a reply arrives, the client prefetches the bytes before it.
+/// of its receiver: when a reply arrives, the client prefetches the first bytes of the receiver.
 struct call_storage {
     static constexpr std::size_t size = 400;
     alignas(std::max_align_t) std::byte bytes[size];
 };
+
+/// For receiver::complete(), with its own storage: calls prefetch() of the receiver that is completed next.
+void prefetch_follower(const call_storage& of) noexcept;
 
 }  // namespace valkeyxx::detail

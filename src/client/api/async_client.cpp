@@ -7,7 +7,6 @@
 
 #include "base/brief_error.hpp"
 #include "client/api/async_client_state.hpp"
-#include "client/api/calls/cancellable.hpp"
 #include "client/api/calls/started_request.hpp"
 #include "client/api/calls/submit_command.hpp"
 #include "client/api/lanes/lane_statistics.hpp"
@@ -17,6 +16,7 @@
 #include "client/engine/nodes/all_connections.hpp"
 #include "client/engine/pipeline/batch.hpp"
 #include "client/engine/pipeline/result_writer.hpp"
+#include "client/engine/requests/cancellable.hpp"
 #include "features/settings/setting_warnings.hpp"
 
 #include <valkeyxx/sentinel_link.hpp>
@@ -84,35 +84,46 @@ template <class... Ticket>
 
 [[gnu::flatten, gnu::noinline]] void submit_at_once(clients::engine& e, clients::request& r) {
     const clients::engine::call_scope locked{e};
-    e.called(e.times().now_for(r.deadline()));
+    e.called(r.wants(clients::demand::own_options) ? e.time_of_call(r) : e.times().now_for(r.deadline()));
     e.submit(r);
 }
 
 // For a command that cannot be a plain request. A cached read is tracked only if it misses.
+template <class... Ticket>
 [[gnu::noinline]] void start_other(clients::engine& e, const encoded_command& c, detail::receiver& r,
-                                   detail::call_storage& storage) {
+                                   detail::call_storage& storage, Ticket&... ticket) {
     if (e.cache() == nullptr || !clients::cache_front::suits(c) || c.options().for_this_call()) {
-        return start(e, c, nullptr, false, r, storage);
+        return start(e, c, nullptr, false, r, storage, ticket...);
     }
-    clients::request& request = *new (storage.bytes) clients::async_request{e, r};
+    auto& request = *new (storage.bytes) clients::async_request{e, r};
     request.set_command(c.bytes(), c.facts());
     request.set_deadline(e.times().deadline());
+    (request.allow_cancelling(ticket), ...);
     if (e.turns().staged().open_here()) return e.turns().staged().add(request);
     const clients::engine::call_scope locked{e};
     e.called(io::clock::now());
     e.cached().submit(request, e.called_at());
 }
 
-// A command without a target, which cannot be cancelled. Nearly all commands take this path.
+// A command without a target. Nearly all commands take this path.
+template <class... Ticket>
 [[gnu::always_inline]] inline void start_plain(clients::engine& e, const encoded_command& c, detail::receiver& r,
-                                               detail::call_storage& storage) {
+                                               detail::call_storage& storage, Ticket&... ticket) {
     if (!clients::async_request::suits(c, r)) [[unlikely]]
-        return start_other(e, c, r, storage);
-    const auto deadline = e.times().deadline();
-    clients::request& request = clients::async_request::make_plain(e, c, r, storage);
-    request.set_deadline(deadline);
+        return start_other(e, c, r, storage, ticket...);
+    auto& request = clients::async_request::make_plain(e, c, r, storage);
+    request.start_clock(c.options());
+    (request.allow_cancelling(ticket), ...);
     if (!e.turns().staged().open_here()) return submit_at_once(e, request);
     e.turns().staged().add(request);
+}
+
+// Never inlined, for the reason given at async_client::run().
+[[gnu::noinline]] void start_cancellable(clients::engine& e, const encoded_command& c, const target* to, bool each,
+                                         detail::receiver& r, detail::call_storage& storage,
+                                         detail::cancel_ticket& ticket) {
+    if (to != nullptr) return start(e, c, to, each, r, storage, ticket);
+    start_plain(e, c, r, storage, ticket);
 }
 
 // The lanes of a client for a Sentinel service share their connections to the sentinels. Warnings about the
@@ -188,7 +199,7 @@ void async_client::refuse_all(const pipeline& batch, pipeline_result& into) {
     }
     clients::engine& e = *state_->lanes[*lane];
     if (ticket != nullptr) {
-        start(e, c, to, each, r, storage, *ticket);
+        start_cancellable(e, c, to, each, r, storage, *ticket);
     } else if (to != nullptr) {
         start(e, c, to, each, r, storage);
     } else {
@@ -231,7 +242,7 @@ void async_client::run_each(const encoded_command& c, const target& to, detail::
 void async_client::run(const encoded_command& c, const target* to, bool each, detail::receiver& r,
                        detail::call_storage& storage, detail::cancel_ticket& ticket) {
     if (!only_lane_) return run_in_lane(c, to, each, r, storage, &ticket);
-    start(*only_lane_, c, to, each, r, storage, ticket);
+    start_cancellable(*only_lane_, c, to, each, r, storage, ticket);
 }
 
 void async_client::run(const pipeline& batch, pipeline_result& into, detail::receiver& r) {

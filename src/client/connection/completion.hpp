@@ -1,13 +1,9 @@
 // Something that runs after the engine's lock was released: a completion handler of the user.
 #pragma once
 
-#include <cstddef>
-#include <cstdint>
-
 #include <boost/intrusive/slist.hpp>
 
 #include "base/bytes.hpp"
-#include "base/prefetch.hpp"
 
 #include <valkeyxx/detail/spare_text.hpp>
 
@@ -18,6 +14,8 @@ class completion
   public:
     /// The event loop passes exceptions on to its caller.
     virtual void run() = 0;
+    /// Begins to load the memory that run() will need.
+    virtual void prefetch() const noexcept {}
 
   protected:
     ~completion() = default;
@@ -30,18 +28,8 @@ using completion_queue = boost::intrusive::slist<completion, boost::intrusive::c
 struct stored_replies {
     base::bytes text;
     detail::spare_text spare;
-    bool spare_in_use = false;  ///< a completion is running the others, by closing the client
+    const completion_queue* left = nullptr;  ///< during the round: the completions that have not begun
+    bool spare_in_use = false;               ///< a completion is running the others, by closing the client
 };
-
-/// If many commands are in flight, they are not in the fastest cache any more when they end. Begins to load two cache
-/// lines of one. Any address is harmless.
-/// @param offset  from `call`, in bytes
-inline void prefetch_call(const void* call, std::ptrdiff_t offset = 0) noexcept {
-    const auto at = reinterpret_cast<std::uintptr_t>(call) + static_cast<std::uintptr_t>(offset);
-    // NOLINTBEGIN(performance-no-int-to-ptr): a pointer must stay within its object
-    base::prefetch_to_write(reinterpret_cast<const void*>(at));
-    base::prefetch_to_write(reinterpret_cast<const void*>(at + 64));
-    // NOLINTEND(performance-no-int-to-ptr)
-}
 
 }  // namespace valkeyxx::clients

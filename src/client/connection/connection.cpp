@@ -207,8 +207,8 @@ bool connection::has_unusually_little_time(const request& r) const noexcept {
     for (auto position = first; position != mux_.next(); ++position) {
         const request* const other = mux_.owner_at(position);
         if (other == nullptr || other == &r || !takes_room(mux_.kind_at(position))) continue;
-        const auto allowed =
-            is_plain(mux_.kind_at(position)) ? context_.settings().command_timeout : context_.time_allowed(*other);
+        const bool is_part = mux_.kind_at(position) == protocol::entry_kind::plain_part;
+        const auto allowed = is_part ? context_.settings().command_timeout : context_.time_allowed(*other);
         with_more += allowed > twice ? 1 : -1;
     }
     return with_more > 0;
@@ -234,20 +234,12 @@ bool connection::abandon(request& r) noexcept {
 }
 
 void connection::track_plain() noexcept {
-    for (auto position = mux_.front(); position != next(); ++position) {
-        if (is_plain(mux_.kind_at(position))) context_.request_listener().track(mux_.track(position), *this, position);
-    }
+    mux_.track_plain([this](request& r, std::uint64_t at) { context_.request_listener().track(r, *this, at); });
 }
 
 io::time_point connection::track_overdue(io::time_point now) noexcept {
-    for (auto position = mux_.front(); position != next(); ++position) {
-        if (mux_.kind_at(position) != protocol::entry_kind::plain) continue;
-        const auto deadline = mux_.owner_at(position)->deadline();
-        if (deadline > now) return deadline;
-        track_plain();  // all, or each later deadline would have to pass over those that were given up
-        break;
-    }
-    return io::time_point::max();
+    return mux_.track_overdue(
+        now, [this](request& r, std::uint64_t at) { context_.request_listener().track(r, *this, at); });
 }
 
 // Commands only wait behind one that was sent. So its reply, or the end of the connection, always ends the delay.

@@ -188,7 +188,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     }
     /// Has all plain requests tracked.
     void track_plain() noexcept;
-    /// The same if the deadline of a single command has passed. Returns the next such deadline; max(): there is none.
+    /// See multiplexer::track_overdue().
     io::time_point track_overdue(io::time_point now) noexcept;
     /// Whether check_after_rest() must be called before a command is written. If the connection already has something
     /// to write, it need not be checked.

@@ -4,8 +4,8 @@
 // Nearly all commands are written to a ready connection, and get a scalar reply. To keep track of them would cost more
 // than the rest of the work. So a request is *plain* at first, if it can be: it has no routing state, no timer of its
 // own, and is in no queue. request_events::track() gives it these when anything else happens: an error or aggregate
-// reply, a long string, a lost connection, a deadline, or when gaps are closed. A *tracked* request never becomes plain
-// again.
+// reply, a long string, a lost connection, a deadline, cancellation, or when gaps are closed. A *tracked* request never
+// becomes plain again.
 #pragma once
 
 #include <algorithm>
@@ -276,9 +276,13 @@ class request : public timed,
     virtual void take_cached(reply_view reply) noexcept { on_reply(reply); }
     /// A plain request on this connection is about to be tracked. A part of a pipeline sets its command only now.
     virtual void before_tracking(const connection& /*on*/) noexcept {}
-    /// Whether it needs nothing but to be sent to the primary of its slot, and has take_replies().
+    /// Whether it needs nothing but to be sent to the primary of its slot, and has take_replies(). It may have a time
+    /// limit of its own.
     [[nodiscard]] bool may_be_plain() const noexcept {
-        return takes_replies_ && route.demands.empty() && detail::is_plain(facts_, {});
+        if (!route.demands.empty()) [[unlikely]] {
+            if (route.demands.has_other_than(demand::own_options) || !route.own.at_most_limit()) return false;
+        }
+        return takes_replies_ && detail::is_plain(facts_, {});
     }
 
     /// Sets the command. The bytes belong to the owner, and must outlive the request.
@@ -330,6 +334,10 @@ class request : public timed,
         route.demands.add(demand::replica);
     }
     void refuse_redirects() noexcept { route.demands.add(demand::no_redirects); }
+    void set_own(const detail::call_options& options) noexcept {
+        route.own = options;
+        route.demands.add(demand::own_options);
+    }
     /// As command::confirmed_by().
     void need_replicas(int count) noexcept {
         route.own = own();

@@ -14,7 +14,8 @@ void cancel_ticket::cancel(bool only_unnoticed) noexcept {
     if (e == nullptr) return;
     const std::lock_guard lock{e->mutex()};
     if (call_ == nullptr || e->inherited()) return;  // in a forked child: the parent has its own copy of the call
-    give_up_(call_, only_unnoticed);
+    e->turns().start_staged();                       // the call may be among them, and may end there
+    if (call_ != nullptr) give_up_(call_, only_unnoticed);
     // The event loop runs the completion handlers, since this function may have been called by one of them.
     e->flush_soon();
 }

@@ -139,7 +139,7 @@ class engine final : public connection_context {
     }
     /// When a single plain request was called. Exact if the observer wants commands.
     [[nodiscard]] io::time_point time_of_call(const request& r) const noexcept {
-        return r.deadline() - settings().command_timeout;
+        return r.deadline() - time_allowed(r);
     }
     /// The number of the next command that starts.
     [[nodiscard]] std::uint64_t next_number() noexcept { return counters().commands + 1; }

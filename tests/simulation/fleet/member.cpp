@@ -20,7 +20,7 @@ class member::call final : private detail::receiver {
     void start(clients::engine& e, time_point usual) {
         if (clients::async_request::suits(command_, *this)) {
             auto& plain = clients::async_request::make_plain(e, command_, *this, storage_);
-            plain.set_deadline(usual);
+            plain.start_clock(command_.options());
             e.called(e.times().now_for(usual));
             e.submit(plain);
             return;

@@ -119,7 +119,10 @@ TEST(multiplexer, plain_entries_are_matched_together_or_tracked) {
     EXPECT_EQ(m.first_entries()[3].kind(), entry_kind::request);
     EXPECT_EQ(m.at_front(1).owner, &b);
     m.match(2);
-    EXPECT_EQ(&m.track(position), &c);
+    m.track_plain([&](int& owner, std::uint64_t at) {
+        EXPECT_EQ(&owner, &c);
+        EXPECT_EQ(at, position);
+    });
     EXPECT_EQ(m.front_kind(), entry_kind::request);
     const auto completed = m.match();
     EXPECT_EQ(completed.kind(), entry_kind::request);

@@ -7,8 +7,8 @@
 
 #include "base/brief_error.hpp"
 #include "client/api/async_client_state.hpp"
-#include "client/api/calls/cancellable.hpp"
 #include "client/api/scan/scan_source.hpp"
+#include "client/engine/requests/cancellable.hpp"
 
 namespace valkeyxx::detail {
 

@@ -195,8 +195,8 @@ void liveness_check::look(io::time_point now) {
 
 void liveness_check::look_at_queue(io::time_point now) {
     const auto& last = mux_.at_front(mux_.size() - 1);
-    const bool has_own_time =
-        last.owner != nullptr && !is_plain(last.kind()) && !owner_.has_unusually_little_time(*last.owner);
+    const bool has_own_time = last.owner != nullptr && last.kind() != protocol::entry_kind::plain_part &&
+                              !owner_.has_unusually_little_time(*last.owner);
     const auto allowed = has_own_time ? context_.time_allowed(*last.owner) : context_.settings().command_timeout;
     if (forecast_.is_too_long(mux_.front(), mux_.next(), allowed, now))
         context_.node_listener().falls_behind(owner_, allowed);

@@ -1,5 +1,6 @@
 #include "client/engine/requests/async_request.hpp"
 
+#include <algorithm>
 #include <cassert>
 #include <mutex>
 #include <utility>
@@ -7,24 +8,23 @@
 #include "client/connection/plain_io.hpp"
 #include "client/engine/exclusive/session_binding.hpp"
 
+#include <valkeyxx/detail/prefetch.hpp>
+
 namespace valkeyxx::clients {
 namespace {
 
 // Replies are copied in pieces of this size at most. Longer ones are decoded where they are, by a tracked request.
 constexpr std::size_t most_copied = 16384;
 
-// For prefetch_call(), in commands.
+// For prefetching, in commands.
 constexpr std::ptrdiff_t looks_ahead = 4;
-
-// run() will need the receiver, with its command and its handler. They are the members before the call_storage that the
-// request is in.
-void prefetch_receiver(const async_request& of) noexcept {
-    constexpr std::ptrdiff_t usual_size = 240;
-    prefetch_call(&of, -usual_size);
-    prefetch_call(&of, -usual_size + 128);
-}
+constexpr std::ptrdiff_t before_request = sizeof(async_request) - sizeof(request);
 
 }  // namespace
+
+void async_request::cancel(bool only_unnoticed) noexcept {
+    if (!only_unnoticed || is_unnoticed(*this)) owner().give_up(*this, giving_up::cancelled);
+}
 
 void async_request::on_reply(reply_view reply) noexcept {
     if (session() != nullptr) session()->replied(*this, reply);
@@ -41,6 +41,7 @@ void async_request::on_text(std::string text) noexcept {
 void async_request::on_error(error why) noexcept {
     if (session() != nullptr) session()->failed(*this, why);
     receiver_.fail(std::move(why));
+    ends();
     owner().defer(*this);
 }
 
@@ -51,6 +52,7 @@ void async_request::on_part_error(const endpoint& by, error why) noexcept {
 void async_request::delivered() noexcept {
     if (const error* const why = receiver_.misread()) [[unlikely]]
         receiver_.fail(owner().with_circumstances(*this, *why, executed::yes));
+    ends();
     owner().defer(*this);
 }
 
@@ -66,9 +68,10 @@ auto async_request::take_replies(const unread_replies& offered) noexcept -> take
     const std::size_t offset = among->text.size();
     auto next = due.begin();
     std::size_t size = 0;
+    const auto last_ahead = due.end() - std::min(looks_ahead, std::ssize(due));
     for (; next != due.end() && next->kind() == protocol::entry_kind::plain; ++next) {
-        if (due.end() - next > looks_ahead)
-            prefetch_call(next[looks_ahead].owner, -std::ptrdiff_t{sizeof(async_result)});
+        if (next < last_ahead)
+            detail::prefetch_range<-before_request, 1>(detail::address_number(next[looks_ahead].owner));
         resp::node reply;
         const std::size_t more = decoder.parse_value({unread.data() + size, unread.size() - size}, reply);
         if (more == 0) break;
@@ -78,7 +81,8 @@ auto async_request::take_replies(const unread_replies& offered) noexcept -> take
         r.among_ = among;
         r.reply_ = reply;
         r.by_ = by;
-        prefetch_receiver(r);
+        detail::prefetch_range<0, 256>(detail::address_number(&r.receiver_));  // with its command and its handler
+        r.ends();
         e.defer(r);
         size += more;
     }
@@ -101,6 +105,7 @@ void async_request::take_cached(reply_view reply) noexcept {
     among_->text.append(text);
     by_ = routing::no_node;
     move_to(place::plain);
+    ends();
     owner().defer(*this);
 }
 
@@ -148,3 +153,7 @@ void async_request::run() {
 }
 
 }  // namespace valkeyxx::clients
+
+void valkeyxx::detail::prefetch_follower(const call_storage& of) noexcept {
+    std::launder(reinterpret_cast<const clients::async_request*>(of.bytes))->prefetch_follower();
+}

@@ -6,6 +6,7 @@
 
 #include "client/connection/completion.hpp"
 #include "client/engine/engine.hpp"
+#include "client/engine/requests/cancellable.hpp"
 #include "resp/decoder.hpp"
 
 #include <valkeyxx/detail/receiver.hpp>
@@ -25,24 +26,38 @@ class async_result : public completion {
     routing::node_id by_;              // the same
 };
 
-class async_request : public async_result, public request {
+class async_request : public async_result, public cancellable<async_request>, public request {
   public:
     [[gnu::always_inline]] async_request(engine& e, detail::receiver& r) noexcept
         : async_result{r}, request{e, false} {}
 
     /// Whether the command may be a plain request.
     [[nodiscard]] static bool suits(const encoded_command& c, const detail::receiver& r) noexcept {
-        return detail::is_plain(c.facts(), c.options()) && r.decodes_unlocked();
+        return detail::is_plain(c.facts(), {}) && c.options().at_most_limit() && r.decodes_unlocked();
     }
-    /// Makes the request for a command that suits(). Does not require the engine's lock.
+    /// Makes the request for a command that suits(). It and the next two do not require the engine's lock.
     [[nodiscard, gnu::always_inline]] static async_request& make_plain(engine& e, const encoded_command& c,
                                                                        detail::receiver& r,
                                                                        detail::call_storage& storage) noexcept {
+        // Read first, so that the compiler can leave out their initial values.
+        const std::string_view bytes = c.bytes();
+        const command_facts facts = c.facts();
         auto* const made = new (storage.bytes) async_request{e, r};
         made->allow_plain();
-        made->set_command(c.bytes(), c.facts());
+        made->set_command(bytes, facts);
         return *made;
     }
+
+    /// For a command that is called now, and has no option but within().
+    [[gnu::always_inline]] void start_clock(const detail::call_options& own) noexcept {
+        if (!own.has_limit()) [[likely]]
+            return set_deadline(owner().times().deadline());
+        set_own(own);
+        set_deadline(io::clock::now() + own.within());
+    }
+    /// Called before the start.
+    void allow_cancelling(detail::cancel_ticket& ticket) noexcept { begins(owner(), ticket); }
+    void cancel(bool only_unnoticed) noexcept;
 
     void on_reply(reply_view reply) noexcept override;
     void on_text(std::string text) noexcept override;
@@ -52,6 +67,11 @@ class async_request : public async_result, public request {
     taken take_replies(const unread_replies& offered) noexcept final;
     void take_cached(reply_view reply) noexcept final;
     void run() final;
+    void prefetch() const noexcept final { receiver_.prefetch(); }
+    /// While run() decodes its reply.
+    void prefetch_follower() const noexcept {
+        if (!among_->left->empty()) among_->left->front().prefetch();
+    }
 
   private:
     void delivered() noexcept;
@@ -61,5 +81,7 @@ class async_request : public async_result, public request {
     void end_misread();
     void end();
 };
+
+static_assert(sizeof(async_request) <= detail::call_storage::size);
 
 }  // namespace valkeyxx::clients

@@ -1,6 +1,6 @@
-// The deadlines of asynchronous commands that may be plain. Unless the timeout is short, or an observer gets the times
-// of commands, they come from a coarse clock, which is faster to read. They are never early, and at most
-// io::longest_tick late. Does not require the lock.
+// The deadlines of asynchronous commands that may be plain, without within(). Unless the timeout is short, or an
+// observer gets the times of commands, they come from a coarse clock, which is faster to read. They are never early,
+// and at most io::longest_tick late. Does not require the lock.
 #pragma once
 
 #include <chrono>

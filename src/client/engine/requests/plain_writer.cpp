@@ -42,12 +42,14 @@ plain_writer::plain_writer(engine& e) noexcept : engine_{e}, router_{e.router()}
 
 std::size_t plain_writer::write(std::span<request* const> requests) noexcept {
     run all{.kind = protocol::entry_kind::plain, .commands = requests.size(), .bytes = 0};
+    auto earliest = io::time_point::max();
     for (const request* const r : requests) {
+        earliest = std::min(earliest, r->deadline());
         all.bytes += r->bytes().size();
         router_.prefetch(r->facts().slot);
     }
     const auto end = write(request_cursor{.at = requests.begin(), .end = requests.end()}, all).at;
-    if (end != requests.begin()) watch_deadline(requests.front()->deadline());
+    if (end != requests.begin()) watch_deadline(earliest);
     return static_cast<std::size_t>(end - requests.begin());
 }
 
@@ -121,10 +123,9 @@ void plain_writer::count(std::size_t commands, std::size_t bytes) noexcept {
     engine_.counters().commands += commands;
 }
 
-// One timer serves all single commands. Those on one connection have their deadlines in their order, except that one
-// may be late by the time between its thread's look at the clock and its place in that order.
+// One timer serves all single commands. It is never later than a deadline, and a reply does not move it.
 void plain_writer::watch_deadline(io::time_point deadline) noexcept {
-    if (!scheduled()) [[unlikely]]
+    if (!scheduled() || deadline < due()) [[unlikely]]
         engine_.timers().add(*this, deadline);
 }
 

@@ -82,8 +82,7 @@ bool request_preparer::adopt(request& r, const detail::call_options& own) noexce
             return false;
         }
     }
-    r.route.own = own;
-    r.route.demands.add(demand::own_options);
+    r.set_own(own);
     if (own.has_limit()) r.set_deadline(engine_.deadline_of(own, r.deadline() - engine_.settings().command_timeout));
     if (own.has_reads() && own.reads_or(engine_.settings().reads) == read_from::primary) {
         r.insist_on_primary();

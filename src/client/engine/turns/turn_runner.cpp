@@ -8,6 +8,8 @@
 #include "client/engine/engine.hpp"
 #include "io/context.hpp"
 
+#include <valkeyxx/detail/prefetch.hpp>
+
 namespace valkeyxx::clients {
 namespace {
 
@@ -197,6 +199,7 @@ void turn_runner::run_completions(std::unique_lock<std::mutex>& lock) {
         !is_last_ && !engine_.inherited();  // also if one of them destroys the client: the loop is still running
     here.left.swap(completions_);
     here.replies.swap(replies_);
+    if (here.replies) here.replies->left = &here.left;
     completing_.push_back(here);
     ++completing_rounds;
     const bool stages =
@@ -205,7 +208,8 @@ void turn_runner::run_completions(std::unique_lock<std::mutex>& lock) {
     while (!here.left.empty()) {
         completion& c = here.left.front();
         here.left.pop_front();
-        prefetch_call(std::next(here.left.begin()).pointed_node());  // the list is a ring, so there always is one
+        // The list is a ring, so there always is a next one.
+        detail::prefetch_range<0, 128>(detail::address_number(std::next(here.left.begin()).pointed_node()));
         try {
             c.run();
         } catch (...) {

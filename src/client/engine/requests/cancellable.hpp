@@ -13,7 +13,7 @@ namespace valkeyxx::clients {
 template <class Call>
 class cancellable {
   protected:
-    /// Called before the start. Requires the engine's lock, as ends() does. The ticket must exist until ends().
+    /// Called before the start. The ticket must exist until ends().
     void begins(engine& e, detail::cancel_ticket& ticket) noexcept {
         ticket_ = &ticket;
         ticket.engine_ = e.weak_ref();
@@ -22,8 +22,11 @@ class cancellable {
             static_cast<Call*>(static_cast<cancellable*>(call))->cancel(only_unnoticed);
         };
     }
-    /// The call has its result.
-    void ends() noexcept { ticket_->call_ = nullptr; }
+    /// The call has its result. Requires the engine's lock. Does nothing without begins().
+    void ends() noexcept {
+        if (ticket_ != nullptr) [[unlikely]]
+            ticket_->call_ = nullptr;
+    }
 
   private:
     friend Call;
