@@ -31,7 +31,8 @@ SCENARIOS = ("get16", "cached16", "pipe1000", "casync1024", "casync1024_within",
              "valkeyxx+interval:cached16", "cached_async64", "valkeyxx+awaitable:casync1024", "valkeyxx+cache:get16",
              "valkeyxx+tracing:get16", "valkeyxx+once:get16", "valkeyxx+replicas:replica_set16",
              "valkeyxx+replicas:replica_get16", "cmget100", "tls_get16", "tls_reconnect", "service",
-             "valkeyxx+confirmed:incr32", "moved_of_1k", "moved_of_100k")
+             "valkeyxx+confirmed:incr32", "moved_of_1k", "moved_of_100k", "casync1024_deadlines",
+             "casync1024_cancellable")
 # Recorded, but not compared: they depend on how many replies arrive together, or on how soon.
 UNSTEADY = (("service", "instructions"), ("service", "system_calls"), ("tls_reconnect", "system_calls"),
             ("tls_reconnect", "instructions"), ("tls_reconnect", "allocations"),

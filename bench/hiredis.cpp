@@ -86,8 +86,10 @@ const registration sync_scenarios{"hiredis", {"get16", "set16", "get1k", "cget16
 const registration each_its_own{"hiredis", thread_scenarios, [](job& j) { in_threads(j, run_c_sync<hiredis_api>); }};
 const registration pipelines{
     "hiredis", {"pipe100", "pipe1000", "pipe1000_1k", "cpipe1000", "cmget100"}, run_c_pipeline<hiredis_api>};
-const registration async_scenarios{
-    "hiredis", {"async64", "async1024", "casync64", "casync1024"}, run_c_async<hiredis_api>};
+const registration async_scenarios{"hiredis",
+                                   {"async64", "async1024", "casync64", "casync1024", "casync1024_within",
+                                    "casync1024_deadlines", "casync1024_cancellable"},
+                                   run_c_async<hiredis_api>};
 
 /// Confirmed writes by hand: each node gets its part of a batch and one WAIT, and then all replies are read.
 void run_batches_with_wait(job& j, const increments& load, std::size_t size) {

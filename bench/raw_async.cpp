@@ -91,7 +91,10 @@ void run_async(job& j) {
     ::close(poll);
 }
 
-const registration scenarios{"raw", {"async64", "async1024", "casync64", "casync1024", "replica_async1024"}, run_async};
+const registration scenarios{"raw",
+                             {"async64", "async1024", "casync64", "casync1024", "casync1024_within",
+                              "casync1024_deadlines", "casync1024_cancellable", "replica_async1024"},
+                             run_async};
 
 }  // namespace
 }  // namespace valkeyxx::bench

@@ -59,6 +59,8 @@ constexpr std::array table{
     scenario{"casync64", shape::async, 64, true, false, 16},
     scenario{"casync1024", shape::async, 1024, true, false, 16},
     scenario{"casync1024_within", shape::async, 1024, true, false, 16, false, 0, "GET with within()"},
+    scenario{"casync1024_deadlines", shape::async, 1024, true, false, 16, false, 0, "GET with random within()"},
+    scenario{"casync1024_cancellable", shape::async, 1024, true, false, 16, false, 0, "cancellable GET"},
     scenario{"threads8", shape::threads, 8, true, false, 16},
     scenario{"threads32", shape::threads, 32, true, false, 16},
     scenario{"threads128", shape::threads, 128, true, false, 16},
