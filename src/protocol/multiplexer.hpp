@@ -243,6 +243,11 @@ class multiplexer {
         const auto end = at(position).end();
         return end <= written_ ? 0 : static_cast<std::size_t>(end - std::max(written_, begin(position)));
     }
+    /// How many bytes must still be sent until the entry is complete, with those of earlier entries.
+    [[nodiscard]] std::size_t until_end_of(const entry& e) const noexcept {
+        return sent(e) ? 0 : static_cast<std::size_t>(e.end() - written_);
+    }
+    [[nodiscard]] const entry& at(std::uint64_t position) const noexcept { return ring_[position & mask_]; }
     [[nodiscard]] entry_kind kind_at(std::uint64_t position) const noexcept { return at(position).kind(); }
     [[nodiscard]] Request* owner_at(std::uint64_t position) const noexcept { return at(position).owner; }
 
@@ -348,7 +353,6 @@ class multiplexer {
         mask_ = larger_mask;
     }
 
-    [[nodiscard]] const entry& at(std::uint64_t position) const noexcept { return ring_[position & mask_]; }
     Request& make_request(std::uint64_t position) noexcept {
         entry& e = ring_[position & mask_];
         e = {e.owner, e.end(), entry_kind::request};

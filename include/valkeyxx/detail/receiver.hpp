@@ -142,7 +142,7 @@ class part_collector : public receiver {
 /// Memory for the client's state of a call, so that both need only one allocation. It should be the last member
 /// of its receiver: when a reply arrives, the client prefetches the first bytes of the receiver.
 struct call_storage {
-    static constexpr std::size_t size = 400;
+    static constexpr std::size_t size = 416;
     alignas(std::max_align_t) std::byte bytes[size];
 };
 

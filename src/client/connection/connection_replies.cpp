@@ -1,4 +1,5 @@
 // How a connection reads replies and assigns them to requests.
+#include <algorithm>
 #include <cassert>
 #include <new>
 #include <string>
@@ -8,6 +9,7 @@
 #include "client/connection/connection.hpp"
 #include "io/stream.hpp"
 #include "resp/server_error.hpp"
+#include "resp/size_reply.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -70,6 +72,19 @@ std::span<char> connection::space() noexcept {
     }
 }
 
+// Whether the next reply may be read directly into a buffer of its caller.
+inline bool connection::awaits_text_for_buffer() const noexcept {
+    if (mux_.empty() || is_plain(mux_.front_kind())) return false;
+    const request* const whose = mux_.owner_at(mux_.front());
+    return whose != nullptr && whose->fills_buffer() && whose->buffer().size() >= resp::string_in_buffer::least;
+}
+
+// In place of space(), if so. What arrives together with the header has to be copied.
+std::span<char> connection::space_before_buffer() noexcept {
+    const auto free = space();
+    return in_.is_idle() ? free.first(std::min(free.size(), resp::string_in_buffer::most_to_copy)) : free;
+}
+
 // Bytes were read into space(). False: the connection has ended.
 inline bool connection::received(std::size_t bytes) noexcept {
     if (suspected()) [[unlikely]]
@@ -95,7 +110,7 @@ inline bool connection::received(std::size_t bytes) noexcept {
 // False: the connection has ended, or is paused.
 bool connection::read_what_came(int most_reads) {
     for (int i = 0; i < most_reads; ++i) {
-        const auto free = space();
+        const auto free = awaits_text_for_buffer() ? space_before_buffer() : space();
         if (free.empty()) [[unlikely]]
             return false;
         const io::transfer got = socket_.stream().read(free);
@@ -112,11 +127,25 @@ bool connection::read_what_came(int most_reads) {
 }
 
 bool connection::read_directly(std::unique_lock<std::mutex>& lock) {
+    if (awaits_text_for_buffer()) [[unlikely]]
+        return read_into_buffer(lock);
     // The engine keeps a common connection until it is closed, and then connection_socket does until the read has
     // ended.
     const auto self = is_common() ? nullptr : shared_from_this();
     const auto free = space();
     return free.empty() || end_direct_read(socket_.read_directly(free, lock));
+}
+
+// The buffer of a caller is written only under the lock, since another thread may end its call meanwhile. So the read
+// that blocks takes only a few bytes.
+[[gnu::noinline]] bool connection::read_into_buffer(std::unique_lock<std::mutex>& lock) {
+    const auto self = shared_from_this();
+    resp::string_in_buffer* const text = in_.text_in_buffer();
+    const auto free = text != nullptr ? text->own_space() : space_before_buffer();
+    if (free.empty()) return true;
+    if (!end_direct_read(socket_.read_directly(free, lock))) return false;
+    if (in_.text_in_buffer() != nullptr) look(1);
+    return true;
 }
 
 // Data that TLS has already taken from the socket completes no wait. False: the connection has ended.
@@ -193,7 +222,7 @@ inline void connection::take(reply_view reply) {
             answer(entry.owner, reply);
             return;
         case protocol::entry_kind::large:
-            if (!mux_.sent(entry)) out_.give_back();
+            out_.give_back(entry);
             answer(entry.owner, reply);
             return;
         case protocol::entry_kind::part:
@@ -250,7 +279,7 @@ void connection::blocking_reply(request* whose, reply_view reply) {
         answer(whose, reply);
         return;
     }
-    limit_.leave(whose->bytes().size());
+    limit_.leave(whose->wire_size());
     context_.request_listener().blocked_in_vain(*whose, reply);
 }
 
@@ -312,7 +341,7 @@ bool connection::parse() noexcept try {
                 return false;
             }
             if (before != generation()) return false;
-            if (incomplete && in_.long_text_has_begun() && !begin_text()) return false;
+            if (incomplete && in_.long_text_has_begun(awaits_text_for_buffer()) && !begin_text()) return false;
             if (incomplete || in_.skips()) {
                 if (latency_.is_answered(mux_.front())) end_measurement();
                 if (receives_large_reply()) context_.node_listener().large_reply(*this);
@@ -335,16 +364,20 @@ bool connection::parse() noexcept try {
     return false;
 }
 
-// A long string has begun. Only single commands get it without a copy: replies that the client keeps or joins itself,
-// such as those of a pipeline, need one in any case. False: there is no memory for it, and the connection has ended.
+// A long string has begun. Replies that the client keeps or joins itself, such as the plain ones of a pipeline, need a
+// copy in any case. False: there is no memory for it, and the connection has ended.
 bool connection::begin_text() {
     if (mux_.empty() || has_listener()) return true;
     const auto kind = mux_.front_kind();
     const bool is_single = kind == protocol::entry_kind::request || kind == protocol::entry_kind::large ||
                            kind == protocol::entry_kind::plain;
     if (!is_single) return true;
+    const request* const whose = mux_.owner_at(mux_.front());
+    const bool has_buffer = whose != nullptr && whose->fills_buffer();
+    // The reply of a write is needed even if it does not fit: the write may have to be confirmed.
+    const bool discards = whose == nullptr || (has_buffer && whose->facts().info->has(command_flags::readonly));
     try {
-        in_.begin_text();
+        in_.begin_text(has_buffer ? whose->buffer() : std::span<char>{}, discards);
     } catch (const std::bad_alloc&) {
         too_large();
         return false;
@@ -382,12 +415,18 @@ void connection::take_text() {
     request* const whose = entry.owner;
     if (entry.kind() == protocol::entry_kind::plain) {
         context_.request_listener().track(*whose, *this, position);
-    } else if (entry.kind() == protocol::entry_kind::large && !mux_.sent(entry)) {
-        out_.give_back();
     }
+    out_.give_back(entry);
     if (whose == nullptr) return;  // given up meanwhile
-    limit_.leave(whose->bytes().size());
-    context_.replied(*whose, in_.take_text());
+    limit_.leave(whose->wire_size());
+    const resp::string_in_buffer* const text = in_.text_in_buffer();
+    if (text == nullptr) {
+        context_.replied(*whose, in_.take_text());
+    } else if (text->text().empty()) {
+        context_.request_listener().unreadable(*whose, resp::too_small(whose->buffer().size(), text->size() - 2));
+    } else {
+        context_.replied(*whose, reply_view{detail::text_reply{text->text()}});
+    }
 }
 
 // Only the request that this reply belongs to gets the reason. For the others, the connection was lost.
@@ -402,12 +441,12 @@ void connection::too_large() noexcept {
 // @param is_reply  false: it is a push, which belongs to no request
 void connection::unreadable(const error& why, const error& whole, bool is_reply) noexcept {
     track_plain();
-    out_.give_back_borrowed();  // the first request ends before the connection does
     // The request that this reply belongs to is not retried: it would get the same reply again, which may be too large.
     if (is_reply && !mux_.empty() && !in_.skips()) {
         // In a transaction, this may be one of the earlier replies. The reply to EXEC will not arrive any more.
         auto entry = mux_.match();
         while (entry.kind() == protocol::entry_kind::part) entry = mux_.match();
+        out_.give_back(entry);  // it ends before the connection does
         if (entry.owner != nullptr) context_.request_listener().unreadable(*entry.owner, why);
     }
     fail(whole);
@@ -439,9 +478,9 @@ bool connection::get_past_reply() {
 void connection::refuse_reply() {
     const auto entry = mux_.match();
     if (entry.kind() == protocol::entry_kind::blocking) liveness_.end_block();
-    if (entry.kind() == protocol::entry_kind::large && !mux_.sent(entry)) out_.give_back();
+    out_.give_back(entry);
     if (entry.owner != nullptr) {
-        limit_.leave(entry.owner->bytes().size());
+        limit_.leave(entry.owner->wire_size());
         context_.request_listener().unreadable(*entry.owner, error{errc::protocol_error,
                                                                    "the reply is above the client's limits "
                                                                    "(config::max_reply_bytes, max_reply_values): " +

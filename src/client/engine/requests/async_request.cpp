@@ -7,6 +7,7 @@
 
 #include "client/connection/plain_io.hpp"
 #include "client/engine/exclusive/session_binding.hpp"
+#include "client/engine/requests/buffer_delivery.hpp"
 
 #include <valkeyxx/detail/prefetch.hpp>
 
@@ -28,7 +29,7 @@ void async_request::cancel(bool only_unnoticed) noexcept {
 
 void async_request::on_reply(reply_view reply) noexcept {
     if (session() != nullptr) session()->replied(*this, reply);
-    receiver_.deliver(reply);
+    fills_buffer() ? deliver_to_buffer(owner(), *this, reply, receiver_) : receiver_.deliver(reply);
     delivered();
 }
 
