@@ -175,7 +175,11 @@ class client {
             }
             void fail(error e) noexcept override { why = std::move(e); }
         } call{use};
-        run(c.encoded(), nullptr, call);
+        if constexpr (detail::has_other_mark<value, R>) {
+            run(c.template as<value>().encoded(), nullptr, call);
+        } else {
+            run(c.encoded(), nullptr, call);
+        }
         if (call.thrown) std::rethrow_exception(call.thrown);
         if (call.why) return *std::move(call.why);
         return {};

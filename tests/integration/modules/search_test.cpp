@@ -58,6 +58,10 @@ struct searches : module_test {
         const auto untyped =
             ft_search("films", search::nearest("place", std::array<Number, 2>{}, 1)).template as<value>();
         EXPECT_EQ(to_json(c.execute(untyped)).find(R"("__place_score")") != std::string::npos, !on_kvrocks());
+        const auto typed = ft_search("films", search::nearest("place", std::array<Number, 2>{}, 1));
+        std::string visited;
+        c.visit(typed, [&](reply_view reply) { visited = to_json(reply); }).value();
+        EXPECT_EQ(visited.find(R"("__place_score")") != std::string::npos, !on_kvrocks());
     }
 };
 INSTANTIATE_TEST_SUITE_P(resp, searches, ::testing::Values(2, 3));
