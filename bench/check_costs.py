@@ -27,16 +27,20 @@ from servers import Servers
 
 ROOT = Path(__file__).resolve().parent.parent
 FILE = ROOT / "bench/costs.json"
+LARGE = ("large_get64k", *(f"valkeyxx+buffer:large_{name}"
+                           for name in ("get64k", "get1m", "get8m", "get64m", "set8m", "set64m")))
 SCENARIOS = ("get16", "cached16", "pipe1000", "casync1024", "casync1024_within", "hgetall4", "hash8_struct",
              "valkeyxx+interval:cached16", "cached_async64", "valkeyxx+awaitable:casync1024", "valkeyxx+cache:get16",
              "valkeyxx+tracing:get16", "valkeyxx+once:get16", "valkeyxx+replicas:replica_set16",
              "valkeyxx+replicas:replica_get16", "cmget100", "tls_get16", "tls_reconnect", "service",
              "valkeyxx+confirmed:incr32", "moved_of_1k", "moved_of_100k", "casync1024_deadlines",
-             "casync1024_cancellable")
+             "casync1024_cancellable", *LARGE)
 # Recorded, but not compared: they depend on how many replies arrive together, or on how soon.
 UNSTEADY = (("service", "instructions"), ("service", "system_calls"), ("tls_reconnect", "system_calls"),
             ("tls_reconnect", "instructions"), ("tls_reconnect", "allocations"),
-            ("cached_async64", "system_calls"), ("valkeyxx+interval:cached16", "system_calls"))
+            ("cached_async64", "system_calls"), ("valkeyxx+interval:cached16", "system_calls"),
+            *((scenario, name) for scenario in LARGE for name in ("instructions", "system_calls")),
+            *((scenario, "allocations") for scenario in LARGE if not scenario.endswith("64k")))
 
 GROWTH = 1.03
 LEAST = {"instructions": 5.0, "allocations": 0.02, "system_calls": 0.02}  # growth that says nothing
