@@ -208,22 +208,32 @@ class multiplexer {
     /// does.
     ///
     /// Deadlines have no order, so each must be read. To read it only once, this tracks the commands that the last call
-    /// has seen. If a deadline has passed, it tracks all, since others are likely to follow.
+    /// has seen, besides those whose deadline has passed.
     template <class Time, class Track>
     Time track_overdue(Time now, Track track) {
         Time earliest = Time::max();
         for (auto position = std::max(head_, seen_from_); position != tail_; ++position) {
             if (kind_at(position) != entry_kind::plain) continue;
-            if (position < seen_until_) {
+            const Time deadline = position < seen_until_ ? now : owner_at(position)->deadline();
+            if (deadline <= now) {
                 track(make_request(position), position);
             } else {
-                earliest = std::min(earliest, owner_at(position)->deadline());
+                earliest = std::min(earliest, deadline);
             }
         }
         seen_from_ = std::exchange(seen_until_, tail_);
-        if (earliest > now) return earliest;
+        return earliest;
+    }
+    /// Tracks this single command. If it is not among the first entries, tracks all, so that many searches stay cheap.
+    template <class Track>
+    void track_one(const Request& wanted, Track track) {
+        constexpr std::uint64_t longest_search = 1024;
+        const auto first = std::max(head_, plain_from_);
+        for (auto position = first; position != std::min(tail_, first + longest_search); ++position) {
+            if (owner_at(position) == &wanted && kind_at(position) == entry_kind::plain)
+                return track(make_request(position), position);
+        }
         track_plain(track);
-        return Time::max();
     }
 
     // --- entries by position ---

@@ -1,4 +1,4 @@
-// Where the frames of a coroutine probably are that awaits a call; part of <valkeyxx/asio.hpp>.
+// The likely addresses of the frames of a coroutine that awaits a call; part of <valkeyxx/asio.hpp>.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +8,8 @@
 namespace valkeyxx::detail {
 
 /// Asio resumes a coroutine through three frames, each of which points to the next, so their cache misses do not
-/// overlap. The addresses here are only prefetched: a wrong guess costs time, and nothing else.
+/// overlap. The addresses here are only prefetched: a wrong guess costs time, and nothing else. The ranges fit the
+/// frames of Boost 1.81 with GCC 12.
 struct frame_hints {
     std::uintptr_t entry = 0;      ///< the promise of co_spawn()
     std::uintptr_t operation = 0;  ///< the argument in the frame of use_awaitable

@@ -106,7 +106,8 @@ class call final : public receiver, public in_call_memory {
     void prefetch() const noexcept override {
         if constexpr (knows_frames<Handler>) {
             handler_.awaiting_frames.prefetch();
-            prefetch_range<-80, call_storage::size>(address_number(&storage_));  // for the next call of the coroutine
+            // The next call of the coroutine gets this memory, and writes the storage and the members before it.
+            prefetch_range<-80, call_storage::size>(address_number(&storage_));
         }
     }
     bool complete(reply_view reply, spare_text& spare) override {

@@ -16,9 +16,9 @@ struct spare_block {
     static constexpr std::size_t closed = 0;      ///< the thread has not freed a call yet, or is ending
     static constexpr std::size_t vacant = 1;      ///< no call is that small
     static constexpr std::size_t largest = 4096;  ///< a handler may contain a large object
-    /// What a call needs beside its own block, such as a cancel_ticket, is smaller than this, and has other places.
+    /// Smaller blocks, such as a cancel_ticket, have their own places, so that they do not displace that of their call.
     static constexpr std::size_t least_call = 256;
-    static constexpr std::size_t places = 8;  ///< for each of the two
+    static constexpr std::size_t places = 8;  ///< for small blocks, and as many for calls
     static constexpr std::size_t per_thread = 2 * places;
 
     void* memory = nullptr;

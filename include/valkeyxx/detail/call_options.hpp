@@ -49,8 +49,8 @@ class call_options {
     }
 
     [[nodiscard]] constexpr bool has_limit() const noexcept { return !within_.is_zero(); }
-    /// Whether nothing but that may be set.
-    [[nodiscard]] constexpr bool at_most_limit() const noexcept { return nodes_ == 0 && flags_ == 0; }
+    /// Whether no option other than within() is set.
+    [[nodiscard]] constexpr bool none_but_within() const noexcept { return nodes_ == 0 && flags_ == 0; }
     /// If has_limit().
     [[nodiscard]] constexpr std::chrono::milliseconds within() const noexcept {
         return std::chrono::milliseconds{within_};

@@ -239,6 +239,10 @@ void connection::track_plain() noexcept {
     mux_.track_plain([this](request& r, std::uint64_t at) { context_.request_listener().track(r, *this, at); });
 }
 
+void connection::track_plain(const request& one) noexcept {
+    mux_.track_one(one, [this](request& r, std::uint64_t at) { context_.request_listener().track(r, *this, at); });
+}
+
 io::time_point connection::track_overdue(io::time_point now) noexcept {
     return mux_.track_overdue(
         now, [this](request& r, std::uint64_t at) { context_.request_listener().track(r, *this, at); });

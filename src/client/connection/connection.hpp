@@ -188,6 +188,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     }
     /// Has all plain requests tracked.
     void track_plain() noexcept;
+    /// The same for at least this one.
+    void track_plain(const request& one) noexcept;
     /// See multiplexer::track_overdue().
     io::time_point track_overdue(io::time_point now) noexcept;
     /// Whether check_after_rest() must be called before a command is written. If the connection already has something

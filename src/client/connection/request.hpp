@@ -280,7 +280,7 @@ class request : public timed,
     /// limit of its own.
     [[nodiscard]] bool may_be_plain() const noexcept {
         if (!route.demands.empty()) [[unlikely]] {
-            if (route.demands.has_other_than(demand::own_options) || !route.own.at_most_limit()) return false;
+            if (route.demands.has_other_than(demand::own_options) || !route.own.none_but_within()) return false;
         }
         return takes_replies_ && detail::is_plain(facts_, {});
     }

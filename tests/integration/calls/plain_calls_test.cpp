@@ -3,6 +3,8 @@
 
 #include <chrono>
 #include <cstdint>
+#include <future>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -63,6 +65,66 @@ TEST_F(plain_calls, command_is_cancelled_by_the_callback_that_has_started_it) {
     EXPECT_EQ(calls[1].why(), errc::cancelled);
     EXPECT_EQ(calls[1].why().executed(), executed::no);
     EXPECT_EQ(calls[2].outcome->value(), 2);
+}
+
+TEST_F(plain_calls, staged_commands_are_cancelled_by_another_thread) {
+    settings.cache.enabled = true;
+    async_client client{loop, settings};
+    connect(client);
+    pending_result<std::int64_t> write;
+    pending_result<std::optional<std::string>> miss;
+    client.execute(incr("other"), [&](const result<std::int64_t>&) {
+        client.execute(incr("n"), write.token());
+        client.execute(get("k").cached(1h), miss.token());
+        const auto cancel = [&] {
+            miss.cancel();
+            write.cancel();
+        };
+        std::async(std::launch::async, cancel).get();
+    });
+    turn_until("both", [&] { return write.over() && miss.over(); });
+    EXPECT_EQ(write.why(), errc::cancelled);
+    EXPECT_EQ(miss.why(), errc::cancelled);
+}
+
+TEST_F(plain_calls, replies_reach_their_handlers_if_an_earlier_one_destroys_the_client) {
+    auto client = std::make_unique<async_client>(loop, settings);
+    connect(*client);
+    std::vector<pending_result<std::int64_t>> calls(3);
+    client->execute(incr("n"), [&](const result<std::int64_t>&) { client.reset(); });
+    for (auto& each : calls) client->execute(incr("n"), each.token());
+    turn_until("all", [&] { return calls[0].over() && calls[1].over() && calls[2].over(); });
+    EXPECT_EQ(calls[2].outcome->value(), 4);
+}
+
+struct durations final : observer {
+    [[nodiscard]] bool wants_commands() const override { return true; }
+    void command_ended(const ended_command& what) override {
+        if (what.name == "INCR") all.push_back(what.took);
+    }
+    std::vector<std::chrono::nanoseconds> all;
+};
+
+TEST_F(plain_calls, observed_duration_does_not_depend_on_the_limit) {
+    const auto observed = std::make_shared<durations>();
+    settings.watcher = observed;
+    settings.command_timeout = 2h;
+    const auto begun = std::chrono::steady_clock::now();
+    client waiting{settings};
+    waiting.execute(ping());
+    async_client calling_back{loop, settings};
+    connect(calling_back);
+    for (const auto limit : {1h, 3h}) {
+        waiting.execute(incr("n").within(limit));
+        pending_result<std::int64_t> call;
+        calling_back.execute(incr("n").within(limit), call.token());
+        turn_until("the reply", [&] { return call.over(); });
+    }
+    ASSERT_EQ(observed->all.size(), 4U);
+    for (const auto took : observed->all) {
+        EXPECT_GE(took, 0ns);
+        EXPECT_LE(took, std::chrono::steady_clock::now() - begun);
+    }
 }
 
 TEST_F(plain_calls, staged_command_that_is_refused_is_not_cancelled_too) {

@@ -49,9 +49,19 @@ TEST_F(plain_deadlines, earliest_is_found_behind_later_ones) {
     EXPECT_TRUE(std::ranges::none_of(calls, &call::tracked));
 }
 
-TEST_F(plain_deadlines, all_are_tracked_when_one_has_passed) {
+TEST_F(plain_deadlines, others_stay_plain_when_one_has_passed) {
     for (const auto until : {90ms, 20ms, 50ms}) add(until);
-    EXPECT_EQ(mux.track_overdue(20ms, track), milliseconds::max());
+    EXPECT_EQ(mux.track_overdue(20ms, track), 50ms);
+    EXPECT_TRUE(calls[1].tracked);
+    EXPECT_EQ(std::ranges::count_if(calls, &call::tracked), 1);
+}
+
+TEST_F(plain_deadlines, cancelled_command_is_tracked_alone_unless_it_is_far_back) {
+    for (int i = 0; i < 5000; ++i) add(90ms);
+    mux.track_one(calls[500], track);
+    EXPECT_TRUE(calls[500].tracked);
+    EXPECT_EQ(std::ranges::count_if(calls, &call::tracked), 1);
+    mux.track_one(calls[4000], track);
     EXPECT_TRUE(std::ranges::all_of(calls, &call::tracked));
 }
 

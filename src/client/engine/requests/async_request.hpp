@@ -33,9 +33,9 @@ class async_request : public async_result, public cancellable<async_request>, pu
 
     /// Whether the command may be a plain request.
     [[nodiscard]] static bool suits(const encoded_command& c, const detail::receiver& r) noexcept {
-        return detail::is_plain(c.facts(), {}) && c.options().at_most_limit() && r.decodes_unlocked();
+        return detail::is_plain(c.facts(), {}) && c.options().none_but_within() && r.decodes_unlocked();
     }
-    /// Makes the request for a command that suits(). It and the next two do not require the engine's lock.
+    /// Makes the request for a command that suits(). Does not require the engine's lock.
     [[nodiscard, gnu::always_inline]] static async_request& make_plain(engine& e, const encoded_command& c,
                                                                        detail::receiver& r,
                                                                        detail::call_storage& storage) noexcept {
@@ -48,14 +48,14 @@ class async_request : public async_result, public cancellable<async_request>, pu
         return *made;
     }
 
-    /// For a command that is called now, and has no option but within().
+    /// For a command that is called now, and has no option but within(). Does not require the lock.
     [[gnu::always_inline]] void start_clock(const detail::call_options& own) noexcept {
         if (!own.has_limit()) [[likely]]
             return set_deadline(owner().times().deadline());
         set_own(own);
         set_deadline(io::clock::now() + own.within());
     }
-    /// Called before the start.
+    /// Called before the start. Does not require the lock.
     void allow_cancelling(detail::cancel_ticket& ticket) noexcept { begins(owner(), ticket); }
     void cancel(bool only_unnoticed) noexcept;
 

@@ -230,7 +230,7 @@ void give_up_request(engine& e, request& r, giving_up why) noexcept {
         expire_inherited(e, r);
         return;
     }
-    if (r.where() == request::place::plain) r.wire.on->track_plain();
+    if (r.where() == request::place::plain) r.wire.on->track_plain(r);
     bool may_have_run = false;
     try {
         end_early(e, r, why, may_have_run);
