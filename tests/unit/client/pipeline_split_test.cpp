@@ -86,7 +86,7 @@ TEST(pipeline_split, results_have_the_order_of_the_commands) {
 TEST(pipeline_split, command_with_keys_of_both_lanes_has_one_result) {
     pipeline_split split{two_lanes};
     const auto deletion = del(key_in_lane(0), key_in_lane(1), key_in_lane(1, 1));
-    split.add(deletion.encoded().bytes(), deletion.encoded().facts(), deletion.encoded().options(), nullptr);
+    split.add(detail::command_view::of(deletion.encoded()), nullptr);
     EXPECT_EQ(split.only_lane(), std::nullopt);
     EXPECT_FALSE(split.only_reads());
     ASSERT_EQ(split.of_lane()[0].size(), 1U);
