@@ -84,8 +84,8 @@ template <class R = value, std::convertible_to<std::string_view> Name, class... 
 namespace commands {
 
 template <std::same_as<borrowed> Borrowed>
-[[nodiscard]] command<bool> set(std::string_view key, Borrowed bytes, set_options options = {}) {
-    return detail::with_borrowed(commands::set(key, "", std::move(options)), 2, bytes);
+[[nodiscard]] command<bool> set(std::string_view key, Borrowed bytes, const set_options& options = {}) {
+    return detail::with_borrowed(commands::set(key, "", options), 2, bytes);
 }
 template <std::same_as<borrowed> Borrowed, std::convertible_to<std::chrono::milliseconds> Duration>
 [[nodiscard]] command<bool> set(std::string_view key, Borrowed bytes, const Duration& expiry) {
