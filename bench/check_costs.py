@@ -44,24 +44,28 @@ UNSTEADY = (("service", "instructions"), ("service", "system_calls"), ("tls_reco
 
 GROWTH = 1.03
 LEAST = {"instructions": 5.0, "allocations": 0.02, "system_calls": 0.02}  # growth that says nothing
+# The same for costs of which a part is paid for each read or write. How many commands share one differs between
+# machines. OpenSSL allocates for each record.
+LEAST_OF = {("service", "allocations"): 1.5, ("valkeyxx+confirmed:incr32", "system_calls"): 0.2}
 ATTEMPTS = 3  # replies that come in more pieces cost more, so the cheapest run counts
 SKIPPED = 77
 
 Table = dict[str, dict[str, float]]
 
 
-def too_much(name: str, now: float, before: float) -> bool:
-    return now > before * GROWTH and now > before + LEAST[name]
+def too_much(scenario: str, name: str, now: float, before: float) -> bool:
+    return now > before * GROWTH and now > before + LEAST_OF.get((scenario, name), LEAST[name])
 
 
-def cheapest(costs: Any, case: Case, known: dict[str, float], attempts: int) -> dict[str, float]:
+def cheapest(costs: Any, scenario: str, case: Case, known: dict[str, float], attempts: int) -> dict[str, float]:
     """The lowest costs of several runs; only those that are known and seem to have grown are measured again."""
     best: dict[str, float] = {}
     for _ in range(attempts):
-        wanted = [name for name, before in known.items() if name not in best or too_much(name, best[name], before)]
+        wanted = [name for name, before in known.items()
+                  if name not in best or too_much(scenario, name, best[name], before)]
         for name, value in costs.of(case, wanted).items():
             best[name] = min(value, best.get(name, value))
-        if known and not any(too_much(name, best[name], before) for name, before in known.items()):
+        if known and not any(too_much(scenario, name, best[name], before) for name, before in known.items()):
             break
     return best
 
@@ -84,7 +88,7 @@ def measure(folder: Path, names: Sequence[str], known: Table, attempts: int,
             print("\n".join(f"no {name}: {why}" for name, why in costs.missing.items()), file=sys.stderr)
             sys.exit(SKIPPED)
         for name in names:
-            yield name, cheapest(costs, cases[name], known.get(name, {}), attempts)
+            yield name, cheapest(costs, name, cases[name], known.get(name, {}), attempts)
 
 
 def growths(now: Table, before: Table) -> list[str]:
@@ -92,7 +96,7 @@ def growths(now: Table, before: Table) -> list[str]:
     for scenario, costs in before.items():
         for name, old in costs.items():
             new = now[scenario][name]
-            if too_much(name, new, old):
+            if too_much(scenario, name, new, old):
                 found.append(f"{scenario}: {new:,.2f} {name.replace('_', ' ')} for each operation, {old:,.2f} before")
     return found
 

@@ -27,14 +27,19 @@ class CheckCostsTest(unittest.TestCase):
         found = growths({"get": {"allocations": 1.0, "system_calls": 0.01}}, before)
         self.assertEqual(found, ["get: 1.00 allocations for each operation, 0.00 before"])
 
+    def test_cost_that_depends_on_batching_has_a_wider_margin(self):
+        before = {"service": {"allocations": 11.0}}
+        self.assertEqual(growths({"service": {"allocations": 12.0}}, before), [])
+        self.assertEqual(len(growths({"service": {"allocations": 13.0}}, before)), 1)
+
     def test_cost_is_measured_again_if_it_has_grown(self):
         costs = Costs({"instructions": 1200.0}, {"instructions": 1010.0}, {"instructions": 900.0})
-        self.assertEqual(cheapest(costs, None, {"instructions": 1000.0}, 3), {"instructions": 1010.0})
+        self.assertEqual(cheapest(costs, "get", None, {"instructions": 1000.0}, 3), {"instructions": 1010.0})
         self.assertEqual(len(costs.results), 1)
 
     def test_lowest_of_all_runs_counts_if_it_stays_above(self):
         costs = Costs({"instructions": 1200.0}, {"instructions": 1100.0}, {"instructions": 1300.0})
-        self.assertEqual(cheapest(costs, None, {"instructions": 1000.0}, 3), {"instructions": 1100.0})
+        self.assertEqual(cheapest(costs, "get", None, {"instructions": 1000.0}, 3), {"instructions": 1100.0})
 
 
 if __name__ == "__main__":
