@@ -180,7 +180,6 @@ class async_client {
     template <class R, class Use>
         requires detail::callback<std::decay_t<Use>, result<reply_view>>
     void visit(command<R> c, Use&& use) {
-        if constexpr (detail::has_other_mark<value, R>) c = command<R>{std::move(c).template as<value>().encoded()};
         using owned = detail::visit_call<R, std::decay_t<Use>>;
         auto* started = detail::new_call<owned>(std::forward<Use>(use), std::move(c));
         run(started->encoded(), nullptr, *started, started->storage());

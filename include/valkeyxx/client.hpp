@@ -115,7 +115,7 @@ class client {
     /// As execute(), but returns the error. It can have any `errc`; `error::executed()` says whether the command ran.
     template <class R>
     result<R> try_execute(const command<R>& c) {
-        detail::result_receiver<R> call;
+        detail::result_receiver<R> call{detail::hint_for(c)};
         run(c.encoded(), nullptr, call);
         return call.take();
     }
@@ -131,7 +131,7 @@ class client {
     }
     template <class R>
     result<R> try_execute(const command<R>& c, const target& to) {
-        detail::result_receiver<R> call;
+        detail::result_receiver<R> call{detail::hint_for(c)};
         run(c.encoded(), &to, call);
         return call.take();
     }
@@ -150,7 +150,8 @@ class client {
     template <class R>
     [[nodiscard]] std::vector<node_result<R>> execute_each(const command<R>& c, const target& to) {
         struct call final : detail::part_collector<R, node_result<R>> {
-        } call;
+            using detail::part_collector<R, node_result<R>>::part_collector;
+        } call{detail::hint_for(c)};
         run_each(c.encoded(), to, call);
         return call.take().value();
     }
@@ -175,11 +176,7 @@ class client {
             }
             void fail(error e) noexcept override { why = std::move(e); }
         } call{use};
-        if constexpr (detail::has_other_mark<value, R>) {
-            run(c.template as<value>().encoded(), nullptr, call);
-        } else {
-            run(c.encoded(), nullptr, call);
-        }
+        run(c.encoded(), nullptr, call);
         if (call.thrown) std::rethrow_exception(call.thrown);
         if (call.why) return *std::move(call.why);
         return {};

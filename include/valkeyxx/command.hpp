@@ -41,8 +41,6 @@ struct free_memory {
 using request_memory = std::unique_ptr<char[], free_memory>;
 
 namespace detail {
-class request_words;
-
 /// Throws std::bad_alloc.
 request_memory allocate_request(std::size_t size);
 }  // namespace detail
@@ -147,7 +145,7 @@ class encoded_command {
     }
     /// @param name  identifies the command; must not be empty
     void take_effect_once(std::string_view name, std::chrono::milliseconds kept_for);
-    /// For the library's own scripts: replaces the entry of the command table. `info` must never be destroyed.
+    /// For the library's own calls: replaces the entry of the command table. `info` must never be destroyed.
     void describe_by(const listed_command& info) noexcept { facts_.info = &info; }
     /// Makes it the command of find_outcome().
     void ask_for_record() noexcept { facts_.how = handling::once_record; }
@@ -180,8 +178,6 @@ class encoded_command {
     [[nodiscard]] std::string name() const;
 
   private:
-    friend class detail::request_words;
-
     char* reserve(std::size_t size) {
         if (size <= inline_bytes) [[likely]]
             return inline_.data();
@@ -233,24 +229,6 @@ template <class T, class Usual>
 struct reply_check {
     static void run(const encoded_command& /*sent*/) noexcept {}
 };
-
-/// A decoder sees only the reply. If it has to tell commands apart, their requests ask for replies that differ. A
-/// specialization has `add()` and `remove()`, which keep that mark to the commands whose reply is read as a `T`.
-template <class T>
-struct reply_mark {
-    using family = void;  ///< types of one family have the same mark
-};
-
-template <class T, class Usual>
-inline constexpr bool has_other_mark =
-    !std::is_same_v<typename reply_mark<T>::family, typename reply_mark<Usual>::family>;
-
-template <class T, class Usual>
-encoded_command marked_for(encoded_command request) {
-    if constexpr (requires { reply_mark<Usual>::remove(request); }) reply_mark<Usual>::remove(request);
-    if constexpr (requires { reply_mark<T>::add(request); }) reply_mark<T>::add(request);
-    return request;
-}
 }  // namespace detail
 
 /// A command whose reply is decoded into an `R`; convert.hpp lists the possible types. A value. Thread-safe to read.
@@ -272,16 +250,11 @@ class [[nodiscard]] command {
     template <class T>
     [[nodiscard]] command<T> as() const& {
         detail::reply_check<T, R>::run(encoded_);
-        if constexpr (detail::has_other_mark<T, R>) {
-            return command<T>{detail::marked_for<T, R>(encoded_)};
-        } else {
-            return command<T>{encoded_};
-        }
+        return command<T>{encoded_};
     }
     template <class T>
     [[nodiscard]] command<T> as() && {
         detail::reply_check<T, R>::run(encoded_);
-        if constexpr (detail::has_other_mark<T, R>) encoded_ = detail::marked_for<T, R>(std::move(encoded_));
         return command<T>{std::move(encoded_)};
     }
 
@@ -451,7 +424,6 @@ template <class R = value>
 [[nodiscard]] command<R> raw(std::span<const std::string_view> words) {
     command<R> made{std::in_place, words};
     detail::reply_check<R, value>::run(made.encoded());
-    if constexpr (detail::has_other_mark<R, value>) made = command<R>{detail::marked_for<R, value>(made.encoded())};
     return made;
 }
 

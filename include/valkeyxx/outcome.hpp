@@ -11,6 +11,7 @@
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/convert.hpp>
+#include <valkeyxx/detail/hinted_reply.hpp>
 
 namespace valkeyxx {
 
@@ -38,7 +39,8 @@ struct reply_to<outcome<R>> {
     using parts = std::tuple<R>;
     static result<outcome<R>> from(reply_view v) {
         if (!v.is_aggregate()) return detail::shape_error("an array with one reply", v);
-        auto reply = decode<R>(v.empty() ? reply_view{} : v[0]);
+        // A record does not name its command, which may have been json_numincrby().
+        auto reply = detail::decode_with<R>(v.empty() ? reply_view{} : v[0], detail::reply_hint::rounded_numbers);
         if (!reply) return std::move(reply).error();
         return outcome<R>{*std::move(reply)};
     }

@@ -13,11 +13,13 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <vector>
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/detail/command_bytes.hpp>
 #include <valkeyxx/detail/exceptions.hpp>
+#include <valkeyxx/detail/hinted_reply.hpp>
 #include <valkeyxx/target.hpp>
 
 namespace valkeyxx {
@@ -59,14 +61,14 @@ class pipeline {
     template <class R>
     handle<R> add(const command<R>& c) {
         append(c.encoded());
-        return {entries_.size() - 1};
+        return added<R>();
     }
 
     /// Appends a command that runs on the nodes that `to` selects. The replies of several nodes are combined.
     template <class R>
     handle<R> add(const command<R>& c, target to) {
         append_for(std::move(to), detail::command_view::of(c.encoded()));
-        return {entries_.size() - 1};
+        return added<R>();
     }
 
     /// With false, a command that gets a redirect (MOVED, ASK) fails with that error and does not run, instead of being
@@ -91,12 +93,14 @@ class pipeline {
         memory_.clear();
         all_plain_ = true;
         once_ = false;
+        needs_hints_ = false;
         own_options_ = {};
     }
 
   private:
     friend class detail::batch;
     friend class detail::pipeline_split;
+    friend class detail::result_writer;
 
     struct entry {
         entry(std::size_t offset, std::size_t bytes, const command_facts& f, detail::call_options o) noexcept
@@ -108,6 +112,13 @@ class pipeline {
         std::uint32_t target = 0;  // index in targets_ plus 1; 0: none
         detail::call_options options;
     };
+
+    template <class R>
+    handle<R> added() noexcept {
+        // The type for a `value` may be chosen later, by pipeline_result::get().
+        if constexpr (detail::takes_hint<R> || std::is_same_v<R, value>) needs_hints_ = true;
+        return {entries_.size() - 1};
+    }
 
     // Without memory, these do not add the command.
     void append(const encoded_command& c) {
@@ -138,8 +149,9 @@ class pipeline {
     detail::call_options options_;                              // for all commands
     detail::call_options own_options_;                          // whether a command is apart
     bool follows_ = true;
-    bool all_plain_ = true;  // none has a target, and each is detail::is_plain()
-    bool once_ = false;      // one of them takes effect exactly once
+    bool all_plain_ = true;     // none has a target, and each is detail::is_plain()
+    bool once_ = false;         // one of them takes effect exactly once
+    bool needs_hints_ = false;  // one of them may be decoded with its reply_hint
 };
 
 /// The results of a pipeline: a reply or an error for each command. To reuse its memory, pass the same object to
@@ -164,7 +176,8 @@ class [[nodiscard]] pipeline_result {
         if (failed(index)) [[unlikely]]
             return failure(index).at(index);
         VALKEYXX_TRY {
-            auto decoded = decode<R>(reply(index));
+            const auto hint = detail::takes_hint<R> && index < hints_.size() ? hints_[index] : detail::reply_hint::none;
+            auto decoded = detail::decode_with<R>(reply(index), hint);
             if (decoded) [[likely]]
                 return decoded;
             return detail::after_reply(decoded.error()).at(index);
@@ -206,6 +219,7 @@ class [[nodiscard]] pipeline_result {
     std::vector<resp::node> nodes_;
     std::vector<item> items_;
     std::vector<error> errors_;
+    std::vector<detail::reply_hint> hints_;                        // up to the last command that has one
     std::unique_ptr<detail::batch, detail::batch_deleter> batch_;  // the client's state, kept for reuse
 };
 

@@ -58,7 +58,7 @@ class session {
     }
     template <class R>
     result<R> try_execute(const command<R>& c) {
-        detail::result_receiver<R> call;
+        detail::result_receiver<R> call{detail::hint_for(c)};
         run(c.encoded(), call);
         return call.take();
     }

@@ -20,6 +20,7 @@ constexpr auto after = key_begin::after;
 constexpr auto range = key_extent::range;
 constexpr auto counted = key_extent::counted;
 
+#include <valkeyxx/detail/hinted_reply.hpp>
 #include "command_core/table.gen.inc"
 
 static_assert(std::size(server_entries) == first_module_id, "name the last command_id in module_table.hpp");
@@ -54,6 +55,8 @@ constexpr listed_command module_entry(std::size_t row) {
     }
     if (entry.id == module_id("JSON.SET")) entry.harmless.from = 4;  // NX and XX are not
     if (entry.id == module_id("VRANDMEMBER")) entry.tips = command_tips::nondeterministic_output;
+    if (entry.id == module_id("JSON.NUMINCRBY") || entry.id == module_id("JSON.NUMMULTBY"))
+        entry.hint = detail::reply_hint::rounded_numbers;
     return entry;
 }
 
@@ -259,6 +262,10 @@ repeatable repeat_class(const listed_command& command, std::span<const std::stri
     if (has_time && is_short(args[harmless.time_at - first], harmless.per_second)) return repeatable::checked;
     const auto options = args.subspan(std::min(std::max<std::size_t>(harmless.from, first) - first, args.size()));
     return are_harmless(options, harmless) ? command.repeat : repeatable::checked;
+}
+
+detail::reply_hint detail::hint_of(const listed_command& command) noexcept {
+    return command.hint;
 }
 
 }  // namespace valkeyxx

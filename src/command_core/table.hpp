@@ -14,6 +14,7 @@
 
 #include <valkeyxx/command_id.hpp>
 #include <valkeyxx/detail/handling.hpp>
+#include <valkeyxx/detail/reply_hint.hpp>
 
 namespace valkeyxx {
 
@@ -202,6 +203,7 @@ struct listed_command {
     response_policy response = response_policy::none;
     harmless_options harmless{};
     key_spec_list keys{};
+    detail::reply_hint hint = detail::reply_hint::none;
 
     [[nodiscard]] constexpr bool has(command_flags wanted) const noexcept { return valkeyxx::has(flags, wanted); }
     [[nodiscard]] constexpr bool has(command_tips wanted) const noexcept { return valkeyxx::has(tips, wanted); }

@@ -139,7 +139,7 @@ class driven_client::pipeline_call final : public call, public detail::batch::ow
 
     void start(time_point usual) override {
         detail::batch& running = detail::batch::of(outcome_);
-        running.make_room(commands_.size(), outcome_);
+        running.make_room(commands_, outcome_);
         running.start(engine(), commands_, usual, *this, false, how().part_of ? &how().part_of->caller : nullptr);
     }
 

@@ -104,12 +104,15 @@ class [[nodiscard]] command_awaiter final : private receiver {
     // Lets `outcome_` be decoded in place.
     struct decoded {
         reply_view reply;
-        explicit operator result<R>() const noexcept { return decode_safely<R>(reply); }
+        reply_hint hint;
+        explicit operator result<R>() const noexcept { return decode_safely<R>(reply, hint); }
     };
 
-    void deliver(reply_view reply) noexcept override { note_misread(outcome_.emplace(decoded{reply})); }
+    void deliver(reply_view reply) noexcept override {
+        note_misread(outcome_.emplace(decoded{reply, detail::hint_for(sent_)}));
+    }
     void deliver_text(std::string text) noexcept override {
-        note_misread(outcome_.emplace(decode_text<R>(std::move(text))));
+        note_misread(outcome_.emplace(decode_text<R>(std::move(text), detail::hint_for(sent_))));
     }
     void fail(error why) noexcept override { outcome_.emplace(std::move(why)); }
     void finish() override {

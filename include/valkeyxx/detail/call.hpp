@@ -38,17 +38,17 @@ template <class Executor>
 boost::asio::io_context& context_of(const Executor& executor);
 
 template <class R>
-result<R> read_reply(const command<R>& /*to*/, reply_view reply) noexcept {
-    return decode_safely<R>(reply);
+result<R> read_reply(const command<R>& to, reply_view reply) noexcept {
+    return decode_safely<R>(reply, detail::hint_for(to));
 }
 /// The same, but a string may be one that `spare` owns.
 template <class R>
-[[VALKEYXX_ALWAYS_INLINE]] inline decltype(auto) read_reply(const command<R>& /*to*/, reply_view reply,
+[[VALKEYXX_ALWAYS_INLINE]] inline decltype(auto) read_reply(const command<R>& to, reply_view reply,
                                                             spare_text& spare) noexcept {
     if constexpr (is_text<R>) {
         return spare.decode<R>(reply);
     } else {
-        return decode_safely<R>(reply);
+        return decode_safely<R>(reply, detail::hint_for(to));
     }
 }
 inline result<pipeline_result> read_reply(const transaction& to, reply_view reply) {
@@ -56,8 +56,8 @@ inline result<pipeline_result> read_reply(const transaction& to, reply_view repl
 }
 /// The same for a bulk string whose memory the result may take over.
 template <class R>
-result<R> read_text(const command<R>& /*to*/, std::string text) noexcept {
-    return decode_text<R>(std::move(text));
+result<R> read_text(const command<R>& to, std::string text) noexcept {
+    return decode_text<R>(std::move(text), detail::hint_for(to));
 }
 inline result<pipeline_result> read_text(const transaction& to, const std::string& text) {
     return read_transaction(to, text_reply{text});
@@ -145,7 +145,10 @@ template <class R, class Handler>
 class each_call final : public part_collector<R, node_result<R>> {
   public:
     template <class H>
-    each_call(command<R> c, H&& h) : command_{std::move(c)}, handler_{std::forward<H>(h)} {}
+    each_call(command<R> c, H&& h)
+        : part_collector<R, node_result<R>>{detail::hint_for(c)},
+          command_{std::move(c)},
+          handler_{std::forward<H>(h)} {}
 
     [[nodiscard]] const encoded_command& encoded() const noexcept { return command_.encoded(); }
     [[nodiscard]] call_storage& storage() noexcept { return storage_; }

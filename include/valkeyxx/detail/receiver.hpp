@@ -11,6 +11,7 @@
 
 #include <valkeyxx/convert.hpp>
 #include <valkeyxx/detail/exceptions.hpp>
+#include <valkeyxx/detail/hinted_reply.hpp>
 #include <valkeyxx/detail/own_text.hpp>
 #include <valkeyxx/detail/text_reply.hpp>
 #include <valkeyxx/target.hpp>
@@ -63,10 +64,10 @@ class receiver {
 
 /// Decodes the reply into an `R`. If the decoder throws, returns an error.
 template <class R>
-result<R> decode_safely(reply_view reply) noexcept {
+result<R> decode_safely(reply_view reply, reply_hint hint = reply_hint::none) noexcept {
     require_own_text<R>();
     VALKEYXX_TRY {
-        return decode<R>(reply);
+        return decode_with<R>(reply, hint);
     }
     VALKEYXX_CATCH(...) {
         return decoding_error();
@@ -75,7 +76,7 @@ result<R> decode_safely(reply_view reply) noexcept {
 
 /// The same for a bulk string, which a result of a suitable type takes over.
 template <class R>
-result<R> decode_text(std::string text) noexcept {
+result<R> decode_text(std::string text, [[maybe_unused]] reply_hint hint = reply_hint::none) noexcept {
     if constexpr (is_text<R>) {
         return R{std::move(text)};
     } else if constexpr (std::is_same_v<R, value>) {
@@ -86,7 +87,7 @@ result<R> decode_text(std::string text) noexcept {
             return decoding_error();
         }
     } else {
-        return decode_safely<R>(text_reply{text});
+        return decode_safely<R>(text_reply{text}, hint);
     }
 }
 
@@ -94,14 +95,17 @@ result<R> decode_text(std::string text) noexcept {
 template <class R>
 class result_receiver final : public receiver {
   public:
-    void deliver(reply_view reply) noexcept override { note_misread(out_.emplace(decode_safely<R>(reply))); }
+    explicit result_receiver(reply_hint hint) noexcept : hint_{hint} {}
+
+    void deliver(reply_view reply) noexcept override { note_misread(out_.emplace(decode_safely<R>(reply, hint_))); }
     void deliver_text(std::string text) noexcept override {
-        note_misread(out_.emplace(decode_text<R>(std::move(text))));
+        note_misread(out_.emplace(decode_text<R>(std::move(text), hint_)));
     }
     void fail(error why) noexcept override { out_.emplace(std::move(why)); }
     [[nodiscard]] result<R> take() { return *std::move(out_); }
 
   private:
+    reply_hint hint_;
     std::optional<result<R>> out_;
 };
 
@@ -109,10 +113,12 @@ class result_receiver final : public receiver {
 template <class R, class NodeResult>
 class part_collector : public receiver {
   public:
+    explicit part_collector(reply_hint hint) noexcept : hint_{hint} {}
+
     void deliver(reply_view) noexcept override {}
     void fail(error why) noexcept override { why_.emplace(std::move(why)); }
     void deliver_part(const endpoint& node, reply_view reply) noexcept override {
-        auto outcome = decode_safely<R>(reply);
+        auto outcome = decode_safely<R>(reply, hint_);
         add(node, outcome ? std::move(outcome) : result<R>{after_reply(outcome.error())});
     }
     void fail_part(const endpoint& node, error why) noexcept override { add(node, std::move(why)); }
@@ -135,6 +141,7 @@ class part_collector : public receiver {
         }
     }
 
+    reply_hint hint_;
     std::vector<NodeResult> parts_;
     std::optional<error> why_;
 };

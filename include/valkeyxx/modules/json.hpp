@@ -21,6 +21,7 @@
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/commands/set_if.hpp>
 #include <valkeyxx/convert.hpp>
+#include <valkeyxx/detail/hinted_reply.hpp>
 #include <valkeyxx/strings.hpp>
 
 namespace valkeyxx::commands {
@@ -70,27 +71,13 @@ encoded_command json_arrpop(std::string_view key, std::string_view path, std::in
 result<reply_view> json_elements(reply_view reply, std::vector<resp::node>& room);
 
 /// valkey-json writes the results of arithmetic through a double. Fails for a match that may have been rounded so.
-/// Replies of other commands have the same C++ type, but another form: an array, or a text with several lines.
 result<void> require_exact_integers(reply_view reply);
 
-/// Whether arithmetic can have such matches, and they hold more digits than a double.
+/// Whether a match of this type claims more exact digits than a double has.
 template <class T>
-inline constexpr bool is_wide_sum = false;
-template <std::integral T>
-inline constexpr bool is_wide_sum<std::optional<T>> = sizeof(T) >= sizeof(double);
-
-/// Has no effect on other commands than JSON.GET.
-void ask_for_json_lines(encoded_command& request, bool wanted);
-
+inline constexpr bool is_wide_integer = std::integral<T> && sizeof(T) >= sizeof(double);
 template <class T>
-    requires is_wide_sum<T>
-struct reply_mark<commands::json_matches<T>> {
-    using family = commands::json_counts;
-    static void add(encoded_command& request) { ask_for_json_lines(request, true); }
-    static void remove(encoded_command& request) { ask_for_json_lines(request, false); }
-};
-template <class T>
-struct reply_mark<std::optional<commands::json_matches<T>>> : reply_mark<commands::json_matches<T>> {};
+inline constexpr bool is_wide_integer<std::optional<T>> = is_wide_integer<T>;
 
 /// Like decode(), but with JSON's word for null.
 template <class T>
@@ -105,20 +92,6 @@ result<T> decode_json(reply_view v) {
     }
 }
 
-template <class T>
-result<commands::json_matches<T>> decode_matches(reply_view v) {
-    std::vector<resp::node> room;
-    const auto elements = json_elements(v, room);
-    if (!elements) return elements.error();
-    commands::json_matches<T> matches;
-    for (const reply_view element : *elements) {
-        auto match = decode_json<T>(element);
-        if (!match) return std::move(match).error();
-        matches.push_back(*std::move(match));
-    }
-    return matches;
-}
-
 }  // namespace valkeyxx::detail
 
 template <class T>
@@ -126,28 +99,26 @@ struct valkeyxx::reply_to<valkeyxx::commands::json_matches<T>> {
     using built_in = valkeyxx::commands::json_matches<T>;
     using parts = std::tuple<T>;
     static result<commands::json_matches<T>> from(reply_view v) {
-        if constexpr (detail::is_wide_sum<T>) {
-            if (const auto exact = detail::require_exact_integers(v); !exact) return exact.error();
+        std::vector<resp::node> room;
+        const auto elements = detail::json_elements(v, room);
+        if (!elements) return elements.error();
+        commands::json_matches<T> matches;
+        for (const reply_view element : *elements) {
+            auto match = detail::decode_json<T>(element);
+            if (!match) return std::move(match).error();
+            matches.push_back(*std::move(match));
         }
-        return detail::decode_matches<T>(v);
+        return matches;
     }
 };
 
-/// The reply of json_mget(), whose integers are exact.
 template <class T>
-    requires valkeyxx::detail::is_wide_sum<T> && valkeyxx::detail::read_by_library<valkeyxx::commands::json_matches<T>>
-struct valkeyxx::reply_to<std::vector<valkeyxx::commands::json_matches<T>>> {
-    using built_in = std::vector<commands::json_matches<T>>;
-    using parts = std::tuple<T>;
-    static result<built_in> from(reply_view v) {
-        if (!v.is_aggregate()) return detail::shape_error("an array", v);
-        built_in all;
-        for (const reply_view of_key : v) {
-            auto matches = detail::decode_matches<T>(of_key);
-            if (!matches) return std::move(matches).error();
-            all.push_back(*std::move(matches));
+struct valkeyxx::detail::hinted_reply<valkeyxx::commands::json_matches<T>> {
+    static result<commands::json_matches<T>> from(reply_view v, reply_hint hint) {
+        if (is_wide_integer<T> && hint == reply_hint::rounded_numbers) {
+            if (const auto exact = require_exact_integers(v); !exact) return exact.error();
         }
-        return all;
+        return decode<commands::json_matches<T>>(v);
     }
 };
 
@@ -193,13 +164,13 @@ namespace valkeyxx::commands {
 template <class T = std::string>
 [[nodiscard]] command<std::optional<T>> json_get(std::string_view key) {
     static_assert(!std::same_as<T, bool>, "for a document that is true or false, write json_get<bool>(key, \"$\")");
-    return command<std::optional<T>>{detail::marked_for<T, value>(detail::json_get(key, std::nullopt))};
+    return command<std::optional<T>>{detail::json_get(key, std::nullopt)};
 }
 
 /// Returns the values at the path.
 template <class T = std::string>
 [[nodiscard]] command<json_matches<T>> json_get(std::string_view key, std::string_view path) {
-    return command<json_matches<T>>{detail::marked_for<json_matches<T>, value>(detail::json_get(key, path))};
+    return command<json_matches<T>>{detail::json_get(key, path)};
 }
 
 /// Returns the values at the path for each key. Errors: `cross_slot` if the keys are in different slots.

@@ -19,6 +19,7 @@
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/commands/sort_order.hpp>
 #include <valkeyxx/convert.hpp>
+#include <valkeyxx/detail/hinted_reply.hpp>
 #include <valkeyxx/modules/search_index.hpp>  // IWYU pragma: export
 #include <valkeyxx/modules/search_query.hpp>  // IWYU pragma: export
 
@@ -29,7 +30,7 @@ struct options {
     /// path, `$.title`. A map has it under that path, and a structure in its member `title`.
     std::vector<std::string> fields{};
     /// A field, only for whole documents; empty: the nearest first, or no order. With nearest("v", ...), RediSearch
-    /// needs "__v_score" here for `offset`, `limit`, doubles and ft_search_keys(). valkey-search 1.2.1 refuses it.
+    /// needs "__v_score" here for `offset`, `limit` and ft_search_keys(). valkey-search 1.2.1 refuses it.
     std::string sort_by{};
     commands::sort_order order = commands::sort_order::ascending;
     std::int64_t offset = 0;              ///< hits to skip
@@ -65,19 +66,11 @@ namespace valkeyxx::detail {
 encoded_command ft_search(std::string_view index, const search::query& what, const search::options& how,
                           bool only_keys);
 
-/// ft_search() gives the distance another name if search_hits() is to sort by it. This takes that back.
-void keep_name_of_distance(encoded_command& request);
-
-template <class Document>
-struct reply_mark<search::results<Document>> {
-    using family = search::query;
-    static void remove(encoded_command& request) { keep_name_of_distance(request); }
-};
-
-/// What the type of a document is.
+/// How the hits are read.
 struct search_reading {
-    bool is_map = false;       ///< otherwise a whole JSON document is read from its text
-    bool has_members = false;  ///< a described structure: names lose a leading `$.`
+    bool is_map = false;         ///< otherwise a whole JSON document is read from its text
+    bool has_members = false;    ///< a described structure: names lose a leading `$.`
+    bool nearest_first = false;  ///< sorts them by distance
 };
 
 /// A document is its names and values, or JSON text. Its nodes go to `room`.
@@ -85,6 +78,26 @@ result<search::results<reply_view>> search_hits(reply_view reply, search_reading
 
 /// Says which hit could not be decoded.
 error error_in_hit(std::int64_t nth, const error& why);
+
+template <class Document>
+struct hinted_reply<search::results<Document>> {
+    static result<search::results<Document>> from(reply_view v, reply_hint hint) {
+        constexpr bool is_map = requires { typename Document::mapped_type; };
+        constexpr bool has_members = requires { typename reply_to<Document>::by_name; };
+        const bool sorts = hint == reply_hint::nearest_first;
+        std::vector<resp::node> room;
+        auto found = search_hits(v, {.is_map = is_map, .has_members = has_members, .nearest_first = sorts}, room);
+        if (!found) return std::move(found).error();
+        search::results<Document> all{.total = found->total};
+        all.hits.reserve(found->hits.size());
+        for (search::hit<reply_view>& hit : found->hits) {
+            auto document = decode<Document>(hit.document);
+            if (!document) return error_in_hit(std::ssize(all.hits) + 1, document.error());
+            all.hits.push_back({std::move(hit.key), hit.distance, *std::move(document)});
+        }
+        return all;
+    }
+};
 
 }  // namespace valkeyxx::detail
 
@@ -116,19 +129,7 @@ struct reply_to<search::results<Document>> {
     using built_in = search::results<Document>;
     using parts = std::tuple<Document>;
     static result<search::results<Document>> from(reply_view v) {
-        constexpr bool is_map = requires { typename Document::mapped_type; };
-        constexpr bool has_members = requires { typename reply_to<Document>::by_name; };
-        std::vector<resp::node> room;
-        auto found = detail::search_hits(v, {.is_map = is_map, .has_members = has_members}, room);
-        if (!found) return std::move(found).error();
-        search::results<Document> all{.total = found->total};
-        all.hits.reserve(found->hits.size());
-        for (search::hit<reply_view>& hit : found->hits) {
-            auto document = decode<Document>(hit.document);
-            if (!document) return detail::error_in_hit(std::ssize(all.hits) + 1, document.error());
-            all.hits.push_back({std::move(hit.key), hit.distance, *std::move(document)});
-        }
-        return all;
+        return detail::hinted_reply<built_in>::from(v, detail::reply_hint::none);
     }
 };
 

@@ -70,8 +70,7 @@ struct query {
     std::string vector_field;  ///< empty: all documents of the filter
     std::string vector;        ///< from vector_bytes()
     std::int64_t count = 0;
-    int ef_runtime = 0;       ///< how many candidates an HNSW index examines; 0: as the index says
-    bool has_floats = false;  ///< nearest() has made `vector` of floats
+    int ef_runtime = 0;  ///< how many candidates an HNSW index examines; 0: as the index says
 };
 
 /// The `count` documents whose vectors are nearest to this one, among those that match the filter. The type of the

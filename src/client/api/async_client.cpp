@@ -67,7 +67,7 @@ class cancellable_batch final : public started_batch, public clients::cancellabl
 template <class Owner, class... Ticket>
 void start(clients::engine& e, const pipeline& batch, pipeline_result& into, detail::receiver& r, Ticket&... ticket) {
     auto& running = detail::batch::of(into);
-    running.make_room(batch.size(), into);
+    running.make_room(batch, into);
     auto* owner = new Owner{e, running, r};
     // From here on, nothing throws.
     const clients::engine::call_scope locked{e};
@@ -219,7 +219,8 @@ void async_client::run_in_lanes(const pipeline& batch, pipeline_result& into, de
     }
     detail::pipeline_split parts{state_->rule};
     parts.add(batch);
-    std::make_shared<clients::split_call>(state_->lanes, std::move(parts), r, into)->start(ticket);
+    const detail::result_writer results{into, batch};
+    std::make_shared<clients::split_call>(state_->lanes, std::move(parts), r, results)->start(ticket);
 }
 
 // Never inlined, even with link-time optimization: a function of the user might keep the ID of its thread, although it

@@ -205,7 +205,7 @@ struct client::state {
             return waiting.batch_done();
         }
         detail::batch& running = detail::batch::of(into);
-        running.make_room(commands.size(), into);
+        running.make_room(commands, into);
         const auto deadline = arrive(lock) + engine->settings().command_timeout;
         engine->cached().take_all_news();
         running.start(*engine, commands, deadline, waiting, true, whose);

@@ -2,13 +2,11 @@
 #include <valkeyxx/modules/json.hpp>
 
 #include <algorithm>
-#include <array>
 
 #include "base/immortal.hpp"
 #include "command_core/module_table.hpp"
 #include "commands/arguments.hpp"
 #include "commands/modules/json_updates.hpp"
-#include "commands/modules/request_words.hpp"
 #include "commands/modules/syntax.hpp"
 
 #include <valkeyxx/script.hpp>
@@ -35,9 +33,6 @@ command<R> at_path(command_id id, std::string_view key, std::string_view path, c
     return detail::by_first<R>(id, detail::arguments{key, checked_path(path), more...});
 }
 
-// Options of JSON.GET: see require_exact_integers().
-constexpr std::array<std::string_view, 4> in_lines{"INDENT", " ", "NEWLINE", "\n"};
-
 }  // namespace
 
 namespace detail {
@@ -45,21 +40,6 @@ namespace detail {
 encoded_command json_get(std::string_view key, std::optional<std::string_view> path) {
     constexpr command_id id = module_id("JSON.GET");
     return path ? at_path(id, key, *path).encoded() : encoded_command{id, key};
-}
-
-void ask_for_json_lines(encoded_command& request, bool wanted) {
-    request_words words{request};
-    auto& all = words.all();
-    if (all.size() < 2 || !same_word(all.front(), "JSON.GET")) return;
-    const auto options = all.begin() + 2;
-    const bool has_them = all.size() >= 2 + in_lines.size() && std::equal(in_lines.begin(), in_lines.end(), options);
-    if (has_them == wanted) return;
-    if (wanted) {
-        all.insert(options, in_lines.begin(), in_lines.end());
-    } else {
-        all.erase(options, options + in_lines.size());
-    }
-    words.store();
 }
 
 encoded_command json_mget(const strings& keys, std::string_view path) {

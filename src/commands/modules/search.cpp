@@ -6,7 +6,6 @@
 
 #include "command_core/module_table.hpp"
 #include "commands/arguments.hpp"
-#include "commands/modules/request_words.hpp"
 #include "commands/modules/syntax.hpp"
 #include "resp/field.hpp"
 
@@ -16,21 +15,17 @@ namespace {
 // Servers return the distance as a field, with these around the name of the vector field.
 constexpr std::string_view before_distance = "__";
 constexpr std::string_view after_distance = "_score";
-// RediSearch orders by distance only with a SORTBY that valkey-search refuses, so the decoder sorts. It sees only the
-// reply, so a request asks for that by adding this to the name of the distance. The decoder removes it again.
-constexpr std::string_view to_be_sorted = "_nearest_first";
 
 bool is_distance(std::string_view name) noexcept {
     return name.starts_with(before_distance) && name.ends_with(after_distance);
 }
 
-std::string query_text(const search::query& what, std::string_view distance) {
+std::string query_text(const search::query& what) {
     std::string text{what.among.text()};
     if (what.vector_field.empty()) return text;
     text.append("=>[KNN ").append(std::to_string(what.count));
     text.append(" @").append(detail::checked_field(what.vector_field)).append(" $vector");
     if (what.ef_runtime != 0) text.append(" EF_RUNTIME ").append(std::to_string(what.ef_runtime));
-    if (distance.ends_with(to_be_sorted)) text.append(" AS ").append(distance);
     return text + ']';
 }
 
@@ -59,7 +54,7 @@ result<search::results<reply_view>> listed_hits(reply_view reply, bool with_fiel
         if (!key.is_string()) return wrong();
         if (with_fields && fields.is_null()) continue;  // the key has expired during the search
         if (with_fields && (!fields.is_aggregate() || fields.size() % 2 != 0)) return wrong();
-        all.hits.push_back({std::string{key.text()}, std::nullopt, fields});
+        all.hits.push_back({std::string{key.text()}, distance_in(fields), fields});
     }
     return all;
 }
@@ -68,22 +63,25 @@ double rank_of(const search::hit<reply_view>& hit) noexcept {
     return hit.distance && !std::isnan(*hit.distance) ? *hit.distance : HUGE_VAL;
 }
 
-// Gives the fields the names that the caller expects. Their nodes are in `room`. Returns whether to sort.
-bool rename_fields(reply_view fields, bool has_members, std::vector<resp::node>& room) {
-    bool sorts = false;
+// Removes `$.` from the names of fields, unless another field has the rest as its name. Their nodes are in `room`.
+void name_as_members(reply_view fields, std::vector<resp::node>& room) {
     for (auto it = fields.begin(); it != fields.end(); ++it) {
-        const reply_view field = *it++;
-        const std::string_view name = field.text();
-        resp::node& node = room[static_cast<std::size_t>(field.node() - room.data())];
-        if (name.ends_with(to_be_sorted) && is_distance(name.substr(0, name.size() - to_be_sorted.size()))) {
-            node.size -= static_cast<std::uint32_t>(to_be_sorted.size());
-            sorts = true;
-        } else if (has_members && name.starts_with("$.") && resp::field(fields, name.substr(2)).is_null()) {
-            node.at += 2;
-            node.size -= 2;
-        }
+        const reply_view name = *it++;
+        if (!name.text().starts_with("$.") || !resp::field(fields, name.text().substr(2)).is_null()) continue;
+        resp::node& node = room[static_cast<std::size_t>(name.node() - room.data())];
+        node.at += 2;
+        node.size -= 2;
     }
-    return sorts;
+}
+
+// RediSearch orders by distance only with a SORTBY that valkey-search refuses, so the decoder sorts.
+const listed_command& search_for_nearest() noexcept {
+    static const listed_command entry = [] {
+        listed_command made = info_of(module_id("FT.SEARCH"));
+        made.hint = detail::reply_hint::nearest_first;
+        return made;
+    }();
+    return entry;
 }
 
 }  // namespace
@@ -95,14 +93,12 @@ encoded_command detail::ft_search(std::string_view index, const search::query& w
     if (how.offset < 0 || limit < 0 || how.timeout.count() < 0) {
         refuse("the offset, limit and timeout of a search must not be negative");
     }
-    std::string distance = std::string{before_distance}.append(what.vector_field).append(after_distance);
+    const std::string distance = std::string{before_distance}.append(what.vector_field).append(after_distance);
     const bool by_distance = by_vector && how.sort_by == distance;
     if (!how.sort_by.empty() && !by_distance && (only_keys || !how.fields.empty())) {
         refuse("valkey-search may ignore sort_by unless it returns whole documents: use ft_search() without `fields`");
     }
-    // Kvrocks cannot name the distance, and has only vectors of doubles.
-    if (what.has_floats && how.sort_by.empty() && !only_keys) distance += to_be_sorted;
-    const std::string text = query_text(what, distance);
+    const std::string text = query_text(what);
     arguments args{index, text};
     if (only_keys) {
         args << "NOCONTENT";
@@ -121,21 +117,9 @@ encoded_command detail::ft_search(std::string_view index, const search::query& w
     add_if_set(args, "TIMEOUT", how.timeout.count());
     args.when(how.all_shards, "ALLSHARDS");
     if (by_vector) args << "PARAMS" << 2 << "vector" << what.vector << "DIALECT" << 2;
-    return by_first(module_id("FT.SEARCH"), args).encoded();
-}
-
-void detail::keep_name_of_distance(encoded_command& request) {
-    constexpr std::string_view renames = " AS ";
-    request_words words{request};
-    auto& all = words.all();
-    if (all.size() < 3 || all[0] != "FT.SEARCH" || !all[2].ends_with(std::string{to_be_sorted} + ']')) return;
-    const std::size_t at = all[2].rfind(renames);
-    if (at == std::string_view::npos) return;
-    const std::string text = std::string{all[2].substr(0, at)} + ']';
-    all[2] = text;
-    if (all.size() > 5 && all[3] == "RETURN" && all[5].ends_with(to_be_sorted))
-        all[5].remove_suffix(to_be_sorted.size());
-    words.store();
+    encoded_command request = by_first(module_id("FT.SEARCH"), args).encoded();
+    if (by_vector && how.sort_by.empty()) request.describe_by(search_for_nearest());
+    return request;
 }
 
 result<search::results<reply_view>> detail::search_hits(reply_view reply, search_reading how,
@@ -143,14 +127,12 @@ result<search::results<reply_view>> detail::search_hits(reply_view reply, search
     room.assign(reply.node(), reply.node() + reply.node()->span);
     auto all = listed_hits(reply_view{reply.bytes(), room.data()}, true);
     if (!all) return all;
-    bool nearest_first = false;
     for (search::hit<reply_view>& hit : all->hits) {
-        nearest_first |= rename_fields(hit.document, how.has_members, room);
-        hit.distance = distance_in(hit.document);
+        if (how.has_members) name_as_members(hit.document, room);
         if (how.is_map) continue;
         if (const reply_view json = resp::field(hit.document, "$"); !json.is_null()) hit.document = json;
     }
-    if (nearest_first) std::ranges::stable_sort(all->hits, {}, rank_of);
+    if (how.nearest_first) std::ranges::stable_sort(all->hits, {}, rank_of);
     return all;
 }
 

@@ -191,9 +191,7 @@ std::string vector_bytes(std::span<const double> vector) {
 }
 
 query nearest(std::string_view field, std::span<const float> vector, std::int64_t count, filter among) {
-    query made = vector_query(field, vector_bytes(vector), count, std::move(among));
-    made.has_floats = true;
-    return made;
+    return vector_query(field, vector_bytes(vector), count, std::move(among));
 }
 
 query nearest(std::string_view field, std::span<const double> vector, std::int64_t count, filter among) {

@@ -12,6 +12,7 @@
 #include <boost/asio/use_future.hpp>
 
 #include "integration/testing/deployments.hpp"
+#include "support/detached_task.hpp"
 
 #include <valkeyxx/asio.hpp>
 #include <valkeyxx/coroutine.hpp>
@@ -48,17 +49,7 @@ TEST_F(several_commands, give_a_callback_one_result) {
     EXPECT_EQ(outcome.get().value(), two_numbers(1, -1));
 }
 
-struct detached {
-    struct promise_type {
-        detached get_return_object() noexcept { return {}; }
-        std::suspend_never initial_suspend() noexcept { return {}; }
-        std::suspend_never final_suspend() noexcept { return {}; }
-        void return_void() noexcept {}
-        void unhandled_exception() noexcept { std::terminate(); }
-    };
-};
-
-detached count(async_cluster* c, std::promise<void> done) {
+detached_task count(async_cluster* c, std::promise<void> done) {
     const two_numbers both = co_await co_execute(*c, incr("a"), decr("b"));
     EXPECT_EQ(both, two_numbers(1, -1));
     const auto each = co_await co_try_execute(*c, llen("a"), decr("b"));

@@ -9,6 +9,7 @@
 
 #include <valkeyxx/codec.hpp>
 #include <valkeyxx/modules/json.hpp>
+#include <valkeyxx/outcome.hpp>
 
 namespace valkeyxx::testing::json_test {
 namespace {
@@ -123,6 +124,15 @@ TEST_P(json, a_large_sum_is_exact_or_an_error_and_can_be_read) {
         const auto exact = both.add(json_get<std::int64_t>("k", "$.a[1]"));
         EXPECT_EQ(c.execute(both)[exact].value().at(0), before + 2);
     }
+}
+
+TEST_P(json, a_rounded_sum_is_also_refused_when_it_comes_from_a_record) {
+    if (on_kvrocks()) GTEST_SKIP() << "Kvrocks has no exact sums";
+    c.execute(json_set("k", "$.n", 9007199254740994));
+    const auto add = json_numincrby<std::int64_t>("k", "$.n", 1).exactly_once("sum", std::chrono::hours{1});
+    for (int run = 0; run < 2; ++run) EXPECT_EQ(c.try_execute(add).error(), errc::unexpected_reply);
+    EXPECT_EQ(c.try_execute(find_outcome<json_counts>("sum", "k")).error(), errc::unexpected_reply);
+    EXPECT_EQ(c.execute(json_get<std::int64_t>("k", "$.n")).at(0), 9007199254740995);
 }
 
 TEST_P(json, valid_updates_of_a_key_work_as_single_commands_do) {

@@ -59,6 +59,9 @@ struct searches : module_test {
             ft_search("films", search::nearest("place", std::array<Number, 2>{}, 1)).template as<value>();
         EXPECT_EQ(to_json(c.execute(untyped)).find(R"("__place_score")") != std::string::npos, !on_kvrocks());
         const auto typed = ft_search("films", search::nearest("place", std::array<Number, 2>{}, 1));
+        pipeline batch;
+        batch.add(typed);
+        EXPECT_EQ(to_json(c.execute(batch).reply(0)), to_json(c.execute(untyped)));
         std::string visited;
         c.visit(typed, [&](reply_view reply) { visited = to_json(reply); }).value();
         EXPECT_EQ(visited.find(R"("__place_score")") != std::string::npos, !on_kvrocks());

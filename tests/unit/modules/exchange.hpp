@@ -11,6 +11,7 @@
 #include "support/wire.hpp"
 
 #include <valkeyxx/command.hpp>
+#include <valkeyxx/detail/hinted_reply.hpp>
 
 namespace valkeyxx::testing {
 
@@ -26,8 +27,8 @@ std::string sent(const command<R>& c) {
 }
 
 template <class R>
-result<R> answered(const command<R>&, std::string_view wire) {
-    return decode<R>(reply_from(wire));
+result<R> answered(const command<R>& c, std::string_view wire) {
+    return detail::decode_with<R>(reply_from(wire), detail::hint_for(c));
 }
 
 /// The map of RESP3 with the same elements as an array.

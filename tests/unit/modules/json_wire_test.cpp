@@ -110,6 +110,16 @@ TEST(json_wire, a_sum_that_may_be_rounded_is_no_integer) {
     }
 }
 
+TEST(json_wire, only_the_command_decides_whether_a_number_may_be_rounded) {
+    const std::string large = bulk("[9007199254740996]");
+    EXPECT_FALSE(answered(raw<json_matches<std::int64_t>>("json.numincrby", "k", "$", 1), large));
+    EXPECT_FALSE(answered(json_nummultby("k", "$", 1).as<std::optional<json_counts>>(), large));
+    const auto read = json_get<std::optional<std::int64_t>>("k", "$");
+    EXPECT_EQ(sent(read), "JSON.GET k $");
+    EXPECT_EQ(answered(read, large).value().at(0), 9007199254740996);
+    EXPECT_EQ(answered(raw<json_counts>("EVAL", "...", 0), large).value().at(0), 9007199254740996);
+}
+
 struct two_updates {
     const char* first;
     const char* json;

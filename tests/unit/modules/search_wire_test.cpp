@@ -93,8 +93,8 @@ TEST(search_wire, searches_have_the_documented_syntax) {
     query near = nearest("v", point, 20, tag("t", "a"));
     near.ef_runtime = 50;
     EXPECT_EQ(sent(ft_search("i", near, {.fields = {"a"}})),
-              "FT.SEARCH i <(@t:{a})=>[KNN 20 @v $vector EF_RUNTIME 50 AS __v_score_nearest_first]> "
-              "RETURN 2 __v_score_nearest_first a LIMIT 0 20 "
+              "FT.SEARCH i <(@t:{a})=>[KNN 20 @v $vector EF_RUNTIME 50]> "
+              "RETURN 2 __v_score a LIMIT 0 20 "
               "PARAMS 2 vector AAAA DIALECT 2");
 }
 
@@ -141,25 +141,19 @@ TEST(search_wire, the_description_of_an_index_is_read_by_name) {
     }
 }
 
-TEST(search_wire, other_types_of_result_get_the_usual_name_of_the_distance) {
-    const auto near = ft_search("i", nearest("v", point, 3), {.fields = {"a"}}).apart();
-    EXPECT_EQ(sent(near.as<value>()),
-              "FT.SEARCH i <*=>[KNN 3 @v $vector]> RETURN 2 __v_score a LIMIT 0 3 PARAMS 2 vector AAAA DIALECT 2");
-    EXPECT_TRUE(near.as<value>().encoded().options().apart());
-    EXPECT_EQ(sent(near.as<results<value>>()), sent(near));
-}
-
 TEST(search_wire, the_nearest_come_first_unless_another_order_is_asked_for) {
-    const auto keys_of = [](const char* name) {
-        const auto at = [name](const char* distance) { return array({bulk(name), bulk(distance)}); };
+    const auto keys_of = [](const auto& asked) {
+        const auto at = [](const char* distance) { return array({bulk("__v_score"), bulk(distance)}); };
         const auto reply = array({integer(3), bulk("c"), at("nan"), bulk("b"), at("10"), bulk("a"), at("9")});
-        const auto found = answered(ft_search("i", {}), reply).value();
+        const auto found = answered(asked, reply).value();
         std::string all;
         for (const auto& hit : found.hits) all += hit.key + hit.document.at("__v_score");
         return all;
     };
-    EXPECT_EQ(keys_of("__v_score_nearest_first"), "a9b10cnan");
-    EXPECT_EQ(keys_of("__v_score"), "cnanb10a9");
+    EXPECT_EQ(keys_of(ft_search("i", nearest("v", point, 3))), "a9b10cnan");
+    EXPECT_EQ(keys_of(ft_search("i", nearest("v", std::array{1.0}, 3))), "a9b10cnan");
+    EXPECT_EQ(keys_of(ft_search("i", nearest("v", point, 3), {.sort_by = "year"})), "cnanb10a9");
+    EXPECT_EQ(keys_of(ft_search("i", {})), "cnanb10a9");
     EXPECT_EQ(sent(ft_search_keys("i", nearest("v", point, 3), {.sort_by = "__v_score"})),
               "FT.SEARCH i <*=>[KNN 3 @v $vector]> NOCONTENT SORTBY __v_score ASC "
               "LIMIT 0 3 PARAMS 2 vector AAAA DIALECT 2");

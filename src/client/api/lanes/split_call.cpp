@@ -15,7 +15,7 @@ class split_call::part final : public detail::batch::owner, public completion {
   public:
     part(split_call& of, std::shared_ptr<engine> in, const pipeline& commands)
         : of_{of}, engine_{std::move(in)}, commands_{commands} {
-        detail::batch::of(result_).make_room(commands.size(), result_);
+        detail::batch::of(result_).make_room(commands, result_);
     }
 
     void start() noexcept {
@@ -45,8 +45,8 @@ class split_call::part final : public detail::batch::owner, public completion {
     bool over_ = false;  // guarded by the engine's lock
 };
 
-split_call::split_call(lanes all, detail::pipeline_split commands, detail::receiver& r, pipeline_result& into)
-    : commands_{std::move(commands)}, receiver_{r}, into_{into, commands_.size()}, single_{false}, first_{all.front()} {
+split_call::split_call(lanes all, detail::pipeline_split commands, detail::receiver& r, detail::result_writer into)
+    : commands_{std::move(commands)}, receiver_{r}, into_{into}, single_{false}, first_{all.front()} {
     add_parts(all);
 }
 

@@ -24,7 +24,7 @@ class split_call final : public std::enable_shared_from_this<split_call>, privat
     using lanes = std::span<const std::shared_ptr<engine>>;
 
     /// A pipeline with its result. Throws std::bad_alloc, as the other constructor; then nothing has happened.
-    split_call(lanes all, detail::pipeline_split commands, detail::receiver& r, pipeline_result& into);
+    split_call(lanes all, detail::pipeline_split commands, detail::receiver& r, detail::result_writer into);
     /// A single command.
     split_call(lanes all, detail::pipeline_split commands, detail::receiver& r);
     split_call(const split_call&) = delete;

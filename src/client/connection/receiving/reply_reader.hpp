@@ -101,7 +101,7 @@ class reply_reader {
     }
     /// Requires long_text_has_begun().
     /// @param buffer    gets the string if that fits
-    /// @param discards  otherwise nobody needs it
+    /// @param discards  a string that does not fit is dropped; with false, it gets memory of its own
     void begin_text(std::span<char> buffer, bool discards);
     /// nullptr unless a string is being read into such a buffer.
     [[nodiscard]] resp::string_in_buffer* text_in_buffer() noexcept {

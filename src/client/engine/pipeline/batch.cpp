@@ -32,14 +32,15 @@ batch& batch::of(pipeline_result& into) {
     return *into.batch_;
 }
 
-void batch::make_room(std::size_t size, pipeline_result& into) {
+void batch::make_room(const pipeline& commands, pipeline_result& into) {
+    const std::size_t size = commands.size();
     if (capacity_ < size) {
         capacity_ = 0;
         parts_ = std::make_unique<part[]>(size);
         capacity_ = size;
         for (std::size_t i = 0; i < size; ++i) parts_[i].belong_to(*this, i);
     }
-    out_ = result_writer{into, size};
+    out_ = result_writer{into, commands};
     size_ = size;
 }
 

@@ -32,8 +32,8 @@ class batch final : private clients::timed, private clients::plain_writer::liste
     /// Returns the batch of `into`. The first call creates it.
     static batch& of(pipeline_result& into);
 
-    /// Allocates room for `size` commands and their results. Called before each execution.
-    void make_room(std::size_t size, pipeline_result& into);
+    /// Allocates room for the commands and their results. Called before each execution.
+    void make_room(const pipeline& commands, pipeline_result& into);
     /// Starts all commands. Requires make_room() and the engine's lock. `commands`, the result and `who` must exist
     /// until batch_done() is called.
     /// @param own_clock  the owner checks the deadline and calls expire()

@@ -1,10 +1,16 @@
 #include "client/engine/pipeline/result_writer.hpp"
 
 #include "base/brief_error.hpp"
+#include "command_core/table.hpp"
 
 #include <valkeyxx/detail/movable_state.hpp>
 
 namespace valkeyxx::detail {
+
+result_writer::result_writer(pipeline_result& into, const pipeline& commands) : result_writer{into, commands.size()} {
+    if (!commands.needs_hints_) return;
+    for (std::size_t i = 0; i < commands.size(); ++i) keep_hint(i, commands.entries_[i].facts.info->hint);
+}
 
 // There is always room for one more error. If the vector cannot grow after that, its last error stands for all later
 // ones.

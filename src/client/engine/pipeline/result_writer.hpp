@@ -21,7 +21,17 @@ class result_writer {
         into.nodes_.clear();
         into.errors_.clear();
         into.errors_.reserve(1);
+        into.hints_.clear();
         into.items_.resize(size);
+    }
+    /// The same for the commands of a pipeline, with their hints.
+    result_writer(pipeline_result& into, const pipeline& commands);
+
+    /// Keeps the hint of a command for its decoder. `index` must grow from call to call. Throws std::bad_alloc.
+    void keep_hint(std::size_t index, reply_hint hint) {
+        if (hint == reply_hint::none) return;
+        into_->hints_.resize(index + 1);
+        into_->hints_.back() = hint;
     }
 
     /// Where the result of a command is stored, for loops over many. The places of a pipeline follow each other.

@@ -58,6 +58,7 @@ result<pipeline_result> read_transaction(const transaction& t, reply_view reply)
             out.store(i, *reply_without_keys(info.id));
             continue;
         }
+        out.keep_hint(i, info.hint);
         const reply_view each = *next;
         if (each.is_error()) {
             if (requests.empty()) requests = routing::queued_in(t.bytes_);
