@@ -39,8 +39,7 @@ struct reply_to<outcome<R>> {
     using parts = std::tuple<R>;
     static result<outcome<R>> from(reply_view v) {
         if (!v.is_aggregate()) return detail::shape_error("an array with one reply", v);
-        // A record does not name its command, which may have been json_numincrby().
-        auto reply = detail::decode_with<R>(v.empty() ? reply_view{} : v[0], detail::reply_hint::rounded_numbers);
+        auto reply = detail::decode_with<R>(v.empty() ? reply_view{} : v[0], detail::reply_hint::unknown_command);
         if (!reply) return std::move(reply).error();
         return outcome<R>{*std::move(reply)};
     }

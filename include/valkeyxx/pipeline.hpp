@@ -13,7 +13,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <type_traits>
 #include <vector>
 
 #include <valkeyxx/command.hpp>
@@ -61,14 +60,14 @@ class pipeline {
     template <class R>
     handle<R> add(const command<R>& c) {
         append(c.encoded());
-        return added<R>();
+        return {entries_.size() - 1};
     }
 
     /// Appends a command that runs on the nodes that `to` selects. The replies of several nodes are combined.
     template <class R>
     handle<R> add(const command<R>& c, target to) {
         append_for(std::move(to), detail::command_view::of(c.encoded()));
-        return added<R>();
+        return {entries_.size() - 1};
     }
 
     /// With false, a command that gets a redirect (MOVED, ASK) fails with that error and does not run, instead of being
@@ -93,7 +92,6 @@ class pipeline {
         memory_.clear();
         all_plain_ = true;
         once_ = false;
-        needs_hints_ = false;
         own_options_ = {};
     }
 
@@ -112,13 +110,6 @@ class pipeline {
         std::uint32_t target = 0;  // index in targets_ plus 1; 0: none
         detail::call_options options;
     };
-
-    template <class R>
-    handle<R> added() noexcept {
-        // The type for a `value` may be chosen later, by pipeline_result::get().
-        if constexpr (detail::takes_hint<R> || std::is_same_v<R, value>) needs_hints_ = true;
-        return {entries_.size() - 1};
-    }
 
     // Without memory, these do not add the command.
     void append(const encoded_command& c) {
@@ -149,9 +140,8 @@ class pipeline {
     detail::call_options options_;                              // for all commands
     detail::call_options own_options_;                          // whether a command is apart
     bool follows_ = true;
-    bool all_plain_ = true;     // none has a target, and each is detail::is_plain()
-    bool once_ = false;         // one of them takes effect exactly once
-    bool needs_hints_ = false;  // one of them may be decoded with its reply_hint
+    bool all_plain_ = true;  // none has a target, and each is detail::is_plain()
+    bool once_ = false;      // one of them takes effect exactly once
 };
 
 /// The results of a pipeline: a reply or an error for each command. To reuse its memory, pass the same object to

@@ -8,6 +8,8 @@
 
 #include "command_core/module_table.hpp"
 
+#include <valkeyxx/detail/hinted_reply.hpp>
+
 namespace valkeyxx {
 
 namespace {
@@ -20,7 +22,6 @@ constexpr auto after = key_begin::after;
 constexpr auto range = key_extent::range;
 constexpr auto counted = key_extent::counted;
 
-#include <valkeyxx/detail/hinted_reply.hpp>
 #include "command_core/table.gen.inc"
 
 static_assert(std::size(server_entries) == first_module_id, "name the last command_id in module_table.hpp");

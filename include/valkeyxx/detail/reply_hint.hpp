@@ -10,6 +10,7 @@ enum class reply_hint : std::uint8_t {
     none,
     rounded_numbers,  ///< the server may have written integers through a double
     nearest_first,    ///< the hits of a search are to be sorted by distance
+    unknown_command,  ///< for find_outcome(): a record does not name its command
 };
 
 }  // namespace valkeyxx::detail

@@ -92,7 +92,7 @@ TEST_P(reply_hints, stay_with_their_commands_in_a_batch) {
     std::vector<command<numbers>> all;
     for (const auto& key : keys) all.insert(all.end(), {sum(key), stored(key)});
     for (const auto& one : all) {
-        batch.add(one.as<value>());  // the type is chosen later
+        batch.add(one.as<void>());  // the type is chosen later
         together.add(one);
     }
     const auto check = [](std::size_t i, const result<numbers>& got) {

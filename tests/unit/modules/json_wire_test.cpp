@@ -6,6 +6,7 @@
 #include "exchange.hpp"
 
 #include <valkeyxx/modules/json.hpp>
+#include <valkeyxx/outcome.hpp>
 
 namespace valkeyxx::testing::json_wire_test {
 namespace {
@@ -118,6 +119,8 @@ TEST(json_wire, only_the_command_decides_whether_a_number_may_be_rounded) {
     EXPECT_EQ(sent(read), "JSON.GET k $");
     EXPECT_EQ(answered(read, large).value().at(0), 9007199254740996);
     EXPECT_EQ(answered(raw<json_counts>("EVAL", "...", 0), large).value().at(0), 9007199254740996);
+    EXPECT_FALSE(answered(find_outcome<json_counts>("name", "k"), array({large})));
+    EXPECT_TRUE(answered(find_outcome<json_matches<std::int64_t>>("name", "k"), array({large})));
 }
 
 struct two_updates {

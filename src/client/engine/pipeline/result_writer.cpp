@@ -1,5 +1,7 @@
 #include "client/engine/pipeline/result_writer.hpp"
 
+#include <algorithm>
+
 #include "base/brief_error.hpp"
 #include "command_core/table.hpp"
 
@@ -8,8 +10,10 @@
 namespace valkeyxx::detail {
 
 result_writer::result_writer(pipeline_result& into, const pipeline& commands) : result_writer{into, commands.size()} {
-    if (!commands.needs_hints_) return;
-    for (std::size_t i = 0; i < commands.size(); ++i) keep_hint(i, commands.entries_[i].facts.info->hint);
+    const auto& all = commands.entries_;
+    if (std::all_of(all.begin(), all.end(), [](const auto& e) { return e.facts.info->hint == reply_hint::none; }))
+        return;
+    for (std::size_t i = 0; i < all.size(); ++i) keep_hint(i, all[i].facts.info->hint);
 }
 
 // There is always room for one more error. If the vector cannot grow after that, its last error stands for all later
