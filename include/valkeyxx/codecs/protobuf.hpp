@@ -3,34 +3,116 @@
 //   template <> struct vk::codec<shop::Order> : vk::protobuf_codec<shop::Order> {};
 #pragma once
 
-#include <cstddef>
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <type_traits>
 #include <utility>
 #include <vector>
 
-#include <google/protobuf/struct.pb.h>
+#include <google/protobuf/util/message_differencer.h>
 
 #include <valkeyxx/codec.hpp>
 
 namespace valkeyxx {
 
+namespace detail {
+
+// Finds nesting that could overflow the stack in protobuf's recursive serialization. The parser decides at the limit.
+class protobuf_depth {
+    using message = google::protobuf::Message;
+    using field_type = google::protobuf::FieldDescriptor;
+    using differencer = google::protobuf::util::MessageDifferencer;
+
+  public:
+    static bool fits(const message& part, int levels) {
+        std::vector<const field_type*> fields;
+        part.GetReflection()->ListFields(part, &fields);
+        return std::all_of(fields.begin(), fields.end(), [&](auto* field) { return field_fits(part, field, levels); });
+    }
+
+  private:
+    static bool can_hold_messages(const field_type* field) {
+        const auto* const type = field->message_type();
+        if (type == nullptr) return false;
+        if (field->is_map()) return can_hold_messages(type->map_value());
+        for (int i = 0; i < type->field_count(); ++i) {
+            if (type->field(i)->message_type() != nullptr) return true;
+        }
+        return type->extension_range_count() > 0;
+    }
+
+    static bool field_fits(const message& part, const field_type* field, int levels) {
+        if (!can_hold_messages(field)) return true;  // also an Any, whose bytes the differencer would parse
+        if (levels <= 0) return false;
+        if (field->is_map()) return map_fits(part, field, levels);
+        const auto& reflection = *part.GetReflection();
+        if (!field->is_repeated()) return fits(reflection.GetMessage(part, field), levels - 1);
+        for (int i = 0, size = reflection.FieldSize(part, field); i < size; ++i) {
+            if (!fits(reflection.GetRepeatedMessage(part, field, i), levels - 1)) return false;
+        }
+        return true;
+    }
+
+    // Checks each field of the values of a map, and keeps the differencer from descending into it.
+    class value_visitor final : public differencer::IgnoreCriteria {
+      public:
+        value_visitor(const message& owner, int levels, bool& all_fit)
+            : owner_{&owner}, levels_{levels}, all_fit_{&all_fit} {}
+
+        bool IsIgnored(const message& part, const message& /*same*/, const field_type* field,
+                       const std::vector<differencer::SpecificField>& /*path*/) override {
+            if (&part == owner_ || field->containing_type()->map_key() != nullptr) return false;
+            *all_fit_ = *all_fit_ && field_fits(part, field, levels_);
+            return true;
+        }
+
+      private:
+        const message* owner_;
+        int levels_;
+        bool* all_fit_;
+    };
+
+    // Older versions take ownership by a raw pointer.
+    static void add(auto& comparison, std::unique_ptr<value_visitor> visitor) {
+        if constexpr (requires { comparison.AddIgnoreCriteria(std::move(visitor)); }) {
+            comparison.AddIgnoreCriteria(std::move(visitor));
+        } else {
+            comparison.AddIgnoreCriteria(visitor.release());
+        }
+    }
+
+    // Reflection reads a map by a recursive copy. Comparing the map with itself visits its values in place.
+    static bool map_fits(const message& owner, const field_type* map, int levels) {
+        bool all_fit = true;
+        differencer comparison;
+        add(comparison, std::make_unique<value_visitor>(owner, levels - 2, all_fit));  // the entry is a level too
+        const std::vector fields{map};
+        std::ignore = comparison.CompareWithFields(owner, owner, fields, fields);  // always equal
+        return all_fit;
+    }
+};
+
+}  // namespace detail
+
 template <class Message>
 struct protobuf_codec {
     /// Throws `exception` with `invalid_argument` for what could not be read back: a missing required field, more than
-    /// 2 GiB, or more than 100 levels of messages inside it. Protobuf gives no access to lite messages, or to maps
-    /// other than that of `Struct`, so their levels are counted after its own recursive serialization.
+    /// 2 GiB, a `string` that must be UTF-8 and is not, or more than 100 levels of messages inside it. Deep nesting is
+    /// refused before protobuf's recursive serialization, except in unknown fields and in a `MessageLite`, which has
+    /// no reflection. There, thousands of levels can overflow the stack, as they do when the message is copied.
     static std::string encode(const Message& object) {
-        const bool is_checked = check_depth(object, 0);
+        if constexpr (std::is_base_of_v<google::protobuf::Message, Message>) {
+            if (!detail::protobuf_depth::fits(object, deepest)) refuse(object, "has more than 100 levels of messages");
+        }
         std::string bytes;
         if (!object.IsInitialized() || !object.SerializeToString(&bytes)) {
             refuse(object, "lacks a required field or exceeds 2 GiB");
         }
-        // Each level takes at least two bytes.
-        if (!is_checked && bytes.size() > 2 * deepest && !can_read(object, bytes)) {
-            refuse(object, "has more than 100 levels of messages, or a string that is not UTF-8");
+        if (!can_read(object, bytes)) {
+            refuse(object, "has more than 100 levels of messages, or a string that is not UTF-8 (declare it as bytes)");
         }
         return bytes;
     }
@@ -43,54 +125,16 @@ struct protobuf_codec {
     }
 
   private:
-    static constexpr std::size_t deepest = 100;  // the limit of the parser
+    static constexpr int deepest = 100;  // the limit of the parser
 
-    template <class Part>
-    [[noreturn]] static void refuse(const Part& part, const char* why) {
-        detail::throw_error(error{errc::invalid_argument, "the " + std::string{part.GetTypeName()} + ' ' + why});
+    [[noreturn]] static void refuse(const Message& object, const char* why) {
+        detail::throw_error(error{errc::invalid_argument, "the " + std::string{object.GetTypeName()} + ' ' + why});
     }
 
     // Not by decode(): `Message` may be a base class.
     static bool can_read(const Message& like, const std::string& bytes) {
-        const std::unique_ptr<std::remove_pointer_t<decltype(like.New())>> copy{like.New()};
+        const std::unique_ptr<google::protobuf::MessageLite> copy{like.New()};
         return copy->ParsePartialFromString(bytes);
-    }
-
-    // By its reflection, which works without RTTI, and differs for a DynamicMessage.
-    static const google::protobuf::Struct* as_struct(const google::protobuf::Message& part) {
-        using google::protobuf::Struct;
-        return part.GetReflection() == Struct::GetReflection() ? static_cast<const Struct*>(&part) : nullptr;
-    }
-
-    // Returns false if it has left out a part: the lite runtime has no reflection, and reflection would copy a map.
-    template <class Part>
-    static bool check_depth(const Part& part, std::size_t depth) {
-        if (depth > deepest) refuse(part, "is inside more than 100 levels of messages");
-        if constexpr (requires { part.GetReflection(); }) {
-            if (const auto* const object = as_struct(part)) {
-                for (const auto& entry : object->fields()) check_depth(entry.second, depth + 2);
-                return false;  // its strings are not checked
-            }
-            const auto& reflection = *part.GetReflection();
-            std::vector<decltype(part.GetDescriptor()->field(0))> fields;
-            reflection.ListFields(part, &fields);
-            bool is_complete = true;
-            for (const auto* field : fields) {
-                if (field->message_type() == nullptr) continue;
-                if (field->is_map()) {
-                    is_complete &= depth < deepest && field->message_type()->map_value()->message_type() == nullptr;
-                } else if (field->is_repeated()) {
-                    for (int i = 0; i < reflection.FieldSize(part, field); ++i) {
-                        is_complete &= check_depth(reflection.GetRepeatedMessage(part, field, i), depth + 1);
-                    }
-                } else {
-                    is_complete &= check_depth(reflection.GetMessage(part, field), depth + 1);
-                }
-            }
-            return is_complete;
-        } else {
-            return false;
-        }
     }
 };
 
