@@ -2,6 +2,7 @@
 get_filename_component(SOURCE_PATH "${CURRENT_PORT_DIR}/../../.." ABSOLUTE)
 
 # The key of vcpkg's binary cache covers only the folder of the port, and is computed before this file runs.
+# A port cannot turn the cache off, and vcpkg does not follow links to folders.
 if(NOT _VCPKG_EDITABLE AND NOT valkeyxx_hashed_sources)
   message(WARNING "vcpkg's binary cache may restore this build after the sources in ${SOURCE_PATH} have changed. "
     "Install valkeyxx with --editable, or include ${CURRENT_PORT_DIR}/hash_sources.cmake in your triplet.")
