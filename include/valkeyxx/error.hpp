@@ -122,7 +122,8 @@ class error {
     [[nodiscard]] int attempts() const noexcept;  ///< how often the client tried to send the command
     [[nodiscard]] enum executed executed() const noexcept;
     /// True if the command may have taken effect although it has failed: its reply was lost, or it has run and too few
-    /// replicas have confirmed it. Do not send it again then, unless a second run does no harm.
+    /// replicas have confirmed it. Do not send it again then, unless a second run does no harm. False for a reply that
+    /// could not be decoded: executed() is `yes` then.
     [[nodiscard]] bool may_have_run() const noexcept;
 
     /// For `partly_failed`: the error of each node or slot that failed. Otherwise empty.

@@ -192,7 +192,7 @@ template <class T = std::string>
 /// Returns "object", "array", "string", "integer", "number", "boolean" or "null" for each value.
 [[nodiscard]] command<json_matches<std::string>> json_type(std::string_view key, std::string_view path);
 
-/// Adds to numbers. Returns the new ones; nullopt for other values.
+/// Adds to numbers. Returns the new ones; nullopt for other values. If either is written like `2.0`, both are doubles.
 ///
 /// valkey-json adds 64-bit integers exactly, but rounds its reply to a double. With an integer as `T`, a reply that
 /// several integers are rounded to fails with `unexpected_reply`, after the write: in size, multiples of 4 from 2^53

@@ -41,6 +41,7 @@ struct numeric_field {
     std::string source{};
 };
 
+/// With `euclidean`, valkey-search reports the square of the distance.
 enum class metric : std::uint8_t { cosine, euclidean, inner_product };
 /// valkey-search has only `float32`, and Kvrocks only `float64`.
 enum class vector_type : std::uint8_t { float32, float64 };

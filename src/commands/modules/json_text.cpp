@@ -99,7 +99,7 @@ result<void> detail::require_exact_integers(reply_view reply) {
     const std::string_view text = reply.text();
     if (!text.starts_with('[') || std::ranges::none_of(json_parts(text), may_be_rounded)) return {};
     return error{errc::unexpected_reply,
-                 "the command has run, but the server may have rounded its result, which is 2^53 or more in size: "
+                 "the server may have rounded the result, which is 2^53 or more in size: "
                  "read the exact number with json_get()"};
 }
 
