@@ -203,6 +203,7 @@ TEST_F(command_starts, commands_know_their_pipeline) {
 }
 
 TEST_F(command_starts, redirects_belong_to_their_command) {
+    settings.auto_refresh = false;  // only the redirect tells of the move
     cluster c{settings};
     c.execute(set("moved", "1"));
     static_cast<void>(seen->take());
