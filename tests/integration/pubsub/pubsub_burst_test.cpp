@@ -148,7 +148,8 @@ TEST(a_burst, that_is_not_taken_holds_up_nobody_for_long) {
     c.pushes = push_connection::shared;
     async_client listening{c};
     auto away = listening.subscriber(small);
-    auto there = listening.subscriber(small);
+    // With a sanitizer, a handler may not keep up.
+    auto there = listening.subscriber(sanitized ? subscriber_options{.max_messages = burst, .events = false} : small);
     std::promise<void> all;
     int taken = 0;
     there.listen([&](const message& m) {
@@ -165,7 +166,8 @@ TEST(a_burst, that_is_not_taken_holds_up_nobody_for_long) {
         const stopwatch since;
         listening.execute(get("k"), asio::use_future).get();
         longest = std::max(longest, since.elapsed());
-    } while (end.wait_for(1ms) != std::future_status::ready && longest < stretched(10s));
+    } while (end.wait_for(1ms) != std::future_status::ready && longest < stretched(10s) &&
+             there.statistics().dropped == 0);
     sender.join();
     EXPECT_LT(longest, stretched(5s));
     EXPECT_EQ(taken, burst);
