@@ -254,6 +254,7 @@ TEST_F(back_pressure, pipelines_and_commands_to_several_nodes_find_room_for_thei
     config c = config_for(world<servers>().nodes);
     c.when_full = full_policy::wait;
     c.max_in_flight = 2;
+    c.command_timeout = stretched(60s);  // a call waits for thousands of round trips
     cluster nodes{c};
     nodes.execute(flushall());
     pipeline fill;

@@ -22,6 +22,8 @@ using namespace commands;
 struct overload : ::testing::Test {
     /// So many calls take the server twice as long as their deadline.
     static constexpr int too_many = 200;
+    /// The script counts processor time, of which a busy machine may give the server a twentieth.
+    static constexpr auto patience = 120s;
 
     overload() {
         node.wait();
@@ -56,11 +58,15 @@ TEST_F(overload, limits_the_commands_in_flight_and_fails_the_others_without_runn
     async_client client{settings};
     warm_up(client);
     started_calls calls;
-    poll_until("the node to be slow", [&] {
-        top_up(client, calls);
-        const node_stats seen = seen_of(client, node);
-        return seen.state == node_state::slow && seen.in_flight_limit > 0;
-    });
+    poll_until(
+        "the node to be slow",
+        [&] {
+            const node_stats seen = seen_of(client, node);
+            // The server has to work all of these off, so a slower one must not get more of them.
+            if (seen.in_flight < std::size_t{3} * too_many) top_up(client, calls);
+            return seen.state == node_state::slow && seen.in_flight_limit > 0;
+        },
+        patience);
     // Without a limit, the server would now work only for callers that have given up.
     const std::size_t answered = calls.values().size();
     poll_until(
@@ -69,7 +75,7 @@ TEST_F(overload, limits_the_commands_in_flight_and_fails_the_others_without_runn
             top_up(client, calls);
             return calls.values().size() >= answered + too_many / 2 && not_run(calls) > 0;
         },
-        30s);
+        patience);
     EXPECT_GT(seen_of(client, node).latency, 0us);
     calls.wait();
 
