@@ -106,7 +106,7 @@ error failure_of(std::future<R>& pending) {
 }
 
 TEST(cluster_async, each_callback_gets_its_own_reply) {
-    async_cluster client{config_for(nodes())};
+    async_cluster client{without_probes(config_for(nodes()))};
     EXPECT_EQ(wrong_outcomes(client, 8, 1000), 0);
     EXPECT_EQ(client.statistics().commands, 16'000U);
     EXPECT_EQ(client.statistics().disconnects, 0U);

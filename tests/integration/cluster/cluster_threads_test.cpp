@@ -33,7 +33,7 @@ void on_all_threads(Work work) {
 }
 
 TEST(cluster_threads, each_reply_belongs_to_its_request) {
-    cluster client{config_for(nodes())};
+    cluster client{without_probes(config_for(nodes()))};
     std::atomic<int> wrong{0};
     on_all_threads([&](int thread) {
         for (int i = 0; i < 1000; ++i) {

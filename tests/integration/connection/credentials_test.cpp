@@ -316,7 +316,7 @@ TEST_P(asked, passwords_are_rotated_under_load_and_nothing_fails) {
     };
     on_each({"ACL", "SETUSER", "ada", "reset", "on", ">" + password(0), "~*", "&*", "+@all"});
     vault v{"ada", password(0)};
-    config c = config_for(nodes());
+    config c = without_probes(config_for(nodes()));
     c.credentials = v.source();
     c.protocol = GetParam();
     cluster waiting{c};

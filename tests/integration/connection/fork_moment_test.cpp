@@ -216,9 +216,9 @@ TEST(a_forked_child, reads_no_replies_of_its_parent) {
 // Forked at any moment, with threads in the midst of everything.
 TEST(a_process_under_load, forks_children_that_are_refused_and_notices_nothing) {
     if (!threads_may_allocate) GTEST_SKIP() << "children cannot allocate memory";
-    cluster waiting{config_for(world<servers>().nodes)};
-    async_cluster started{config_for(world<servers>().nodes)};
-    config watched = of_server();
+    cluster waiting{without_probes(config_for(world<servers>().nodes))};
+    async_cluster started{without_probes(config_for(world<servers>().nodes))};
+    config watched = without_probes(of_server());
     watched.watcher = std::make_shared<metrics>();
     client single{watched};
     std::atomic<bool> stop = false;

@@ -135,8 +135,8 @@ std::string medium(std::size_t i) {
 TEST(medium_commands, arrive_as_they_are_also_if_the_socket_accepts_only_a_part) {
     constexpr std::size_t many = 200;  // 19 MB
     valkey_server& server = testing::server();
-    client waiting{settings()};
-    async_client started{settings()};
+    client waiting{without_probes(settings())};
+    async_client started{without_probes(settings())};
     for (const bool paused : {false, true}) {
         started.execute(flushall(), use_future).get();
         if (paused) server.pause();

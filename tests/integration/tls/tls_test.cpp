@@ -176,7 +176,7 @@ TEST(tls, serves_many_threads_whose_connections_are_killed) {
 
 TEST(tls, stays_whole_when_commands_are_given_up_before_they_are_sent) {
     auto& server = those().one;
-    config c = tls_config_to(server.port);
+    config c = without_probes(tls_config_to(server.port));
     c.command_timeout = 100ms;  // not stretched: they are to be given up
     c.connect_timeout = stretched(60s);
     async_client hasty{c};
