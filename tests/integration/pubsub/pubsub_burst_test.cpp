@@ -134,8 +134,9 @@ TEST(a_burst, is_taken_whole_by_a_coroutine) {
     const auto over = [&] { return taken.wait_for(0s) == std::future_status::ready || feed.statistics().dropped != 0; };
     while (!over() && std::chrono::steady_clock::now() - begin < stretched(20s)) loop.run_one_for(100ms);
     const auto waited = processor_wait() - waited_before;
+    const auto elapsed = std::chrono::steady_clock::now() - begin;
     sender.join();
-    if (feed.statistics().dropped != 0 && waited > (std::chrono::steady_clock::now() - begin) / 10) {
+    if (feed.statistics().dropped != 0 && waited > elapsed / 10) {
         GTEST_SKIP() << "other programs had the processors, so that it could not keep up";
     }
     EXPECT_EQ(taken.wait_for(0s), std::future_status::ready);
