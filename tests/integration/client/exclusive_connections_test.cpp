@@ -59,6 +59,7 @@ TEST_F(exclusive_connections, are_closed_when_fewer_have_sufficed_for_long) {
         return clients_with(server(), " name=shrinking ").size() == 1;
     });
     poll_until("none to be left", [] { return clients_with(server(), " name=shrinking ").empty(); });
+    EXPECT_EQ(c.statistics().disconnects, 0U);
 }
 
 TEST_F(exclusive_connections, limit_is_named_in_the_log_and_in_the_error) {

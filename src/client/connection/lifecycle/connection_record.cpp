@@ -40,7 +40,8 @@ void connection_record::tell_ready() {
 void connection_record::tell_failure(const error& why, ended_by whom, connector& attempt, io::time_point now) {
     if (whom != ended_by::user) report_connect_result(why, attempt, now);
     if (why.which() == errc::authentication_failed) context_.refused(owner_.node(), owner_.sends_readonly(), why, now);
-    ++context_.counters().disconnects;
+    // The client closes exclusive connections in normal operation, such as when they are idle.
+    if (why != errc::client_closed || !owner_.exclusive()) ++context_.counters().disconnects;
     if (context_.report().active()) {
         // After disconnect(), commands get errc::connection_lost, but the observer gets errc::client_closed.
         const bool on_request = whom == ended_by::user;
