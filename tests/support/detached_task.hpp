@@ -1,4 +1,4 @@
-// The simplest type of a coroutine: it starts at once, and nobody awaits it.
+// A coroutine type that starts immediately and cannot be awaited.
 #pragma once
 
 #include <coroutine>
