@@ -79,6 +79,43 @@ class PackageRecipes(unittest.TestCase):
             self.assertEqual(ran.returncode, 0, ran.stderr)
             self.assertEqual("--editable" in ran.stderr, not editable)
 
+    def test_find_package_notices_a_build_of_other_sources(self) -> None:
+        built, other = self.work / "built here", self.work / "other"
+        shutil.copytree(ROOT / "packaging/vcpkg", built / "packaging/vcpkg")
+        (built / "LICENSE").touch()
+        (built / "CMakeLists.txt").write_text("cmake_minimum_required(VERSION 3.25)\nproject(small NONE)\n"
+                                              "install(FILES LICENSE DESTINATION lib/cmake/valkeyxx)\n")
+        (built / "src").mkdir()
+        (built / "src/a.cpp").write_text("old")
+        shutil.copytree(built, other)
+        subprocess.run(["cmake", f"-DPORT={built}/packaging/vcpkg/valkeyxx", f"-DWORK={self.work}",
+                        "-D_VCPKG_EDITABLE=1", "-P", HERE / "stand_ins.cmake"], check=True)
+        user = self.work / "user.cmake"
+        user.write_text('macro(_find_package)\n  message("finds ${ARGV}")\nendmacro()\nset(ARGS valkeyxx REQUIRED)\n'
+                        f'include("{self.work}/packages/share/valkeyxx/vcpkg-cmake-wrapper.cmake")\n')
+
+        def warns(overlays: str = "") -> bool:
+            said = subprocess.run(["cmake", f"-DVCPKG_OVERLAY_PORTS={overlays}", f"-DVCPKG_MANIFEST_DIR={self.work}",
+                                   "-P", user], check=True, capture_output=True, text=True).stderr
+            self.assertIn("finds valkeyxx;REQUIRED", said)
+            return "--editable" in said
+
+        (built / "src/.a.cpp.swp").touch()
+        self.assertFalse(warns())
+        (built / "src/a.cpp").write_text("new")
+        self.assertTrue(warns())
+        self.assertFalse(warns(f"{self.work}/ports;{other}/packaging/vcpkg"))
+        shutil.rmtree(built)
+        self.assertFalse(warns())
+        (other / "src/a.cpp").rename(other / "src/b.cpp")
+        self.assertTrue(warns(f"{other}/packaging/vcpkg/valkeyxx/"))
+        named = {"overlay-ports": ["ports", "./other/packaging/vcpkg"]}
+        for file, content in (("vcpkg.json", {"vcpkg-configuration": named}), ("vcpkg-configuration.json", named)):
+            (self.work / file).write_text(json.dumps(content))
+            self.assertTrue(warns(), file)
+            (self.work / file).write_text("{}")
+            self.assertFalse(warns(), file)
+
     def test_a_triplet_can_hash_the_sources(self) -> None:
         triplet = self.work / "triplet.cmake"
         triplet.write_text(f'include("{ROOT}/packaging/vcpkg/valkeyxx/hash_sources.cmake")\n'

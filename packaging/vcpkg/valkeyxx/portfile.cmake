@@ -18,5 +18,11 @@ vcpkg_cmake_install()
 vcpkg_cmake_config_fixup(CONFIG_PATH lib/cmake/valkeyxx)
 vcpkg_fixup_pkgconfig()
 
+include("${CURRENT_PORT_DIR}/sources.cmake")
+valkeyxx_digest_sources(source_digest "${SOURCE_PATH}")
+set(share "${CURRENT_PACKAGES_DIR}/share/valkeyxx")
+configure_file("${CURRENT_PORT_DIR}/vcpkg-cmake-wrapper.cmake.in" "${share}/vcpkg-cmake-wrapper.cmake" @ONLY)
+file(COPY "${CURRENT_PORT_DIR}/sources.cmake" DESTINATION "${share}")
+
 file(REMOVE_RECURSE "${CURRENT_PACKAGES_DIR}/debug/include")
 vcpkg_install_copyright(FILE_LIST "${SOURCE_PATH}/LICENSE")
