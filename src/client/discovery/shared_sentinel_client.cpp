@@ -81,7 +81,7 @@ void shared_sentinel_client::deliver(std::function<void(sentinel_listener&)> new
     // the link's event loop.
     inbox_->post([client = client_, &to = to_, news = std::move(news)] {
         const auto there = client.lock();
-        if (!there) return;
+        if (!there || there->inherited()) return;
         const engine::turn turn{*there};
         try {
             news(to);
@@ -105,6 +105,7 @@ void shared_sentinel_updater::heard(routing::node_id from, reply_view push) {
 
 void shared_sentinel_updater::sweep_soon() {
     io::post(engine_.loop(), [this, keep = engine_.self()] {
+        if (keep->inherited()) return;
         const engine::turn turn{*keep};
         sweep();
     });

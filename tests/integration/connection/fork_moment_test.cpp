@@ -201,8 +201,8 @@ TEST(a_forked_child, reads_no_replies_of_its_parent) {
                   loop.notify_fork(asio::execution_context::fork_child);
                   ::kill(server().pid(), SIGCONT);
                   client own{of_server()};
-                  own.execute(get("k"));  // the server has answered all that came before
-                  loop.run_for(stretched(100ms));
+                  own.execute(get("k"));                        // the server has answered all that came before
+                  loop.run_for(3 * of_server().suspect_after);  // until the check of the connection is overdue
                   expect(right == 0, "it has read the parent's replies");
               }),
               "");

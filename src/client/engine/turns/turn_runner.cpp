@@ -284,7 +284,8 @@ void turn_runner::arm_timer() noexcept {
     try {
         timer_->expires_at(armed_);
         timer_->async_wait([this, self = engine_.self()](boost::system::error_code ec) {
-            if (ec) return;  // the timer was set again, or the client is closed
+            if (ec) return;                 // the timer was set again, or the client is closed
+            if (self->inherited()) return;  // timers would read and close the connections of the parent
             const engine::turn piece{*self};
             armed_ = io::time_point::max();
             self->run_timers(io::clock::now());
