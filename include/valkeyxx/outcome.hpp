@@ -11,7 +11,6 @@
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/convert.hpp>
-#include <valkeyxx/detail/hinted_reply.hpp>
 
 namespace valkeyxx {
 
@@ -39,7 +38,7 @@ struct reply_to<outcome<R>> {
     using parts = std::tuple<R>;
     static result<outcome<R>> from(reply_view v) {
         if (!v.is_aggregate()) return detail::shape_error("an array with one reply", v);
-        auto reply = detail::decode_with<R>(v.empty() ? reply_view{} : v[0], detail::reply_hint::unknown_command);
+        auto reply = decode<R>(v.empty() ? reply_view{} : v[0]);
         if (!reply) return std::move(reply).error();
         return outcome<R>{*std::move(reply)};
     }

@@ -166,7 +166,7 @@ class [[nodiscard]] pipeline_result {
         if (failed(index)) [[unlikely]]
             return failure(index).at(index);
         VALKEYXX_TRY {
-            const auto hint = detail::takes_hint<R> && index < hints_.size() ? hints_[index] : detail::reply_hint::none;
+            const auto hint = detail::takes_hint<R> && index < hints_.size() ? hints_[index] : detail::reply_hint{};
             auto decoded = detail::decode_with<R>(reply(index), hint);
             if (decoded) [[likely]]
                 return decoded;

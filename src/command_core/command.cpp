@@ -17,6 +17,8 @@
 #include "command_core/without_keys.hpp"
 #include "resp/encoder.hpp"
 
+#include <valkeyxx/detail/hinted_reply.hpp>
+
 namespace valkeyxx {
 
 request_memory detail::allocate_request(std::size_t size) {
@@ -287,6 +289,11 @@ void encoded_command::copy_from(const encoded_command& other) {
     set_bytes(other.bytes(), other.memory());
     facts_ = other.facts_;
     options_ = other.options_;
+}
+
+detail::reply_hint detail::hint_of(const encoded_command& command) noexcept {
+    const auto hint = command.facts().info->hint;
+    return hint != nullptr ? hint(command.bytes()) : reply_hint{};
 }
 
 }  // namespace valkeyxx

@@ -8,8 +8,6 @@
 
 #include "command_core/module_table.hpp"
 
-#include <valkeyxx/detail/hinted_reply.hpp>
-
 namespace valkeyxx {
 
 namespace {
@@ -57,7 +55,7 @@ constexpr listed_command module_entry(std::size_t row) {
     if (entry.id == module_id("JSON.SET")) entry.harmless.from = 4;  // NX and XX are not
     if (entry.id == module_id("VRANDMEMBER")) entry.tips = command_tips::nondeterministic_output;
     if (entry.id == module_id("JSON.NUMINCRBY") || entry.id == module_id("JSON.NUMMULTBY"))
-        entry.hint = detail::reply_hint::rounded_numbers;
+        entry.hint = [](std::string_view) { return detail::reply_hint{.rounded_numbers = true}; };
     return entry;
 }
 
@@ -263,10 +261,6 @@ repeatable repeat_class(const listed_command& command, std::span<const std::stri
     if (has_time && is_short(args[harmless.time_at - first], harmless.per_second)) return repeatable::checked;
     const auto options = args.subspan(std::min(std::max<std::size_t>(harmless.from, first) - first, args.size()));
     return are_harmless(options, harmless) ? command.repeat : repeatable::checked;
-}
-
-detail::reply_hint detail::hint_of(const listed_command& command) noexcept {
-    return command.hint;
 }
 
 }  // namespace valkeyxx

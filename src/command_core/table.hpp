@@ -203,7 +203,7 @@ struct listed_command {
     response_policy response = response_policy::none;
     harmless_options harmless{};
     key_spec_list keys{};
-    detail::reply_hint hint = detail::reply_hint::none;
+    detail::reply_hint (*hint)(std::string_view request) = nullptr;  ///< for the decoder; most commands have none
 
     [[nodiscard]] constexpr bool has(command_flags wanted) const noexcept { return valkeyxx::has(flags, wanted); }
     [[nodiscard]] constexpr bool has(command_tips wanted) const noexcept { return valkeyxx::has(tips, wanted); }

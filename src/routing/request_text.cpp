@@ -3,14 +3,15 @@
 #include <cstdint>
 
 #include "command_core/keys.hpp"
+#include "resp/request_words.hpp"
 
 namespace valkeyxx::routing {
 
 std::vector<std::string_view> words_of(std::string_view requests, std::size_t nth) {
     std::size_t at = 0;
     for (std::size_t i = 0;; ++i) {
-        std::vector<std::string_view> words(read_header(requests, at));
-        for (std::string_view& word : words) word = read_word(requests, at);
+        std::vector<std::string_view> words(resp::read_header(requests, at));
+        for (std::string_view& word : words) word = resp::read_word(requests, at);
         if (i == nth) return words;
     }
 }
@@ -23,15 +24,15 @@ std::optional<std::string_view> only_key_of(const listed_command& command, std::
         return std::nullopt;
     }
     std::size_t at = 0;
-    if (read_header(request, at) <= command.words) return std::nullopt;
+    if (resp::read_header(request, at) <= command.words) return std::nullopt;
     at += command.head.size();
-    const std::size_t length = read_header(request, at);
+    const std::size_t length = resp::read_header(request, at);
     return std::string_view{request.data() + at, length};
 }
 
 std::size_t request_size(std::string_view requests) {
     std::size_t at = 0;
-    for (std::size_t words = read_header(requests, at); words != 0; --words) read_word(requests, at);
+    for (std::size_t words = resp::read_header(requests, at); words != 0; --words) resp::read_word(requests, at);
     return at;
 }
 

@@ -8,7 +8,7 @@
 #include <valkeyxx/detail/reply_hint.hpp>
 
 namespace valkeyxx {
-struct listed_command;
+class encoded_command;
 }
 
 namespace valkeyxx::detail {
@@ -20,24 +20,22 @@ struct hinted_reply {};
 template <class R>
 concept takes_hint = requires { &hinted_reply<R>::from; };
 
-[[nodiscard]] reply_hint hint_of(const listed_command& command) noexcept;
+[[nodiscard]] reply_hint hint_of(const encoded_command& command) noexcept;
 
 /// The hint of a `command`. Other types of result do not pay for looking it up.
 template <class Command>
 [[nodiscard]] reply_hint hint_for([[maybe_unused]] const Command& sent) noexcept {
     if constexpr (takes_hint<typename Command::reply_type>) {
-        return hint_of(*sent.encoded().facts().info);
+        return hint_of(sent.encoded());
     } else {
-        return reply_hint::none;
+        return {};
     }
 }
 
 template <class R>
 [[nodiscard]] result<R> decode_with(reply_view reply, [[maybe_unused]] reply_hint hint) {
     if constexpr (takes_hint<R>) {
-        if constexpr (read_by_library<R> && !has_codec<R>) {
-            if (hint != reply_hint::none) return hinted_reply<R>::from(reply, hint);
-        }
+        if constexpr (read_by_library<R> && !has_codec<R>) return hinted_reply<R>::from(reply, hint);
     }
     return decode<R>(reply);
 }

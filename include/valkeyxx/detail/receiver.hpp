@@ -64,7 +64,7 @@ class receiver {
 
 /// Decodes the reply into an `R`. If the decoder throws, returns an error.
 template <class R>
-result<R> decode_safely(reply_view reply, reply_hint hint = reply_hint::none) noexcept {
+result<R> decode_safely(reply_view reply, reply_hint hint = {}) noexcept {
     require_own_text<R>();
     VALKEYXX_TRY {
         return decode_with<R>(reply, hint);
@@ -76,7 +76,7 @@ result<R> decode_safely(reply_view reply, reply_hint hint = reply_hint::none) no
 
 /// The same for a bulk string, which a result of a suitable type takes over.
 template <class R>
-result<R> decode_text(std::string text, [[maybe_unused]] reply_hint hint = reply_hint::none) noexcept {
+result<R> decode_text(std::string text, [[maybe_unused]] reply_hint hint = {}) noexcept {
     if constexpr (is_text<R>) {
         return R{std::move(text)};
     } else if constexpr (std::is_same_v<R, value>) {

@@ -1,16 +1,16 @@
 // What a decoder must know about a command, because the reply does not show it. Internal.
 #pragma once
 
-#include <cstdint>
+#include <cstddef>
 
 namespace valkeyxx::detail {
 
-/// A part of the command's entry in the command table. It changes neither the request nor the undecoded reply.
-enum class reply_hint : std::uint8_t {
-    none,
-    rounded_numbers,  ///< the server may have written integers through a double
-    nearest_first,    ///< the hits of a search are to be sorted by distance
-    unknown_command,  ///< for find_outcome(): a record does not name its command
+/// A hint changes neither the request nor the undecoded reply.
+struct reply_hint {
+    bool rounded_numbers = false;  ///< the server may have written integers through a double
+    bool nearest_first = false;    ///< the hits of a search are to be sorted by distance
+    /// The hash of the name of a search's vector field, or 0. Not a view: a pipeline_result outlives its commands.
+    std::size_t vector_field = 0;
 };
 
 }  // namespace valkeyxx::detail

@@ -115,10 +115,7 @@ struct valkeyxx::reply_to<valkeyxx::commands::json_matches<T>> {
 template <class T>
 struct valkeyxx::detail::hinted_reply<valkeyxx::commands::json_matches<T>> {
     static result<commands::json_matches<T>> from(reply_view v, reply_hint hint) {
-        // Arithmetic has optional matches, so a record that is read as plain integers is of another command.
-        const bool may_be_sum =
-            hint == reply_hint::rounded_numbers || (hint == reply_hint::unknown_command && !std::integral<T>);
-        if (is_wide_integer<T> && may_be_sum) {
+        if (is_wide_integer<T> && hint.rounded_numbers) {
             if (const auto exact = require_exact_integers(v); !exact) return exact.error();
         }
         return decode<commands::json_matches<T>>(v);
@@ -197,7 +194,8 @@ template <class T = std::string>
 /// valkey-json adds 64-bit integers exactly, but rounds its reply to a double. With an integer as `T`, a reply that
 /// several integers are rounded to fails with `unexpected_reply`, after the write: in size, multiples of 4 from 2^53
 /// on, and all from 2^54 on. For such numbers, leave out `T`, and add a json_get() in the same transaction.
-/// find_outcome() checks this type of result, too. decode() does not, and neither does the call of a script.
+/// decode(), find_outcome() and the call of a script do not know which command has replied, and cannot check:
+/// read such a sum as a double there.
 template <class T = double>
 [[nodiscard]] command<json_matches<std::optional<T>>> json_numincrby(std::string_view key, std::string_view path,
                                                                      const argument& by) {

@@ -68,12 +68,12 @@ encoded_command ft_search(std::string_view index, const search::query& what, con
 
 /// How the hits are read.
 struct search_reading {
-    bool is_map = false;         ///< otherwise a whole JSON document is read from its text
-    bool has_members = false;    ///< a described structure: names lose a leading `$.`
-    bool nearest_first = false;  ///< sorts them by distance
+    bool is_map = false;       ///< otherwise a whole JSON document is read from its text
+    bool has_members = false;  ///< a described structure: names lose a leading `$.`
+    reply_hint hint{};
 };
 
-/// A document is its names and values, or JSON text. Its nodes go to `room`.
+/// A document is its names and values, or JSON text. It may refer to `room`.
 result<search::results<reply_view>> search_hits(reply_view reply, search_reading how, std::vector<resp::node>& room);
 
 /// Says which hit could not be decoded.
@@ -84,9 +84,8 @@ struct hinted_reply<search::results<Document>> {
     static result<search::results<Document>> from(reply_view v, reply_hint hint) {
         constexpr bool is_map = requires { typename Document::mapped_type; };
         constexpr bool has_members = requires { typename reply_to<Document>::by_name; };
-        const bool sorts = hint == reply_hint::nearest_first;
         std::vector<resp::node> room;
-        auto found = search_hits(v, {.is_map = is_map, .has_members = has_members, .nearest_first = sorts}, room);
+        auto found = search_hits(v, {.is_map = is_map, .has_members = has_members, .hint = hint}, room);
         if (!found) return std::move(found).error();
         search::results<Document> all{.total = found->total};
         all.hits.reserve(found->hits.size());
@@ -128,9 +127,7 @@ struct reply_to<search::results<Document>> {
                   "a document has names and values: use BOOST_DESCRIBE_STRUCT, and include <valkeyxx/structures.hpp>");
     using built_in = search::results<Document>;
     using parts = std::tuple<Document>;
-    static result<search::results<Document>> from(reply_view v) {
-        return detail::hinted_reply<built_in>::from(v, detail::reply_hint::none);
-    }
+    static result<search::results<Document>> from(reply_view v) { return detail::hinted_reply<built_in>::from(v, {}); }
 };
 
 template <>

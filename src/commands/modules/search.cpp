@@ -3,11 +3,13 @@
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 
 #include "command_core/module_table.hpp"
 #include "commands/arguments.hpp"
 #include "commands/modules/syntax.hpp"
 #include "resp/field.hpp"
+#include "resp/request_words.hpp"
 
 namespace valkeyxx {
 namespace {
@@ -16,8 +18,16 @@ namespace {
 constexpr std::string_view before_distance = "__";
 constexpr std::string_view after_distance = "_score";
 
-bool is_distance(std::string_view name) noexcept {
-    return name.starts_with(before_distance) && name.ends_with(after_distance);
+std::size_t hash_of(std::string_view field) noexcept {
+    return std::hash<std::string_view>{}(field) | 1U;  // 0 stands for no field
+}
+
+// Without a vector field in the hint, each name of this form counts.
+bool is_distance(std::string_view name, detail::reply_hint hint) {
+    if (!name.starts_with(before_distance) || !name.ends_with(after_distance)) return false;
+    name.remove_suffix(after_distance.size());
+    name.remove_prefix(std::min(name.size(), before_distance.size()));
+    return hint.vector_field == 0 || hint.vector_field == hash_of(name);
 }
 
 std::string query_text(const search::query& what) {
@@ -29,10 +39,22 @@ std::string query_text(const search::query& what) {
     return text + ']';
 }
 
+// For a request whose query ends with the KNN clause of query_text().
+std::string_view vector_field_in(std::string_view request) {
+    if (request.empty()) return {};  // the command was moved from
+    std::size_t at = 0;
+    resp::read_header(request, at);
+    resp::read_word(request, at);  // the command
+    resp::read_word(request, at);  // the index
+    const std::string_view query = resp::read_word(request, at);
+    const std::string_view rest = query.substr(query.rfind('@') + 1);
+    return rest.substr(0, rest.find(' '));
+}
+
 // `fields` has an even size.
-std::optional<double> distance_in(reply_view fields) {
+std::optional<double> distance_in(reply_view fields, detail::reply_hint hint) {
     for (auto it = fields.begin(); it != fields.end(); ++it) {
-        if (!is_distance((*it++).text())) continue;
+        if (!is_distance((*it++).text(), hint)) continue;
         if (const auto number = (*it).as_real()) return *number;  // otherwise it is a field of the user
     }
     return std::nullopt;
@@ -54,7 +76,7 @@ result<search::results<reply_view>> listed_hits(reply_view reply, bool with_fiel
         if (!key.is_string()) return wrong();
         if (with_fields && fields.is_null()) continue;  // the key has expired during the search
         if (with_fields && (!fields.is_aggregate() || fields.size() % 2 != 0)) return wrong();
-        all.hits.push_back({std::string{key.text()}, distance_in(fields), fields});
+        all.hits.push_back({std::string{key.text()}, std::nullopt, fields});
     }
     return all;
 }
@@ -75,10 +97,13 @@ void name_as_members(reply_view fields, std::vector<resp::node>& room) {
 }
 
 // RediSearch orders by distance only with a SORTBY that valkey-search refuses, so the decoder sorts.
+template <bool Sorts>
 const listed_command& search_for_nearest() noexcept {
     static const listed_command entry = [] {
         listed_command made = info_of(module_id("FT.SEARCH"));
-        made.hint = detail::reply_hint::nearest_first;
+        made.hint = [](std::string_view request) {
+            return detail::reply_hint{.nearest_first = Sorts, .vector_field = hash_of(vector_field_in(request))};
+        };
         return made;
     }();
     return entry;
@@ -118,21 +143,25 @@ encoded_command detail::ft_search(std::string_view index, const search::query& w
     args.when(how.all_shards, "ALLSHARDS");
     if (by_vector) args << "PARAMS" << 2 << "vector" << what.vector << "DIALECT" << 2;
     encoded_command request = by_first(module_id("FT.SEARCH"), args).encoded();
-    if (by_vector && how.sort_by.empty()) request.describe_by(search_for_nearest());
+    if (by_vector) request.describe_by(how.sort_by.empty() ? search_for_nearest<true>() : search_for_nearest<false>());
     return request;
 }
 
 result<search::results<reply_view>> detail::search_hits(reply_view reply, search_reading how,
                                                         std::vector<resp::node>& room) {
-    room.assign(reply.node(), reply.node() + reply.node()->span);
-    auto all = listed_hits(reply_view{reply.bytes(), room.data()}, true);
+    if (how.has_members) {
+        room.assign(reply.node(), reply.node() + reply.node()->span);
+        reply = reply_view{reply.bytes(), room.data()};
+    }
+    auto all = listed_hits(reply, true);
     if (!all) return all;
     for (search::hit<reply_view>& hit : all->hits) {
+        hit.distance = distance_in(hit.document, how.hint);
         if (how.has_members) name_as_members(hit.document, room);
         if (how.is_map) continue;
         if (const reply_view json = resp::field(hit.document, "$"); !json.is_null()) hit.document = json;
     }
-    if (how.nearest_first) std::ranges::stable_sort(all->hits, {}, rank_of);
+    if (how.hint.nearest_first) std::ranges::stable_sort(all->hits, {}, rank_of);
     return all;
 }
 

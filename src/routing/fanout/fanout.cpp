@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "resp/encoder.hpp"
+#include "resp/request_words.hpp"
 #include "routing/request_text.hpp"
 
 #include <valkeyxx/slot.hpp>
@@ -31,14 +32,14 @@ struct entry {
 std::vector<entry> entries_of(std::string_view request, const listed_command& info) {
     const auto step = static_cast<std::size_t>(info.keys[0].extent.step);
     std::size_t at = 0;
-    std::size_t left = read_header(request, at) - info.words;
-    for (std::size_t i = 0; i < info.words; ++i) read_word(request, at);
+    std::size_t left = resp::read_header(request, at) - info.words;
+    for (std::size_t i = 0; i < info.words; ++i) resp::read_word(request, at);
     std::vector<entry> entries((left + step - 1) / step);
     for (entry& e : entries) {
         const std::size_t begin = at;
         const std::size_t words = std::min(step, left);  // the last key may lack its value
-        e.slot = key_slot(read_word(request, at));
-        for (std::size_t i = 1; i < words; ++i) read_word(request, at);
+        e.slot = key_slot(resp::read_word(request, at));
+        for (std::size_t i = 1; i < words; ++i) resp::read_word(request, at);
         e.bytes = {request.data() + begin, at - begin};
         e.words = static_cast<std::uint32_t>(words);
         left -= words;

@@ -9,7 +9,6 @@
 
 #include <valkeyxx/codec.hpp>
 #include <valkeyxx/modules/json.hpp>
-#include <valkeyxx/outcome.hpp>
 
 namespace valkeyxx::testing::json_test {
 namespace {
@@ -131,7 +130,6 @@ TEST_P(json, a_rounded_sum_is_also_refused_when_it_comes_from_a_record) {
     c.execute(json_set("k", "$.n", 9007199254740994));
     const auto add = json_numincrby<std::int64_t>("k", "$.n", 1).exactly_once("sum", std::chrono::hours{1});
     for (int run = 0; run < 2; ++run) EXPECT_EQ(c.try_execute(add).error(), errc::unexpected_reply);
-    EXPECT_EQ(c.try_execute(find_outcome<json_counts>("sum", "k")).error(), errc::unexpected_reply);
     EXPECT_EQ(c.execute(json_get<std::int64_t>("k", "$.n")).at(0), 9007199254740995);
 }
 

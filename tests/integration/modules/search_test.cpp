@@ -48,13 +48,19 @@ struct searches : module_test {
         c.execute(ft_create("films", {.prefixes = {"f"}}, {place}));
         for (int i = 0; i < 15; ++i) {
             const std::array<Number, 2> vector{static_cast<Number>(i), 1};
-            c.execute(hset("f" + std::to_string(i), "place", search::vector_bytes(vector)));
+            c.execute(hset("f" + std::to_string(i), "__user_score", -i, "place", search::vector_bytes(vector)));
         }
-        const auto hits =
-            c.execute(ft_search("films", search::nearest("place", std::array<Number, 2>{3.25, 1}, 12))).hits;
-        ASSERT_EQ(hits.size(), 12U);
-        EXPECT_EQ(hits[0].key + hits[1].key + hits[2].key, "f3f4f2");
-        EXPECT_EQ(hits[0].distance.has_value(), !on_kvrocks());
+        const auto twelve = ft_search("films", search::nearest("place", std::array<Number, 2>{3.25, 1}, 12));
+        const auto in = [&](auto several) {
+            several.add(ping());
+            const auto second = several.add(twelve);
+            return c.execute(several)[second].value().hits;
+        };
+        for (const auto& hits : {c.execute(twelve).hits, in(pipeline{}), in(transaction{})}) {
+            ASSERT_EQ(hits.size(), 12U);
+            EXPECT_EQ(hits[0].key + hits[1].key + hits[2].key, "f3f4f2");
+            EXPECT_EQ(hits[0].distance.has_value(), !on_kvrocks());
+        }
         const auto untyped =
             ft_search("films", search::nearest("place", std::array<Number, 2>{}, 1)).template as<value>();
         EXPECT_EQ(to_json(c.execute(untyped)).find(R"("__place_score")") != std::string::npos, !on_kvrocks());

@@ -119,8 +119,8 @@ TEST(json_wire, only_the_command_decides_whether_a_number_may_be_rounded) {
     EXPECT_EQ(sent(read), "JSON.GET k $");
     EXPECT_EQ(answered(read, large).value().at(0), 9007199254740996);
     EXPECT_EQ(answered(raw<json_counts>("EVAL", "...", 0), large).value().at(0), 9007199254740996);
-    EXPECT_FALSE(answered(find_outcome<json_counts>("name", "k"), array({large})));
-    EXPECT_TRUE(answered(find_outcome<json_matches<std::int64_t>>("name", "k"), array({large})));
+    const auto recorded = answered(find_outcome<json_counts>("script", "k"), array({large})).value();
+    EXPECT_EQ(recorded.value().reply.at(0), 9007199254740996);
 }
 
 struct two_updates {

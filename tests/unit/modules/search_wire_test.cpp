@@ -159,5 +159,25 @@ TEST(search_wire, the_nearest_come_first_unless_another_order_is_asked_for) {
               "LIMIT 0 3 PARAMS 2 vector AAAA DIALECT 2");
 }
 
+TEST(search_wire, only_the_score_of_the_vector_field_is_the_distance) {
+    query near = nearest("v", point, 2, tag("w", "=>[KNN 1 @w $vector]"));
+    near.ef_runtime = 5;
+    near.vector = "@w  ";
+    for (const char* stored : {"__w_score", "__vv_score", "__V_score", "__v_score_score", "___score", "__score"}) {
+        SCOPED_TRACE(stored);
+        const auto without = [&](const char* number) { return array({bulk(stored), bulk(number)}); };
+        const auto reply = array({integer(2), bulk("a"), without("2"), bulk("b"), without("1")});
+        const auto first = answered(ft_search("@w i", near), reply).value().hits.at(0);
+        EXPECT_EQ(first.key, "a");
+        EXPECT_EQ(first.distance, std::nullopt);
+
+        const auto both =
+            array({integer(1), bulk("a"), array({bulk(stored), bulk("2"), bulk("__v_score"), bulk("7")})});
+        for (const char* sort_by : {"", "year"}) {
+            EXPECT_EQ(answered(ft_search("i", near, {.sort_by = sort_by}), both).value().hits.at(0).distance, 7);
+        }
+    }
+}
+
 }  // namespace
 }  // namespace valkeyxx::testing::search_wire_test

@@ -1,7 +1,5 @@
 #include "client/engine/pipeline/result_writer.hpp"
 
-#include <algorithm>
-
 #include "base/brief_error.hpp"
 #include "command_core/table.hpp"
 
@@ -11,9 +9,12 @@ namespace valkeyxx::detail {
 
 result_writer::result_writer(pipeline_result& into, const pipeline& commands) : result_writer{into, commands.size()} {
     const auto& all = commands.entries_;
-    if (std::all_of(all.begin(), all.end(), [](const auto& e) { return e.facts.info->hint == reply_hint::none; }))
-        return;
-    for (std::size_t i = 0; i < all.size(); ++i) keep_hint(i, all[i].facts.info->hint);
+    for (const auto& each : all) {
+        if (const auto hint = each.facts.info->hint) [[unlikely]] {
+            keep_hint(static_cast<std::size_t>(&each - all.data()),
+                      hint({commands.bytes_.data() + each.at, each.size}));
+        }
+    }
 }
 
 // There is always room for one more error. If the vector cannot grow after that, its last error stands for all later

@@ -29,7 +29,6 @@ class result_writer {
 
     /// Keeps the hint of a command for its decoder. `index` must grow from call to call. Throws std::bad_alloc.
     void keep_hint(std::size_t index, reply_hint hint) {
-        if (hint == reply_hint::none) return;
         into_->hints_.resize(index + 1);
         into_->hints_.back() = hint;
     }

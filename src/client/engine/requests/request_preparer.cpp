@@ -18,6 +18,7 @@
 #include "command_core/without_keys.hpp"
 #include "features/caching/cache_rules.hpp"
 #include "features/exactly_once/outcome_request.hpp"
+#include "resp/request_words.hpp"
 #include "routing/fanout/fanout.hpp"
 #include "routing/option_rules.hpp"
 #include "routing/replication/confirmation_rules.hpp"
@@ -48,9 +49,9 @@ io::time_point far_future(io::time_point from) {
 // Of PUBLISH. The server refuses one without a channel.
 std::uint16_t slot_of_channel(const request& r) noexcept {
     std::size_t at = 0;
-    if (routing::read_header(r.bytes(), at) < 2) return 0;
-    routing::read_word(r.bytes(), at);
-    return key_slot(routing::read_word(r.bytes(), at));
+    if (resp::read_header(r.bytes(), at) < 2) return 0;
+    resp::read_word(r.bytes(), at);
+    return key_slot(resp::read_word(r.bytes(), at));
 }
 
 bool asks_for_record(const request& r) noexcept {
@@ -62,7 +63,7 @@ bool asks_for_record(const request& r) noexcept {
 bool has_key_in(const request& r, std::uint16_t slot) noexcept {
     std::size_t at = 0;
     const bool has_key = r.facts().route == key_route::slot ||
-                         (r.facts().route == key_route::unlisted && routing::read_header(r.bytes(), at) > 1);
+                         (r.facts().route == key_route::unlisted && resp::read_header(r.bytes(), at) > 1);
     return has_key && r.facts().slot == slot;
 }
 

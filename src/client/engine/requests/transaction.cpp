@@ -51,18 +51,21 @@ result<pipeline_result> read_transaction(const transaction& t, reply_view reply)
     out.reserve(total);
     auto next = reply.begin();
     std::size_t nth = 0;
-    std::vector<std::string_view> requests;  // found at the first error
+    std::vector<std::string_view> requests;  // few commands need theirs
+    const auto request = [&] {
+        if (requests.empty()) requests = routing::queued_in(t.bytes_);
+        return requests[nth];
+    };
     for (std::size_t i = 0; i < t.size(); ++i) {
         const listed_command& info = *t.entries_[i].info;
         if (!t.entries_[i].sent) {
             out.store(i, *reply_without_keys(info.id));
             continue;
         }
-        out.keep_hint(i, info.hint);
+        if (info.hint != nullptr) out.keep_hint(i, info.hint(request()));
         const reply_view each = *next;
         if (each.is_error()) {
-            if (requests.empty()) requests = routing::queued_in(t.bytes_);
-            const error why = routing::read_error_to(requests[nth], each.text());
+            const error why = routing::read_error_to(request(), each.text());
             out.store(i, why.with(std::string{info.name}, {}, 0, executed::yes));
         } else if (const auto& buffer = t.entries_[i].buffer) {
             resp::size_reply room;
