@@ -46,7 +46,7 @@ INSTANTIATE_TEST_SUITE_P(resp, blocked_at_server, ::testing::Values(2, 3));
 
 TEST_P(blocked_at_server, command_goes_on_over_many_slices_on_one_connection) {
     settings.max_retries = 1;
-    client c{settings};
+    client c{without_probes(settings)};
     auto popped = std::async(std::launch::async, [&] { return c.execute(blpop({"q"}, 0s)); });
     auto in_session = std::async(std::launch::async, [&] { return c.new_session().execute(bzpopmin({"z"}, 0s)); });
     poll_until("several slices", [] { return calls_of(server(), "blpop") > 3 && calls_of(server(), "bzpopmin") > 3; });

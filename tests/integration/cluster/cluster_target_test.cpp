@@ -265,7 +265,7 @@ TEST_F(cluster_target, replica_that_comes_back_answers_again) {
 }
 
 TEST_F(cluster_target, scans_of_replicas_leave_the_primaries_alone) {
-    cluster client{settings};
+    cluster client{without_probes(settings)};
     pipeline batch;
     std::set<std::string> keys;
     for (int i = 0; i < 300; ++i) batch.add(set(*keys.insert("scanned:" + std::to_string(i)).first, "v"));

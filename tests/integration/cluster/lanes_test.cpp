@@ -98,7 +98,6 @@ struct lanes : ::testing::Test {
         nodes().heal();
         nodes().flush_all();
         settings.lanes = lane_count;
-        settings.suspect_after = stretched(settings.suspect_after);
     }
     ~lanes() override { nodes().heal(); }
 

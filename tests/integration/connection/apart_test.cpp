@@ -107,7 +107,7 @@ struct apart : ::testing::Test {
     valkey_server& server = world<servers>().one;
     std::atomic<std::size_t> passed = 0;
     fault_proxy proxy{server.port()};
-    config settings = config_to(proxy.port());
+    config settings = without_probes(config_to(proxy.port()));
 };
 
 // --- asked for ---

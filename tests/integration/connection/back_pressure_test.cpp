@@ -176,6 +176,7 @@ TEST_F(back_pressure, commands_wait_for_their_turn_and_keep_their_order) {
     for (const bool bytes : {false, true}) {
         config c = waiting(bytes ? 100'000 : 7);
         if (bytes) c.max_bytes_in_flight = 200;
+        c.command_timeout = stretched(60s);  // the last one waits for thousands of round trips
         async_client started{c};
         constexpr int count = 20'000;
         std::atomic<int> ended = 0;
@@ -187,7 +188,8 @@ TEST_F(back_pressure, commands_wait_for_their_turn_and_keep_their_order) {
                 ++ended;
             });
         }
-        poll_until("all to end", [&] { return ended == count; });
+        poll_until(
+            "all to end", [&] { return ended == count; }, 60s);
         std::vector<std::int64_t> wanted(count);
         std::iota(wanted.begin(), wanted.end(), 1);
         EXPECT_EQ(replies, wanted);

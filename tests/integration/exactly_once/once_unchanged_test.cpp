@@ -86,7 +86,7 @@ struct once_unchanged : ::testing::Test {
     valkey_server node;
     fault_proxy proxy{node.port()};
     std::shared_ptr<listener> seen = std::make_shared<listener>();
-    config settings = config_to(proxy.port());
+    config settings = without_probes(config_to(proxy.port()));  // a cut could hit the reply to a probe
 };
 
 TEST_F(once_unchanged, record_of_a_demoted_primary_does_not_count) {

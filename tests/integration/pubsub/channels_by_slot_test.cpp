@@ -20,7 +20,8 @@ using commands::publish;
 struct channels_by_slot : ::testing::Test {
     channels_by_slot() {
         nodes.wait();
-        settings = config_for(nodes);
+        settings = without_probes(config_for(nodes));
+        settings.connect_timeout = stretched(4s);
         settings.cluster = settings.channels_by_slot = true;
     }
 

@@ -125,7 +125,6 @@ struct read_share : ::testing::Test {
         config settings = config_for(nodes);
         settings.reads = how;
         settings.availability_zone = "here";
-        settings.suspect_after = stretched(settings.suspect_after);
         return settings;
     }
 

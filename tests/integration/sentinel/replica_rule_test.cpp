@@ -24,7 +24,7 @@ struct reused_replica : ::testing::Test {
         service.wait();
         service.server(0).admin()({"SET", "ours", "1"});
         poll_until("the key at the replica", [&] { return replica().admin()({"EXISTS", "ours"}) == "1"; });
-        settings = parse_url(service.url() + "?read_from=prefer_replica&command_timeout=30s").value();
+        settings = parse_url(service.url() + "?read_from=prefer_replica&command_timeout=30s&suspect_after=5s").value();
     }
 
     valkey_server& replica() { return service.server(1); }
