@@ -20,6 +20,7 @@ sentinel_discovery::sentinel_discovery(const std::vector<endpoint>& seeds, rules
 std::vector<endpoint> sentinel_discovery::begin(time_point now, const std::vector<endpoint>& announcers) {
     open_.clear();
     called_in_.clear();
+    retried_.clear();
     silent_.clear();
     foreign_.clear();
     returned_ = 0;
@@ -157,6 +158,12 @@ bool sentinel_discovery::judge_url(time_point now) {
     }
     contradiction_.reset();
     confirmed_by_most_ = false;
+    return true;
+}
+
+bool sentinel_discovery::takes_second_try(const endpoint& sentinel) {
+    if (!running_ || !contains(open_, sentinel) || contains(retried_, sentinel)) return false;
+    retried_.push_back(sentinel);
     return true;
 }
 

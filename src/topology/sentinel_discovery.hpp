@@ -101,6 +101,9 @@ class sentinel_discovery {
     /// More sentinels to ask after an answer: those that it names, if the last round has found no primary. Otherwise
     /// a client that reaches only one sentinel would believe it even if it is cut off, or never find a majority.
     std::vector<endpoint> take_called_in() { return std::exchange(called_in_, {}); }
+    /// The connection has ended before the answer. True: ask again, instead of calling failed(). It may have been
+    /// closed long ago, so each sentinel gets one more connection in a round.
+    [[nodiscard]] bool takes_second_try(const endpoint& sentinel);
     void failed(const endpoint& sentinel, const std::string& why);
     void role_told(const endpoint& node, role is, const std::string& why = {});
 
@@ -175,6 +178,7 @@ class sentinel_discovery {
     std::vector<endpoint> called_in_;
     std::vector<endpoint> open_;      // asked, and not answered yet
     std::vector<endpoint> awaited_;   // those of them who have announced another primary
+    std::vector<endpoint> retried_;   // have had their second try in this round
     std::vector<endpoint> silent_;    // did not answer in this round
     std::vector<testimony> heard_;    // one for each sentinel, in the order of their answers
     std::vector<endpoint> verified_;  // candidates that are primaries

@@ -28,6 +28,7 @@ class sentinel_queries::sentinel_query final {
         report_ = {};
         problem_.clear();
         refusal_.reset();
+        lost_connection_ = false;
         open_ = questions_.size();
         for (const auto& q : questions_) q->ask(deadline);
     }
@@ -76,6 +77,7 @@ class sentinel_queries::sentinel_query final {
         complain(why.text());
         is_silent_ =
             is_silent_ || why == errc::cannot_connect || why == errc::connection_lost || why == errc::timed_out;
+        if (why == errc::connection_lost) lost_connection_ = true;
         if (!refusal_ && !why.server_code().empty()) refusal_ = why;
     }
     void all_answered() noexcept {
@@ -91,7 +93,8 @@ class sentinel_queries::sentinel_query final {
                               .problem = problem_,
                               .refusal = refusal_,
                               .listening = of_.listens(),
-                              .is_silent = std::exchange(is_silent_, false)});
+                              .is_silent = std::exchange(is_silent_, false),
+                              .lost_connection = lost_connection_});
         } catch (const std::bad_alloc&) {
             of_.reader_.lost_answer();
         }
@@ -108,6 +111,7 @@ class sentinel_queries::sentinel_query final {
     std::uint64_t round_ = 0;
     bool answered_ = false;  // the last queries
     bool is_silent_ = false;
+    bool lost_connection_ = false;
     bool lost_ = false;  // there was no memory to read an answer
 };
 

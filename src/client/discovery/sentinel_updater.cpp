@@ -161,7 +161,9 @@ void sentinel_updater::told(sentinel_answer answer) {
     const bool outdated = answer.round != round_ && discovery_.running();
     const bool has_change =
         answer.problem.empty() && discovery_.found() && answer.report.state.epoch > discovery_.found()->epoch;
-    if (outdated && !has_change && (answer.round < first_recent_round_ || discovery_.awaits(answer.sentinel))) {
+    const bool is_too_old =
+        outdated && !has_change && (answer.round < first_recent_round_ || discovery_.awaits(answer.sentinel));
+    if (is_too_old || (answer.lost_connection && discovery_.takes_second_try(answer.sentinel))) {
         ask(answer.sentinel, now);
         return;
     }

@@ -61,7 +61,8 @@ class fake_trio {
   public:
     fake_trio() {
         for (const char id : {'1', '2', '3'}) {
-            all_.emplace_back(id, old_primary().port(), [this, id](int, const auto& r) { return instead(id, r); });
+            all_.emplace_back(id, old_primary().port(),
+                              [this, id](int connection, const auto& r) { return instead(id, connection, r); });
         }
         for (auto& one : all_) {
             for (const auto& other : all_) {
@@ -88,6 +89,10 @@ class fake_trio {
     void close_connections() {
         for (auto& one : all_) one.server().close_all();
     }
+    /// As behind a firewall that has dropped idle connections: the client notices only when it uses them.
+    void forget_connections() {
+        for (std::size_t i = 0; i < all_.size(); ++i) forgotten_.at(i) = all_[i].server().accepted();
+    }
     void hang() { hanging_ = true; }
     void die() {
         for (auto& one : all_) one.server().refuse(true);
@@ -109,14 +114,16 @@ class fake_trio {
         c.connect_timeout = stretched(2s);
         return c;
     }
-    std::optional<answer> instead(char id, const fake_server::request& r) const {
+    std::optional<answer> instead(char id, int connection, const fake_server::request& r) const {
         if (hanging_) return answer::silence();
+        if (connection < forgotten_.at(static_cast<std::size_t>(id - '1'))) return answer::close();
         if (id != '3' || !foreign_ || !is_command(r, "SENTINEL")) return std::nullopt;
         if (r[1] == "MYID") return answer{resp::bulk(std::string(40, 'f'))};
         if (r[1] == "SENTINELS") return answer{resp::array({})};
         return std::nullopt;
     }
 
+    std::array<std::atomic<int>, 3> forgotten_{};  // so many of the first connections
     std::atomic<bool> hanging_{false};
     std::atomic<bool> foreign_{false};
     std::deque<fake_sentinel> all_;  // last: their threads use the others
@@ -124,7 +131,7 @@ class fake_trio {
 
 // --- a failover during a pause ---------------------------------------------------------------------------------------
 
-enum class fate { untouched, announced, closed };  // of the connections to the sentinels
+enum class fate { untouched, announced, closed, closed_at_use };  // of the connections to the sentinels
 
 struct hearing {
     std::string_view options;
@@ -132,7 +139,7 @@ struct hearing {
     bool shared;
 
     [[nodiscard]] std::string name() const {
-        constexpr std::array fates{"untouched", "announced", "closed"};
+        constexpr std::array fates{"untouched", "announced", "closed", "closed at use"};
         return fates.at(static_cast<std::size_t>(connections)) + std::string{options} + (shared ? " shared" : "");
     }
 };
@@ -175,6 +182,7 @@ class resting_clients {
   public:
     explicit resting_clients(const hearing& how) : how_{how} {
         config c = sentinels_.settings(std::string{how.options});
+        c.sentinel_command_timeout = c.command_timeout / 2;
         if (how.shared) c.shared_sentinels = std::make_shared<sentinel_link>(c);
         for (const auto& way : ways) way.write(clients_.emplace_back(c), "before " + key_of(way.name));
         open_.emplace(clients_.emplace_back(c).new_session());
@@ -185,6 +193,7 @@ class resting_clients {
         sentinels_.name(new_primary().port());
         if (how_.connections == fate::announced) sentinels_.announce(new_primary().port());
         if (how_.connections == fate::closed) sentinels_.close_connections();
+        if (how_.connections == fate::closed_at_use) sentinels_.forget_connections();
     }
 
     void expect_first_calls_at_the_new_primary() {
@@ -220,6 +229,8 @@ TEST(sentinel_outdated, first_call_after_a_pause_reaches_the_new_primary) {
         all.emplace_back(hearing{"", fate::closed, shared});
         all.emplace_back(hearing{"", fate::announced, shared});
     }
+    all.emplace_back(hearing{"?protocol=2", fate::closed_at_use, false});
+    all.emplace_back(hearing{"?sentinel_events=no", fate::closed_at_use, false});
     for (auto& some : all) some.fail_over();
     stay_away();
     for (auto& some : all) some.expect_first_calls_at_the_new_primary();

@@ -72,6 +72,21 @@ TEST_F(discovery, gives_up_on_a_service_that_nobody_watches) {
     EXPECT_NE(two.problems().find("bar:26379: -ERR No such"), std::string::npos) << two.problems();
 }
 
+TEST_F(discovery, asks_each_sentinel_once_more_in_a_round_if_its_connection_ends) {
+    for (int round = 0; round < 2; ++round) {
+        EXPECT_FALSE(two.takes_second_try(foo)) << "no round is running";
+        two.begin(now);
+        EXPECT_FALSE(two.takes_second_try(baz)) << "it was not asked";
+        for (const endpoint& sentinel : {foo, bar}) {
+            EXPECT_TRUE(two.takes_second_try(sentinel));
+            EXPECT_EQ(two.next(now).what, what::wait);
+            EXPECT_FALSE(two.takes_second_try(sentinel));
+            two.failed(sentinel, "closed");
+        }
+        EXPECT_EQ(two.next(now).what, what::give_up);
+    }
+}
+
 TEST_F(discovery, sentinel_that_answers_comes_first_next_time) {
     two.begin(now);
     two.failed(foo, "refused");
