@@ -81,7 +81,7 @@ void shared_sentinel_client::deliver(std::function<void(sentinel_listener&)> new
     // the link's event loop.
     inbox_->post([client = client_, &to = to_, news = std::move(news)] {
         const auto there = client.lock();
-        if (!there || there->inherited()) return;
+        if (!there) return;
         const engine::turn turn{*there};
         try {
             news(to);

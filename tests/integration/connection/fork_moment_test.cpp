@@ -29,6 +29,7 @@
 
 #include <valkeyxx/asio.hpp>
 #include <valkeyxx/command_stream.hpp>
+#include <valkeyxx/credentials.hpp>
 #include <valkeyxx/metrics.hpp>
 #include <valkeyxx/testing/poll.hpp>
 
@@ -183,6 +184,30 @@ TEST(a_forked_child, does_not_wait_for_what_its_parent_has_begun) {
 
 // Whoever forks with an io_context of his own may go on with it in the child, as Asio allows: the client's part of it
 // must not read what the parent waits for.
+TEST(a_forked_child, does_not_ask_the_credential_source_of_its_parent) {
+    int asked = 0;
+    config settings = of_server();
+    settings.connect_timeout = settings.command_timeout = stretched(60s);
+    settings.credentials = std::make_shared<credential_source>([&](const endpoint&, const auto& answer) {
+        ++asked;
+        answer(credentials{});
+    });
+    asio::io_context loop;
+    async_client c{loop, settings};
+    c.execute(get("k"), [](const auto&) {});  // only to make it connect
+    while (asked == 0) {                      // forks before each handler
+        loop.notify_fork(asio::execution_context::fork_prepare);
+        EXPECT_EQ(in_child([&] {
+                      loop.notify_fork(asio::execution_context::fork_child);
+                      loop.poll();
+                      expect(asked == 0, "it has asked");
+                  }),
+                  "");
+        loop.notify_fork(asio::execution_context::fork_parent);
+        ASSERT_EQ(loop.run_one(), 1U);
+    }
+}
+
 TEST(a_forked_child, reads_no_replies_of_its_parent) {
     asio::io_context loop;
     async_client c{loop, of_server()};

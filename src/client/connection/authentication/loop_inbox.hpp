@@ -2,12 +2,16 @@
 #pragma once
 
 #include <atomic>
+#include <cstdint>
 #include <memory>
 #include <mutex>
 #include <type_traits>
 #include <utility>
 
 #include "io/context.hpp"
+#include "io/system/system.hpp"
+
+#include <valkeyxx/detail/after_fork.hpp>
 
 namespace valkeyxx::clients {
 
@@ -19,6 +23,7 @@ class loop_inbox : public std::enable_shared_from_this<loop_inbox> {
     /// std::bad_alloc, `piece` is destroyed while the inbox is locked.
     template <class Piece>
     void post(Piece piece) {
+        if (is_inherited()) return;
         const std::lock_guard lock{mutex_};
         if (loop_ == nullptr) return;
         ++pending_;
@@ -33,6 +38,7 @@ class loop_inbox : public std::enable_shared_from_this<loop_inbox> {
     template <class Piece>
     void post_surely(const Piece& piece) noexcept {
         static_assert(std::is_nothrow_copy_constructible_v<Piece>);
+        if (is_inherited()) return;
         const std::lock_guard lock{mutex_};
         if (loop_ == nullptr) return;
         ++pending_;
@@ -51,8 +57,12 @@ class loop_inbox : public std::enable_shared_from_this<loop_inbox> {
     auto in_loop(Piece piece) {
         return [self = this->shared_from_this(), piece = std::move(piece)]() mutable {
             --self->pending_;
-            if (!self->left()) piece();
+            if (!self->is_inherited() && !self->left()) piece();
         };
+    }
+    // In a forked child, the work belongs to the parent, and the mutex may stay locked.
+    [[nodiscard]] bool is_inherited() const noexcept {
+        return detail::is_forked_child() && io::system::process_id() != process_;
     }
     bool left() {
         const std::lock_guard lock{mutex_};
@@ -62,6 +72,7 @@ class loop_inbox : public std::enable_shared_from_this<loop_inbox> {
     std::mutex mutex_;  // only for this class; locked after any engine's
     io::context* loop_;
     std::atomic<int> pending_ = 0;
+    std::int64_t process_ = io::system::process_id();
 };
 
 }  // namespace valkeyxx::clients
