@@ -318,6 +318,7 @@ TEST_F(connection_stress, node_that_swallows_everything_does_not_fill_the_memory
     // Not stretched: what is given in the time that it takes to notice must be little of the whole.
     settings.command_timeout = 100ms;
     settings.connect_timeout = 300ms;
+    settings.suspect_after = config{}.suspect_after;
     settings.max_in_flight = 20'000;
     async_cluster client{settings};
     const std::string key = key_served_by(nodes(), nodes().node(0), "swallowed:");

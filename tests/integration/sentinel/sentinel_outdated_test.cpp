@@ -89,7 +89,7 @@ class fake_trio {
     void close_connections() {
         for (auto& one : all_) one.server().close_all();
     }
-    /// As behind a firewall that has dropped idle connections: the client notices only when it uses them.
+    /// As behind a load balancer that has dropped idle connections, and closes them when they are used.
     void forget_connections() {
         for (std::size_t i = 0; i < all_.size(); ++i) forgotten_.at(i) = all_[i].server().accepted();
     }
