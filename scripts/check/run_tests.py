@@ -19,7 +19,7 @@ import verdicts
 
 # What a test says also depends on these.
 SETTINGS = ("ASAN_OPTIONS", "TSAN_OPTIONS", "VALKEY_BIN_DIR", "VALKEY_NEWER_BIN_DIR", "VALKEYXX_TEST_TIME_FACTOR",
-            "VALKEYXX_TEST_BOTH_PROTOCOLS")
+            "VALKEYXX_TEST_BOTH_PROTOCOLS", "VALKEYXX_INPUT_SEED")
 
 
 def tests_by_program(build: pathlib.Path, options: list[str]) -> dict[str, list[str]]:

@@ -12,7 +12,8 @@ times=$logs/long-times.txt
 set_up demo test check
 use_newer_server
 
-export VALKEYXX_TEST_BOTH_PROTOCOLS=1
+export VALKEYXX_TEST_BOTH_PROTOCOLS=1 VALKEYXX_INPUT_SEED=${VALKEYXX_INPUT_SEED-$RANDOM}
+echo "VALKEYXX_INPUT_SEED=$VALKEYXX_INPUT_SEED"
 for preset in asan tsan; do
     configure "$preset" -DVALKEYXX_LONG_TESTS=
     compile "$preset" build

@@ -13,4 +13,10 @@ inline std::uint64_t number_from_environment(const char* variable, std::uint64_t
     return text == nullptr ? otherwise : std::stoull(text);
 }
 
+/// The seed of tests with random input. It is fixed, so that their result depends only on the code; `make long` varies
+/// it.
+inline std::uint32_t input_seed() {
+    return static_cast<std::uint32_t>(number_from_environment("VALKEYXX_INPUT_SEED", 1));
+}
+
 }  // namespace valkeyxx::testing

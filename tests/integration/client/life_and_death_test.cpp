@@ -1,7 +1,7 @@
 // Clients, subscribers, sessions, locks and streams are made, shared, used, moved, closed and destroyed at random by
 // several threads, on real servers. Every handler is called exactly once, every call ends, and says why.
 //
-// VALKEYXX_LIFE_SECONDS=600 for a longer run, VALKEYXX_LIFE_SEED=1 for the choices of an earlier one.
+// VALKEYXX_LIFE_SECONDS=600 for a longer run, VALKEYXX_INPUT_SEED=2 for other choices.
 #include <gtest/gtest.h>
 
 #include <array>
@@ -363,9 +363,9 @@ class world_of_clients {
 };
 
 TEST(life_and_death, of_all_that_a_program_can_have_ends_each_call_once) {
-    const std::uint64_t seed = number_from_environment("VALKEYXX_LIFE_SEED", std::random_device{}());
+    const std::uint64_t seed = input_seed();
     const std::chrono::seconds time{number_from_environment("VALKEYXX_LIFE_SECONDS", 20)};
-    std::cout << "VALKEYXX_LIFE_SEED=" << seed << '\n';
+    std::cout << "VALKEYXX_INPUT_SEED=" << seed << '\n';
     world_of_clients all;
     {
         const auto until = clock::now() + time;

@@ -32,9 +32,8 @@ std::vector<std::string> texts(const admin_reply& list) {
 }
 
 std::uint32_t chosen_seed() {
-    const auto seed =
-        static_cast<std::uint32_t>(testing::number_from_environment("VALKEYXX_TEST_SEED", std::random_device{}()));
-    std::cout << "seed " << seed << " (VALKEYXX_TEST_SEED repeats it)\n";
+    const auto seed = testing::input_seed();
+    std::cout << "seed " << seed << " (VALKEYXX_INPUT_SEED repeats it)\n";
     return seed;
 }
 

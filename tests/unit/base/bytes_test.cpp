@@ -6,6 +6,8 @@
 #include <random>
 #include <string>
 
+#include "support/environment.hpp"
+
 namespace valkeyxx::base::bytes_test {
 namespace {
 
@@ -134,7 +136,7 @@ TEST(bytes, let_go_of_what_is_in_the_middle) {
 }
 
 TEST(bytes, hold_what_a_string_would_whatever_is_done_to_them) {
-    const std::uint32_t seed = std::random_device{}();
+    const std::uint32_t seed = valkeyxx::testing::input_seed();
     SCOPED_TRACE("seed " + std::to_string(seed));
     std::mt19937 random{seed};
     bytes b;

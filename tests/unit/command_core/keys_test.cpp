@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "support/environment.hpp"
+
 namespace valkeyxx::keys_test {
 namespace {
 
@@ -204,7 +206,7 @@ TEST(keys_by_hand, streams_may_be_called_streams) {
 }
 
 TEST(keys_of_anything, are_ascending_and_within_the_arguments) {
-    const std::uint32_t seed = std::random_device{}();
+    const std::uint32_t seed = valkeyxx::testing::input_seed();
     SCOPED_TRACE("seed " + std::to_string(seed));
     std::mt19937 random{seed};
     const words vocabulary{"",       "0",       "1",     "2",     "3",     "-1",  "18446744073709551615",

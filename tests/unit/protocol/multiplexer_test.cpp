@@ -10,6 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "support/environment.hpp"
+
 namespace valkeyxx::protocol::multiplexer_test {
 namespace {
 
@@ -198,7 +200,7 @@ TEST(multiplexer, grows_without_mixing_up_what_has_wrapped_around) {
 }
 
 TEST(multiplexer, does_what_a_queue_would_whatever_happens) {
-    const std::uint32_t seed = std::random_device{}();
+    const std::uint32_t seed = valkeyxx::testing::input_seed();
     SCOPED_TRACE("seed " + std::to_string(seed));
     std::mt19937 random{seed};
     struct expected {
@@ -333,7 +335,7 @@ TEST(multiplexer, has_nothing_left_when_what_was_taken_back_was_the_last) {
 // Against a buffer that is written to a network in pieces: what arrives are the commands that were not taken back,
 // whole and in their order, and the replies to them find their owners.
 TEST(multiplexer, sends_all_but_what_was_taken_back_whatever_happens) {
-    const std::uint32_t seed = std::random_device{}();
+    const std::uint32_t seed = valkeyxx::testing::input_seed();
     SCOPED_TRACE("seed " + std::to_string(seed));
     std::mt19937 random{seed};
     struct owner {

@@ -9,6 +9,7 @@
 
 #include "resp/decimal_fraction.hpp"
 #include "resp/number.hpp"
+#include "support/environment.hpp"
 
 namespace valkeyxx::resp::decimal_fraction_test {
 namespace {
@@ -50,7 +51,7 @@ TEST(decimal_fraction, reads_what_from_chars_reads) {
                                    "1+2"}) {
         EXPECT_EQ(parse_decimal_fraction(text), reference(text)) << text;
     }
-    const auto seed = std::random_device{}();
+    const auto seed = valkeyxx::testing::input_seed();
     SCOPED_TRACE(seed);
     std::mt19937_64 random{seed};
     for (int i = 0; i < 20'000; ++i) {

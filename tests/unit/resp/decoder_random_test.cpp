@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "support/environment.hpp"
 #include "unit/resp/decoder_probe.hpp"
 
 namespace valkeyxx::resp::decoder_random_test {
@@ -125,7 +126,7 @@ bool same(const tree& t, const reply_view& v) {
 }
 
 TEST(decoder, random_replies_come_back_whole_however_they_are_cut) {
-    const auto seed = std::random_device{}();
+    const auto seed = valkeyxx::testing::input_seed();
     SCOPED_TRACE("seed " + std::to_string(seed));
     tree_maker maker{seed};
     decoder d;
@@ -152,7 +153,7 @@ TEST(decoder, random_replies_come_back_whole_however_they_are_cut) {
 }
 
 TEST(decoder, random_bytes_are_judged_the_same_whole_or_cut) {
-    const auto seed = std::random_device{}();
+    const auto seed = valkeyxx::testing::input_seed();
     SCOPED_TRACE("seed " + std::to_string(seed));
     tree_maker maker{seed};
     // Bytes that mean something to the decoder are far likelier to get deep into it than evenly random ones.

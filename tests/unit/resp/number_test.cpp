@@ -8,6 +8,7 @@
 #include <string>
 
 #include "resp/number.hpp"
+#include "support/environment.hpp"
 
 namespace valkeyxx::resp::number_test {
 namespace {
@@ -90,7 +91,7 @@ TEST(number, formatted_numbers_read_back_as_themselves) {
     EXPECT_EQ(format(std::nan("")), "nan");
     EXPECT_EQ(format(-std::nan("")), "nan");
 
-    const auto seed = std::random_device{}();
+    const auto seed = valkeyxx::testing::input_seed();
     SCOPED_TRACE(seed);
     std::mt19937_64 random{seed};
     for (int i = 0; i < 20'000; ++i) {

@@ -9,6 +9,8 @@
 #include <string>
 #include <string_view>
 
+#include "support/environment.hpp"
+
 namespace valkeyxx::routing::attempt_random_test {
 namespace {
 
@@ -148,7 +150,7 @@ class world {
 };
 
 TEST(any_story, ends_without_spinning_or_repeating_what_may_have_run) {
-    const std::uint32_t seed = std::random_device{}();
+    const std::uint32_t seed = valkeyxx::testing::input_seed();
     std::cout << "seed " << seed << '\n';
     SCOPED_TRACE("seed " + std::to_string(seed));
     world w{seed};

@@ -6,6 +6,8 @@
 #include <random>
 #include <string>
 
+#include "support/environment.hpp"
+
 #include <valkeyxx/slot.hpp>
 
 namespace valkeyxx::routing::redirect_test {
@@ -129,7 +131,7 @@ TEST(redirect, no_name_is_longer_than_a_name_can_be) {
 }
 
 TEST(redirect, any_bytes_are_read_without_harm) {
-    const std::uint32_t seed = std::random_device{}();
+    const std::uint32_t seed = valkeyxx::testing::input_seed();
     SCOPED_TRACE("seed " + std::to_string(seed));
     std::mt19937 random{seed};
     const std::string_view pieces[] = {"MOVED", "ASK", " ", " ", "866",  "16384", ":",    "7001", "a",        "[", "]",

@@ -6,6 +6,7 @@
 #include <random>
 #include <string>
 
+#include "support/environment.hpp"
 #include "support/wire.hpp"
 
 namespace valkeyxx::topology::cluster_reply_test {
@@ -252,7 +253,7 @@ TEST(cluster_reply, a_fragmented_cluster_is_read_whole) {
 
 // Whatever stands where, reading ends with a map of reachable nodes or an error.
 TEST(cluster_reply, any_shape_is_read_or_refused) {
-    const std::uint32_t seed = std::random_device{}();
+    const std::uint32_t seed = valkeyxx::testing::input_seed();
     SCOPED_TRACE("seed " + std::to_string(seed));
     std::mt19937 random{seed};
     const auto any_of = [&random](std::initializer_list<std::string> list) {
