@@ -61,6 +61,7 @@ struct searches : module_test {
             EXPECT_EQ(hits[0].key + hits[1].key + hits[2].key, "f3f4f2");
             EXPECT_EQ(hits[0].distance.has_value(), !on_kvrocks());
         }
+        c.execute(hdel("f0", "__user_score"));  // the order of several fields differs from reply to reply
         const auto untyped =
             ft_search("films", search::nearest("place", std::array<Number, 2>{}, 1)).template as<value>();
         EXPECT_EQ(to_json(c.execute(untyped)).find(R"("__place_score")") != std::string::npos, !on_kvrocks());
