@@ -137,7 +137,7 @@ TEST(greeting, is_tried_in_full_only_once_more_where_that_ends_the_connection) {
         return answer{resp::bulk("v")}.after(10ms);
     }}};
     steady_reader reader;
-    config settings = without_probes(config_to(strict.port()));
+    config settings = config_to(strict.port());
     settings.connect_timeout = stretched(10s);  // a connection given up for being slow would be counted
     async_client c{settings};
     reader.read(c);

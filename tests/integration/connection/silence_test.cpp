@@ -90,6 +90,7 @@ TEST_P(silence_in, a_server_that_stands_still_ends_nothing_that_has_time) {
 TEST_F(silence, of_many_workers_in_a_write_pause_takes_one_more_connection) {
     constexpr int workers = 40;
     settings.command_timeout = stretched(200ms);
+    settings.connect_timeout = stretched(1s);  // attempts that time out would be counted
     settings.max_exclusive_connections = workers;
     async_client c{settings};
     std::vector<std::future<result<std::optional<popped_element>>>> jobs;
