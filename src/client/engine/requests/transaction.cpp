@@ -51,7 +51,7 @@ result<pipeline_result> read_transaction(const transaction& t, reply_view reply)
     out.reserve(total);
     auto next = reply.begin();
     std::size_t nth = 0;
-    std::vector<std::string_view> requests;  // few commands need theirs
+    std::vector<std::string_view> requests;  // parsed only for errors and hints
     const auto request = [&] {
         if (requests.empty()) requests = routing::queued_in(t.bytes_);
         return requests[nth];
