@@ -182,8 +182,6 @@ TEST(a_forked_child, does_not_wait_for_what_its_parent_has_begun) {
     EXPECT_TRUE(over);
 }
 
-// Whoever forks with an io_context of his own may go on with it in the child, as Asio allows: the client's part of it
-// must not read what the parent waits for.
 TEST(a_forked_child, does_not_ask_the_credential_source_of_its_parent) {
     int asked = 0;
     config settings = of_server();
@@ -208,6 +206,8 @@ TEST(a_forked_child, does_not_ask_the_credential_source_of_its_parent) {
     }
 }
 
+// Whoever forks with an io_context of his own may go on with it in the child, as Asio allows: the client's part of it
+// must not read what the parent waits for.
 TEST(a_forked_child, reads_no_replies_of_its_parent) {
     asio::io_context loop;
     async_client c{loop, of_server()};
