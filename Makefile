@@ -1,7 +1,7 @@
 # The short names for what people and CI do here; each recipe is one script.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo playground test check long docs quick chaos failovers maintenance advice scaling patterns repeat fuzz fleet simulation-coverage package compilers platforms servers boost hosts opentelemetry bench bench-compile bench-figures bench-isolation bench-patterns bench-replicas format tidy install-deps clean
+.PHONY: help demo playground test check release-check long laws docs quick chaos failovers maintenance advice scaling patterns repeat fuzz fleet simulation-coverage package compilers platforms servers boost hosts opentelemetry bench bench-compile bench-figures bench-isolation bench-patterns bench-replicas format tidy install-deps clean
 
 help: ## Show this list
 	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/  make \1\t\2/p' $(MAKEFILE_LIST) | expand -t 24
@@ -17,6 +17,12 @@ test: ## Make the release build and test it on real servers
 
 check: ## Everything CI runs: make test, random faults, linters, docs, packaging, costs, other servers, compatibility, sanitizers
 	@.ci/run
+
+release-check: ## What CI leaves out and the docs rely on; takes hours, and goes on after an interruption; ONLY="fuzz server-*"
+	@set -f; exec python3 -B scripts/release/release_check.py $(ONLY)
+
+laws: ## Check the four laws in the simulation, with 50,000 seeds from a random start; RUNS=, SEED=
+	@scripts/test/laws.sh "$(or $(RUNS),50000)" $(SEED)
 
 long: ## What is too long for CI: both sanitizers on all that they can tell something about, in both protocols
 	@scripts/test/long.sh

@@ -3,11 +3,10 @@
 # passed, what was skipped and why. The exit code is 0 if no test failed.
 #
 #   scripts/servers/servers.sh [NAME...]     only those whose names begin so, such as redis or valkey-9
+#   scripts/servers/servers.sh --list        prints the names
 #
 # SERVER_DIRS lists more folders with a valkey-server or redis-server, separated by colons. Each is its own name.
 set -euo pipefail
-# shellcheck source=../test/testing.sh
-. "$(dirname "${BASH_SOURCE[0]}")/../test/testing.sh"
 
 # The name, and a command that prints the folder of the server; nothing for the one that `make test` uses.
 known=(
@@ -19,6 +18,10 @@ known=(
     'redis-8       scripts/servers/conda_server.sh 8'
     'kvrocks       scripts/servers/conda_server.sh 2.14 kvrocks'
 )
+[[ ${1-} != --list ]] || exec echo "${known[@]%% *}"
+# shellcheck source=../test/testing.sh
+. "$(dirname "${BASH_SOURCE[0]}")/../test/testing.sh"
+
 wanted=("$@")
 names=()
 folders=()

@@ -3,7 +3,11 @@
 # prints what passed. The exit code is 0 if everything did. It runs on Debian 12 for x86-64.
 #
 #   scripts/test/platforms.sh [NAME...]     only those whose names begin so, such as windows or posix
+#   scripts/test/platforms.sh --one NAME    exactly that one
+#   scripts/test/platforms.sh --list        prints the names
 set -euo pipefail
+platforms=(posix posix-tsan no-tls macos freebsd aarch64 musl windows gcc-11)
+[[ ${1-} != --list ]] || exec echo "${platforms[@]}"
 # shellcheck source=testing.sh
 . "$(dirname "${BASH_SOURCE[0]}")/testing.sh"
 # shellcheck source=../setup/toolchains.sh
@@ -145,7 +149,9 @@ gcc_11() {
     integration_tests asio examples patterns
 }
 
+set_up demo test check platforms
 if [[ ${1-} == --one ]]; then
+    use_newer_server
     name=$2
     work=$PWD/build/platform-$name
     export GLIBC_TUNABLES=glibc.malloc.hugetlb=1 CCACHE_SLOPPINESS=pch_defines,time_macros  # as in the presets
@@ -153,10 +159,8 @@ if [[ ${1-} == --one ]]; then
     exit
 fi
 
-set_up demo test check platforms
-use_newer_server
 table=
-for name in posix posix-tsan no-tls macos freebsd aarch64 musl windows gcc-11; do
+for name in "${platforms[@]}"; do
     is_wanted "$name" "$@" || continue
     if run "$0" --one "$name"; then verdict=passed; else verdict=FAILED; fi
     table+=$(printf '\n%-12s %s' "$name" "$verdict")
