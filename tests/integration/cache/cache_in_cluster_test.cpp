@@ -39,7 +39,7 @@ struct cache_in_cluster : ::testing::Test {
     std::optional<std::string> read(const std::string& key) { return read_cached(client, key); }
     static admin owner_of(const std::string& key) { return nodes().node_serving(key_slot(key)).admin(); }
 
-    Client client{caching(config_for(nodes()))};
+    Client client{caching(with_usual_timers(config_for(nodes())))};
 };
 
 using clients = ::testing::Types<cluster, async_cluster>;
@@ -47,7 +47,7 @@ TYPED_TEST_SUITE(cache_in_cluster, clients);
 
 TYPED_TEST(cache_in_cluster, keeps_replies_of_every_node) {
     const auto keys = key_for_each_slot("cached:");
-    config c = caching(config_for(nodes()));
+    config c = caching(with_usual_timers(config_for(nodes())));
     c.cache.max_silence = stretched(60s);  // so that none is dropped before the news of it
     TypeParam reader{c};
     for (std::size_t slot = 0; slot < keys.size(); slot += 97) {
@@ -76,7 +76,7 @@ TYPED_TEST(cache_in_cluster, what_is_taken_apart_by_slots_is_kept_by_slot) {
 TYPED_TEST(cache_in_cluster, news_of_what_is_taken_apart_by_slots_is_taken_in_by_each_call) {
     this->owner_of("a")({"SET", "a", "1"});
     this->owner_of("b")({"SET", "b", "2"});
-    config c = caching(config_for(nodes()));
+    config c = caching(with_usual_timers(config_for(nodes())));
     c.cache.max_silence = stretched(60s);
     TypeParam reader{c};
     using all = std::vector<std::optional<std::string>>;
@@ -94,7 +94,7 @@ TYPED_TEST(cache_in_cluster, a_node_that_refuses_everything_confirms_nothing) {
     const std::string kept = key_served_by(nodes(), node, "kept:");
     const std::string missing = key_served_by(nodes(), node, "missing:");
     const auto lost = std::to_string(key_slot(key_served_by(nodes(), node, "lost:")));
-    config c = caching(config_for(nodes()));
+    config c = caching(with_usual_timers(config_for(nodes())));
     c.command_timeout = stretched(1s);  // after which who is refused gives up
     TypeParam hasty{c};
     node.admin()({"SET", kept, "v"});

@@ -94,6 +94,7 @@ TYPED_TEST(cache_of, flushall_by_another_drops_all) {
 }
 
 TYPED_TEST(cache_of, a_lost_connection_takes_all_with_it) {
+    this->client = TypeParam{with_usual_timers(caching())};
     this->admin({"SET", "k", "v"});
     for (int i = 0; i < 5; ++i) {
         settle(this->client, "k");
@@ -138,7 +139,7 @@ TYPED_TEST(cache_of, own_writes_are_seen_at_once) {
 }
 
 TYPED_TEST(cache_of, a_silent_server_is_not_believed_for_long) {
-    config c = caching();
+    config c = with_usual_timers(caching());
     c.cache.max_silence = stretched(300ms);
     c.command_timeout = stretched(2s);
     TypeParam other{c};

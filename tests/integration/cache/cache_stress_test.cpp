@@ -171,7 +171,7 @@ TEST(cache_stress, what_is_given_was_true_within_the_bound) {
     SKIP_WITHOUT("client-side caching");
     nodes().heal();
     nodes().flush_all();
-    config settings = caching(config_for(nodes()));
+    config settings = caching(with_usual_timers(config_for(nodes())));
     settings.cache.max_silence = 400ms;
     const auto bound = settings.cache.max_silence;
 

@@ -141,7 +141,7 @@ void storm(bool on_the_same_loop) {
     nodes().flush_all();
     constexpr int strands = 16;
     constexpr int calls = 400;
-    config c = config_for(nodes());
+    config c = with_usual_timers(config_for(nodes()));
     c.command_timeout = stretched(20s);
     c.max_in_flight = 12;
     c.max_in_flight_per_shard = 10'000;  // what was given up counts until its reply comes

@@ -40,13 +40,13 @@ struct blocked_at_server : ::testing::TestWithParam<int> {
     }
 
     fault_proxy proxy{server().port()};
-    config settings = config_to(proxy.port());
+    config settings = with_usual_timers(config_to(proxy.port()));
 };
 INSTANTIATE_TEST_SUITE_P(resp, blocked_at_server, ::testing::Values(2, 3));
 
 TEST_P(blocked_at_server, command_goes_on_over_many_slices_on_one_connection) {
     settings.max_retries = 1;
-    client c{without_probes(settings)};
+    client c{with_quiet_timers(settings)};
     auto popped = std::async(std::launch::async, [&] { return c.execute(blpop({"q"}, 0s)); });
     auto in_session = std::async(std::launch::async, [&] { return c.new_session().execute(bzpopmin({"z"}, 0s)); });
     poll_until("several slices", [] { return calls_of(server(), "blpop") > 3 && calls_of(server(), "bzpopmin") > 3; });
@@ -155,7 +155,10 @@ TEST_P(blocked_at_server, read_from_now_without_xrevrange_returns_only_new_entri
 }
 
 struct blocked_in_cluster : replicated_cluster_test {
-    blocked_in_cluster() { settings.blocking_check_interval = 200ms; }
+    blocked_in_cluster() {
+        settings = with_usual_timers(settings);
+        settings.blocking_check_interval = 200ms;
+    }
     ~blocked_in_cluster() override { nodes().heal(); }
 };
 INSTANTIATE_TEST_SUITE_P(resp, blocked_in_cluster, ::testing::Values(3));

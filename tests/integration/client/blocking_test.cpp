@@ -107,6 +107,7 @@ TEST_P(blocking, reads_wait_only_if_they_say_so) {
 }
 
 TEST_P(blocking, command_that_is_given_up_takes_nothing_afterwards) {
+    settings = with_usual_timers(settings);
     settings.command_timeout = stretched(1s);
     cluster c{settings};
     // The server is stopped before the time that the command says is over: no reply comes.
@@ -129,6 +130,7 @@ TEST_P(blocking, command_that_is_given_up_takes_nothing_afterwards) {
 }
 
 TEST_P(blocking, command_follows_its_slot_while_it_waits) {
+    settings = with_usual_timers(settings);
     async_cluster c{settings};
     const std::string key = "moving";
     const auto slot = key_slot(key);
@@ -144,6 +146,7 @@ TEST_P(blocking, command_follows_its_slot_while_it_waits) {
 }
 
 TEST_P(blocking, command_follows_its_primary_through_a_failover) {
+    settings = with_usual_timers(settings);
     async_cluster c{settings};
     // Voters refuse a second election in a shard for a while, and shard 1 has had one in an earlier test.
     const int shard = GetParam() == 2 ? 0 : 2;

@@ -203,6 +203,7 @@ TEST_F(command_starts, commands_know_their_pipeline) {
 }
 
 TEST_F(command_starts, redirects_belong_to_their_command) {
+    settings = with_usual_timers(settings);
     settings.auto_refresh = false;  // only the redirect tells of the move
     cluster c{settings};
     c.execute(set("moved", "1"));
@@ -258,6 +259,7 @@ TEST_F(command_starts, asynchronous_commands_start_within_the_call) {
 }
 
 TEST_F(command_starts, commands_that_wait_end_when_the_client_is_closed) {
+    settings = with_usual_timers(settings);
     settings.when_full = full_policy::wait;
     settings.max_in_flight = 10;
     const std::string key = key_served_by(nodes(), nodes().node(0), "k");

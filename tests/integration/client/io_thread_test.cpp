@@ -183,6 +183,7 @@ TEST_F(io_thread, keeps_the_limit_for_commands_in_progress) {
 }
 
 TEST_F(io_thread, follows_a_slot_that_moves_and_runs_each_write_once) {
+    settings = with_usual_timers(settings);
     cluster c{settings};
     const std::uint16_t slot = key_slot("{a}");
     valkey_server& home = nodes().node_serving(slot);
@@ -203,6 +204,7 @@ TEST_F(io_thread, follows_a_slot_that_moves_and_runs_each_write_once) {
 }
 
 TEST_F(io_thread, repeats_reads_but_no_writes_whose_connection_was_lost) {
+    settings = with_usual_timers(settings);
     cluster c{settings};
     for (int i = 0; i < callers; ++i) c.execute(set("k" + std::to_string(i), i));
     std::array<std::int64_t, callers> may_have_run{};
@@ -233,7 +235,7 @@ TEST_F(io_thread, repeats_reads_but_no_writes_whose_connection_was_lost) {
 /// For tests in which the first node hangs.
 struct io_thread_with_deadlines : io_thread {
     // Nothing but its deadline ends a command.
-    io_thread_with_deadlines() { settings.connect_timeout = settings.suspect_after = 1h; }
+    io_thread_with_deadlines() { settings.connect_timeout = 1h; }
 
     std::string stuck = key_served_by(nodes(), nodes().node(0), "stuck:");
     std::string free = key_served_by(nodes(), nodes().node(1), "free:");

@@ -60,7 +60,7 @@ struct servers {
 const auto registered = use_world<servers>();
 
 config settings(std::uint16_t port = world<servers>().one.port()) {
-    config c = config_to(port);
+    config c = with_usual_timers(config_to(port));
     c.command_timeout = stretched(20s);
     c.connect_timeout = stretched(20s);
     c.suspect_after = stretched(20s);  // a suspicion opens another connection, and some tests count them

@@ -172,7 +172,7 @@ class world_of_clients {
 
   private:
     static config settings(bool clustered) {
-        config c = clustered ? config_for(world<servers>().nodes)
+        config c = clustered ? with_usual_timers(config_for(world<servers>().nodes))
                              : config{.seeds = {{"127.0.0.1", world<servers>().one.port()}}};
         c.command_timeout = stretched(20s);
         c.connect_timeout = stretched(5s);

@@ -40,7 +40,7 @@ class lone_commands : public ::testing::Test {
 
     /// The connection is ready when this returns, so the next command needs no request.
     std::unique_ptr<async_cluster> connected(std::chrono::milliseconds limit = 5s) {
-        config c = config_to(static_cast<std::uint16_t>(node_.port()));
+        config c = with_usual_timers(config_to(static_cast<std::uint16_t>(node_.port())));
         c.command_timeout = stretched(limit);
         c.watcher = seen_;
         auto client = std::make_unique<async_cluster>(c);

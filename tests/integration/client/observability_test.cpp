@@ -72,6 +72,7 @@ class account {
 };
 
 TEST_F(observability, commands_that_start_end_and_errors_are_what_callers_saw_in_a_failover) {
+    settings = with_usual_timers(settings);
     nodes().flush_all();
     settings.command_timeout = stretched(3s);
     cluster threads{settings};

@@ -36,6 +36,7 @@ std::size_t connections_of(const std::vector<node_stats>& all) {
 }
 
 TEST_F(observability, redirects_and_moved_slots_are_counted) {
+    settings = with_usual_timers(settings);
     const std::string key = "{observed}x";
     const auto slot = key_slot(key);
     settings.auto_refresh = false;  // it learns of the move from MOVED
@@ -65,6 +66,7 @@ TEST_F(observability, redirects_and_moved_slots_are_counted) {
 }
 
 TEST_F(observability, connections_are_counted_exactly_when_they_are_killed) {
+    settings = with_usual_timers(settings);
     settings.connect_timeout = stretched(20s);
     settings.subscription_timeout = stretched(60s);
     cluster client{settings};
@@ -205,7 +207,7 @@ TEST_F(observability, a_hung_node_shows_in_the_levels) {
 TEST_F(observability, a_sentinels_switch_is_told) {
     sentinel_set watched{{.sentinels = 1, .replicas = 1, .down_after = 10s}};
     watched.wait();
-    config c = config_for(watched);
+    config c = with_usual_timers(config_for(watched));
     watch(c);
     client follower{c};
     follower.execute(set("k", "v"));

@@ -74,6 +74,7 @@ TEST_P(optimistic_transactions, are_begun_again_if_a_script_has_read) {
 }
 
 TEST_P(optimistic_transactions, begun_again_follow_their_slot) {
+    settings = with_usual_timers(settings);
     cluster c{settings};
     const std::string key = "followed";
     const auto slot = key_slot(key);
@@ -119,6 +120,7 @@ class split_keys {
 };
 
 TEST_P(optimistic_transactions, wait_out_a_migration_without_using_their_tries) {
+    settings = with_usual_timers(settings);
     settings.command_timeout = std::chrono::minutes{1};
     cluster c{settings};
     for (const char* const watched : {"{split}1", "{split}2"}) {  // one is at each node
@@ -138,6 +140,7 @@ TEST_P(optimistic_transactions, wait_out_a_migration_without_using_their_tries) 
 }
 
 TEST_P(optimistic_transactions, in_coroutines_wait_out_a_migration_without_using_their_tries) {
+    settings = with_usual_timers(settings);
     settings.command_timeout = std::chrono::minutes{1};
     split_keys migration{nodes(), settings};
     async_cluster c{settings};
@@ -157,6 +160,7 @@ TEST_P(optimistic_transactions, in_coroutines_wait_out_a_migration_without_using
 }
 
 TEST_P(optimistic_transactions, time_out_in_a_migration_that_does_not_end) {
+    settings = with_usual_timers(settings);
     split_keys migration{nodes(), settings};
     settings.command_timeout = std::chrono::milliseconds{300};
     cluster c{settings};
@@ -170,6 +174,7 @@ TEST_P(optimistic_transactions, time_out_in_a_migration_that_does_not_end) {
 }
 
 TEST_P(optimistic_transactions, wait_out_a_primary_that_lacks_replicas) {
+    settings = with_usual_timers(settings);
     settings.command_timeout = std::chrono::minutes{1};
     cluster c{settings};
     auto primary = nodes().node_serving(key_slot("lonely")).admin();

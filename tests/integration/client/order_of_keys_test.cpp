@@ -35,7 +35,7 @@ class order_of_keys : public ::testing::TestWithParam<int> {
 
     /// The commands of each slot wait for a retry with a pause of their own, until the server has started again.
     pipeline_result run_while_server_restarts(const pipeline& commands) {
-        config settings = config_to(server_.port());
+        config settings = with_usual_timers(config_to(server_.port()));
         settings.command_timeout = stretched(20s);
         settings.lanes = static_cast<decltype(settings.lanes)>(GetParam());
         server_.kill9();

@@ -43,7 +43,7 @@ valkey_cluster& nodes() {
 
 // Far more time than a test may take, so that only a limit of the command itself can end it.
 config patient() {
-    config c = config_for(nodes());
+    config c = with_usual_timers(config_for(nodes()));
     c.command_timeout = 10min;
     c.suspect_after = 60s;  // a suspected node would get no reads
     return c;
@@ -105,7 +105,7 @@ TEST(within, gives_a_command_more_time_than_others) {
     const fake_server slow{[](const auto& request) {
         return answer_greeting(request).value_or(answer{"$1\r\nv\r\n"}.after(stretched(400ms)));
     }};
-    config brief = config_to(slow.port());
+    config brief = with_usual_timers(config_to(slow.port()));
     brief.command_timeout = stretched(100ms);
     client waiting{brief};
     async_client started{brief};
@@ -164,7 +164,7 @@ TEST(within, does_not_cost_others_their_connection) {
     const fake_server slow{[](const auto& request) {
         return answer_greeting(request).value_or(answer{":1\r\n"}.after(stretched(900ms)));
     }};
-    config c = config_to(slow.port());
+    config c = with_usual_timers(config_to(slow.port()));
     c.connect_timeout = stretched(200ms);
     async_client client{c};
     auto patient_one = client.try_execute(incr("n"), asio::use_future);
@@ -244,7 +244,7 @@ TEST(read, does_not_send_writes_to_replicas) {
 // Takes each command's first attempt and closes the connection.
 class forgetful_server {
   public:
-    config settings() const { return config_to(server_.port()); }
+    config settings() const { return with_usual_timers(config_to(server_.port())); }
     int increments() {
         int n = 0;
         for (const auto& request : server_.requests()) n += is_command(request, "INCR") ? 1 : 0;

@@ -128,27 +128,27 @@ result<void> use(const config& settings) {
     return set_and_get(c, settings.reads);
 }
 
-result<void> use_cluster(config settings = config_for(world_of().nodes)) {
+result<void> use_cluster(config settings = with_usual_timers(config_for(world_of().nodes))) {
     const read_from by = settings.reads;
     cluster c{as_app(std::move(settings))};
     return set_and_get(c, by);
 }
 
 result<void> read_from_replicas() {
-    config settings = config_for(world_of().nodes);
+    config settings = with_usual_timers(config_for(world_of().nodes));
     settings.reads = read_from::prefer_replica;
     return use_cluster(settings);
 }
 
 result<void> use_sentinels() {
-    config settings = config_for(world_of().set);
+    config settings = with_usual_timers(config_for(world_of().set));
     settings.sentinel_username = "app";
     settings.sentinel_password = "pw";
     return use(settings);
 }
 
 result<void> read_from_the_replica_of_a_service() {
-    config settings = as_app(config_for(world_of().set));
+    config settings = as_app(with_usual_timers(config_for(world_of().set)));
     settings.reads = read_from::prefer_replica;
     return use(settings);
 }
@@ -289,7 +289,7 @@ TEST(command_that_the_client_does_not_know, runs_without_the_right_to_look_it_up
     valkey_server node{{.extra = {"--rename-command", "INCR", "COUNT.UP"}}};
     node.wait();
     let(node, {"command"});
-    client c{as_app(config_to(node.port()))};
+    client c{as_app(with_usual_timers(config_to(node.port())))};
     EXPECT_EQ(c.execute<int>("COUNT.UP", "k"), 1);
     EXPECT_EQ(c.execute(raw<int>("COUNT.UP", "k"), get("k")), std::tuple(2, "2"));
 }
@@ -300,7 +300,7 @@ TEST(command_for_all_shards, needs_no_other_right_than_that_to_the_topology) {
         world_of().nodes.node(index).admin()(
             {"ACL", "SETUSER", "app", "reset", "on", ">pw", "+cluster|slots", "+dbsize"});
     }
-    cluster c{as_app(config_for(world_of().nodes))};
+    cluster c{as_app(with_usual_timers(config_for(world_of().nodes)))};
     EXPECT_TRUE(c.try_execute(dbsize()));
     EXPECT_TRUE(c.try_execute(dbsize()));
 }

@@ -276,6 +276,7 @@ TEST_F(scan_of_calm_cluster, finds_the_members_of_large_collections) {
 }
 
 TEST_F(scan_of_calm_cluster, begins_a_collection_again_when_its_key_moves) {
+    client = cluster{with_usual_timers(config_for(nodes))};
     std::set<std::string> members;
     for (int i = 0; i < 3000; ++i) members.insert("m" + std::to_string(i));
     for (const auto& m : members) client.execute(sadd("{moves}s", {m}));
@@ -401,7 +402,7 @@ TEST(scan_of_one_server, finds_each_key_and_notices_a_restart) {
 // Slots move all the time, and a primary is killed: everything that was there at the beginning is found.
 TEST(scan_of_moving_cluster, misses_nothing_that_was_there_throughout) {
     valkey_cluster& nodes = world<servers>().moving;
-    config settings = config_for(nodes);
+    config settings = with_usual_timers(config_for(nodes));
     settings.command_timeout = stretched(20s);
     cluster client{settings};
     const auto wanted = fill(client, wanted_keys());
@@ -464,7 +465,7 @@ TEST(scan_of_moving_cluster, misses_nothing_that_was_there_throughout) {
 TEST(scan_of_moving_cluster, finds_the_keys_of_a_slot_that_is_at_two_nodes) {
     valkey_cluster& nodes = world<servers>().moving;
     nodes.flush_all();
-    cluster client{config_for(nodes)};
+    cluster client{with_usual_timers(config_for(nodes))};
     const auto wanted = fill(client, 2000);
     const auto slot = key_slot("{large}");
     auto& from = nodes.node_serving(slot);

@@ -36,7 +36,7 @@ struct scripts_of_one_server : ::testing::Test {
     void SetUp() override { SKIP_WITHOUT("CLIENT CAPA redirect"); }
 
     config exactly_once_at(const valkey_server& node) const {
-        config c = config_to(node.port());
+        config c = with_usual_timers(config_to(node.port()));
         c.repeat = repeat_policy::exactly_once;
         return c;
     }
@@ -93,7 +93,7 @@ TEST_F(scripts_of_one_server, confirmation_by_the_replica_follows_a_failover) {
 }
 
 TEST_F(scripts_of_one_server, refused_script_of_the_user_is_returned_but_the_next_one_succeeds) {
-    client c{config_to(replica->port())};
+    client c{with_usual_timers(config_to(replica->port()))};
     const auto count = eval<std::int64_t>("return redis.call('INCR', KEYS[1])", {"k"});
     const auto refused = c.try_execute(count);
     ASSERT_FALSE(refused);

@@ -160,6 +160,7 @@ TEST_P(scripts, that_only_read_may_be_run_by_replicas) {
 }
 
 TEST_P(scripts, follow_their_slot) {
+    settings = with_usual_timers(settings);
     cluster c{settings};
     const auto slot = key_slot("k");
     c.execute(add.call({"k"}, {"1"}));

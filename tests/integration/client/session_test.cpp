@@ -113,6 +113,7 @@ TEST_P(sessions, second_session_waits_for_the_only_connection) {
 }
 
 TEST_P(sessions, session_breaks_with_its_connection) {
+    settings = with_usual_timers(settings);
     cluster c{settings};
     session s = c.new_session();
     s.execute(raw("WATCH", "broken"));
@@ -134,6 +135,7 @@ TEST_P(sessions, session_breaks_with_its_connection) {
 }
 
 TEST_P(sessions, session_opens_where_its_slot_has_moved) {
+    settings = with_usual_timers(settings);
     cluster c{settings};
     const std::string key = "opens";
     const auto slot = key_slot(key);

@@ -143,6 +143,7 @@ TEST_P(transactions, refuse_before_sending_what_no_node_can_run) {
 }
 
 TEST_P(transactions, go_where_their_slot_has_moved) {
+    settings = with_usual_timers(settings);
     settings.auto_refresh = false;  // it learns of the move from MOVED
     cluster c{settings};
     const std::string key = "moves";
@@ -161,6 +162,7 @@ TEST_P(transactions, go_where_their_slot_has_moved) {
 }
 
 TEST_P(transactions, follow_ask_with_all_their_commands) {
+    settings = with_usual_timers(settings);
     cluster c{settings};
     const std::string key = "asked";
     const auto slot = key_slot(key);
@@ -184,6 +186,7 @@ TEST_P(transactions, follow_ask_with_all_their_commands) {
 }
 
 TEST_P(transactions, wait_for_a_migration_that_has_split_their_keys) {
+    settings = with_usual_timers(settings);
     cluster c{settings};
     const auto slot = key_slot("{half}");
     c.execute(set("{half}1", "1"));
@@ -238,6 +241,7 @@ TEST_P(transactions, are_never_seen_half_done) {
 }
 
 TEST_P(transactions, may_have_run_when_the_reply_to_exec_is_lost) {
+    settings = with_usual_timers(settings);
     cluster c{settings};
     const std::string key = key_served_by(nodes(), nodes().primary(0), "lost");
     transaction t;

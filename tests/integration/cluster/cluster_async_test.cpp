@@ -106,7 +106,7 @@ error failure_of(std::future<R>& pending) {
 }
 
 TEST(cluster_async, each_callback_gets_its_own_reply) {
-    async_cluster client{without_probes(config_for(nodes()))};
+    async_cluster client{config_for(nodes())};
     EXPECT_EQ(wrong_outcomes(client, 8, 1000), 0);
     EXPECT_EQ(client.statistics().commands, 16'000U);
     EXPECT_EQ(client.statistics().disconnects, 0U);
@@ -286,7 +286,7 @@ TEST(cluster_async, exception_out_of_a_decoder_is_an_error) {
 }
 
 TEST(cluster_async, refuses_more_than_may_be_under_way) {
-    config c = config_for(nodes());
+    config c = with_usual_timers(config_for(nodes()));
     c.max_in_flight = 100;
     async_cluster client{c};
     std::atomic<int> done{0};

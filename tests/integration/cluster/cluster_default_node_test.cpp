@@ -68,7 +68,7 @@ class cluster_default_node : public ::testing::Test {
         return chosen;
     }
 
-    config settings = config_for(nodes());
+    config settings = with_usual_timers(config_for(nodes()));
 };
 
 TEST_F(cluster_default_node, is_one_primary_as_long_as_nobody_says_otherwise) {

@@ -39,7 +39,7 @@ class cluster_failover : public ::testing::Test {
     }
     ~cluster_failover() override { nodes().heal(); }
 
-    config settings = config_for(nodes());
+    config settings = with_usual_timers(config_for(nodes()));
 };
 
 /// Asks a replica until it says that it is the primary; when that was.

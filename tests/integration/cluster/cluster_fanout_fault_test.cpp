@@ -74,7 +74,7 @@ class cluster_fanout_fault : public ::testing::Test {
         return keys;
     }
 
-    config settings = config_for(nodes());
+    config settings = with_usual_timers(config_for(nodes()));
 };
 
 /// Runs the command until it succeeds in each way. The clients have all connections that it needs then.

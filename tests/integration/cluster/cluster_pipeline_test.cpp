@@ -179,6 +179,7 @@ TEST_P(cluster_pipeline, commands_without_keys_need_no_server) {
 }
 
 TEST_P(cluster_pipeline, returns_redirects_that_it_is_not_to_follow) {
+    settings = with_usual_timers(settings);
     settings.refresh_interval = 1h;  // only the redirects tell of the moves
     cluster c{settings};
     async_cluster started{settings};
@@ -205,6 +206,7 @@ TEST_P(cluster_pipeline, returns_redirects_that_it_is_not_to_follow) {
 }
 
 TEST_P(cluster_pipeline, follows_slots_that_move_and_keeps_their_order) {
+    settings = with_usual_timers(settings);
     cluster c{settings};
     const auto slot = key_slot("m");
     c.execute(set("m", "0"));
@@ -233,6 +235,7 @@ TEST_P(cluster_pipeline, follows_slots_that_move_and_keeps_their_order) {
 }
 
 TEST_P(cluster_pipeline, reads_again_when_its_connections_were_closed) {
+    settings = with_usual_timers(settings);
     cluster c{settings};
     pipeline reads;
     for (int i = 0; i < 100; ++i) reads.add(get("r" + std::to_string(i)));
@@ -251,7 +254,6 @@ TEST_P(cluster_pipeline, reads_from_replicas_if_it_may) {
         }
     }
     settings.reads = read_from::prefer_replica;
-    settings.suspect_after = 60s;  // a replica that is late for once would get no reads
     cluster c{settings};
     c.execute(config_resetstat());
     pipeline batch;
@@ -267,6 +269,7 @@ TEST_P(cluster_pipeline, reads_from_replicas_if_it_may) {
 // While two shards pass slots to each other, the third one's primary is killed. No INCR is run twice, none is lost that
 // was acknowledged by the two, and the third loses only what it had not given its replica.
 TEST_P(cluster_pipeline, of_many_incrs_survives_migrations_and_a_killed_primary) {
+    settings = with_usual_timers(settings);
     constexpr int total = 100'000;
     constexpr int chunk = 1000;
     constexpr std::size_t key_count = 300;

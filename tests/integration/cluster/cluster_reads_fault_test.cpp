@@ -118,7 +118,7 @@ class cluster_reads_fault : public ::testing::Test {
     }
 
     std::vector<std::string> keys;
-    config settings = config_for(nodes());
+    config settings = with_usual_timers(config_for(nodes()));
 };
 
 TEST_F(cluster_reads_fault, killed_replica_fails_no_read_and_comes_back) {

@@ -48,7 +48,6 @@ class cluster_reads : public ::testing::Test {
         plant(nodes(), {key}, 2);
         forget_counts(nodes());
         settings.watcher = seen;
-        settings.suspect_after = 60s;  // a suspected node would get no reads
     }
     void TearDown() override { nodes().heal(); }
 
@@ -149,6 +148,8 @@ TYPED_TEST(cluster_reads_by, same_zone_is_the_replicas_there_else_the_primary_th
 
 TYPED_TEST(cluster_reads_by, same_zone_leaves_a_zone_that_is_down_and_comes_back) {
     SKIP_WITHOUT("availability-zone");
+    this->settings = with_usual_timers(this->settings);
+    this->settings.suspect_after = 60s;  // a suspected node would get no reads
     this->zones("there", "here", "nearby");
     this->settings.availability_zone = "here";
     auto client = this->client_with(read_from::same_zone);
@@ -397,7 +398,7 @@ TEST(cluster_reads_fake, replica_that_refuses_readonly_gets_writes_as_soon_as_it
     fake_node after;
     for (fake_node* each : {&before, &after}) each->list_slots({slots_of(0, 16383, {before.here(), after.here()})});
     after.refuse_readonly();
-    config c = config_to(before.at().port);
+    config c = with_usual_timers(config_to(before.at().port));
     c.auto_refresh = false;  // else the client could have another connection to the replica, to ask for the topology
     cluster client{c};
     const auto refusals = [&] {

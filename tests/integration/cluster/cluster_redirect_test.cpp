@@ -40,7 +40,7 @@ class cluster_redirect : public ::testing::Test {
     }
 
     std::shared_ptr<recorder> seen = std::make_shared<recorder>();
-    config settings = config_for(nodes());
+    config settings = with_usual_timers(config_for(nodes()));
 };
 
 /// Sets and counts from several threads until told to end; everything must succeed and add up.

@@ -94,7 +94,7 @@ const std::vector<std::string> none;
 TEST(cluster_scatter_end, close_completes_what_waits_for_a_hanging_node_with_client_closed) {
     constexpr int rounds = 100;
     tally all{5 * rounds};
-    config settings = config_for(nodes());
+    config settings = with_usual_timers(config_for(nodes()));
     settings.command_timeout = settings.connect_timeout = settings.suspect_after = stretched(60s);
     async_cluster client{settings};
     client.execute(raw("ECHO", "x"), on_all_nodes(), boost::asio::use_future).get();
@@ -156,7 +156,7 @@ TEST(cluster_scatter_end, close_in_a_callback_completes_the_rest_before_it_retur
 }
 
 TEST(cluster_scatter_end, waiting_threads_are_told_when_another_one_closes) {
-    cluster client{config_for(nodes())};
+    cluster client{with_usual_timers(config_for(nodes()))};
     client.execute(raw("CONFIG", "RESETSTAT"));
     client.execute(raw("ECHO", "x"), on_all_nodes());
     const valkey_server& well = nodes().primary(0);

@@ -50,7 +50,7 @@ class cluster_scatter_failover : public ::testing::Test {
     std::vector<std::string_view> names() const { return {keys.begin(), keys.end()}; }
 
     std::vector<std::string> keys;
-    config settings = config_for(nodes());
+    config settings = with_usual_timers(config_for(nodes()));
 };
 
 /// What one kind of traffic has seen.

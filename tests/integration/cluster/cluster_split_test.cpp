@@ -84,7 +84,7 @@ struct ordered_batch {
 /// Every test in both protocols: what is joined must not tell them apart.
 class cluster_split : public ::testing::TestWithParam<int> {
   protected:
-    cluster_split() {
+    explicit cluster_split(const config& c = settings()) : client{c} {
         nodes().flush_all();
         for (int i = 0; i < 500; ++i) keys.push_back("split:" + std::to_string(i));
         std::shuffle(keys.begin(), keys.end(), std::mt19937{1});
@@ -105,7 +105,7 @@ class cluster_split : public ::testing::TestWithParam<int> {
     }
 
     std::vector<std::string> keys;
-    all_faces client{settings()};
+    all_faces client;
 };
 
 INSTANTIATE_TEST_SUITE_P(protocols, cluster_split, ::testing::Values(2, 3),
@@ -302,7 +302,15 @@ TEST_P(cluster_split, first_pipeline_of_a_client_keeps_its_order_too) {
     story.check(client.started.execute(story.batch, boost::asio::use_future).get());
 }
 
-TEST_P(cluster_split, slots_that_move_meanwhile_fail_nothing) {
+class cluster_split_in_a_migration : public cluster_split {
+  protected:
+    cluster_split_in_a_migration() : cluster_split{with_usual_timers(settings())} {}
+};
+
+INSTANTIATE_TEST_SUITE_P(protocols, cluster_split_in_a_migration, ::testing::Values(2, 3),
+                         [](const auto& version) { return "resp" + std::to_string(version.param); });
+
+TEST_P(cluster_split_in_a_migration, slots_that_move_meanwhile_fail_nothing) {
     fill();
     std::vector<std::string> problems;  // the thread's until it is over
     std::atomic<bool> over{false};
@@ -334,7 +342,7 @@ TEST_P(cluster_split, slots_that_move_meanwhile_fail_nothing) {
     EXPECT_EQ(problems, std::vector<std::string>{});
 }
 
-TEST_P(cluster_split, half_migrated_slot_is_waited_for) {
+TEST_P(cluster_split_in_a_migration, half_migrated_slot_is_waited_for) {
     client.waiting.execute(across_slots(mset(words{"{half}a", "1", "{half}b", "2", "other", "3"})));
     const auto slot = key_slot("{half}");
     valkey_server& to = other_primary(nodes(), slot);

@@ -62,7 +62,7 @@ TEST(cluster_start, says_at_once_that_a_server_is_not_a_cluster) {
 
 TEST(cluster_start, names_address_and_reason_when_nobody_listens) {
     const auto port = next_port();
-    config c = config_to(port);
+    config c = with_usual_timers(config_to(port));
     c.command_timeout = 1s;
     cluster client{c};
     for (int i = 0; i < 3; ++i) {  // each time, and not what the client's own back-off makes of it
@@ -80,7 +80,7 @@ TEST(cluster_start, names_address_and_reason_when_nobody_listens) {
 
 TEST(cluster_start, waits_for_a_cluster_that_starts_after_its_client) {
     server_options options{.extra = {"--cluster-enabled", "yes"}, .port = next_port()};
-    config c = config_to(options.port);
+    config c = with_usual_timers(config_to(options.port));
     c.command_timeout = stretched(30s);  // the node itself refuses commands for 2 s
     cluster client{c};
     auto asked = std::async(std::launch::async, [&] { return client.try_execute(set("key", "v")); });
@@ -104,7 +104,7 @@ TEST(cluster_start, names_the_host_that_cannot_be_resolved) {
 }
 
 TEST(cluster_start, needs_one_good_seed_among_bad_ones) {
-    config c = config_for(locked());
+    config c = with_usual_timers(config_for(locked()));
     c.password = "open sesame";
     for (int i = 0; i < 4; ++i) c.seeds.insert(c.seeds.begin(), {"127.0.0.1", next_port()});
     c.seeds.push_back({"127.0.0.1", world<servers>().single.port()});
@@ -177,7 +177,7 @@ TEST(cluster_databases, are_apart_wherever_keys_go) {
     if (!program) GTEST_SKIP() << needs_text("cluster-databases");
     valkey_cluster nodes{{.replicas = 1, .extra = {"--cluster-databases", "16"}, .program = *program}};
     nodes.wait();
-    config c = config_for(nodes);
+    config c = with_usual_timers(config_for(nodes));
     cluster zero{c};
     c.database = 3;
     cluster three{c};

@@ -164,6 +164,7 @@ TEST_F(cluster_target, named_replica_reads_and_does_not_write) {
 }
 
 TEST_F(cluster_target, killed_node_fails_at_once_and_by_its_name) {
+    settings = with_usual_timers(settings);
     const endpoint dead = address_of(nodes().replica(0));
     all_faces client{settings};
     client.connect();
@@ -228,7 +229,6 @@ TEST_F(cluster_target, replica_answers_reads_of_a_client_that_reads_from_primari
     const valkey_server& primary = nodes().primary(1);
     const valkey_server& replica = nodes().replica(1);
     const std::string key = key_served_by(nodes(), primary, "replica:");
-    settings.suspect_after = 60s;  // a replica that is late for once would get no reads
     all_faces client{settings};
     client.waiting.execute(set(key, "v"));
     poll_until("the replica to have it",
@@ -250,6 +250,7 @@ TEST_F(cluster_target, replica_answers_reads_of_a_client_that_reads_from_primari
 }
 
 TEST_F(cluster_target, replica_that_comes_back_answers_again) {
+    settings = with_usual_timers(settings);
     const std::string key = key_served_by(nodes(), nodes().primary(0), "back:");
     valkey_server& replica = nodes().replica(0);
     cluster client{settings};
@@ -265,7 +266,7 @@ TEST_F(cluster_target, replica_that_comes_back_answers_again) {
 }
 
 TEST_F(cluster_target, scans_of_replicas_leave_the_primaries_alone) {
-    cluster client{without_probes(settings)};
+    cluster client{settings};
     pipeline batch;
     std::set<std::string> keys;
     for (int i = 0; i < 300; ++i) batch.add(set(*keys.insert("scanned:" + std::to_string(i)).first, "v"));

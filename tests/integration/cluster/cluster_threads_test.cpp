@@ -33,7 +33,7 @@ void on_all_threads(Work work) {
 }
 
 TEST(cluster_threads, each_reply_belongs_to_its_request) {
-    cluster client{without_probes(config_for(nodes()))};
+    cluster client{config_for(nodes())};
     std::atomic<int> wrong{0};
     on_all_threads([&](int thread) {
         for (int i = 0; i < 1000; ++i) {
@@ -86,7 +86,7 @@ TEST(cluster_threads, counters_lose_nothing) {
 }
 
 TEST(cluster_threads, one_slow_node_does_not_hold_up_the_others) {
-    config c = config_for(nodes());
+    config c = with_usual_timers(config_for(nodes()));
     c.command_timeout = stretched(1s);
     cluster client{c};
     const std::string stuck = key_served_by(nodes(), nodes().node(0), "stuck:");
@@ -137,7 +137,7 @@ TEST(cluster_threads, close_ends_each_call_once) {
 }
 
 TEST(cluster_threads, close_wakes_those_who_wait_for_a_silent_node) {
-    config settings = config_for(nodes());
+    config settings = with_usual_timers(config_for(nodes()));
     settings.command_timeout = stretched(60s);
     cluster client{settings};
     const std::string stuck = key_served_by(nodes(), nodes().node(2), "silent:");

@@ -34,7 +34,7 @@ class delayed_writes : public ::testing::Test {
     delayed_writes() {
         nodes().flush_all();
         // The client's own commands would be further measurements of the response time.
-        settings_.refresh_interval = settings_.suspect_after = settings_.ping_interval = 1h;
+        settings_.refresh_interval = 1h;
     }
 
     /// Afterwards the node of `key` counts as busy, and hangs with a backlog that was sent to it.

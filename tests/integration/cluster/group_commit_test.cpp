@@ -325,7 +325,7 @@ TEST_F(group_commit, leaves_wait_alone_after_the_end_of_a_connection_that_has_on
 TEST(group_commit_without_blocking_checks, leaves_a_connection_that_dies_during_its_wait) {
     valkey_cluster nodes{{.shards = 1, .replicas = 1, .node_timeout = 60s, .proxies = true}};
     nodes.wait();
-    config settings = config_for(nodes);
+    config settings = with_usual_timers(config_for(nodes));
     settings.confirmed_by = 1;
     settings.command_timeout = stretched(1s);
     settings.blocking_check_interval = 0ms;

@@ -115,7 +115,7 @@ class scaled_cluster {
     }
 
     void run() {
-        config settings = config_for(nodes_);
+        config settings = with_usual_timers(config_for(nodes_));
         settings.cluster = true;
         settings.command_timeout = 120s;
         settings.subscription_timeout = 120s;

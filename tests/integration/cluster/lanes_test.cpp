@@ -241,6 +241,7 @@ TEST_F(lanes, nodes_are_known_from_the_first_reply_on) {
 
 // Without refreshes, only the lane of the slot meets the redirect.
 TEST_F(lanes, slot_that_has_moved_is_known_to_all_lanes) {
+    settings = with_usual_timers(settings);
     settings.auto_refresh = false;
     async_cluster client{settings};
     warm_up(client);
@@ -260,6 +261,7 @@ TEST_F(lanes, slot_that_has_moved_is_known_to_all_lanes) {
 }
 
 TEST_F(lanes, pipelines_keep_their_order_while_slots_move) {
+    settings = with_usual_timers(settings);
     async_cluster client{settings};
     warm_up(client);
     const auto keys = keys_of_all_lanes(12);
@@ -287,6 +289,7 @@ TEST_F(lanes, pipelines_keep_their_order_while_slots_move) {
 }
 
 TEST_F(lanes, failover_is_followed_by_all_lanes) {
+    settings = with_usual_timers(settings);
     settings.command_timeout = stretched(10s);
     async_cluster client{settings};
     warm_up(client);
@@ -337,7 +340,6 @@ TEST_F(lanes, failover_is_followed_by_all_lanes) {
 
 TEST_F(lanes, limits_are_those_of_the_whole_client) {
     settings.max_in_flight = settings.max_in_flight_per_shard = 10;
-    settings.suspect_after = 60s;
     settings.command_timeout = stretched(20s);
     async_cluster client{settings};
     warm_up(client);
@@ -462,7 +464,6 @@ TEST_F(lanes, client_may_be_closed_and_destroyed_by_callbacks_of_several_lanes) 
 }
 
 TEST_F(lanes, cancelled_pipeline_ends_in_all_lanes) {
-    settings.suspect_after = 60s;
     settings.command_timeout = stretched(20s);
     async_cluster client{settings};
     warm_up(client);
@@ -487,7 +488,6 @@ TEST_F(lanes, cancelled_pipeline_ends_in_all_lanes) {
 }
 
 TEST_F(lanes, command_times_out_in_each_lane) {
-    settings.suspect_after = 60s;
     async_cluster client{settings};
     warm_up(client);
     pause_primaries();
@@ -499,6 +499,7 @@ TEST_F(lanes, command_times_out_in_each_lane) {
 }
 
 TEST_F(lanes, commands_take_effect_exactly_once) {
+    settings = with_usual_timers(settings);
     settings.repeat = repeat_policy::exactly_once;
     settings.command_timeout = stretched(20s);
     async_cluster client{settings};

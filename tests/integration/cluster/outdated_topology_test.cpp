@@ -81,7 +81,7 @@ struct outdated_topology : ::testing::Test {
     static void execute_refresh(async_cluster& c) { c.execute(topology_refresh(), asio::use_future).get(); }
 
     static constexpr std::uint16_t slot = 3300;  // of the key "b"
-    config settings = config_for(nodes());
+    config settings = with_usual_timers(config_for(nodes()));
 };
 
 TEST_F(outdated_topology, commands_for_all_shards_reach_one_that_was_added_and_leave_out_one_that_was_removed) {
@@ -173,7 +173,7 @@ TEST_F(outdated_topology, refresh_ends_with_a_topology_from_after_its_call) {
 }
 
 TEST(topology_refresh_command, has_nothing_to_ask_a_single_server_and_refuses_misuse) {
-    client c{config_to(server().port())};
+    client c{with_usual_timers(config_to(server().port()))};
     EXPECT_TRUE(c.try_execute(topology_refresh()));
     EXPECT_EQ(c.try_execute(topology_refresh(), on_all_nodes()).error(), errc::invalid_argument);
     EXPECT_EQ(c.new_session().try_execute(topology_refresh()).error(), errc::invalid_argument);
@@ -213,7 +213,7 @@ TEST(failing_refresh, fails_commands_for_all_shards_and_delays_no_others) {
 TEST(removed_replica, does_not_fail_commands_for_all_nodes) {
     valkey_cluster nodes{{.shards = 1, .replicas = 1, .node_timeout = 20s}};
     nodes.wait();
-    cluster c{config_for(nodes)};
+    cluster c{with_usual_timers(config_for(nodes))};
     poll_until("the replica to be listed", [&] { return c.execute_each(ping(), on_all_nodes()).size() == 2; });
     const std::string id = nodes.id_of(nodes.node(1));
     nodes.node(1).kill9();

@@ -35,7 +35,7 @@ struct replica_confirmation : ::testing::Test {
     ~replica_confirmation() override { nodes().heal(); }
     static valkey_cluster& nodes() { return world<replicated_cluster>().nodes; }
 
-    config settings = config_for(nodes());
+    config settings = with_usual_timers(config_for(nodes()));
     const std::string key = key_served_by(nodes(), nodes().primary(0), "key:");
 };
 

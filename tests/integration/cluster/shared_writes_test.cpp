@@ -90,7 +90,12 @@ TEST_F(shared_writes, begin_when_all_replies_that_came_together_were_handled) {
     for (const std::string tag : tags) EXPECT_EQ(counted(tag + "second"), 3);
 }
 
-TEST_F(shared_writes, do_not_wait_for_a_node_that_hangs) {
+class shared_writes_with_a_fault : public shared_writes {
+  protected:
+    shared_writes_with_a_fault() : shared_writes{with_usual_timers(config_for(nodes()))} {}
+};
+
+TEST_F(shared_writes_with_a_fault, do_not_wait_for_a_node_that_hangs) {
     constexpr int length = 50;
     int done = 0;
     std::function<void()> next = [&] {

@@ -84,7 +84,7 @@ TEST_F(slot_commands, slots_of_several_owners_are_removed_from_each) {
         // Only a slot without an owner can be added.
         return owner.admin().call({"CLUSTER", "ADDSLOTS", number}).text == "OK";
     };
-    config settings = config_for(nodes());
+    config settings = with_usual_timers(config_for(nodes()));
     settings.auto_refresh = false;  // it would learn who serves the slots while nobody does
     all_faces steady{settings};
     steady.connect();

@@ -171,7 +171,7 @@ TEST_F(staged_commands, obey_the_limits_exactly) {
 }
 
 TEST_F(staged_commands, time_out) {
-    config settings = config_for(nodes());
+    config settings = with_usual_timers(config_for(nodes()));
     settings.command_timeout = stretched(500ms);
     connect(settings);
     nodes().node_serving(key_slot("k")).admin()({"CLIENT", "PAUSE", "600000", "WRITE"});

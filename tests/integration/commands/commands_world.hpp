@@ -87,13 +87,12 @@ class commands : public ::testing::TestWithParam<std::tuple<place, int>> {
   private:
     static config settings(config c) {
         c.protocol = protocol();
-        c.command_timeout = stretched(std::chrono::seconds{5});
         return c;
     }
 
     cluster cluster_{settings(config_for(nodes()))};
     class client one_ {
-        settings(config{.seeds = {{"127.0.0.1", world<command_servers>().one.port()}}})
+        settings(config_to(world<command_servers>().one.port()))
     };
 };
 

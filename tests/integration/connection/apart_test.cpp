@@ -77,6 +77,7 @@ struct apart : ::testing::Test {
     apart() {
         server.admin()({"FLUSHALL"});
         settings.command_timeout = settings.connect_timeout = stretched(20s);
+        settings.suspect_after = 1h;  // the tests stall transfers and count connections; a probe would be another one
     }
 
     /// From the moment in which this text passes, nothing reaches the server on the connections that are open.
@@ -107,7 +108,7 @@ struct apart : ::testing::Test {
     valkey_server& server = world<servers>().one;
     std::atomic<std::size_t> passed = 0;
     fault_proxy proxy{server.port()};
-    config settings = without_probes(config_to(proxy.port()));
+    config settings = with_usual_timers(config_to(proxy.port()));
 };
 
 // --- asked for ---

@@ -45,7 +45,7 @@ void expect_to_stop_script(valkey_server& node, const std::function<void()>& kil
 struct busy_server : ::testing::Test {
     busy_server() { node.wait(); }
     valkey_server node;
-    config settings = config_to(node.port());
+    config settings = with_usual_timers(config_to(node.port()));
 };
 
 TEST_F(busy_server, is_reached_although_it_refuses_the_handshake) {
@@ -76,11 +76,12 @@ TEST_F(busy_server, is_reached_by_the_client_whose_function_it_runs) {
 TEST(busy_cluster, is_reached_although_it_reports_no_topology) {
     valkey_cluster nodes{{.shards = 1, .replicas = 0}};
     nodes.wait();
-    cluster known{config_for(nodes)};
+    cluster known{with_usual_timers(config_for(nodes))};
     known.execute(get("k"));
-    expect_to_stop_script(nodes.node(0), [&] { cluster{config_for(nodes)}.execute(script_kill()); });
+    expect_to_stop_script(nodes.node(0), [&] { cluster{with_usual_timers(config_for(nodes))}.execute(script_kill()); });
     expect_to_stop_script(nodes.node(0), [&] {
-        cluster{config_for(nodes)}.execute(script_kill(), on(endpoint{"127.0.0.1", nodes.node(0).port()}));
+        cluster{with_usual_timers(config_for(nodes))}.execute(script_kill(),
+                                                              on(endpoint{"127.0.0.1", nodes.node(0).port()}));
     });
     const stopwatch age;
     expect_to_stop_script(nodes.node(0), [&] {

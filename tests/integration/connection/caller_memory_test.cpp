@@ -291,7 +291,7 @@ TEST(caller_memory, is_given_back_when_the_server_refuses_it_half_sent) {
 
 TEST(caller_memory, is_filled_again_after_a_lost_connection) {
     fault_proxy proxy{server().port()};
-    with_both_clients(patient(config_to(proxy.port())), [&](auto& c) {
+    with_both_clients(patient(with_usual_timers(config_to(proxy.port()))), [&](auto& c) {
         proxy.set([](toxics& t) {
             t.close_after = 1'000'000;
             t.cuts = 1;
@@ -321,7 +321,7 @@ TEST_F(caller_memory_in_cluster, follows_redirects) {
 TEST(caller_memory, gets_only_one_reply_of_a_read_that_is_sent_to_two_nodes) {
     valkey_cluster nodes{{.shards = 1, .replicas = 1, .node_timeout = 120s, .proxies = true}};
     nodes.wait();
-    config settings = patient(config_for(nodes));
+    config settings = patient(with_usual_timers(config_for(nodes)));
     settings.cluster = true;
     settings.suspect_after = 500ms;
     const std::string wanted = patterned_value(8'000'000);

@@ -107,7 +107,7 @@ TEST_F(connection_fault, asynchronous_commands_are_told_the_same) {
 }
 
 TEST_F(connection_fault, connection_that_died_between_calls_costs_nothing) {
-    async_cluster client{without_probes(settings)};
+    async_cluster client{with_quiet_timers(settings)};  // it counts connections
     client.execute(set(key, "5"), asio::use_future).get();
     const auto connected = seen->protocols().size();
     for (int round = 0; round < 5; ++round) {

@@ -139,7 +139,7 @@ class connection_stress : public ::testing::Test {
         return numbers;
     }
 
-    config settings = config_for(nodes());
+    config settings = with_usual_timers(config_for(nodes()));
 };
 
 TEST_F(connection_stress, pipelines_through_resets_keep_order_and_count_once) {

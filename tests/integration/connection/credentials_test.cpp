@@ -73,8 +73,8 @@ INSTANTIATE_TEST_SUITE_P(protocols, asked, ::testing::Values(2, 3), name_of_prot
 
 TEST_P(asked, by_each_connection_that_is_made) {
     vault v{"ada", "first"};
-    client waiting{settings(v.source())};
-    async_client started{settings(v.source())};
+    client waiting{with_usual_timers(settings(v.source()))};
+    async_client started{with_usual_timers(settings(v.source()))};
     waiting.execute(set("k", "v"));
     EXPECT_EQ(started.execute(get("k"), asio::use_future).get(), "v");
     EXPECT_EQ(v.asked(), 2);
@@ -110,7 +110,7 @@ TEST_P(asked, again_when_they_have_changed_and_connections_stand_all_the_while) 
 
 TEST_P(asked, again_by_all_that_stand_however_many_have_gone) {
     vault v{"ada", "first"};
-    async_client started{settings(v.source())};
+    async_client started{with_usual_timers(settings(v.source()))};
     std::vector<std::future<result<std::optional<popped_element>>>> blocked;
     for (int i = 0; i < 5; ++i) blocked.push_back(started.try_execute(blpop({"queue"}, 0ms), asio::use_future));
     poll_until("all to be there", [] { return users().size() == 5; });
@@ -131,7 +131,7 @@ TEST_P(asked, again_by_all_that_stand_however_many_have_gone) {
 
 TEST_P(asked, again_by_a_monitor_in_resp2_only_when_it_reconnects) {
     vault v{"ada", "first"};
-    async_client started{settings(v.source())};
+    async_client started{with_usual_timers(settings(v.source()))};
     auto feed = started.command_monitor();
     const auto monitors_as = [](const std::string& user) {
         const auto lines = clients_with(server(), " flags=O ");
@@ -281,7 +281,7 @@ TEST_P(asked, refused_ones_leave_things_as_they_are_and_are_tried_again) {
 // Servers from 7.2 to 8.1 do not answer a refused AUTH if an earlier reply still waits to be sent.
 TEST_P(asked, refused_ones_shift_no_reply) {
     vault v{"ada", "first"};
-    config c = settings(v.source());
+    config c = with_usual_timers(settings(v.source()));
     const auto heard = std::make_shared<refusals>();
     c.watcher = heard;
     asio::io_context loop;
@@ -316,7 +316,7 @@ TEST_P(asked, passwords_are_rotated_under_load_and_nothing_fails) {
     };
     on_each({"ACL", "SETUSER", "ada", "reset", "on", ">" + password(0), "~*", "&*", "+@all"});
     vault v{"ada", password(0)};
-    config c = without_probes(config_for(nodes()));
+    config c = config_for(nodes());
     c.credentials = v.source();
     c.protocol = GetParam();
     cluster waiting{c};

@@ -55,7 +55,7 @@ void expect_more_attempts(async_client& c, fake_server& at, int first, int least
 
 TEST(nodes, that_never_answer_are_dialled_by_one_at_a_time) {
     fake_server mute{[](const auto&) { return answer::silence(); }};
-    config settings = config_to(mute.port());
+    config settings = with_usual_timers(config_to(mute.port()));
     settings.connect_timeout = stretched(200ms);
     settings.command_timeout = stretched(1s);
     settings.limit_blocking = true;
@@ -73,7 +73,7 @@ TEST(nodes, that_never_answer_are_dialled_by_one_at_a_time) {
 
 TEST(nodes, that_end_each_connection_at_once_are_not_dialled_all_the_time) {
     fake_server rude{[](const auto&) { return answer::close(); }};
-    config settings = config_to(rude.port());
+    config settings = with_usual_timers(config_to(rude.port()));
     settings.command_timeout = stretched(1s);
     settings.limit_blocking = true;
     async_client c{settings};
@@ -95,7 +95,7 @@ TEST(nodes, that_greet_and_end_each_connection_are_dialled_more_and_more_slowly)
         const auto greeting = answer_greeting(words);
         return greeting && words.front() != "PING" ? *greeting : answer::close();
     }};
-    config settings = config_to(rude.port());
+    config settings = with_usual_timers(config_to(rude.port()));
     settings.command_timeout = stretched(1s);
     async_client c{settings};
     std::vector<std::future<result<std::optional<std::string>>>> all;
@@ -112,7 +112,7 @@ TEST(nodes, that_greet_more_slowly_than_a_call_may_take_are_reached_by_several_c
         if (!greeting) return resp::bulk("v");
         return is_command(words, "HELLO") || is_command(words, "PING") ? greeting->after(30ms) : *greeting;
     }}};
-    config settings = config_to(slow.port());
+    config settings = with_usual_timers(config_to(slow.port()));
     settings.command_timeout = 20ms;
     settings.connect_timeout = 200ms;
     settings.on_connect = {{"PING"}};
@@ -141,7 +141,7 @@ TEST(nodes, that_answer_get_all_connections_at_once) {
         return is_command(words, "BLPOP") ? answer{resp::array({resp::bulk("q"), resp::bulk("x")})}
                                           : answer{resp::bulk("v")};
     }};
-    config settings = config_to(slow.port());
+    config settings = with_usual_timers(config_to(slow.port()));
     settings.connect_timeout = stretched(5s);
     async_client c{settings};
     const stopwatch clock;

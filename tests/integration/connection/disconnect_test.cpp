@@ -70,7 +70,7 @@ TYPED_TEST(disconnecting, makes_the_next_command_connect_anew) {
 TEST(disconnect, ends_commands_under_way_as_any_loss_does) {
     auto& server = world<servers>().one;
     server.admin()({"SET", "k", "v"});
-    async_client c{to_one()};
+    async_client c{with_usual_timers(to_one())};
     c.execute(ping(), asio::use_future).get();
     server.pause();
     auto safe = c.execute(get("k"), asio::use_future);

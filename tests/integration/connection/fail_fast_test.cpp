@@ -49,7 +49,7 @@ TEST(fail_fast, for_a_dead_primary_while_other_shards_go_on) {
     valkey_server& dead = nodes.primary(0);
     const std::string counter = key_served_by(nodes, dead, "counter");
     const std::string elsewhere = key_served_by(nodes, nodes.primary(1), "counter");
-    async_cluster client{failing_fast(config_for(nodes))};
+    async_cluster client{failing_fast(with_usual_timers(config_for(nodes)))};
     execute(client, get(counter));
     kill(dead);
     EXPECT_FALSE(try_execute(client, get(counter)));
@@ -67,7 +67,7 @@ TEST(fail_fast, in_a_synchronous_client_ends_when_the_server_is_back_or_has_load
     SKIP_WITHOUT("loading-process-events-interval-bytes");
     valkey_server node;
     node.wait();
-    client waiting{failing_fast(config_to(node.port()))};
+    client waiting{failing_fast(with_usual_timers(config_to(node.port())))};
     waiting.execute(get("first"));
     node.kill9();
     EXPECT_FALSE(waiting.try_execute(get("first")));
@@ -87,7 +87,7 @@ TEST(fail_fast, in_a_synchronous_client_ends_when_the_server_is_back_or_has_load
 TEST(fail_fast, in_a_synchronous_client_ends_when_a_silent_server_answers) {
     valkey_server node;
     node.wait();
-    config settings = failing_fast(config_to(node.port()));
+    config settings = failing_fast(with_usual_timers(config_to(node.port())));
     settings.suspect_after = stretched(500ms);
     client waiting{settings};
     waiting.execute(get("counter"));
@@ -105,7 +105,7 @@ TEST(fail_fast, in_a_synchronous_client_ends_when_a_silent_server_answers) {
 TEST(fail_fast, for_a_silent_primary_of_a_service) {
     sentinel_set set{{.sentinels = 1, .replicas = 1, .down_after = longer_than_a_test}};
     set.wait();
-    config settings = failing_fast(config_for(set));
+    config settings = failing_fast(with_usual_timers(config_for(set)));
     settings.suspect_after = stretched(1s);  // healthy nodes of a busy machine take some time
     async_client client{settings};
     poll_until("a first read", [&] { return try_execute(client, get("counter")).has_value(); });

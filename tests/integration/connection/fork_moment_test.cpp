@@ -116,7 +116,7 @@ TEST(a_forked_child, does_not_wait_for_a_lock_that_nobody_gives_back) {
 
 // It waits for room when the process forks: the child must not send it as well.
 TEST(a_forked_child, does_not_start_what_waits_in_its_parent) {
-    config c = of_server();
+    config c = with_usual_timers(of_server());
     c.max_in_flight = 1;
     c.when_full = full_policy::wait;
     client shared{c};
@@ -138,7 +138,7 @@ TEST(a_forked_child, does_not_start_what_waits_in_its_parent) {
 
 // The thread that forks has a pipeline under way, as within execute_stream(), and most of it waits for room.
 TEST(a_forked_child, ends_a_pipeline_of_its_parent) {
-    config c = of_server();
+    config c = with_usual_timers(of_server());
     c.max_in_flight = 1;
     client shared{c};
     shared.execute(set("n", "0"));
@@ -210,7 +210,7 @@ TEST(a_forked_child, does_not_ask_the_credential_source_of_its_parent) {
 // must not read what the parent waits for.
 TEST(a_forked_child, reads_no_replies_of_its_parent) {
     asio::io_context loop;
-    async_client c{loop, of_server()};
+    async_client c{loop, with_usual_timers(of_server())};
     int right = 0;
     c.execute(set("k", "v"), [&](const result<bool>& r) { right += r ? 1 : 0; });
     while (right == 0) loop.run_one();
@@ -222,15 +222,17 @@ TEST(a_forked_child, reads_no_replies_of_its_parent) {
     while (loop.poll() != 0) {
     }
     loop.notify_fork(asio::execution_context::fork_prepare);
-    EXPECT_EQ(in_child([&] {
-                  loop.notify_fork(asio::execution_context::fork_child);
-                  ::kill(server().pid(), SIGCONT);
-                  client own{of_server()};
-                  own.execute(get("k"));                        // the server has answered all that came before
-                  loop.run_for(3 * of_server().suspect_after);  // until the check of the connection is overdue
-                  expect(right == 0, "it has read the parent's replies");
-              }),
-              "");
+    EXPECT_EQ(
+        in_child([&] {
+            loop.notify_fork(asio::execution_context::fork_child);
+            ::kill(server().pid(), SIGCONT);
+            client own{of_server()};
+            own.execute(get("k"));  // the server has answered all that came before
+            loop.run_for(3 *
+                         with_usual_timers(of_server()).suspect_after);  // until the check of the connection is overdue
+            expect(right == 0, "it has read the parent's replies");
+        }),
+        "");
     loop.notify_fork(asio::execution_context::fork_parent);
     server().resume();
     const auto until = std::chrono::steady_clock::now() + stretched(10s);
@@ -241,9 +243,9 @@ TEST(a_forked_child, reads_no_replies_of_its_parent) {
 // Forked at any moment, with threads in the midst of everything.
 TEST(a_process_under_load, forks_children_that_are_refused_and_notices_nothing) {
     if (!threads_may_allocate) GTEST_SKIP() << "children cannot allocate memory";
-    cluster waiting{without_probes(config_for(world<servers>().nodes))};
-    async_cluster started{without_probes(config_for(world<servers>().nodes))};
-    config watched = without_probes(of_server());
+    cluster waiting{config_for(world<servers>().nodes)};
+    async_cluster started{config_for(world<servers>().nodes)};
+    config watched = of_server();
     watched.watcher = std::make_shared<metrics>();
     client single{watched};
     std::atomic<bool> stop = false;

@@ -48,7 +48,7 @@ struct servers {
 const auto registered = use_world<servers>();
 
 config of_server() {
-    config c = config_to(world<servers>().one.port());
+    config c = with_usual_timers(config_to(world<servers>().one.port()));
     c.command_timeout = stretched(10s);
     return c;
 }
@@ -60,7 +60,7 @@ config of_service() {
 }
 
 config of_cluster() {
-    return config_for(world<servers>().nodes);
+    return with_usual_timers(config_for(world<servers>().nodes));
 }
 
 // All that a synchronous client is used for, begun before the fork.

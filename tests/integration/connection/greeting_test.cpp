@@ -61,7 +61,7 @@ struct late_proxy {
 TEST(greeting, is_the_same_for_a_connection_that_takes_the_place_of_another) {
     SKIP_WITHOUT("CLIENT NO-TOUCH");
     server().admin()({"ACL", "SETUSER", "ada", "reset", "on", ">secret", "~*", "&*", "+@all"});
-    config settings = config_to(server().port());
+    config settings = with_usual_timers(config_to(server().port()));
     settings.username = "ada";
     settings.password = "secret";
     settings.database = 3;
@@ -97,7 +97,7 @@ TEST(greeting, does_without_favours_that_the_user_may_not_ask_for) {
     server().admin()(
         {"ACL", "SETUSER", "bob", "reset", "on", ">secret", "~*", "+@all", "-client|no-evict", "-client|no-touch"});
     for (const int protocol : {2, 3}) {
-        config settings = config_to(server().port());
+        config settings = with_usual_timers(config_to(server().port()));
         settings.username = "bob";
         settings.password = "secret";
         settings.client_name = "modest";
@@ -114,7 +114,7 @@ TEST(greeting, does_without_favours_that_the_user_may_not_ask_for) {
 TEST(greeting, is_made_up_for_on_a_connection_that_is_never_idle) {
     late_proxy proxy;
     steady_reader reader;
-    async_client c{config_to(proxy.peer.port())};
+    async_client c{with_usual_timers(config_to(proxy.peer.port()))};
     reader.read(c);
     poll_until("the whole handshake", [&] { return proxy.was_greeted_in_full(); });
     const int before = reader.replies;
@@ -123,7 +123,7 @@ TEST(greeting, is_made_up_for_on_a_connection_that_is_never_idle) {
 
 TEST(greeting, is_made_up_for_on_a_connection_for_commands_that_block) {
     late_proxy proxy;
-    client c{config_to(proxy.peer.port())};
+    client c{with_usual_timers(config_to(proxy.peer.port()))};
     poll_until("the whole handshake", [&] {
         c.execute(raw<std::vector<std::string>>("BLPOP", "q", "0"));
         return proxy.was_greeted_in_full();
@@ -137,7 +137,7 @@ TEST(greeting, is_tried_in_full_only_once_more_where_that_ends_the_connection) {
         return answer{resp::bulk("v")}.after(10ms);
     }}};
     steady_reader reader;
-    config settings = config_to(strict.port());
+    config settings = with_usual_timers(config_to(strict.port()));
     settings.connect_timeout = stretched(10s);  // a connection given up for being slow would be counted
     async_client c{settings};
     reader.read(c);

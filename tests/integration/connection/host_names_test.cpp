@@ -85,7 +85,7 @@ TEST(addresses, one_that_swallows_everything_costs_a_share_and_only_once) {
         valkey_server& second = world<servers>().second;
         const black_hole hole{"127.0.0.1", second.port()};
         hosts.set("127.0.0.1 two.test\n127.0.0.2 two.test\n");
-        config settings = config_to(second.port(), "two.test");
+        config settings = with_usual_timers(config_to(second.port(), "two.test"));
         settings.connect_timeout = stretched(4s);
         client waiting{settings};
         async_client started{settings};
@@ -115,7 +115,7 @@ TEST(addresses, one_that_takes_connections_and_says_nothing_is_tried_last_from_t
         hosts.set("127.0.0.1 two.test\n127.0.0.2 two.test\n");
         const auto port = world<servers>().second.port();
         const auto mute = listen_on("127.0.0.1", port);
-        config settings = config_to(port, "two.test");
+        config settings = with_usual_timers(config_to(port, "two.test"));
         settings.connect_timeout = stretched(2s);
         client c{settings};
         const stopwatch clock;
@@ -137,7 +137,7 @@ TEST(addresses, one_that_leads_to_a_node_outside_of_the_cluster_is_left) {
             return member.admin()({"CLUSTER", "INFO"}).find("cluster_state:ok") != std::string::npos;
         });
         hosts.set("127.0.0.1 nodes.test\n127.0.0.2 nodes.test\n");
-        const config settings = config_to(outside.port(), "nodes.test");
+        const config settings = with_usual_timers(config_to(outside.port(), "nodes.test"));
         cluster waiting{settings};
         async_cluster started{settings};
         waiting.execute(set("k", "v"));
@@ -155,7 +155,7 @@ TEST(addresses, one_that_leads_to_a_sentinel_without_the_service_is_left) {
              .sentinel_config = "sentinel monitor it 127.0.0.1 " + std::to_string(primary.port()) + " 1\n"}};
         for (valkey_server* const each : {&primary, &without, &watching}) each->wait();
         hosts.set("127.0.0.1 sentinels.test\n127.0.0.2 sentinels.test\n");
-        config settings = config_to(without.port(), "sentinels.test");
+        config settings = with_usual_timers(config_to(without.port(), "sentinels.test"));
         settings.service = "it";
         client waiting{settings};
         async_client started{settings};
@@ -289,7 +289,7 @@ TEST(names, that_nobody_answers_for_hold_up_neither_the_end_nor_other_names) {
         ASSERT_TRUE(hosts.ask("127.0.0.1"));
         hosts.set("127.0.0.1 fine.test\n");
         const auto before = thread_count();
-        config settings = config_to(server().port(), "hung.test");
+        config settings = with_usual_timers(config_to(server().port(), "hung.test"));
         settings.command_timeout = stretched(200ms);
         stopwatch clock;
         {
@@ -300,14 +300,14 @@ TEST(names, that_nobody_answers_for_hold_up_neither_the_end_nor_other_names) {
             silent.wait_for_question();
             expect_only_crashes_unblocked();
 
-            config impatient = config_to(server().port(), "hung.test");
+            config impatient = with_usual_timers(config_to(server().port(), "hung.test"));
             impatient.connect_timeout = 100ms;
             impatient.max_retries = 0;
             const auto unresolved = client{impatient}.try_execute(get("k"));
             ASSERT_FALSE(unresolved);
             EXPECT_EQ(unresolved.error().text(), "the host name was not resolved within 100 ms");
 
-            config fine = config_to(server().port(), "fine.test");
+            config fine = with_usual_timers(config_to(server().port(), "fine.test"));
             client other{fine};
             EXPECT_EQ(other.execute(echo("x")), "x");
             async_client another{fine};

@@ -79,8 +79,8 @@ TEST(large_command, arrives_as_it_is_with_others_around_it) {
 
 TEST(large_command, that_is_given_up_half_way_spoils_nothing) {
     valkey_server& server = testing::server();
-    client waiting{settings(300ms)};
-    async_client started{settings(300ms)};
+    client waiting{with_usual_timers(settings(300ms))};
+    async_client started{with_usual_timers(settings(300ms))};
     poll_until("both to be connected", [&] {
         return waiting.try_execute(set("k", "before")) && started.try_execute(get("k"), use_future).get();
     });
@@ -108,7 +108,7 @@ TEST(large_command, that_is_given_up_half_way_spoils_nothing) {
 TEST(large_command, whose_server_ends_is_lost_or_tried_again) {
     valkey_server mortal;
     mortal.wait();
-    config c = settings();
+    config c = with_usual_timers(settings());
     c.seeds = {{"127.0.0.1", mortal.port()}};
     client waiting{c};
     waiting.execute(set("k", "v"));
@@ -135,8 +135,8 @@ std::string medium(std::size_t i) {
 TEST(medium_commands, arrive_as_they_are_also_if_the_socket_accepts_only_a_part) {
     constexpr std::size_t many = 200;  // 19 MB
     valkey_server& server = testing::server();
-    client waiting{without_probes(settings())};
-    async_client started{without_probes(settings())};
+    client waiting{settings()};
+    async_client started{settings()};
     for (const bool paused : {false, true}) {
         started.execute(flushall(), use_future).get();
         if (paused) server.pause();

@@ -47,7 +47,7 @@ fake_server::connection_handler closing_late(std::string error) {
 
 TEST(last_reply, blocking_command_is_retried_on_a_new_connection) {
     fake_server server{closing_late(unblocked)};
-    client c{config_to(server.port())};
+    client c{with_usual_timers(config_to(server.port()))};
     const auto popped = c.try_execute(blpop({"q"}, 0ms));
     ASSERT_TRUE(popped) << popped.error().message();
     EXPECT_TRUE(popped->has_value());
@@ -55,7 +55,7 @@ TEST(last_reply, blocking_command_is_retried_on_a_new_connection) {
 
 TEST(last_reply, next_blocking_command_gets_a_new_connection) {
     fake_server server{closing_late(too_long)};
-    async_client c{config_to(server.port())};
+    async_client c{with_usual_timers(config_to(server.port()))};
     EXPECT_EQ(c.try_execute(blpop({"q"}, 0ms), boost::asio::use_future).get().error(), errc::server_error);
     const auto popped = c.try_execute(blpop({"q"}, 0ms), boost::asio::use_future).get();
     ASSERT_TRUE(popped) << popped.error().message();
@@ -64,7 +64,7 @@ TEST(last_reply, next_blocking_command_gets_a_new_connection) {
 
 TEST(last_reply, command_that_waits_for_the_connection_gets_a_new_one) {
     fake_server server{closing_late(too_long)};
-    config settings = config_to(server.port());
+    config settings = with_usual_timers(config_to(server.port()));
     settings.max_exclusive_connections = 1;
     settings.max_retries = 0;
     boost::asio::io_context loop{1};
@@ -80,7 +80,7 @@ TEST(last_reply, command_that_waits_for_the_connection_gets_a_new_one) {
 
 TEST(last_reply, next_command_gets_a_new_shared_connection) {
     fake_server server{closing_late(too_long)};
-    client c{config_to(server.port())};
+    client c{with_usual_timers(config_to(server.port()))};
     EXPECT_EQ(c.try_execute(set("k", "v")).error(), errc::server_error);
     const auto count = c.try_execute(incr("n"));
     ASSERT_TRUE(count) << count.error().message();
@@ -91,7 +91,7 @@ TEST(last_reply, other_errors_keep_the_connection) {
     fake_server server{[](const fake_server::request& r) {
         return answer_greeting(r).value_or(resp::error("UNBLOCKED client unblocked via CLIENT UNBLOCK"));
     }};
-    client c{config_to(server.port())};
+    client c{with_usual_timers(config_to(server.port()))};
     for (int i = 0; i < 3; ++i) EXPECT_EQ(c.try_execute(blpop({"q"}, 0ms)).error(), errc::server_error);
     EXPECT_EQ(c.statistics().disconnects, 0U);
 }
@@ -100,7 +100,7 @@ TEST(last_reply, command_after_a_value_above_the_limit_of_the_server_runs) {
     valkey_server server;
     server.wait();
     server.admin()({"CONFIG", "SET", "proto-max-bulk-len", "1mb"});
-    client c{config_to(server.port())};
+    client c{with_usual_timers(config_to(server.port()))};
     const std::string value(1'100'000, 'v');
     for (int i = 1; i <= 20; ++i) {
         EXPECT_FALSE(c.try_execute(append("k", value)));
@@ -114,7 +114,7 @@ TEST(last_reply, other_subscriptions_go_on_after_a_channel_above_the_limit_of_th
     valkey_server server;
     server.wait();
     server.admin()({"CONFIG", "SET", "proto-max-bulk-len", "1mb"});
-    client c{config_to(server.port())};
+    client c{with_usual_timers(config_to(server.port()))};
     subscriber news = c.subscriber();
     news.subscribe("news");
     news.ready().value();

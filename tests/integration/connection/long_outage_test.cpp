@@ -74,7 +74,7 @@ struct long_outage : ::testing::Test {
 TEST_F(long_outage, of_a_server_costs_a_synchronous_client_one_connect_a_second) {
     valkey_server node;
     node.wait();
-    config settings = watched(config_to(node.port()));
+    config settings = watched(with_usual_timers(config_to(node.port())));
     settings.command_timeout = stretched(40s);  // so that the thread ends if the test fails
     client waiting{settings};
     node.kill9();
@@ -97,7 +97,7 @@ TEST_F(long_outage, of_a_primary_costs_a_cluster_few_questions_and_ends_with_the
     const valkey_server& replica = nodes.replica(0);
     const std::string list = key_served_by(nodes, primary, "list");
     const std::string elsewhere = key_served_by(nodes, nodes.primary(1), "list");
-    async_cluster client{watched(config_for(nodes))};
+    async_cluster client{watched(with_usual_timers(config_for(nodes)))};
     started_calls reads;
     lose(primary, client, list, reads);
     started_calls writes;
@@ -115,7 +115,7 @@ TEST_F(long_outage, of_a_primary_costs_sentinels_few_questions_and_ends_with_the
     sentinel_set set{{.sentinels = 1, .replicas = 1, .down_after = longer_than_a_test}};
     set.wait();
     valkey_server& primary = set.server(0);
-    async_client client{watched(config_for(set))};
+    async_client client{watched(with_usual_timers(config_for(set)))};
     started_calls reads;
     lose(primary, client, "list", reads);
     started_calls writes;
@@ -134,7 +134,7 @@ TEST_F(long_outage, does_not_hold_a_command_that_waits_for_a_connection_when_its
     const valkey_server& owner = nodes.primary(1);
     const valkey_server& third = nodes.primary(2);
     const std::string list = key_served_by(nodes, primary, "list");
-    config settings = with_long_limits(config_to(owner.port()));
+    config settings = with_long_limits(with_usual_timers(config_to(owner.port())));
     settings.dynamic_seeds = false;  // a refresh must not wait for the silent node
     async_cluster client{settings};
     const paused_node silent{primary};  // its kernel still accepts connections
@@ -160,7 +160,7 @@ TEST(replica_reads, connect_to_and_watch_only_the_shards_that_were_read_from) {
     const valkey_server& used = nodes.replica(0);
     const valkey_server* const unused[] = {&nodes.replica(1), &nodes.replica(2)};
     const std::string key = key_served_by(nodes, nodes.primary(0), "key");
-    config settings = with_long_limits(config_to(nodes.primary(0).port()));
+    config settings = with_long_limits(with_usual_timers(config_to(nodes.primary(0).port())));
     settings.reads = read_from::prefer_replica;
     settings.dynamic_seeds = false;  // a refresh could ask any node
     settings.client_name = "reader";

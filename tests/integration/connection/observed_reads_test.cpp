@@ -36,7 +36,7 @@ struct observed_reads : ::testing::Test {
     valkey_server primary;
     valkey_server replica{{.extra = {"--replicaof", primary.host(), std::to_string(primary.port())}}};
     std::shared_ptr<metrics> counts = std::make_shared<metrics>();
-    config settings = with_long_limits(config_to(primary.port()));
+    config settings = with_long_limits(with_usual_timers(config_to(primary.port())));
 };
 
 TEST_F(observed_reads, add_up_over_lanes_and_clients_and_stay_when_a_client_is_gone) {

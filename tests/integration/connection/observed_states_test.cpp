@@ -20,7 +20,7 @@ TEST(observed_states, are_the_worst_of_all_lanes_and_each_change_is_logged_and_c
     node.wait();
     const auto book = std::make_shared<log_book>();
     const auto counts = std::make_shared<metrics>();
-    config settings = with_long_limits(config_to(node.port()));
+    config settings = with_long_limits(with_usual_timers(config_to(node.port())));
     settings.lanes = 2;  // all commands have the same key, so one lane sees nothing
     settings.watcher = std::make_shared<observers>(std::vector<std::shared_ptr<observer>>{
         counts, std::make_shared<log_observer>([book](const log_record& r) { book->write(r); })});

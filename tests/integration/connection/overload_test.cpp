@@ -49,7 +49,7 @@ struct overload : ::testing::Test {
     }
 
     valkey_server node;
-    config settings = with_long_limits(config_to(node.port()));
+    config settings = with_long_limits(with_usual_timers(config_to(node.port())));
     script work{
         "local till = os.clock() + ARGV[1] / 1000 while os.clock() < till do end return redis.call('INCR', KEYS[1])"};
 };

@@ -66,7 +66,7 @@ int refused_by(const valkey_server& node) {
 
 struct refused : credentials_fixture {
     static config wrong() {
-        config c = settings(nullptr);
+        config c = with_usual_timers(settings(nullptr));
         c.username = "ada";
         c.password = "wrong-one";
         return c;
@@ -182,7 +182,7 @@ TEST_P(refused, by_all_seeds_of_a_cluster_once_each) {
         for (int i = 0; i < nodes().size(); ++i) all += refused_by(nodes().node(i));
         return all;
     };
-    config c = config_for(nodes());
+    config c = with_usual_timers(config_for(nodes()));
     c.username = "nobody";
     c.password = "wrong-one";
     c.protocol = GetParam();
@@ -204,7 +204,7 @@ TEST_P(refused, by_one_node_of_a_cluster_concerns_its_slots_alone) {
         auto a = nodes().node(i).admin();
         a({"ACL", "SETUSER", "eve", "reset", "on", i == 0 ? ">another" : ">wrong-one", "~*", "&*", "+@all"});
     }
-    config c = config_for(nodes());
+    config c = with_usual_timers(config_for(nodes()));
     c.username = "eve";
     c.password = "wrong-one";
     c.protocol = GetParam();
@@ -228,7 +228,7 @@ TEST_P(refused, by_one_node_of_a_cluster_concerns_its_slots_alone) {
 }
 
 TEST_P(refused, by_sentinels_or_by_the_server_that_they_name) {
-    config c = config_for(guarded());
+    config c = with_usual_timers(config_for(guarded()));
     c.protocol = GetParam();
     c.password = "secret";
     c.sentinel_password = "wrong-one";

@@ -52,7 +52,7 @@ struct refusing_node : ::testing::Test {
     refusing_node() { node.wait(); }
 
     valkey_server node;
-    config settings = with_long_limits(config_to(node.port()));
+    config settings = with_long_limits(with_usual_timers(config_to(node.port())));
 };
 
 TEST_F(refusing_node, that_loads_gets_one_command_at_a_time_and_later_all_in_order) {
@@ -82,7 +82,7 @@ TEST(refusing_cluster, that_is_down_gets_one_command_at_a_time_and_later_all_in_
     valkey_cluster nodes{{.shards = 1, .replicas = 0, .extra = {"--cluster-require-full-coverage", "yes"}}};
     nodes.wait();
     const valkey_server& node = nodes.node(0);
-    async_cluster client{with_long_limits(config_for(nodes))};
+    async_cluster client{with_long_limits(with_usual_timers(config_for(nodes)))};
     execute(client, llen("list"));
     node.admin()({"CLUSTER", "DELSLOTS", "0"});  // which is not the slot of the list
     poll_until("the cluster to be down", [&] { return node.admin().call({"LLEN", "list"}).is_error(); });
@@ -93,7 +93,7 @@ TEST(refusing_service, without_enough_replicas_gets_one_write_at_a_time_and_late
     sentinel_set set{{.sentinels = 1, .replicas = 1, .down_after = longer_than_a_test}};
     set.wait();
     const valkey_server& node = set.server(0);
-    async_client client{with_long_limits(config_for(set))};
+    async_client client{with_long_limits(with_usual_timers(config_for(set)))};
     refuse_writes(node);
     expect_writes_to_wait(client, node, [&] { accept_writes(node); });
 }

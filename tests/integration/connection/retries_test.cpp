@@ -27,7 +27,7 @@ class reluctant_server {
   public:
     reluctant_server(std::string error, int times) : error_{std::move(error)}, left_{times} {}
 
-    config settings() const { return config_to(server_.port()); }
+    config settings() const { return with_usual_timers(config_to(server_.port())); }
     int asked() {
         int count = 0;
         for (const auto& r : server_.requests()) count += is_command(r, "GET") ? 1 : 0;

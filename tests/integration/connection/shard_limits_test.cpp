@@ -336,7 +336,7 @@ TEST(limit_of_one_command, leaves_room_for_it_while_the_client_checks_an_idle_co
         if (auto greeting = answer_greeting(r)) return *std::move(greeting);
         return resp::bulk("v");
     }}};
-    config settings = config_to(peer.port());
+    config settings = with_usual_timers(config_to(peer.port()));
     settings.max_in_flight_per_shard = 1;
     settings.ping_interval = 10ms;
     async_client client{settings};

@@ -44,7 +44,7 @@ struct silence : ::testing::Test {
 
     fault_proxy proxy{server().port()};
     std::shared_ptr<recorder> seen = std::make_shared<recorder>();
-    config settings = config_to(proxy.port());
+    config settings = with_usual_timers(config_to(proxy.port()));
 };
 
 struct silence_in : silence, ::testing::WithParamInterface<int> {

@@ -35,7 +35,7 @@ struct timeout_text : ::testing::Test {
     }
 
     valkey_server node;
-    client waiting{with_long_limits(config_to(node.port()))};
+    client waiting{with_long_limits(with_usual_timers(config_to(node.port())))};
 };
 
 TEST_F(timeout_text, has_the_wait_for_the_server) {

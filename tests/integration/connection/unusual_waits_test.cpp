@@ -21,7 +21,7 @@ using namespace commands;
 TEST(unusual_waits, command_without_keys_becomes_the_probe_after_the_first_one_has_timed_out) {
     valkey_server node;
     node.wait();
-    async_client client{with_long_limits(config_to(node.port()))};
+    async_client client{with_long_limits(with_usual_timers(config_to(node.port())))};
     node.kill9();
     started_calls calls;
     calls.start(client, raw<std::int64_t>("EVAL", "return 1", "0").within(stretched(200ms)));
@@ -39,7 +39,7 @@ TEST(unusual_waits, command_for_an_exclusive_connection_follows_its_slot) {
     valkey_server& primary = nodes.primary(0);
     const valkey_server& owner = nodes.primary(1);
     const std::string list = key_served_by(nodes, primary, "list");
-    config settings = with_long_limits(config_to(owner.port()));
+    config settings = with_long_limits(with_usual_timers(config_to(owner.port())));
     settings.dynamic_seeds = false;  // a refresh must not wait for the silent node
     settings.max_exclusive_connections = 1;
     async_cluster client{settings};
@@ -61,7 +61,7 @@ TEST(unusual_waits, rare_call_that_fails_fast_waits_for_its_refresh) {
     valkey_cluster nodes{{.shards = 1, .replicas = 0, .node_timeout = longer_than_a_test}};
     nodes.wait();
     valkey_server& only = nodes.primary(0);
-    config settings = with_long_limits(config_to(only.port()));
+    config settings = with_long_limits(with_usual_timers(config_to(only.port())));
     settings.when_down = down_policy::fail;
     cluster client{settings};
     only.admin()({"CLUSTER", "FLUSHSLOTS"});

@@ -153,7 +153,7 @@ class twin {
     valkey_server server_;
     fault_proxy proxy_{server_.port()};
     std::optional<admin> admin_;
-    config settings_ = config_to(proxy_.port());
+    config settings_ = with_usual_timers(config_to(proxy_.port()));
     std::optional<client> client_;
 };
 

@@ -52,6 +52,7 @@ struct once_unchanged : ::testing::Test {
         node.wait();
         settings.repeat = repeat_policy::exactly_once;
         settings.watcher = seen;
+        settings.suspect_after = std::chrono::hours{1};  // a cut could hit the reply to a probe
     }
 
     // The client has asked all that it asks before its first write.
@@ -86,7 +87,7 @@ struct once_unchanged : ::testing::Test {
     valkey_server node;
     fault_proxy proxy{node.port()};
     std::shared_ptr<listener> seen = std::make_shared<listener>();
-    config settings = without_probes(config_to(proxy.port()));  // a cut could hit the reply to a probe
+    config settings = with_usual_timers(config_to(proxy.port()));
 };
 
 TEST_F(once_unchanged, record_of_a_demoted_primary_does_not_count) {

@@ -244,6 +244,7 @@ TEST_P(once_without_rights, other_writes_fail_before_and_after) {
 }
 
 TEST_P(once_without_rights, command_without_a_record_is_not_repeated) {
+    settings = with_usual_timers(settings);
     client c{settings};
     c.execute(move_one());
     proxy.cut_next_reply();
@@ -254,6 +255,7 @@ TEST_P(once_without_rights, command_without_a_record_is_not_repeated) {
 }
 
 TEST_P(once_without_rights, records_return_when_the_server_has_kept_one) {
+    settings = with_usual_timers(settings);
     client c{settings};
     c.execute(move_one());
     ask({"ACL", "SETUSER", "app", "+@all", "~valkeyxx:once:*"});

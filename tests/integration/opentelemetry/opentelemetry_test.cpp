@@ -354,6 +354,7 @@ TEST_F(opentelemetry, spans_name_the_script_that_all_their_commands_call) {
 }
 
 TEST_F(opentelemetry, redirects_are_events) {
+    settings = with_usual_timers(settings);
     cluster c{settings};
     c.execute(set("moved", "1"));
     static_cast<void>(take());
@@ -371,6 +372,7 @@ TEST_F(opentelemetry, redirects_are_events) {
 }
 
 TEST_F(opentelemetry, retries_are_events) {
+    settings = with_usual_timers(settings);
     cluster c{settings};
     // While a slot moves, a command for two of its keys is refused if one of them has moved.
     c.execute(mset({{"{retried}1", "a"}, {"{retried}2", "b"}}));

@@ -44,7 +44,7 @@ struct lock_lease : ::testing::Test {
     }
 
     fault_proxy proxy{server().port()};
-    config settings = config_to(proxy.port());
+    config settings = with_usual_timers(config_to(proxy.port()));
     const std::chrono::milliseconds lease = stretched(8s);
 };
 

@@ -20,7 +20,7 @@ using commands::publish;
 struct channels_by_slot : ::testing::Test {
     channels_by_slot() {
         nodes.wait();
-        settings = without_probes(config_for(nodes));
+        settings = config_for(nodes);
         settings.connect_timeout = stretched(4s);
         settings.cluster = settings.channels_by_slot = true;
     }
@@ -42,6 +42,8 @@ TEST_F(channels_by_slot, let_publish_count_the_subscribers) {
 }
 
 TEST_F(channels_by_slot, use_another_node_while_their_own_is_down_and_return) {
+    settings = with_usual_timers(settings);
+    settings.suspect_after = 1h;  // PUBLISH would avoid a node that is late once, and count no subscribers
     valkey_server& owner = nodes.node(1);
     const std::string channel = key_served_by(nodes, owner, "room");
     mixed_clients publishers{settings, tls};

@@ -134,7 +134,7 @@ TYPED_TEST(monitor_of, quotation_marks_and_backslashes_arrive_as_they_were_sent)
 }
 
 TYPED_TEST(monitor_of, lost_connection_is_reported_with_the_time_that_is_missing) {
-    TypeParam c{to_one()};
+    TypeParam c{with_usual_timers(to_one())};
     const auto before = std::chrono::steady_clock::now();
     auto feed = c.command_monitor();
     wait_ready(feed);
@@ -268,7 +268,7 @@ TEST(command_monitor, of_a_node_that_is_not_there_says_so) {
 }
 
 TEST(command_monitor, follows_a_failover_of_what_it_selects) {
-    cluster c{config_for(nodes())};
+    cluster c{with_usual_timers(config_for(nodes()))};
     auto feed = c.command_monitor(on_all_primaries());
     wait_ready(feed);
     const auto& old = nodes().primary(2);

@@ -181,7 +181,7 @@ TEST(a_burst, that_is_not_taken_holds_up_nobody_for_long) {
 TEST(a_channel_of_a_shard, hears_what_is_said_again_after_its_slot_has_moved) {
     SKIP_WITHOUT("sharded Pub/Sub");
     valkey_cluster& nodes = world<servers>().nodes;
-    cluster c{config_for(nodes)};
+    cluster c{with_usual_timers(config_for(nodes))};
     auto feed = c.subscriber();
     const std::string channel = "moving";
     const auto slot = key_slot(channel);

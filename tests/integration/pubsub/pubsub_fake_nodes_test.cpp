@@ -49,7 +49,7 @@ answer listened_to(const request& r) {
 }
 
 config config_of(fake_node& node) {
-    return config_to(static_cast<std::uint16_t>(node.port()));
+    return with_usual_timers(config_to(static_cast<std::uint16_t>(node.port())));
 }
 
 /// What comes next within some seconds; `ended` if nothing does.

@@ -47,12 +47,12 @@ class pubsub_fault : public ::testing::TestWithParam<int> {
     ~pubsub_fault() override { nodes().heal(); }
 
     static config settings() {
-        config c = config_for(nodes());
+        config c = with_usual_timers(config_for(nodes()));
         c.protocol = GetParam();
         return c;
     }
     static config settings_of_one(std::uint16_t port = one().port()) {
-        config c = config_to(port);
+        config c = with_usual_timers(config_to(port));
         c.protocol = GetParam();
         return c;
     }

@@ -291,6 +291,8 @@ TEST_P(pubsub_handlers, node_is_the_one_that_was_chosen) {
 
 TEST_P(pubsub_handlers, ping_is_answered_by_every_connection) {
     SKIP_WITHOUT("sharded Pub/Sub");
+    settings = with_usual_timers(settings);
+    commands = cluster{settings};
     subscriber feed = commands.subscriber();
     EXPECT_EQ(feed.ping().error(), errc::invalid_argument) << "nothing is subscribed to";
     feed.subscribe("a");

@@ -182,7 +182,7 @@ TEST(added_shard, is_noticed_by_keyspace_subscriptions_and_monitors) {
     valkey_cluster before{notifying(2, 0)};
     before.wait();
     added.wait();
-    const config settings = config_for(before);
+    const config settings = with_usual_timers(config_for(before));
     cluster for_channel{settings};
     cluster for_monitor{settings};
     async_cluster for_pattern{settings};

@@ -32,7 +32,7 @@ sentinel_set& three() {
 }
 
 config settings(int protocol) {
-    config c = config_for(three());
+    config c = with_usual_timers(config_for(three()));
     c.protocol = protocol;
     return c;
 }

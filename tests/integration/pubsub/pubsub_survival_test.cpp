@@ -53,7 +53,7 @@ std::string channel(int number) {
 }
 
 config settings(int protocol) {
-    config c = config_for(nodes());
+    config c = with_usual_timers(config_for(nodes()));
     c.protocol = protocol;
     return c;
 }

@@ -46,7 +46,7 @@ struct listed_replicas : ::testing::TestWithParam<calls> {
     valkey_server primary;
     valkey_server first;
     valkey_server second;
-    config settings = config_to(primary.port());
+    config settings = with_usual_timers(config_to(primary.port()));
 };
 INSTANTIATE_TEST_SUITE_P(calls, listed_replicas, ::testing::Values(calls::waiting, calls::async),
                          [](const auto& kind) { return name_of(kind.param); });
@@ -187,7 +187,7 @@ TEST_P(listed_replicas, are_judged_anew_after_the_user_has_closed_the_connection
 
 TEST(listed_replicas_option, is_refused_by_clients_of_clusters_and_sentinels) {
     const valkey_server unused;
-    config settings = config_to(unused.port());
+    config settings = with_usual_timers(config_to(unused.port()));
     settings.replicas = {{"127.0.0.1", unused.port()}};
     EXPECT_EQ(thrown_by([&] { return cluster{settings}; }), errc::invalid_argument);
     EXPECT_EQ(thrown_by([&] { return async_cluster{settings}; }), errc::invalid_argument);

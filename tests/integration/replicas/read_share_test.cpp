@@ -122,7 +122,7 @@ struct read_share : ::testing::Test {
     }
 
     static config settings_for(valkey_cluster& nodes, read_from how) {
-        config settings = config_for(nodes);
+        config settings = with_usual_timers(config_for(nodes));
         settings.reads = how;
         settings.availability_zone = "here";
         return settings;

@@ -41,7 +41,7 @@ config asking_as(const std::string& user, const admin::request& rights) {
         words.insert(words.end(), rights.begin(), rights.end());
         nodes().sentinel(i).admin()(words);
     }
-    return config_for(nodes(), "?sentinel_username=" + user + "&sentinel_password=pw");
+    return with_usual_timers(config_for(nodes(), "?sentinel_username=" + user + "&sentinel_password=pw"));
 }
 
 class rights : public ::testing::TestWithParam<int> {};
@@ -75,7 +75,7 @@ TEST(sentinel_rights, to_more_than_the_address_are_not_needed_to_follow_a_failov
 }
 
 TEST_P(rights, to_ask_for_the_role_are_not_needed_to_know_a_replica_without_data) {
-    client admin{config_for(nodes())};
+    client admin{with_usual_timers(config_for(nodes()))};
     admin.execute(set("there", "1"));
     valkey_server& primary = nodes().primary();
     // A replica that waits for its data answers every GET with nothing.
@@ -94,7 +94,8 @@ TEST_P(rights, to_ask_for_the_role_are_not_needed_to_know_a_replica_without_data
     for (valkey_server* const s : all) {
         s->admin()({"ACL", "SETUSER", "reader", "on", ">pw", "~*", "-@all", "+get"});
     }
-    config settings = config_for(nodes(), "?read_from=round_robin&refresh_every=1s");
+    config settings = config_for(nodes(), "?read_from=round_robin");
+    settings.refresh_every = std::chrono::seconds{1};
     settings.protocol = GetParam();
     settings.username = "reader";
     settings.password = "pw";

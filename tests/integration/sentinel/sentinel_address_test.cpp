@@ -44,7 +44,7 @@ TEST(sentinel_addresses, are_of_ipv6_as_well) {
     sentinel_set six{
         {.sentinels = 1, .replicas = 1, .down_after = std::chrono::seconds{10}, .name = "six", .bind = "::1"}};
     six.wait();
-    const config c = config_for(six);
+    const config c = with_usual_timers(config_for(six));
     EXPECT_EQ(c.seeds.at(0).host, "::1");
     expect_found_and_followed(six, c, "::1");
 }
@@ -60,7 +60,7 @@ TEST(sentinel_addresses, are_names_where_sentinels_announce_names) {
                         .sentinel_lines = "sentinel resolve-hostnames yes\nsentinel announce-hostnames yes\n"
                                           "sentinel announce-ip localhost\n"}};
     named.wait();
-    config c = config_for(named);
+    config c = with_usual_timers(config_for(named));
     expect_found_and_followed(named, c, "localhost");
     {
         client waiting{c};

@@ -31,7 +31,7 @@ struct sentinels_behind_one_address : ::testing::Test {
                 .filters = tls.filters()};
     }
     [[nodiscard]] config settings() const {
-        config c = config_to(balancer.port());
+        config c = with_usual_timers(config_to(balancer.port()));
         c.service = "it";
         return c;
     }

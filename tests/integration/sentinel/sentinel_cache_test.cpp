@@ -18,7 +18,7 @@ template <class Client>
 struct cache_of_a_service : ::testing::Test {
     void SetUp() override { SKIP_WITHOUT("client-side caching"); }
 
-    Client c{caching(config_for(three()))};
+    Client c{caching(with_usual_timers(config_for(three())))};
 };
 using clients = ::testing::Types<client, async_client>;
 TYPED_TEST_SUITE(cache_of_a_service, clients);

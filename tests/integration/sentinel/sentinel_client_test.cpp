@@ -56,7 +56,7 @@ TEST(sentinel_client, finds_the_primary_and_runs_everything_there) {
 }
 
 TEST(sentinel_client, one_sentinel_that_is_named_is_enough_and_the_others_are_learned) {
-    config c = config_for(three());
+    config c = with_usual_timers(config_for(three()));
     c.seeds.resize(1);
     async_client started{c};
     started.execute(set("k", "v"), asio::use_future).get();
@@ -73,7 +73,7 @@ TEST(sentinel_client, one_sentinel_that_is_named_is_enough_and_the_others_are_le
 }
 
 TEST(sentinel_client, dead_sentinels_among_the_named_are_no_obstacle) {
-    config c = config_for(three());
+    config c = with_usual_timers(config_for(three()));
     c.seeds.insert(c.seeds.begin(), {"127.0.0.1", next_port()});
     client waiting{c};
     EXPECT_EQ(waiting.execute(echo("x")), "x");
@@ -89,14 +89,14 @@ TEST(sentinel_client, says_why_there_is_no_primary) {
         EXPECT_EQ(r.error().which(), errc::no_topology);
         return r.error().message();
     };
-    config unknown = config_for(three());
+    config unknown = with_usual_timers(config_for(three()));
     unknown.service = "nobody";
     EXPECT_NE(failure(unknown).find("No such master with that name"), std::string::npos) << failure(unknown);
-    config nowhere = config_for(three());
+    config nowhere = with_usual_timers(config_for(three()));
     nowhere.seeds = {{"127.0.0.1", next_port()}, {"127.0.0.1", next_port()}};  // where nobody is
     nowhere.command_timeout = stretched(300ms);                                // it tries until then
     EXPECT_NE(failure(nowhere).find(nowhere.seeds[1].text()), std::string::npos) << failure(nowhere);
-    config no_sentinel = config_for(three());
+    config no_sentinel = with_usual_timers(config_for(three()));
     no_sentinel.seeds = {{"127.0.0.1", server().port()}};
     EXPECT_NE(failure(no_sentinel).find("unknown command"), std::string::npos) << failure(no_sentinel);
 }
@@ -104,7 +104,7 @@ TEST(sentinel_client, says_why_there_is_no_primary) {
 TEST(sentinel_client, says_that_the_sentinels_find_the_known_primary_down) {
     sentinel_set alone{{.sentinels = 1, .replicas = 0, .name = "alone"}};
     alone.wait();
-    config c = config_for(alone);
+    config c = with_usual_timers(config_for(alone));
     c.command_timeout = stretched(1s);
     client waiting{c};
     waiting.execute(set("k", "v").within(stretched(20s)));
@@ -116,7 +116,7 @@ TEST(sentinel_client, says_that_the_sentinels_find_the_known_primary_down) {
 }
 
 TEST(sentinel_client, waits_for_enough_other_sentinels_and_says_so) {
-    config c = config_for(three(), "?min_other_sentinels=2");
+    config c = with_usual_timers(config_for(three(), "?min_other_sentinels=2"));
     client good{c};
     EXPECT_EQ(good.execute(echo("x")), "x");
     c.min_other_sentinels = 3;
@@ -217,7 +217,7 @@ TEST(sentinel_client, reads_come_from_replicas_if_told_so_and_from_the_primary_a
         std::vector<int> before;
         for (int i = 0; i < three().servers(); ++i) before.push_back(gets(three().server(i)));
         config patient = config_for(three(), std::string{"?read_from="} + how);
-        patient.suspect_after = patient.connect_timeout = stretched(20s);  // a slow replica keeps its reads
+        patient.connect_timeout = stretched(20s);  // a slow replica keeps its reads
         client reads{patient};
         for (int i = 0; i < 60; ++i) EXPECT_EQ(reads.execute(get("k")), "v");
         std::vector<int> served;
@@ -234,7 +234,7 @@ TEST(sentinel_client, reads_come_from_replicas_if_told_so_and_from_the_primary_a
         EXPECT_EQ(served[0] + served[1] + served[2], 60) << how;
     }
     // No replica is left: the primary answers, and no read fails.
-    client reads{config_for(three(), "?read_from=prefer_replica")};
+    client reads{with_usual_timers(config_for(three(), "?read_from=prefer_replica"))};
     EXPECT_EQ(reads.execute(get("k")), "v");
     three().replica(1).kill9();
     three().replica(0).kill9();

@@ -242,7 +242,7 @@ TEST(real_election, holds_writes_for_a_while_if_its_sentinel_dies) {
     servers.wait();
     // The failover hangs.
     servers.server(1).admin()({"ACL", "SETUSER", "default", "-slaveof", "-replicaof"});
-    client c{config_for(servers)};
+    client c{with_usual_timers(config_for(servers))};
     c.execute(commands::incr("k"));
     servers.begin_failover(0);
     poll_until("writes to wait", [&] { return holds_writes(c); });
@@ -256,7 +256,7 @@ TEST(real_election, is_not_needed_by_a_user_who_may_subscribe_only_to_the_other_
     servers.sentinel(0).admin()({"ACL", "SETUSER", "app", "on", ">pw", "+@all", "resetchannels", "&+switch-master",
                                  "&+promoted-slave", "&+config-update-from", "&+slave", "&+sdown", "&-sdown",
                                  "&+reboot", "&+slave-reconf-done", "&+convert-to-slave"});
-    client c{config_for(servers, "?sentinel_username=app&sentinel_password=pw")};
+    client c{with_usual_timers(config_for(servers, "?sentinel_username=app&sentinel_password=pw"))};
     c.execute(commands::incr("k"));
     EXPECT_NE(servers.sentinel(0).admin()({"CLIENT", "LIST"}).find(" sub=9 "), std::string::npos);
 }

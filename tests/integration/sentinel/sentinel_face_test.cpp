@@ -102,7 +102,7 @@ TEST(sentinel_face, has_time_limits_of_its_own) {
 }
 
 TEST(sentinel_face, runs_the_commands_of_sentinels) {
-    config c = config_for(three());
+    config c = with_usual_timers(config_for(three()));
     sentinel watch{c};
     const std::string name = three().name();
     for (const int protocol : {2, 3}) {
@@ -148,7 +148,7 @@ TEST(sentinel_face, runs_the_commands_of_sentinels) {
 
 TEST(sentinel_face, goes_on_with_the_next_sentinel_when_one_dies_or_hangs) {
     for (const bool hangs : {false, true}) {
-        sentinel watch{config_for(three())};
+        sentinel watch{with_usual_timers(config_for(three()))};
         const auto id = watch.execute(sentinel_myid());
         const auto first = watch.topology()->shards()[0].primary.address.port;
         for (int i = 0; i < three().sentinels(); ++i) {

@@ -55,7 +55,7 @@ recovery_times& recovered() {
 
 // Sentinels may take several elections, of seconds each: what cannot run meanwhile shall wait.
 config patient_config(sentinel_set& set = three()) {
-    config c = config_for(set);
+    config c = with_usual_timers(config_for(set));
     c.command_timeout = deadline;
     return c;
 }

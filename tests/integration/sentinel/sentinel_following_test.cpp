@@ -32,8 +32,8 @@ using namespace commands;
 namespace asio = boost::asio;
 
 TEST(sentinel_client, follows_one_failover_after_the_other_waiting_and_not) {
-    client waiting{config_for(three())};
-    async_client started{config_for(three())};
+    client waiting{with_usual_timers(config_for(three()))};
+    async_client started{with_usual_timers(config_for(three()))};
     started.execute(echo("x"), asio::use_future).get();
     for (int i = 0; i < 3; ++i) {
         waiting.execute(set("round", std::to_string(i)));
@@ -50,8 +50,8 @@ TEST(sentinel_client, follows_one_failover_after_the_other_waiting_and_not) {
 }
 
 TEST(sentinel_client, follows_without_announcements_too) {
-    client waiting{config_for(three(), "?sentinel_events=no")};
-    async_client started{config_for(three(), "?sentinel_events=no&protocol=2")};
+    client waiting{with_usual_timers(config_for(three(), "?sentinel_events=no"))};
+    async_client started{with_usual_timers(config_for(three(), "?sentinel_events=no&protocol=2"))};
     waiting.execute(set("k", "v"));
     three().failover();
     poll_until("both to follow", [&] {
@@ -66,7 +66,7 @@ TEST(sentinel_client, follows_without_announcements_too) {
 }
 
 TEST(sentinel_client, goes_on_without_any_sentinel) {
-    client waiting{config_for(three())};
+    client waiting{with_usual_timers(config_for(three()))};
     waiting.execute(set("k", "v"));
     for (int i = 0; i < three().sentinels(); ++i) three().sentinel(i).kill9();
     const stopwatch time;
@@ -76,7 +76,7 @@ TEST(sentinel_client, goes_on_without_any_sentinel) {
 }
 
 TEST(sentinel_client, old_primary_is_left_at_once) {
-    async_client started{config_for(three())};
+    async_client started{with_usual_timers(config_for(three()))};
     started.execute(set("k", "v"), asio::use_future).get();
     auto& old = three().primary();
     three().begin_failover(0);
@@ -87,9 +87,9 @@ TEST(sentinel_client, old_primary_is_left_at_once) {
 }
 
 TEST(sentinel_client, what_has_a_connection_of_its_own_at_a_replaced_primary_ends_at_once_and_once) {
-    config c = config_for(three());
+    config c = with_usual_timers(config_for(three()));
     c.client_name = "exclusive";
-    client waiting{config_for(three())};
+    client waiting{with_usual_timers(config_for(three()))};
     waiting.execute(del({"queue"}));
     waiting.execute(set("stock", "5"));
     session watching = waiting.new_session();
@@ -141,7 +141,7 @@ TEST(sentinel_client, what_has_a_connection_of_its_own_at_a_replaced_primary_end
 }
 
 TEST(sentinel_client, transactions_and_optimistic_ones_go_on_at_the_new_primary) {
-    client waiting{config_for(three())};
+    client waiting{with_usual_timers(config_for(three()))};
     waiting.execute(set("n", "0"));
     const auto add = [&waiting] {
         return try_optimistic(waiting, {"n"}, [](session& s, transaction& t) {
@@ -159,7 +159,7 @@ TEST(sentinel_client, transactions_and_optimistic_ones_go_on_at_the_new_primary)
             if (!r) failures.push_back(r.error());
         }
     }};
-    async_client started{config_for(three())};
+    async_client started{with_usual_timers(config_for(three()))};
     transaction pair;
     pair.add(set("a", "1"));
     const auto read = pair.add(get("a"));
@@ -189,7 +189,7 @@ TEST(sentinel_client, transactions_and_optimistic_ones_go_on_at_the_new_primary)
 }
 
 TEST(sentinel_client, scripts_locks_and_scans_outlive_a_failover) {
-    client waiting{config_for(three())};
+    client waiting{with_usual_timers(config_for(three()))};
     waiting.execute(flushall());
     pipeline fill;
     for (int i = 0; i < 3000; ++i) fill.add(set("key" + std::to_string(i), "x"));

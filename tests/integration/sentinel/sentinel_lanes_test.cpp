@@ -45,7 +45,7 @@ std::size_t connections_of(valkey_server& server, const std::string& client_name
 }
 
 TEST(sentinel_lanes, all_follow_the_primary) {
-    config settings = config_for(three());
+    config settings = with_usual_timers(config_for(three()));
     settings.lanes = 4;
     settings.client_name = "four_lanes";
     settings.command_timeout = stretched(std::chrono::seconds{20});

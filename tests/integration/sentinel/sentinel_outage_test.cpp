@@ -44,7 +44,7 @@ TEST(sentinel_outage, of_one_costs_the_others_no_more_questions) {
 TEST(sentinel_outage, of_all_but_one_leaves_that_one_to_the_class_sentinel) {
     for (const std::size_t dead : {1U, 3U}) {
         fake_sentinel live{'1', 1};
-        config c = config_to(static_cast<std::uint16_t>(live.port()));
+        config c = with_usual_timers(config_to(static_cast<std::uint16_t>(live.port())));
         for (std::size_t i = 0; i < dead; ++i) c.seeds.push_back({"127.0.0.1", next_port()});  // where nobody is
         sentinel watch{c};
         for (int i = 0; i < 5; ++i) {

@@ -31,7 +31,7 @@ TEST(sentinel_reads, come_from_a_replica_without_link_if_it_has_data_and_the_pri
     primary.admin()({"CONFIG", "SET", "repl-diskless-sync", "yes"});
     primary.admin()({"CONFIG", "SET", "repl-diskless-sync-delay", "600"});
     valkey_server replica{{.extra = {"--replicaof", "127.0.0.1", std::to_string(primary.port())}}};
-    client c{config_for(set, "?read_from=prefer_replica")};
+    client c{with_usual_timers(config_for(set, "?read_from=prefer_replica"))};
     poll_until(
         "the client to know the replica",
         [&] {

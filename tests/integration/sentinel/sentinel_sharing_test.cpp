@@ -85,8 +85,8 @@ TEST(sentinel_sharing, without_it_each_client_has_its_own_connections) {
 
 TEST(sentinel_sharing, clients_of_all_services_listen_by_one_connection_to_each_sentinel) {
     const other_service other;
-    config orders = config_for(three());
-    config users = other.settings();
+    config orders = with_usual_timers(config_for(three()));
+    config users = with_usual_timers(other.settings());
     orders.shared_sentinels = users.shared_sentinels = std::make_shared<sentinel_link>(orders);
     {
         client waiting{orders};
@@ -178,7 +178,7 @@ TEST(sentinel_sharing, is_given_to_the_clients_that_are_made_on_an_io_context) {
 }
 
 TEST(sentinel_sharing, sentinels_that_cannot_be_reached_are_told_to_all) {
-    config nowhere = config_for(three());
+    config nowhere = with_usual_timers(config_for(three()));
     nowhere.seeds = {{"127.0.0.1", next_port()}, {"127.0.0.1", next_port()}};  // where nobody is
     nowhere.shared_sentinels = std::make_shared<sentinel_link>(nowhere);
     for (int i = 0; i < 2; ++i) {

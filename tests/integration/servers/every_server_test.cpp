@@ -65,6 +65,7 @@ TEST_P(every_server, message_to_itself_does_not_shift_replies) {
 }
 
 TEST_P(every_server, lock_excludes_others_and_survives_a_lost_reply) {
+    settings = with_usual_timers(settings);
     client db{settings};
     lock mine{db, "report", 1h};
     lock other{db, "report"};
@@ -143,6 +144,7 @@ TEST_P(every_server, refusal_of_something_newer_names_the_version) {
 }
 
 TEST_P(every_server, write_with_an_unknown_option_is_not_repeated) {
+    settings = with_usual_timers(settings);
     client db{settings};
     db.execute(set("k", "old"));
     proxy.cut_next_reply();

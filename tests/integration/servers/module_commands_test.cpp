@@ -55,6 +55,7 @@ struct module_commands : ::testing::Test {
 };
 
 TEST_F(module_commands, read_is_not_repeated_after_a_lost_reply) {
+    settings = with_usual_timers(settings);
     client db{settings};
     EXPECT_EQ(db.execute(next_page()), 1);
     proxy.cut_next_reply();
@@ -65,6 +66,7 @@ TEST_F(module_commands, read_is_not_repeated_after_a_lost_reply) {
 }
 
 TEST_F(module_commands, read_is_repeated_if_its_caller_allows_that) {
+    settings = with_usual_timers(settings);
     client db{settings};
     EXPECT_EQ(db.execute(next_page()), 1);
     proxy.cut_next_reply();
@@ -108,6 +110,7 @@ TEST_F(module_commands, are_looked_up_once_and_keep_their_place_in_a_pipeline) {
 }
 
 TEST_F(module_commands, fail_at_once_on_request_while_the_server_is_down) {
+    settings = with_usual_timers(settings);
     proxy.set([](toxics& t) { t.refuse = true; });
     settings.when_down = down_policy::fail;
     client db{settings};

@@ -13,7 +13,7 @@ namespace valkeyxx::testing::tls_caller_memory_test {
 namespace {
 
 config patient_config_to(std::uint16_t port) {
-    config c = tls_config_to(port);
+    config c = with_usual_timers(tls_config_to(port));
     c.command_timeout = c.suspect_after = std::chrono::seconds{120};
     return c;
 }

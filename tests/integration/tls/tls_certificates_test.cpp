@@ -163,8 +163,8 @@ TEST(tls, renews_its_certificate_without_a_new_client) {
         fs::copy_file(from.key, folder.file("c.key"), fs::copy_options::overwrite_existing);
     };
     put(s.stranger);
-    auto c = tls_config_to(s.strict.port,
-                           {.certificate_file = folder.file("c.pem"), .private_key_file = folder.file("c.key")});
+    auto c = with_usual_timers(tls_config_to(
+        s.strict.port, {.certificate_file = folder.file("c.pem"), .private_key_file = folder.file("c.key")}));
     c.command_timeout = stretched(1s);
     client stays{c};
     ASSERT_FALSE(stays.try_execute(ping()));
@@ -204,8 +204,8 @@ TEST(tls, says_once_that_a_certificate_could_not_be_renewed) {
     put(s.client.certificate, "c.pem");
     put(s.client.key, "c.key");
     const auto heard = std::make_shared<listens_to_tls>();
-    auto c = tls_config_to(s.strict.port,
-                           {.certificate_file = folder.file("c.pem"), .private_key_file = folder.file("c.key")});
+    auto c = with_usual_timers(tls_config_to(
+        s.strict.port, {.certificate_file = folder.file("c.pem"), .private_key_file = folder.file("c.key")}));
     c.watcher = heard;
     client stays{c};
     const auto reconnected = [&] {
@@ -232,7 +232,7 @@ TEST(tls, trusts_an_authority_no_longer_that_was_taken_out_of_the_folder) {
     const auto rehash = [&] { EXPECT_EQ(run_program({"openssl", "rehash", folder.path()}).exit_code, 0); };
     std::filesystem::copy_file(s.ca.file(), folder.file("ca.pem"));
     rehash();
-    auto c = tls_config_to(s.one.port, {.ca_directory = folder.path()});
+    auto c = with_usual_timers(tls_config_to(s.one.port, {.ca_directory = folder.path()}));
     c.tls.ca_file.clear();
     c.command_timeout = stretched(2s);
     client stays{c};

@@ -105,7 +105,7 @@ config to_nodes() {
     return to_nodes(trusting(those().ca, those().client));
 }
 config to_service() {
-    config c = config_for(watched());
+    config c = with_usual_timers(config_for(watched()));
     c.tls = trusting(those().ca, those().client);
     c.sentinel_tls = trusting(those().sentinels_ca, those().client_of_sentinels);
     c.sentinel_command_timeout = stretched(2s);  // includes the handshake

@@ -110,7 +110,7 @@ class tls_names : public ::testing::Test {
 };
 
 config to_service(sentinel_set& watched, const std::string& host) {
-    config c = config_for(watched);
+    config c = with_usual_timers(config_for(watched));
     for (endpoint& seed : c.seeds) seed.host = host;
     c.tls = {.enabled = true,
              .ca_file = those().ca.file(),

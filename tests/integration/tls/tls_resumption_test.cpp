@@ -20,7 +20,7 @@ config without_retries(std::uint16_t port) {
     config c =
         tls_config_to(port, {.certificate_file = those().client.certificate, .private_key_file = those().client.key});
     c.retries = parse_url("valkey://127.0.0.1?retry_on=nothing").value().retries;
-    c.connect_timeout = c.command_timeout = c.suspect_after = stretched(std::chrono::seconds{20});
+    c.connect_timeout = c.command_timeout = stretched(std::chrono::seconds{20});
     return c;
 }
 

@@ -141,7 +141,7 @@ TEST(tls, carries_the_news_that_kept_replies_are_outdated) {
 
 // Of use with a thread sanitizer, above all.
 TEST(tls, serves_many_threads_whose_connections_are_killed) {
-    config c = tls_config_to(those().one.port);
+    config c = with_usual_timers(tls_config_to(those().one.port));
     const auto seen = std::make_shared<recorder>();
     c.watcher = seen;
     c.command_timeout = stretched(20s);
@@ -176,7 +176,7 @@ TEST(tls, serves_many_threads_whose_connections_are_killed) {
 
 TEST(tls, stays_whole_when_commands_are_given_up_before_they_are_sent) {
     auto& server = those().one;
-    config c = without_probes(tls_config_to(server.port));
+    config c = tls_config_to(server.port);
     c.command_timeout = 100ms;  // not stretched: they are to be given up
     c.connect_timeout = stretched(60s);
     async_client hasty{c};
@@ -261,7 +261,7 @@ TEST(tls, does_not_hang_where_the_other_side_speaks_plainly_or_says_nothing) {
                     {"closed by the server", {.seeds = {{"127.0.0.1", s.one.port}}}}},
                    600ms);
     const paused_node silent{s.one.server};
-    expect_in("the server may not speak TLS", refusal(tls_config_to(s.one.port), 600ms));
+    expect_in("the server may not speak TLS", refusal(with_usual_timers(tls_config_to(s.one.port)), 600ms));
 }
 
 TEST(tls, uses_no_other_ciphers_than_it_is_told) {

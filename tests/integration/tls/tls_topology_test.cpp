@@ -64,7 +64,7 @@ const auto registered = use_world<servers>();
 TEST(tls, reaches_a_cluster_and_follows_it) {
     SKIP_WITHOUT("TLS ports in a cluster without tls-cluster");
     auto& s = world<servers>();
-    config c = tls_config_to(s.ports.front());
+    config c = with_usual_timers(tls_config_to(s.ports.front()));
     cluster waiting{c};
     const auto keys = key_for_each_slot("tls");
     pipeline batch;

@@ -134,7 +134,7 @@ TEST_F(topology_remap, lets_a_client_reach_a_real_cluster_through_proxies) {
         const auto port = nodes().node(i).port();
         proxies.emplace(port, std::make_unique<fault_proxy>(port));
     }
-    config c = testing::config_for(nodes());
+    config c = with_usual_timers(testing::config_for(nodes()));
     c.remap_seeds = true;
     c.address_remap = [&](const endpoint& told) { return endpoint{told.host, proxies.at(told.port)->port()}; };
     c.reads = read_from::round_robin;
@@ -211,14 +211,14 @@ void follow_a_slot(valkey_cluster& world, config c, const std::string& host) {
 TEST_P(topology_naming, nodes_are_reached_and_redirects_followed) {
     const bool by_name = std::string{GetParam()} == "hostname";
     for (const int protocol : {2, 3}) {
-        config c = config_for(nodes());
+        config c = with_usual_timers(config_for(nodes()));
         c.protocol = protocol;
         follow_a_slot(nodes(), c, by_name ? "localhost" : "127.0.0.1");
     }
 }
 
 TEST(topology_address, ipv6_is_an_address_like_any) {
-    config c = config_for(world<servers>().sixes);
+    config c = with_usual_timers(config_for(world<servers>().sixes));
     EXPECT_EQ(c.seeds[0].host, "::1");
     follow_a_slot(world<servers>().sixes, c, "::1");
 }

@@ -42,7 +42,7 @@ struct load_balancer : ::testing::Test {
     valkey_server third;
     fault_proxy balancer{former.port(), "127.0.0.1", tls.filters()};
     fault_proxy to_heir{heir.port(), "127.0.0.1", tls.filters()};
-    config settings = config_to(balancer.port());
+    config settings = with_usual_timers(config_to(balancer.port()));
 };
 
 // PUBLISH counts the subscribers of its own server. So each server has a listener for a channel of its own.
@@ -57,7 +57,7 @@ TEST_F(load_balancer, takes_publishers_and_subscribers_from_a_demoted_primary_bu
 
     mixed_clients publishers{settings, tls};
     mixed_clients subscribers{settings, tls};
-    mixed_clients of_replica{config_to(to_replica.port()), tls};
+    mixed_clients of_replica{with_usual_timers(config_to(to_replica.port())), tls};
     of_replica.each([](any_client& c) {
         EXPECT_EQ(c.call(publish("replica", "early")), 1);
         c.subscribe("in");

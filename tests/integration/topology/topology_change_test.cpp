@@ -70,7 +70,7 @@ class topology_change : public ::testing::Test {
     }
 
     const std::vector<std::string> keys = key_for_each_slot("c:");
-    config settings = config_for(nodes());
+    config settings = with_usual_timers(config_for(nodes()));
 };
 
 TEST_F(topology_change, slot_that_loses_its_owner_fails_alone_and_works_again_with_an_owner) {

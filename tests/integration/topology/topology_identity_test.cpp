@@ -30,7 +30,7 @@ struct node_identity : ::testing::Test {
     // Waits for the nodes.
     static config settings_for(valkey_cluster& nodes) {
         nodes.wait();
-        config c = config_for(nodes);
+        config c = with_usual_timers(config_for(nodes));
         c.cluster = true;
         return c;
     }

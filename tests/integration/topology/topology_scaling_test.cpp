@@ -22,7 +22,7 @@ using namespace commands;
 struct importing_node : ::testing::Test {
     importing_node() {
         nodes.wait();
-        settings = config_for(nodes);
+        settings = with_usual_timers(config_for(nodes));
         settings.cluster = true;
         for (int i = 0; i < 10; ++i) nodes.node(0).admin()({"SET", "{t}" + std::to_string(i), "v"});
     }
@@ -125,7 +125,7 @@ TEST(leaving_shard, does_not_fail_a_command_for_all_shards_or_get_it_twice) {
     valkey_server& leaving = nodes.add_shard();
     nodes.move_slot(0, leaving);
     leaving.admin()({"CONFIG", "SET", "cluster-allow-replica-migration", "yes"});
-    config settings = config_for(nodes);
+    config settings = with_usual_timers(config_for(nodes));
     settings.auto_refresh = false;  // so that the call begins with the old topology, however long the move takes
     cluster c{settings};
     c.connect();
