@@ -68,8 +68,9 @@ enum class fault : std::uint8_t {
     sentinel_crash,  ///< a sentinel ends, and returns
     sentinel_stop,   ///< a sentinel does not answer for a while
     sentinels_anew,  ///< all servers and sentinels start again at new addresses, with epoch 0
+    slow_failover,   ///< CLUSTER FAILOVER to a replica that is behind: the primary pauses writes meanwhile
 };
-inline constexpr std::size_t fault_kinds = 51;
+inline constexpr std::size_t fault_kinds = 52;
 /// What `distant` adds to one way at most.
 inline constexpr std::chrono::milliseconds longest_detour{100};
 inline constexpr auto common_fault_kinds = static_cast<std::size_t>(fault::stall);

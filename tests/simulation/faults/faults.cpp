@@ -57,7 +57,8 @@ constexpr std::array<std::string_view, fault_kinds> fault_names{"crash",
                                                                 "isolate_node",
                                                                 "sentinel_crash",
                                                                 "sentinel_stop",
-                                                                "sentinels_anew"};
+                                                                "sentinels_anew",
+                                                                "slow_failover"};
 
 constexpr std::array holding_up{fault::hold_up, fault::stop,       fault::freeze, fault::half_open, fault::cut_client,
                                 fault::split,   fault::power_loss, fault::slow,   fault::outage};
@@ -380,6 +381,10 @@ bool faults::begin(const planned_fault& f) {
             return end_sentinel(process::stopped, f.length);
         case fault::sentinels_anew:
             return begin_sentinels_anew();
+        case fault::slow_failover:
+            n = running_replica();
+            return n != nullptr && world_.nodes.fail_over_slowly(*n, std::min<duration>(f.length, 3s),
+                                                                 world_.random.between(duration{}, duration{100ms}));
     }
     return false;
 }

@@ -203,6 +203,7 @@ std::vector<fault> possible_faults(const plan& p) {
     if (!p.single && p.replicas != 0) add(2, {remove_node, isolate_node, change_cluster});
     if (p.sentinels != 0) add(1, {split, sentinel_crash, sentinel_stop, crash, manual_failover, manual_failover});
     if (!p.single && p.replicas != 0) add(2, {add_shard});
+    if (!p.single && p.replicas != 0) add(6, {slow_failover});
     if (!p.single) add(2, {merge_shard});
     if (p.sentinels != 0) add(3, {lend_replica});
     if (p.sentinels != 0) add(5, {sentinels_anew});

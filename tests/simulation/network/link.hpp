@@ -79,6 +79,8 @@ class link final : public std::enable_shared_from_this<link> {
     [[nodiscard]] bool broken() const noexcept {
         return client_open_ && (!server_open_ || dead_ || held_up_ || cut_request_ || cut_reply_ || severed_);
     }
+    /// Bytes are on their way, or a command waits at the server.
+    [[nodiscard]] bool in_use() const noexcept { return !up_.wire.empty() || !down_.wire.empty() || unanswered() != 0; }
     [[nodiscard]] bool open_at_client() const noexcept { return client_open_; }
     [[nodiscard]] std::uint64_t number() const noexcept { return number_; }
 

@@ -240,13 +240,23 @@ int cluster::owner(chunk_index c) const noexcept {
 }
 
 bool cluster::changing() const {
-    if (scheduler::now() <= names_due_) return true;
+    if (names_are_outdated()) return true;
     return std::any_of(nodes_.begin(), nodes_.end(), [this](const auto& n) {
         const auto index = static_cast<std::size_t>(n->index());
         if (n->left_out) return shards_[static_cast<std::size_t>(n->shard)].primary == n->index();
         return has_news_[index] || n->group != 0 || n->at != n->sees.of(n->index()).at || !n->lies.empty() ||
                !n->migrating.empty() || !n->importing.empty() || n->sees.wonders();
     });
+}
+
+bool cluster::changing(const node& n) const {
+    if (n.left_out) return false;
+    const auto lacks_news = [&n](const auto& other) {
+        return other.get() != &n && other->runs() && !other->left_out && other->sees.of(n.index()).version < n.version;
+    };
+    return (has_news_[static_cast<std::size_t>(n.index())] && std::ranges::any_of(nodes_, lacks_news)) ||
+           n.group != 0 || n.at != n.sees.of(n.index()).at || !n.lies.empty() || !n.migrating.empty() ||
+           !n.importing.empty();
 }
 
 std::string cluster::unsettled() const {

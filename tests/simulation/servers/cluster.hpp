@@ -33,6 +33,9 @@ class cluster {
     [[nodiscard]] std::string unsettled() const;
     /// Some node or name does not know yet who has a slot or an address, or slots are moving.
     [[nodiscard]] bool changing() const;
+    /// The same for the slots, role and address of one node. What nodes believe while they do not run is left out.
+    [[nodiscard]] bool changing(const node& n) const;
+    [[nodiscard]] bool names_are_outdated() const noexcept { return scheduler::now() <= names_due_; }
 
     /// A replica takes in what has reached it by now.
     void replicate(node& n);
@@ -48,6 +51,9 @@ class cluster {
     void cut_client(node& n, bool cut);
     /// The replica takes over; false if it cannot.
     bool promote(node& replica, bool with_all_data);
+    /// CLUSTER FAILOVER. The primary pauses writes, and the replica takes over after `catching_up`. The other nodes
+    /// hear of that at once, and the primary within `news_delay`; then it redirects the writes. False: it cannot begin.
+    bool fail_over_slowly(node& replica, duration catching_up, duration news_delay);
     /// Moves a chunk to another primary, key by key; false if this is not possible now.
     bool migrate(chunk_index c, int to, duration each_key, bool may_be_last = false);
     /// The replica becomes an empty primary without chunks, and all nodes know it.
@@ -80,6 +86,8 @@ class cluster {
     void count_majorities();
     void detect();
     void elect();
+    /// As promote(), but the former primary is not told.
+    bool take_over(node& replica, bool with_all_data);
     void pass_on();
     void tell(node& to, const claim& news, bool again = false);
     void follow(node& n, int primary);

@@ -77,6 +77,35 @@ void cluster::cut_client(node& n, bool cut) {
 
 bool cluster::promote(node& replica, bool with_all_data) {
     const int before = replica.primary;
+    if (!take_over(replica, with_all_data)) return false;
+    // It has paused its clients for this, and hears of it first.
+    if (with_all_data) tell(at(before), replica.word());
+    return true;
+}
+
+bool cluster::fail_over_slowly(node& replica, duration catching_up, duration news_delay) {
+    if (replica.is_primary()) return false;
+    node& primary = at(replica.primary);
+    if (!reach(replica, primary) || !primary.is_primary()) return false;
+    world_.log([&] { return primary.name() + " pauses writes until " + replica.name() + " has taken over"; });
+    const auto tell_of_replica = [this, &replica](node& n) {
+        if (&n != &replica && reach(n, replica) && !n.view_frozen) tell(n, replica.word());
+    };
+    world_.time.after(catching_up, [this, &replica, &primary, tell_of_replica] {
+        if (replica.primary != primary.index() || !take_over(replica, true)) return;
+        for (const auto& n : nodes_) {
+            if (n.get() != &primary) tell_of_replica(*n);
+        }
+    });
+    const time_point told = scheduler::now() + catching_up + news_delay;
+    world_.time.at(told, [&primary, tell_of_replica] { tell_of_replica(primary); });
+    primary.paused_until = std::max(primary.paused_until, told + 1us);
+    world_.time.at(primary.paused_until, [&primary] { primary.review(); });
+    return true;
+}
+
+bool cluster::take_over(node& replica, bool with_all_data) {
+    const int before = replica.primary;
     if (before == nobody || !replica.runs()) return false;
     if (with_all_data) {
         if (!reach(replica, at(before)) || !at(before).is_primary() || replica.loading()) return false;
@@ -109,8 +138,6 @@ bool cluster::promote(node& replica, bool with_all_data) {
     replica.sees.learn(word);
     has_news_[static_cast<std::size_t>(replica.index())] = true;
     replica.review();
-    // It has paused its clients for this, and hears of it first.
-    if (with_all_data) tell(at(before), replica.word());
     return true;
 }
 

@@ -16,6 +16,11 @@ void notifier::add(link& who) {
     if (!known) links_.push_back(who.shared_from_this());
 }
 
+bool notifier::has_subscriber(subscription_kind kind) const {
+    return std::ranges::any_of(
+        links_, [kind](const auto& l) { return l->open_at_client() && !l->state().subscriptions[kind].empty(); });
+}
+
 std::int64_t notifier::deliver(const publication& message) {
     if (node_.state() == process::stopped || node_.state() == process::frozen) {
         held_.push_back(message);

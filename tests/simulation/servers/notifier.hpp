@@ -35,6 +35,7 @@ class notifier {
     /// The connection subscribes, tracks, watches or monitors.
     void add(link& who);
 
+    [[nodiscard]] bool has_subscriber(subscription_kind kind) const;
     /// Returns how many subscribers of this node get it. A process that does not run delivers it when it goes on.
     std::int64_t deliver(const publication& message);
     void deliver_held();
