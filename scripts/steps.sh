@@ -8,7 +8,7 @@ mkdir -p "$logs"
 . scripts/setup/prefixes.sh
 use_prefixes
 jobs=${JOBS:-$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)}
-times=   # a file that lists how long each step took, if a script wants one
+times=   # a file that lists how long each step took, and the remarks, if a script wants one
 current= # the process group of this step
 others=  # that of the steps beside it
 
@@ -33,8 +33,18 @@ set_up() {
     use_ccache
 }
 
+# A remark is a line that qualifies a success: "SKIPPED: WHAT (WHY)", or "REPEATED: TEST (WHY)". `make release-check`
+# looks for the first kind.
+remark_pattern='^(SKIPPED|REPEATED): '
+
+# Prints the remarks of stdin, and keeps them for the closing line.
+pass_on_remarks() { sed -En "/$remark_pattern/p" | tee -a "${times:-/dev/null}"; }
+
+# skipped WHAT LOG: the last line of the log is the reason.
+skipped() { echo "SKIPPED: $1 ($(grep . "$2" | tail -n 1); see $2)" | pass_on_remarks; }
+
 # step NAME COMMAND...: runs the command with its output in a log; a failure ends the script. With `show=TEXT` in front,
-# a success shows the log from the first line that holds the text.
+# a success shows the log from the first line that holds the text. Its remarks are always shown.
 step() {
     local name=$1 log=$logs/${1//: /-}.log from=${EPOCHREALTIME-$SECONDS} label time
     shift
@@ -44,7 +54,8 @@ step() {
     if run "$@" >"$log" 2>&1 </dev/null; then
         time=$(seconds_since "$from")
         printf '%s%8s s\n' "$label" "$time"
-        [[ -z ${show-} ]] || sed -n "/$show/,\$p" "$log"
+        [[ -z ${show-} ]] || sed -n "/$show/,\$p" "$log" | sed -E "/$remark_pattern/d"
+        pass_on_remarks <"$log"
         [[ -z $times ]] || printf '  %-20s %8s s\n' "$name" "$time" >>"$times"
     else
         printf '%s%8s s  FAILED\n' "$label" "$(seconds_since "$from")"

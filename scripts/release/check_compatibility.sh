@@ -35,7 +35,7 @@ fi
 echo "--- options, exit codes, JSON fields, metrics, defaults"
 tests/compatibility/program/interface.py check "$built/bin/valkeyxx" docs/reference/options.md "$releases"/*/program.json
 if [[ -n $missing ]]; then
-    echo "skipped: $missing, since it is shallow; run git fetch --unshallow" && exit 0
+    echo "SKIPPED: the headers and programs of releases ($missing; run git fetch --unshallow)" && exit 0
 fi
 
 echo "--- the declarations in their public headers"
@@ -51,4 +51,6 @@ cmake -S tests/compatibility -B "$work/build" -G Ninja -DRELEASED="$work/release
 GLIBC_TUNABLES=glibc.malloc.hugetlb=1 cmake --build "$work/build" -j "${JOBS:-$(nproc)}"
 # These tests cannot be changed any more, and some have deadlines that a busy machine misses.
 VALKEYXX_TEST_TIME_FACTOR=${VALKEYXX_TEST_TIME_FACTOR:-3} ctest --test-dir "$work/build" --output-on-failure \
-    --no-tests=error -j 8 --repeat until-pass:2
+    --no-tests=error -j 8 --repeat until-pass:2 | tee "$work/tests.log"
+sed -En "s|.*Test +#[0-9]+: ([^ ]+) .*\*\*\*.*|REPEATED: \1 (its first run failed; see build/compatibility/tests.log)|p" \
+    "$work/tests.log"

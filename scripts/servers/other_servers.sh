@@ -18,8 +18,7 @@ all_passed=true
 fetch() {
     local log=$logs/$1-install.log
     fetched=$("${@:3}" 2>"$log" </dev/null) && return
-    printf '%-11s SKIPPED the tests of %s, since the server cannot be had: %s (see %s)\n' "$1" "$2" \
-        "$(grep . "$log" | tail -n 1)" "$log"
+    skipped "the tests of $2 on $1" "$log"
     return 1
 }
 

@@ -40,7 +40,8 @@ find_known_servers() {
         if folder=$("${words[@]:1}" 2>"$logs/$name-install.log"); then
             names+=("$name") folders+=("$folder")
         else
-            add_row "$name" "not run: $(tail -n 1 "$logs/$name-install.log") (see $logs/$name-install.log)"
+            skipped "the tests on $name" "$logs/$name-install.log"
+            add_row "$name" "not run (see $logs/$name-install.log)"
             ((${#wanted[@]} == 0)) || all_passed=false
         fi
     done

@@ -113,6 +113,7 @@ CONCERNS = [
     (r"scripts/check/commands_not_offered", "structure.commands"),
     (r"scripts/generate/(read_header|gen_cli_pages)", "structure.reference* structure.configuration*"),
     (r"scripts/servers/playground", "packaging.playground"),
+    (r"scripts/(steps|test/testing|servers/(other_)?servers|release/check_compatibility)\.sh", "structure.steps_work"),
     (r"scripts/setup/", "structure.setup_works"),
     (r"scripts/test/quick", "structure.quick_*"),
 ]

@@ -11,8 +11,8 @@ sanitized_tests() {
         asan+=:external_symbolizer_path=$symbolizer
         tsan=external_symbolizer_path=$symbolizer
     fi
-    local changed=(env VALKEYXX_TEST_TIME_FACTOR=3 ASAN_OPTIONS="$asan" TSAN_OPTIONS="$tsan" "${fixed_addresses[@]}"
-        python3 -B scripts/check/run_tests.py "build/$1")
-    tests "$1: unit" "${changed[@]}" -L unit -j "$jobs"
-    tests "$1: others" "${changed[@]}" -LE unit -j "$((3 * jobs))"
+    local sanitized=(env VALKEYXX_TEST_TIME_FACTOR=3 ASAN_OPTIONS="$asan" TSAN_OPTIONS="$tsan" "${fixed_addresses[@]}"
+        ctest --test-dir "build/$1")
+    tests "$1: unit" "${sanitized[@]}" -L unit -j "$jobs"
+    tests "$1: others" "${sanitized[@]}" -LE unit -j "$((3 * jobs))"
 }

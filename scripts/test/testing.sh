@@ -25,7 +25,7 @@ use_newer_server() {
     if folder=$(scripts/servers/debian_server.sh forky 2>"$logs/newer-server.log"); then
         export VALKEY_NEWER_BIN_DIR=$folder
     else
-        echo "no newer server beside the system's: see $logs/newer-server.log"
+        skipped "the tests with a newer server" "$logs/newer-server.log"
     fi
 }
 
@@ -44,8 +44,7 @@ tests() {
     local report=$PWD/$logs/${1//: /-}.xml
     rm -f "$report"
     show='tests passed' step "$1" "${in_memory[@]}" "${@:2}" "${reporting[@]}" "$report"
-    # There may be none if all tests had passed before, and run_tests.py has run none.
-    [[ ! -f $report ]] || python3 -B scripts/servers/servers_summary.py "$report" --count-skipped
+    python3 -B scripts/servers/servers_summary.py "$report" --count-skipped
 }
 
 # ctest_on_server FILE SETTING OPTION...: runs ctest with a variable, NAME=VALUE, or none. It writes FILE.log and FILE.xml,
@@ -56,8 +55,10 @@ ctest_on_server() {
         ctest "${@:3}" "${reporting[@]}" "$1.xml" >"$1.log" 2>&1 </dev/null || true
 }
 
-# passed WHAT: the last lines of a run.
+# passed WHAT: the last lines of a run. The closing line names what was skipped or repeated.
 passed() {
-    printf '\nwhere the time went (some steps ran side by side):\n%s\n\n' "$(<"$times")"
-    printf '%s passed in %d min %d s\n' "$1" "$((SECONDS / 60))" "$((SECONDS % 60))"
+    local remarks
+    remarks=$(sed -En "/$remark_pattern/{s/ \(.*//;s/^/; /;p;}" "$times" | tr -d '\n')
+    printf '\nwhere the time went (some steps ran side by side):\n%s\n\n' "$(sed -E "/$remark_pattern/d" "$times")"
+    printf '%s passed in %d min %d s%s\n' "$1" "$((SECONDS / 60))" "$((SECONDS % 60))" "$remarks"
 }
