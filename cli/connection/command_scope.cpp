@@ -29,6 +29,9 @@ constexpr auto destructive = std::to_array<command_name>({{"ACL", "DELUSER"},
                                                           {"SCRIPT", "FLUSH"},
                                                           {"SWAPDB"}});
 
+constexpr auto of_users = std::to_array<command_name>({{"ACL", "DELUSER"}, {"ACL", "SETUSER"}});
+constexpr auto unloading = std::to_array<command_name>({{"FUNCTION", "DELETE"}, {"SCRIPT", "FLUSH"}});
+
 // The other subcommands of these concern a node.
 constexpr auto about_keys =
     std::to_array<command_name>({{"CLUSTER", "COUNTKEYSINSLOT"}, {"CLUSTER", "GETKEYSINSLOT"}, {"MEMORY", "USAGE"}});
@@ -73,6 +76,14 @@ command_scope scope_of(std::span<const std::string_view> words) {
 
 bool is_destructive(std::span<const std::string_view> words) {
     return scoping::is_among(scoping::destructive, words);
+}
+
+bool changes_users(std::span<const std::string_view> words) {
+    return scoping::is_among(scoping::of_users, words);
+}
+
+bool undoes_load(std::span<const std::string_view> words) {
+    return scoping::is_among(scoping::unloading, words);
 }
 
 bool is_keyless_script(std::span<const std::string_view> words) {

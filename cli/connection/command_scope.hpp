@@ -22,6 +22,10 @@ command_scope scope_of(std::span<const std::string_view> words);
 bool is_destructive(std::span<const std::string_view> words);
 /// A script without keys that may write, and so may do the same.
 bool is_keyless_script(std::span<const std::string_view> words);
+/// ACL SETUSER or DELUSER. Both must reach the same nodes, or a deleted user could still log in.
+bool changes_users(std::span<const std::string_view> words);
+/// The narrowest command that undoes SCRIPT LOAD or FUNCTION LOAD.
+bool undoes_load(std::span<const std::string_view> words);
 /// CONFIG SET of an address, a file or the part of a node in failovers.
 /// @param with_certificates  their files count too. With a URL they do not, so that one command renews all
 bool sets_own_setting(std::span<const std::string_view> words, bool with_certificates = false);

@@ -18,8 +18,12 @@ bool has_keys(std::span<const std::string_view> words, client& server, const tim
 
 bool named_server::keeps(std::span<const std::string_view> words) {
     if (is_keyless_script(words)) return keeps_harmful();
+    if (is_destructive(words)) role_.reset();
+    if (changes_users(words)) return keeps_settings();
     if (is_destructive(words)) {
-        role_.reset();
+        // A node without slots keeps these too: it is emptied before it joins or leaves, while the others need the
+        // code.
+        if (settings_.cluster && undoes_load(words) && role() == standing::replica) return false;
         return (name_.is_exact && !settings_.cluster) || keeps_harmful();
     }
     // It may be a renamed SHUTDOWN or FLUSHALL.
@@ -31,8 +35,11 @@ bool named_server::keeps(std::span<const std::string_view> words) {
     const command_scope scope = scope_of(words);
     if (scope == command_scope::node) role_.reset();
     if (scope != command_scope::deployment) return scope == command_scope::node;
-    return is_alone() || sets_own_setting(words, name_.is_exact) ||
-           (settings_.cluster && role() == standing::without_slots);
+    return sets_own_setting(words, name_.is_exact) || keeps_settings();
+}
+
+bool named_server::keeps_settings() {
+    return is_alone() || (settings_.cluster && role() == standing::without_slots);
 }
 
 bool named_server::also_needs(std::span<const std::string_view> words) {

@@ -44,6 +44,7 @@ class named_server {
 
   private:
     bool keeps_harmful();
+    bool keeps_settings();
     bool is_unlisted(std::string_view name);
     [[nodiscard]] bool is_alone() const { return !settings_.cluster && settings_.replicas.empty(); }
 

@@ -3,9 +3,11 @@
 
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "integration/fixtures/processes/cli_doctor_program.hpp"
 #include "integration/fixtures/processes/terminal_program.hpp"
+#include "support/features.hpp"
 #include "testing/servers/cluster.hpp"
 
 namespace valkeyxx::testing::cli_scope_test {
@@ -87,6 +89,62 @@ TEST(cli_scope, a_cluster_is_emptied_only_from_a_primary_with_slots_and_the_prom
     }
     user.await("OK");
     EXPECT_EQ(other({"DBSIZE"}), "0");
+}
+
+struct reversible {
+    std::string make;
+    std::string undo;
+    arguments question;
+    std::string sign;  // in the reply, between the two commands
+
+    [[nodiscard]] bool shows_at(const valkey_server& node) const {
+        return node.admin()(question).find(sign) != std::string::npos;
+    }
+};
+
+std::vector<reversible> reversibles() {
+    return {{"ACL SETUSER former\n", "acl deluser former\n", {"ACL", "USERS"}, "former"},
+            {"SCRIPT LOAD return\n", "SCRIPT FLUSH\n", {"INFO", "memory"}, "cached_scripts:1"},
+            {"FUNCTION LOAD \"#!lua name=lib\\nredis.register_function('f',function()end)\"\n",
+             "FUNCTION DELETE lib\n",
+             {"INFO", "memory"},
+             "number_of_functions:1"}};
+}
+
+TEST(cli_scope, what_was_made_through_a_replica_is_undone_through_it_but_not_through_a_node_without_slots) {
+    SKIP_WITHOUT("FUNCTION");
+    valkey_cluster nodes{{.shards = 2, .replicas = 0, .node_timeout = std::chrono::seconds{15}}};
+    nodes.wait();
+    const valkey_server& replica = nodes.add_replica(0);
+    const valkey_server& spare = nodes.add_shard();
+    for (const char* mode : {"prompt", "pipe"}) {
+        for (const reversible& one : reversibles()) {
+            SCOPED_TRACE(one.undo + mode);
+            EXPECT_EQ(feed(replica, mode, one.make).exit_code, 0);
+            feed(spare, mode, one.undo);
+            EXPECT_TRUE(one.shows_at(nodes.node(0)) && one.shows_at(nodes.node(1)));
+            const auto undone = feed(replica, mode, one.undo);
+            EXPECT_EQ(undone.exit_code, 0) << undone;
+            EXPECT_FALSE(one.shows_at(nodes.node(0)) || one.shows_at(nodes.node(1)));
+            poll_until("the replica to lose it", [&] { return !one.shows_at(replica); });
+        }
+    }
+}
+
+TEST(cli_scope, a_user_is_deleted_where_it_was_made_also_after_a_redirect_from_a_url) {
+    valkey_server primary;
+    valkey_server replica{{.extra = {"--replicaof", "127.0.0.1", std::to_string(primary.port())}}};
+    primary.wait();
+    replica.wait();
+    poll_until("the link", [&] { return replica.replication().is_linked; });
+    primary.admin()({"ACL", "SETUSER", "former"});
+    for (const char* mode : {"prompt", "pipe"}) {
+        run_program({"sh", "-c", R"(printf %s "$1" | "$0" "$2" --deadline 60s --url "$3")", VALKEYXX_CLI,
+                     "ACL SETUSER former\nACL SETUSER kept\nSET a 1\nACL DELUSER former\n", mode,
+                     url_of(replica.port())});
+        EXPECT_EQ(replica.admin()({"ACL", "USERS"}), "default kept") << mode;
+        EXPECT_EQ(primary.admin()({"ACL", "USERS"}), "default former") << mode;
+    }
 }
 
 void overtake_client_ids(const valkey_server& node, const valkey_server& other) {
