@@ -60,11 +60,15 @@ class PackageRecipes(unittest.TestCase):
 
     def test_documents_name_the_version(self):
         minor = VERSION.rpartition(".")[0]
+        # What a user's project asks for must also work with the latest release.
+        released, commit = (ROOT / "tests/compatibility/releases/list.txt").read_text().split()[-2:]
         for page, texts in {
-            "README.md": [f"This is version {minor}."],
-            "docs/guide/start.md": [f"find_package(valkeyxx {minor} "],
+            "README.md": [f"This is version {minor}. The latest release is {released}."],
+            "docs/guide/start.md": [f"find_package(valkeyxx {released} "],
             "docs/reference/installing.md": [
-                f"find_package(valkeyxx {minor} ", f"`libvalkeyxx{minor}`", f"valkeyxx/{VERSION}\n"],
+                f"find_package(valkeyxx {released} ", f"GIT_TAG {commit})", f"release {released}.",
+                f"`libvalkeyxx{minor}`", f"valkeyxx/{VERSION}\n"],
+            "docs/reference/upgrading.md": [f"`{commit[:8]}` ({released})", f"`libvalkeyxx{minor}`"],
         }.items():
             for text in texts:
                 self.assertIn(text, (ROOT / page).read_text(), page)

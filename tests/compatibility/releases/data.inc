@@ -2,3 +2,4 @@
 #include "compatibility/releases/0.1/data.inc"
 #include "compatibility/releases/0.2/data.inc"
 #include "compatibility/releases/0.3/data.inc"
+#include "compatibility/releases/0.4/data.inc"
