@@ -38,6 +38,8 @@ valkeyxx_structure_test(commands_check_works ${Python3_EXECUTABLE} -B ${PROJECT_
 valkeyxx_structure_test(verdicts_work ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/check/verdicts_test.py
   ${CMAKE_CXX_COMPILER})
 valkeyxx_structure_test(steps_work ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/test/steps_test.py)
+valkeyxx_structure_test(release_check_works ${Python3_EXECUTABLE} -B
+  ${PROJECT_SOURCE_DIR}/scripts/release/release_check_test.py)
 valkeyxx_structure_test(servers_summary_works ${Python3_EXECUTABLE} -B
   ${PROJECT_SOURCE_DIR}/scripts/servers/servers_summary_test.py)
 valkeyxx_structure_test(quick_works ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/test/quick_test.py)
