@@ -24,18 +24,38 @@ if(VALKEYXX_SIMULATION_COVERAGE)
   target_link_options(valkeyxx_client_simulated PUBLIC --coverage)
 endif()
 
-file(GLOB simulation CONFIGURE_DEPENDS
-  *.cpp faults/*.cpp fleet/*.cpp io/*.cpp machine/*.cpp network/*.cpp servers/*.cpp)
+# The servers, the network and the client's machine, for both programs.
+file(GLOB world CONFIGURE_DEPENDS
+  freshness.cpp history.cpp moves.cpp scheduler.cpp world.cpp io/*.cpp machine/*.cpp network/*.cpp servers/*.cpp)
+add_library(valkeyxx_simulated_world OBJECT ${world})
+target_link_libraries(valkeyxx_simulated_world PUBLIC valkeyxx_client_simulated)
+valkeyxx_compiled_together(valkeyxx_simulated_world 100)
+valkeyxx_warnings(valkeyxx_simulated_world)
+target_compile_options(valkeyxx_simulated_world PRIVATE -O1)
+valkeyxx_unoptimized_with_sanitizers(valkeyxx_simulated_world)
+set(simulated valkeyxx_simulated_world valkeyxx_client_simulated ${pure_modules} Boost::headers)
+
+file(GLOB engine CONFIGURE_DEPENDS *.cpp faults/*.cpp fleet/*.cpp)
+list(REMOVE_ITEM engine ${world} ${CMAKE_CURRENT_SOURCE_DIR}/main.cpp)
 file(GLOB laws CONFIGURE_DEPENDS laws/*.cpp)
-add_executable(valkeyxx_simulation ${simulation} ${laws})
-target_link_libraries(valkeyxx_simulation PRIVATE
-  valkeyxx_client_simulated valkeyxx_dialogues ${pure_modules} Boost::headers)
-set_source_files_properties(${simulation} PROPERTIES UNITY_GROUP engine)
+add_executable(valkeyxx_simulation main.cpp ${engine} ${laws})
+target_link_libraries(valkeyxx_simulation PRIVATE ${simulated} valkeyxx_dialogues)
+set_source_files_properties(${engine} PROPERTIES UNITY_GROUP engine)
 set_source_files_properties(${laws} PROPERTIES UNITY_GROUP laws)
 set_target_properties(valkeyxx_simulation PROPERTIES UNITY_BUILD ${VALKEYXX_UNITY_BUILD} UNITY_BUILD_MODE GROUP)
 valkeyxx_warnings(valkeyxx_simulation)
 target_compile_options(valkeyxx_simulation PRIVATE -O1)
 valkeyxx_unoptimized_with_sanitizers(valkeyxx_simulation)
+
+file(GLOB scenarios CONFIGURE_DEPENDS scenarios/*.cpp scenarios/support/*.cpp)
+add_executable(valkeyxx_scenarios ${scenarios})
+target_link_libraries(valkeyxx_scenarios PRIVATE ${simulated} GTest::gtest)
+valkeyxx_compiled_together(valkeyxx_scenarios 100)
+valkeyxx_warnings(valkeyxx_scenarios)
+target_compile_options(valkeyxx_scenarios PRIVATE
+  ${VALKEYXX_TEST_OPTIONS} $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
+add_test(NAME simulation.scenarios COMMAND valkeyxx_scenarios --gtest_brief=1)
+set_tests_properties(simulation.scenarios PROPERTIES LABELS simulation TIMEOUT 600)
 
 # Each takes some fifteen seconds of one core; a build with sanitizers is more than thirty times slower.
 add_test(NAME simulation.portion COMMAND valkeyxx_simulation --engine --runs $<IF:$<CONFIG:Release>,6000,300>)

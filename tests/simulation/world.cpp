@@ -11,6 +11,8 @@ world::world(plan p, trace::mode m) : settings{std::move(p)}, common{std::make_s
     scheduler::set_client_clock(settings.client_clock);
 }
 
+world::world(plan p, std::shared_ptr<surroundings> existing) : settings{std::move(p)}, common{std::move(existing)} {}
+
 world::world(world* first) : settings{first->settings}, common{first->common}, deployment{1}, neighbour{first} {
     first->neighbour = this;
 }

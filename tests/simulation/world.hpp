@@ -37,6 +37,7 @@ struct surroundings {
 /// One deployment in its surroundings.
 struct world {
     world(plan p, trace::mode m);
+    world(plan p, std::shared_ptr<surroundings> existing);
     /// Another deployment of the same kind on the same network, with other names, addresses and IDs.
     explicit world(world* first);
     world(const world&) = delete;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <stdexcept>
 
 namespace valkeyxx::simulation {
 namespace {
@@ -59,6 +60,15 @@ keyspace::keyspace(dice& random, std::size_t chunks, std::size_t keys, std::size
     for (std::size_t i = 0; i < keys_.size(); ++i) by_name_[keys_[i].name] = i;
 }
 
+keyspace::keyspace(std::size_t chunks, std::size_t unnamed_keys) : keys_(unnamed_keys), takes_names_{true} {
+    for (std::size_t i = 0; i < chunks; ++i) {
+        const auto first = static_cast<std::uint16_t>(i * slot_count / chunks);
+        const auto last = static_cast<std::uint16_t>((i + 1) * slot_count / chunks - 1);
+        std::fill(chunk_of_.begin() + first, chunk_of_.begin() + last + 1, static_cast<chunk_index>(i));
+        chunks_.push_back({.first = first, .last = last, .keys = {}, .records = {}});
+    }
+}
+
 void keyspace::add_key(std::uint16_t slot, content holds) {
     static constexpr std::array<const char*, 4> prefix{"text", "list", "count", "queue"};
     std::string tag = "{" + tags()[slot] + "}";
@@ -74,6 +84,18 @@ void keyspace::add_key(std::uint16_t slot, content holds) {
 std::size_t keyspace::find(std::string_view name) const {
     const auto found = by_name_.find(name.substr(0, name.rfind('#')));
     return found == by_name_.end() ? none : found->second;
+}
+
+std::size_t keyspace::find_or_name(std::string_view name) {
+    if (const std::size_t known = find(name); known != none || !takes_names_) return known;
+    const std::size_t number = by_name_.size();
+    if (number == keys_.size()) throw std::length_error{"the simulated servers have no room for more keys"};
+    key& named = keys_[number];
+    named.name = name.substr(0, name.rfind('#'));
+    named.slot = key_slot(name);
+    named.chunk = chunk_of_[named.slot];
+    chunks_[named.chunk].keys.push_back(number);
+    return by_name_[named.name] = number;
 }
 
 std::size_t keyspace::record(std::string_view name) {

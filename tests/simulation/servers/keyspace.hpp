@@ -1,4 +1,4 @@
-// The slots, cut into chunks, and the keys that a run uses. Fixed for a run.
+// The slots, cut into chunks, and the keys that a run uses. Their numbers are fixed for a run.
 #pragma once
 
 #include <array>
@@ -40,6 +40,8 @@ class keyspace {
     /// @param keys    at least one for each chunk
     /// @param queues  so many pairs of lists follow those keys
     keyspace(dice& random, std::size_t chunks, std::size_t keys, std::size_t queues);
+    /// Chunks of equal size, and keys that get their names from find_or_name().
+    keyspace(std::size_t chunks, std::size_t unnamed_keys);
 
     [[nodiscard]] const std::vector<chunk>& chunks() const noexcept { return chunks_; }
     [[nodiscard]] const std::vector<key>& keys() const noexcept { return keys_; }
@@ -47,6 +49,8 @@ class keyspace {
     static constexpr std::size_t none = ~std::size_t{0};
     /// Without regard to the command's number behind the name. `none` if it is not a key of the run.
     [[nodiscard]] std::size_t find(std::string_view name) const;
+    /// The same, but an unknown name is given to an unnamed key. Throws if the last of those has been used.
+    std::size_t find_or_name(std::string_view name);
     /// A key that the client has chosen for a record (once.hpp). Its number is above those of keys().
     std::size_t record(std::string_view name);
     /// Of a key or a record.
@@ -63,6 +67,7 @@ class keyspace {
     std::vector<chunk_index> records_;
     std::map<std::string, std::size_t, std::less<>> records_by_name_;
     std::array<chunk_index, slot_count> chunk_of_{};
+    bool takes_names_ = false;
 };
 
 }  // namespace valkeyxx::simulation

@@ -91,11 +91,15 @@ void sentinel::announce_promotion(const node& replica) {
     announce("+promoted-slave", subject_of(replica));
 }
 
-void sentinel::adopt(const configuration& newer) {
-    const std::string before = primary_address();
+void sentinel::believe(const configuration& newer) {
     known_ = newer;
     misses_primary_ = false;
     answered_[static_cast<std::size_t>(newer.primary)] = scheduler::now();
+}
+
+void sentinel::adopt(const configuration& newer) {
+    const std::string before = primary_address();
+    believe(newer);
     announce("+switch-master", service_name + (" " + before) + " " + primary_address());
 }
 
@@ -167,6 +171,7 @@ void sentinel::answer_sentinel(int protocol, const std::vector<std::string_view>
         reply::bulk(out, id());
     } else if (question == "GET-MASTER-ADDR-BY-NAME") {
         if (!known) return reply::null_array(out, protocol);
+        ++questions_;
         world_.log([&] { return name() + " names " + primary_address() + ", epoch " + std::to_string(known_.epoch); });
         reply::array(out, 2);
         reply::bulk(out, host_of(known_.primary, known_.at));

@@ -33,6 +33,8 @@ class sentinel final : public listener {
     [[nodiscard]] const configuration& known() const noexcept { return known_; }
     /// The primary has not answered for the time after which it counts as down.
     [[nodiscard]] bool misses_primary() const noexcept { return misses_primary_; }
+    /// How often it was asked for the address of the primary.
+    [[nodiscard]] int questions() const noexcept { return questions_; }
 
     /// @param p  up, stopped or down
     void become(process p);
@@ -43,6 +45,8 @@ class sentinel final : public listener {
     /// Announces the failover that it leads; the configuration changes with adopt().
     void announce_promotion(const node& replica);
     void adopt(const configuration& newer);
+    /// The same without the announcement.
+    void believe(const configuration& newer);
 
     [[nodiscard]] door at_the_door() const noexcept override {
         return state_ == process::down ? door::refused : door::open;
@@ -73,6 +77,7 @@ class sentinel final : public listener {
     std::vector<time_point> answered_;  // by server
     std::vector<bool> down_;
     bool misses_primary_ = false;
+    mutable int questions_ = 0;
     std::vector<std::shared_ptr<link>> links_;
 };
 

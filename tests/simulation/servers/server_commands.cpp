@@ -361,8 +361,9 @@ void add_keys(call& c, const std::vector<std::string_view>& words, unsigned trai
         const std::uint16_t slot = key_slot(words[i]);
         c.crosses_slots = c.crosses_slots || (c.slot && *c.slot != slot);
         c.slot = c.slot.value_or(slot);
+        if ((traits & shard_channels) != 0) continue;
         const bool record = (traits & numbered_keys) != 0 && once::is_record(words[i]);
-        const std::size_t key = record ? c.w.keys.record(words[i]) : c.w.keys.find(words[i]);
+        const std::size_t key = record ? c.w.keys.record(words[i]) : c.w.keys.find_or_name(words[i]);
         if (key == keyspace::none || std::find(c.keys.begin(), c.keys.end(), key) != c.keys.end()) continue;
         c.keys.push_back(key);
     }

@@ -1,0 +1,195 @@
+// Writes wait from the moment at which a sentinel announces that it leads a failover.
+#include <memory>
+
+#include "scenarios/support/scenario.hpp"
+#include "servers/scripts.hpp"
+
+#include <valkeyxx/sentinel_link.hpp>
+
+namespace valkeyxx::scenarios::sentinel_election_test {
+namespace {
+
+constexpr auto longest_wait = 3s;
+constexpr auto time_to_notice = 50ms;  // so often a busy synchronous client reads what sentinels have sent
+
+template <class Client>
+bool holds_writes(Client& c) {
+    const auto done = call(c, set("{k}probe", "1").within(50ms));
+    return ending_of(done) == "timed_out, not run" &&
+           done.error().text().find("for an announced failover") != std::string::npos;
+}
+
+command<value> append_by_script(const std::string& key, const std::string& text) {
+    return raw("EVAL", simulation::scripts::text, 1, key, text);
+}
+
+struct election {
+    template <class Client>
+    void announce_to(Client& c) {
+        call(c, get("k")).value();
+        leader.announce_election();
+        heard = now() + round_trip / 2;
+        pass(round_trip + time_to_notice);
+        EXPECT_TRUE(holds_writes(c));
+    }
+    void promote() {
+        servers.promote_unnoticed(next);
+        leader.announce_promotion(next);
+        leader.name(next);
+    }
+
+    deployment servers{{.replicas = 1, .sentinels = 1}};
+    server& old = servers.primary();
+    server& next = servers.replica();
+    scripted_sentinel& leader = servers.sentinel(0);
+    virtual_time heard{};
+};
+
+SCENARIO_FOR(election, sends_each_kind_of_write_to_the_new_primary, const char* options, "", "repeat=exactly_once",
+             "lanes=2", "max_retries=0", "read_from=prefer_replica") {
+    async_client c{servers.settings(options)};
+    announce_to(c);
+    std::vector<pending<result<value>>> writes;
+    for (const auto& each :
+         {raw("INCR", "k"), raw("INCR", "k").retry(retry_on::nothing), raw("INCR", "k").apart(),
+          append_by_script("{k}text", "x"), raw("RPUSH", "{k}list", "x"), raw("BLPOP", "{k}list", 0)}) {
+        writes.push_back(start(c, each));
+    }
+    transaction t;
+    t.add(incr("k"));
+    const auto together = start(c, t);
+    EXPECT_EQ(ending_of(call(c, get("k"))), "ok");
+    EXPECT_EQ(ending_of(call(c, raw("PING"))), "ok");
+    pass(1s);
+    promote();
+    for (const auto& each : writes) EXPECT_EQ(ending_of(each.get()), "ok");
+    EXPECT_EQ(ending_of(together.get()), "ok");
+    EXPECT_EQ(next.value_of("k"), "4");
+    EXPECT_EQ(next.value_of("{k}text"), "x");
+    EXPECT_TRUE(old.written_keys().empty());
+}
+
+SCENARIO(election, keeps_the_order_of_writes_and_of_reads_behind_them_in_a_pipeline) {
+    config shared = servers.settings();
+    shared.shared_sentinels = std::make_shared<sentinel_link>(shared);
+    async_client c{shared};
+    announce_to(c);
+    pipeline calls;
+    std::vector<std::string> keys;
+    for (int i = 0; i < 20; ++i) calls.add(append_by_script(keys.emplace_back(std::to_string(i)), "x"));
+    calls.add(set("k", "v"));
+    const auto read = calls.add(get("k"));
+    const auto done = start(c, calls);
+    EXPECT_EQ(call(c, get("k")).value(), std::nullopt);
+    promote();
+    done.get().throw_first_error();
+    EXPECT_EQ(done.get()[read].value(), "v");
+    keys.emplace_back("k");
+    EXPECT_EQ(next.written_keys(), keys);
+}
+
+SCENARIO(election, holds_commands_without_keys_and_fails_those_that_name_the_old_primary) {
+    async_client c{servers.settings()};
+    announce_to(c);
+    const auto published = start(c, publish("news", "x"));
+    const auto everywhere = start(c, raw("INCR", "k"), on_all_primaries());
+    const auto named = start(c, raw("INCR", "k"), on_default_node());
+    EXPECT_EQ(ending_of(call(c, get("k"))), "ok");
+    promote();
+    EXPECT_EQ(ending_of(published.get()), "ok");
+    EXPECT_EQ(ending_of(everywhere.get()), "ok");
+    EXPECT_EQ(ending_of(named.get()), "connection_lost, not run");
+    EXPECT_EQ(next.value_of("k"), "1");
+    EXPECT_EQ(old.count_of("PUBLISH") + old.count_of("INCR"), 0);
+}
+
+SCENARIO(election, holds_the_write_of_a_session_but_not_the_wait_of_another_thread) {
+    client c{servers.settings()};
+    session watching = c.new_session();
+    watching.execute(raw("WATCH", "k"));
+    announce_to(c);
+    const auto write = start(watching, incr("k"));
+    pass(100ms);
+    EXPECT_EQ(ending_of(c.try_execute(raw("WAIT", 0, 1))), "ok");
+    EXPECT_FALSE(write.has_ended());
+    promote();
+    EXPECT_EQ(ending_of(write.get()), "connection_lost, not run");
+    EXPECT_EQ(servers.count_of("INCR"), 0);
+}
+
+SCENARIO(election, holds_a_write_that_has_waited_for_a_connection) {
+    async_client c{servers.settings("max_exclusive_connections=1")};
+    const auto blocked = start(c, raw("BLPOP", "list", 0));
+    const auto write = start(c, incr("k").apart());
+    pass_until("the pop to block", [&] { return old.connections.blocked() == 1; });
+    announce_to(c);
+    old.run({"RPUSH", "list", "x"});
+    EXPECT_EQ(ending_of(blocked.get()), "ok");
+    pass(100ms);
+    promote();
+    EXPECT_EQ(write.get().value(), 1);
+    EXPECT_EQ(next.value_of("k"), "1");
+    EXPECT_EQ(old.count_of("INCR"), 0);
+}
+
+SCENARIO(election, outlasts_a_round_that_confirms_the_old_primary_and_ends_with_an_abort) {
+    async_client c{servers.settings()};
+    announce_to(c);
+    const int questions = leader.questions();
+    c.refresh_topology();
+    pass(1s);
+    EXPECT_GT(leader.questions(), questions);
+    EXPECT_TRUE(holds_writes(c));
+    leader.announce_abort();
+    EXPECT_EQ(start(c, incr("k")).took(), 1.5 * round_trip);
+    EXPECT_EQ(old.value_of("k"), "1");
+}
+
+SCENARIO(election, ends_as_soon_as_the_new_primary_is_verified) {
+    async_client c{servers.settings()};
+    announce_to(c);
+    promote();
+    // The announcement, the question to the sentinel, the connection, its handshake, ROLE and the write.
+    EXPECT_EQ(start(c, incr("k")).took(), 5.5 * round_trip);
+    EXPECT_EQ(next.value_of("k"), "1");
+}
+
+SCENARIO(election, is_noticed_by_a_synchronous_client_that_never_pauses) {
+    client c{servers.settings()};
+    c.execute(incr("k"));
+    leader.announce_election();
+    const auto latest = now() + time_to_notice + 2 * round_trip;
+    while (!holds_writes(c)) ASSERT_LE(now(), latest);
+}
+
+SCENARIO(election, leaves_room_for_reads) {
+    async_client c{servers.settings("max_in_flight_per_shard=16")};
+    announce_to(c);
+    std::vector<pending_number> writes;
+    for (int i = 0; i < 20; ++i) writes.push_back(start(c, incr("k")));
+    const auto read = start(c, get("k"));
+    EXPECT_EQ(ending_of(read.get()), "ok");
+    EXPECT_EQ(read.took(), round_trip);
+    EXPECT_EQ(ending_of(writes.back().get()), "queue_full, not run");
+}
+
+SCENARIO(election, that_is_repeated_does_not_keep_writes_from_the_primary) {
+    async_client c{servers.settings()};
+    announce_to(c);
+    const auto write = start(c, incr("k"));
+    for (; !write.has_ended(); pass(50ms)) leader.announce_election();
+    EXPECT_EQ(write.get().value(), 1);
+    EXPECT_EQ(old.times_of("INCR").at(0), heard + longest_wait + round_trip / 2);
+    EXPECT_FALSE(holds_writes(c));
+}
+
+SCENARIO(election, holds_nothing_with_when_down_fail) {
+    client c{servers.settings("when_down=fail")};
+    c.connect();
+    leader.announce_election();
+    for (int i = 1; i <= 100; ++i) ASSERT_EQ(start(c, incr("k")).took(), round_trip);
+    EXPECT_EQ(old.value_of("k"), "100");
+}
+
+}  // namespace
+}  // namespace valkeyxx::scenarios::sentinel_election_test

@@ -1,0 +1,194 @@
+// Clients whose knowledge of a service is outdated, and which no server corrects.
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+
+#include "scenarios/support/scenario.hpp"
+
+#include <valkeyxx/sentinel_link.hpp>
+
+namespace valkeyxx::scenarios::sentinel_outdated_test {
+namespace {
+
+constexpr auto long_pause = 1500ms;
+
+// Each creates the key.
+const std::map<std::string, std::function<void(client&, const std::string&)>> ways_to_write{
+    {"plain", [](client& c, const std::string& key) { c.execute(set(key, "v")); }},
+    {"pipeline",
+     [](client& c, const std::string& key) {
+         pipeline all;
+         all.add(set(key, "v"));
+         all.add(get(key));
+         c.execute(all).throw_first_error();
+     }},
+    {"transaction",
+     [](client& c, const std::string& key) {
+         transaction all;
+         all.add(set(key, "v"));
+         c.execute(all).throw_first_error();
+     }},
+    {"session", [](client& c, const std::string& key) { c.new_session().execute(set(key, "v")); }},
+    {"blocking",
+     [](client& c, const std::string& key) { c.execute(raw("BLMOVE", "stock", key, "LEFT", "LEFT", "1")); }},
+};
+
+config with_shared_link(config c) {
+    c.shared_sentinels = std::make_shared<sentinel_link>(c);
+    return c;
+}
+
+struct sentinel_outdated {
+    void fail_over() {
+        servers.promote_unnoticed(next);
+        for (auto& each : servers.sentinels()) each.name(next);
+    }
+    void fail_over_and_announce() {
+        for (auto& each : servers.sentinels()) each.announce_promotion(next);
+        fail_over();
+    }
+
+    deployment servers{three_sentinels};
+    server& old = servers.primary();
+    server& next = servers.replica();
+};
+
+struct first_call_after_a_pause : sentinel_outdated {
+    // A client for each way to write, which has used it at the old primary, and one with an open session.
+    void use_old_primary(const config& settings) {
+        for (int i = 0; i < 2; ++i) old.run({"RPUSH", "stock", "item"});
+        for (const auto& [name, write] : ways_to_write)
+            write(clients.try_emplace(name, settings).first->second, "before " + name);
+        open.emplace(clients.try_emplace("open", settings).first->second.new_session());
+        open->execute(get("any"));
+    }
+    void use_old_primary(const std::string& options, bool shared) {
+        use_old_primary(shared ? with_shared_link(servers.settings(options)) : servers.settings(options));
+    }
+    void expect_new_primary_after_pause() {
+        const auto written = old.written_keys();
+        pass(long_pause);
+        for (const auto& [name, write] : ways_to_write) {
+            write(clients.at(name), name);
+            EXPECT_NE(next.value_of(name), "") << name;
+        }
+        // It cannot move, so it has to end.
+        EXPECT_EQ(ending_of(open->try_execute(set("open", "v"))), "connection_lost, not run");
+        EXPECT_EQ(old.written_keys(), written);
+    }
+
+    std::map<std::string, client> clients;
+    std::optional<session> open;
+};
+
+SCENARIO_FOR(first_call_after_a_pause, reaches_the_new_primary_with_resp2, bool shared, false, true) {
+    use_old_primary("protocol=2", shared);
+    fail_over();
+    expect_new_primary_after_pause();
+}
+
+SCENARIO_FOR(first_call_after_a_pause, reaches_the_new_primary_without_events, bool shared, false, true) {
+    use_old_primary("sentinel_events=no", shared);
+    fail_over();
+    expect_new_primary_after_pause();
+}
+
+SCENARIO_FOR(first_call_after_a_pause, reaches_the_announced_primary, bool shared, false, true) {
+    use_old_primary("", shared);
+    fail_over_and_announce();
+    expect_new_primary_after_pause();
+}
+
+SCENARIO_FOR(first_call_after_a_pause, reaches_the_new_primary_if_connections_were_closed, bool shared, false, true) {
+    use_old_primary("", shared);
+    fail_over();
+    for (auto& each : servers.sentinels()) each.connections.close();
+    expect_new_primary_after_pause();
+}
+
+SCENARIO_FOR(first_call_after_a_pause, reaches_the_new_primary_if_connections_end_at_use, const char* options,
+             "protocol=2", "sentinel_events=no") {
+    use_old_primary(servers.settings(options));
+    fail_over();
+    for (auto& each : servers.sentinels()) each.connections.reset_at_next_use();
+    expect_new_primary_after_pause();
+}
+
+SCENARIO_FOR(first_call_after_a_pause, goes_to_the_known_primary_if_no_sentinel_answers, bool hang, true, false) {
+    std::deque<client> writers;
+    for (const char* const options : {"", "protocol=2", "sentinel_events=no"}) {
+        config c = servers.settings(options);
+        // The short one ends before a question to a sentinel is given up.
+        for (const auto timeout : {c.command_timeout, 300ms}) {
+            c.command_timeout = timeout;
+            writers.emplace_back(c).execute(get("k"));
+            writers.emplace_back(with_shared_link(c)).execute(get("k"));
+        }
+    }
+    for (auto& each : servers.sentinels()) hang ? each.stop() : each.crash();
+    pass(long_pause);
+    std::vector<pending_number> writes;
+    for (client& each : writers) writes.push_back(start(each, incr("k")));
+    for (const auto& each : writes) EXPECT_EQ(ending_of(each.get()), "ok");
+    EXPECT_EQ(old.value_of("k"), "12");
+}
+
+SCENARIO_FOR(sentinel_outdated, replaced_primary_gets_nothing_while_the_new_one_is_away, bool is_dead, true, false) {
+    std::deque<either_client> clients;
+    clients.emplace_back(synchronous, servers.settings());
+    clients.emplace_back(asynchronous, servers.settings());
+    clients.emplace_back(synchronous, servers.settings("sentinel_events=no"));
+    for (auto& c : clients) call(c, set("kept", "old")).value();
+    fail_over();
+    next.run({"SET", "kept", "new"});
+    is_dead ? next.crash() : next.cut_off();
+    old.crash();
+    old.forget_commands();
+    for (auto& c : clients) {
+        // The error quotes what the sentinels have reported, so the client has heard them.
+        const auto read = call(c, get("kept"));
+        ASSERT_FALSE(read);
+        EXPECT_NE(read.error().message().find(next.address().text()), std::string::npos) << read.error();
+    }
+    old.restart();
+    for (auto& c : clients) {
+        EXPECT_EQ(ending_of(call(c, set("lost", "v"))), "timed_out, not run");
+        EXPECT_EQ(ending_of(call(c, get("kept"))), "timed_out, not run");
+    }
+    is_dead ? next.restart() : next.end_cut();
+    for (auto& c : clients) {
+        EXPECT_EQ(call(c, get("kept")).value(), "new");
+        call(c, set("later", "v")).value();
+    }
+    EXPECT_EQ(old.count_of("GET") + old.count_of("SET"), 0);
+}
+
+SCENARIO(sentinel_outdated, replaced_primary_gets_nothing_while_the_new_one_is_slow_to_confirm_its_role) {
+    async_client c{servers.settings()};
+    call(c, incr("k")).value();
+    next.set_round_trip(300ms);
+    fail_over_and_announce();
+    pass(round_trip);
+    const auto write = start(c, incr("k"));
+    EXPECT_EQ(write.get().value(), 2);
+    EXPECT_GT(write.took(), 900ms);
+    EXPECT_EQ(old.value_of("k"), "1");
+}
+
+SCENARIO(sentinel_outdated, command_that_waits_for_a_connection_goes_to_the_new_primary) {
+    client c{servers.settings("max_exclusive_connections=1")};
+    old.run({"RPUSH", "from", "item"});
+    session holder = c.new_session();
+    holder.execute(get("any"));
+    const auto moved = start(c, raw("BLMOVE", "from", "to", "LEFT", "LEFT", "0"));
+    pass(100ms);
+    EXPECT_FALSE(moved.has_ended());
+    fail_over_and_announce();
+    EXPECT_EQ(ending_of(moved.get()), "ok");
+    EXPECT_EQ(next.value_of("to"), "item;");
+    EXPECT_EQ(old.count_of("BLMOVE"), 0);
+}
+
+}  // namespace
+}  // namespace valkeyxx::scenarios::sentinel_outdated_test

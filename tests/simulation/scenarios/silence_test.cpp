@@ -1,0 +1,124 @@
+// A silent connection of any kind is kept while its server is busy, and replaced when it is dead.
+#include "scenarios/support/scenario.hpp"
+
+namespace valkeyxx::scenarios::silence_test {
+namespace {
+
+using pending_job = pending<result<std::optional<popped_element>>>;
+
+struct silence {
+    std::vector<pending_job> block(async_client& c, int workers) {
+        std::vector<pending_job> jobs;
+        for (int i = 0; i < workers; ++i) jobs.push_back(start(c, blpop({"jobs"}, 0s)));
+        pass_until("all to block", [&] { return node.connections.blocked() == workers; });
+        return jobs;
+    }
+
+    deployment servers{one_server};
+    server& node = servers.primary();
+    const config usual{};
+};
+
+SCENARIO_FOR(silence, of_a_stopped_server_ends_nothing_that_has_time, const char* options, "", "protocol=2") {
+    async_client c{servers.settings(options)};
+    async_subscriber feed = c.subscriber();
+    feed.subscribe("news");
+    ASSERT_EQ(next_of(feed).what, message_kind::subscribed);
+    const auto jobs = block(c, 1);
+    call(c, get("k")).value();
+    call(c, get("k").apart()).value();
+
+    node.stop();
+    const auto shared = start(c, incr("shared").within(1min));
+    const auto apart = start(c, incr("apart").apart().within(1min));
+    EXPECT_EQ(ending_of(call(c, get("impatient"))), "timed_out, may have run");
+    const int before = node.connections.accepted();
+    pass(30s);
+    EXPECT_GE(node.connections.accepted(), before + 4) << "questions that get no answer";
+    EXPECT_EQ(ending_of(call(c, incr("later"))), "timed_out, not run");
+    const auto without_retries = start(c, incr("once").retry(retry_on::nothing).within(1min));
+    pass(round_trip);
+    node.resume();
+
+    node.run({"PUBLISH", "news", "text"});
+    node.run({"RPUSH", "jobs", "job"});
+    EXPECT_EQ(shared.get().value(), 1);
+    EXPECT_EQ(apart.get().value(), 1);
+    EXPECT_EQ(without_retries.get().value(), 1);
+    EXPECT_EQ(jobs[0].get().value().value().element, "job");
+    const message heard = next_of(feed);
+    EXPECT_EQ(heard.what, message_kind::message);
+    EXPECT_EQ(heard.payload, "text");
+    EXPECT_EQ(node.value_of("later"), "");
+}
+
+SCENARIO(silence, of_many_workers_in_a_write_pause_takes_one_more_connection) {
+    constexpr int workers = 40;
+    async_client c{servers.settings()};
+    const auto jobs = block(c, workers);
+    node.pause_writes(30s);
+    pass(30s);
+    EXPECT_GT(node.count_of("CLIENT LIST"), 2);
+    for (int i = 0; i < workers; ++i) node.run({"RPUSH", "jobs", "job"});
+    for (const auto& job : jobs) EXPECT_TRUE(job.get().value());
+    EXPECT_EQ(node.connections.accepted(), workers + 1);
+}
+
+SCENARIO(silence, ends_the_state_down_with_the_reply) {
+    client c{servers.settings("when_down=fail")};
+    c.connect();
+    for (int round = 1; round <= 3; ++round) {
+        node.stop();
+        const auto next = in_thread([&c] {
+            EXPECT_EQ(ending_of(c.try_execute(ping())), "ok");
+            return c.try_execute(incr("n"));
+        });
+        pass_until("the suspicion", [&] { return statistics_of(c, node.address()).suspected; });
+        node.resume();
+        EXPECT_EQ(next.get().value(), round);
+    }
+}
+
+SCENARIO(silence, of_a_dead_connection_is_found_although_the_pool_is_dead_and_full) {
+    async_client c{servers.settings("max_exclusive_connections=4")};
+    call(c, set("k", "v")).value();
+    for (const auto& job : block(c, 4)) {
+        node.run({"RPUSH", "jobs", "job"});
+        job.get().value();
+    }
+    node.connections.drop_packets();
+    EXPECT_EQ(call(c, get("k")).value(), "v");
+    EXPECT_EQ(call(c, incr("n").apart()).value(), 1) << "the idle connections were closed, too";
+}
+
+SCENARIO(silence, of_a_dead_exclusive_connection_is_found_before_the_deadline) {
+    client c{servers.settings()};
+    c.execute(set("k", "v").apart());
+    node.connections.drop_packets();
+    EXPECT_EQ(c.execute(get("k").apart()), "v");
+}
+
+SCENARIO_FOR(silence, keeps_writes_from_an_unchecked_connection, const char* options, "", "protocol=2") {
+    client c{servers.settings(options)};
+    session own = c.new_session();
+    c.execute(incr("shared"));
+    own.execute(incr("session"));
+    c.execute(incr("apart").apart());
+    pass(10 * usual.ping_interval);
+    node.connections.drop_packets();  // only now, or TCP keepalive would find it
+    EXPECT_EQ(c.execute(incr("apart").apart()), 2);
+    EXPECT_EQ(c.execute(incr("shared")), 2);
+    EXPECT_EQ(ending_of(own.try_execute(incr("session"))), "connection_lost, not run");
+}
+
+SCENARIO(silence, adds_no_check_to_the_transaction_of_a_session) {
+    client c{servers.settings()};
+    session own = c.new_session();
+    own.execute(raw("MULTI"));
+    pass(10 * usual.ping_interval);
+    own.execute(raw("INCR", "n"));
+    EXPECT_EQ(own.execute(raw("EXEC")).view().size(), 1U);
+}
+
+}  // namespace
+}  // namespace valkeyxx::scenarios::silence_test
