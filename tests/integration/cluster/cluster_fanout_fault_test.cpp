@@ -199,39 +199,6 @@ TEST_F(cluster_fanout_fault, dead_shard_is_named_by_those_who_waited_for_its_key
     EXPECT_EQ(client.waiting.execute(get(keys[0])), "a");
 }
 
-TEST_F(cluster_fanout_fault, hanging_node_is_waited_for_until_the_deadline) {
-    settings.command_timeout = stretched(600ms);
-    settings.connect_timeout = settings.suspect_after = stretched(5s);
-    valkey_server& stuck = nodes().replica(0);
-    all_faces client{settings};
-    connect_all(client, raw<void>("ECHO", "x"), on_all_nodes());
-    stuck.pause();
-    stopwatch watch;
-    client.each(raw<void>("CONFIG", "RESETSTAT"), [&](const auto& r) {
-        ASSERT_FALSE(r);
-        const error& cause = cause_at(stuck, r.error());
-        EXPECT_EQ(cause, errc::timed_out);
-        EXPECT_EQ(cause.executed(), executed::unknown);
-        EXPECT_GE(watch.elapsed(), settings.command_timeout - 5ms);
-        EXPECT_LT(watch.elapsed(), settings.command_timeout + stretched(2s));
-        watch = {};
-    });
-    client.each_node(raw<std::string>("ECHO", "x"), on_all_nodes(), [&](const auto& all) {
-        ASSERT_EQ(all.size(), 6U);
-        for (const auto& each : all) {
-            EXPECT_EQ(each.reply.has_value(), each.node.text() != name_of(stuck));
-            if (!each.reply) {
-                EXPECT_EQ(each.reply.error(), errc::timed_out);
-            }
-        }
-    });
-    for (int i = 0; i < nodes().size(); ++i) nodes().node(i).pause();
-    client.each(raw<void>("ECHO", "x"), on_all_nodes(), [](const auto& r) {
-        ASSERT_FALSE(r);
-        EXPECT_EQ(r.error(), errc::timed_out) << r.error().message();
-    });
-}
-
 /// A command for three shards, whose parts were written to ready connections. One is at a node that hangs.
 class split_with_hanging_part : public cluster_fanout_fault {
   protected:

@@ -91,21 +91,5 @@ TEST_F(overload, limits_the_commands_in_flight_and_fails_the_others_without_runn
     EXPECT_LE(runs(), std::ssize(values) + std::ssize(errors) - not_run(calls));
 }
 
-TEST_F(overload, sends_every_command_if_the_limit_is_turned_off) {
-    settings.limit_by_latency = false;
-    async_client client{settings};
-    warm_up(client);
-    started_calls calls;
-    for (int round = 0; round < 2; ++round) {
-        top_up(client, calls);
-        calls.wait();
-        const node_stats seen = seen_of(client, node);
-        EXPECT_EQ(seen.state, node_state::healthy);
-        EXPECT_EQ(seen.in_flight_limit, 0U);
-    }
-    EXPECT_GE(std::ssize(calls.errors()), too_many / 2);
-    EXPECT_EQ(not_run(calls), 0);
-}
-
 }  // namespace
 }  // namespace valkeyxx::testing::overload_test

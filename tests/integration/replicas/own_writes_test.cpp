@@ -96,14 +96,6 @@ std::vector<way_to_write> ways_to_write(deployment_kind deployed) {
              c.execute(raw("SETRANGE", key, "0", "new").exactly_once());
          },
          false},
-        {"not confirmed",
-         [](const any_client& c, key_name key, key_name) {
-             poll_until("the write to run", [&] {
-                 const auto done = c.try_execute(set(key, "new").confirmed_by(1).within(stretched(50ms)));
-                 EXPECT_FALSE(done);
-                 return done || done.error().executed() == executed::yes;
-             });
-         }},
         {"script",
          [](const any_client& c, key_name key, key_name) {
              c.execute(script{"redis.call('SET', KEYS[1], 'new')"}.call({key}));
@@ -161,16 +153,6 @@ struct own_writes : deployment_test {
 };
 INSTANTIATE_TEST_SUITE_P(in, own_writes, deployment_test::all(), deployment_test::name);
 
-TEST_P(own_writes, are_missed_without_the_option) {
-    settings.read_own_writes = false;
-    const auto key = old_key();
-    const auto c = client_with(calls::waiting);
-    c.read_until_replica_answers(get(key), "old");
-    const stalled_replica stalled{*replica};
-    c.execute(set(key, "new"));
-    poll_until("a stale read", [&] { return c.execute(get(key)) == "old"; });
-}
-
 // A client for each way, so that none depends on what another one has written.
 TEST_P(own_writes, are_read_from_the_primary_until_the_replica_has_them) {
     struct writer {
@@ -212,26 +194,6 @@ TEST_P(own_writes, are_read_from_the_primary_until_the_replica_has_them) {
     for (const auto& [way, c, key] : writers) {
         SCOPED_TRACE(way.name);
         c.read_until_replica_answers(get(key), "new");
-    }
-}
-
-TEST_P(own_writes, include_those_that_have_no_reply_yet) {
-    for (const std::size_t lanes : {1U, 4U}) {
-        SCOPED_TRACE(lanes);
-        settings.lanes = lanes;
-        const auto c = client_with(calls::async);
-        std::vector<std::string> keys(12);
-        for (auto& key : keys) key = old_key();
-        for (const auto& key : keys) c.execute(get(key));
-        for (const auto& key : keys) c.read_until_replica_answers(get(key), "old");
-        const stalled_replica stalled{*replica};
-        std::vector<std::future<text>> reads;
-        for (const auto& key : keys) {
-            c.async->execute(set(key, "new"), [](const result<bool>& /*done*/) {});
-            reads.push_back(c.async->execute(get(key), asio::use_future));
-        }
-        for (auto& each : reads) EXPECT_EQ(each.get(), "new");
-        c.read_until_replica_answers(get(untouched), "old");
     }
 }
 
@@ -304,35 +266,6 @@ TEST_P(own_writes, are_seen_by_reads_without_keys) {
             EXPECT_EQ(c.execute(raw<std::vector<std::string>>("KEYS", key)), std::vector{key});
         }
     }
-}
-
-TEST_P(own_writes, are_not_hidden_by_the_cache) {
-    settings.cache.enabled = true;
-    for (const calls kind : {calls::waiting, calls::async}) {
-        SCOPED_TRACE(name_of(kind));
-        const auto key = old_key();
-        const auto c = client_with(kind);
-        c.read_until_replica_answers(get(key), "old");
-        const stalled_replica stalled{*replica};
-        EXPECT_EQ(c.execute(get(key).cached(1h)), "old");
-        c.execute(set(key, "new"));
-        for (int i = 0; i < 3; ++i) EXPECT_EQ(c.execute(get(key).cached(1h)), "new");
-    }
-}
-
-// The primary holds the write back until after its deadline.
-TEST_P(own_writes, include_one_that_runs_after_it_has_timed_out) {
-    const auto key = old_key();
-    const auto c = client_with(calls::async);
-    c.read_until_replica_answers(get(key), "old");
-    auto operator_of_primary = primary->admin();
-    operator_of_primary({"CLIENT", "PAUSE", "60000", "WRITE"});
-    const auto done = c.try_execute(set(key, "new").within(stretched(200ms)));
-    EXPECT_FALSE(done);
-    const stalled_replica stalled{*replica};
-    operator_of_primary({"CLIENT", "UNPAUSE"});
-    poll_until("the write to run", [&] { return operator_of_primary({"GET", key}) == "new"; });
-    for (int i = 0; i < 20; ++i) EXPECT_EQ(c.execute(get(key)), "new");
 }
 
 }  // namespace

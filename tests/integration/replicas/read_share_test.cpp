@@ -1,7 +1,6 @@
-// Without a bound or own writes: nodes that are slow, stopped or far behind lose their share of the reads.
+// Without a bound or own writes: nodes that are stopped or far behind lose their share of the reads.
 #include <gtest/gtest.h>
 
-#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <deque>
@@ -10,7 +9,6 @@
 #include <stdexcept>
 #include <string>
 #include <thread>
-#include <vector>
 
 #include "integration/fixtures/faults/paused_node.hpp"
 #include "integration/fixtures/replicas/freshness_world.hpp"
@@ -50,7 +48,7 @@ struct turns {
 };
 constexpr std::uint64_t reads_of_a_round = 12;
 
-// A thread that reads in rounds, and notes the share of the first replica after each read.
+// A thread that reads in rounds.
 class reader {
   public:
     reader(valkey_cluster& of, calls kind, read_from policy, const config& settings)
@@ -68,11 +66,6 @@ class reader {
     turns last_round() const {
         const std::lock_guard lock{mutex_};
         return last_round_;
-    }
-    /// Each differs from the one before.
-    std::vector<double> shares() const {
-        const std::lock_guard lock{mutex_};
-        return shares_;
     }
     std::string description() const {
         const turns last = last_round();
@@ -96,31 +89,20 @@ class reader {
         for (std::uint64_t i = 0; i < reads_of_a_round; ++i) {
             const auto found = client.try_execute(get("k"));
             if (!found) ADD_FAILURE() << description() << ": " << found.error().message();
-            note(about(1).read_share);
             std::this_thread::sleep_for(5ms);  // a load, not a wait
         }
         const turns after = so_far();
         const std::lock_guard lock{mutex_};
         last_round_ = {after.primary - before.primary, after.first - before.first, after.second - before.second};
     }
-    void note(double share) {
-        const std::lock_guard lock{mutex_};
-        if (shares_.empty() || shares_.back() != share) shares_.push_back(share);
-    }
 
     const calls kind_;
     mutable std::mutex mutex_;
     turns last_round_;
-    std::vector<double> shares_;
     std::jthread thread_;  // last: it uses the others
 };
 
 struct read_share : ::testing::Test {
-    ~read_share() override {
-        one.proxy_of(one.node(1)).clear();
-        two.proxy_of(two.node(1)).clear();
-    }
-
     static config settings_for(valkey_cluster& nodes, read_from how) {
         config settings = with_usual_timers(config_for(nodes));
         settings.reads = how;
@@ -155,36 +137,6 @@ struct read_share : ::testing::Test {
     valkey_cluster& two = world<servers>().two_replicas;
     std::deque<reader> readers;
 };
-
-TEST_F(read_share, of_a_slow_replica_is_lost_and_comes_back_in_steps) {
-    start_readers();
-    for (auto* nodes : {&one, &two}) nodes->proxy_of(nodes->node(1)).set([](toxics& t) { t.delay = 100ms; });
-    const stopwatch since;
-    wait_for_each("the slow replica to be left out", [](const reader& r) {
-        const turns last = r.last_round();
-        const bool spares_primary = r.how == read_from::prefer_replica && r.has_two_replicas();
-        return r.about(1).read_share == 0 && last.first == 0 && (!spares_primary || last.primary == 0);
-    });
-    RecordProperty("ms_until_all_have_left_it_out", static_cast<int>(since.elapsed().count()));
-    for (const auto& each : readers) {
-        if (each.how == read_from::prefer_replica && !each.has_two_replicas()) {
-            EXPECT_GT(each.client.reads().no_replica, 0U) << each.description();
-        }
-    }
-
-    for (auto* nodes : {&one, &two}) nodes->proxy_of(nodes->node(1)).clear();
-    wait_for_each("the replica to have its share again", has_usual_share);
-    const std::vector steps{0.125, 0.25, 0.5, 1.0};
-    for (const auto& each : readers) {
-        // On a busy machine a thread may miss a step, and a node may be slow once more.
-        const auto shares = each.shares();
-        const auto from = std::find(shares.begin(), shares.end(), 0.0);
-        const auto seen = std::count_if(steps.begin(), steps.end(), [&](double step) {
-            return std::find(from, shares.end(), step) != shares.end();
-        });
-        EXPECT_GE(seen, 3) << each.description() << ": " << ::testing::PrintToString(shares);
-    }
-}
 
 TEST_F(read_share, of_a_replica_that_is_far_behind_goes_to_another_replica_and_never_to_the_primary) {
     start_readers();

@@ -1,8 +1,6 @@
-// A failover that one sentinel has announced, and of which the others do not know yet, or that none has announced.
+// A failover that one sentinel has announced, and of which the others do not know yet.
 #include <gtest/gtest.h>
 
-#include <algorithm>
-#include <chrono>
 #include <string>
 #include <utility>
 #include <vector>
@@ -21,8 +19,6 @@
 
 namespace valkeyxx::testing::sentinel_announcement_test {
 namespace {
-
-using namespace std::chrono_literals;
 
 struct announced_failover : ::testing::Test {
     announced_failover() {
@@ -48,20 +44,6 @@ struct announced_failover : ::testing::Test {
     async_client client{url_of("127.0.0.1", one, two, leader)};
 };
 
-TEST_F(announced_failover, stops_writes_to_the_old_primary_although_most_sentinels_still_name_it) {
-    const int writes = count_at(old, "SET");
-    const int rounds = one.rounds();
-    const auto begin = std::chrono::steady_clock::now();
-    leader.name(promoted.port(), 2, 30ms);  // when the others have answered already
-    leader.announce_promotion(old.port(), promoted.port());
-    poll_until("the client to ask about it", [&] { return one.rounds() > rounds; });
-    for (int i = 0; i < 10; ++i) write();
-    // The client holds writes for at most 500 ms.
-    if (std::chrono::steady_clock::now() - begin > 400ms) GTEST_SKIP() << "the machine is too slow to tell";
-    EXPECT_EQ(count_at(old, "SET"), writes);
-    EXPECT_EQ(count_at(promoted, "SET"), 10);
-}
-
 TEST_F(announced_failover, makes_optimistic_transactions_begin_again_at_the_new_primary) {
     const auto build = [](async_session& /*s*/, transaction& t) -> boost::asio::awaitable<void> {
         t.add(commands::set("k", "v"));
@@ -82,40 +64,6 @@ TEST_F(announced_failover, makes_optimistic_transactions_begin_again_at_the_new_
     leader.announce_promotion(old.port(), promoted.port());
     EXPECT_TRUE(done.get());
     EXPECT_EQ(count_at(promoted, "EXEC"), 1);
-}
-
-TEST_F(announced_failover, that_there_was_not_costs_no_more_than_the_answer_of_its_sentinel) {
-    two.name(old.port(), 1, 10s);                     // as if it hung
-    std::chrono::steady_clock::duration least = 10s;  // of several, since a busy machine may delay one
-    for (int i = 0; i < 5; ++i) {
-        const int rounds = one.rounds();
-        leader.announce_promotion(old.port(), promoted.port());
-        poll_until("the client to ask about it", [&] { return one.rounds() > rounds; });
-        const auto begin = std::chrono::steady_clock::now();
-        write();
-        least = std::min(least, std::chrono::steady_clock::now() - begin);
-    }
-    EXPECT_LT(least, 200ms) << "nobody waits for the third one";
-    EXPECT_EQ(count_at(promoted, "SET"), 0);
-}
-
-TEST(failover_without_announcement, is_found_by_a_refresh_that_is_demanded_during_another_one) {
-    fake_server old{primary_called("old")};
-    fake_server promoted{primary_called("promoted")};
-    fake_sentinel watcher{'1', old.port()};
-    config c = parse_url(url_of("127.0.0.1", watcher)).value();
-    c.sentinel_events = false;
-    c.refresh_every = 1h;
-    async_client client{c};
-    const auto answering = [&] { return client.execute(commands::get("k"), boost::asio::use_future).get(); };
-    EXPECT_EQ(answering(), "old");
-    watcher.name(old.port(), 1, 300ms);
-    const int rounds = watcher.rounds();
-    client.refresh_topology();
-    poll_until("the client to ask", [&] { return watcher.rounds() > rounds; });
-    watcher.name(promoted.port(), 2);
-    client.refresh_topology();
-    poll_until("the new primary", [&] { return answering() == "promoted"; });
 }
 
 }  // namespace

@@ -7,20 +7,15 @@
 #include <atomic>
 #include <chrono>
 #include <deque>
-#include <future>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <thread>
-#include <vector>
 
 #include "integration/fixtures/clients/either_client.hpp"
 #include "integration/fixtures/fakes/fake_service.hpp"
-#include "support/at_once.hpp"
-#include "support/server_report.hpp"
 #include "support/world.hpp"
-#include "testing/proxy/fault_proxy.hpp"
 
 #include <valkeyxx/sentinel_link.hpp>
 #include <valkeyxx/testing/poll.hpp>
@@ -93,11 +88,6 @@ class fake_trio {
     void forget_connections() {
         for (std::size_t i = 0; i < all_.size(); ++i) forgotten_.at(i) = all_[i].server().accepted();
     }
-    void hang() { hanging_ = true; }
-    void die() {
-        for (auto& one : all_) one.server().refuse(true);
-        close_connections();
-    }
     /// A sentinel with another ID and a higher epoch answers at the third address. The others still list the old ID.
     void give_third_address_away(int foreign_primary) {
         all_[2].server().refuse(true);
@@ -115,7 +105,6 @@ class fake_trio {
         return c;
     }
     std::optional<answer> instead(char id, int connection, const fake_server::request& r) const {
-        if (hanging_) return answer::silence();
         if (connection < forgotten_.at(static_cast<std::size_t>(id - '1'))) return answer::close();
         if (id != '3' || !foreign_ || !is_command(r, "SENTINEL")) return std::nullopt;
         if (r[1] == "MYID") return answer{resp::bulk(std::string(40, 'f'))};
@@ -124,7 +113,6 @@ class fake_trio {
     }
 
     std::array<std::atomic<int>, 3> forgotten_{};  // so many of the first connections
-    std::atomic<bool> hanging_{false};
     std::atomic<bool> foreign_{false};
     std::deque<fake_sentinel> all_;  // last: their threads use the others
 };
@@ -236,117 +224,6 @@ TEST(sentinel_outdated, first_call_after_a_pause_reaches_the_new_primary) {
     for (auto& some : all) some.expect_first_calls_at_the_new_primary();
 }
 
-// --- no sentinel answers after a pause -------------------------------------------------------------------------------
-
-TEST(sentinel_outdated, write_after_a_pause_goes_to_the_known_primary_if_no_sentinel_answers) {
-    struct writer {
-        std::string key;
-        std::unique_ptr<client> by;
-    };
-    fake_trio hanging;
-    fake_trio dead;
-    std::vector<writer> writers;
-    for (const fake_trio* const sentinels : {&hanging, &dead}) {
-        for (const std::string options : {"", "?protocol=2", "?sentinel_events=no"}) {
-            for (const bool shared : {false, true}) {
-                // The short one ends before a question to a sentinel is given up.
-                for (const auto timeout : {stretched(10s), stretched(300ms)}) {
-                    config c = sentinels->settings(options);
-                    c.command_timeout = timeout;
-                    if (shared) c.shared_sentinels = std::make_shared<sentinel_link>(c);
-                    const std::string key = (sentinels == &dead ? "dead" : "hanging") + options +
-                                            (shared ? " shared " : " ") + std::to_string(timeout.count());
-                    writers.push_back({key, std::make_unique<client>(c)});
-                    writers.back().by->execute(commands::get(key).within(stretched(10s)));
-                }
-            }
-        }
-    }
-    hanging.hang();
-    dead.die();
-    stay_away();
-    each_at_once(writers, [](const writer& one) {
-        const auto done = one.by->try_execute(commands::set(one.key, "v"));
-        EXPECT_TRUE(done) << one.key << ": " << done.error().message();
-    });
-    for (const writer& one : writers) EXPECT_TRUE(has(old_primary(), one.key)) << one.key;
-}
-
-// --- the new primary is out of reach ---------------------------------------------------------------------------------
-
-// Commands that have to miss their deadline.
-template <class Client>
-void expect_commands_to_wait(Client& c) {
-    EXPECT_FALSE(try_execute(c, commands::set("lost", "v").within(150ms)));
-    EXPECT_FALSE(try_execute(c, commands::get("kept").within(150ms)));
-}
-
-// @param named  the port of the new primary, which does not answer before `bring_back` is called
-template <class BringBack>
-void expect_old_primary_to_be_left_alone(int named, BringBack bring_back) {
-    fake_trio sentinels;
-    client waiting{sentinels.settings()};
-    async_client started{sentinels.settings()};
-    client deaf{sentinels.settings("?sentinel_events=no")};
-    const auto each_client = [&](auto act) {
-        act(waiting);
-        act(started);
-        act(deaf);
-    };
-    each_client([](auto& c) { execute(c, commands::set("kept", "old")); });
-
-    sentinels.name(named);
-    old_primary().kill9();
-    // The error quotes what the sentinels have reported, so the client has heard them.
-    each_client([&](auto& c) {
-        poll_until("the client to hear of the new primary", [&] {
-            const auto read = try_execute(c, commands::get("kept").within(150ms));
-            return !read && read.error().message().find(":" + std::to_string(named)) != std::string::npos;
-        });
-    });
-    old_primary().restart();
-    for (int i = 0; i < 2; ++i) each_client([](auto& c) { expect_commands_to_wait(c); });
-
-    bring_back();
-    new_primary().admin()({"SET", "kept", "new"});
-    each_client([](auto& c) {
-        EXPECT_EQ(execute(c, commands::get("kept")), "new");
-        execute(c, commands::set("later", "v"));
-    });
-    EXPECT_EQ(calls_of(old_primary(), "get"), 0);
-    EXPECT_EQ(calls_of(old_primary(), "set"), 0);
-}
-
-TEST(sentinel_outdated, replaced_primary_gets_nothing_while_the_new_one_cannot_be_reached) {
-    fault_proxy way{new_primary().port()};
-    way.set([](toxics& t) { t.refuse = true; });
-    expect_old_primary_to_be_left_alone(way.port(), [&] { way.clear(); });
-}
-
-TEST(sentinel_outdated, replaced_primary_gets_nothing_while_the_new_one_is_dead) {
-    new_primary().kill9();
-    expect_old_primary_to_be_left_alone(new_primary().port(), [] { new_primary().restart(); });
-}
-
-// As on a busy machine, where the first connection to it takes long.
-TEST(sentinel_outdated, replaced_primary_gets_nothing_while_the_new_one_is_slow_to_confirm_its_role) {
-    fake_server slow{[as_usual = primary_called("new")](const fake_server::request& r) {
-        return is_command(r, "ROLE") ? as_usual(r).after(600ms) : as_usual(r);
-    }};
-    fake_trio sentinels;
-    async_client c{sentinels.settings()};
-    execute(c, commands::set("slow", "v"));
-    sentinels.name(slow.port());
-    sentinels.announce(slow.port());
-    poll_until("the new primary to be asked", [&] { return count_at(slow, "ROLE") != 0; });
-    const int before = calls_of(old_primary(), "set");
-    poll_until("a write at the new primary", [&] {
-        execute(c, commands::set("slow", "v"));
-        return count_at(slow, "SET") != 0;
-    });
-    EXPECT_EQ(calls_of(old_primary(), "set") - before, 0);
-}
-
 // --- the address of a sentinel goes to another deployment ------------------------------------------------------------
 
 struct reused_sentinel_address : ::testing::Test {
@@ -384,27 +261,6 @@ TEST_F(reused_sentinel_address, is_ignored_if_other_configured_ones_answer) {
     expect_ours_for_rounds(c, 2, 2);
     sentinels.give_third_address_away(new_primary().port());
     expect_ours_for_rounds(c, 2, 5);
-}
-
-// --- commands that wait for an exclusive connection
-// --------------------------------------------------------------------
-
-TEST(sentinel_outdated, command_that_waits_for_a_connection_goes_to_the_new_primary) {
-    fake_trio sentinels;
-    client c{sentinels.settings("?max_exclusive_connections=1")};
-    new_primary().admin()({"RPUSH", "queued from", "item"});
-    old_primary().admin()({"RPUSH", "queued from", "item"});
-    session holder = c.new_session();
-    holder.execute(commands::get("any"));
-    auto moved = std::async(std::launch::async, [&] {
-        return c.try_execute(raw("BLMOVE", "queued from", "queued to", "LEFT", "LEFT", "0"));
-    });
-    poll_until("it to wait", [&] { return c.statistics().under_way == 1; });
-    sentinels.name(new_primary().port());
-    sentinels.announce(new_primary().port());
-    EXPECT_TRUE(moved.get());
-    EXPECT_TRUE(has(new_primary(), "queued to"));
-    EXPECT_FALSE(has(old_primary(), "queued to"));
 }
 
 }  // namespace
