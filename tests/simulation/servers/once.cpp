@@ -226,6 +226,7 @@ class script_run {
     }
     // EXISTS, for two keys that never do.
     bool is_moving() {
+        if (c_.w.settings.single) return false;
         const std::vector<std::string_view> words{"EXISTS"};
         call part{c_.w, c_.n, c_.s, words, c_.out, 0, {keyspace::none, keyspace::none - 1}, c_.slot};
         return !serves(part, reads);
