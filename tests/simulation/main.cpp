@@ -6,6 +6,7 @@
 #include <csignal>
 #include <cstdio>
 #include <cstring>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -33,6 +34,7 @@ struct options {
     bool replicas = false;
     bool only_engine = false;
     bool only_laws = false;
+    std::optional<laws::known_fault> sought;
     wishes wanted;
     fleet::options many;
 
@@ -47,13 +49,22 @@ constexpr const char* usage =
     "usage: valkeyxx_simulation [--runs N] [--first-seed S] [--seed X [--verbose]] [--nodes N] [--profile FAULT]\n"
     "                           [--single] [--failovers] [--keep-going] [--fingerprints] [--cost]\n"
     "                           [--replicas [--withhold-promises]]\n"
-    "                           [--engine | --laws]\n"
+    "                           [--engine | --laws [--find KNOWN_FAULT]]\n"
     "       valkeyxx_simulation --fleet SIZE [--scenario NAME] [--clients N] [--seed X] [--csv FILE] [--jobs N]\n"
     "       valkeyxx_simulation --dialogues\n";
 
 [[noreturn]] void refuse(const std::string& what) {
     std::fprintf(stderr, "%s\n%s", what.c_str(), usage);
     std::exit(2);
+}
+
+laws::known_fault known_fault_named(std::string_view name) {
+    std::string all;
+    for (std::size_t i = 0; i < laws::known_faults.size(); ++i) {
+        if (laws::known_faults[i].name == name) return static_cast<laws::known_fault>(i);
+        all.append(" ").append(laws::known_faults[i].name);
+    }
+    refuse(std::string{name} + " is no known fault; there are" + all);
 }
 
 options parse(int argc, char** argv) {
@@ -97,6 +108,8 @@ options parse(int argc, char** argv) {
             o.only_engine = true;
         } else if (name == "--laws") {
             o.only_laws = true;
+        } else if (name == "--find") {
+            o.sought = known_fault_named(text());
         } else if (name == "--cost") {
             o.cost = true;
         } else if (name == "--dialogues") {
@@ -118,6 +131,7 @@ options parse(int argc, char** argv) {
     const bool for_fleet = !o.many.scenario.empty() || o.many.clients != 0 || !o.many.csv.empty() || o.many.jobs != 1;
     if (for_fleet && o.many.size.empty()) refuse("--scenario, --clients, --csv and --jobs need --fleet");
     if (o.wanted.withhold_promises && !o.replicas) refuse("--withhold-promises needs --replicas");
+    if (o.sought && !o.only_laws) refuse("--find needs --laws");
     if (o.only_laws && !o.runs_laws()) refuse("--laws excludes --engine, --failovers, --replicas and --nodes");
     return o;
 }
@@ -142,6 +156,7 @@ void note_seed(const options& o, std::uint64_t seed, const char* part) {
     if (o.failovers) line += " --failovers";
     if (o.replicas) line += " --replicas";
     if (o.wanted.withhold_promises) line += " --withhold-promises";
+    if (o.sought) line.append(" --find ").append(laws::known_faults[static_cast<std::size_t>(*o.sought)].name);
     line += " --verbose\n";
     std::snprintf(replay, sizeof replay, "%s", line.c_str());
     ::alarm(longest_run_seconds);
@@ -269,7 +284,7 @@ int main(int argc, char** argv) {
         if (goes_on && o.runs_laws()) {
             note_seed(o, seed, " --laws");
             goes_on = goes_on_after(
-                o, seed, [&](trace::mode m) { return laws::run(laws::make_scenario(seed, o.wanted), m); },
+                o, seed, [&](trace::mode m) { return laws::run(laws::make_scenario(seed, o.wanted), m, o.sought); },
                 [&](const laws::outcome& r) {
                     whole.add(r);
                     note(r);
@@ -279,6 +294,7 @@ int main(int argc, char** argv) {
     const bool meaningful = !o.replicas || print_reads(engine);
     if (engine.runs != 0) print(engine);
     if (o.runs_laws()) whole.print();
+    if (o.wanted.profile.empty() && !o.wanted.single && !whole.keeps_limits()) violated = true;
     std::printf("%.1f s\nfingerprint %016llx\n",
                 std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count(),
                 static_cast<unsigned long long>(observed.value()));

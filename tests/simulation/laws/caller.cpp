@@ -10,7 +10,7 @@ using namespace std::chrono_literals;
 void caller::run_until(const bool& stop) {
     while (true) {
         stage_.servers.computer.sleep_for(random_.between(duration{}, stage_.plan.think));  // think time
-        if (stop) return;
+        if (stop) return calls_.check_lent_memory();
         perform(random_.one_of(stage_.plan.activities));
         calls_.wait();
     }
@@ -51,9 +51,12 @@ call_record caller::draw(verb what, std::size_t key) {
     return r;
 }
 
+verb caller::any_read() {
+    return stage_.plan.does(activity::cached_reads) && random_.percent(50) ? verb::cached_read : verb::read;
+}
+
 call_record caller::draw_data_command(std::size_t key) {
-    const bool caches = stage_.plan.does(activity::cached_reads) && random_.percent(50);
-    return draw(random_.percent(55) ? write_for(key) : caches ? verb::cached_read : verb::read, key);
+    return draw(random_.percent(55) ? write_for(key) : any_read(), key);
 }
 
 call_record caller::draw_blocking() {
@@ -115,7 +118,7 @@ void caller::burst() {
             next.options.confirmed_by = draw_options().confirmed_by;
             next.options.unconfirmed = next.options.confirmed_by == 0 && random_.percent(50);
             next.options.exactly_once = !next.options.repeatable && draw_options().exactly_once;
-            if (random_.percent(40)) next.what = verb::read;
+            if (random_.percent(40)) next.what = any_read();
             if (next.reads()) next.module_command = nullptr;
         }
         calls_.start(std::move(next));
@@ -211,11 +214,19 @@ void caller::write_and_wait() {
     calls_.start(std::move(wait));
 }
 
-// Those of an asynchronous client miss together.
+// Those of an asynchronous client miss together. Some start when the first has filled the cache, while a write between
+// them is still in progress.
 void caller::cached_reads() {
     const std::size_t key = random_.below(3);
-    for (auto n = random_.between(1, 4); n != 0; --n) {
-        calls_.start(draw(random_.percent(10) ? write_for(key) : verb::cached_read, key));
+    const auto first = static_cast<call_number>(stage_.calls.all().size() + 1);
+    const bool writes_between = random_.percent(40);
+    const int count = random_.between(writes_between ? 3 : 1, 4);
+    for (int i = 0; i < count; ++i) {
+        const bool writes = writes_between ? i == 1 : random_.percent(10);
+        call_record next = draw(writes ? write_for(key) : verb::cached_read, key);
+        next.burst = first;
+        calls_.start(std::move(next));
+        if (writes_between && writes) calls_.wait_for(stage_.calls.of(first));
     }
 }
 

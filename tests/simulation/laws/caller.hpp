@@ -34,6 +34,7 @@ class caller {
     call_record draw(verb what, std::size_t key);
     call_record draw_data_command(std::size_t key);
     call_record draw_blocking();
+    verb any_read();
     std::size_t any_key() { return random_.below(stage_.data_keys()); }
     static verb write_for(std::size_t key) noexcept { return stage::holds_tokens(key) ? verb::append : verb::set; }
 

@@ -127,7 +127,7 @@ void calls::finish(call_record& r, reply_view reply) {
 }
 
 void calls::ended() {
-    if (--under_way_ == 0) all_ended_.notify();
+    if (--under_way_ == 0 || waits_for_one_) ended_.notify();
 }
 
 on_result<value> calls::finisher(call_record& r) {
@@ -233,7 +233,13 @@ void calls::start_transaction(std::vector<call_record> commands, const call_opti
 }
 
 void calls::wait() {
-    all_ended_.wait([this] { return under_way_ == 0; });
+    ended_.wait([this] { return under_way_ == 0; });
+}
+
+void calls::wait_for(const call_record& one) {
+    waits_for_one_ = true;
+    ended_.wait([&one] { return one.done.has_value(); });
+    waits_for_one_ = false;
 }
 
 }  // namespace valkeyxx::simulation::laws

@@ -26,6 +26,9 @@ class calls {
 
     /// Returns when all calls have their results.
     void wait();
+    void wait_for(const call_record& one);
+    /// After the last call.
+    void check_lent_memory() { memory_.check_all_but(0); }
     const call_record& run(call_record r, tested_session* in = nullptr) {
         const call_record& started = start(std::move(r), in);
         wait();
@@ -45,7 +48,8 @@ class calls {
     party party_;
     lent_memory memory_{stage_};
     std::size_t under_way_ = 0;
-    wakeup all_ended_;
+    bool waits_for_one_ = false;
+    wakeup ended_;
 };
 
 }  // namespace valkeyxx::simulation::laws

@@ -12,6 +12,7 @@ namespace valkeyxx::simulation::laws {
 
 // At the end of a run.
 void check_no_harm(stage& s);
+void check_order(stage& s);
 /// Both for "no harm" and for "recovery".
 void check_messages(stage& s, const audience& subscriber);
 void check_deployment(stage& s);

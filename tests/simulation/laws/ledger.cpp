@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <charconv>
 #include <utility>
 
@@ -28,6 +29,46 @@ std::string options_text(const call_options& o) {
 bool is_known_by_key(verb what, std::string_view command) {
     return (what == verb::cached_read && command == "GET") || (what == verb::pop && command == "BLPOP") ||
            (what == verb::move && command == "BLMOVE");
+}
+
+// An element may have left its list, so the stream is asked, too.
+bool has_earlier_run(const node& n, const call_record& write) {
+    if (write.runs() == 0) return false;
+    const std::string& data = n.read(write.key);
+    return data.find(write.token()) != data.rfind(write.token()) ||
+           std::ranges::any_of(write.seen, [&n](const sighting& at) {
+               if (!at.ran || !at.changed) return false;
+               const auto has = [&at](stream_place p) {
+                   return p.id == at.changed->id && p.offset >= at.changed->offset;
+               };
+               return has(n.stream.now) || has(n.stream.promoted_at) || has(n.stream.restarted_at);
+           });
+}
+
+template <class Condition>
+node_set nodes_where(const cluster& nodes, Condition holds) {
+    node_set found = 0;
+    for (int i = 0; std::cmp_less(i, nodes.size()); ++i) {
+        if (holds(nodes.at(i))) found |= set_of(i);
+    }
+    return found;
+}
+
+node_set shard_with(const world& w, std::size_t key) {
+    const int primary = w.nodes.owner(w.keys.chunk_with(key));
+    return nodes_where(w.nodes,
+                       [&](const node& n) { return primary == nobody || n.shard == w.nodes.at(primary).shard; });
+}
+
+int followers_of(const cluster& nodes, int primary) {
+    return std::popcount(nodes_where(nodes, [primary](const node& n) { return n.primary == primary && !n.left_out; }));
+}
+
+node_set subscribers_of(const cluster& nodes, const call_record& message) {
+    const auto kind = message.what == verb::shard_publish ? to_shard_channel
+                      : message.key == 1                  ? to_pattern
+                                                          : to_channel;
+    return nodes_where(nodes, [kind](const node& n) { return n.listeners.has_subscriber(kind); });
 }
 
 }  // namespace
@@ -62,7 +103,7 @@ std::string in_ms(time_point t) {
     return std::to_string((t - scheduler::start) / std::chrono::milliseconds{1}) + " ms";
 }
 
-ledger::ledger(world& w) : world_{w} {
+ledger::ledger(world& w, timeline& history) : world_{w}, history_{history} {
     listen_to(w);
     if (w.neighbour != nullptr) listen_to(*w.neighbour);
 }
@@ -77,6 +118,8 @@ call_record& ledger::add(call_record r) {
     if (r.batch == 0) r.batch = r.number;
     r.started = scheduler::now();
     r.primary = world_.nodes.owner(world_.keys.chunk_with(r.key));
+    r.followers = followers_of(world_.nodes, r.primary);
+    r.shard = shard_with(world_, r.key);
     if (r.what == verb::cached_read || r.blocks()) without_number_.push_back(r.number);
     records_.push_back(std::move(r));
     return records_.back();
@@ -85,6 +128,9 @@ call_record& ledger::add(call_record r) {
 void ledger::finish(call_record& r, std::optional<error> failure) {
     if (r.done) world_.judgement.fail("a command was completed twice: " + describe(r));
     r.done = scheduler::now();
+    if (const sighting* const run = r.last_run(); run != nullptr && !run->foreign)
+        r.followers = std::min(r.followers, followers_of(world_.nodes, run->by->index()));
+    r.shard |= shard_with(world_, r.key);
     r.failure = std::move(failure);
     if (r.writes() || r.about != 0) r.replicas_with_it = replicas_with(r.about != 0 ? of(r.about) : r);
     std::erase(without_number_, r.number);
@@ -137,6 +183,7 @@ void ledger::answered(const call& c, std::string_view reply) {
     add_calls_in(c, all);
     if (c.s.blocked) blocked_[c.s.connection] = all;
     if (reply.empty()) return;
+    if (reply.size() > world_.settings.client.max_reply_bytes) history_.note_oversized_reply(*c.s.connection);
     for (const call_number n : all) {
         call_record& r = records_[n - 1];
         sighting s;
@@ -154,6 +201,8 @@ void ledger::answered(const call& c, std::string_view reply) {
         s.ran = std::find(ran.begin(), ran.end(), n) != ran.end();
         s.ambiguous = r.what == verb::cached_read && all.size() > 1;
         s.had_blocked = c.s.was_blocked && c.s.was_blocked->waits_for == blockage::reason::element;
+        s.doubled = s.ran && r.writes() && has_earlier_run(c.n, r);
+        if (r.publishes()) s.subscribed_at = subscribers_of(world_.nodes, r);
         // A request with a record writes that again if it finds it.
         if (r.writes() && (s.ran || (c.recorded && reply.starts_with("*2\r\n:1\r\n")))) s.changed = c.n.stream.now;
         r.seen.push_back(std::move(s));

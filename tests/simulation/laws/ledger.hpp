@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "laws/timeline.hpp"
 #include "world.hpp"
 
 #include <valkeyxx/config.hpp>
@@ -77,8 +78,14 @@ struct sighting {
     bool ran = false;
     bool ambiguous = false;  ///< it is known by its key, and may be that of another call
     bool had_blocked = false;
+    bool doubled = false;                 ///< it has run on data that has an earlier run of it
+    node_set subscribed_at = 0;           ///< of a message: the nodes at which the client had the subscription
     std::optional<stream_place> changed;  ///< where the node's stream was afterwards, if the request has written
 
+    [[nodiscard]] bool redirects() const {
+        return refusal.starts_with("MOVED") || refusal.starts_with("ASK") || refusal.starts_with("REDIRECT") ||
+               refusal.starts_with("TRYAGAIN");
+    }
     [[nodiscard]] std::optional<time_point> reply_arrived() const { return on ? on->arrival_of(replied) : when; }
 };
 
@@ -94,6 +101,8 @@ struct call_record {
     call_number batch = 0;                 ///< the first command of its pipeline, transaction or session; or itself
     call_number about = 0;                 ///< of WAIT, EXEC and remove_nothing: the write before it
     call_number burst = 0;                 ///< the first command of its burst
+    node_set shard = 0;                    ///< of its key, when it started and when it ended
+    int followers = 0;                     ///< the fewest replicas of a primary that had its key or has run it
     int primary = nobody;                  ///< of its key when it started
 
     time_point started;
@@ -110,6 +119,8 @@ struct call_record {
     [[nodiscard]] bool writes() const noexcept { return what >= verb::set && what <= verb::move; }
     [[nodiscard]] bool blocks() const noexcept { return what == verb::pop || what == verb::move; }
     [[nodiscard]] bool publishes() const noexcept { return what == verb::publish || what == verb::shard_publish; }
+    /// What APPEND and RPUSH leave in the data.
+    [[nodiscard]] std::string token() const { return "@" + std::to_string(number) + ";"; }
     /// It may go to any node.
     [[nodiscard]] bool is_keyless() const noexcept {
         return what == verb::read_many || what == verb::publish || (what >= verb::echo && what <= verb::wait);
@@ -127,7 +138,7 @@ std::string in_ms(time_point t);
 
 class ledger {
   public:
-    explicit ledger(world& w);
+    ledger(world& w, timeline& history);
 
     call_record& add(call_record r);
     /// Counts the replicas that have a write, too.
@@ -148,6 +159,7 @@ class ledger {
     void answered(const call& c, std::string_view reply);
 
     world& world_;
+    timeline& history_;
     std::deque<call_record> records_;
     std::vector<call_number> without_number_;                  // and without a result
     std::map<const link*, std::vector<call_number>> blocked_;  // the calls that the blocked command of each is for

@@ -29,11 +29,15 @@ class lent_memory {
         if (ended.empty()) return;
         std::memset(ended.mapped().data(), overwritten, ended.mapped().size());
         back_.push_back(std::move(ended));
-        if (back_.size() <= watched) return;
-        const std::string& oldest = back_.front().mapped();
-        if (oldest != std::string(oldest.size(), overwritten))
-            stage_.violates(symptom::wrong_reply, *back_.front().key(), "its buffer was written after its end");
-        back_.pop_front();
+        check_all_but(watched);
+    }
+    /// Checks and frees the memory of the calls that have ended, except that of the last ones.
+    void check_all_but(std::size_t last) {
+        for (; back_.size() > last; back_.pop_front()) {
+            const std::string& oldest = back_.front().mapped();
+            if (oldest != std::string(oldest.size(), overwritten))
+                stage_.violates(symptom::wrong_reply, *back_.front().key(), "its buffer was written after its end");
+        }
     }
 
     static constexpr char overwritten = '!';

@@ -28,6 +28,15 @@ bool leaves_substitute(const stage& s, const reception& got, const reception::ga
     return gap.ends_elsewhere && s.history.during(all_nodes, chosen - std::chrono::seconds{6}, chosen) != 0;
 }
 
+// The node that took the message cannot pass it on, since it or the node of the subscriber is being replaced or is cut
+// off from the others.
+bool is_subscribed_at_replaced_node(const stage& s, const sighting& message) {
+    const node_set publisher = set_of(message.by->index());
+    return (message.subscribed_at & ~publisher) != 0 &&
+           (s.history.during(message.subscribed_at | publisher, message.when, message.when + s.plan.round_trip()) &
+            changing) != 0;
+}
+
 }  // namespace
 
 void check_messages(stage& s, const audience& subscriber) {
@@ -48,15 +57,15 @@ void check_messages(stage& s, const audience& subscriber) {
         const conditions around = s.history.during(all_nodes, from, is_reported ? gap->to : run->when + 1s);
         // A subscriber may learn late that its node was replaced.
         const bool follows_change = is_reported && (gap->ends_elsewhere || is_first_after_takeover(s, got, *gap)) &&
-                                    (s.history.during(0, scheduler::start, from) & changing) != 0;
+                                    (s.history.during(all_nodes, scheduler::start, from) & changing) != 0;
         // In a cluster, any node has the messages of channels and patterns.
         const bool has_choice = s.plan.is_cluster() && kind_of(r) != channel_kind::shard;
         const bool returns =
             is_reported && has_choice && s.settings().channels_by_slot && leaves_substitute(s, got, *gap);
-        if (subscriber.has_dropped() || (is_reported && s.has_reply_above_limit(from, gap->to))) {
+        if (subscriber.has_dropped()) {
             s.found.except(excuse::configured_limit);
-        } else if (!is_reported && (around & changing) != 0) {
-            s.found.except(excuse::replaced_node);  // the node that took the message may not have passed it on
+        } else if (!is_reported && is_subscribed_at_replaced_node(s, *run)) {
+            s.found.except(excuse::replaced_node);
         } else if (!is_reported && s.neighbour && !s.plan.is_cluster()) {
             s.found.except(excuse::no_node_ids);
         } else if (!is_reported && has_url_led_to_neighbour(s)) {

@@ -117,12 +117,9 @@ class option_check {
                });
     }
 
-    // A former primary that wakes up runs what it had received, and then discards its data.
-    [[nodiscard]] bool is_replaced(const sighting& at) const {
-        const cluster& nodes = stage_.servers.nodes;
-        return !at.in_service && std::ranges::any_of(nodes.takeovers(), [&](const cluster::takeover& change) {
-            return change.when <= at.when && change.by != at.by->index() && nodes.at(change.by).shard == at.by->shard;
-        });
+    // A slot that moves during a failover can lose the record of a write and keep its effect.
+    [[nodiscard]] bool is_in_torn_slot(const call_record& r) const {
+        return stage_.servers.nodes.torn(stage_.servers.keys.chunk_with(r.key));
     }
 
     void check_repeats(const call_record& r) {
@@ -131,9 +128,7 @@ class option_check {
         if ((r.what == verb::append || r.what == verb::push) && r.runs() > 1 && (is_once || !may_repeat)) {
             const bool is_recorded =
                 is_once || stage_.settings().repeat == repeat_policy::exactly_once || shares_record(r);
-            const auto kept =
-                std::ranges::count_if(r.seen, [this](const sighting& at) { return at.ran && !is_replaced(at); });
-            if (is_recorded && (stage_.servers.nodes.data_was_lost() || has_drifted_ || kept <= 1)) {
+            if (is_recorded && (std::ranges::none_of(r.seen, &sighting::doubled) || is_in_torn_slot(r))) {
                 stage_.found.except(excuse::write_lost);
             } else {
                 report(symptom::ran_twice, r, "it has run twice");
@@ -150,7 +145,7 @@ class option_check {
     }
 
     // The URL of a single server may lead to a replica, which then answers reads.
-    [[nodiscard]] bool is_by_url() const { return !stage_.plan.is_cluster() && !stage_.plan.has_sentinels(); }
+    [[nodiscard]] bool is_by_url() const { return stage_.plan.is_single_server(); }
 
     void check_node(const call_record& r) {
         if (stage_.replicas_may_answer(r)) return;
@@ -244,27 +239,30 @@ class option_check {
         return bound.count() != 0 ? read.started - bound : time_point::min();
     }
 
-    // A failover has lost the write, or a primary that does not know of its successor has answered the read.
-    [[nodiscard]] bool may_have_lost(const call_record& write, const call_record& read) const {
-        const cluster& nodes = stage_.servers.nodes;
-        const auto has_changed_since = [&](time_point from) {
-            return (stage_.history.during(0, from, *read.done) & changing) != 0;
-        };
-        if (nodes.data_was_lost() && has_changed_since(write.started)) return true;
-        return !nodes.takeovers().empty() && has_changed_since(read.started - stage_.settings().cache.max_silence);
+    // The write has run at a new primary, and the read may rest on the former one, which did not know of that yet.
+    [[nodiscard]] bool is_read_at_replaced_node(const call_record& write, const call_record& read) const {
+        const time_point from = read.started - stage_.settings().cache.max_silence;
+        const node_set former = stage_.history.owners_of(read.key, scheduler::start, *write.done) &
+                                stage_.history.replaced(scheduler::start, *write.done);
+        const sighting* const run = read.last_run();
+        if (former == 0 || (run != nullptr && run->in_service && read.what != verb::cached_read)) return false;
+        return (stage_.history.during(stage_.nodes_for(read), from, *read.done) & changing) != 0;
     }
 
     void check_freshness(const call_record& r) {
         const auto seen = numbers_in(r.reply);
+        bool misses_lost_write = false;
         for (const call_record* const write : appends_[r.key]) {
             if (*write->done >= must_see_until(r, *write)) continue;
             if (std::find(seen.begin(), seen.end(), write->number) != seen.end()) continue;
             if (is_by_url() && r.last_run() != nullptr && !r.last_run()->as_primary && !stage_.replicas_may_answer(r)) {
                 return stage_.found.except(excuse::other_rule);
             }
-            if (may_have_lost(*write, r)) return stage_.found.except(excuse::write_lost);
+            misses_lost_write = true;
+            if (stage_.is_lost(*write) || is_read_at_replaced_node(*write, r)) continue;
             return report(symptom::stale, r, "it has not seen @" + std::to_string(write->number));
         }
+        if (misses_lost_write) stage_.found.except(excuse::write_lost);
     }
 
     stage& stage_;

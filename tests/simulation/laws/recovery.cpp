@@ -12,10 +12,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-bool is_single_server(const stage& s) {
-    return !s.plan.is_cluster() && !s.plan.has_sentinels();
-}
-
 // Where the first call of the old client has arrived; nullptr: none has.
 const sighting* first_sighting(const stage& s) {
     const auto& all = s.calls.all();
@@ -26,7 +22,16 @@ const sighting* first_sighting(const stage& s) {
 
 bool has_stayed_at_replica(const stage& s, const sighting* run) {
     const sighting* const first = first_sighting(s);
-    return is_single_server(s) && run != nullptr && first != nullptr && !first->as_primary && first->by == run->by;
+    return s.plan.is_single_server() && run != nullptr && first != nullptr && !first->as_primary &&
+           first->by == run->by;
+}
+
+std::optional<known_fault> cause_of(const stage& s, const attempt& failed) {
+    if (failed.if_not == symptom::cannot_publish && has_stayed_at_replica(s, failed.call->last_run()))
+        return known_fault::publisher_at_replica;
+    if (failed.is_of_monitor && s.plan.is_single_server() && !s.servers.nodes.takeovers().empty())
+        return known_fault::monitor_at_replica;
+    return std::nullopt;
 }
 
 class examination {
@@ -46,6 +51,7 @@ class examination {
             return a != activity::publish && a != activity::blocking && a != activity::session && a != activity::upkeep;
         });
         if (has_data) use_keys();
+        calls_.check_lent_memory();
         return std::move(attempts_);
     }
 
@@ -97,7 +103,7 @@ class examination {
     // Any member of a cluster passes a message on. Otherwise only the primary does.
     void publish() {
         // A lane checks its server when it publishes, and this one may not have done so since the faults.
-        if (is_single_server(stage_) && stage_.settings().lanes > 1) calls_.run(plain(verb::publish, 0));
+        if (stage_.plan.is_single_server() && stage_.settings().lanes > 1) calls_.run(plain(verb::publish, 0));
         const call_record& r = calls_.run(plain(verb::publish, 0));
         const sighting* const run = r.last_run();
         const bool arrives =
@@ -176,13 +182,10 @@ void check_recovery(stage& s, const std::vector<attempt>& old_client, const std:
         const bool may_be_at_neighbour = old.if_not == symptom::cannot_receive || (run != nullptr && run->foreign);
         if (old.if_not == symptom::never_ends ? !new_one_works : !new_client[i].has_worked) {
             s.found.except(excuse::new_client_fails_too);
-        } else if ((may_be_at_neighbour && has_url_led_to_neighbour(s)) ||
-                   (old.if_not == symptom::cannot_publish && has_stayed_at_replica(s, run))) {
+        } else if (may_be_at_neighbour && has_url_led_to_neighbour(s)) {
             s.found.except(excuse::url_leads_there);
-        } else if (old.is_of_monitor && is_single_server(s) && !s.servers.nodes.takeovers().empty()) {
-            s.found.except(excuse::monitor_stays);
         } else {
-            s.violates(old.if_not, *old.call, "a new client can do this, and the old one cannot");
+            s.violates(old.if_not, *old.call, "a new client can do this, and the old one cannot", cause_of(s, old));
         }
     }
 }

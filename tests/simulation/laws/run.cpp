@@ -30,7 +30,7 @@ class whole_run {
   public:
     whole_run(scenario s, trace::mode m) : stage_{std::move(s), m} {}
 
-    outcome go() {
+    outcome go(std::optional<known_fault> sought) {
         for (world* const deployment : {&world_, stage_.neighbour.get()}) {
             if (deployment == nullptr) continue;
             deployment->nodes.start();
@@ -45,7 +45,7 @@ class whole_run {
             stage_.history.look();
         }
         if (world_.judgement.good()) check_laws();
-        return report();
+        return report(sought);
     }
 
   private:
@@ -156,17 +156,20 @@ class whole_run {
     void check_laws() {
         check_deployment(stage_);
         check_no_harm(stage_);
+        check_order(stage_);
         if (subscriber_) check_messages(stage_, *subscriber_);
         check_options(stage_);
         check_confirmation(stage_);
     }
 
-    outcome report() {
+    outcome report(std::optional<known_fault> sought) {
         outcome o;
         if (!world_.judgement.good()) o.violation = world_.judgement.what();
-        if (!o.violation && !stage_.found.violations.empty()) {
-            const violation& v = stage_.found.violations.front();
+        for (const violation& v : stage_.found.violations) {
+            if (v.cause) ++o.known[static_cast<std::size_t>(*v.cause)];
+            if (o.violation || (v.cause && v.cause != sought)) continue;
             o.violation = std::string{law_names[static_cast<std::size_t>(law_of(v.what))]} + ": " + v.text;
+            if (v.cause) o.violation->insert(0, "known fault: ");
         }
         o.trace = world_.log.lines();
         o.checked = stage_.found.checked;
@@ -185,9 +188,9 @@ class whole_run {
 
 }  // namespace
 
-outcome run(scenario s, trace::mode m) {
+outcome run(scenario s, trace::mode m, std::optional<known_fault> sought) {
     auto one = std::make_unique<whole_run>(std::move(s), m);
-    outcome result = one->go();
+    outcome result = one->go(sought);
     // Threads that have not ended still hold its parts, and the client's locks.
     if (machine::current().unfinished_threads() != 0) std::ignore = one.release();
     return result;

@@ -19,11 +19,13 @@ struct outcome {
     std::deque<std::string> trace;         ///< the last lines, if asked for
 
     std::array<std::uint64_t, law_count> checked{};
-    std::array<std::uint64_t, excuse_count> excused{};
+    std::array<std::uint64_t, excuses.size()> excused{};
+    std::array<std::uint64_t, known_faults.size()> known{};
     std::array<std::uint32_t, fault_kinds> faults{};
     std::uint64_t fingerprint = 0;
 };
 
-outcome run(scenario s, trace::mode m);
+/// @param sought  this known fault counts as a violation
+outcome run(scenario s, trace::mode m, std::optional<known_fault> sought);
 
 }  // namespace valkeyxx::simulation::laws

@@ -77,6 +77,7 @@ struct scenario {
     }
     [[nodiscard]] bool is_cluster() const noexcept { return !servers.single; }
     [[nodiscard]] bool has_sentinels() const noexcept { return servers.sentinels != 0; }
+    [[nodiscard]] bool is_single_server() const noexcept { return !is_cluster() && !has_sentinels(); }
     /// The longest round trip to a node that is not `distant`.
     [[nodiscard]] duration round_trip() const noexcept { return 2 * servers.far; }
 };

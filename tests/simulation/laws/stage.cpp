@@ -1,7 +1,6 @@
 #include "laws/stage.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <utility>
 
 namespace valkeyxx::simulation::laws {
@@ -17,16 +16,8 @@ bool stage::has_fault(fault kind) const {
     return std::any_of(planned.begin(), planned.end(), [kind](const planned_fault& f) { return f.kind == kind; });
 }
 
-bool stage::has_reply_above_limit(time_point from, time_point to) const {
-    if (settings().max_reply_bytes >= large_value) return false;
-    const auto is_near = [&](const sighting& at) { return at.when <= to && at.when >= from - std::chrono::seconds{2}; };
-    return std::any_of(calls.all().begin(), calls.all().end(), [&](const call_record& r) {
-        return r.reads() && !holds_tokens(r.key) && std::any_of(r.seen.begin(), r.seen.end(), is_near);
-    });
-}
-
-void stage::violates(symptom what, const call_record& r, const std::string& text) {
-    found.violations.push_back({.what = what, .text = text + ": " + calls.describe(r)});
+void stage::violates(symptom what, const call_record& r, const std::string& text, std::optional<known_fault> cause) {
+    found.violations.push_back({.what = what, .text = text + ": " + calls.describe(r), .cause = cause});
 }
 
 std::string stage::channel_of(channel_kind kind) const {
@@ -34,20 +25,32 @@ std::string stage::channel_of(channel_kind kind) const {
     return kind == channel_kind::channel ? "news" : "topic.sport";
 }
 
-node_set stage::shard_of(const call_record& r) const {
-    if (r.primary == nobody) return all_nodes;
-    node_set nodes = 0;
-    for (std::size_t i = 0; i < servers.nodes.size(); ++i) {
-        if (servers.nodes.at(static_cast<int>(i)).shard == servers.nodes.at(r.primary).shard) nodes |= 1U << i;
-    }
-    return nodes;
+node_set stage::first_contacts(const call_record& r) const {
+    const bool has_topology = std::ranges::any_of(calls.all(), [&r](const call_record& other) {
+        return other.by == r.by && !other.seen.empty() && other.seen.front().when <= r.started;
+    });
+    return has_topology ? 0 : all_nodes;
+}
+
+bool stage::share_a_slot(const call_record& a, const call_record& b) const {
+    const auto slot = [this](std::size_t key) { return servers.keys.keys()[key].slot; };
+    const auto has_key_of = [&](const call_record& r, const call_record& other) {
+        return slot(r.key) == slot(other.key) ||
+               (r.what == verb::read_many && slot(key_beside(r.key)) == slot(other.key));
+    };
+    return has_key_of(a, b) || has_key_of(b, a);
+}
+
+bool stage::is_lost(const call_record& write) const {
+    const node& owner = servers.nodes.at(servers.nodes.owner(servers.keys.chunk_with(write.key)));
+    return owner.read(write.key).find(write.token()) == std::string::npos;
 }
 
 node_set stage::nodes_for(const call_record& r) const {
     if (r.primary == nobody || (r.is_keyless() && (plan.is_cluster() || r.options.target != aim::none)))
         return all_nodes;
-    return replicas_may_answer(r) || r.options.target == aim::replica ? shard_of(r)
-                                                                      : 1U << static_cast<unsigned>(r.primary);
+    const node_set owners = history.owners_of(r.key, r.started, r.done.value_or(time_point::max()));
+    return replicas_may_answer(r) || r.options.target == aim::replica ? owners | r.shard : owners;
 }
 
 bool stage::replicas_may_answer(const call_record& r) const {

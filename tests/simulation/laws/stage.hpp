@@ -18,16 +18,15 @@ struct stage {
     scenario plan;
     world servers;
     std::unique_ptr<world> neighbour;  ///< if a fault needs one
-    ledger calls{servers};
     timeline history{servers};
+    ledger calls{servers, history};
     findings found;
     time_point closed = time_point::max();  ///< the old client
 
     [[nodiscard]] const config& settings() const noexcept { return plan.servers.client; }
-    /// One above `max_reply_bytes` may have ended a connection in this time, or shortly before.
-    [[nodiscard]] bool has_reply_above_limit(time_point from, time_point to) const;
     [[nodiscard]] bool has_fault(fault kind) const;
-    void violates(symptom what, const call_record& r, const std::string& text);
+    void violates(symptom what, const call_record& r, const std::string& text,
+                  std::optional<known_fault> cause = std::nullopt);
 
     // The keys. Those with an even index hold tokens that are appended, the others a value that is replaced.
     [[nodiscard]] const std::string& name_of(std::size_t key) const { return servers.keys.keys()[key].name; }
@@ -44,7 +43,11 @@ struct stage {
 
     /// The nodes that the client may use for the command.
     [[nodiscard]] node_set nodes_for(const call_record& r) const;
-    [[nodiscard]] node_set shard_of(const call_record& r) const;
+    /// The nodes that the client may have to ask for its first topology before it can send the command.
+    [[nodiscard]] node_set first_contacts(const call_record& r) const;
+    [[nodiscard]] bool share_a_slot(const call_record& a, const call_record& b) const;
+    /// At the end of a run: whether the data lacks this APPEND.
+    [[nodiscard]] bool is_lost(const call_record& write) const;
     [[nodiscard]] bool replicas_may_answer(const call_record& r) const;
     [[nodiscard]] bool takes_effect_once(const call_record& r) const;
     /// How many replicas must have it before the call may succeed.

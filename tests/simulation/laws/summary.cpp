@@ -1,15 +1,36 @@
 #include "laws/summary.hpp"
 
+#include <algorithm>
+#include <cmath>
+#include <iomanip>
 #include <iostream>
 
 namespace valkeyxx::simulation::laws {
+
+void summary::tally::add(std::uint64_t in_one_run) noexcept {
+    cases += in_one_run;
+    runs += in_one_run != 0 ? 1 : 0;
+    squares += in_one_run * in_one_run;
+}
 
 void summary::add(const outcome& o) {
     ++runs_;
     if (o.violation) ++violated_;
     for (std::size_t i = 0; i < law_count; ++i) checked_[i] += o.checked[i];
-    for (std::size_t i = 0; i < excuse_count; ++i) excused_[i] += o.excused[i];
+    for (std::size_t i = 0; i < excuses.size(); ++i) excused_[i].add(o.excused[i]);
+    for (std::size_t i = 0; i < known_faults.size(); ++i) known_[i].add(o.known[i]);
     for (std::size_t i = 0; i < fault_kinds; ++i) faults_[i] += o.faults[i];
+}
+
+double summary::per_million(double cases, law of) const {
+    return 1e6 * cases / static_cast<double>(std::max<std::uint64_t>(checked_[static_cast<std::size_t>(of)], 1));
+}
+
+void summary::print_row(const allowance& what, const tally& found) const {
+    std::cout << "  " << std::left << std::setw(30) << what.name << std::right << std::setw(9) << found.cases
+              << std::setw(8) << found.runs << std::setw(13)
+              << std::llround(per_million(static_cast<double>(found.cases), what.of)) << std::setw(8)
+              << std::llround(what.limit) << '\n';
 }
 
 void summary::print() const {
@@ -17,16 +38,32 @@ void summary::print() const {
     for (std::size_t i = 0; i < fault_kinds; ++i) {
         if (faults_[i] != 0) std::cout << ' ' << to_string(static_cast<fault>(i)) << ' ' << faults_[i];
     }
+    std::cout << "\nexceptions                          cases    runs  per million   limit\n";
     for (std::size_t which = 0; which < law_count; ++which) {
-        std::cout << '\n' << law_names[which] << ": " << checked_[which] << " checks; exceptions";
-        const char* separator = ": ";
-        for (std::size_t i = 0; i < excuse_count; ++i) {
-            if (excuse_names[i].of != static_cast<law>(which)) continue;
-            std::cout << separator << excuse_names[i].text << ' ' << excused_[i];
-            separator = ", ";
+        std::cout << law_names[which] << ": " << checked_[which] << " checks\n";
+        for (std::size_t i = 0; i < excuses.size(); ++i) {
+            if (excuses[i].of == static_cast<law>(which)) print_row(excuses[i], excused_[i]);
         }
     }
-    std::cout << '\n';
+    std::cout << "known faults of the client\n";
+    for (std::size_t i = 0; i < known_faults.size(); ++i) print_row(known_faults[i], known_[i]);
+}
+
+// One run can have hundreds of cases, so the share in a few runs varies much. It counts as too high if it is three
+// standard errors above the limit.
+bool summary::keeps_limit(const allowance& what, const tally& found) const {
+    const double at_least = static_cast<double>(found.cases) - 3 * std::sqrt(static_cast<double>(found.squares));
+    if (per_million(at_least, what.of) <= what.limit) return true;
+    std::cout << '"' << what.name
+              << "\" is above its limit in laws/exceptions.hpp: the client has become worse, or a check excuses more\n";
+    return false;
+}
+
+bool summary::keeps_limits() const {
+    bool keeps = true;
+    for (std::size_t i = 0; i < excuses.size(); ++i) keeps = keeps_limit(excuses[i], excused_[i]) && keeps;
+    for (std::size_t i = 0; i < known_faults.size(); ++i) keeps = keeps_limit(known_faults[i], known_[i]) && keeps;
+    return keeps;
 }
 
 }  // namespace valkeyxx::simulation::laws

@@ -3,8 +3,6 @@
 
 #include <array>
 #include <cstdint>
-#include <string>
-#include <vector>
 
 #include "laws/run.hpp"
 
@@ -14,12 +12,27 @@ class summary {
   public:
     void add(const outcome& o);
     void print() const;
+    /// Prints each exception or known fault that is above its limit. The limits apply to the usual mix of scenarios.
+    [[nodiscard]] bool keeps_limits() const;
 
   private:
+    struct tally {
+        std::uint64_t cases = 0;
+        std::uint64_t runs = 0;
+        std::uint64_t squares = 0;  // of the cases of each run
+
+        void add(std::uint64_t in_one_run) noexcept;
+    };
+
+    [[nodiscard]] double per_million(double cases, law of) const;
+    void print_row(const allowance& what, const tally& found) const;
+    [[nodiscard]] bool keeps_limit(const allowance& what, const tally& found) const;
+
     std::uint64_t runs_ = 0;
     std::uint64_t violated_ = 0;
     std::array<std::uint64_t, law_count> checked_{};
-    std::array<std::uint64_t, excuse_count> excused_{};
+    std::array<tally, excuses.size()> excused_{};
+    std::array<tally, known_faults.size()> known_{};
     std::array<std::uint64_t, fault_kinds> faults_{};
 };
 

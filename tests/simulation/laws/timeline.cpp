@@ -5,8 +5,24 @@
 
 namespace valkeyxx::simulation::laws {
 
-timeline::timeline(world& w) : world_{w}, nodes_(w.nodes.size()) {
-    w.net.on_connect = [this](const std::shared_ptr<link>& made) { links_.push_back(made); };
+timeline::timeline(world& w) : world_{w}, nodes_(w.nodes.size()), owners_(w.keys.chunks().size()) {
+    for (int i = 0; std::cmp_less(i, nodes_.size()); ++i) places_.push_back(w.nodes.at(i).at);
+    w.net.on_connect = [this](const std::shared_ptr<link>& made) {
+        links_.push_back({.connection = made});
+        for (int i = 0; std::cmp_less(i, nodes_.size()); ++i) {
+            if (&made->server() == &world_.nodes.at(i)) links_.back().to = set_of(i);
+            // A node of the other deployment is reached at an address that it has taken over.
+            if (world_.neighbour != nullptr && &made->server() == &world_.neighbour->nodes.at(i))
+                links_.back().to = moved(scheduler::start, scheduler::now());
+        }
+    };
+    look_at_owners();
+}
+
+void timeline::note_oversized_reply(const link& on) {
+    for (open_link& l : links_) {
+        if (l.connection.get() == &on) l.has_oversized_reply = true;
+    }
 }
 
 conditions timeline::state_of(const node& n) const {
@@ -15,7 +31,7 @@ conditions timeline::state_of(const node& n) const {
     conditions c = 0;
     if (n.state() == process::stopped) c |= stalled;
     if (n.state() == process::frozen || n.cut) c |= unreachable;
-    if (n.state() == process::down || n.state() == process::off) c |= broken;
+    if (n.state() == process::down || n.state() == process::off) c |= down | broken;
     if (now < n.paused_until) c |= writes_paused;
     if (n.distance != duration{}) c |= far_away;
     if (has(fault::crowded) || has(fault::locked_out)) c |= no_new_connections;
@@ -27,9 +43,7 @@ conditions timeline::state_of(const node& n) const {
     const bool follows = n.linked && now >= n.stream.stalled_until && n.lag <= world_.settings.replication_lag;
     if (!n.is_primary() && !follows) c |= behind;
     if (!n.is_primary() && !n.linked && !world_.settings.stale_reads) c |= refusing;
-    for (const auto& l : links_) {
-        if (&l->server() == &n && l->broken()) c |= broken;
-    }
+    if (world_.nodes.changing(n)) c |= changing;
     return c;
 }
 
@@ -38,18 +52,72 @@ conditions timeline::state_of_whole() {
     conditions c = std::exchange(disconnected_, false) ? conditions{broken} : 0;
     if (world_.computer.frozen()) c |= client_frozen;
     if (!world_.net.resolves(name)) c |= no_new_connections;
-    if (world_.nodes.changing() || !world_.sentinels.agreed()) c |= changing;
+    if (world_.nodes.names_are_outdated()) c |= world_.settings.single ? changing : no_new_connections;
+    if (!world_.sentinels.agreed()) c |= changing;
     for (const auto& each : world_.sentinels.all()) {
-        const bool has_broken_link = std::any_of(
-            links_.begin(), links_.end(), [&each](const auto& l) { return &l->server() == each.get() && l->broken(); });
+        const bool has_broken_link = std::any_of(links_.begin(), links_.end(), [&each](const auto& l) {
+            return l.is_broken && &l.connection->server() == each.get();
+        });
         if (!each->runs() || has_broken_link) c |= sentinels_unwell;
     }
     return c;
 }
 
+node_set timeline::look_at_links() {
+    const auto now = scheduler::now();
+    if (disconnected_) failures_.push_back({all_nodes, {.from = now, .to = now, .what = broken}});
+    node_set with_broken = 0;
+    for (open_link& l : links_) {
+        const bool is_open = l.connection->open_at_client();
+        if (is_open) l.is_broken = l.connection->broken() || l.has_oversized_reply;
+        if (l.is_broken) with_broken |= l.to;
+        if (l.is_broken && !l.failure && (!is_open || l.connection->in_use())) {
+            l.failure = failures_.size();
+            failures_.push_back({l.to, {.from = now, .to = time_point::max(), .what = broken}});
+        }
+        if (l.failure && (!is_open || !l.is_broken)) failures_[*std::exchange(l.failure, std::nullopt)].when.to = now;
+    }
+    std::erase_if(links_, [](const open_link& l) { return !l.connection->open_at_client(); });
+    return with_broken;
+}
+
+node_set timeline::look_at_owners() {
+    const cluster& all = world_.nodes;
+    node_set lost = 0;
+    node_set gained = 0;
+    std::uint64_t revision = 0;
+    for (std::size_t i = 0; i < nodes_.size(); ++i) {
+        const node& n = all.at(static_cast<int>(i));
+        revision += (n.sees.revision() << 16U) + n.importing.size();
+        if (std::exchange(places_[i], n.at) != n.at) lost |= set_of(n.index());
+    }
+    if (lost != 0) moves_.push_back({.when = scheduler::now(), .nodes = lost});
+    const bool may_have_changed = std::exchange(revision_, revision) != revision;
+    for (std::size_t c = 0; may_have_changed && c < owners_.size(); ++c) {
+        const auto chunk = static_cast<chunk_index>(c);
+        node_set now = set_of(all.owner(chunk));
+        for (int i = 0; std::cmp_less(i, nodes_.size()); ++i) {
+            if (all.at(i).importing.contains(chunk)) now |= set_of(i);
+        }
+        const node_set before = owners_[c].empty() ? 0 : owners_[c].back().nodes;
+        if (now != before) owners_[c].push_back({.when = scheduler::now(), .nodes = now});
+        lost |= before & ~now;
+        gained |= now & ~before;
+    }
+    if (lost != 0) replacements_.push_back({.when = scheduler::now(), .nodes = lost});
+    return lost | gained;
+}
+
 void timeline::look() {
-    std::erase_if(links_, [](const auto& l) { return !l->open_at_client(); });
-    for (std::size_t i = 0; i < nodes_.size(); ++i) note(nodes_[i], state_of(world_.nodes.at(static_cast<int>(i))));
+    const node_set with_broken_link = look_at_links();
+    const node_set changed = look_at_owners();
+    for (std::size_t i = 0; i < nodes_.size(); ++i) {
+        const node& n = world_.nodes.at(static_cast<int>(i));
+        conditions c = state_of(n);
+        if ((with_broken_link & set_of(n.index())) != 0) c |= broken;
+        if ((changed & set_of(n.index())) != 0) c |= changing;
+        note(nodes_[i], c);
+    }
     note(whole_, state_of_whole());
 }
 
@@ -79,6 +147,31 @@ conditions timeline::during(node_set nodes, time_point from, time_point to) cons
     add(whole_);
     for (std::size_t i = 0; i < nodes_.size(); ++i) {
         if (((nodes >> i) & 1U) != 0) add(nodes_[i]);
+    }
+    return found;
+}
+
+std::vector<period> timeline::broken_connections(node_set nodes, time_point from, time_point to) const {
+    std::vector<period> found;
+    for (const link_failure& f : failures_) {
+        if ((f.of & nodes) != 0 && f.when.from <= to && f.when.to >= from) found.push_back(f.when);
+    }
+    return found;
+}
+
+node_set timeline::owners_of(std::size_t key, time_point from, time_point to) const {
+    node_set found = 0;
+    for (const nodes_at& change : owners_[world_.keys.chunk_with(key)]) {
+        if (change.when > to) break;
+        found = change.when < from ? change.nodes : found | change.nodes;
+    }
+    return found;
+}
+
+node_set timeline::nodes_between(const std::vector<nodes_at>& changes, time_point from, time_point to) {
+    node_set found = 0;
+    for (const nodes_at& change : changes) {
+        if (from <= change.when && change.when <= to) found |= change.nodes;
     }
     return found;
 }

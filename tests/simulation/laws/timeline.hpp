@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "world.hpp"
@@ -21,13 +22,15 @@ enum condition : std::uint16_t {
     // A plain connection fails in these.
     refusing = 64,   ///< it answers with errors, or is overloaded
     broken = 128,    ///< the process or one of the client's connections to it has ended, or is dead
-    changing = 256,  ///< slots, roles or addresses
+    changing = 256,  ///< its slots, role or address, until all nodes that run know of it
+    down = 2048,     ///< its process has ended
     // These matter only to some calls.
     behind = 512,             ///< a replica does not follow its primary promptly
     sentinels_unwell = 1024,  ///
 };
 /// A set of them.
 using conditions = unsigned;
+inline constexpr conditions delays = stalled | unreachable | client_frozen;
 
 struct period {
     time_point from;
@@ -38,6 +41,9 @@ struct period {
 /// A set of nodes: a bit for each index.
 using node_set = std::uint32_t;
 inline constexpr node_set all_nodes = ~node_set{0};
+constexpr node_set set_of(int node) noexcept {
+    return node == nobody ? 0 : 1U << static_cast<unsigned>(node);
+}
 
 class timeline {
   public:
@@ -47,13 +53,47 @@ class timeline {
     void look();
     /// The client has closed its connections on purpose.
     void note_disconnect() noexcept { disconnected_ = true; }
+    /// The client will have to close it, since a reply on it is above `max_reply_bytes`.
+    void note_oversized_reply(const link& on);
 
     /// The periods in which something was wrong with one of the nodes or with the whole, by their start.
     [[nodiscard]] std::vector<period> periods_of(node_set nodes) const;
     /// All that was wrong with them at some moment of that time.
     [[nodiscard]] conditions during(node_set nodes, time_point from, time_point to) const;
+    /// For each connection to these nodes that was broken and in use during that time: from when, and until the client
+    /// closed it.
+    [[nodiscard]] std::vector<period> broken_connections(node_set nodes, time_point from, time_point to) const;
+    /// The primaries that had the key or imported it during that time.
+    [[nodiscard]] node_set owners_of(std::size_t key, time_point from, time_point to) const;
+    /// The nodes that lost slots or their address during that time.
+    [[nodiscard]] node_set replaced(time_point from, time_point to) const {
+        return nodes_between(replacements_, from, to);
+    }
+    /// Those that lost their address.
+    [[nodiscard]] node_set moved(time_point from, time_point to) const { return nodes_between(moves_, from, to); }
 
   private:
+    struct open_link {
+        std::shared_ptr<link> connection;
+        node_set to = 0;  // empty for a sentinel
+        bool has_oversized_reply = false;
+        bool is_broken = false;
+        std::optional<std::size_t> failure{};  // in failures_
+    };
+    struct link_failure {
+        node_set of;
+        period when;
+    };
+    struct nodes_at {
+        time_point when;
+        node_set nodes;
+    };
+
+    static node_set nodes_between(const std::vector<nodes_at>& changes, time_point from, time_point to);
+    /// Returns the nodes with a broken connection.
+    node_set look_at_links();
+    /// Returns the nodes that have just got or lost slots or an address.
+    node_set look_at_owners();
     [[nodiscard]] conditions state_of(const node& n) const;
     [[nodiscard]] conditions state_of_whole();
     static void note(std::vector<period>& of, conditions now);
@@ -61,7 +101,13 @@ class timeline {
     world& world_;
     std::vector<std::vector<period>> nodes_;
     std::vector<period> whole_;
-    std::vector<std::shared_ptr<link>> links_;  // that the client has not closed
+    std::vector<open_link> links_;
+    std::vector<link_failure> failures_;
+    std::vector<std::vector<nodes_at>> owners_;  // by chunk
+    std::vector<nodes_at> replacements_;
+    std::vector<nodes_at> moves_;
+    std::vector<place> places_;
+    std::uint64_t revision_ = 0;  // changes when owners can have changed
     bool disconnected_ = false;
 };
 

@@ -1,6 +1,8 @@
 // Faults of the client that are not mended yet. Each scenario states the right behaviour.
 #include "scenarios/support/scenario.hpp"
 
+#include <valkeyxx/async_command_monitor.hpp>
+
 namespace valkeyxx::scenarios::known_faults_test {
 namespace {
 
@@ -29,6 +31,109 @@ SCENARIO(known_faults, cached_read_sees_a_confirmed_write_that_began_before_it) 
     EXPECT_EQ(ending_of(call(c, set("k", "new"))), "ok");
     const auto found = second.get().value();
     KNOWN_FAULT("old", EXPECT_EQ(found, "new"));
+}
+
+// The first write is still on its way to the old primary when the second one goes to the new one.
+SCENARIO(known_faults, writes_for_one_key_keep_their_order_in_a_failover) {
+    deployment servers{three_shards};
+    async_cluster c{servers.settings()};
+    call(c, set("b", "")).value();
+    servers.primary().set_round_trip(200ms);
+    servers.replica().begin_failover(1ms, 1ms);
+    const auto redirected = start(c, get("{b}other"));
+    pass(150ms);
+    const auto first = start(c, set("b", "created"));
+    redirected.get().value();
+    call(c, set("b", "paid")).value();
+    first.get().value();
+    KNOWN_FAULT("created", EXPECT_EQ(servers.replica().value_of("b"), "paid"));
+}
+
+SCENARIO(known_faults, lost_script_fails_no_call_for_the_sake_of_another_key) {
+    deployment servers{one_server};
+    async_client c{servers.settings()};
+    call(c, incr("{user}hits").exactly_once()).value();
+    servers.primary().node().scripts.clear();
+    const auto counted = start(c, incr("{user}hits").exactly_once());
+    call(c, set("{user}seen", "1")).value();
+    const std::string ending = ending_of(counted.get());
+    KNOWN_FAULT("server_error, not run", EXPECT_EQ(ending, "ok"));
+}
+
+SCENARIO(known_faults, pipeline_of_exactly_once_sets_survives_a_lost_reply) {
+    deployment servers{one_server};
+    client c{servers.settings()};
+    c.connect();
+    pipeline both;
+    both.add(set("k", "1").exactly_once());
+    both.add(set("k", "2").exactly_once());
+    servers.primary().connections.reset_at_next_use();
+    const auto replies = c.execute(both);
+    const std::string ending = replies.failed(1) ? ending_of(replies.failure(1)) : "ok";
+    KNOWN_FAULT("connection_lost, may have run", EXPECT_EQ(ending, "ok"));
+}
+
+// The client closes its working connection before it has another one.
+SCENARIO(known_faults, reads_go_on_at_a_full_server_that_refuses_writes) {
+    deployment servers{one_server};
+    async_client c{servers.settings()};
+    call(c, set("k", "1")).value();
+    for (const auto why : {simulation::fault::read_only, simulation::fault::crowded})
+        servers.primary().node().trouble[static_cast<std::size_t>(why)] = 100;
+    EXPECT_FALSE(call(c, set("k", "2")).has_value());
+    const std::string ending = ending_of(call(c, get("k")));
+    KNOWN_FAULT("timed_out, not run", EXPECT_EQ(ending, "ok"));
+}
+
+SCENARIO(known_faults, all_lanes_follow_the_redirect_that_one_has_got) {
+    deployment servers{one_server_with_replica};
+    async_client c{servers.settings("lanes=2")};
+    servers.replica().take_over();
+    pass(1s);
+    call(c, set("k", "1")).value();
+    std::string endings;
+    for (int lane = 0; lane < 2; ++lane) {
+        async_session own = c.new_session();
+        call(own, raw("WATCH", "k")).value();
+        endings += ending_of(call(own, get("k"))) + ";";
+    }
+    KNOWN_FAULT("server_error", EXPECT_EQ(endings, "ok;ok;"));
+}
+
+// The name of the URL leads to the new primary a second after the failover.
+struct known_faults_with_a_name {
+    deployment servers{one_server_with_replica};
+
+    [[nodiscard]] config settings() const {
+        config c = servers.settings();
+        c.seeds.front().host = "seed.sim";
+        return c;
+    }
+    void fail_over() {
+        servers.replica().take_over();
+        servers.world().nodes.publish_names_after(1s);
+        pass(500ms);
+    }
+};
+
+SCENARIO(known_faults_with_a_name, publisher_that_began_at_a_replica_follows_its_url) {
+    fail_over();
+    async_client c{settings()};
+    for (int second = 0; second < 30; ++second) {
+        call(c, publish("news", "text")).value();
+        pass(1s);
+    }
+    KNOWN_FAULT("0 vs 0", EXPECT_GT(servers.replica().count_of("PUBLISH"), 0));
+}
+
+SCENARIO(known_faults_with_a_name, monitor_follows_its_url) {
+    async_client c{settings()};
+    const auto monitor = c.command_monitor();
+    pass(1s);
+    EXPECT_EQ(servers.primary().count_of("MONITOR"), 1);
+    fail_over();
+    pass(30s);
+    KNOWN_FAULT("0 vs 0", EXPECT_GT(servers.replica().count_of("MONITOR"), 0));
 }
 
 }  // namespace

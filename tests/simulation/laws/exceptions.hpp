@@ -1,0 +1,101 @@
+// The cases in which a law does not hold, and how often each may occur. README.md explains them.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+
+namespace valkeyxx::simulation::laws {
+
+enum class law : std::uint8_t { no_harm, recovery, options, confirmation };
+inline constexpr std::size_t law_count = 4;
+inline constexpr std::array<std::string_view, law_count> law_names{"no harm", "recovery", "options", "confirmation"};
+
+/// No client could do better, or the user has asked for it.
+enum class excuse : std::uint8_t {
+    // No harm.
+    plain_fails_too,
+    cancelled,
+    configured_limit,
+    node_is_down,
+    no_node_in_time,
+    broken_connection,
+    replaced_node,
+    overtaken,
+    server_does_not_tell,
+    wait_cannot_count,
+    announced_failover,
+    reported_gap,
+    // Recovery.
+    new_client_fails_too,
+    url_leads_there,
+    no_node_ids,
+    // Options.
+    may_be_refused,
+    other_rule,
+    follows_a_write,
+    write_lost,
+    // Confirmation.
+    changed_nothing,
+};
+
+/// The client could do better. A fault leaves this list when it is mended.
+enum class known_fault : std::uint8_t {
+    closed_in_handover,
+    order_lost,
+    cached_read_passes,
+    lost_script,
+    set_without_record,
+    left_after_read_only,
+    lane_at_replica,
+    publisher_at_replica,
+    monitor_at_replica,
+};
+
+struct allowance {
+    law of;
+    std::string_view name;
+    double limit;  ///< of a million checks of its law
+};
+
+/// In the order of `excuse`.
+inline constexpr auto excuses = std::to_array<allowance>({
+    {law::no_harm, "a plain connection fails too", 46'000},
+    {law::no_harm, "cancelled", 19'000},
+    {law::no_harm, "configured limit", 7'000},
+    {law::no_harm, "when_down=fail", 1'600},
+    {law::no_harm, "no node in time", 750},
+    {law::no_harm, "broken connection", 500},
+    {law::no_harm, "replaced node", 110},
+    {law::no_harm, "overtaken", 25},
+    {law::no_harm, "server does not tell", 8},
+    {law::no_harm, "WAIT cannot count", 3'300},
+    {law::no_harm, "announced failover", 12},
+    {law::no_harm, "reported gap", 1'900},
+    {law::recovery, "a new client fails too", 4'500},
+    {law::recovery, "URL leads there", 1'200},
+    {law::recovery, "no node IDs", 32'000},
+    {law::options, "options that do not fit", 24'000},
+    {law::options, "another rule applies", 35},
+    {law::options, "follows a write", 100},
+    {law::options, "failover lost the write", 500},
+    {law::confirmation, "changed nothing", 13'500},
+});
+static_assert(excuses.size() == static_cast<std::size_t>(excuse::changed_nothing) + 1);
+
+/// In the order of `known_fault`.
+inline constexpr auto known_faults = std::to_array<allowance>({
+    {law::no_harm, "closed_in_handover", 15},
+    {law::no_harm, "order_lost", 10},
+    {law::no_harm, "cached_read_passes", 35},
+    {law::no_harm, "lost_script", 40},
+    {law::no_harm, "set_without_record", 3},
+    {law::no_harm, "left_after_read_only", 1},
+    {law::no_harm, "lane_at_replica", 3},
+    {law::recovery, "publisher_at_replica", 5},
+    {law::recovery, "monitor_at_replica", 5},
+});
+static_assert(known_faults.size() == static_cast<std::size_t>(known_fault::monitor_at_replica) + 1);
+
+}  // namespace valkeyxx::simulation::laws

@@ -1,0 +1,49 @@
+// A call that has failed, and what has happened to its nodes and connections.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "laws/stage.hpp"
+
+namespace valkeyxx::simulation::laws {
+
+struct failed_call {
+    failed_call(const stage& of, const call_record& r);
+
+    const stage& run;
+    const call_record& call;
+    const error& failure;
+    /// The last call for its key that had worked when this one started; null: none.
+    const call_record* last_success;
+    /// The commands of its pipeline, transaction or session that keep their order with it, and itself.
+    std::vector<const call_record*> siblings;
+    time_point began;  ///< of its session
+    time_point ended;
+    int confirmations = 0;
+    /// Those that it may need, and those that have refused it.
+    node_set nodes = 0;
+    /// Those that had its key before it started. The client may not know that they have lost it.
+    node_set former_nodes = 0;
+
+    [[nodiscard]] time_point known_since() const noexcept {
+        return last_success != nullptr ? last_success->started : scheduler::start;
+    }
+    /// Whether the client may send it again when its reply is lost (guarantees.md).
+    [[nodiscard]] bool may_be_repeated() const;
+    /// Whether the client tries again when it has not run.
+    [[nodiscard]] bool has_retries() const;
+    /// A connection to one of its nodes has failed while it was in progress.
+    [[nodiscard]] bool has_met_broken_connection() const;
+    /// One of its nodes has lost its key, role or address, and had one of these conditions during the call.
+    [[nodiscard]] bool has_met_replaced_node(conditions in) const;
+    [[nodiscard]] bool was_redirected() const;
+    /// Whether any call has got such an answer between that time and the end of this one.
+    [[nodiscard]] bool is_after(bool (*answer)(const sighting&), time_point since) const;
+    [[nodiscard]] bool says(std::string_view words) const { return failure.message().find(words) != std::string::npos; }
+};
+
+/// Whether it may need another connection than the shared one to its primary.
+[[nodiscard]] bool needs_own_connection(const stage& s, const call_record& r);
+
+}  // namespace valkeyxx::simulation::laws

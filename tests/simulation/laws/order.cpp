@@ -1,0 +1,90 @@
+// A part of the law "no harm": a plain connection runs the commands of a burst in their order.
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "laws/checks.hpp"
+#include "laws/plain_connection.hpp"
+
+namespace valkeyxx::simulation::laws {
+namespace {
+
+using namespace std::chrono_literals;
+
+// apart() asks for another connection.
+bool has_order(const stage& s, const call_record& r) {
+    if (r.burst == 0 || r.options.apart || !r.succeeded() || s.replicas_may_answer(r)) return false;
+    if (r.what == verb::cached_read) return stage::holds_tokens(r.key);
+    return (r.what == verb::append || r.what == verb::read) && r.runs() == 1;
+}
+
+// The server has refused the one command, and accepted the other behind it on the same connection.
+bool has_changed_its_answer(const call_record& earlier, const sighting& later) {
+    return std::ranges::any_of(earlier.seen, [&later](const sighting& at) {
+        return !at.refusal.empty() && !at.refusal.starts_with("NOSCRIPT") && at.on == later.on && at.when <= later.when;
+    });
+}
+
+// The earlier command had to be sent again, or to another node.
+bool was_disturbed(const stage& s, const call_record& earlier) {
+    const node_set nodes = s.nodes_for(earlier);
+    return std::ranges::any_of(earlier.seen, [](const sighting& at) { return !at.refusal.empty(); }) ||
+           !s.history.broken_connections(nodes, earlier.started, *earlier.done).empty() ||
+           (s.history.during(nodes, earlier.started, *earlier.done) & (changing | down)) != 0;
+}
+
+// The write has waited in the client, and another read has filled the cache meanwhile.
+bool is_cached_while_write_waits(const stage& s, const call_record& write, const call_record& read) {
+    if (read.what != verb::cached_read || write.seen.front().when <= write.started + s.plan.servers.far) return false;
+    return std::ranges::any_of(s.calls.all(), [&](const call_record& r) {
+        return r.what == verb::cached_read && r.key == read.key && r.number < read.number && r.done >= write.started;
+    });
+}
+
+void judge_reversal(stage& s, const call_record& earlier, const call_record& later) {
+    const sighting* const run = later.last_run();
+    if (run != nullptr && has_changed_its_answer(earlier, *run)) return s.found.except(excuse::overtaken);
+    if (later.reads() && held_until(s, earlier)) return s.found.except(excuse::announced_failover);
+    // A plain connection would not have run the write at all.
+    if (later.reads() && (s.history.during(s.nodes_for(earlier), earlier.started - 550ms, *later.done) & refusing) != 0)
+        return s.found.except(excuse::overtaken);
+    std::optional<known_fault> cause;
+    if (is_cached_while_write_waits(s, earlier, later)) {
+        cause = known_fault::cached_read_passes;
+    } else if (was_disturbed(s, earlier)) {
+        cause = known_fault::order_lost;
+    }
+    s.violates(symptom::out_of_order, later, "it has run before @" + std::to_string(earlier.number), cause);
+}
+
+// No server may have seen it, so its reply tells where it belongs. The law "options" covers writes that had ended.
+void check_cached_read(stage& s, const std::vector<const call_record*>& before, const call_record& read) {
+    const auto seen = numbers_in(read.reply);
+    for (const call_record* const write : before) {
+        if (!write->writes() || *write->done < read.started || std::ranges::count(seen, write->number) != 0) continue;
+        if (s.is_lost(*write)) return s.found.except(excuse::write_lost);
+        return judge_reversal(s, *write, read);
+    }
+}
+
+}  // namespace
+
+void check_order(stage& s) {
+    std::map<call_number, std::vector<const call_record*>> bursts;
+    for (const call_record& r : s.calls.all()) {
+        if (!has_order(s, r)) continue;
+        auto& before = bursts[r.burst];
+        if (r.what == verb::cached_read) {
+            check_cached_read(s, before, r);
+            continue;
+        }
+        const call_record* const last = before.empty() ? nullptr : before.back();
+        if (last != nullptr && (r.writes() || last->writes()) && r.last_run()->when < last->last_run()->when)
+            judge_reversal(s, *last, r);
+        before.push_back(&r);
+    }
+}
+
+}  // namespace valkeyxx::simulation::laws

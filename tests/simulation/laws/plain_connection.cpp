@@ -1,0 +1,153 @@
+#include "laws/plain_connection.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <vector>
+
+namespace valkeyxx::simulation::laws {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr duration longest_memory = 6s;  // no trouble that ended earlier counts as the circumstances of a call
+
+// The user's WAIT goes behind the client's own, which is repeated until the replicas have the write.
+bool follows_open_confirmation(const failed_call& f) {
+    const auto& all = f.run.calls.all();
+    return std::any_of(all.begin(), all.begin() + f.call.number, [&](const call_record& r) {
+        return r.by == f.call.by && r.writes() && f.run.most_confirmations_for(r) != 0 && r.runs() != 0 &&
+               (r.done >= f.call.started || (r.failure && r.done >= f.call.started - longest_memory));
+    });
+}
+
+// No node would redirect it, or an earlier command of its pipeline.
+bool needs_recent_topology(const failed_call& f) {
+    const auto& all = f.run.calls.all();
+    return std::any_of(all.begin() + f.call.batch - 1, all.begin() + f.call.number, [&f](const call_record& r) {
+        const bool names_slot = r.module_command != nullptr && r.options.target == aim::slot;
+        return r.batch == f.call.batch && (r.what == verb::ping || r.what == verb::wait || names_slot);
+    });
+}
+
+// The round trips of the command itself, and those of one new connection.
+duration time_needed(const failed_call& f, bool is_first, bool is_far) {
+    const plan& p = f.run.plan.servers;
+    const duration trip = f.run.plan.round_trip() + (is_far ? 2 * duration{longest_detour} : duration{});
+    const duration setup = p.wire.name_lookup + 4 * trip;
+    duration time = setup + 3 * trip + 10ms;
+    if (is_first || f.run.plan.has_sentinels() || f.run.replicas_may_answer(f.call)) time += 2 * setup;
+    if (is_first) time += 250ms;                       // for all sentinels
+    if (needs_recent_topology(f)) time += 1s + setup;  // for a recent topology
+    if (f.confirmations != 0) time += setup + 2 * (p.replication_lag + 50ms) + p.gossip;
+    if (f.call.what == verb::wait && follows_open_confirmation(f)) time += f.run.settings().command_timeout / 2;
+    if (f.run.plan.large_percent != 0) time += 20 * static_cast<int>(f.run.plan.callers) * trip;
+    return time;
+}
+
+// Until when the client may still wait for its next attempt after a period of trouble (outages.md).
+time_point end_of(const failed_call& f, const period& p) {
+    if (p.to == time_point::max() ||
+        (p.what & (refusing | down | broken | changing | no_new_connections | delays)) == 0)
+        return p.to;
+    const bool is_long = f.run.history.during(all_nodes, p.to - 3s, p.to - 2500ms) != 0;
+    duration pause = is_long || (p.what & no_new_connections) != 0 ? 1500ms : 550ms;
+    if ((p.what & (unreachable | down | broken)) != 0) {
+        pause += f.run.settings().connect_timeout + f.run.plan.servers.wire.retransmission;
+    }
+    return p.to + pause;
+}
+
+// The time in which the client has to give up a node or connection that is dead without saying so.
+duration time_to_notice(const failed_call& f) {
+    const config& c = f.run.settings();
+    return 3 * c.suspect_after + 2 * c.connect_timeout + (f.call.blocks() ? c.blocking_check_interval : 0ms);
+}
+
+// Only the URL leads to the servers, and a former primary has just named the new one.
+bool is_sent_to_unusable_address(const failed_call& f) {
+    if (!f.run.plan.is_single_server() || !f.run.plan.servers.remapped || f.run.servers.nodes.takeovers().empty())
+        return false;
+    return f.is_after([](const sighting& at) { return !at.as_primary && (!at.ran || !at.refusal.empty()); },
+                      f.began - f.run.settings().connect_timeout);
+}
+
+// A former node or a dead connection holds up the call only until the client can know better.
+std::vector<period> troubles_of(const failed_call& f) {
+    const timeline& history = f.run.history;
+    // Any node may be asked for the first topology.
+    const node_set nodes = f.last_success != nullptr ? f.nodes : f.nodes | f.run.first_contacts(f.call);
+    std::vector<period> all = history.periods_of(nodes);
+    for (period& p : all) p.what &= ~conditions{broken};
+    const auto add_until_noticed = [&](const std::vector<period>& more) {
+        for (period p : more) {
+            p.to = std::min(p.to, std::max(p.from, f.call.started) + time_to_notice(f));
+            all.push_back(p);
+        }
+    };
+    if (f.former_nodes != 0) {
+        add_until_noticed(history.periods_of(f.former_nodes));
+        all.push_back({.from = f.call.started, .to = f.call.started, .what = changing});
+    }
+    // Nobody answers at a former address.
+    if (is_sent_to_unusable_address(f) || (history.moved(f.known_since(), f.ended) & (nodes | f.former_nodes)) != 0)
+        add_until_noticed({{.from = f.call.started, .to = time_point::max(), .what = down}});
+    add_until_noticed(history.broken_connections(nodes, f.began - longest_memory, time_point::max()));
+    std::ranges::stable_sort(all, {}, &period::from);
+    return all;
+}
+
+}  // namespace
+
+plain_outcome follow_plain_connection(const failed_call& f, time_point sent) {
+    const call_record& r = f.call;
+    const std::vector<period> troubles = troubles_of(f);
+    const bool is_far = std::ranges::any_of(troubles, [&f](const period& p) {
+        return (p.what & far_away) != 0 && p.from <= f.ended && p.to >= f.began - longest_memory;
+    });
+    const duration needed = time_needed(f, f.last_success == nullptr, is_far) + r.blocks_for;
+    const bool is_endless = r.blocks() && r.blocks_for == duration{};
+    const auto done_despite = [&](conditions holds_up) {
+        time_point from = sent;
+        for (const period& p : troubles) {
+            if ((p.what & holds_up) == 0 || p.from > from + needed) continue;
+            from = std::max(from, p.to != time_point::max() ? end_of(f, p) : f.ended);
+        }
+        return is_endless ? time_point::max() : from + needed;
+    };
+    constexpr conditions waits = delays | writes_paused;  // a read may be behind a write
+    plain_outcome plain{.done = done_despite(waits),
+                        .done_with_retries = done_despite(waits | down | broken | changing)};
+    const time_point until = is_endless ? f.ended : std::max(plain.done, f.ended);
+    for (const period& p : troubles) {
+        if (p.from <= until && end_of(f, p) >= f.began) plain.met |= p.what;
+    }
+    return plain;
+}
+
+std::optional<time_point> held_until(const stage& s, const call_record& r) {
+    const config& c = s.settings();
+    if (!c.sentinel_events || c.protocol == 2 || c.when_down == down_policy::fail) return std::nullopt;
+    if (r.how == way::alone && !r.writes() && !r.publishes()) return std::nullopt;
+    std::optional<time_point> until;
+    for (const election& e : s.servers.sentinels.elections()) {
+        if (e.announced > *r.done) break;
+        const duration to_hear = s.plan.round_trip() + 50ms;
+        // A synchronous client hears nothing between its calls.
+        const auto& all = s.calls.all();
+        const auto next = std::find_if(all.begin(), all.end(), [&](const call_record& other) {
+            return other.by == r.by && other.done >= e.announced + to_hear;
+        });
+        time_point heard = std::max(e.announced, next != all.end() ? next->started : e.announced);
+        for (const period& p : s.history.periods_of(0)) {
+            if ((p.what & client_frozen) != 0 && p.from <= heard + to_hear)
+                heard = std::max(heard, std::min(p.to, *r.done));
+        }
+        const bool hears_end =
+            e.ended && (s.history.during(0, e.announced, *e.ended + to_hear) & sentinels_unwell) == 0;
+        const time_point end = (hears_end ? *e.ended : heard + 3s) + to_hear;
+        if (r.started <= end) until = std::max(until.value_or(end), end);
+    }
+    return until;
+}
+
+}  // namespace valkeyxx::simulation::laws
