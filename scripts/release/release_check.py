@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """`make release-check`: runs the checks that CI leaves out and the documentation relies on.
 
-Each result is kept with its commit, so the same command goes on after an interruption. Checks that have failed or have
-not run go first, and those that have passed on another commit go last. The exit code is 0 if each chosen check has
-passed on this commit.
+Each result is kept with its commit, so the same command goes on after an interruption. Checks that have not passed go
+first, and those that have passed on another commit go last. A failure stays until the next commit or --retry.
+The exit code is 0 if each chosen check has passed on this commit.
 """
 from __future__ import annotations
 
@@ -20,6 +20,7 @@ import time
 
 PASSED, FAILED, NOT_RUN = "passed", "failed", "not run"
 SKIPPED = "SKIPPED: "  # a script begins a line with this if it leaves out a part of its work
+NOTHING_RAN = 77  # the exit code of a script that lacks what it was asked to test
 INTERRUPTED = 130
 
 Checks = dict[str, list[str]]  # the command for each name
@@ -31,6 +32,7 @@ class Result:
     commit: str = ""
     seconds: float = 0
     remark: str = ""
+    failures: int = 0  # on this commit
 
 
 class Results:
@@ -67,7 +69,8 @@ def current_commit() -> str | None:
 
 def all_checks() -> Checks:
     platforms, servers = "scripts/test/platforms.sh", "scripts/servers/servers.sh"
-    checks = {name: ["make", name] for name in ("laws", "package", "fuzz", "failovers", "maintenance", "scaling")}
+    targets = ("laws", "package", "fuzz", "failovers", "maintenance", "scaling", "boost", "opentelemetry")
+    checks = {name: ["make", name] for name in targets}
     checks |= {f"long-{name}": ["scripts/test/long.sh", name] for name in ("asan", "tsan")}
     # CI has run the tests on the system's server.
     checks |= {f"server-{name}": [servers, name] for name in output_of(servers, "--list").split()
@@ -89,19 +92,23 @@ def exit_code_of(command: list[str], log: pathlib.Path) -> int:
             raise
 
 
-def run_check(command: list[str], log: pathlib.Path, commit: str) -> Result:
+def run_check(command: list[str], log: pathlib.Path, commit: str, before: Result) -> Result:
+    failures = before.failures if before.commit == commit else 0
     began = time.monotonic()
     code = exit_code_of(command, log)
     skipped = [line for line in log.read_text(errors="replace").splitlines() if line.startswith(SKIPPED)]
-    if code != 0:
-        verdict, remark = FAILED, f"see {log}"
+    if code != 0 and not (code == NOTHING_RAN and skipped):
+        failures += 1
+        # It may have the only record of a random seed.
+        kept = log.rename(log.with_name(f"{log.stem}-failed-{commit[:8]}-{failures}.log"))
+        verdict, remark = FAILED, f"see {kept}"
     elif current_commit() != commit:
         verdict, remark = NOT_RUN, "the files changed while it ran"
     elif skipped:
         verdict, remark = NOT_RUN, skipped[0]
     else:
-        verdict, remark = PASSED, ""
-    return Result(verdict, commit, time.monotonic() - began, remark)
+        verdict, remark = PASSED, f"only at attempt {failures + 1}" if failures else ""
+    return Result(verdict, commit, time.monotonic() - began, remark, failures)
 
 
 def still_to_run(names: list[str], results: Results, commit: str | None) -> list[str]:
@@ -128,6 +135,7 @@ def main(checks: Checks, results: Results) -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("patterns", nargs="*", default=["*"], metavar="NAME", help="only these, such as 'server-*'")
     parser.add_argument("--table", action="store_true", help="print the results so far, and run nothing")
+    parser.add_argument("--retry", action="store_true", help="also run the checks that have failed on this commit")
     arguments = parser.parse_args()
     for pattern in arguments.patterns:
         if not fnmatch.filter(checks, pattern):
@@ -139,11 +147,15 @@ def main(checks: Checks, results: Results) -> int:
         if commit is None:
             parser.error("a result belongs to a commit, but `git status` shows changes: commit or remove them")
         for ending in (signal.SIGTERM, signal.SIGHUP):
-            signal.signal(ending, signal.default_int_handler)
+            if signal.getsignal(ending) != signal.SIG_IGN:  # as by nohup
+                signal.signal(ending, signal.default_int_handler)
         try:
             for name in still_to_run(chosen, results, commit):
+                before = results.read(name)
+                if before.verdict == FAILED and before.commit == commit and not arguments.retry:
+                    continue
                 print(f"{name:22}", end="", flush=True)
-                result = run_check(checks[name], results.log(name), commit)
+                result = run_check(checks[name], results.log(name), commit, before)
                 results.write(name, result)
                 print(result.verdict, flush=True)
         except KeyboardInterrupt:

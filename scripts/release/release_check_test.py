@@ -36,14 +36,24 @@ class ReleaseCheck(unittest.TestCase):
         return done.returncode, ran.read_text().split()
 
     def test_a_failure_does_not_stop_the_others(self):
-        self.assertEqual(self.run_checks(a="false", b="true", c="echo 'SKIPPED: no server'"), (1, ["a", "b", "c"]))
-        self.assertRegex(self.said, r"a +failed .*results/a.log\nb +passed .*\nc +not run .*no server\n")
+        self.assertEqual(self.run_checks(a="false", b="true", c="echo 'SKIPPED: no server'; exit 77"), (1, ["a", "b", "c"]))
+        self.assertRegex(self.said, r"a +failed .*results/a-failed-.*log\nb +passed .*\nc +not run .*no server\n")
         self.assertTrue(self.said.endswith("1 passed, 1 failed, 1 not run\n"))
 
     def test_an_interruption_ends_the_check_and_the_next_run_goes_on_there(self):
         self.assertEqual(self.run_checks(a="true", b="kill $PPID; exec sleep 600", c="true"), (130, ["a", "b"]))
         self.assertIn("1 passed, 0 failed, 2 not run", self.said)
         self.assertEqual(self.run_checks(a="true", b="true", c="true"), (0, ["b", "c"]))
+
+    def test_a_check_that_leaves_out_a_part_has_not_passed(self):
+        self.assertEqual(self.run_checks(a="echo 'SKIPPED: no server'"), (1, ["a"]))
+
+    def test_going_on_does_not_erase_a_failure(self):
+        self.run_checks(a="echo seed 17; false")
+        self.assertEqual(self.run_checks(a="true"), (1, []))
+        self.assertEqual(self.run_checks("--retry", a="true"), (0, ["a"]))
+        self.assertIn("only at attempt 2", self.said)
+        self.assertEqual([log.read_text() for log in self.outside.glob("results/a-failed-*")], ["seed 17\n"])
 
     def test_a_pass_on_another_commit_is_repeated_last(self):
         self.run_checks(a="true", b="false")

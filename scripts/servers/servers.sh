@@ -90,4 +90,5 @@ fi
 for i in "${!names[@]}"; do test_server "${names[i]}" "${folders[i]}"; done
 
 echo "$table"
+((${#names[@]} > 0)) || exit 77  # nothing has run
 $all_passed
