@@ -1,4 +1,5 @@
 // held() of a confirmed lock is never true in two places, and its fencing numbers grow.
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <future>
@@ -12,6 +13,7 @@
 #include "patterns_faults/workload.hpp"
 
 #include <valkeyxx/asio/lock.hpp>
+#include <valkeyxx/testing/poll.hpp>
 
 namespace valkeyxx::patterns_faults {
 namespace lock_load {
@@ -136,6 +138,14 @@ boost::asio::awaitable<void> coroutine(worker& self, async_client& servers) {
     self.log.record("ended");
 }
 
+// Only some terms are longer than their lease, and the faults of a short run may end all of those early.
+void await_renewal(journal& log, client& /*servers*/) {
+    const auto is_renewal = [](const event& e) { return e.what == "renewed"; };
+    testing::poll_until(
+        "a lock to be held for longer than its lease", [&] { return std::ranges::any_of(log.read(), is_renewal); },
+        60s);
+}
+
 // A worker that was killed may have had no time for its signal.
 void check_signals(const history& all) {
     std::set<int> ended;
@@ -164,7 +174,6 @@ std::string check(const history& all) {
         }
         if (e.what == "held") terms[{e.numbers.at(0), e.numbers.at(1)}] = &e;
     }
-    if (counts["renewed"] == 0) throw std::runtime_error{"no lock was held for longer than its lease"};
     const event* earlier = nullptr;
     for (const auto& [id, later] : terms) {
         if (earlier != nullptr && earlier->numbers.at(0) == id.first && later->numbers.at(2) < earlier->numbers.at(3)) {
@@ -186,6 +195,7 @@ workload lock_workload() {
             .progress = "held",
             .synchronous = lock_load::synchronous,
             .coroutine = lock_load::coroutine,
+            .settle = lock_load::await_renewal,
             .check = lock_load::check};
 }
 
