@@ -231,6 +231,10 @@ if(TARGET valkeyxx_cli)
   valkeyxx_tests(unit fuzz 600 TOGETHER)  # replays the corpus of the fuzzers
   valkeyxx_tests(integration cli 600 COST 50)  # a program with a sanitizer takes a fifth of a second to start
 endif()
+if(TEST integration.cli_comparison_test)
+  # It runs about 2,000 programs one after the other, and each waits for a processor if many tests run at once.
+  set_tests_properties(integration.cli_comparison_test PROPERTIES TIMEOUT 1800 COST 100)
+endif()
 if(TARGET integration_cli)
   # A fifth of that goes into a search for leaks, though the system takes back what a program leaves.
   get_property(tests DIRECTORY PROPERTY TESTS)

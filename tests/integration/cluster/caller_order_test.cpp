@@ -220,6 +220,8 @@ TEST_F(caller_order_in_cluster, holds_if_the_connection_to_the_old_node_ends) {
 // The reply MOVED arrives while the client cannot send all that it has for the old node, and gives up a part of it.
 TEST_F(caller_order_in_cluster, redirected_command_does_not_wait_for_those_that_were_never_sent) {
     settings.refresh_interval = 1h;  // only the redirect tells of the move
+    // The connection and GET must last until the proxy passes the redirect on, however long it takes to copy 40 MiB.
+    settings.suspect_after = settings.command_timeout = stretched(60s);
     settings.max_bytes_in_flight_per_shard = 100U << 20U;
     settings.max_bytes_in_flight = 200U << 20U;
     async_cluster client{settings};

@@ -13,6 +13,7 @@
 
 #include "integration/fixtures/replicas/reads_world.hpp"
 #include "support/features.hpp"
+#include "support/progress.hpp"
 #include "support/world.hpp"
 #include "testing/servers/cluster.hpp"
 
@@ -77,21 +78,19 @@ class cluster_reads_fault : public ::testing::Test {
 
     static void restore() {
         nodes().heal();
-        for (int i = 0; i < nodes().size(); ++i) nodes().node(i).admin()({"CONFIG", "SET", "key-load-delay", "0"});
-        allow_failover(true);
+        set_everywhere("key-load-delay", "0");
+        set_everywhere("cluster-allow-reads-when-down", "no");
+        set_everywhere("cluster-replica-no-failover", "yes");  // or a primary that is a second late would be replaced
     }
-    /// If not, replicas stay what they are and answer although the cluster is down.
-    static void allow_failover(bool on) {
-        for (int i = 0; i < nodes().size(); ++i) {
-            auto admin = nodes().node(i).admin();
-            admin({"CONFIG", "SET", "cluster-replica-no-failover", on ? "no" : "yes"});
-            admin({"CONFIG", "SET", "cluster-allow-reads-when-down", on ? "no" : "yes"});
-        }
+    static void allow_failover() { set_everywhere("cluster-replica-no-failover", "no"); }
+    static void set_everywhere(const char* name, const char* value) {
+        for (int i = 0; i < nodes().size(); ++i) nodes().node(i).admin()({"CONFIG", "SET", name, value});
     }
 
     static void go_on(all_reads& reads, int by) {
-        poll_until("reads to go on",
-                   [&, goal = reads.reads() + by] { return reads.reads() >= goal || !reads.problems().empty(); });
+        poll_until_count("reads to go on", by, [&, before = reads.reads()] {
+            return reads.problems().empty() ? reads.reads() - before : by;
+        });
     }
     /// Until it has answered reads of both clients that began after this call.
     static void wait_to_be_read_from(const char* who, valkey_server& node, all_reads& reads) {
@@ -175,7 +174,7 @@ TEST_F(cluster_reads_fault, loading_replica_fails_no_read_and_comes_back) {
     SKIP_WITHOUT("loading-process-events-interval-bytes");
     valkey_server& primary = nodes().primary(0);
     valkey_server& victim = nodes().replica(0);
-    primary.admin()({"EVAL", "for i = 1, 5000 do redis.call('SET', KEYS[1] .. i, string.rep('x', 100)) end", "1",
+    primary.admin()({"EVAL", "for i = 1, 20000 do redis.call('SET', KEYS[1] .. i, string.rep('x', 100)) end", "1",
                      "{" + keys[0] + "}"});
     all_reads reads{settings, keys};
     wait_to_be_read_from("the replica", victim, reads);
@@ -192,6 +191,7 @@ TEST_F(cluster_reads_fault, loading_replica_fails_no_read_and_comes_back) {
 }
 
 TEST_F(cluster_reads_fault, without_replicas_the_primary_is_read_from) {
+    forget_counts(nodes());  // the primary may have been a replica in an earlier test
     all_reads reads{settings, keys};
     valkey_server& primary = nodes().primary(0);
     valkey_server& first = nodes().replica(0, 0);
@@ -226,6 +226,7 @@ TEST_F(cluster_reads_fault, killed_primary_fails_no_read) {
     all_reads reads{settings, keys};
     valkey_server& victim = nodes().primary(0);
     go_on(reads, 200);
+    allow_failover();
     victim.kill9();
     poll_until("a replica to take over", [&] { return &nodes().primary(0) != &victim; });
     go_on(reads, 500);
@@ -239,6 +240,7 @@ TEST_F(cluster_reads_fault, hanging_primary_fails_no_read) {
     all_reads reads{settings, keys};
     valkey_server& victim = nodes().primary(0);
     go_on(reads, 200);
+    allow_failover();
     victim.pause();
     poll_until("a replica to take over", [&] { return &nodes().primary(0) != &victim; });
     go_on(reads, 500);
@@ -249,7 +251,7 @@ TEST_F(cluster_reads_fault, hanging_primary_fails_no_read) {
 }
 
 TEST_F(cluster_reads_fault, replicas_of_a_dead_primary_are_read_from_if_nobody_takes_over) {
-    allow_failover(false);
+    set_everywhere("cluster-allow-reads-when-down", "yes");
     valkey_server& victim = nodes().primary(0);
     valkey_server& first = nodes().replica(0, 0);
     valkey_server& second = nodes().replica(0, 1);

@@ -67,13 +67,38 @@ class cluster_reads : public ::testing::Test {
         for (int i = 0; i < count; ++i) EXPECT_EQ(read(client), key);
         return {gets(nodes().primary(0)), gets(nodes().replica(0, 0)), gets(nodes().replica(0, 1))};
     }
+    /// The same for a multiple of 20. The client leaves out a node that is slower than the others, and gives it less
+    /// than its share for some seconds afterwards. Reads of those times are not counted.
+    template <class Client>
+    std::vector<int> answered_while_none_is_left_out(Client& client, int count) {
+        constexpr int batch = 20;
+        const auto all_have_their_share = [&] {
+            const auto all = client.node_statistics();
+            return std::ranges::count_if(all, [](const auto& n) { return n.reads > 0 && n.read_share >= 1; }) == 3;
+        };
+        std::vector<int> sums(3);
+        for (int counted = 0; counted < count; counted += batch) {
+            std::vector<int> each;
+            poll_until(
+                "all nodes to have their whole share",
+                [&] {
+                    const bool had_it = all_have_their_share();
+                    each = answered(client, batch);
+                    return had_it && all_have_their_share();
+                },
+                60s);
+            for (std::size_t i = 0; i < sums.size(); ++i) sums[i] += each[i];
+        }
+        return sums;
+    }
     std::optional<std::string> read(cluster& client) { return client.execute(get(key)); }
     std::optional<std::string> read(async_cluster& client) { return client.execute(get(key), asio::use_future).get(); }
 
     template <class Client>
     void settle(const std::string& on, Client& client, const std::vector<int>& expected) {
         const int count = std::accumulate(expected.begin(), expected.end(), 0);
-        poll_until("reads to settle on " + on, [&] { return answered(client, count) == expected; });
+        poll_until(
+            "reads to settle on " + on, [&] { return answered(client, count) == expected; }, 60s);
     }
 
     std::string key;
@@ -111,7 +136,7 @@ TYPED_TEST(cluster_reads_by, round_robin_is_every_node_of_the_shard_in_turn) {
 
 TYPED_TEST(cluster_reads_by, random_is_every_node_about_as_often) {
     auto client = this->client_with(read_from::random);
-    const auto each = this->answered(client, 600);
+    const auto each = this->answered_while_none_is_left_out(client, 600);
     EXPECT_EQ(each[0] + each[1] + each[2], 600);
     for (const int n : each) {
         EXPECT_GT(n, 130);  // six standard deviations below 200

@@ -16,6 +16,7 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/servers/replicated_cluster.hpp"
 #include "support/features.hpp"
+#include "support/progress.hpp"
 #include "support/world.hpp"
 #include "testing/servers/cluster.hpp"
 
@@ -220,14 +221,11 @@ TEST_F(cluster_redirect, slot_that_moves_back_and_forth_under_load_loses_nothing
     const std::string hot = "load:0:n";  // one of the load's counters
     load traffic{client, "load:"};
     int moves = 0;
-    poll_until(
-        "twenty thousand commands",
-        [&] {
-            nodes().move_slot(key_slot(hot), other_primary(nodes(), key_slot(hot)));
-            ++moves;
-            return traffic.commands() >= 20'000;
-        },
-        60s);
+    poll_until_count("twenty thousand commands", 20'000, [&] {
+        nodes().move_slot(key_slot(hot), other_primary(nodes(), key_slot(hot)));
+        ++moves;
+        return traffic.commands();
+    });
     EXPECT_EQ(traffic.finish(), none);
     EXPECT_GE(client.statistics().moved, 1U);
     std::cout << traffic.commands() << " commands during " << moves << " moves: " << client.statistics().moved

@@ -52,7 +52,8 @@ struct group_commit : replication_test {
     }
     [[nodiscard]] std::string beside(const std::string& name) const { return "{" + key + "}" + name; }
 
-    const std::chrono::milliseconds brief = stretched(250ms);  // for calls that cannot be confirmed
+    // For calls that cannot be confirmed. In this time they must connect and get the reply of the primary.
+    const std::chrono::milliseconds brief = 1s + stretched(250ms);
 };
 
 TEST_F(group_commit, covers_each_kind_of_write_of_its_client) {
@@ -64,8 +65,7 @@ TEST_F(group_commit, covers_each_kind_of_write_of_its_client) {
     expect_unconfirmed(c.try_execute(incr(key).apart().within(brief)));
     expect_unconfirmed(c.try_execute(script{"return redis.call('INCR', KEYS[1])"}.call({key}).within(brief)));
     expect_unconfirmed(c.try_execute(across_slots(mset({{beside("x"), "1"}, {elsewhere, "1"}})).within(brief)));
-    expect_unconfirmed(
-        c.try_execute(raw("BLMOVE", beside("jobs"), beside("taken"), "LEFT", "LEFT", 1).within(2 * brief)));
+    expect_unconfirmed(c.try_execute(raw("BLMOVE", beside("jobs"), beside("taken"), "LEFT", "LEFT", 1).within(brief)));
     transaction t;
     t.add(incr(key));
     t.within(brief);
@@ -139,7 +139,7 @@ TEST_F(group_commit, keeps_the_order_of_calls_on_two_more_connections_while_the_
 
 TEST_F(group_commit, confirms_each_write_by_its_own_number_and_deadline) {
     async_cluster c{settings};
-    auto impossible = c.try_execute(incr(key).confirmed_by(2).within(4 * brief), use_future);
+    auto impossible = c.try_execute(incr(key).confirmed_by(2).within(2 * brief), use_future);
     for (int i = 0; i < 50; ++i) c.execute(incr(key), use_future).get();
     const auto failed = impossible.get();
     expect_unconfirmed(failed);
@@ -200,7 +200,7 @@ TEST_F(group_commit, leaves_room_for_reads_while_the_replica_stalls) {
     settings.max_in_flight = settings.max_in_flight_per_shard = 80;
     async_cluster c{settings};
     home_replica.pause();
-    expect_unconfirmed(c.try_execute(incr(key).within(2 * brief), use_future).get());
+    expect_unconfirmed(c.try_execute(incr(key).within(brief), use_future).get());
     std::vector<std::future<result<std::int64_t>>> waiting;
     for (int i = 0; i < 200; ++i) waiting.push_back(c.try_execute(incr(key), use_future));
     EXPECT_EQ(waiting.back().get().error(), errc::queue_full);
@@ -255,7 +255,7 @@ TEST_F(group_commit, confirms_a_write_that_had_to_block_only_when_the_replica_ha
     };
     EXPECT_EQ(take_when_blocked(stretched(20s)).value(), "job");
     const paused_node behind{home_replica};
-    expect_unconfirmed(take_when_blocked(4 * brief));
+    expect_unconfirmed(take_when_blocked(2 * brief));
 }
 
 TEST_F(group_commit, refuses_a_blocking_write_before_it_is_sent_if_the_user_may_not_run_info) {
@@ -300,7 +300,7 @@ TEST_F(group_commit, counts_for_the_limit_of_its_shard) {
 TEST_F(group_commit, lets_the_users_wait_count_for_its_writes) {
     cluster c{settings};
     pipeline batch;
-    batch.add(incr(key).within(4 * brief));
+    batch.add(incr(key).within(2 * brief));
     const auto counted = batch.add(commands::wait(1, brief), on_slot(key_slot(key)));
     EXPECT_EQ(c.execute(batch)[counted].value(), 1);
     const paused_node behind{home_replica};

@@ -45,7 +45,8 @@ namespace asio = boost::asio;
 constexpr std::size_t lane_count = 4;
 
 struct servers {
-    valkey_cluster nodes{{.shards = 3, .replicas = 1, .node_timeout = 1s, .proxies = true}};
+    // A primary that is paused or late is not replaced.
+    valkey_cluster nodes{{.shards = 3, .replicas = 1, .node_timeout = 60s, .proxies = true}};
     valkey_server one;
     void wait() {
         one.wait();
@@ -98,6 +99,7 @@ struct lanes : ::testing::Test {
         nodes().heal();
         nodes().flush_all();
         settings.lanes = lane_count;
+        settings.connect_timeout = stretched(5s);  // after an attempt that timed out, the client asks for the topology
     }
     ~lanes() override { nodes().heal(); }
 
@@ -289,7 +291,10 @@ TEST_F(lanes, pipelines_keep_their_order_while_slots_move) {
 }
 
 TEST_F(lanes, failover_is_followed_by_all_lanes) {
-    settings = with_usual_timers(settings);
+    valkey_cluster failing{{.shards = 3, .replicas = 1, .node_timeout = 1s}};
+    failing.wait();
+    settings = with_usual_timers(config_for(failing));
+    settings.lanes = lane_count;
     settings.command_timeout = stretched(10s);
     async_cluster client{settings};
     warm_up(client);
@@ -316,9 +321,9 @@ TEST_F(lanes, failover_is_followed_by_all_lanes) {
         });
     };
     for (std::size_t i = 0; i < keys.size(); ++i) count(i);
-    nodes().failover(1);
-    nodes().primary(0).kill9();
-    nodes().wait_ok();
+    failing.failover(1);
+    failing.primary(0).kill9();
+    failing.wait_ok();
     const auto after = [&] {
         std::vector<std::int64_t> now;
         now.reserve(accounts.size());
@@ -454,11 +459,15 @@ TEST_F(lanes, client_may_be_closed_and_destroyed_by_callbacks_of_several_lanes) 
         EXPECT_TRUE(all.each_once());
 
         client = std::make_unique<async_cluster>(settings);
+        std::promise<void> returned;
+        const std::future<void> has_returned = returned.get_future();
         client->execute(incr(keys.back()), [&](const result<std::int64_t>&) {
             if (taken.exchange(true)) return;
+            has_returned.wait();  // a client must not be destroyed while another thread is in execute()
             client.reset();
             destroyed.set_value();
         });
+        returned.set_value();
         destroyed.get_future().get();
     }
 }
@@ -535,6 +544,7 @@ TEST_F(lanes, command_for_several_lanes_cannot_have_a_name) {
 TEST_F(lanes, cached_reply_is_removed_by_a_write_of_another_lane) {
     SKIP_WITHOUT("client-side caching");
     settings.cache.enabled = true;
+    settings.cache.max_silence = 1h;  // the test counts hits
     async_cluster client{settings};
     const std::string key = keys_of_all_lanes(lane_count)[2];
     const auto read = [&] { return client.execute(get(key).cached(1h), asio::use_future).get(); };
@@ -577,9 +587,8 @@ TEST_F(lanes, client_on_an_io_context_has_one) {
 
 TEST(lanes_of_a_single_server, keep_the_order_of_a_pipeline_for_all_its_keys) {
     valkey_server& server = world<servers>().one;
-    config settings{.seeds = {{"127.0.0.1", server.port()}}};
+    config settings = config_to(server.port());
     settings.lanes = lane_count;
-    settings.command_timeout = stretched(5s);
     async_client client{settings};
     const auto keys = keys_of_all_lanes(lane_count);
     for (int i = 0; i < 200; ++i) {

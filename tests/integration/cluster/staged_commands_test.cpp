@@ -21,6 +21,7 @@
 #include "integration/fixtures/clients/client_world.hpp"
 #include "integration/fixtures/processes/in_child.hpp"
 #include "integration/fixtures/servers/three_primaries.hpp"
+#include "support/progress.hpp"
 
 #include <valkeyxx/asio.hpp>
 #include <valkeyxx/testing/poll.hpp>
@@ -110,7 +111,9 @@ TEST_F(staged_commands, keep_their_order_between_callbacks_on_two_threads) {
     auto busy = asio::make_work_guard(loop);
     const std::jthread one{[&] { loop.run(); }};
     const std::jthread other{[&] { loop.run(); }};
-    use(std::make_unique<async_cluster>(loop, config_for(nodes())));
+    config settings = config_for(nodes());
+    settings.command_timeout = settings.connect_timeout = 10min;  // no thread reads replies before the last turn
+    use(std::make_unique<async_cluster>(loop, settings));
 
     std::atomic<int> turn = 0;
     constexpr int turns = 200;
@@ -132,6 +135,7 @@ TEST_F(staged_commands, keep_their_order_between_callbacks_on_two_threads) {
         turn = 1;
         take_turns(1);
     });
+    poll_until_count("the turns", turns, [&] { return turn.load(); });
     wait_for(turns);
     client_.reset();
     busy.reset();

@@ -18,6 +18,7 @@
 
 #include "integration/fixtures/clients/client_world.hpp"
 #include "support/memory.hpp"
+#include "support/progress.hpp"
 #include "support/sanitizer.hpp"
 #include "support/world.hpp"
 #include "testing/servers/cluster.hpp"
@@ -385,11 +386,12 @@ TEST_F(back_pressure, destructor_tells_a_chain_of_refusals_to_its_end) {
 TEST_F(back_pressure, who_tries_again_at_once_does_not_keep_the_loop_from_reading) {
     config c = settings();
     c.max_in_flight = 2;
-    async_client started{c};
-    started.execute(ping(), asio::use_future).get();
     std::atomic<int> done = 0;
     std::atomic<int> idle = 0;
-    std::function<void()> again = [&] {
+    std::function<void()> again;  // outlives the client, also if the test fails
+    async_client started{c};
+    started.execute(ping(), asio::use_future).get();
+    again = [&] {
         started.execute(incr("n"), [&](const auto& r) {
             if (r) ++done;
             if (done < 2000 && (r || r.error() == errc::queue_full)) {
@@ -401,6 +403,7 @@ TEST_F(back_pressure, who_tries_again_at_once_does_not_keep_the_loop_from_readin
     };
     constexpr int workers = 8;
     for (int i = 0; i < workers; ++i) again();
+    poll_until_count("replies", 2000, [&] { return done.load(); });
     poll_until("all to be done", [&] { return idle == workers; });
     EXPECT_GE(done, 2000);
 }

@@ -20,6 +20,7 @@
 
 #include "integration/fixtures/servers/proxied_cluster.hpp"
 #include "support/memory.hpp"
+#include "support/progress.hpp"
 #include "support/sanitizer.hpp"
 
 #include <valkeyxx/asio.hpp>
@@ -127,7 +128,8 @@ class connection_stress : public ::testing::Test {
   protected:
     connection_stress() {
         nodes().flush_all();
-        settings.command_timeout = stretched(10s);  // no command may run out of time between two breaks
+        // The breaks go on while either node answers, so a command for the other one may have to wait for all of them.
+        settings.command_timeout = stretched(120s);
     }
     ~connection_stress() override { nodes().heal(); }
 
@@ -204,8 +206,7 @@ TEST_F(connection_stress, threads_through_resets_count_once) {
                 }
             });
         }
-        poll_until(
-            "many breaks", [&] { return faults.breaks() > 200; }, 60s);
+        poll_until_count("many breaks", 200, [&] { return faults.breaks(); });
         over = true;
     }
     for (std::size_t thread = 0; thread < outcomes.size(); ++thread) {
@@ -249,8 +250,7 @@ TEST_F(connection_stress, asynchronous_chains_through_resets_count_once) {
                 ++open;
                 push(chain, 0);
             }
-            poll_until(
-                "many breaks", [&] { return faults.breaks() > 200; }, 60s);
+            poll_until_count("many breaks", 200, [&] { return faults.breaks(); });
             over = true;
         }
         poll_until("the chains to end", [&] { return open == 0; });
@@ -288,29 +288,32 @@ TEST_F(connection_stress, commands_beyond_the_limit_are_refused_at_once) {
 
 TEST_F(connection_stress, a_hundred_thousand_that_wait_for_a_connection_end_on_time) {
     settings.command_timeout = stretched(500ms);
-    settings.connect_timeout = stretched(30s);
+    settings.connect_timeout = 1h;  // they must not wait for the end of the attempt to connect
     settings.max_in_flight_per_shard = settings.max_in_flight;
     async_cluster client{settings};
     const std::string key = key_served_by(nodes(), nodes().node(0), "waiting:");
     const std::string other = key_served_by(nodes(), nodes().node(1), "o:");
-    poll_until("a connection", [&] { return client.try_execute(set(other, "v"), asio::use_future).get().has_value(); });
+    for (const auto& each : {key, other}) client.execute(set(each, "v").within(stretched(30s)), asio::use_future).get();
     fault_proxy& proxy = nodes().proxy_of(nodes().node(0));
     proxy.set([](toxics& now) { now.blackhole_down = true; });
+    const auto losses = client.statistics().disconnects;
     proxy.reset_all();
+    // Until then, commands would be written to the old connection.
+    poll_until("the loss to be seen", [&] { return client.statistics().disconnects > losses; });
     std::atomic<int> ended{0};
     std::atomic<int> unsent{0};
     const int count = a_hundred_thousand();
-    const stopwatch watch;
     for (int i = 0; i < count; ++i) {
         client.execute(get(key), [&](result<std::optional<std::string>> r) {
             if (!r && r.error() == errc::timed_out && r.error().executed() == executed::no) ++unsent;
             ++ended;
         });
     }
-    poll_until("all to end", [&] { return ended == count; });
-    EXPECT_LT(watch.elapsed(), settings.connect_timeout / 2) << "they need not wait for the connection's end";
+    const stopwatch watch;  // from the last call, since the calls themselves take long on a busy machine
+    poll_until(
+        "all to end", [&] { return ended == count; }, 15s);
     EXPECT_GT(unsent, count / 2);
-    std::cout << count << " waiting commands ended after " << watch.elapsed().count() << " ms\n";
+    std::cout << count << " waiting commands had ended " << watch.elapsed().count() << " ms after the last call\n";
 }
 
 TEST_F(connection_stress, node_that_swallows_everything_does_not_fill_the_memory) {
