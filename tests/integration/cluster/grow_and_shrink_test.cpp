@@ -117,10 +117,10 @@ class scaled_cluster {
     void run() {
         config settings = with_usual_timers(config_for(nodes_));
         settings.cluster = true;
-        settings.command_timeout = 120s;
-        settings.subscription_timeout = 120s;
-        // An atomic migration pauses writes. If their node is suspected when it loses its last slot, they fail.
-        settings.suspect_after = 60s;
+        // This avoids a known fault of the client, so the test does not show that no call fails in an atomic migration
+        // with the default options. The migration pauses writes, and they fail if their node is suspected when it loses
+        // its last slot.
+        if (is_atomic_) settings.suspect_after = 60s;
         client sync{settings};
         async_client async{settings};
         prepare(sync);

@@ -210,11 +210,7 @@ TEST(overtaken_command, is_not_retried_if_a_later_write_may_have_run) {
 
 // The client gives up a connection on which nothing passes any more; the server still has it.
 struct silent_connection : guarantees {
-    silent_connection() {
-        settings.command_timeout = stretched(20s);
-        settings.suspect_after = stretched(100ms);
-        settings.connect_timeout = stretched(300ms);
-    }
+    silent_connection() { settings.command_timeout = stretched(20s); }
     /// The ID of the client's connection to the node that has the slot.
     static std::int64_t id_of(cluster& client) {
         return client.execute(raw<std::int64_t>("CLIENT", "ID"), on(*client.node_for("{t}k")));
