@@ -187,7 +187,10 @@ class real_cluster final : public real_servers {
     real_cluster() { cluster_.wait(); }
 
     void fail_over() override {
-        await_replica();
+        // Writes may be paused, so it writes only if the stream is still empty.
+        const auto written = node("primary").replication().offset;
+        if (written == 0) await_replica();
+        poll_until("the replica to have all writes", [&] { return node("replica").replication().offset >= written; });
         cluster_.failover(0, failover_mode::takeover);  // a second election about one primary would be refused
         poll_until("the former primary to be linked", [this] { return node("primary").replication().is_linked; });
     }
