@@ -43,10 +43,13 @@ enum class excuse : std::uint8_t {
 /// The client could do better. A fault leaves this list when it is mended.
 enum class known_fault : std::uint8_t {
     closed_in_handover,
+    closed_at_new_node,
     order_lost,
     cached_read_passes,
     lost_script,
     set_without_record,
+    timeouts_in_other_slots,
+    reading_transaction,
     left_after_read_only,
     lane_at_replica,
     publisher_at_replica,
@@ -87,10 +90,13 @@ static_assert(excuses.size() == static_cast<std::size_t>(excuse::changed_nothing
 /// In the order of `known_fault`.
 inline constexpr auto known_faults = std::to_array<allowance>({
     {law::no_harm, "closed_in_handover", 15},
+    {law::no_harm, "closed_at_new_node", 1},
     {law::no_harm, "order_lost", 10},
     {law::no_harm, "cached_read_passes", 35},
     {law::no_harm, "lost_script", 40},
     {law::no_harm, "set_without_record", 3},
+    {law::no_harm, "timeouts_in_other_slots", 1},
+    {law::no_harm, "reading_transaction", 1},
     {law::no_harm, "left_after_read_only", 1},
     {law::no_harm, "lane_at_replica", 3},
     {law::recovery, "publisher_at_replica", 5},

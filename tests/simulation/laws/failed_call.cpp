@@ -5,11 +5,12 @@
 namespace valkeyxx::simulation::laws {
 namespace {
 
-const call_record* last_success_before(const stage& s, const call_record& call) {
+// Of the calls that were made in the ways up to `widest`.
+const call_record* last_success_before(const stage& s, const call_record& call, way widest) {
     for (call_number n = call.number - 1; n != 0; --n) {
         const call_record& r = s.calls.of(n);
         const bool alike = r.by == call.by && r.key == call.key && r.is_keyless() == call.is_keyless();
-        if (!alike || !r.succeeded() || *r.done > call.started || r.how != way::alone) continue;
+        if (!alike || !r.succeeded() || *r.done > call.started || r.how > widest) continue;
         const sighting* const run = r.last_run();
         if (run != nullptr && run->in_service) return &r;
     }
@@ -31,7 +32,7 @@ failed_call::failed_call(const stage& of, const call_record& r)
     : run{of},
       call{r},
       failure{*r.failure},
-      last_success{last_success_before(of, r)},
+      last_success{last_success_before(of, r, way::alone)},
       began{r.started},
       ended{*r.done} {
     for (const sighting& at : r.seen) {
@@ -46,7 +47,11 @@ failed_call::failed_call(const stage& of, const call_record& r)
         siblings.push_back(&other);
         nodes |= run.nodes_for(other);
     }
-    former_nodes = run.history.owners_of(r.key, known_since(), r.started) & ~nodes;
+    // A session may be in another lane than other calls for its key.
+    const call_record* const at_owner =
+        last_success_before(run, r, run.settings().lanes == 1 ? way::session : way::transaction);
+    if (at_owner != nullptr) informed = at_owner->started;
+    former_nodes = run.history.owners_of(r.key, informed, r.started) & ~nodes;
 }
 
 bool failed_call::has_retries() const {
@@ -59,10 +64,16 @@ bool failed_call::may_be_repeated() const {
     // It had its reply, and only the confirmation is missing.
     if (failure.executed() == executed::yes && !run.takes_effect_once(call)) return false;
     if (call.options.repeatable || run.settings().repeat == repeat_policy::at_least_once) return true;
-    return std::ranges::all_of(siblings, [this](const call_record* r) {
-        if (call.reads() && call.how == way::pipeline && r->writes() && r->number > call.number) return false;
-        const bool is_safe = r->what == verb::set && siblings.size() == 1;
-        return r->reads() || r->what == verb::echo || is_safe || run.takes_effect_once(*r);
+    const auto only_reads = [](const call_record* r) { return r->reads() || r->what == verb::echo; };
+    const auto is_set = [](const call_record* r) { return r->what == verb::set; };
+    const auto after_sets = std::ranges::find_if_not(siblings, is_set);
+    if ((call.how == way::transaction || after_sets - siblings.begin() <= 1) &&
+        std::all_of(after_sets, siblings.end(), only_reads))
+        return true;
+    return std::ranges::all_of(siblings, [&](const call_record* r) {
+        // The second run of a read must not see a later write.
+        const bool is_later = call.reads() && call.how == way::pipeline && r->number > call.number;
+        return only_reads(r) || (run.takes_effect_once(*r) && !is_later);
     });
 }
 
@@ -71,7 +82,10 @@ bool failed_call::has_met_broken_connection() const {
 }
 
 bool failed_call::has_met_replaced_node(conditions in) const {
-    const node_set replaced = run.history.replaced(known_since(), ended) & (nodes | former_nodes);
+    const node_set still_owners = call.is_keyless() ? 0 : run.history.owners_of(call.key, ended, ended);
+    const node_set replaced =
+        ((run.history.replaced(informed, ended) & ~still_owners) | run.history.moved(informed, ended)) &
+        (nodes | former_nodes);
     return replaced != 0 && (run.history.during(replaced, began, ended) & in) != 0;
 }
 

@@ -14,12 +14,13 @@ struct failed_call {
     const stage& run;
     const call_record& call;
     const error& failure;
-    /// The last call for its key that had worked when this one started; null: none.
+    /// The last single command for its key that had worked when this one started; null: none.
     const call_record* last_success;
     /// The commands of its pipeline, transaction or session that keep their order with it, and itself.
     std::vector<const call_record*> siblings;
     time_point began;  ///< of its session
     time_point ended;
+    time_point informed = scheduler::start;  ///< when the client last reached the owner of its key
     int confirmations = 0;
     /// Those that it may need, and those that have refused it.
     node_set nodes = 0;

@@ -1,6 +1,8 @@
 #include "laws/known_faults.hpp"
 
 #include <algorithm>
+#include <cstdint>
+#include <set>
 
 namespace valkeyxx::simulation::laws {
 namespace {
@@ -31,8 +33,20 @@ bool was_overtaken_without_script(const failed_call& f) {
 
 // The node would have redirected the call at the end of its pause.
 bool was_closed_in_handover(const failed_call& f) {
-    return f.run.plan.is_cluster() && f.call.failed_with(errc::connection_lost) &&
+    return f.run.plan.is_cluster() && f.call.failed_with(errc::connection_lost) && f.failure.may_have_run() &&
            f.has_met_replaced_node(writes_paused);
+}
+
+// The node imports its first slot, so CLUSTER SLOTS does not list it.
+bool was_closed_at_new_node(const failed_call& f) {
+    return f.run.has_fault(fault::add_shard) && f.says("has left the cluster") &&
+           std::ranges::any_of(f.call.seen, [](const sighting& at) { return at.refusal.starts_with("ASK"); });
+}
+
+// Its first attempt could do no harm if it arrived late.
+bool is_reading_transaction(const failed_call& f) {
+    return f.call.how == way::transaction && std::ranges::all_of(f.siblings, &call_record::reads) &&
+           f.says("the first attempt may still reach");
 }
 
 // A SET gets no record despite exactly_once(), so it is not repeated together with other commands.
@@ -43,6 +57,20 @@ bool has_set_without_record(const failed_call& f) {
            (f.has_met_broken_connection() || f.has_met_replaced_node(delays | down | changing));
 }
 
+// Once writes for two slots have timed out, a pipeline takes them for writes to every slot.
+bool has_timeouts_in_other_slots(const failed_call& f) {
+    if (f.call.how != way::pipeline || f.failure == errc::timed_out) return false;
+    std::set<std::uint16_t> slots;
+    call_number last = 0;
+    for (const call_record& r : f.run.calls.all()) {
+        if (r.batch != f.call.batch || !r.writes() || !r.failed_with(errc::timed_out) || !r.failure->may_have_run())
+            continue;
+        slots.insert(f.run.servers.keys.keys()[r.key].slot);
+        last = r.number;
+    }
+    return slots.size() > 1 && last > f.siblings.front()->number;
+}
+
 bool has_left_after_read_only(const failed_call& f, const plain_outcome& plain) {
     return f.run.plan.is_single_server() && (plain.met & no_new_connections) != 0 &&
            f.is_after([](const sighting& at) { return at.refusal.starts_with("READONLY"); }, f.known_since());
@@ -50,7 +78,8 @@ bool has_left_after_read_only(const failed_call& f, const plain_outcome& plain) 
 
 // Each lane learns of a new primary by itself, and a replica accepts WATCH and PING.
 bool is_in_lane_at_replica(const failed_call& f) {
-    return f.run.plan.is_single_server() && f.run.settings().lanes > 1 && f.says("REDIRECT");
+    const bool has_any_lane = f.call.how >= way::session || f.call.is_keyless();
+    return f.run.plan.is_single_server() && f.run.settings().lanes > 1 && has_any_lane && f.says("REDIRECT");
 }
 
 }  // namespace
@@ -58,7 +87,10 @@ bool is_in_lane_at_replica(const failed_call& f) {
 std::optional<known_fault> known_cause_of(const failed_call& f, const plain_outcome& plain) {
     if (was_overtaken_without_script(f)) return known_fault::lost_script;
     if (was_closed_in_handover(f)) return known_fault::closed_in_handover;
+    if (was_closed_at_new_node(f)) return known_fault::closed_at_new_node;
+    if (is_reading_transaction(f)) return known_fault::reading_transaction;
     if (has_set_without_record(f)) return known_fault::set_without_record;
+    if (has_timeouts_in_other_slots(f)) return known_fault::timeouts_in_other_slots;
     if (has_left_after_read_only(f, plain)) return known_fault::left_after_read_only;
     if (is_in_lane_at_replica(f)) return known_fault::lane_at_replica;
     return std::nullopt;

@@ -51,7 +51,8 @@ bool has_unreported_change(const failed_call& f) {
         if (r.writes() && r.succeeded()) written = std::max(written, r.started);
         if (r.what == verb::wait && r.failed_with(errc::partly_failed) && *r.done <= written) reported = r.started;
     }
-    return (f.run.history.during(all_nodes, reported, f.ended) & changing) != 0;
+    constexpr duration age_of_topology = 1s;
+    return (f.run.history.during(all_nodes, reported - age_of_topology, f.ended) & changing) != 0;
 }
 
 // Whether the client had a reply from the node of the key, and nothing has been wrong with any node since. Each
@@ -176,7 +177,7 @@ bool was_overtaken(const failed_call& f, const plain_outcome& plain) {
 
 // A former primary that runs redirects the call, unless sentinels close its connections or it has lost its address.
 bool is_lost_with_its_node(const failed_call& f, const plain_outcome& plain) {
-    if (f.has_met_replaced_node(delays | down)) return true;
+    if (f.has_met_replaced_node(stalled | unreachable | down)) return true;
     return f.run.plan.has_sentinels() && (plain.met & changing) != 0;
 }
 
@@ -192,13 +193,17 @@ std::optional<excuse> excuse_by_servers(const failed_call& f, const plain_outcom
     const bool is_stuck = !f.has_retries() || (f.failure.may_have_run() && !f.may_be_repeated());
     if (is_stuck && f.has_met_broken_connection()) return excuse::broken_connection;
     if (is_stuck && is_lost_with_its_node(f, plain)) return excuse::replaced_node;
-    if (!f.has_retries() && plain.met != 0 && f.call.how < way::session) return excuse::configured_limit;
+    const bool needed_retry =
+        (plain.met & (delays | writes_paused | down | broken | changing | no_new_connections)) != 0;
+    if (!f.has_retries() && needed_retry && f.call.how < way::session) return excuse::configured_limit;
     if (is_session_at_former_node(f, plain)) return excuse::replaced_node;
     if (was_overtaken(f, plain)) return excuse::overtaken;
     const bool has_waited = f.ended >= f.call.deadline || f.failure == errc::timed_out;
     if (has_waited && plain.done_with_retries > f.call.deadline) return excuse::no_node_in_time;
     const bool is_given_up = f.failure == errc::connection_lost && (plain.met & (delays | writes_paused)) != 0;
-    if (f.run.settings().protocol == 2 && (is_given_up || f.has_met_broken_connection()))
+    // It has waited on a dead connection, or its first attempt may still arrive.
+    const bool needs_connection_id = has_waited || !std::ranges::all_of(f.siblings, &call_record::reads);
+    if (f.run.settings().protocol == 2 && (is_given_up || (needs_connection_id && f.has_met_broken_connection())))
         return excuse::server_does_not_tell;
     return std::nullopt;
 }

@@ -242,10 +242,12 @@ class option_check {
     // The write has run at a new primary, and the read may rest on the former one, which did not know of that yet.
     [[nodiscard]] bool is_read_at_replaced_node(const call_record& write, const call_record& read) const {
         const time_point from = read.started - stage_.settings().cache.max_silence;
-        const node_set former = stage_.history.owners_of(read.key, scheduler::start, *write.done) &
-                                stage_.history.replaced(scheduler::start, *write.done);
+        const bool follows_takeover =
+            std::ranges::any_of(stage_.servers.nodes.takeovers(), [&](const cluster::takeover& t) {
+                return t.when <= *write.done && ((write.shard | read.shard) & set_of(t.by)) != 0;
+            });
         const sighting* const run = read.last_run();
-        if (former == 0 || (run != nullptr && run->in_service && read.what != verb::cached_read)) return false;
+        if (!follows_takeover || (run != nullptr && run->in_service && read.what != verb::cached_read)) return false;
         return (stage_.history.during(stage_.nodes_for(read), from, *read.done) & changing) != 0;
     }
 

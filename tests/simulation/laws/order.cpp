@@ -20,17 +20,25 @@ bool has_order(const stage& s, const call_record& r) {
     return (r.what == verb::append || r.what == verb::read) && r.runs() == 1;
 }
 
-// The server has refused the one command, and accepted the other behind it on the same connection.
-bool has_changed_its_answer(const call_record& earlier, const sighting& later) {
-    return std::ranges::any_of(earlier.seen, [&later](const sighting& at) {
-        return !at.refusal.empty() && !at.refusal.starts_with("NOSCRIPT") && at.on == later.on && at.when <= later.when;
+// After NOSCRIPT, the client has to keep the order by itself.
+bool is_refusal(const sighting& at) {
+    return !at.refusal.empty() && !at.refusal.starts_with("NOSCRIPT");
+}
+
+// The server has refused the one command, and accepted the other, which was sent before the client heard of that.
+bool has_changed_its_answer(const stage& s, const call_record& earlier, const sighting& later) {
+    return std::ranges::any_of(earlier.seen, [&](const sighting& at) {
+        if (!is_refusal(at) || at.on != later.on || at.when > later.when) return false;
+        const bool was_delayed = (s.history.during(set_of(at.by->index()), at.when, later.when) &
+                                  (delays | writes_paused | far_away | broken)) != 0;
+        return was_delayed || later.when <= at.reply_arrived().value_or(later.when) + s.plan.servers.far;
     });
 }
 
 // The earlier command had to be sent again, or to another node.
 bool was_disturbed(const stage& s, const call_record& earlier) {
     const node_set nodes = s.nodes_for(earlier);
-    return std::ranges::any_of(earlier.seen, [](const sighting& at) { return !at.refusal.empty(); }) ||
+    return std::ranges::any_of(earlier.seen, is_refusal) ||
            !s.history.broken_connections(nodes, earlier.started, *earlier.done).empty() ||
            (s.history.during(nodes, earlier.started, *earlier.done) & (changing | down)) != 0;
 }
@@ -45,7 +53,7 @@ bool is_cached_while_write_waits(const stage& s, const call_record& write, const
 
 void judge_reversal(stage& s, const call_record& earlier, const call_record& later) {
     const sighting* const run = later.last_run();
-    if (run != nullptr && has_changed_its_answer(earlier, *run)) return s.found.except(excuse::overtaken);
+    if (run != nullptr && has_changed_its_answer(s, earlier, *run)) return s.found.except(excuse::overtaken);
     if (later.reads() && held_until(s, earlier)) return s.found.except(excuse::announced_failover);
     // A plain connection would not have run the write at all.
     if (later.reads() && (s.history.during(s.nodes_for(earlier), earlier.started - 550ms, *later.done) & refusing) != 0)

@@ -89,9 +89,9 @@ std::vector<period> troubles_of(const failed_call& f) {
         all.push_back({.from = f.call.started, .to = f.call.started, .what = changing});
     }
     // Nobody answers at a former address.
-    if (is_sent_to_unusable_address(f) || (history.moved(f.known_since(), f.ended) & (nodes | f.former_nodes)) != 0)
+    if (is_sent_to_unusable_address(f) || (history.moved(f.informed, f.ended) & (nodes | f.former_nodes)) != 0)
         add_until_noticed({{.from = f.call.started, .to = time_point::max(), .what = down}});
-    add_until_noticed(history.broken_connections(nodes, f.began - longest_memory, time_point::max()));
+    add_until_noticed(history.broken_connections(nodes, f.began - longest_memory, f.ended));
     std::ranges::stable_sort(all, {}, &period::from);
     return all;
 }

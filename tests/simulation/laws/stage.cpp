@@ -1,6 +1,7 @@
 #include "laws/stage.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 
 namespace valkeyxx::simulation::laws {
@@ -42,8 +43,12 @@ bool stage::share_a_slot(const call_record& a, const call_record& b) const {
 }
 
 bool stage::is_lost(const call_record& write) const {
-    const node& owner = servers.nodes.at(servers.nodes.owner(servers.keys.chunk_with(write.key)));
-    return owner.read(write.key).find(write.token()) == std::string::npos;
+    const chunk_index chunk = servers.keys.chunk_with(write.key);
+    const bool had_other_owner =
+        !std::has_single_bit(history.owners_of(write.key, scheduler::start, time_point::max()));
+    const int owner = servers.nodes.owner(chunk);
+    return had_other_owner && owner != nobody &&
+           servers.nodes.at(owner).read(write.key).find(write.token()) == std::string::npos;
 }
 
 node_set stage::nodes_for(const call_record& r) const {

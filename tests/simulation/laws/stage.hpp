@@ -46,7 +46,7 @@ struct stage {
     /// The nodes that the client may have to ask for its first topology before it can send the command.
     [[nodiscard]] node_set first_contacts(const call_record& r) const;
     [[nodiscard]] bool share_a_slot(const call_record& a, const call_record& b) const;
-    /// At the end of a run: whether the data lacks this APPEND.
+    /// At the end of a run: whether its key has changed nodes, and the data lacks this APPEND.
     [[nodiscard]] bool is_lost(const call_record& write) const;
     [[nodiscard]] bool replicas_may_answer(const call_record& r) const;
     [[nodiscard]] bool takes_effect_once(const call_record& r) const;

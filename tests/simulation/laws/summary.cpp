@@ -7,10 +7,9 @@
 
 namespace valkeyxx::simulation::laws {
 
-void summary::tally::add(std::uint64_t in_one_run) noexcept {
+void summary::tally::add(std::uint64_t in_one_run) {
     cases += in_one_run;
-    runs += in_one_run != 0 ? 1 : 0;
-    squares += in_one_run * in_one_run;
+    if (in_one_run != 0) by_run.push_back(in_one_run);
 }
 
 void summary::add(const outcome& o) {
@@ -28,7 +27,7 @@ double summary::per_million(double cases, law of) const {
 
 void summary::print_row(const allowance& what, const tally& found) const {
     std::cout << "  " << std::left << std::setw(30) << what.name << std::right << std::setw(9) << found.cases
-              << std::setw(8) << found.runs << std::setw(13)
+              << std::setw(8) << found.by_run.size() << std::setw(13)
               << std::llround(per_million(static_cast<double>(found.cases), what.of)) << std::setw(8)
               << std::llround(what.limit) << '\n';
 }
@@ -49,10 +48,21 @@ void summary::print() const {
     for (std::size_t i = 0; i < known_faults.size(); ++i) print_row(known_faults[i], known_[i]);
 }
 
-// One run can have hundreds of cases, so the share in a few runs varies much. It counts as too high if it is three
-// standard errors above the limit.
+// The share in a few runs varies much, so it counts as too high only if it is three standard errors above the limit.
+// One run with hundreds of cases would hide all others in that error. So the cases of each run are counted up to
+// several caps, and the cap that proves the most decides.
 bool summary::keeps_limit(const allowance& what, const tally& found) const {
-    const double at_least = static_cast<double>(found.cases) - 3 * std::sqrt(static_cast<double>(found.squares));
+    double at_least = 0;
+    for (const double cap : {1.0, 4.0, 16.0, 64.0, 256.0, 1024.0}) {
+        double sum = 0;
+        double squares = 0;
+        for (const std::uint64_t cases : found.by_run) {
+            const double counted = std::min(static_cast<double>(cases), cap);
+            sum += counted;
+            squares += counted * counted;
+        }
+        at_least = std::max(at_least, sum - 3 * std::sqrt(squares));
+    }
     if (per_million(at_least, what.of) <= what.limit) return true;
     std::cout << '"' << what.name
               << "\" is above its limit in laws/exceptions.hpp: the client has become worse, or a check excuses more\n";

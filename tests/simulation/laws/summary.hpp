@@ -3,6 +3,7 @@
 
 #include <array>
 #include <cstdint>
+#include <vector>
 
 #include "laws/run.hpp"
 
@@ -18,10 +19,9 @@ class summary {
   private:
     struct tally {
         std::uint64_t cases = 0;
-        std::uint64_t runs = 0;
-        std::uint64_t squares = 0;  // of the cases of each run
+        std::vector<std::uint64_t> by_run;  // without the runs that had none
 
-        void add(std::uint64_t in_one_run) noexcept;
+        void add(std::uint64_t in_one_run);
     };
 
     [[nodiscard]] double per_million(double cases, law of) const;

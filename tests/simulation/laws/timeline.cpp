@@ -65,15 +65,16 @@ conditions timeline::state_of_whole() {
 
 node_set timeline::look_at_links() {
     const auto now = scheduler::now();
-    if (disconnected_) failures_.push_back({all_nodes, {.from = now, .to = now, .what = broken}});
+    if (disconnected_) failures_.push_back({all_nodes, now, {.from = now, .to = now, .what = broken}});
     node_set with_broken = 0;
     for (open_link& l : links_) {
         const bool is_open = l.connection->open_at_client();
+        if (!l.is_broken) l.broken_since = now;
         if (is_open) l.is_broken = l.connection->broken() || l.has_oversized_reply;
         if (l.is_broken) with_broken |= l.to;
         if (l.is_broken && !l.failure && (!is_open || l.connection->in_use())) {
             l.failure = failures_.size();
-            failures_.push_back({l.to, {.from = now, .to = time_point::max(), .what = broken}});
+            failures_.push_back({l.to, now, {.from = l.broken_since, .to = time_point::max(), .what = broken}});
         }
         if (l.failure && (!is_open || !l.is_broken)) failures_[*std::exchange(l.failure, std::nullopt)].when.to = now;
     }
@@ -154,7 +155,7 @@ conditions timeline::during(node_set nodes, time_point from, time_point to) cons
 std::vector<period> timeline::broken_connections(node_set nodes, time_point from, time_point to) const {
     std::vector<period> found;
     for (const link_failure& f : failures_) {
-        if ((f.of & nodes) != 0 && f.when.from <= to && f.when.to >= from) found.push_back(f.when);
+        if ((f.of & nodes) != 0 && f.used <= to && f.when.to >= from) found.push_back(f.when);
     }
     return found;
 }

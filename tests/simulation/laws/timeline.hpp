@@ -78,10 +78,12 @@ class timeline {
         node_set to = 0;  // empty for a sentinel
         bool has_oversized_reply = false;
         bool is_broken = false;
+        time_point broken_since{};
         std::optional<std::size_t> failure{};  // in failures_
     };
     struct link_failure {
         node_set of;
+        time_point used;  // for the first time since it broke
         period when;
     };
     struct nodes_at {

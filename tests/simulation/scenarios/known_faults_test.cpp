@@ -20,6 +20,19 @@ SCENARIO(known_faults, write_that_a_planned_failover_pauses_runs_at_the_new_prim
     EXPECT_EQ(servers.replica().value_of("b"), paused ? "2" : "1");
 }
 
+SCENARIO(known_faults, write_waits_at_a_node_that_imports_its_first_slot) {
+    deployment servers{three_shards};
+    async_cluster c{servers.settings()};
+    call(c, get("b")).value();
+    server& added = servers.replica(1);
+    servers.world().nodes.begin_shard(added.node());
+    for (const auto chunk : servers.primary().node().word().chunks)
+        ASSERT_TRUE(servers.world().nodes.migrate(chunk, added.node().index(), 1min, true));
+    added.pause_writes(3s);
+    const std::string ending = ending_of(call(c, incr("b")));
+    KNOWN_FAULT("connection_lost, may have run", EXPECT_EQ(ending, "ok"));
+}
+
 // The first read has to wait for its connection. Its reply is cached although the write has begun meanwhile.
 SCENARIO(known_faults, cached_read_sees_a_confirmed_write_that_began_before_it) {
     deployment servers{one_server_with_replica};
@@ -70,6 +83,34 @@ SCENARIO(known_faults, pipeline_of_exactly_once_sets_survives_a_lost_reply) {
     servers.primary().connections.reset_at_next_use();
     const auto replies = c.execute(both);
     const std::string ending = replies.failed(1) ? ending_of(replies.failure(1)) : "ok";
+    KNOWN_FAULT("connection_lost, may have run", EXPECT_EQ(ending, "ok"));
+}
+
+SCENARIO(known_faults, read_of_a_pipeline_is_repeated_although_writes_for_other_slots_time_out) {
+    deployment servers{one_server};
+    client c{servers.settings()};
+    c.connect();
+    pipeline all;
+    all.add(get("a"));
+    all.add(incr("b").within(100ms));
+    all.add(incr("c").within(100ms));
+    servers.primary().connections.drop_packets();
+    const auto replies = c.execute(all);
+    const std::string ending = replies.failed(0) ? ending_of(replies.failure(0)) : "ok";
+    KNOWN_FAULT("connection_lost, may have run", EXPECT_EQ(ending, "ok"));
+}
+
+SCENARIO(known_faults, transaction_that_only_reads_is_repeated_in_resp2) {
+    deployment servers{one_server};
+    async_client c{servers.settings("protocol=2")};
+    transaction reads;
+    reads.add(get("k"));
+    call(c, reads).value();
+    servers.primary().connections.drop_packets();
+    const auto again = start(c, reads);
+    pass(10ms);
+    c.disconnect();
+    const std::string ending = ending_of(again.get());
     KNOWN_FAULT("connection_lost, may have run", EXPECT_EQ(ending, "ok"));
 }
 

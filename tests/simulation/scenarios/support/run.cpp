@@ -34,11 +34,16 @@ std::shared_ptr<simulation::surroundings> make_surroundings() {
     return around;
 }
 
+// Ends a scenario whose failure has been reported.
+struct reported_failure : std::exception {};
+
 // False: it has thrown.
 bool fail_if_it_throws(const std::function<void()>& work) {
     try {
         work();
         return true;
+    } catch (const reported_failure&) {
+        return false;
     } catch (const std::exception& thrown) {
         ADD_FAILURE() << "at " << now().count() << " ms: " << thrown.what();
         return false;
@@ -79,7 +84,10 @@ void pass(virtual_time time) {
 virtual_time pass_until(const std::string& what, const std::function<bool()>& holds) {
     const auto begun = scheduler::now();
     for (; !holds(); pass(1ms)) {
-        if (scheduler::now() - begun >= 30s) throw std::runtime_error{"waited 30 s for " + what};
+        if (scheduler::now() - begun < 30s) continue;
+        // Before the exception, whose way out may wait for a call that never ends.
+        ADD_FAILURE() << "at " << now().count() << " ms: waited 30 s for " << what;
+        throw reported_failure{};
     }
     return scheduler::now() - begun;
 }
