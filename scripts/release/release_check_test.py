@@ -36,7 +36,8 @@ class ReleaseCheck(unittest.TestCase):
         return done.returncode, ran.read_text().split()
 
     def test_a_failure_does_not_stop_the_others(self):
-        self.assertEqual(self.run_checks(a="false", b="true", c="echo 'SKIPPED: no server'; exit 77"), (1, ["a", "b", "c"]))
+        self.assertEqual(self.run_checks(a="false", b="true", c="echo 'SKIPPED: no server'; exit 77"),
+                         (1, ["a", "b", "c"]))
         self.assertRegex(self.said, r"a +failed .*results/a-failed-.*log\nb +passed .*\nc +not run .*no server\n")
         self.assertTrue(self.said.endswith("1 passed, 1 failed, 1 not run\n"))
 
