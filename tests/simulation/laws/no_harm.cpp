@@ -64,11 +64,12 @@ bool has_answered_since_trouble(const failed_call& f) {
     return std::any_of(all.begin(), all.begin() + f.call.number, [&](const call_record& r) {
         const sighting* const run = r.last_run();
         const bool by_same_key = r.key == f.call.key && !f.call.is_keyless() && f.call.how < way::session;
-        const bool is_same_lane = !needs_own_connection(f.run, r) && (f.run.settings().lanes == 1 || by_same_key);
+        const bool is_same_lane = f.run.settings().lanes == 1 || by_same_key;
         // PUBLISH works while the cluster is down.
         return r.by == f.call.by && is_same_lane && !r.publishes() && r.succeeded() && *r.done <= f.call.started &&
                run != nullptr && run->when <= *r.done && run->by->index() == f.call.primary &&
-               f.run.history.during(all_nodes, run->when + 1us, f.ended) == 0;
+               f.run.history.during(all_nodes, run->when + 1us, f.ended) == 0 &&
+               !needs_own_connection(f.run, r);  // last, since it searches all calls
     });
 }
 
