@@ -136,8 +136,7 @@ void valkey_cluster::form() {
     if (const auto timeout = first_node_timeout(options_); timeout != options_.node_timeout) {
         for (auto& one : nodes_) set_node_timeout(one.server, timeout);
     }
-    meet();
-    poll_until("cluster nodes to meet", [this] { return all_met(); });
+    introduce_from(0);
     meet();
     poll_until("cluster nodes to know who serves what", [this] { return all_met() && all_know_slots(); });
     for (int i = 0; i < shards(); ++i) node(i).admin()({"CONFIG", "SET", full_coverage, coverage});
