@@ -150,8 +150,11 @@ class scaled_cluster {
             nodes_.remove_last_shard();
         }
         if (::testing::Test::HasFailure()) return;
+        admin first = nodes_.primary(0).admin();
+        admin second = nodes_.primary(1).admin();
         for (const std::string& channel : channels_) {
-            if (moves(key_slot(channel))) expect_delivery(sync, channel);
+            const int slot = key_slot(channel);
+            if (moves(slot)) expect_delivery(sync, channel, slot < first_slot_of(1) ? first : second);
         }
         poll_until(
             "the messages", [&] { return messages_ == expected_messages_ || ::testing::Test::HasFailure(); }, 120s);
@@ -210,8 +213,7 @@ class scaled_cluster {
 
     // A subscription may first return at the node that has given its last slot away and is now a replica. It moves
     // again when that node is removed.
-    void expect_delivery(client& c, const std::string& channel) {
-        admin primary = nodes_.primary(key_slot(channel) < first_slot_of(1) ? 0 : 1).admin();
+    void expect_delivery(client& c, const std::string& channel, admin& primary) {
         poll_until("both subscriptions at the primary", [&] {
             return primary({"PUBSUB", "SHARDNUMSUB", channel}) == channel + " 2";
         });
