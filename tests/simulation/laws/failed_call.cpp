@@ -78,7 +78,10 @@ bool failed_call::may_be_repeated() const {
 }
 
 bool failed_call::has_met_broken_connection() const {
-    return !run.history.broken_connections(nodes | former_nodes, began, ended).empty();
+    // An idle connection to the name of a single server leads to the node that had the name when it was opened.
+    const bool may_be_old = run.plan.is_single_server() && needs_own_connection(run, call);
+    const node_set former = may_be_old ? run.history.owners_of(call.key, scheduler::start, began) : former_nodes;
+    return !run.history.broken_connections(nodes | former, began, ended).empty();
 }
 
 bool failed_call::has_met_replaced_node(conditions in) const {

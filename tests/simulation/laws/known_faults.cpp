@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <set>
+#include <utility>
 
 namespace valkeyxx::simulation::laws {
 namespace {
@@ -82,6 +83,33 @@ bool is_in_lane_at_replica(const failed_call& f) {
     return f.run.plan.is_single_server() && f.run.settings().lanes > 1 && has_any_lane && f.says("REDIRECT");
 }
 
+// An earlier read of its pipeline may not be repeated, since a write follows that one.
+bool fails_with_earlier_read(const failed_call& f) {
+    const auto is_lost_read = [](const call_record* r) { return r->reads() && r->failed_with(errc::connection_lost); };
+    const auto is_earlier_write = [&f](const call_record* r) { return r->writes() && r->number < f.call.number; };
+    return f.call.how == way::pipeline && is_lost_read(&f.call) &&
+           std::any_of(std::ranges::find_if(f.siblings, is_lost_read), f.siblings.end(), is_earlier_write) &&
+           (f.has_met_broken_connection() || f.has_met_replaced_node(delays | down | changing));
+}
+
+// Each redirect in another lane changes the topology, which ends the pause of this call.
+bool was_redirected_without_pause(const failed_call& f) {
+    return f.run.settings().lanes > 1 && f.call.failed_with(errc::too_many_redirects) &&
+           std::cmp_greater(f.call.seen.size(), f.run.settings().max_redirects);
+}
+
+// Its primary still has the key. A replica has left for a new shard, and says that it is a primary.
+bool has_false_successor(const failed_call& f) {
+    return f.run.has_fault(fault::add_shard) && f.says("did not answer and was replaced") &&
+           (f.run.history.owners_of(f.call.key, f.ended, f.ended) & set_of(f.call.primary)) != 0;
+}
+
+// The client knows the address from a REDIRECT, and nothing removes it from the topology.
+bool was_sent_to_former_address(const failed_call& f) {
+    return f.run.plan.is_single_server() && f.call.options.target >= aim::random_node &&
+           !f.run.servers.nodes.takeovers().empty() && f.run.history.moved(scheduler::start, f.began) != 0;
+}
+
 }  // namespace
 
 std::optional<known_fault> known_cause_of(const failed_call& f, const plain_outcome& plain) {
@@ -93,6 +121,10 @@ std::optional<known_fault> known_cause_of(const failed_call& f, const plain_outc
     if (has_timeouts_in_other_slots(f)) return known_fault::timeouts_in_other_slots;
     if (has_left_after_read_only(f, plain)) return known_fault::left_after_read_only;
     if (is_in_lane_at_replica(f)) return known_fault::lane_at_replica;
+    if (fails_with_earlier_read(f)) return known_fault::reads_fail_together;
+    if (was_redirected_without_pause(f)) return known_fault::redirects_without_pause;
+    if (has_false_successor(f)) return known_fault::false_successor;
+    if (was_sent_to_former_address(f)) return known_fault::former_address_kept;
     return std::nullopt;
 }
 

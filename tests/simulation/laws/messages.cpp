@@ -54,12 +54,14 @@ void check_messages(stage& s, const audience& subscriber) {
         });
         const bool is_reported = gap != got.gaps.end();
         const time_point from = is_reported ? gap->from : run->when - 1s;
-        const conditions around = s.history.during(all_nodes, from, is_reported ? gap->to : run->when + 1s);
-        // A subscriber may learn late that its node was replaced.
-        const bool follows_change = is_reported && (gap->ends_elsewhere || is_first_after_takeover(s, got, *gap)) &&
-                                    (s.history.during(all_nodes, scheduler::start, from) & changing) != 0;
         // In a cluster, any node has the messages of channels and patterns.
         const bool has_choice = s.plan.is_cluster() && kind_of(r) != channel_kind::shard;
+        const node_set nodes =
+            has_choice ? all_nodes : r.shard | s.history.owners_of(r.key, scheduler::start, run->when);
+        const conditions around = s.history.during(nodes, from, is_reported ? gap->to : run->when + 1s);
+        // A subscriber may learn late that its node was replaced.
+        const bool follows_change = is_reported && (gap->ends_elsewhere || is_first_after_takeover(s, got, *gap)) &&
+                                    (s.history.during(nodes, scheduler::start, from) & changing) != 0;
         const bool returns =
             is_reported && has_choice && s.settings().channels_by_slot && leaves_substitute(s, got, *gap);
         if (subscriber.has_dropped()) {

@@ -81,19 +81,29 @@ bool replicas_were_behind(const failed_call& f, const plain_outcome& plain) {
             (behind | stalled | unreachable | down | refusing)) != 0;
 }
 
-// How many commands of its client were in progress during the call, of those that `counts` accepts. A command that was
-// given up counts until its node has answered.
+// A command that was given up, or a read that has left a silent node for another, counts for the limits until the
+// first node has answered.
+time_point counts_until(const failed_call& f, const call_record& r) {
+    if (!r.done) return time_point::max();
+    if (r.failure && r.failure->may_have_run()) {
+        const auto answered = r.seen.empty() ? std::nullopt : r.seen.back().reply_arrived();
+        return std::max(*r.done, answered.value_or(*r.done + f.run.settings().command_timeout)) + f.run.plan.think;
+    }
+    time_point end = *r.done;
+    if (!f.run.replicas_may_answer(r) || end - r.started < f.run.settings().suspect_after) return end;
+    for (const period& p : f.run.history.periods_of(r.shard)) {
+        if ((p.what & (broken | stalled | unreachable)) != 0 && p.from <= end) end = std::max(end, p.to);
+    }
+    return end;
+}
+
+// How many commands of its client were in progress during the call, of those that `counts` accepts.
 template <class Filter>
 std::size_t commands_beside(const failed_call& f, Filter counts) {
     std::size_t sum = 0;
     for (const call_record& r : f.run.calls.all()) {
         if (r.by != f.call.by || r.started > f.ended) continue;
-        time_point end = r.done.value_or(time_point::max());
-        if (r.failure && r.failure->may_have_run()) {
-            const auto answered = r.seen.empty() ? std::nullopt : r.seen.back().reply_arrived();
-            end = std::max(end, answered.value_or(end + f.run.settings().command_timeout)) + f.run.plan.think;
-        }
-        if (end < f.began || !counts(r)) continue;
+        if (counts_until(f, r) < f.began || !counts(r)) continue;
         // Its parts count, too.
         sum += 1 + (r.is_keyless() ? f.run.servers.nodes.size() : r.options.target != aim::none ? 1 : 0);
     }
@@ -149,7 +159,9 @@ bool has_open_connection(const failed_call& f) {
 }
 
 bool plain_fails_too(const failed_call& f, const plain_outcome& plain) {
-    if ((plain.met & refusing) != 0 || plain.done > f.call.deadline) return true;
+    const bool is_single_read = f.call.reads() && f.call.how == way::alone;
+    const conditions refusals = is_single_read ? conditions{refusing_reads} : refusing;
+    if ((plain.met & refusals) != 0 || plain.done > f.call.deadline) return true;
     // In Valkey 8.0.1, a blocking command that a pause has held up loses its time limit.
     if (f.call.blocks() && (plain.met & writes_paused) != 0 && f.failure == errc::timed_out) return true;
     if (f.confirmations != 0 && (replicas_were_behind(f, plain) || f.call.followers < f.confirmations)) return true;

@@ -56,7 +56,8 @@ void judge_reversal(stage& s, const call_record& earlier, const call_record& lat
     if (run != nullptr && has_changed_its_answer(s, earlier, *run)) return s.found.except(excuse::overtaken);
     if (later.reads() && held_until(s, earlier)) return s.found.except(excuse::announced_failover);
     // A plain connection would not have run the write at all.
-    if (later.reads() && (s.history.during(s.nodes_for(earlier), earlier.started - 550ms, *later.done) & refusing) != 0)
+    if (later.reads() &&
+        (s.history.during(s.nodes_for(earlier), earlier.started - pause_before_retry, *later.done) & refusing) != 0)
         return s.found.except(excuse::overtaken);
     std::optional<known_fault> cause;
     if (is_cached_while_write_waits(s, earlier, later)) {

@@ -50,7 +50,7 @@ time_point end_of(const failed_call& f, const period& p) {
         (p.what & (refusing | down | broken | changing | no_new_connections | delays)) == 0)
         return p.to;
     const bool is_long = f.run.history.during(all_nodes, p.to - 3s, p.to - 2500ms) != 0;
-    duration pause = is_long || (p.what & no_new_connections) != 0 ? 1500ms : 550ms;
+    duration pause = is_long || (p.what & no_new_connections) != 0 ? 1500ms : pause_before_retry;
     if ((p.what & (unreachable | down | broken)) != 0) {
         pause += f.run.settings().connect_timeout + f.run.plan.servers.wire.retransmission;
     }
@@ -80,7 +80,9 @@ std::vector<period> troubles_of(const failed_call& f) {
     for (period& p : all) p.what &= ~conditions{broken};
     const auto add_until_noticed = [&](const std::vector<period>& more) {
         for (period p : more) {
-            p.to = std::min(p.to, std::max(p.from, f.call.started) + time_to_notice(f));
+            // A single server tells of its successor only in the reply that its pause holds up.
+            if (!f.run.plan.is_single_server() || (p.what & writes_paused) == 0)
+                p.to = std::min(p.to, std::max(p.from, f.call.started) + time_to_notice(f));
             all.push_back(p);
         }
     };

@@ -1,11 +1,15 @@
 // When a call that has failed would have had its reply on a plain connection.
 #pragma once
 
+#include <chrono>
 #include <optional>
 
 #include "laws/failed_call.hpp"
 
 namespace valkeyxx::simulation::laws {
+
+/// The longest that the client waits for its next attempt in a short outage.
+inline constexpr std::chrono::milliseconds pause_before_retry{550};
 
 struct plain_outcome {
     /// It waits through stalls, pauses, lost packets and a frozen client.

@@ -35,14 +35,15 @@ conditions timeline::state_of(const node& n) const {
     if (now < n.paused_until) c |= writes_paused;
     if (n.distance != duration{}) c |= far_away;
     if (has(fault::crowded) || has(fault::locked_out)) c |= no_new_connections;
-    if (has(fault::disk_full) || has(fault::memory_full) || has(fault::script_runs) || has(fault::few_replicas) ||
-        has(fault::read_only) || !n.forbidden.empty() || n.loading() || n.slowness != duration{} || n.view_frozen ||
-        (!world_.settings.single && n.cluster_down())) {
+    if (has(fault::disk_full) || has(fault::memory_full) || has(fault::few_replicas) || has(fault::read_only))
         c |= refusing;
+    if (has(fault::script_runs) || !n.forbidden.empty() || n.loading() || n.slowness != duration{} || n.view_frozen ||
+        (!world_.settings.single && n.cluster_down())) {
+        c |= refusing | refusing_reads;
     }
     const bool follows = n.linked && now >= n.stream.stalled_until && n.lag <= world_.settings.replication_lag;
     if (!n.is_primary() && !follows) c |= behind;
-    if (!n.is_primary() && !n.linked && !world_.settings.stale_reads) c |= refusing;
+    if (!n.is_primary() && !n.linked && !world_.settings.stale_reads) c |= refusing | refusing_reads;
     if (world_.nodes.changing(n)) c |= changing;
     return c;
 }

@@ -141,6 +141,75 @@ SCENARIO(known_faults, all_lanes_follow_the_redirect_that_one_has_got) {
     KNOWN_FAULT("server_error", EXPECT_EQ(endings, "ok;ok;"));
 }
 
+// The first read cannot be repeated, since it would see the write. The last one could.
+SCENARIO(known_faults, read_at_the_end_of_a_pipeline_is_repeated) {
+    deployment servers{one_server};
+    client c{servers.settings()};
+    c.execute(incr("k").exactly_once());
+    pipeline all;
+    all.add(get("k").at_most_stale(1s));
+    all.add(incr("k").exactly_once());
+    all.add(get("k").at_most_stale(1s));
+    servers.primary().connections.reset_at_next_use();
+    const auto replies = c.execute(all);
+    EXPECT_FALSE(replies.failed(1));
+    const std::string ending = replies.failed(2) ? ending_of(replies.failure(2)) : "ok";
+    KNOWN_FAULT("connection_lost, may have run", EXPECT_EQ(ending, "ok"));
+}
+
+// A primary and its replica redirect to each other for 3.5 s. Each redirect in one lane ends the pause in the other.
+SCENARIO(known_faults, sessions_in_two_lanes_outlast_a_redirect_loop) {
+    deployment servers{three_shards};
+    async_cluster c{servers.settings("lanes=2")};
+    call(c, get("b")).value();
+    simulation::node& owner = servers.primary().node();
+    simulation::node& other = servers.replica().node();
+    for (const auto chunk : owner.word().chunks) {
+        owner.lies[chunk] = other.index();
+        other.lies[chunk] = owner.index();
+    }
+    async_session first = c.new_session();
+    async_session second = c.new_session();
+    const auto earlier = start(first, raw("WATCH", "b"));
+    pass(500ms);
+    const auto later = start(second, raw("WATCH", "b"));
+    pass(3s);
+    owner.lies.clear();
+    other.lies.clear();
+    const std::string endings = ending_of(earlier.get()) + ";" + ending_of(later.get());
+    KNOWN_FAULT("too_many_redirects", EXPECT_EQ(endings, "ok;ok"));
+}
+
+// The client asks the replica of a silent primary for its role, and not for its slots.
+SCENARIO(known_faults, paused_write_stays_when_a_replica_leaves_for_a_new_shard) {
+    deployment servers{three_shards};
+    async_cluster c{servers.settings()};
+    call(c, incr("b")).value();
+    servers.primary().pause_writes(3s);
+    const auto paused = start(c, incr("b"));
+    pass(2s);
+    servers.world().nodes.begin_shard(servers.replica().node());
+    const std::string ending = ending_of(paused.get());
+    KNOWN_FAULT("connection_lost, may have run", EXPECT_EQ(ending, "ok"));
+}
+
+SCENARIO(known_faults, call_for_all_nodes_leaves_out_the_former_address_of_a_single_server) {
+    deployment servers{one_server_with_replica};
+    config settings = servers.settings();
+    settings.replicas = {{.host = "readers.sim", .port = 6379}};
+    async_client c{settings};
+    servers.replica().take_over();
+    pass(1s);
+    call(c, set("k", "1")).value();
+    servers.replica().crash();
+    servers.world().nodes.restart(servers.replica().node(), true);
+    pass(1s);
+    call(c, set("k", "2")).value();
+    pass(1min);
+    const std::string ending = ending_of(call(c, raw("PING"), on_all_nodes()));
+    KNOWN_FAULT("partly_failed", EXPECT_EQ(ending, "ok"));
+}
+
 // The name of the URL leads to the new primary a second after the failover.
 struct known_faults_with_a_name {
     deployment servers{one_server_with_replica};
