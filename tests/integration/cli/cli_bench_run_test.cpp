@@ -95,7 +95,8 @@ TEST(cli_bench_run, counts_latency_from_when_an_operation_was_due) {
     // All are due within the first millisecond: who comes last has waited for all the others.
     const auto r =
         report({"--clients", "1", "--requests", "2000", "--keys", "10", "--rate", "2000000", "--prefix", "due:"});
-    EXPECT_GE(r["latency_us"]["max"].get<double>() + 1100, 1e6 * 2000 / r["ops_per_second"].get<double>());
+    const double highest_rate = r["ops_per_second"].get<double>() + 0.05;  // the report rounds it to tenths
+    EXPECT_GE(r["latency_us"]["max"].get<double>() + 1100, 1e6 * 2000 / highest_rate);
 }
 
 TEST(cli_bench_run, says_when_the_rate_was_too_high) {
