@@ -30,7 +30,7 @@ constexpr auto destructive = std::to_array<command_name>({{"ACL", "DELUSER"},
                                                           {"SWAPDB"}});
 
 constexpr auto of_users = std::to_array<command_name>({{"ACL", "DELUSER"}, {"ACL", "SETUSER"}});
-constexpr auto unloading = std::to_array<command_name>({{"FUNCTION", "DELETE"}, {"SCRIPT", "FLUSH"}});
+constexpr auto unloading = std::to_array<command_name>({{"FUNCTION", "DELETE"}});
 
 // The other subcommands of these concern a node.
 constexpr auto about_keys =

@@ -24,7 +24,7 @@ bool is_destructive(std::span<const std::string_view> words);
 bool is_keyless_script(std::span<const std::string_view> words);
 /// ACL SETUSER or DELUSER. Both must reach the same nodes, or a deleted user could still log in.
 bool changes_users(std::span<const std::string_view> words);
-/// The narrowest command that undoes SCRIPT LOAD or FUNCTION LOAD.
+/// It undoes one LOAD and nothing else. SCRIPT FLUSH also removes the scripts of other programs.
 bool undoes_load(std::span<const std::string_view> words);
 /// CONFIG SET of an address, a file or the part of a node in failovers.
 /// @param with_certificates  their files count too. With a URL they do not, so that one command renews all

@@ -104,7 +104,6 @@ struct reversible {
 
 std::vector<reversible> reversibles() {
     return {{"ACL SETUSER former\n", "acl deluser former\n", {"ACL", "USERS"}, "former"},
-            {"SCRIPT LOAD return\n", "SCRIPT FLUSH\n", {"INFO", "memory"}, "cached_scripts:1"},
             {"FUNCTION LOAD \"#!lua name=lib\\nredis.register_function('f',function()end)\"\n",
              "FUNCTION DELETE lib\n",
              {"INFO", "memory"},
@@ -128,6 +127,12 @@ TEST(cli_scope, what_was_made_through_a_replica_is_undone_through_it_but_not_thr
             EXPECT_FALSE(one.shows_at(nodes.node(0)) || one.shows_at(nodes.node(1)));
             poll_until("the replica to lose it", [&] { return !one.shows_at(replica); });
         }
+        // This would also remove the scripts of other programs, so it stays at the replica.
+        const reversible loaded{"SCRIPT LOAD return\n", "SCRIPT FLUSH\n", {"INFO", "memory"}, "cached_scripts:1"};
+        EXPECT_EQ(feed(replica, mode, loaded.make).exit_code, 0);
+        EXPECT_EQ(feed(replica, mode, loaded.undo).exit_code, 0);
+        EXPECT_TRUE(loaded.shows_at(nodes.node(0)) && loaded.shows_at(nodes.node(1)));
+        EXPECT_FALSE(loaded.shows_at(replica));
     }
 }
 

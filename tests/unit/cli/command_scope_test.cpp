@@ -45,9 +45,10 @@ TEST(command_scope, no_command_without_keys_that_writes_or_administers_is_left_u
 TEST(command_scope, commands_that_undo_another_are_told_from_those_that_empty_a_node) {
     for (const char* line : {"acl setuser app on", "ACL DELUSER app"})
         EXPECT_TRUE(changes_users(parts_of(line, " "))) << line;
-    for (const char* line : {"script flush", "FUNCTION DELETE lib"})
+    for (const char* line : {"function delete lib", "FUNCTION DELETE lib"})
         EXPECT_TRUE(undoes_load(parts_of(line, " "))) << line;
-    for (const char* line : {"FLUSHALL", "FUNCTION FLUSH", "FUNCTION RESTORE x FLUSH", "ACL", "ACL LOAD", "SCRIPT"})
+    for (const char* line :
+         {"FLUSHALL", "FUNCTION FLUSH", "FUNCTION RESTORE x FLUSH", "ACL", "ACL LOAD", "SCRIPT FLUSH"})
         EXPECT_FALSE(changes_users(parts_of(line, " ")) || undoes_load(parts_of(line, " "))) << line;
 }
 
