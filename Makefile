@@ -1,16 +1,16 @@
 # The short names for what people and CI do here; each recipe is one script.
+# `make help` lists the targets in this order. A line that begins with ##@ is the heading of a group.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
 .PHONY: help demo playground test check release-check long laws docs quick chaos failovers maintenance advice scaling patterns repeat fuzz fleet simulation-coverage package compilers platforms servers boost hosts opentelemetry bench bench-compile bench-figures bench-isolation bench-patterns bench-replicas format tidy install-deps clean
 
-help: ## Show this list
-	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/  make \1\t\2/p' $(MAKEFILE_LIST) | expand -t 24
+##@ Start here
 
 demo: ## Start a cluster, use it from C++, break it, and watch the client cope
 	@scripts/test/demo.sh
 
-playground: ## Run a cluster on this machine until Ctrl-C, to try programs with; PORT=
-	@scripts/servers/playground.sh $(PORT)
+quick: ## Build what you changed and run the tests that would notice, in about two minutes
+	@scripts/test/quick.sh
 
 test: ## Make the release build and test it on real servers
 	@scripts/test/test.sh
@@ -18,20 +18,30 @@ test: ## Make the release build and test it on real servers
 check: ## Everything CI runs: make test, random faults, linters, docs, packaging, costs, other servers, compatibility, sanitizers
 	@.ci/run
 
-release-check: ## What CI leaves out and the docs rely on; takes hours, and goes on after an interruption; ONLY="fuzz server-*"
-	@set -f; exec python3 -B scripts/release/release_check.py $(ONLY)
+format: ## Rewrite the C++ sources with clang-format
+	@scripts/check/format.sh
 
-laws: ## Check the four laws in the simulation, with 50,000 seeds from a random start; RUNS=, SEED=
-	@scripts/test/laws.sh "$(or $(RUNS),50000)" $(SEED)
+##@ Tools
 
-long: ## What is too long for CI: both sanitizers on all that they can tell something about, in both protocols
-	@scripts/test/long.sh
+playground: ## Run a cluster without replicas on this machine until Ctrl-C, to try programs with; PORT=
+	@scripts/servers/playground.sh $(PORT)
 
 docs: ## Build the manual as a site in build/site, and check its links
 	@scripts/setup/setup.sh docs && /usr/bin/python3 -B scripts/generate/site/build_site.py
 
-quick: ## Build what you changed and run the tests that would notice, in about two minutes
-	@scripts/test/quick.sh
+tidy: ## Run clang-tidy on what changed
+	@scripts/check/tidy.sh
+
+install-deps: ## Install the Debian packages for the demo, the tests, the checks, the manual and the benchmarks
+	@scripts/setup/setup.sh demo test check docs bench
+
+clean: ## Remove everything that was built
+	rm -rf build
+
+help: ## Show this list
+	@sed -n -e 's/^##@ \(.*\)/\1:/p' -e 's/^\([a-z-]*\):.*## \(.*\)/  make \1\t\2/p' $(MAKEFILE_LIST) | expand -t 28
+
+##@ Tests with faults on real servers
 
 chaos: ## Break real servers for two minutes and check every reply; SECONDS=, SEED=
 	@scripts/test/chaos.sh "$(or $(SECONDS),120)" $(SEED)
@@ -42,20 +52,22 @@ failovers: ## Kill primaries with stalled replicas 20 times under load, and coun
 maintenance: ## Hand over and restart primaries 20 times under load, and count lost, doubled and failed writes; ROUNDS=
 	@scripts/test/maintenance.sh "$(or $(ROUNDS),20)"
 
-advice: ## Break clusters and Sentinel services, follow the steps that doctor prints, and check the data
-	@scripts/test/advice.sh
-
 scaling: ## Grow a cluster from three shards to five and back under load and 100,000 shard channels
 	@scripts/test/scaling.sh
 
 patterns: ## Run lock, limiter, consumer and cache under random faults for ten minutes; SECONDS=, ONLY="lock cache"
 	@scripts/test/patterns.sh "$(or $(SECONDS),600)" $(ONLY)
 
+advice: ## Break clusters and Sentinel services, follow the steps that doctor prints, and check the data
+	@scripts/test/advice.sh
+
 repeat: ## Run the tests of the guide on testing 200 times, eight at a time on a busy machine; RUNS=
 	@scripts/test/repeat_guide_tests.sh "$(or $(RUNS),200)"
 
-fuzz: ## Run each parser under libFuzzer with sanitizers for a minute; SECONDS=, ONLY="url proxy"
-	@scripts/test/fuzz.sh "$(or $(SECONDS),60)" $(ONLY)
+##@ Simulation, fuzzing and sanitizers
+
+laws: ## Check the four laws in the simulation, with 50,000 seeds from a random start; RUNS=, SEED=
+	@scripts/test/laws.sh "$(or $(RUNS),50000)" $(SEED)
 
 fleet: ## Simulate 2,000 clients in five kinds of outage, check their load on the nodes, and draw it
 	@scripts/bench/fleet.sh
@@ -63,8 +75,13 @@ fleet: ## Simulate 2,000 clients in five kinds of outage, check their load on th
 simulation-coverage: ## Count with gcov how much of the client the simulation runs
 	@scripts/test/simulation_coverage.sh
 
-package: ## Build Debian packages of the library and the command-line program
-	@scripts/release/package.sh
+fuzz: ## Run each parser under libFuzzer with sanitizers for a minute; SECONDS=, ONLY="url proxy"
+	@scripts/test/fuzz.sh "$(or $(SECONDS),60)" $(ONLY)
+
+long: ## What is too long for CI: both sanitizers on all that they can tell something about, in both protocols
+	@scripts/test/long.sh
+
+##@ Other compilers, platforms, servers and libraries
 
 compilers: ## Build the library and examples with each compiler that is installed; ONLY="clang++-16 g++"
 	@scripts/test/compilers.sh $(ONLY)
@@ -84,17 +101,19 @@ hosts: ## Use the installed library in plugins, beside other headers, and under 
 opentelemetry: ## Build and test the optional component for OpenTelemetry
 	@scripts/test/opentelemetry.sh
 
+##@ Benchmarks
+
 bench: ## Build and run the benchmarks; some of them by make bench ARGS="--only pipe*"
 	@scripts/bench/bench.sh $(ARGS)
-
-bench-compile: ## Measure what a small program with valkeyxx costs to compile
-	@scripts/setup/setup.sh bench && bench/run_compile.py $(ARGS)
 
 bench-figures: ## Measure all figures of docs/guide/performance.md in one run, and draw its plots
 	@scripts/bench/bench.sh --rounds 9 --seconds 0.3 --no-callgrind --no-strace --plots docs/images \
 		--only get16 --only cached16 --only '*pipe1000' --only casync1024 --only 'threads*[28]' --only 'lanes[12]' \
 		--only 'casync1024_*' --only 'large_*' \
 		--only tls_get16 --only service --only incr1 --only incr32 --only incr256 --only 'incr*_shards' $(ARGS)
+
+bench-compile: ## Measure what a small program with valkeyxx costs to compile
+	@scripts/setup/setup.sh bench && bench/run_compile.py $(ARGS)
 
 bench-isolation: ## Measure what healthy shards feel while another one hangs
 	@scripts/bench/bench.sh isolation $(ARGS)
@@ -105,14 +124,10 @@ bench-patterns: ## Measure locks and consumers at a usual size, and at ten times
 bench-replicas: ## Measure how many reads replicas answer with read_own_writes, and the extra commands
 	@scripts/bench/bench.sh replicas $(ARGS)
 
-format: ## Rewrite the C++ sources with clang-format
-	@scripts/check/format.sh
+##@ Releases
 
-tidy: ## Run clang-tidy on what changed
-	@scripts/check/tidy.sh
+release-check: ## What CI leaves out and the docs rely on; takes hours, and goes on after an interruption; ONLY="fuzz server-*"
+	@set -f; exec python3 -B scripts/release/release_check.py $(ONLY)
 
-install-deps: ## Install the Debian packages for all of the above
-	@scripts/setup/setup.sh demo test check docs bench
-
-clean: ## Remove everything that was built
-	rm -rf build
+package: ## Build Debian packages of the library and the command-line program
+	@scripts/release/package.sh
