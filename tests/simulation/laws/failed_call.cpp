@@ -79,7 +79,8 @@ bool failed_call::may_be_repeated() const {
 
 bool failed_call::has_met_broken_connection() const {
     // An idle connection to the name of a single server leads to the node that had the name when it was opened.
-    const bool may_be_old = run.plan.is_single_server() && needs_own_connection(run, call);
+    const bool may_be_old = run.plan.is_single_server() && failure.node() == run.settings().seeds.front().text() &&
+                            needs_own_connection(run, call);
     const node_set former = may_be_old ? run.history.owners_of(call.key, scheduler::start, began) : former_nodes;
     return !run.history.broken_connections(nodes | former, began, ended).empty();
 }

@@ -92,22 +92,40 @@ bool fails_with_earlier_read(const failed_call& f) {
            (f.has_met_broken_connection() || f.has_met_replaced_node(delays | down | changing));
 }
 
-// Each redirect in another lane changes the topology, which ends the pause of this call.
+// Each MOVED to a replica in another lane changes the topology, which ends the pause of this call.
 bool was_redirected_without_pause(const failed_call& f) {
+    const auto is_at_replica = [](const sighting& at) { return !at.as_primary && at.refusal.starts_with("MOVED"); };
+    const auto is_other_in_loop = [&](const call_record& r) {
+        return &r != &f.call && r.started <= f.ended && r.done >= f.began && r.by == f.call.by &&
+               f.run.share_a_slot(r, f.call);
+    };
     return f.run.settings().lanes > 1 && f.call.failed_with(errc::too_many_redirects) &&
-           std::cmp_greater(f.call.seen.size(), f.run.settings().max_redirects);
+           std::ranges::any_of(f.call.seen, is_at_replica) && std::ranges::any_of(f.run.calls.all(), is_other_in_loop);
 }
 
 // Its primary still has the key. A replica has left for a new shard, and says that it is a primary.
 bool has_false_successor(const failed_call& f) {
-    return f.run.has_fault(fault::add_shard) && f.says("did not answer and was replaced") &&
-           (f.run.history.owners_of(f.call.key, f.ended, f.ended) & set_of(f.call.primary)) != 0;
+    if (!f.says("did not answer and was replaced") ||
+        (f.run.history.owners_of(f.call.key, f.ended, f.ended) & set_of(f.call.primary)) == 0)
+        return false;
+    const cluster& nodes = f.run.servers.nodes;
+    const auto shards = static_cast<int>(f.run.plan.servers.shards);
+    // At the start, node i is in shard i % shards.
+    for (int i = f.call.primary % shards; std::cmp_less(i, nodes.size()); i += shards) {
+        if (i != f.call.primary && nodes.at(i).shard >= shards) return true;
+    }
+    return false;
 }
 
 // The client knows the address from a REDIRECT, and nothing removes it from the topology.
 bool was_sent_to_former_address(const failed_call& f) {
+    const auto is_at_former_address = [&f](const error& e) {
+        return !e.may_have_run() && f.run.history.is_former_address(e.node(), f.began);
+    };
+    const auto parts = f.failure.causes();
     return f.run.plan.is_single_server() && f.call.options.target >= aim::random_node &&
-           !f.run.servers.nodes.takeovers().empty() && f.run.history.moved(scheduler::start, f.began) != 0;
+           !f.run.servers.nodes.takeovers().empty() &&
+           (parts.empty() ? is_at_former_address(f.failure) : std::ranges::all_of(parts, is_at_former_address));
 }
 
 }  // namespace

@@ -82,7 +82,7 @@ bool replicas_were_behind(const failed_call& f, const plain_outcome& plain) {
 }
 
 // A command that was given up, or a read that has left a silent node for another, counts for the limits until the
-// first node has answered.
+// first node answers again or its connection ends.
 time_point counts_until(const failed_call& f, const call_record& r) {
     if (!r.done) return time_point::max();
     if (r.failure && r.failure->may_have_run()) {
@@ -91,9 +91,12 @@ time_point counts_until(const failed_call& f, const call_record& r) {
     }
     time_point end = *r.done;
     if (!f.run.replicas_may_answer(r) || end - r.started < f.run.settings().suspect_after) return end;
-    for (const period& p : f.run.history.periods_of(r.shard)) {
-        if ((p.what & (broken | stalled | unreachable)) != 0 && p.from <= end) end = std::max(end, p.to);
+    const sighting* const run = r.last_run();
+    const node_set left = r.shard & ~(run != nullptr ? set_of(run->by->index()) : 0);
+    for (const period& p : f.run.history.periods_of(left)) {
+        if ((p.what & (stalled | unreachable)) != 0 && (p.what & down) == 0 && p.from <= end) end = std::max(end, p.to);
     }
+    for (const period& p : f.run.history.broken_connections(left, *r.done, *r.done)) end = std::max(end, p.to);
     return end;
 }
 

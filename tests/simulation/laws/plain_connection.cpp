@@ -81,7 +81,8 @@ std::vector<period> troubles_of(const failed_call& f) {
     const auto add_until_noticed = [&](const std::vector<period>& more) {
         for (period p : more) {
             // A single server tells of its successor only in the reply that its pause holds up.
-            if (!f.run.plan.is_single_server() || (p.what & writes_paused) == 0)
+            if (!f.run.plan.is_single_server() ||
+                (p.what & (writes_paused | stalled | unreachable | down)) != writes_paused)
                 p.to = std::min(p.to, std::max(p.from, f.call.started) + time_to_notice(f));
             all.push_back(p);
         }

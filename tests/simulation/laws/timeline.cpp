@@ -91,7 +91,9 @@ node_set timeline::look_at_owners() {
     for (std::size_t i = 0; i < nodes_.size(); ++i) {
         const node& n = all.at(static_cast<int>(i));
         revision += (n.sees.revision() << 16U) + n.importing.size();
-        if (std::exchange(places_[i], n.at) != n.at) lost |= set_of(n.index());
+        if (places_[i] == n.at) continue;
+        left_at_.emplace(std::exchange(places_[i], n.at).text(), scheduler::now());
+        lost |= set_of(n.index());
     }
     if (lost != 0) moves_.push_back({.when = scheduler::now(), .nodes = lost});
     const bool may_have_changed = std::exchange(revision_, revision) != revision;

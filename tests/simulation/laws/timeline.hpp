@@ -2,8 +2,10 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "world.hpp"
@@ -72,6 +74,11 @@ class timeline {
     }
     /// Those that lost their address.
     [[nodiscard]] node_set moved(time_point from, time_point to) const { return nodes_between(moves_, from, to); }
+    /// Whether a node had left this address, written as "host:port", by then.
+    [[nodiscard]] bool is_former_address(const std::string& address, time_point by) const {
+        const auto found = left_at_.find(address);
+        return found != left_at_.end() && found->second <= by;
+    }
 
   private:
     struct open_link {
@@ -110,7 +117,8 @@ class timeline {
     std::vector<nodes_at> replacements_;
     std::vector<nodes_at> moves_;
     std::vector<place> places_;
-    std::uint64_t revision_ = 0;  // changes when owners can have changed
+    std::map<std::string, time_point> left_at_;  // by address
+    std::uint64_t revision_ = 0;                 // changes when owners can have changed
     bool disconnected_ = false;
 };
 
