@@ -1,6 +1,7 @@
 #include "client/engine/order/slot_order.hpp"
 
 #include <cassert>
+#include <chrono>
 #include <new>
 #include <utility>
 #include <vector>
@@ -12,6 +13,8 @@
 
 namespace valkeyxx::clients {
 namespace {
+
+constexpr std::chrono::milliseconds pause_after_return{1};
 
 error not_retried(const error& why) noexcept {
     try {
@@ -74,6 +77,13 @@ bool slot_order::passes(request& r, origin from, const routing::step& next) {
     if (check.topology && topology_.keeps_behind(r)) return false;
     // The retry queue must not grow beyond the limits of a shard.
     if (from == origin::submitted && owner_.is_kept_by_limits(r, from)) return false;
+    if (from == origin::connection_ready && check.retries && has_barriers() && !is_held(r) && retries_.blocks(r)) {
+        // A barrier that waits for this request is passed when the request returns. If the queue continued at once, the
+        // same steps could repeat without an end, and the engine would read no reply and run no timer.
+        wait_until(r, io::clock::now() + pause_after_return, true);
+        r.waited.reason = reason_at(primary_for(r), wait_reason::earlier);
+        return false;
+    }
     if (check.retries && is_kept_by_retries(r)) return false;
     if (check.siblings && is_kept_by_siblings(r)) return false;
     if (from == origin::resumed && owner_.is_kept_by_limits(r, from)) return false;

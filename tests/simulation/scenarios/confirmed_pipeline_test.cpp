@@ -1,0 +1,52 @@
+// Pipelines whose commands take different connections, since only some of them are confirmed.
+#include "scenarios/support/scenario.hpp"
+
+namespace valkeyxx::scenarios::confirmed_pipeline_test {
+namespace {
+
+// While the first command waits, the second enters the commit group, and the third waits for its reply. The last has
+// keys of both slots, which makes the second leave the group again. This must not repeat without an end.
+struct confirmed_pipeline {
+    confirmed_pipeline() {
+        all.add(incr("a").confirmed_by(0));
+        all.add(incr("b").retry(retry_on::nothing));  // it does not wait for a server that refuses
+        all.add(incr("b").repeatable());
+        all.add(raw("MGET", "a", "b"));
+    }
+
+    void expect_values(const pipeline_result& replies, const std::string& of_b) {
+        EXPECT_FALSE(replies.failed(0) || replies.failed(2));
+        EXPECT_EQ(replies.get<std::vector<std::string>>(3).value(), (std::vector<std::string>{"1", of_b}));
+        EXPECT_EQ(servers.replica().value_of("b"), of_b);
+    }
+
+    deployment servers{one_server_with_replica};
+    config settings = servers.settings("repeat=exactly_once&confirmed_by=1");
+    pipeline all;
+};
+
+SCENARIO_FOR(confirmed_pipeline, waits_while_the_server_refuses_writes, client_kind kind, synchronous, asynchronous) {
+    either_client c{kind, settings};
+    call(c, incr("first")).value();
+    auto& refusals = servers.primary().node().trouble[static_cast<std::size_t>(simulation::fault::few_replicas)];
+    refusals = 100;
+    const auto refused = start(c, incr("first"));
+    pass(500ms);
+    const auto replies = start(c, all);
+    pass(2s);
+    refusals = 0;
+    ASSERT_TRUE(replies.get().failed(1));
+    EXPECT_EQ(replies.get().failure(1).server_code(), "NOREPLICAS");
+    expect_values(replies.get(), "1");
+    EXPECT_EQ(ending_of(refused.get()), "ok");
+}
+
+SCENARIO_FOR(confirmed_pipeline, waits_for_the_end_of_a_dead_connection, client_kind kind, synchronous, asynchronous) {
+    either_client c{kind, settings};
+    call(c, incr("first").confirmed_by(0)).value();
+    servers.primary().connections.drop_packets();
+    expect_values(call(c, all), "2");
+}
+
+}  // namespace
+}  // namespace valkeyxx::scenarios::confirmed_pipeline_test
