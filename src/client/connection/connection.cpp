@@ -17,6 +17,7 @@ namespace valkeyxx::clients {
 namespace {
 
 constexpr const char* repeats_handshake = "the client repeats an incomplete handshake";
+constexpr const char* leaves_server = "the client cannot use this server: its address may lead to another one";
 
 // The requests of a connection that ends.
 class casualties {
@@ -442,14 +443,23 @@ void connection::leave_server(const error& why) {
     }
 }
 
-void connection::end_for_renewal() noexcept {
+void connection::end_for_renewal() noexcept try {
     if (!spent_ && !queue_.is_parked(parked_by::renewal)) {
         fail(base::brief_error(errc::client_closed, repeats_handshake));
         return;
     }
     connector_.avoid_address();
-    fail(base::brief_error(errc::client_closed,
-                           "the client cannot use this server: its address may lead to another one"));
+    const error why = base::brief_error(errc::client_closed, leaves_server);
+    // A command that names this node is never retried, so it stays in the queue for the next connection.
+    const auto names_node = [](const request& r) { return r.room.counted && r.route.pinned != routing::no_node; };
+    if (exclusive_ || has_listener() || !queue_.any_of(names_node)) return fail(why);
+    const auto before = generation();
+    give_back(why);
+    if (before != generation()) return;
+    record_.tell_failure(why, ended_by::client, connector_, io::clock::now());
+    dial_again();
+} catch (const std::bad_alloc&) {
+    no_memory();
 }
 
 // The commands that came meanwhile return to the engine, which keeps their order. Reads from a replica have none: they
