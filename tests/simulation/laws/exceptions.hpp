@@ -56,6 +56,7 @@ enum class known_fault : std::uint8_t {
     redirects_without_pause,
     false_successor,
     former_address_kept,
+    asked_other_server,
     publisher_at_replica,
     monitor_at_replica,
 };
@@ -107,6 +108,7 @@ inline constexpr auto known_faults = std::to_array<allowance>({
     {law::no_harm, "redirects_without_pause", 1},
     {law::no_harm, "false_successor", 1},
     {law::no_harm, "former_address_kept", 1},
+    {law::no_harm, "asked_other_server", 1},
     {law::recovery, "publisher_at_replica", 5},
     {law::recovery, "monitor_at_replica", 5},
 });

@@ -32,10 +32,11 @@ bool was_overtaken_without_script(const failed_call& f) {
     });
 }
 
-// The node would have redirected the call at the end of its pause.
+// The node would have redirected the call at the end of its pause, or a blocked call on hearing of the failover.
 bool was_closed_in_handover(const failed_call& f) {
+    const bool was_blocked = f.call.blocks() && f.says("has left the cluster or was replaced");
     return f.run.plan.is_cluster() && f.call.failed_with(errc::connection_lost) && f.failure.may_have_run() &&
-           f.has_met_replaced_node(writes_paused);
+           f.has_met_replaced_node(was_blocked ? writes_paused | changing : writes_paused);
 }
 
 // The node imports its first slot, so CLUSTER SLOTS does not list it.
@@ -128,6 +129,12 @@ bool was_sent_to_former_address(const failed_call& f) {
            (parts.empty() ? is_at_former_address(f.failure) : std::ranges::all_of(parts, is_at_former_address));
 }
 
+// The URL leads to the new primary by now, which knows nothing of the connection to the old one.
+bool has_asked_other_server(const failed_call& f) {
+    return f.run.plan.is_single_server() && f.says("no data arrives on this connection") &&
+           f.has_met_replaced_node(writes_paused);
+}
+
 }  // namespace
 
 std::optional<known_fault> known_cause_of(const failed_call& f, const plain_outcome& plain) {
@@ -143,6 +150,7 @@ std::optional<known_fault> known_cause_of(const failed_call& f, const plain_outc
     if (was_redirected_without_pause(f)) return known_fault::redirects_without_pause;
     if (has_false_successor(f)) return known_fault::false_successor;
     if (was_sent_to_former_address(f)) return known_fault::former_address_kept;
+    if (has_asked_other_server(f)) return known_fault::asked_other_server;
     return std::nullopt;
 }
 

@@ -236,6 +236,18 @@ SCENARIO(known_faults_with_a_name, publisher_that_began_at_a_replica_follows_its
     KNOWN_FAULT("0 vs 0", EXPECT_GT(servers.replica().count_of("PUBLISH"), 0));
 }
 
+SCENARIO(known_faults_with_a_name, paused_write_waits_at_the_server_that_had_the_name) {
+    async_client c{settings()};
+    call(c, incr("n")).value();
+    pass(5s);
+    servers.primary().pause_writes(4s);
+    const auto paused = start(c, incr("n"));
+    servers.replica().take_over();
+    servers.world().nodes.publish_names();
+    const std::string ending = ending_of(paused.get());
+    KNOWN_FAULT("connection_lost, may have run", EXPECT_EQ(ending, "ok"));
+}
+
 SCENARIO(known_faults_with_a_name, monitor_follows_its_url) {
     async_client c{settings()};
     const auto monitor = c.command_monitor();
