@@ -85,7 +85,7 @@ find_known_servers
 
 if ((${#names[@]} > 0)); then
     configure release
-    compile release build --target valkeyxx_server_tests
+    compile release build --target valkeyxx_server_tests integration_examples
 fi
 for i in "${!names[@]}"; do test_server "${names[i]}" "${folders[i]}"; done
 

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "integration/fixtures/clients/cancellation_world.hpp"
+#include "support/features.hpp"
 
 #include <valkeyxx/asio.hpp>
 
@@ -154,6 +155,7 @@ TEST_F(plain_calls, reply_that_waits_for_its_handler_is_kept) {
 }
 
 TEST_F(plain_calls, cached_reply_that_waits_for_its_handler_is_kept) {
+    SKIP_WITHOUT("client-side caching");
     settings.cache.enabled = true;
     server().admin()({"SET", "k", "v"});
     async_client client{loop, settings};

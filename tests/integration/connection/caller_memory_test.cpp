@@ -22,6 +22,7 @@
 #include "integration/fixtures/clients/lent_memory.hpp"
 #include "integration/fixtures/servers/one_server.hpp"
 #include "integration/fixtures/servers/proxied_cluster.hpp"
+#include "support/features.hpp"
 #include "support/server_report.hpp"
 
 #include <valkeyxx/cancel.hpp>
@@ -164,7 +165,7 @@ TEST(caller_memory, works_with_options_targets_and_sessions) {
                 [&](const auto& what) { return c.execute(what.cached(1h)); });
     expect_with([&](const auto& what) { return execute(other, what.exactly_once("name", 1h)); },
                 [&](const auto& what) { return execute(other, what.cached(1h)); });
-    EXPECT_GT(c.cache_statistics().hits, 0U);
+    EXPECT_EQ(c.cache_statistics().hits > 0, server_has("client-side caching"));
 }
 
 struct by_cancellation {

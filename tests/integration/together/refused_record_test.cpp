@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "integration/testing/deployments.hpp"
+#include "support/features.hpp"
 #include "support/sample_types.hpp"
 
 #include <boost/asio/io_context.hpp>
@@ -89,6 +90,7 @@ TEST(first_transaction, is_counted_by_a_later_wait) {
 }
 
 TEST(first_transaction, without_a_reply_does_not_stop_other_shards) {
+    SKIP_WITHOUT("exactly-once transactions");
     auto& servers = fresh<local_cluster>();
     async_client c{settings_for(servers, "&repeat=exactly_once")};
     client admin{settings_for(servers)};
