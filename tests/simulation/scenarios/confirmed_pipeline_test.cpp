@@ -37,6 +37,7 @@ SCENARIO_FOR(confirmed_pipeline, waits_while_the_server_refuses_writes, client_k
     refusals = 0;
     ASSERT_TRUE(replies.get().failed(1));
     EXPECT_EQ(replies.get().failure(1).server_code(), "NOREPLICAS");
+    EXPECT_LE(replies.get().failure(1).attempts(), 1);
     expect_values(replies.get(), "1");
     EXPECT_EQ(ending_of(refused.get()), "ok");
 }
@@ -46,6 +47,40 @@ SCENARIO_FOR(confirmed_pipeline, waits_for_the_end_of_a_dead_connection, client_
     call(c, incr("first").confirmed_by(0)).value();
     servers.primary().connections.drop_packets();
     expect_values(call(c, all), "2");
+}
+
+// The first write for "k" leaves the commit group, while the second waits there for the reply to the read.
+SCENARIO(confirmed_pipeline, write_that_returns_from_the_commit_group_stays_before_later_ones) {
+    async_client c{servers.settings()};
+    call(c, incr("first").confirmed_by(1)).value();
+    auto& refusals = servers.primary().node().trouble[static_cast<std::size_t>(simulation::fault::few_replicas)];
+    refusals = 100;
+    const auto refused = start(c, incr("first"));
+    pass(500ms);
+    refusals = 0;
+
+    const auto confirmed = [](auto command) { return command.confirmed_by(1).retry(retry_on::nothing); };
+    pipeline writes;
+    writes.add(incr("a").within(50ms));
+    writes.add(confirmed(incr("b").exactly_once().within(50ms)));
+    writes.add(incr("b").repeatable().within(50ms));
+    const pending<result<std::int64_t>> first;
+    const pending<result<std::int64_t>> second;
+    // Calls that a callback starts are sent together.
+    c.execute(get("other"), [&](const result<std::optional<std::string>>& /*reply*/) {
+        servers.primary().connections.hold_packets();
+        start(c, writes);
+        c.execute(confirmed(append("k", "1")), first.callback());
+        start(c, get("other"));
+        c.execute(confirmed(append("k", "2")), second.callback());
+        start(c, raw("DEL", "a", "c").within(50ms));
+    });
+    pass(100ms);
+    servers.primary().connections.release_packets();
+    EXPECT_EQ(ending_of(first.get()), "ok");
+    EXPECT_EQ(ending_of(second.get()), "ok");
+    EXPECT_EQ(servers.primary().value_of("k"), "12");
+    EXPECT_EQ(ending_of(refused.get()), "ok");
 }
 
 }  // namespace

@@ -80,6 +80,7 @@ bool slot_order::passes(request& r, origin from, const routing::step& next) {
     if (from == origin::connection_ready && check.retries && has_barriers() && !is_held(r) && retries_.blocks(r)) {
         // A barrier that waits for this request is passed when the request returns. If the queue continued at once, the
         // same steps could repeat without an end, and the engine would read no reply and run no timer.
+        r.route.attempt.not_sent();
         wait_until(r, io::clock::now() + pause_after_return, true);
         r.waited.reason = reason_at(primary_for(r), wait_reason::earlier);
         return false;

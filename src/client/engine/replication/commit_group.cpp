@@ -195,18 +195,33 @@ void commit_group::send_due() noexcept {
 
 void commit_group::send_queued() noexcept {
     first_open_ = first_open();
+    bool any_held_back = false;
     do {
         request& r = take(front_);
-        engine_.proceed(r, [&] { send(r); });
+        engine_.proceed(r, [&] {
+            // An earlier request may have been refused meanwhile.
+            if (r.route.asking || !engine_.recovery().held_back(r)) return send(r);
+            any_held_back = true;
+        });
     } while (can_send());
+    // Requests that are not due yet have to leave, too. Otherwise an earlier one could enter again behind them.
+    const auto is_blocked = [this](const request& r) {
+        return !r.route.asking && r.route.attempt.is_ordered() && engine_.order().retries().blocks(r);
+    };
+    for (std::size_t i = front_; any_held_back && i < queue_.size(); ++i) {
+        if (queue_[i].who == nullptr || !is_blocked(*queue_[i].who)) continue;
+        request& r = take(i);
+        engine_.proceed(r, [&] {
+            [[maybe_unused]] const bool waits = engine_.recovery().held_back(r);
+            assert(waits);
+        });
+    }
     if (current_ == nullptr || checkpoint_turn_ > first_open_ || current_->on()->has_unwritten()) return;
     checkpoint_position_ = current_->on()->next();
     checkpoint_turn_ = first_queued();
 }
 
 void commit_group::send(request& r) {
-    // An earlier request may have been refused meanwhile.
-    if (!r.route.asking && engine_.recovery().held_back(r)) return;
     if (current_ == nullptr || !takes_commands(*current_)) {
         if (open_link() == nullptr && !engine_.exclusive().can_lend_for_commits(r, node_)) {
             return engine_.recovery().unsent(r, error{engine_.dialling_of(node_).why()});
