@@ -443,23 +443,20 @@ void connection::leave_server(const error& why) {
     }
 }
 
-void connection::end_for_renewal() noexcept try {
+void connection::end_for_renewal() noexcept {
     if (!spent_ && !queue_.is_parked(parked_by::renewal)) {
         fail(base::brief_error(errc::client_closed, repeats_handshake));
         return;
     }
     connector_.avoid_address();
     const error why = base::brief_error(errc::client_closed, leaves_server);
-    // A command that names this node is never retried, so it stays in the queue for the next connection.
-    const auto names_node = [](const request& r) { return r.room.counted && r.route.pinned != routing::no_node; };
-    if (exclusive_ || has_listener() || !queue_.any_of(names_node)) return fail(why);
-    const auto before = generation();
-    give_back(why);
-    if (before != generation()) return;
+    // Commands that name this node are never retried, so they stay for the next connection. Others have to return to
+    // the engine, and those that stayed could then overtake them.
+    const auto is_of_user = [](const request& r) { return r.room.counted; };
+    const auto is_routed = [](const request& r) { return r.route.pinned == routing::no_node; };
+    if (exclusive_ || has_listener() || !queue_.any_of(is_of_user) || queue_.any_of(is_routed)) return fail(why);
     record_.tell_failure(why, ended_by::client, connector_, io::clock::now());
     dial_again();
-} catch (const std::bad_alloc&) {
-    no_memory();
 }
 
 // The commands that came meanwhile return to the engine, which keeps their order. Reads from a replica have none: they

@@ -18,10 +18,8 @@ SCENARIO_FOR(renewal, fails_no_command_for_a_named_node, const std::string& opti
     EXPECT_EQ(refused.get().error().server_code(), "READONLY");
 
     const auto named = start(c, get("k"), on(servers.primary().address()));
-    const auto routed = start(c, get("k"));
     EXPECT_EQ(ending_of(in_flight.get()), "ok");
     EXPECT_EQ(ending_of(named.get()), "ok");
-    EXPECT_EQ(ending_of(routed.get()), "ok");
     EXPECT_EQ(servers.primary().connections.accepted(), 2);
     EXPECT_EQ(c.statistics().disconnects, 1U);
 }
