@@ -18,6 +18,12 @@ bool is_slot_of_script(const failed_call& f, std::uint16_t slot) {
     });
 }
 
+// The client cannot tell a read from a write if it was sent in an exactly-once script and has timed out.
+bool counts_as_write(const call_record& r) {
+    return !r.reads() || r.how == way::transaction ||
+           (r.failed_with(errc::timed_out) && !r.seen.empty() && r.seen.back().refusal.starts_with("NOSCRIPT"));
+}
+
 // The server had lost its script, and a later write for its slot was already on the same connection.
 bool was_overtaken_without_script(const failed_call& f) {
     if (f.failure.server_code() != "NOSCRIPT" || f.call.seen.empty() || f.call.runs() != 0) return false;
@@ -27,8 +33,8 @@ bool was_overtaken_without_script(const failed_call& f) {
     return std::ranges::any_of(f.run.calls.all(), [&](const call_record& r) {
         const bool may_share_keys =
             is_slot_of_script(f, keys[r.key].slot) || (!f.run.plan.is_cluster() && r.module_command != nullptr);
-        return (r.batch != f.call.batch || r.number > f.call.number) && (!r.reads() || r.how == way::transaction) &&
-               may_share_keys && r.started <= f.ended && std::ranges::any_of(r.seen, follows);
+        return (r.batch != f.call.batch || r.number > f.call.number) && counts_as_write(r) && may_share_keys &&
+               r.started <= f.ended && std::ranges::any_of(r.seen, follows);
     });
 }
 
@@ -80,8 +86,9 @@ bool has_left_after_read_only(const failed_call& f, const plain_outcome& plain) 
 
 // Each lane learns of a new primary by itself, and a replica accepts WATCH and PING.
 bool is_in_lane_at_replica(const failed_call& f) {
-    const bool has_any_lane = f.call.how >= way::session || f.call.is_keyless();
-    return f.run.plan.is_single_server() && f.run.settings().lanes > 1 && has_any_lane && f.says("REDIRECT");
+    const bool has_any_lane = f.call.how >= way::session || f.call.is_keyless() || f.call.how == way::transaction;
+    const bool was_at_replica = f.says("REDIRECT") || (f.says("READONLY") && !f.has_retries());
+    return f.run.plan.is_single_server() && f.run.settings().lanes > 1 && has_any_lane && was_at_replica;
 }
 
 // An earlier read of its pipeline may not be repeated, since a write follows that one.

@@ -150,7 +150,14 @@ int ledger::replicas_with(const call_record& write) const {
         }
         most = std::max(most, count);
     }
-    return most;
+    // A write that has moved with its slot is not in the stream of its new shard, but in the data.
+    const int owner = world_.nodes.owner(world_.keys.chunk_with(write.key));
+    const sighting* const run = write.last_run();
+    if (owner == nobody || run == nullptr || run->by->index() == owner) return most;
+    const auto has_it = [&](const node& n) {
+        return n.primary == owner && n.linked && n.read(write.key).find(write.token()) != std::string::npos;
+    };
+    return std::max(most, std::popcount(nodes_where(world_.nodes, has_it)));
 }
 
 void ledger::add_calls_in(const call& c, std::vector<call_number>& to) const {
