@@ -166,6 +166,8 @@ TEST(cli_doctor_cluster, finds_the_keys_that_a_migration_has_left_behind) {
     target({"SET", "b", "v"});
     await_findings(nodes.seed(), "slots_open");
     target({"CLUSTER", "SETSLOT", slot, "STABLE"});
+    if (is_redis() && target({"CLUSTER", "COUNTKEYSINSLOT", slot}) == "0")
+        GTEST_SKIP() << "needs a server that counts its keys in the slots of other nodes";
     EXPECT_TRUE(mentions(consult(nodes.seed(), {"--deadline", "60s"}).facts["keys_stranded"],
                          nodes.at(1) + ": has 1 key in slot " + slot));
 }
