@@ -48,7 +48,7 @@ TEST(command_scope, commands_that_undo_another_are_told_from_those_that_empty_a_
     for (const char* line : {"function delete lib", "FUNCTION DELETE lib"})
         EXPECT_TRUE(undoes_load(parts_of(line, " "))) << line;
     for (const char* line :
-         {"FLUSHALL", "FUNCTION FLUSH", "FUNCTION RESTORE x FLUSH", "ACL", "ACL LOAD", "SCRIPT FLUSH"})
+         {"FLUSHALL", "FUNCTION FLUSH", "FUNCTION RESTORE x FLUSH", "ACL", "ACL LOAD", "SCRIPT", "SCRIPT FLUSH"})
         EXPECT_FALSE(changes_users(parts_of(line, " ")) || undoes_load(parts_of(line, " "))) << line;
 }
 
