@@ -56,7 +56,8 @@ class cluster_commands : public ::testing::TestWithParam<int> {
     void SetUp() override {
         for (valkey_server* node : {&world<strangers>().a, &world<strangers>().b}) {
             auto admin = node->admin();
-            admin.call({"FLUSHALL"});  // a replica refuses, and needs none
+            admin({"CLIENT", "UNPAUSE"});  // Redis 6.2 pauses writes for ten seconds, also when the failover has ended
+            admin.call({"FLUSHALL"});      // a replica refuses, and needs none
             admin({"CLUSTER", "RESET", "HARD"});
         }
         id_of_a = a.execute(cluster_myid());

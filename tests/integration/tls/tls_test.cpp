@@ -1,6 +1,7 @@
 // Encrypted connections carry whatever plain ones do, and end as these do.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cstddef>
@@ -147,26 +148,29 @@ TEST(tls, serves_many_threads_whose_connections_are_killed) {
     c.command_timeout = stretched(20s);
     client waiting{c};
     async_client started{c};
-    std::atomic<int> rounds{0};
+    std::vector<std::atomic<int>> rounds(8);
     std::atomic<bool> over{false};
     std::vector<std::thread> threads;
-    for (int t = 0; t < 8; ++t) {
+    for (std::size_t t = 0; t < rounds.size(); ++t) {
         threads.emplace_back([&, t] {
             const std::string key = "killed" + std::to_string(t);
             for (int i = 0; !over; ++i) {
-                const auto value = pattern(static_cast<std::size_t>(i % 50) * 300 + static_cast<std::size_t>(t));
+                const auto value = pattern(static_cast<std::size_t>(i % 50) * 300 + t);
                 waiting.execute(set(key, value));
                 EXPECT_TRUE(started.execute(get(key), asio::use_future).get() == value);
                 started.execute(set(key + "a", value), asio::use_future).get();
                 EXPECT_TRUE(waiting.execute(get(key + "a")) == value);
-                ++rounds;
+                ++rounds[t];
             }
         });
     }
     auto killer = those().one.server.admin();
     for (int i = 0; i < 15; ++i) {
-        const int before = rounds;
-        poll_until("work to go on", [&] { return rounds > before + 16; });
+        // Each thread finishes a round between two kills. A call that met four kills would have no attempt left.
+        const std::vector<int> before(rounds.begin(), rounds.end());
+        poll_until("each thread to go on", [&] {
+            return std::ranges::equal(rounds, before, [](int now, int earlier) { return now > earlier + 1; });
+        });
         killer({"CLIENT", "KILL", "TYPE", "NORMAL"});
     }
     over = true;
