@@ -50,15 +50,21 @@ example_tests() {
         build/release/bin/integration_examples --gtest_filter="$2"
 }
 
+# configure_posix PRESET [OPTION...]: in the preset's own folder, since few of its objects depend on the system.
+configure_posix() {
+    work=$PWD/build/$1
+    configure_preset "$@" -DVALKEYXX_SYSTEM=posix
+}
+
 posix() {
-    configure_preset release -DVALKEYXX_SYSTEM=posix
+    configure_posix release
     build build all
     run_tests servers -L 'integration|chaos' -j "$((3 * jobs))"
     run_tests others -LE 'integration|chaos' -j "$((jobs + 1))"
 }
 
 posix_tsan() {
-    configure_preset tsan -DVALKEYXX_SYSTEM=posix -DVALKEYXX_LONG_TESTS=
+    configure_posix tsan -DVALKEYXX_LONG_TESTS=
     build build all
     VALKEYXX_TEST_TIME_FACTOR=3 tests "$name: tests" "${fixed_addresses[@]}" ctest --test-dir "$work" -j "$((3 * jobs))"
 }
