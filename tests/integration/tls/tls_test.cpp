@@ -57,6 +57,7 @@ TEST(tls, carries_values_of_any_size_and_long_pipelines) {
     for (const int protocol : {2, 3}) {
         auto c = tls_config_to(those().one.port);
         c.protocol = protocol;
+        c.command_timeout = stretched(30s);  // for the whole pipeline, which carries 14 MB
         client waiting{c};
         use(waiting, "resp" + std::to_string(protocol));
     }
