@@ -57,6 +57,8 @@ enum class known_fault : std::uint8_t {
     false_successor,
     former_address_kept,
     asked_other_server,
+    old_shared_connection,
+    read_passes_held_writes,
     publisher_at_replica,
     monitor_at_replica,
 };
@@ -109,6 +111,8 @@ inline constexpr auto known_faults = std::to_array<allowance>({
     {law::no_harm, "false_successor", 1},
     {law::no_harm, "former_address_kept", 1},
     {law::no_harm, "asked_other_server", 1},
+    {law::no_harm, "old_shared_connection", 1},
+    {law::no_harm, "read_passes_held_writes", 1},
     {law::recovery, "publisher_at_replica", 5},
     {law::recovery, "monitor_at_replica", 5},
 });

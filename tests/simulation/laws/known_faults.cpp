@@ -38,11 +38,22 @@ bool was_overtaken_without_script(const failed_call& f) {
     });
 }
 
-// The node would have redirected the call at the end of its pause, or a blocked call on hearing of the failover.
+// A wrong MOVED has led it to the primary of another shard, which was then replaced.
+bool was_paused_in_other_shard(const failed_call& f) {
+    const node_set replaced = f.run.history.replaced(f.began, f.ended) & ~f.nodes;
+    return f.was_redirected() && f.says("did not answer and was replaced") &&
+           (f.run.history.during(replaced, f.began, f.ended) & writes_paused) != 0;
+}
+
+// The node would have redirected the call at the end of its pause. It would have redirected a call on an exclusive
+// connection on hearing of the failover.
 bool was_closed_in_handover(const failed_call& f) {
-    const bool was_blocked = f.call.blocks() && f.says("has left the cluster or was replaced");
-    return f.run.plan.is_cluster() && f.call.failed_with(errc::connection_lost) && f.failure.may_have_run() &&
-           f.has_met_replaced_node(was_blocked ? writes_paused | changing : writes_paused);
+    if (!f.run.plan.is_cluster() || !f.call.failed_with(errc::connection_lost) || !f.failure.may_have_run())
+        return false;
+    const bool was_exclusive =
+        (f.call.blocks() || f.call.options.apart) && f.says("has left the cluster or was replaced");
+    return f.has_met_replaced_node(was_exclusive ? writes_paused | changing : writes_paused) ||
+           was_paused_in_other_shard(f);
 }
 
 // The node imports its first slot, so CLUSTER SLOTS does not list it.
@@ -142,6 +153,24 @@ bool has_asked_other_server(const failed_call& f) {
            f.has_met_replaced_node(writes_paused);
 }
 
+// The name of the URL has led newer connections to the new primary. The shared one is older, and its server is silent.
+bool has_old_shared_connection(const failed_call& f) {
+    if (!f.run.plan.is_single_server() || f.failure.node() != f.run.settings().seeds.front().text()) return false;
+    const timeline& history = f.run.history;
+    // These had lost the key before a call for it succeeded.
+    const node_set former = history.owners_of(f.call.key, scheduler::start, f.began) & ~(f.nodes | f.former_nodes);
+    return (f.failure == errc::timed_out || f.says("no data arrives on this connection")) &&
+           ((history.during(former, f.began, f.ended) & (stalled | unreachable)) != 0 ||
+            !history.broken_connections(former, f.began, f.ended).empty());
+}
+
+// Only the URL leads to the servers. Another lane has found that out, and this one tries the address in the REDIRECT.
+bool is_in_lane_at_unusable_address(const failed_call& f) {
+    return f.run.plan.is_single_server() && f.run.plan.servers.remapped && f.run.settings().lanes > 1 &&
+           !f.has_retries() && f.failure == errc::cannot_connect &&
+           f.failure.node() != f.run.settings().seeds.front().text() && !f.run.servers.nodes.takeovers().empty();
+}
+
 }  // namespace
 
 std::optional<known_fault> known_cause_of(const failed_call& f, const plain_outcome& plain) {
@@ -152,12 +181,13 @@ std::optional<known_fault> known_cause_of(const failed_call& f, const plain_outc
     if (has_set_without_record(f)) return known_fault::set_without_record;
     if (has_timeouts_in_other_slots(f)) return known_fault::timeouts_in_other_slots;
     if (has_left_after_read_only(f, plain)) return known_fault::left_after_read_only;
-    if (is_in_lane_at_replica(f)) return known_fault::lane_at_replica;
+    if (is_in_lane_at_replica(f) || is_in_lane_at_unusable_address(f)) return known_fault::lane_at_replica;
     if (fails_with_earlier_read(f)) return known_fault::reads_fail_together;
     if (was_redirected_without_pause(f)) return known_fault::redirects_without_pause;
     if (has_false_successor(f)) return known_fault::false_successor;
     if (was_sent_to_former_address(f)) return known_fault::former_address_kept;
     if (has_asked_other_server(f)) return known_fault::asked_other_server;
+    if (has_old_shared_connection(f)) return known_fault::old_shared_connection;
     return std::nullopt;
 }
 

@@ -51,6 +51,16 @@ bool is_cached_while_write_waits(const stage& s, const call_record& write, const
     });
 }
 
+// Its node has refused writes, and the client has seen none succeed there since. So the client sends one write first.
+bool is_held_after_refusal(const stage& s, const call_record& write) {
+    time_point accepted = scheduler::start;
+    for (const call_record& r : s.calls.all()) {
+        if (r.by == write.by && r.primary == write.primary && r.writes() && r.succeeded() && *r.done <= write.started)
+            accepted = std::max(accepted, r.started);
+    }
+    return (s.history.during(set_of(write.primary), accepted, write.started) & refusing) != 0;
+}
+
 void judge_reversal(stage& s, const call_record& earlier, const call_record& later) {
     const sighting* const run = later.last_run();
     if (run != nullptr && has_changed_its_answer(s, earlier, *run)) return s.found.except(excuse::overtaken);
@@ -64,6 +74,8 @@ void judge_reversal(stage& s, const call_record& earlier, const call_record& lat
         cause = known_fault::cached_read_passes;
     } else if (was_disturbed(s, earlier)) {
         cause = known_fault::order_lost;
+    } else if (later.reads() && is_held_after_refusal(s, earlier)) {
+        cause = known_fault::read_passes_held_writes;
     }
     s.violates(symptom::out_of_order, later, "it has run before @" + std::to_string(earlier.number), cause);
 }
