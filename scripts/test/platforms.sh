@@ -60,7 +60,8 @@ posix() {
     configure_posix release
     build build all
     run_tests servers -L 'integration|chaos' -j "$((3 * jobs))"
-    run_tests others -LE 'integration|chaos' -j "$((jobs + 1))"
+    # The simulation has a system of its own, and the checks of the structure are the same for each build.
+    run_tests others -LE 'integration|chaos|simulation|structure' -j "$((jobs + 1))"
 }
 
 posix_tsan() {
