@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <set>
+#include <string>
 #include <utility>
 
 namespace valkeyxx::simulation::laws {
@@ -38,11 +39,20 @@ bool was_overtaken_without_script(const failed_call& f) {
     });
 }
 
+node_set named_in_failure(const failed_call& f) {
+    const cluster& nodes = f.run.servers.nodes;
+    for (int i = 0; std::cmp_less(i, nodes.size()); ++i) {
+        const node& n = nodes.at(i);
+        if (f.failure.node() == n.at.text() || f.failure.node().starts_with(n.name() + ":")) return set_of(i);
+    }
+    return 0;
+}
+
 // A wrong MOVED has led it to the primary of another shard, which was then replaced.
 bool was_paused_in_other_shard(const failed_call& f) {
-    const node_set replaced = f.run.history.replaced(f.began, f.ended) & ~f.nodes;
-    return f.was_redirected() && f.says("did not answer and was replaced") &&
-           (f.run.history.during(replaced, f.began, f.ended) & writes_paused) != 0;
+    if (!f.was_redirected() || !f.says("did not answer and was replaced")) return false;
+    const node_set replaced = f.run.history.replaced(f.began, f.ended) & ~f.nodes & named_in_failure(f);
+    return replaced != 0 && (f.run.history.during(replaced, f.began, f.ended) & writes_paused) != 0;
 }
 
 // The node would have redirected the call at the end of its pause. It would have redirected a call on an exclusive
@@ -156,19 +166,29 @@ bool has_asked_other_server(const failed_call& f) {
 // The name of the URL has led newer connections to the new primary. The shared one is older, and its server is silent.
 bool has_old_shared_connection(const failed_call& f) {
     if (!f.run.plan.is_single_server() || f.failure.node() != f.run.settings().seeds.front().text()) return false;
+    const auto is_at_owner = [](const sighting& at) { return at.in_service && !at.ambiguous; };
+    if (f.call.options.apart || f.call.blocks() || f.call.how >= way::session ||
+        std::ranges::any_of(f.call.seen, is_at_owner))
+        return false;
     const timeline& history = f.run.history;
     // These had lost the key before a call for it succeeded.
     const node_set former = history.owners_of(f.call.key, scheduler::start, f.began) & ~(f.nodes | f.former_nodes);
-    return (f.failure == errc::timed_out || f.says("no data arrives on this connection")) &&
+    return former != 0 && (f.failure == errc::timed_out || f.says("no data arrives on this connection")) &&
            ((history.during(former, f.began, f.ended) & (stalled | unreachable)) != 0 ||
             !history.broken_connections(former, f.began, f.ended).empty());
 }
 
 // Only the URL leads to the servers. Another lane has found that out, and this one tries the address in the REDIRECT.
 bool is_in_lane_at_unusable_address(const failed_call& f) {
-    return f.run.plan.is_single_server() && f.run.plan.servers.remapped && f.run.settings().lanes > 1 &&
-           !f.has_retries() && f.failure == errc::cannot_connect &&
-           f.failure.node() != f.run.settings().seeds.front().text() && !f.run.servers.nodes.takeovers().empty();
+    if (!f.run.plan.is_single_server() || !f.run.plan.servers.remapped || f.run.settings().lanes == 1) return false;
+    const auto names_the_address = [&f](const sighting& at) {
+        return at.when < f.began && at.refusal.starts_with("REDIRECT " + std::string{f.failure.node()});
+    };
+    const auto was_sent_there = [&](const call_record& r) {
+        return r.by == f.call.by && std::ranges::any_of(r.seen, names_the_address);
+    };
+    return !f.has_retries() && f.failure == errc::cannot_connect &&
+           std::ranges::any_of(f.run.calls.all(), was_sent_there);
 }
 
 }  // namespace

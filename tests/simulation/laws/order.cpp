@@ -51,14 +51,25 @@ bool is_cached_while_write_waits(const stage& s, const call_record& write, const
     });
 }
 
-// Its node has refused writes, and the client has seen none succeed there since. So the client sends one write first.
+// Its node has refused a write, and has accepted none since. An earlier write is on its way to find out whether it
+// does.
 bool is_held_after_refusal(const stage& s, const call_record& write) {
     time_point accepted = scheduler::start;
+    time_point refused = scheduler::start;
+    bool follows_a_write = false;
     for (const call_record& r : s.calls.all()) {
-        if (r.by == write.by && r.primary == write.primary && r.writes() && r.succeeded() && *r.done <= write.started)
-            accepted = std::max(accepted, r.started);
+        if (r.number >= write.number) break;
+        if (r.by != write.by || r.primary != write.primary || !r.writes()) continue;
+        for (const sighting& at : r.seen) {
+            if (is_refusal(at) && !at.redirects() && at.when < write.started) refused = std::max(refused, at.when);
+        }
+        if (!r.done || *r.done > write.started) {
+            follows_a_write = true;
+        } else if (r.succeeded()) {
+            accepted = std::max(accepted, *r.done);
+        }
     }
-    return (s.history.during(set_of(write.primary), accepted, write.started) & refusing) != 0;
+    return follows_a_write && refused > accepted;
 }
 
 void judge_reversal(stage& s, const call_record& earlier, const call_record& later) {
