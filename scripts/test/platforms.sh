@@ -53,6 +53,8 @@ example_tests() {
 # configure_posix PRESET [OPTION...]: in the preset's own folder, since few of its objects depend on the system.
 configure_posix() {
     work=$PWD/build/$1
+    # Nobody must take the programs that are left for those of the preset.
+    trap 'stop; rm -rf "${work:?}/bin"; cmake --preset "${work##*/}" >/dev/null' EXIT
     configure_preset "$@" -DVALKEYXX_SYSTEM=posix
 }
 
@@ -60,8 +62,8 @@ posix() {
     configure_posix release
     build build all
     run_tests servers -L 'integration|chaos' -j "$((3 * jobs))"
-    # The simulation has a system of its own, and the checks of the structure are the same for each build.
-    run_tests others -LE 'integration|chaos|simulation|structure' -j "$((jobs + 1))"
+    # The simulation has a system of its own.
+    run_tests others -LE 'integration|chaos|simulation' -j "$((jobs + 1))"
 }
 
 posix_tsan() {
