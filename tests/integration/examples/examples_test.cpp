@@ -62,6 +62,25 @@ TEST(examples, sync) {
                   "tag programmer\n");
 }
 
+TEST(examples, everyday) {
+    expect_output("everyday",
+                  "the token is taken\n"
+                  "from grace to ada\n"
+                  "more than half an hour is left\n"
+                  "1 token removed\n"
+                  "1 view\n"
+                  "ada, no theme, 2 fields\n"
+                  "grace has reached 100\n"
+                  "ada: 120\n"
+                  "grace: 100\n"
+                  "grace is in the middle with 100\n"
+                  "barbara is in the middle with 70\n"
+                  "place 2 of 3 with 100\n"
+                  "120 points\n"
+                  "0 points\n"
+                  "the leader now has 130\n");
+}
+
 TEST(examples, async_callback) {
     expect_output("02_async_callback", "100 of 100 values written and read back\n");
 }
