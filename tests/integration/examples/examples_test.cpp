@@ -48,6 +48,10 @@ TEST(examples, whole_values) {
                   "opened at 946684800\n");
 }
 
+TEST(examples, hello) {
+    expect_output("hello", "hello\n");
+}
+
 TEST(examples, first) {
     expect_output("00_first",
                   "user:1 is ada\n"
