@@ -23,7 +23,7 @@ format: ## Rewrite the C++ sources with clang-format
 
 ##@ Tools
 
-playground: ## Run a cluster without replicas on this machine until Ctrl-C, to try programs with; PORT=
+playground: ## Build valkeyxx and run its playground, a cluster with replicas on this machine, until Ctrl-C; PORT=
 	@scripts/servers/playground.sh $(PORT)
 
 docs: ## Build the manual as a site in build/site, and check its links

@@ -112,9 +112,9 @@ CONCERNS = [
     (r"CMakeLists\.txt|cmake/(install|exports|valkeyxx)", "packaging.consumer packaging.exports"),
     (r"scripts/check/commands_not_offered", "structure.commands"),
     (r"scripts/generate/(read_header|gen_cli_pages)", "structure.reference* structure.configuration*"),
-    (r"scripts/servers/playground", "packaging.playground"),
+    (r"README\.md|examples/(hello|17_failover)", "packaging.readme"),
     (r"scripts/(steps|test/testing|servers/(other_)?servers|release/check_compatibility)\.sh", "structure.steps_work"),
-    (r"scripts/setup/", "structure.setup_works"),
+    (r"scripts/(setup/|test/demo)", "structure.setup_works"),
     (r"scripts/test/quick", "structure.quick_*"),
 ]
 # Only `make opentelemetry` adds it to the build.
@@ -124,7 +124,7 @@ NEEDS = {
     "packaging.consumer": "valkeyxx valkeyxx_shared valkeyxx_testing",
     "packaging.hosts": "valkeyxx valkeyxx_shared valkeyxx_testing",
     "packaging.exports": "valkeyxx_shared valkeyxx_examples valkeyxx_coming_from",
-    "packaging.playground": "example_00_first",
+    "packaging.readme": "valkeyxx_cli example_17_failover",
     "bench.costs": "bench/all",
 }
 

@@ -34,7 +34,7 @@ ENTRIES = [
     of_program("integration.recipes_test", "integration_examples"),
     of_script("structure.docs", "scripts/check/check_docs.py"),
     of_script("structure.docs_check_works", "scripts/check/check_docs_test.py"),
-    of_script("packaging.playground", "tests/compile/playground_test.py"),
+    of_script("packaging.readme", "tests/compile/readme_test.py"),
 ]
 
 
@@ -63,7 +63,7 @@ class Choice(unittest.TestCase):
 
     def test_programs_are_built_and_what_scripts_need(self) -> None:
         self.assertEqual(quick_choice.targets_for(ENTRIES[-4:], BUILD),
-                         ["bin/integration_examples", "example_00_first"])
+                         ["bin/integration_examples", "example_17_failover", "valkeyxx_cli"])
 
     def test_check_names_what_does_not_fit(self) -> None:
         entries = [*ENTRIES, of_program("integration.new_test", "integration_new")]

@@ -146,10 +146,11 @@ if(VALKEYXX_INSTALL AND NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
   # A build of the whole library may be part of it.
   set_tests_properties(packaging.consumer PROPERTIES LABELS packaging TIMEOUT 900 COST 70)
 
-  if(VALKEYXX_BUILD_EXAMPLES)
-    add_test(NAME packaging.playground
-      COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/playground_test.py $<TARGET_FILE:example_00_first>)
-    set_tests_properties(packaging.playground PROPERTIES LABELS packaging TIMEOUT 180)
+  if(VALKEYXX_BUILD_EXAMPLES AND TARGET valkeyxx_cli)
+    add_test(NAME packaging.readme
+      COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/readme_test.py --build ${PROJECT_BINARY_DIR}
+        --work ${PROJECT_BINARY_DIR}/readme --failover $<TARGET_FILE:example_17_failover>)
+    set_tests_properties(packaging.readme PROPERTIES LABELS packaging TIMEOUT 900 ENVIRONMENT CXX=${CMAKE_CXX_COMPILER})
   endif()
 
   # The shared library has what programs use, and nothing else. The programs here use only public headers.
