@@ -7,10 +7,11 @@ foreach(part options/duration pipe/command_line pipe/command_reader pipe/command
   list(APPEND fuzz_support ${PROJECT_SOURCE_DIR}/cli/${part}.cpp)
 endforeach()
 
-# Only the modules without sockets, clocks and threads. The library compiles `commands` together with `telemetry`.
-file(GLOB commands CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/commands/*.cpp)
+# Only the modules without sockets, clocks and threads. The library compiles `commands` and `types` together with `telemetry`.
+get_target_property(commands valkeyxx_part_commands SOURCES)
+list(FILTER commands EXCLUDE REGEX "/src/telemetry/")
 add_library(valkeyxx_fuzz_commands OBJECT ${commands})
-target_link_libraries(valkeyxx_fuzz_commands PUBLIC valkeyxx_commands)
+target_link_libraries(valkeyxx_fuzz_commands PUBLIC valkeyxx_commands valkeyxx_types)
 valkeyxx_compiled_together(valkeyxx_fuzz_commands 50)
 
 add_library(valkeyxx_fuzz_support STATIC ${fuzz_support})
