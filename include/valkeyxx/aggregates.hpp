@@ -87,7 +87,10 @@ struct reply_check<T, Usual> {
         !whole || !requires { typename Usual::mapped_type; },
         "this reply has names and values, which cannot be read by position: use BOOST_DESCRIBE_STRUCT, and "
         "include <valkeyxx/structures.hpp>");
-    static void run(const encoded_command& sent) { refuse_names_and_values(sent, whole, has_flat_record<T>()); }
+    static void run(const encoded_command& sent) {
+        refuse_names_and_values(sent, whole, has_flat_record<T>());
+        check_pairs<T>(sent);
+    }
 };
 
 }  // namespace detail

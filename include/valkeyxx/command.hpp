@@ -26,6 +26,7 @@
 #include <valkeyxx/detail/call_options.hpp>
 #include <valkeyxx/detail/caller_memory.hpp>
 #include <valkeyxx/detail/handling.hpp>
+#include <valkeyxx/detail/reply_pairs.hpp>
 #include <valkeyxx/retry_on.hpp>
 #include <valkeyxx/slot.hpp>
 
@@ -222,12 +223,20 @@ class encoded_command {
 };
 
 namespace detail {
+/// Throws `exception` with `invalid_argument` if the reply is known to have no such pairs.
+void refuse_missing_pairs(const encoded_command& sent, pairing wanted);
+
+template <class T>
+void check_pairs([[maybe_unused]] const encoded_command& sent) {
+    if constexpr (pairing_of<T>() != pairing::none) refuse_missing_pairs(sent, pairing_of<T>());
+}
+
 /// Refuses a `T` that would misread the reply to a command. The decoder cannot do that: in RESP2, names and values look
 /// like any other array. aggregates.hpp and structures.hpp specialize it.
 /// @tparam Usual  the type of the command's reply
 template <class T, class Usual>
 struct reply_check {
-    static void run(const encoded_command& /*sent*/) noexcept {}
+    static void run(const encoded_command& sent) { check_pairs<T>(sent); }
 };
 }  // namespace detail
 
@@ -246,7 +255,8 @@ class [[nodiscard]] command {
     [[nodiscard]] const encoded_command& encoded() const& noexcept { return encoded_; }
     [[nodiscard]] encoded_command encoded() && noexcept { return std::move(encoded_); }
 
-    /// The same command, with its reply decoded into a `T`.
+    /// The same command, with its reply decoded into a `T`. Throws `exception` with `invalid_argument` if a `T` would
+    /// misread the reply, as pairs would that of ZRANGE without scores.
     template <class T>
     [[nodiscard]] command<T> as() const& {
         detail::reply_check<T, R>::run(encoded_);

@@ -38,7 +38,8 @@ void refuse_names_and_values(const encoded_command& sent, bool whole, bool inner
 
 void refuse_values_without_names(const encoded_command& sent) {
     const std::string name = sent.name();
-    if (!is_one_of(name, {"HMGET", "HVALS", "HGETEX", "HGETDEL", "MGET", "SORT", "SORT_RO"})) return;
+    if (!is_one_of(name, {"HMGET", "HVALS", "HGETEX", "HGETDEL", "MGET", "SORT", "SORT_RO"}))
+        return refuse_missing_pairs(sent, pairing::names);
     throw exception{
         error{errc::invalid_argument, "a described structure is read by name, but " + name +
                                           " returns only values: use read_hash(), read_fields() or a std::tuple"}};

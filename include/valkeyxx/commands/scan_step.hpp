@@ -11,9 +11,11 @@
 #include <cstdint>
 #include <string_view>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include <valkeyxx/convert.hpp>
+#include <valkeyxx/detail/reply_pairs.hpp>
 
 namespace valkeyxx {
 
@@ -42,6 +44,9 @@ namespace detail {
 
 /// A cursor is an unsigned 64-bit number, which reply_view::as_integer() cannot represent.
 result<std::uint64_t> decode_cursor(reply_view v);
+
+template <class A, class B>
+inline constexpr bool is_list_of_pairs<commands::scan_step<std::pair<A, B>>> = true;
 
 }  // namespace detail
 
