@@ -156,7 +156,8 @@ class [[nodiscard]] pipeline_result {
     [[nodiscard]] std::size_t size() const noexcept { return items_.size(); }
 
     /// The decoded reply of one command, or its error, whose position() is the command's index. With `R` =
-    /// std::string_view it points into this object.
+    /// std::string_view it points into this object. If this result has no such command, the error is
+    /// `invalid_argument`.
     template <class R>
     [[nodiscard]] result<R> operator[](pipeline::handle<R> h) const {
         return get<R>(h.index);
@@ -178,10 +179,15 @@ class [[nodiscard]] pipeline_result {
     }
 
     /// The same without decoding. If failed(), failure() is the error; otherwise reply() is the reply, which points
-    /// into this object.
-    [[nodiscard]] bool failed(std::size_t index) const noexcept { return items_[index].root.span == 0; }
-    [[nodiscard]] const error& failure(std::size_t index) const noexcept { return errors_[items_[index].base]; }
+    /// into this object. An index that is not below size() counts as failed. The one of the two that does not apply
+    /// returns an error, too.
+    [[nodiscard]] bool failed(std::size_t index) const noexcept {
+        return index >= items_.size() || items_[index].root.span == 0;
+    }
+    [[nodiscard]] const error& failure(std::size_t index) const noexcept;
     [[nodiscard]] reply_view reply(std::size_t index) const noexcept {
+        if (failed(index)) [[unlikely]]
+            return detail::missing_reply();
         const item& i = items_[index];
         return {bytes_.data() + i.base, i.root.kind < value_kind::array ? &i.root : nodes_.data() + i.root.at};
     }

@@ -55,11 +55,12 @@ class shard_map {
   public:
     /// A map without shards: the topology is unknown.
     shard_map();
-    /// Requires that no slot belongs to several shards.
+    /// Requires that no slot belongs to several shards. Throws `exception` with `invalid_argument` for a range that
+    /// ends before its beginning or after the last slot.
     explicit shard_map(std::vector<shard_info> shards);
 
     [[nodiscard]] std::span<const shard_info> shards() const noexcept { return shards_; }
-    /// The shard that serves the slot; nullptr if there is none. Requires slot < slot_count.
+    /// The shard that serves the slot; nullptr if there is none.
     [[nodiscard]] const shard_info* shard_of(std::uint16_t slot) const noexcept;
     /// How many of the 16384 slots are served.
     [[nodiscard]] std::size_t covered_slots() const noexcept { return covered_; }

@@ -60,7 +60,7 @@ class target {
 [[nodiscard]] inline target on(std::vector<endpoint> nodes) {
     return target{target::where::some_nodes, 0, std::move(nodes)};
 }
-/// The primary that serves a slot. Requires slot < slot_count.
+/// The primary that serves a slot. The call fails with `invalid_argument` unless slot < slot_count.
 [[nodiscard]] inline target on_slot(std::uint16_t slot) {
     return target{target::where::slot, slot};
 }

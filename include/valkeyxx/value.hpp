@@ -84,7 +84,7 @@ class reply_view {
     /// The number of direct elements of an aggregate; a map counts keys and values separately. 0 for scalars.
     [[nodiscard]] std::size_t size() const noexcept { return is_aggregate() ? node_->size : 0; }
     [[nodiscard]] bool empty() const noexcept { return size() == 0; }
-    /// The i-th element; takes O(i) steps. Requires i < size().
+    /// The i-th element; takes O(i) steps. If there is none, a reply of the kind `error` that says so.
     [[nodiscard]] reply_view operator[](std::size_t i) const noexcept;
 
     /// Iterates over the direct elements in order.
@@ -127,6 +127,11 @@ class reply_view {
     const char* bytes_;
     const resp::node* node_;
 };
+
+namespace detail {
+/// An error that stands for a reply, or an element of one, that does not exist.
+[[nodiscard]] reply_view missing_reply() noexcept;
+}  // namespace detail
 
 /// A reply with its own copy of the data. Needs at most two allocations, no matter how deeply it is nested. Can be
 /// copied and compared. Thread-safe to read.

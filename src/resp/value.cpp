@@ -112,7 +112,14 @@ result<bool> reply_view::as_boolean() const {
     return unexpected("a boolean", *this);
 }
 
+reply_view detail::missing_reply() noexcept {
+    static constexpr std::string_view text = "ERR there is no reply or element at this index";
+    static constexpr resp::node node{.at = 0, .size = text.size(), .span = 1, .kind = value_kind::error};
+    return {text.data(), &node};
+}
+
 reply_view reply_view::operator[](std::size_t i) const noexcept {
+    if (i >= size()) return detail::missing_reply();
     iterator child = begin();
     while (i-- > 0) ++child;
     return *child;

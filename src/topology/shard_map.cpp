@@ -5,6 +5,8 @@
 #include <set>
 #include <tuple>
 
+#include <valkeyxx/error.hpp>
+
 namespace valkeyxx {
 
 shard_map::shard_map() = default;
@@ -12,6 +14,11 @@ shard_map::shard_map() = default;
 shard_map::shard_map(std::vector<shard_info> shards) : shards_{std::move(shards)}, owner_(slot_count, no_shard) {
     for (std::size_t i = 0; i < shards_.size(); ++i) {
         for (const slot_range& range : shards_[i].slots) {
+            if (range.first > range.last || range.last >= slot_count) {
+                throw exception{error{errc::invalid_argument,
+                                      "the slots " + std::to_string(range.first) + " to " + std::to_string(range.last) +
+                                          " are no range within 0 to " + std::to_string(slot_count - 1)}};
+            }
             std::fill(owner_.begin() + range.first, owner_.begin() + range.last + 1, static_cast<std::uint16_t>(i));
             covered_ += range.last - range.first + 1U;
         }
@@ -19,7 +26,7 @@ shard_map::shard_map(std::vector<shard_info> shards) : shards_{std::move(shards)
 }
 
 const shard_info* shard_map::shard_of(std::uint16_t slot) const noexcept {
-    return owner_.empty() || owner_[slot] == no_shard ? nullptr : &shards_[owner_[slot]];
+    return slot >= owner_.size() || owner_[slot] == no_shard ? nullptr : &shards_[owner_[slot]];
 }
 
 namespace {

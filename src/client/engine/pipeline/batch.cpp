@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/brief_error.hpp"
+#include "base/immortal.hpp"
 #include "client/engine/exactly_once/once_calls.hpp"
 #include "client/engine/pipeline/batch_part.hpp"
 #include "client/engine/pipeline/batch_report.hpp"
@@ -319,6 +320,20 @@ pipeline_result::pipeline_result() = default;
 pipeline_result::pipeline_result(pipeline_result&&) noexcept = default;
 pipeline_result& pipeline_result::operator=(pipeline_result&&) noexcept = default;
 pipeline_result::~pipeline_result() = default;
+
+const error& pipeline_result::failure(std::size_t index) const noexcept {
+    if (index >= items_.size()) {
+        static const base::immortal<error> missing{
+            base::brief_error(errc::invalid_argument,
+                              "the result has no command at this position: the handle is of another pipeline or "
+                              "transaction, or of an earlier attempt of optimistic()")};
+        return *missing;
+    }
+    if (failed(index)) return errors_[items_[index].base];
+    static const base::immortal<error> none{
+        base::brief_error(errc::invalid_argument, "the command has not failed: ask failed() before failure()")};
+    return *none;
+}
 
 std::optional<std::size_t> pipeline_result::first_failed() const noexcept {
     if (ok()) return std::nullopt;
