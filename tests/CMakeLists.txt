@@ -198,7 +198,7 @@ foreach(group patterns sentinel testing tls)
   valkeyxx_tests(integration ${group} 600 COST 40)  # failovers of services, and many handshakes that time out
 endforeach()
 if(TARGET integration_client)
-  foreach(program static_storage short_of_memory slow_clock)
+  foreach(program static_storage exiting short_of_memory slow_clock)
     add_executable(valkeyxx_${program} programs/${program}.cpp)
     target_link_libraries(valkeyxx_${program} PRIVATE valkeyxx)
     valkeyxx_warnings(valkeyxx_${program})

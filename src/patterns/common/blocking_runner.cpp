@@ -3,6 +3,7 @@
 #include <condition_variable>
 #include <list>
 #include <mutex>
+#include <thread>
 #include <vector>
 
 #include "io/thread.hpp"
@@ -19,6 +20,7 @@ namespace {
 
 // A cancel_scope can only be asked, since a signal handler may cancel it.
 constexpr std::chrono::milliseconds check_interval{20};
+constexpr std::chrono::milliseconds time_for_other_workers{2000};
 
 // For a cancel_scope.
 struct event_token {
@@ -149,6 +151,9 @@ class blocking_runner final : public runner {
         if (!share_->background->is_this_thread()) share_->background->await(task_ends);
         guard.lock();
         joined.swap(*workers_);
+        guard.unlock();
+        const auto is_caller = [](const worker& one) { return one.thread.get_id() == std::this_thread::get_id(); };
+        if (std::ranges::any_of(joined, is_caller)) detach_late(joined);
     }
 
   private:
@@ -160,6 +165,18 @@ class blocking_runner final : public runner {
         io::thread thread;
         event finished;
     };
+
+    // For a function of the user that closes the runner, as it does by exit(). The others get some time, since they may
+    // use objects that are destroyed next. But they may never end: they may wait for the caller, or call exit(), too.
+    static void detach_late(std::list<worker>& workers) noexcept {
+        const time_point limit = after(time_for_other_workers);
+        for (worker& one : workers) {
+            if (!one.thread.joinable() || one.thread.get_id() == std::this_thread::get_id()) continue;
+            // Polled, since a wait for the event would need memory.
+            while (!one.finished.is_set() && now() < limit) std::this_thread::sleep_for(std::chrono::milliseconds{1});
+            if (!one.finished.is_set()) one.thread.detach();
+        }
+    }
 
     [[nodiscard]] bool is_in_background() const noexcept {
         return share_->background->is_this_thread() && !blocking_scope::exists();

@@ -42,6 +42,12 @@ task<result<void>> consumer::run(detail::user_function<void, job> work, event ca
     co_return state_.outcome();
 }
 
+void consumer::abandon() const noexcept {
+    if (tasks().is_inherited()) return;
+    stop();
+    state_.jobs_ended.set();
+}
+
 // On the thread of the caller, so that the threads of the jobs inherit its signal mask.
 task<> consumer::start_workers(std::vector<event>& ends, event cancelled) {
     const event stops;

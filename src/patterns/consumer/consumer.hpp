@@ -19,6 +19,8 @@ class consumer : public std::enable_shared_from_this<consumer> {
 
     task<result<void>> run(detail::user_function<void, job> work, event cancelled);
     void stop() const noexcept { state_.stop(); }
+    /// Its other tasks stop waiting for the jobs. A job that calls exit() destroys a static consumer, and never ends.
+    void abandon() const noexcept;
     task<result<std::vector<stream_lag>>> lag(event cancelled);
 
   private:

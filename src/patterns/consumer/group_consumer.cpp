@@ -22,6 +22,7 @@ group_consumer::group_consumer(client& servers, const strings& streams, const st
                                                          std::move(options))} {}
 
 group_consumer::~group_consumer() {
+    consumer_->abandon();
     consumer_->tasks().close();
 }
 
