@@ -18,6 +18,7 @@
 #include "cli/exec/exec.hpp"
 #include "cli/monitor/monitor.hpp"
 #include "cli/options/familiar_words.hpp"
+#include "cli/options/misplaced_key.hpp"
 #include "cli/options/misplaced_url.hpp"
 #include "cli/output/text.hpp"
 #include "cli/pipe/pipe.hpp"
@@ -44,11 +45,6 @@ void fill_closed_outputs() {
     }
 }
 
-int fail(const std::string& sentence) {
-    valkeyxx::cli::complain(valkeyxx::cli::without_urls(sentence));
-    return 1;
-}
-
 std::string help_of(const CLI::App& program) {
     const auto chosen = program.get_subcommands();
     return "valkeyxx " + (chosen.empty() ? "" : chosen.front()->get_name() + " ") + "--help";
@@ -59,6 +55,11 @@ std::string help_of(const CLI::App& program) {
 int valkeyxx::cli::run_program(int argc, char** argv) {
     fill_closed_outputs();
     valkeyxx::cli::remember_urls(argc, argv);
+    const auto fail = [argc, argv](const std::string& sentence) {
+        const auto about_key = misplaced_key_in({argv, argv + argc});
+        complain(about_key ? *about_key : without_urls(sentence));
+        return 1;
+    };
     CLI::App program{"Valkey clusters from the command line.", "valkeyxx"};
     program.set_version_flag("--version", "valkeyxx " + std::string{valkeyxx::version}, "Print the version and exit");
     program.require_subcommand(1);

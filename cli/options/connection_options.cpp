@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdlib>
+#include <filesystem>
 #include <iostream>
 #include <optional>
 #include <string_view>
@@ -132,7 +133,12 @@ config connection_options::settings(const std::string& last_url) const {
                "VALKEYCLI_AUTH, --password-file or --askpass instead\n";
     }
     if (!user_.empty()) settings.username = user_;
-    if (!password_file_.empty()) settings.password = password_in(password_file_);
+    if (!password_file_.empty()) {
+        std::error_code ignored;  // password_in() says why the file cannot be read
+        if (password_read_.empty() || !std::filesystem::is_fifo(password_file_, ignored))
+            password_read_ = password_in(password_file_);
+        settings.password = password_read_;
+    }
     if (ask_) settings.password = ask_for_password();
     if (!deadline_.empty()) {
         settings.command_timeout = *parse_duration(deadline_);

@@ -45,6 +45,7 @@ class connection_options {
     server_words said_{};
     std::string user_;
     std::string password_file_;
+    mutable std::string password_read_;  // from that file, which can be read only once if it is a pipe
     bool ask_ = false;
     bool no_warning_ = false;
     transport_options transport_;

@@ -58,12 +58,18 @@ class silent_terminal {
 }  // namespace
 
 std::string password_in(const std::string& file) {
+    constexpr std::size_t longest_line = std::size_t{64} * 1024;
     errno = 0;
     std::ifstream from{file, std::ios::binary};
     std::string line;
-    if (!from || (!std::getline(from, line) && from.bad())) {
+    for (char c = 0; line.size() <= longest_line && from.get(c) && c != '\n';) line += c;
+    if (!from.is_open() || from.bad()) {
         throw std::runtime_error{"the password file " + file +
                                  " cannot be read: " + std::generic_category().message(errno)};
+    }
+    if (line.size() > longest_line) {
+        throw std::runtime_error{"the first line of the password file " + file +
+                                 " is longer than 64 KiB; is it the right file?"};
     }
     if (line.starts_with("\xFF\xFE") || line.starts_with("\xFE\xFF") || line.find('\0') != std::string::npos) {
         throw std::runtime_error{"the password file " + file + " is in UTF-16; save it as plain text"};

@@ -43,6 +43,7 @@ constexpr std::array schemes{
     known_scheme{"redis+ssl", servers::named, true},
     known_scheme{"redis+tls", servers::named, true},
     known_scheme{"redis+cluster", servers::named, false},
+    known_scheme{"rediss+cluster", servers::named, true},
     known_scheme{"redis+sentinel", servers::of_sentinels, false},
     known_scheme{"rediss+sentinel", servers::of_sentinels, true},
     known_scheme{"redis-sentinel", servers::of_sentinels, false},

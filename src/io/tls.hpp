@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "io/file_state.hpp"
+#include "io/secret_files.hpp"
 #include "io/tls/resumption.hpp"
 #include "io/tls/socket.hpp"
 #include "io/tls/system_authorities.hpp"
@@ -108,8 +109,8 @@ class tls_context {
 
   private:
     [[nodiscard]] std::vector<file_state> look_at_files() const;
-    result<std::shared_ptr<ssl_ctx_st>> make() const;
-    result<void> renew(std::vector<file_state> files);
+    result<std::shared_ptr<ssl_ctx_st>> make(reading when) const;
+    result<void> renew(std::vector<file_state> files, reading when);
 
     const tls_options options_;
     std::optional<system_authorities> system_;  // if these are trusted

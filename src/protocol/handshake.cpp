@@ -47,6 +47,17 @@ bool is_fixed_sentence(std::string_view refusal) {
     return std::find(sentences.begin(), sentences.end(), refusal) != sentences.end();
 }
 
+// A remark on what `echo` or an editor may have added to a secret; empty if there is nothing of the kind.
+std::string stray_character_in(std::string_view what, std::string_view secret) {
+    const auto is_blank = [](char c) { return c == ' ' || c == '\t'; };
+    if (secret.empty()) return {};
+    const char* const fault = secret.back() == '\n' || secret.back() == '\r' ? "ends in a line end"
+                              : is_blank(secret.back())                      ? "ends in a blank"
+                              : is_blank(secret.front())                     ? "begins with a blank"
+                                                                             : nullptr;
+    return fault == nullptr ? "" : " (the " + std::string{what} + " " + fault + ", which may not belong to it)";
+}
+
 // The configured client name is not valid.
 bool is_bad_name(std::string_view refusal) {
     return refusal.starts_with("ERR Client names ");
@@ -358,6 +369,9 @@ handshake::status handshake::refused(std::string_view by_server) {
         const std::string_view code = by_server.substr(0, by_server.find(' '));
         text = code.find(secret) == code.npos ? std::string{code} + " (the rest" : "(the server's answer";
         text += " is not shown, since the password is in it)";
+    }
+    if (by_server.starts_with("WRONGPASS ")) {
+        text += stray_character_in("password", secret) + stray_character_in("user name", settings_.username);
     }
     failure_ = error{resp::code_of(by_server), std::move(text)};
     return status::failed;

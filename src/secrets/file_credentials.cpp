@@ -11,21 +11,21 @@ error bad_file_option(const std::string& what) {
     return {errc::invalid_argument, "file_credentials: " + what};
 }
 
-result<std::string> user_in(const file_credentials_options& o) {
+result<std::string> user_in(const file_credentials_options& o, io::reading when) {
     if (o.username_file.empty()) return o.username;
-    return read_secret("username_file", o.username_file);
+    return read_secret("username_file", o.username_file, when);
 }
 
 // Kubernetes replaces both files in one step, which may come between two reads. The password belongs to the user if
 // the user is the same before and after it was read.
-result<credentials> read_credentials(const file_credentials_options& o) {
+result<credentials> read_credentials(const file_credentials_options& o, io::reading when) {
     constexpr int most_tries = 3;
     for (int tries = 0; tries < most_tries; ++tries) {
-        auto user = user_in(o);
+        auto user = user_in(o, when);
         if (!user) return user.error();
-        auto password = read_secret("password_file", o.password_file);
+        auto password = read_secret("password_file", o.password_file, when);
         if (!password) return password.error();
-        if (const auto after = user_in(o); after && *after == *user) {
+        if (const auto after = user_in(o, when); after && *after == *user) {
             return credentials{
                 .username = *std::move(user), .password = *std::move(password), .renew_after = o.renew_after};
         }
@@ -47,10 +47,11 @@ result<std::shared_ptr<credential_source>> file_credentials(file_credentials_opt
     if (options.renew_after.count() < 0 || options.renew_after > std::chrono::hours{24}) {
         return bad_file_option("renew_after must be from 0 to 24 hours");
     }
-    if (const auto first = secrets::read_credentials(options); !first) return bad_file_option(first.error().text());
+    if (const auto first = secrets::read_credentials(options, io::reading::first); !first)
+        return bad_file_option(first.error().text());
     return std::make_shared<credential_source>(
         [files = std::move(options)](const endpoint& /*node*/, const credential_source::answer& answer) {
-            answer(secrets::read_credentials(files));
+            answer(secrets::read_credentials(files, io::reading::again));
         });
 }
 

@@ -6,25 +6,13 @@
 #include <string_view>
 #include <utility>
 
-#include "io/system/system.hpp"
-
 namespace valkeyxx::secrets {
 namespace {
 
-constexpr std::size_t largest_file = 64 * 1024;
+constexpr std::size_t largest_kib = 64;
 
 error unusable(std::string why) {
     return {errc::invalid_argument, std::move(why)};
-}
-
-result<std::string> bytes_of(const std::string& path) {
-    using kind = io::system::file_contents::kind;
-    auto file = io::system::read_regular_file(path, largest_file);
-    if (file.failure) return unusable(file.failure.message());
-    if (file.is == kind::directory) return unusable("it is a directory; name the file in it");
-    if (file.is != kind::regular) return unusable("it is not a regular file, so it cannot be read again and again");
-    if (file.bytes.size() > largest_file) return unusable("it is larger than 64 KiB; it must contain only the value");
-    return std::move(file.bytes);
 }
 
 // Without a byte-order mark, UTF-16 shows by zero bytes. A binary password can have some too, so half of the 16-bit
@@ -58,11 +46,11 @@ result<std::string> only_line_of(std::string_view text) {
 
 }  // namespace
 
-result<std::string> read_secret(const std::string& option, const std::string& path) {
-    const auto bytes = bytes_of(path);
+result<std::string> read_secret(const std::string& option, const std::string& path, io::reading when) {
+    const auto bytes = io::read_secret_file(path, largest_kib, when);
     auto line = bytes ? only_line_of(*bytes) : bytes;
     if (line) return line;
-    return unusable(option + " \"" + path + "\" cannot be used: " + line.error().text());
+    return unusable(io::named_file(option, path) + " cannot be used: " + line.error().text());
 }
 
 }  // namespace valkeyxx::secrets

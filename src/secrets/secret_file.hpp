@@ -3,12 +3,14 @@
 
 #include <string>
 
+#include "io/secret_files.hpp"
+
 #include <valkeyxx/result.hpp>
 
 namespace valkeyxx::secrets {
 
 /// The one line of the file, without a byte-order mark and line ends. The error (`invalid_argument`) names the option
-/// and the path, and shows nothing of the contents. Does not wait for the writer of a pipe.
-result<std::string> read_secret(const std::string& option, const std::string& path);
+/// and the path, and shows nothing of the contents.
+result<std::string> read_secret(const std::string& option, const std::string& path, io::reading when);
 
 }  // namespace valkeyxx::secrets

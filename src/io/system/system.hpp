@@ -102,13 +102,22 @@ struct file_version {
 file_version version_of(const std::string& path);
 
 struct file_contents {
-    enum class kind : std::uint8_t { regular, directory, other };
+    enum class kind : std::uint8_t { regular, directory, pipe, pipe_without_writer, other };
     std::error_code failure{};
     kind is = kind::regular;
-    std::string bytes{};  ///< only of a regular file
+    std::string bytes{};  ///< only of a regular file or a pipe
 };
 /// Stops once it has more than `most` bytes. Does not wait for the writer of a pipe.
 file_contents read_regular_file(const std::string& path, std::size_t most);
+
+/// Does not open the file. Always false on Windows.
+bool is_pipe(const std::string& path) noexcept;
+struct pipe_limits {
+    std::chrono::milliseconds for_writer;  ///< until a program has opened the pipe to write to it
+    std::chrono::milliseconds for_end;     ///< until it has closed it; then the failure is `timed_out`
+};
+/// Stops once it has more than `most` bytes. Requires is_pipe().
+file_contents read_pipe(const std::string& path, std::size_t most, pipe_limits limits);
 
 // --- the rest ---
 

@@ -3,8 +3,7 @@
 #include <openssl/err.h>
 #include <openssl/pem.h>
 #include <openssl/ssl.h>
-#include <array>
-#include <cerrno>
+#include <cstddef>
 #include <filesystem>
 #include <limits>
 #include <memory>
@@ -33,6 +32,8 @@ error bad_tls(const std::string& what) {
 }
 
 namespace {
+
+constexpr std::size_t largest_pem_kib = std::size_t{16} * 1024;  // the authorities of Debian have about 200 KiB
 
 template <auto Free>
 struct freed_by {
@@ -63,8 +64,9 @@ void* for_password(const tls_options& o) {
     return const_cast<tls_options*>(&o);  // OpenSSL takes no pointer to const; password() only reads
 }
 
+// Also one with BEGIN TRUSTED CERTIFICATE.
 certificate next_certificate(BIO* from) {
-    return certificate{PEM_read_bio_X509(from, nullptr, nullptr, nullptr)};
+    return certificate{PEM_read_bio_X509_AUX(from, nullptr, nullptr, nullptr)};
 }
 
 // Call this after the first certificate, when next_certificate() has returned null: there are no more, or the next one
@@ -77,20 +79,22 @@ result<void> all_were_read(const std::string& option) {
     return bad_tls(option + ": a certificate after the first one cannot be read: " + reason);
 }
 
-result<std::string> contents(const std::string& path) {
-    const auto failed = [] {
-        const int why = errno;
-        ERR_clear_error();
-        return error{errc::invalid_argument, std::generic_category().message(why)};
-    };
-    // Unlike fopen(), this takes UTF-8 on Windows.
-    const bio file{BIO_new_file(path.c_str(), "rb")};
-    if (!file) return failed();
-    std::string all;
-    std::array<char, 4096> part;
-    for (std::size_t n = 0; BIO_read_ex(file.get(), part.data(), part.size(), &n) == 1;) all.append(part.data(), n);
-    if (BIO_eof(file.get()) == 0) return failed();
-    return all;
+// The PEM that the options give as a file or as text.
+struct pem_source {
+    std::string pem;
+    std::string name;       // for errors
+    std::string when_none;  // how the error begins if it has nothing of the wanted kind
+};
+
+// @param what  "certificate", for example
+result<pem_source> from_file(const std::string& option, const std::string& path, const std::string& what,
+                             reading when) {
+    pem_source source{.pem = {}, .name = named_file(option, path), .when_none = {}};
+    source.when_none = "no " + what + " can be read from " + source.name + ": ";
+    auto bytes = read_secret_file(path, largest_pem_kib, when);
+    if (!bytes) return bad_tls(source.when_none + bytes.error().text());
+    source.pem = *std::move(bytes);
+    return source;
 }
 
 // Why OpenSSL has just found no certificate in the text.
@@ -100,67 +104,62 @@ std::string why_none(const std::string& pem) {
     return why.empty() ? of_openssl : why;
 }
 
-std::string why_no_certificate(const std::string& path) {
-    const auto read = contents(path);
-    return read ? why_none(*read) : read.error().text();
+result<void> add_authorities(SSL_CTX* c, const pem_source& source) {
+    const bio from = text(source.pem);
+    int found = 0;
+    while (const certificate each = next_certificate(from.get())) {
+        if (X509_STORE_add_cert(SSL_CTX_get_cert_store(c), each.get()) != 1)
+            return bad_tls(source.name + ": " + last_reason());
+        ++found;
+    }
+    return found == 0 ? bad_tls(source.when_none + why_none(source.pem)) : all_were_read(source.name);
+}
+
+result<void> add_directory(SSL_CTX* c, const tls_options& o) {
+    const std::string name = named_file("ca_directory", o.ca_directory);
+    // OpenSSL would read the directory only after a server has sent its certificate, and would not say what is wrong.
+    const bool alone = o.ca_file.empty() && o.ca_certificates.empty();
+    std::error_code why;
+    if (alone && !std::filesystem::is_directory(path_of(o.ca_directory), why))
+        return bad_tls(name + " cannot be used: " + (why ? why.message() : "it is not a directory"));
+    if (SSL_CTX_load_verify_dir(c, o.ca_directory.c_str()) != 1)
+        return bad_tls(name + " cannot be used: " + last_reason());
+    return {};
 }
 
 }  // namespace
 
-result<void> trust(SSL_CTX* c, const tls_options& o) {
+result<void> trust(SSL_CTX* c, const tls_options& o, reading when) {
     // A chain may end at any trusted certificate, not only at a root. The flag is not set on the store: OpenSSL also
     // completes the client's own chain from there, and would stop at its first intermediate authority.
     X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(c), X509_V_FLAG_PARTIAL_CHAIN);
-    if (!o.ca_file.empty() && SSL_CTX_load_verify_file(c, o.ca_file.c_str()) != 1) {
-        return bad_tls("no certificates can be read from ca_file \"" + o.ca_file +
-                       "\": " + why_no_certificate(o.ca_file));
+    if (!o.ca_file.empty()) {
+        const auto source = from_file("ca_file", o.ca_file, "certificates", when);
+        if (!source) return source.error();
+        if (auto added = add_authorities(c, *source); !added) return added;
     }
     if (!o.ca_directory.empty()) {
-        // OpenSSL would read the directory only after a server has sent its certificate, and would not say what is
-        // wrong.
-        const bool alone = o.ca_file.empty() && o.ca_certificates.empty();
-        std::error_code why;
-        if (alone && !std::filesystem::is_directory(path_of(o.ca_directory), why)) {
-            return bad_tls("ca_directory \"" + o.ca_directory +
-                           "\" cannot be used: " + (why ? why.message() : "it is not a directory"));
-        }
-        if (SSL_CTX_load_verify_dir(c, o.ca_directory.c_str()) != 1) {
-            return bad_tls("ca_directory \"" + o.ca_directory + "\" cannot be used: " + last_reason());
-        }
+        if (auto added = add_directory(c, o); !added) return added;
     }
-    if (!o.ca_certificates.empty()) {
-        const bio from = text(o.ca_certificates);
-        int found = 0;
-        while (const certificate each = next_certificate(from.get())) {
-            if (X509_STORE_add_cert(SSL_CTX_get_cert_store(c), each.get()) != 1) {
-                return bad_tls("ca_certificates: " + last_reason());
-            }
-            ++found;
-        }
-        if (found == 0) return bad_tls("ca_certificates has no certificate in PEM: " + why_none(o.ca_certificates));
-        if (auto read = all_were_read("ca_certificates"); !read) return read;
-    }
-    return {};
+    if (o.ca_certificates.empty()) return {};
+    return add_authorities(c, {o.ca_certificates, "ca_certificates", "ca_certificates has no certificate in PEM: "});
 }
 
 namespace {
 
-result<void> use_certificate(SSL_CTX* c, const tls_options& o) {
-    if (!o.certificate_file.empty()) {
-        if (SSL_CTX_use_certificate_chain_file(c, o.certificate_file.c_str()) != 1) {
-            return bad_tls("no certificate can be read from certificate_file \"" + o.certificate_file +
-                           "\": " + why_no_certificate(o.certificate_file));
-        }
-        return {};
-    }
-    const bio from = text(o.certificate);
+result<void> use_certificate(SSL_CTX* c, const tls_options& o, reading when) {
+    const auto source = o.certificate_file.empty()
+                            ? pem_source{o.certificate, "certificate", "certificate is not in PEM: "}
+                            : from_file("certificate_file", o.certificate_file, "certificate", when);
+    if (!source) return source.error();
+    const bio from = text(source->pem);
     const certificate own = next_certificate(from.get());
-    if (!own) return bad_tls("certificate is not in PEM: " + why_none(o.certificate));
-    if (SSL_CTX_use_certificate(c, own.get()) != 1) return bad_tls("certificate: " + last_reason());
+    if (!own) return bad_tls(source->when_none + why_none(source->pem));
+    if (SSL_CTX_use_certificate(c, own.get()) != 1) return bad_tls(source->name + ": " + last_reason());
     while (const certificate between = next_certificate(from.get())) {
-        if (SSL_CTX_add1_chain_cert(c, between.get()) != 1) return bad_tls("certificate: " + last_reason());
+        if (SSL_CTX_add1_chain_cert(c, between.get()) != 1) return bad_tls(source->name + ": " + last_reason());
     }
-    return all_were_read("certificate");
+    return all_were_read(source->name);
 }
 
 // Why the key cannot be read.
@@ -175,27 +174,23 @@ std::string why_no_key(const std::string& pem, const tls_options& o) {
 }
 
 // The error never shows the key.
-result<void> use_key(SSL_CTX* c, const tls_options& o) {
-    std::string name = "private_key";
-    std::string pem = o.private_key;
-    if (!o.private_key_file.empty()) {
-        name = "private_key_file \"" + o.private_key_file + "\"";
-        auto read = contents(o.private_key_file);
-        if (!read) return bad_tls("no key can be read from " + name + ": " + read.error().text());
-        pem = *std::move(read);
-    }
-    const bio from = text(pem);
+result<void> use_key(SSL_CTX* c, const tls_options& o, reading when) {
+    const auto source = o.private_key_file.empty()
+                            ? pem_source{o.private_key, "private_key", "no key can be read from private_key: "}
+                            : from_file("private_key_file", o.private_key_file, "key", when);
+    if (!source) return source.error();
+    const bio from = text(source->pem);
     const key own{PEM_read_bio_PrivateKey(from.get(), nullptr, password, for_password(o))};
-    if (!own) return bad_tls("no key can be read from " + name + ": " + why_no_key(pem, o));
+    if (!own) return bad_tls(source->when_none + why_no_key(source->pem, o));
     if (SSL_CTX_use_PrivateKey(c, own.get()) != 1) {
-        return bad_tls("the key in " + name + " does not match the certificate: " + last_reason());
+        return bad_tls("the key in " + source->name + " does not match the certificate: " + last_reason());
     }
     return {};
 }
 
 }  // namespace
 
-result<void> identify(SSL_CTX* c, const tls_options& o) {
+result<void> identify(SSL_CTX* c, const tls_options& o, reading when) {
     SSL_CTX_set_default_passwd_cb(c, password);
     SSL_CTX_set_default_passwd_cb_userdata(c, for_password(o));
     const bool has_certificate = !o.certificate_file.empty() || !o.certificate.empty();
@@ -203,8 +198,8 @@ result<void> identify(SSL_CTX* c, const tls_options& o) {
     if (has_certificate != has_key)
         return bad_tls(has_key ? "a key without a certificate" : "a certificate without a key");
     if (!has_certificate) return {};
-    if (auto used = use_certificate(c, o); !used) return used;
-    if (auto used = use_key(c, o); !used) return used;
+    if (auto used = use_certificate(c, o, when); !used) return used;
+    if (auto used = use_key(c, o, when); !used) return used;
     if (SSL_CTX_check_private_key(c) != 1) return bad_tls("the key does not match the certificate: " + last_reason());
     return {};
 }

@@ -4,6 +4,8 @@
 #include <filesystem>
 #include <string>
 
+#include "io/secret_files.hpp"
+
 #include <valkeyxx/result.hpp>
 #include <valkeyxx/tls.hpp>
 
@@ -13,10 +15,10 @@ namespace valkeyxx::io {
 
 /// Makes connections trust the certificate authorities of the options. The error names the file and says why it cannot
 /// be used.
-result<void> trust(ssl_ctx_st* c, const tls_options& o);
+result<void> trust(ssl_ctx_st* c, const tls_options& o, reading when);
 
 /// Makes connections send the client's certificate, if there is one. The error never shows the key.
-result<void> identify(ssl_ctx_st* c, const tls_options& o);
+result<void> identify(ssl_ctx_st* c, const tls_options& o, reading when);
 
 /// The text of the newest OpenSSL error. Clears all OpenSSL errors of the thread.
 std::string last_reason();

@@ -183,7 +183,7 @@ std::vector<file_state> tls_context::look_at_files() const {
     return files;
 }
 
-result<std::shared_ptr<ssl_ctx_st>> tls_context::make() const {
+result<std::shared_ptr<ssl_ctx_st>> tls_context::make(reading when) const {
     ERR_clear_error();
     std::shared_ptr<SSL_CTX> c{SSL_CTX_new(TLS_client_method()), &SSL_CTX_free};
     if (!c) return bad_tls("TLS cannot be used: " + last_reason());
@@ -205,15 +205,15 @@ result<std::shared_ptr<ssl_ctx_st>> tls_context::make() const {
     }
     ask_for_staple(c.get(), options_.ocsp);
     if (options_.verify != tls_verify::none) {
-        if (const auto trusted = trust(c.get(), options_); !trusted) return trusted.error();
+        if (const auto trusted = trust(c.get(), options_, when); !trusted) return trusted.error();
     }
-    if (const auto known = identify(c.get(), options_); !known) return known.error();
+    if (const auto known = identify(c.get(), options_, when); !known) return known.error();
     return c;
 }
 
-result<void> tls_context::renew(std::vector<file_state> files) {
+result<void> tls_context::renew(std::vector<file_state> files, reading when) {
     sessions_.reset();  // also if the new files cannot be used
-    auto made = make();
+    auto made = make(when);
     if (!made) return made.error();
     if (system_ && !system_->apply_to(made->get())) {
         const bool had_bundle = !files_.empty();
@@ -230,7 +230,7 @@ result<void> tls_context::renew(std::vector<file_state> files) {
 
 result<void> tls_context::load() {
     const std::lock_guard lock{mutex_};
-    return renew(look_at_files());
+    return renew(look_at_files(), reading::first);
 }
 
 std::optional<error> tls_context::take_problem() {
@@ -242,7 +242,7 @@ result<std::unique_ptr<tls_layer>> tls_context::begin(int fd, const endpoint& no
     const std::lock_guard lock{mutex_};
     if (auto files = look_at_files(); files != files_) {
         // Certificate and key may be replaced one after the other. The old pair stays in use until both are new.
-        if (const auto renewed = renew(files)) {
+        if (const auto renewed = renew(files, reading::again)) {
             bad_.clear();
             bad_reason_.clear();
         } else if (files != bad_ || renewed.error().text() != bad_reason_) {

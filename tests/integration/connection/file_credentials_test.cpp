@@ -2,7 +2,9 @@
 #include <gtest/gtest.h>
 
 #include <sys/stat.h>
+#include <unistd.h>
 
+#include <array>
 #include <chrono>
 #include <filesystem>
 #include <fstream>
@@ -88,6 +90,17 @@ TEST_F(credential_files, all_other_bytes_belong_to_the_password) {
         client c{reading({.password_file = write("p", password + "\n"), .username = "ada"})};
         EXPECT_EQ(c.execute(acl_whoami()), "ada");
     }
+}
+
+TEST_F(credential_files, may_be_a_pipe_that_is_read_once) {
+    std::array<int, 2> ends{};
+    ASSERT_EQ(::pipe(ends.data()), 0);
+    ASSERT_EQ(::write(ends[1], "hush\n", 5), 5);
+    ::close(ends[1]);
+    const std::string path = "/dev/fd/" + std::to_string(ends[0]);
+    EXPECT_TRUE(file_credentials({.password_file = path}));
+    EXPECT_TRUE(file_credentials({.password_file = path})) << "the pipe is empty now";
+    ::close(ends[0]);
 }
 
 TEST_F(credential_files, that_cannot_be_used_are_named_with_the_reason) {

@@ -276,7 +276,7 @@ TEST(tls, refuses_files_that_it_cannot_use_at_once) {
     };
     expect_in("no certificates can be read from ca_file \"/no/where\": No such file or directory",
               why({.ca_file = "/no/where"}));
-    expect_in("ca_file \"/\": Is a directory", why({.ca_file = "/"}));
+    expect_in("ca_file \"/\": it is a directory", why({.ca_file = "/"}));
     expect_in("ca_file \"" + s.client.key + "\": it has no CERTIFICATE", why({.ca_file = s.client.key}));
     expect_in("ca_certificates has no certificate in PEM", why({.ca_certificates = "x"}));
     const std::string one = contents(s.ca.file());
@@ -296,6 +296,14 @@ TEST(tls, refuses_files_that_it_cannot_use_at_once) {
     const auto said = why({.certificate_file = s.client.certificate, .private_key = secret});
     expect_in("no key can be read from private_key: ", said);
     EXPECT_EQ(said.find("hush"), std::string::npos) << said;
+    for (const auto path : {&tls_options::ca_file, &tls_options::ca_directory, &tls_options::certificate_file,
+                            &tls_options::private_key_file}) {
+        tls_options misplaced{.certificate_file = s.client.certificate, .private_key_file = s.client.key};
+        misplaced.*path = secret;
+        const auto refusal = why(misplaced);
+        expect_in("config::tls: ", refusal);
+        EXPECT_EQ(refusal.find("hush"), std::string::npos) << refusal;
+    }
 }
 
 TEST(tls, refuses_a_folder_that_is_not_there) {

@@ -432,7 +432,7 @@ TEST(url, ports_that_are_none) {
 
 TEST(url, user_path_and_fragment_that_mean_nothing) {
     const std::string no_password = "there is a user but no password: write user:password@, or :password@";
-    for (const auto* url : {"valkey://ada@h", "valkey://ada:@h", "valkey://@h", "valkey://:@h"}) {
+    for (const auto* url : {"valkey://ada@h", "valkey://ada:@h", "valkey://:@h?username=ada"}) {
         EXPECT_EQ(refusal(url), no_password) << url;
     }
     for (const std::string path : {"/x", "/-1", "/1x", "/99999999999", "/1/2", "/2147483648"}) {

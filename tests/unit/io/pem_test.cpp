@@ -33,6 +33,22 @@ TEST(pem, that_is_something_else_is_called_by_its_name) {
     EXPECT_NE(why_not_pem("-----BEGIN CERTIFICATE-----\\nhush\\n", "CERTIFICATE").find("line ends"), std::string::npos);
 }
 
+TEST(pem, that_a_shell_or_a_manifest_has_changed_is_explained) {
+    const auto says = [](const std::string& text, const std::string& words) {
+        const std::string why = why_not_pem(text, "PRIVATE KEY");
+        return why.find(words) != std::string::npos && why.find("hush") == std::string::npos;
+    };
+    EXPECT_TRUE(says("  -----BEGIN PRIVATE KEY-----\n  hush\n  -----END PRIVATE KEY-----\n", "indented"));
+    EXPECT_TRUE(says("key: |\n\t" + key, "indented"));
+    EXPECT_TRUE(says(certificate + "    " + key, "indented"));
+    EXPECT_TRUE(says('"' + key + '"', "quotes"));
+    EXPECT_TRUE(says("KEY='" + key + "'", "quotes"));
+    EXPECT_TRUE(says("KEY=" + key, "text before"));
+    EXPECT_TRUE(says("-----BEGIN PRIVATE KEY----- hush -----END PRIVATE KEY-----\n", "one line"));
+    EXPECT_TRUE(says("-----BEGIN PRIVATE KEY-----hush-----END PRIVATE KEY-----", "one line"));
+    EXPECT_TRUE(says("LS0tLS1CRUdJTiBQUklWQVRF", "Base64"));
+}
+
 TEST(pem, knows_encrypted_keys) {
     EXPECT_TRUE(is_encrypted("-----BEGIN ENCRYPTED PRIVATE KEY-----\n"));
     EXPECT_TRUE(is_encrypted("-----BEGIN EC PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\n"));

@@ -297,6 +297,25 @@ TEST(handshake, does_not_pass_on_a_password_that_the_server_repeats) {
         .fails_with("WRONGPASS (the rest is not shown, since the password is in it)", errc::authentication_failed);
 }
 
+TEST(handshake, says_what_may_not_belong_to_a_wrong_password) {
+    const std::string usual = "WRONGPASS invalid username-password pair or user is disabled.";
+    const std::vector<std::pair<std::string, std::string>> all{
+        {"hush\n", "ends in a line end"}, {"hush\r\n", "ends in a line end"}, {"hush\r", "ends in a line end"},
+        {"hush ", "ends in a blank"},     {"hush\t", "ends in a blank"},      {" hush", "begins with a blank"}};
+    for (const auto& [password, fault] : all) {
+        script{{.password = password}}
+            .sends(request({"HELLO", "3", "AUTH", "default", password}) + set_info, 3)
+            .gets("-" + usual + "\r\n", status::failed)
+            .fails_with(usual + " (the password " + fault + ", which may not belong to it)",
+                        errc::authentication_failed);
+    }
+    script{{.username = "ada\n", .password = "hush", .resp3 = false}}
+        .sends(request({"AUTH", "ada\n", "hush"}) + set_info, 3)
+        .gets("-" + usual + "\r\n", status::failed)
+        .fails_with(usual + " (the user name ends in a line end, which may not belong to it)",
+                    errc::authentication_failed);
+}
+
 TEST(handshake, names_a_user_who_needs_no_password) {
     script{{.username = "ada"}}.sends(request({"HELLO", "3", "AUTH", "ada", ""}) + set_info, 3);
     script{{.username = "ada", .resp3 = false}}.sends(request({"AUTH", "ada", ""}) + set_info, 3);

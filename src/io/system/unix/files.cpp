@@ -1,5 +1,6 @@
 // The functions for files that Linux and the other POSIX systems share.
 #include <fcntl.h>
+#include <poll.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -57,6 +58,34 @@ file_contents read_regular_file(const std::string& path, std::size_t most) {
         } else if (errno != EINTR) {
             return failed();
         }
+    }
+    return all;
+}
+
+bool is_pipe(const std::string& path) noexcept {
+    struct stat status {};
+    return ::stat(path.c_str(), &status) == 0 && S_ISFIFO(status.st_mode);
+}
+
+// A read returns 0 whenever the pipe has no writer: also before the first one has come.
+file_contents read_pipe(const std::string& path, std::size_t most, pipe_limits limits) {
+    constexpr int slice_ms = 10;
+    const auto failed = [](int why) { return file_contents{.failure = {why, std::generic_category()}}; };
+    const auto began = std::chrono::steady_clock::now();
+    const open_file file{path};
+    if (file.fd() < 0) return failed(errno);
+    file_contents all{.is = file_contents::kind::pipe};
+    std::array<char, 4096> part;
+    for (bool had_writer = false; all.bytes.size() <= most;) {
+        const ssize_t got = ::read(file.fd(), part.data(), part.size());
+        if (got < 0 && errno != EAGAIN && errno != EINTR) return failed(errno);
+        if (got == 0 && had_writer) break;
+        const auto waited = std::chrono::steady_clock::now() - began;
+        if (got == 0 && waited > limits.for_writer) return {.is = file_contents::kind::pipe_without_writer};
+        if (waited > limits.for_end) return failed(ETIMEDOUT);
+        if (got > 0) all.bytes.append(part.data(), static_cast<std::size_t>(got));
+        pollfd news{.fd = file.fd(), .events = POLLIN, .revents = 0};
+        had_writer = ::poll(&news, 1, slice_ms) > 0 || got != 0 || had_writer;
     }
     return all;
 }

@@ -67,4 +67,12 @@ file_contents read_regular_file(const std::string& path, std::size_t most) {
     return all;
 }
 
+bool is_pipe(const std::string& /*path*/) noexcept {
+    return false;
+}
+
+file_contents read_pipe(const std::string& /*path*/, std::size_t /*most*/, pipe_limits /*limits*/) {
+    return {.is = file_contents::kind::other};
+}
+
 }  // namespace valkeyxx::io::system
