@@ -18,9 +18,21 @@ target_link_libraries(valkeyxx_cli_code PRIVATE valkeyxx_testing_internals CLI11
 if(VALKEYXX_TLS)
   target_link_libraries(valkeyxx_cli_code PRIVATE OpenSSL::SSL)
 endif()
-valkeyxx_compiled_together(valkeyxx_cli_code 80)
 valkeyxx_warnings(valkeyxx_cli_code)
-valkeyxx_unoptimized_with_sanitizers(valkeyxx_cli_code)
+valkeyxx_optimized_little(valkeyxx_cli_code)
+
+# The files that each command of `bench` and `pipe` passes through. The rest waits for servers or for its user.
+add_library(valkeyxx_cli_loops OBJECT)
+valkeyxx_move_sources(valkeyxx_cli_code valkeyxx_cli_loops "/cli/(bench|pipe|output)/")
+valkeyxx_move_sources(valkeyxx_cli_loops valkeyxx_cli_code "/(bench|pipe)(_report|_plot)?\\.cpp$")
+valkeyxx_headers_of(valkeyxx_cli_loops cli)
+target_link_libraries(valkeyxx_cli_loops PRIVATE valkeyxx_testing_internals CLI11::CLI11 nlohmann_json::nlohmann_json)
+valkeyxx_warnings(valkeyxx_cli_loops)
+target_sources(valkeyxx_cli_code PRIVATE $<TARGET_OBJECTS:valkeyxx_cli_loops>)
+
+valkeyxx_compiled_together(valkeyxx_cli_code 150)
+valkeyxx_compiled_together(valkeyxx_cli_loops 150)
+valkeyxx_unoptimized_with_sanitizers(valkeyxx_cli_code valkeyxx_cli_loops)
 
 option(VALKEYXX_LIBEDIT "Give the program's prompt history, completion and hints, if libedit is found" ON)
 find_path(LIBEDIT_INCLUDE_DIR histedit.h)

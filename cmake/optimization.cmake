@@ -21,3 +21,8 @@ function(valkeyxx_optimized_for_size)
     target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:$<IF:$<BOOL:${MSVC}>,/O1,-Os>>)
   endforeach()
 endfunction()
+
+# For a program's code that mostly waits: half of the time to compile it.
+function(valkeyxx_optimized_little target)
+  target_compile_options(${target} PRIVATE $<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:GNU,Clang>>:-Og>)
+endfunction()

@@ -20,5 +20,7 @@ function(valkeyxx_precompile target header)
   if(VALKEYXX_PRECOMPILED_HEADERS)
     target_precompile_headers(${target} PRIVATE ${header})
     target_compile_options(${target} PRIVATE "SHELL:-Xclang -fno-pch-timestamp")  # ccache compares the contents
+    # CMake adds this itself only if the build's own compiler is Clang.
+    target_compile_options(${target} PRIVATE -fpch-instantiate-templates)
   endif()
 endfunction()

@@ -21,11 +21,12 @@ if(VALKEYXX_TLS)
   target_link_libraries(valkeyxx_testing PRIVATE OpenSSL::SSL)
 endif()
 set_target_properties(valkeyxx_testing PROPERTIES EXPORT_NAME testing POSITION_INDEPENDENT_CODE ON)
-valkeyxx_compiled_together(valkeyxx_testing 25)
+valkeyxx_compiled_together(valkeyxx_testing 50)
 valkeyxx_warnings(valkeyxx_testing)
 valkeyxx_annotate_atomics(valkeyxx_testing)
 target_include_directories(valkeyxx_testing PRIVATE ${PROJECT_BINARY_DIR}/modules/base)  # only for that
-target_compile_options(valkeyxx_testing PRIVATE -ffunction-sections $<$<CONFIG:Release>:-O1>)  # it waits for servers
+target_compile_options(valkeyxx_testing PRIVATE -ffunction-sections)
+valkeyxx_optimized_little(valkeyxx_testing)
 valkeyxx_unoptimized_with_sanitizers(valkeyxx_testing)
 
 # The same with the headers that are not installed.
