@@ -28,9 +28,9 @@ valkeyxx_module(io           SEES base LINKS Boost::headers Threads::Threads ${o
 valkeyxx_module(secrets      SEES io)
 valkeyxx_module(client/connection SEES features protocol io)
 valkeyxx_module(client/engine     SEES client/connection)
-valkeyxx_module(client/discovery  SEES client/engine)
+valkeyxx_module(client/discovery  SEES client/engine config)
 valkeyxx_module(client/pubsub     SEES client/engine)
-valkeyxx_module(client/api        SEES client/discovery client/pubsub config)
+valkeyxx_module(client/api        SEES client/discovery client/pubsub)
 valkeyxx_module(patterns     SEES routing io)  # and of the client, only its public interface
 
 # A header instead of a definition, so that a compiler cache serves all files that do not include it.

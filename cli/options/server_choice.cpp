@@ -40,7 +40,7 @@ endpoint at_socket(const std::string& path) {
 }
 
 // A URL with a user but no password is an error, unless the password comes from elsewhere.
-config read_url(const std::string& url, bool has_password_elsewhere) {
+config parse_with_password(const std::string& url, bool has_password_elsewhere) {
     auto read = parse_url(url);
     const auto scheme = url.find("://");
     if (read || !has_password_elsewhere || scheme == std::string::npos) return std::move(read).value();
@@ -49,6 +49,12 @@ config read_url(const std::string& url, bool has_password_elsewhere) {
     if (at == std::string::npos || at <= begin || url.find(':', begin) < at) return std::move(read).value();
     auto settings = parse_url(url.substr(0, at) + ":any" + url.substr(at)).value();
     settings.password.clear();
+    return settings;
+}
+
+config read_url(const std::string& url, bool has_password_elsewhere) {
+    config settings = parse_with_password(url, has_password_elsewhere);
+    settings.may_be_cluster = false;  // the program asks each server itself, whatever the scheme is
     return settings;
 }
 

@@ -389,6 +389,11 @@ struct config {
     /// channel. But messages for different channels can pass each other.
     /// URL: channels_by_slot=yes|no
     bool channels_by_slot = false;
+
+    /// Before its first command, a `client` or `async_client` asks its only seed for the slots of a cluster. If the
+    /// seed names them, the client works as with `cluster`. Otherwise the seed is a single server. URL:
+    /// valkey+cluster:// with one host
+    bool may_be_cluster = false;
 };
 
 /// Parses a URL of the form `valkey://[user:password@]host[:port][,host[:port]...][/database][?option=value&...]`.

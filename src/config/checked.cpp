@@ -170,6 +170,7 @@ config checked(config settings, layout servers) {
     check_duration("cache.max_silence", settings.cache.max_silence, 2ms);
     check_duration("cache.check_interval", settings.cache.check_interval, 0ms);
     settings.cache.enabled = settings.cache.enabled || settings.cache.shared;
+    if (servers == layout::undecided) return settings;  // the rest follows when the seed has answered
     // With one shard, no room has to be left for others.
     const std::size_t shares = servers == layout::cluster ? 2 : 1;
     if (settings.max_in_flight_per_shard == 0) {

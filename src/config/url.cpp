@@ -36,6 +36,7 @@ constexpr std::array schemes{
     known_scheme{"valkey", servers::named, false},
     known_scheme{"valkeys", servers::named, true},
     known_scheme{"valkey+cluster", servers::named, false},
+    known_scheme{"valkeys+cluster", servers::named, true},
     known_scheme{"valkey+sentinel", servers::of_sentinels, false},
     known_scheme{"valkeys+sentinel", servers::of_sentinels, true},
     known_scheme{"redis", servers::named, false},
@@ -99,7 +100,8 @@ result<void> take_user(config& c, std::string_view text) {
     if (!take_said(c.username, *std::move(username)) || !take_said(c.password, *std::move(password))) {
         return urls::bad_url("the user or password before the host differs from that in the options");
     }
-    if (c.password.empty())
+    // "valkey://:@host" is what a template gives for an empty password.
+    if (c.password.empty() && !c.username.empty())
         return urls::bad_url("there is a user but no password: write user:password@, or :password@");
     return {};
 }
@@ -179,8 +181,8 @@ result<config> read_url(std::string_view url) {
     config c;
     c.seeds = *std::move(seeds);
     c.tls.enabled = scheme->encrypted;
-    // With one host, these schemes have always worked for a single server, too.
-    c.cluster = scheme->name.ends_with("+cluster") && c.seeds.size() > 1;
+    // With one host, these schemes also work for a single server.
+    if (scheme->name.ends_with("+cluster")) (c.seeds.size() > 1 ? c.cluster : c.may_be_cluster) = true;
     c.database = -1;  // not set yet
     const bool may_be_password = urls::cut_password(url).has_value();
     if (auto taken = urls::take_options(c, parts->query, may_be_password); !taken) return taken.error();

@@ -146,6 +146,12 @@ bool take_flag(config& c, std::string_view text) {
     return text == "yes" || text == "no";
 }
 
+// The option overrides the scheme.
+bool take_cluster(config& c, std::string_view text) {
+    c.may_be_cluster = false;
+    return take_flag<&config::cluster>(c, text);
+}
+
 template <auto Member>
 bool take_text(config& c, std::string_view text) {
     c.*Member = text;
@@ -279,7 +285,7 @@ constexpr std::array ours{
     option{"cache_max_silence", a_duration, take_cache_duration<&cache_options::max_silence>},
     option{"cache_check_interval", a_duration, take_cache_duration<&cache_options::check_interval>},
     option{"client_name", a_name, take_text<&config::client_name>},
-    option{"cluster", yes_or_no, take_flag<&config::cluster>},
+    option{"cluster", yes_or_no, take_cluster},
     option{"command_timeout", a_duration, take_duration<&config::command_timeout>},
     option{"connect_timeout", a_duration, take_duration<&config::connect_timeout>},
     option{"delay_writes", yes_or_no, take_flag<&config::delay_writes>},

@@ -38,6 +38,9 @@ class router {
 
     explicit router(std::uint64_t seed, remap how = {});
 
+    /// From now on, no address is translated.
+    void stop_remapping() noexcept { remap_ = nullptr; }
+
     /// The ID of the node that the client reaches at this endpoint. New endpoints get a new ID.
     node_id intern(const endpoint& at);
     /// The same, but `no_node` for a new endpoint.

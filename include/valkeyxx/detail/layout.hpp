@@ -20,6 +20,7 @@ enum class layout : std::uint8_t {
     sentinels,   ///< the sentinels themselves; one of them gets every command
     link,        ///< sentinels whose events several clients share: see sentinel_link
     cluster,     ///< a cluster: each command goes to the node of its key
+    undecided,   ///< `cluster` or `one_server`, once the seed has said which; calls wait until then
 };
 
 /// A layout, and the factory for the object that keeps its topology up to date. Each client refers only to its own, so

@@ -54,7 +54,9 @@ async_client::state::state(io::context& users, config settings, detail::server_k
 
 async_client::state::state(config settings, detail::server_kind servers) {
     settings = detail::checked(std::move(settings), servers.layout);
-    if (is_for_sentinels(servers.layout)) settings.lanes = 1;
+    // Which lane runs a command depends on the layout, and could not change later without changing the order.
+    const bool loses_lanes = servers.layout == detail::layout::undecided && settings.lanes > 1;
+    if (is_for_sentinels(servers.layout) || loses_lanes) settings.lanes = 1;
     rule = {settings.lanes, servers.layout == detail::layout::cluster};
     // A write removes the cached replies to reads of other lanes, too: in a session, for example.
     if (settings.lanes > 1 && settings.cache.enabled && !settings.cache.shared) {
@@ -72,6 +74,7 @@ async_client::state::state(config settings, detail::server_kind servers) {
     for (const auto& lane : lanes) lane->reads().share_writes_with(engine->reads());
     for (const auto& lane : lanes) lane->report().share_warnings_with(engine->report());
     if (lanes.size() > 1 && servers.connect != nullptr) servers.connect(lanes);
+    if (loses_lanes) engine->report().note_lost_lanes();
     for (const auto& loop : own_loops) loop->start();
 }
 

@@ -214,9 +214,9 @@ struct client::state {
 
     // @param session  runs the transaction; nullptr: none
     result<pipeline_result> run(const transaction& t, clients::session_binding* session) {
-        if (auto why = detail::transaction_access::problem(t, *engine)) return *std::move(why);
         detail::transaction_receiver out{t};
         run(out, detail::transaction_access::options(t), [&](clients::engine& e, clients::waiting_request& request) {
+            if (auto why = detail::transaction_access::problem(t, e)) return request.on_error(*std::move(why));
             if (!detail::transaction_access::prepare(t, request, e)) return;
             if (session != nullptr) request.run_on(*session);
             e.submit(request);

@@ -20,10 +20,18 @@ class admission {
     admission(std::size_t most_commands, std::size_t most_bytes, bool for_shards = false) noexcept
         : most_commands_{most_commands},
           most_bytes_{most_bytes},
-          unreserved_commands_{most_commands - (for_shards ? routing::shard_reserve::of(most_commands) : 0)},
-          unreserved_bytes_{most_bytes - (for_shards ? routing::shard_reserve::of(most_bytes) : 0)},
+          unreserved_commands_{most_commands},
+          unreserved_bytes_{most_bytes},
           open_to_{most_commands},
-          freely_open_to_{unreserved_commands_} {}
+          freely_open_to_{most_commands} {
+        if (for_shards) reserve_for_shards();
+    }
+    /// From now on, a part of the limits is a routing::shard_reserve.
+    void reserve_for_shards() noexcept {
+        unreserved_commands_ = most_commands_ - routing::shard_reserve::of(most_commands_);
+        unreserved_bytes_ = most_bytes_ - routing::shard_reserve::of(most_bytes_);
+        review();
+    }
 
     /// Whether one more command of `size` bytes may start immediately. False if others wait.
     [[nodiscard]] bool open_to(std::size_t size) const noexcept {
@@ -65,6 +73,7 @@ class admission {
 
     /// The waiting requests, in the order of their arrival.
     [[nodiscard]] const queue& waiting() const noexcept { return waiting_; }
+    [[nodiscard]] queue& waiting() noexcept { return waiting_; }
     [[nodiscard]] request& next() noexcept { return waiting_.front(); }
     /// Whether there is room for the next waiting request.
     [[nodiscard]] bool next_can_go() const noexcept {

@@ -40,12 +40,20 @@ connection_context::connection_context(io::context& loop, config settings, detai
               // Without discovery, all addresses are from the user.
               servers == detail::layout::one_server || servers == detail::layout::sentinels ? nullptr
                                                                                             : config_.address_remap},
-      // A user who allows one shard the whole limit wants no room kept for others.
-      admission_{config_.max_in_flight, config_.max_bytes_in_flight,
-                 !one_shard() && config_.max_in_flight_per_shard < config_.max_in_flight} {
+      admission_{config_.max_in_flight, config_.max_bytes_in_flight, keeps_room_for_shards()} {
+    admission_.set_paused(is_undecided());
     if (config_.tls.enabled) start_tls(tls_, config_.tls);
     if (config_.sentinel_tls && config_.sentinel_tls->enabled) start_tls(sentinel_tls_, *config_.sentinel_tls);
     if (config_.cache.enabled) cache_ = std::make_unique<reply_cache>(config_, servers_);
+}
+
+void connection_context::set_layout(detail::layout servers, const config& limits) {
+    if (cache_) cache_->set_layout(config_, servers);  // first, since it may throw
+    servers_ = servers;
+    config_.max_in_flight_per_shard = limits.max_in_flight_per_shard;
+    config_.max_bytes_in_flight_per_shard = limits.max_bytes_in_flight_per_shard;
+    if (keeps_room_for_shards()) admission_.reserve_for_shards();
+    if (one_shard()) router_.stop_remapping();
 }
 
 stats connection_context::counted() const noexcept {

@@ -101,6 +101,8 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     /// moment.
     [[nodiscard]] bool has_waiters() const noexcept { return has_waiters_; }
     [[nodiscard]] detail::layout layout() const noexcept { return servers_; }
+    /// Whether calls wait until the seed has said what the layout is.
+    [[nodiscard]] bool is_undecided() const noexcept { return servers_ == detail::layout::undecided; }
     /// Whether there is one primary, which gets all commands except reads from replicas.
     [[nodiscard]] bool one_shard() const noexcept { return servers_ != detail::layout::cluster; }
     /// Whether sentinels name the primary.
@@ -245,6 +247,9 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     /// The same in a forked child. The observer and the cache belong to the parent, and nothing is ever destroyed.
     void inherit() noexcept;
 
+    /// Ends layout::undecided. No command has started yet. @param limits  has the limits for each shard
+    void set_layout(detail::layout servers, const config& limits);
+
     /// The first call after a long_rest is about to start its commands.
     virtual void resumed(io::time_point now) noexcept = 0;
     virtual void end_turn(std::unique_lock<std::mutex>& lock) = 0;
@@ -254,6 +259,11 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     virtual void tell_end(request& r, const error* why) noexcept = 0;
 
   private:
+    // A user who allows one shard the whole limit wants no room kept for others.
+    [[nodiscard]] bool keeps_room_for_shards() const noexcept {
+        return !one_shard() && config_.max_in_flight_per_shard < config_.max_in_flight;
+    }
+
     std::mutex mutex_;
     io::context& loop_;
     exception_count thrown_ =

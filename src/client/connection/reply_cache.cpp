@@ -27,31 +27,47 @@ reply_cache::reply_cache(const config& settings, detail::layout servers)
       keep_{settings.cache.shared},
       slots_move_{servers == detail::layout::cluster},
       has_lanes_{settings.lanes > 1} {
-    if (!keep_) {
-        own_ = std::make_unique<protocol::client_cache>(settings.cache, slots_move_);
-        cache_ = own_.get();
-        if (settings.cache.check_interval.count() != 0) readers_ = std::make_unique<cache_readers>();
-        return;
-    }
-    shared_replies& all = *keep_->replies_;
-    if (all.process != io::system::process_id()) {  // its mutex may be locked by a thread that does not exist here
+    // Its mutex may be locked by a thread that does not exist here.
+    if (keep_ && keep_->replies_->process != io::system::process_id())
         throw exception{error{errc::after_fork, "the shared cache is of the process that has forked this one"}};
+    if (!keep_ || servers == detail::layout::undecided) {
+        use_own(keep_ ? keep_->replies_->limits : settings.cache);
+        if (!keep_ && settings.cache.check_interval.count() != 0) readers_ = std::make_unique<cache_readers>();
+    } else if (!join_shared(settings, servers)) {
+        throw exception{
+            error{errc::invalid_argument,
+                  "config::cache.shared is used by clients of other servers, or of another database or user"}};
     }
+}
+
+void reply_cache::use_own(const cache_options& limits) {
+    own_ = std::make_unique<protocol::client_cache>(limits, slots_move_);
+    cache_ = own_.get();
+}
+
+bool reply_cache::join_shared(const config& settings, detail::layout servers) {
+    shared_replies& all = *keep_->replies_;
     const std::lock_guard lock{all.mutex};
     std::string description = description_of(settings, servers);
     if (!all.cache) {
         all.cache = std::make_unique<protocol::client_cache>(all.limits, slots_move_);
         all.servers = std::move(description);
     } else if (all.servers != description) {
-        throw exception{
-            error{errc::invalid_argument,
-                  "config::cache.shared is used by clients of other servers, or of another database or user"}};
+        return false;
     }
     client_ = ++all.joined;
     ++all.members;
     admitted_ = servers == detail::layout::one_server;
     cache_ = all.cache.get();
     shared_ = &all;
+    own_.reset();
+    return true;
+}
+
+void reply_cache::set_layout(const config& settings, detail::layout servers) {
+    exclude_readers();
+    slots_move_ = servers == detail::layout::cluster;
+    if (!keep_ || !join_shared(settings, servers)) use_own(keep_ ? keep_->replies_->limits : settings.cache);
 }
 
 reply_cache::~reply_cache() {
@@ -79,9 +95,8 @@ bool reply_cache::has_nodes(std::set<std::string> names) {
     }
     cache_options limits = shared_->limits;
     if (has_lanes_) limits.max_entry_bytes = 0;  // caches nothing: lanes would not see each other's writes
-    own_ = std::make_unique<protocol::client_cache>(limits, slots_move_);
+    use_own(limits);
     leave_shared();
-    cache_ = own_.get();
     shared_ = nullptr;
     client_ = 0;
     admitted_ = true;

@@ -65,6 +65,10 @@ class reply_cache {
     reply_cache& operator=(const reply_cache&) = delete;
     ~reply_cache();
 
+    /// Ends layout::undecided, in which the cache is empty and not shared. It stays the client's own if the shared
+    /// cache belongs to other servers.
+    void set_layout(const config& settings, detail::layout servers);
+
     [[nodiscard]] bool is_shared() const noexcept { return shared_ != nullptr; }
     /// The client has a topology with these nodes. From the first one on, it uses the shared cache. But if the other
     /// clients know none of these nodes, it gets a cache of its own instead, and this returns false. Requires
@@ -194,6 +198,8 @@ class reply_cache {
         return {.reply = found->reply, .key = found->key, .ask = static_cast<routing::node_id>(found->from)};
     }
     hit find_shared(std::string_view request, std::chrono::milliseconds ttl, time_point now);
+    void use_own(const cache_options& limits);
+    [[nodiscard]] bool join_shared(const config& settings, detail::layout servers);
     void leave_shared() noexcept;
     [[nodiscard]] protocol::client_cache::source source_of(routing::node_id node) const noexcept {
         return protocol::client_cache::source{client_} << 32U | node;

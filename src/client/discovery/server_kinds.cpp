@@ -2,6 +2,7 @@
 
 #include "client/discovery/cluster_updater.hpp"
 #include "client/discovery/following_updater.hpp"
+#include "client/discovery/layout_probe.hpp"
 #include "client/discovery/sentinel_selector.hpp"
 #include "client/discovery/sentinel_updater.hpp"
 #include "client/discovery/shared_sentinel_client.hpp"
@@ -29,7 +30,12 @@ constinit const detail::server_kind whole_cluster{layout::cluster, make<cluster_
 
 detail::server_kind kind_for(const config& settings) noexcept {
     if (settings.cluster) return whole_cluster;
-    return settings.service.empty() ? one_server : watched_service;
+    if (!settings.service.empty()) return watched_service;
+    if (!settings.may_be_cluster || settings.seeds.empty()) return one_server;
+    // Some settings fit only one of the two.
+    if (!settings.replicas.empty() || settings.seeds.front().is_unix_socket()) return one_server;
+    if (settings.seeds.size() > 1 || settings.reads != read_from::primary) return whole_cluster;
+    return {layout::undecided, make<layout_probe>};
 }
 
 }  // namespace valkeyxx::clients

@@ -15,7 +15,7 @@ extern const detail::server_kind sentinels_themselves;
 extern const detail::server_kind shared_link;
 extern const detail::server_kind whole_cluster;
 
-/// For clients that do not use a cluster: a single server, or a service that sentinels monitor.
+/// For `client` and `async_client`, whose settings say which servers they have.
 detail::server_kind kind_for(const config& settings) noexcept;
 
 }  // namespace valkeyxx::clients

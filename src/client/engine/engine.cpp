@@ -199,6 +199,18 @@ void engine::introduce() {
     if (report().needs_monitor()) report().attach(monitor{weak_});
 }
 
+void engine::decide_layout(const detail::server_kind& servers, const config& limits) {
+    // The router is not used before the layout is set, so it may have the map of the single server already.
+    auto updater = servers.make_updater(*this);
+    if (servers.layout == detail::layout::one_server) topology_.adopt_seeds();
+    set_layout(servers.layout, limits);
+    policy_ = retry_policy_of(settings(), servers.layout);
+    order_.set_one_shard(one_shard());
+    commits_.set_one_shard(one_shard());
+    topology_.replace_updater(std::move(updater));
+    limits_.resume();
+}
+
 void engine::close() noexcept {
     turns_.start_staged();
     if (!begin_to_close()) return;

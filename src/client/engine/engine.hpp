@@ -201,6 +201,9 @@ class engine final : public connection_context {
     /// Gives the observer its monitor. Called before each new connection, not by the constructor, which may still
     /// throw.
     void introduce();
+    /// Ends layout::undecided, and starts the calls that have waited. If it throws, nothing has changed.
+    /// @param limits  has the limits for each shard
+    void decide_layout(const detail::server_kind& servers, const config& limits);
     /// Ends every request with `client_closed` and refuses new ones.
     void close() noexcept;
     /// The error for requests to a closed client.
@@ -225,7 +228,7 @@ class engine final : public connection_context {
     void end_turn(std::unique_lock<std::mutex>& lock) noexcept override { turns_.end_turn(lock); }
 
     call_clock times_;
-    const routing::retry_policy policy_;
+    routing::retry_policy policy_;
     base::flag_set<tracking> tracks_all_for_;
     request_limits limits_;
     request_preparer preparer_{*this};

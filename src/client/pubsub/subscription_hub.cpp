@@ -36,7 +36,7 @@ error refusal_of(std::string_view text, const endpoint& by) noexcept {
 
 subscription_hub::subscription_hub(engine& e, bool shared, const std::optional<endpoint>& home)
     : engine_{e}, shared_{shared}, named_home_{home} {
-    subscriptions_.set_one_server(e.one_shard());
+    subscriptions_.set_one_server(e.one_shard() && !e.is_undecided());  // what fits a cluster fits one server, too
     subscriptions_.set_by_slot(e.settings().channels_by_slot);
     if (home) subscriptions_.stay_at(*home);
 }
@@ -204,6 +204,7 @@ connection* subscription_hub::only_connection() const noexcept {
 
 void subscription_hub::map_changed() noexcept {
     ++maps_;
+    subscriptions_.set_one_server(engine_.one_shard());
     subscriptions_.topology_changed();
     settle();
 }

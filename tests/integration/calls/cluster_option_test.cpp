@@ -43,6 +43,10 @@ TEST(cluster_option, is_not_needed_with_the_scheme_for_clusters_and_several_host
         run_program_with(scheme + hosts + "?" + patient);
 }
 
+TEST(cluster_option, scheme_for_clusters_needs_only_one_host) {
+    run_program_with("valkey+cluster://" + fresh<local_cluster>().primary_of("a").text() + "?" + patient);
+}
+
 TEST(cluster_option, scheme_for_clusters_also_reaches_a_single_server) {
     run_program_with("valkey+cluster://" + fresh<local_server>().primary_of("a").text() + "?" + patient);
 }

@@ -234,6 +234,13 @@ void draw_schedule(plan& p, dice& random, const std::string& profile) {
     }
 }
 
+// As with valkey+cluster:// and one host, where the other settings leave open which servers these are.
+void draw_scheme(config& c, dice& random) {
+    const bool fits = c.seeds.size() == 1 && c.service.empty() && c.replicas.empty() && c.reads == read_from::primary;
+    c.may_be_cluster = fits && c.lanes == 1 && random.percent(25);
+    if (c.may_be_cluster) c.cluster = false;
+}
+
 }  // namespace
 
 scenario make_scenario(std::uint64_t seed, const wishes& w) {
@@ -245,6 +252,7 @@ scenario make_scenario(std::uint64_t seed, const wishes& w) {
     draw_subscriptions(s, random);
     draw_configuration(s, random);
     draw_schedule(s.servers, random, w.profile);
+    draw_scheme(s.servers.client, random);
     return s;
 }
 

@@ -31,7 +31,7 @@ class scan_operation::running final : public clients::round::owner,
   public:
     template <class Plan>
     running(const async_client::state& on, const Plan& plan, scan_sink& into)
-        : engine_{on.engine}, course_{source_of(plan, on.engine->settings(), on.engine->one_shard(), into), into} {}
+        : engine_{on.engine}, course_{source_of(plan, *on.engine, into), into} {}
 
     void fill(caller who, std::shared_ptr<void> keep) {
         listener_ = std::move(who);

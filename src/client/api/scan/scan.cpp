@@ -15,7 +15,7 @@ class waiting_scan::running {
   public:
     template <class Plan>
     running(client::state& on, const Plan& plan, scan_sink& into)
-        : state_{on}, course_{source_of(plan, on.engine->settings(), on.engine->one_shard(), into), into} {}
+        : state_{on}, course_{source_of(plan, *on.engine, into), into} {}
 
     result<bool> fill(bool one_step) {
         try {

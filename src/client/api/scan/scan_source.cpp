@@ -1,15 +1,24 @@
 #include "client/api/scan/scan_source.hpp"
 
+#include <mutex>
 #include <new>
+#include <string_view>
 #include <utility>
+#include <vector>
 
 #include "base/brief_error.hpp"
+
+#include <valkeyxx/commands/generic.hpp>
 
 namespace valkeyxx::detail {
 namespace {
 
 void check(bool good, const char* why) {
     if (!good) throw exception{error{errc::invalid_argument, why}};
+}
+
+bool is_start(std::string_view cursor) noexcept {
+    return cursor.empty() || cursor == "0";
 }
 
 class keys_source final : public scan_source {
@@ -80,14 +89,16 @@ class members_source final : public scan_source {
     std::optional<error> failure_;
 };
 
-}  // namespace
-
-scan_source_owner source_of(const key_scan_options& options, const config& settings, bool one_server, scan_sink& into) {
-    check(options.count >= 1, "the count of a scan must be at least 1");
-    check(options.parallel >= 1, "a scan must use at least 1 node at a time");
+// An error: the cursor is of another scan.
+result<scan_source_owner> keys_of(const key_scan_options& options, const config& settings, bool one_server,
+                                  scan_sink& into) {
     const auto filter = features::filter_mark(options.match, options.type, one_server, settings.database);
     features::scan_progress from;
-    if (!options.cursor.empty() && options.cursor != "0") from = features::read_cursor(options.cursor, filter).value();
+    if (!is_start(options.cursor)) {
+        auto read = features::read_cursor(options.cursor, filter);
+        if (!read) return read.error();
+        from = *std::move(read);
+    }
     return scan_source_owner{new keys_source{{.match = std::string{options.match},
                                               .type = std::string{options.type},
                                               .count = options.count,
@@ -102,8 +113,72 @@ scan_source_owner source_of(const key_scan_options& options, const config& setti
                                              into}};
 }
 
-scan_source_owner source_of(const member_scan_plan& plan, const config& /*settings*/, bool /*one_server*/,
-                            scan_sink& into) {
+// A scan of keys that is made before the layout is decided. Its first round only waits for that decision.
+class undecided_source final : public scan_source {
+  public:
+    undecided_source(const key_scan_options& options, clients::engine& on, scan_sink& into)
+        : engine_{on},
+          of_cluster_{keys_of(options, on.settings(), false, into)},
+          of_server_{keys_of(options, on.settings(), true, into)},
+          cursor_{is_start(options.cursor) ? std::string_view{} : std::string_view{options.cursor}} {
+        if (!of_cluster_ && !of_server_) throw exception{of_cluster_.error()};
+    }
+
+    [[nodiscard]] bool finished() const noexcept override { return scan_ != nullptr && scan_->finished(); }
+    features::scan_round next_round(std::shared_ptr<const shard_map> map) override {
+        if (scan_ != nullptr) return scan_->next_round(std::move(map));
+        // The client answers a command without keys itself, as soon as commands may start.
+        features::scan_round round;
+        round.requests.push_back({.command = commands::exists(std::vector<std::string>{}).encoded()});
+        return round;
+    }
+    void on_reply(std::size_t request, reply_view reply, const endpoint& from) noexcept override {
+        if (scan_ != nullptr) return scan_->on_reply(request, reply, from);
+        chosen_ = engine_.one_shard() ? &of_server_ : &of_cluster_;
+    }
+    void on_error(std::size_t request, error why) noexcept override {
+        if (scan_ != nullptr) return scan_->on_error(request, std::move(why));
+        failure_ = why.with("SCAN", {}, 0, executed::no);
+    }
+    std::optional<error> end_round() override {
+        if (scan_ != nullptr) return scan_->end_round();
+        if (chosen_ == nullptr) return std::exchange(failure_, std::nullopt);
+        if (!*chosen_) return chosen_->error();
+        scan_ = (*chosen_)->get();
+        return std::nullopt;
+    }
+    [[nodiscard]] std::string cursor(bool before) const override {
+        return scan_ != nullptr ? scan_->cursor(before) : cursor_;
+    }
+    [[nodiscard]] std::size_t slots_done() const noexcept override {
+        return scan_ != nullptr ? scan_->slots_done() : 0;
+    }
+    [[nodiscard]] std::size_t starts() const noexcept override { return scan_ != nullptr ? scan_->starts() : 0; }
+
+  private:
+    clients::engine& engine_;
+    result<scan_source_owner> of_cluster_;
+    result<scan_source_owner> of_server_;
+    result<scan_source_owner>* chosen_ = nullptr;
+    scan_source* scan_ = nullptr;  // the chosen one, after the first round
+    std::string cursor_;
+    std::optional<error> failure_;
+};
+
+}  // namespace
+
+scan_source_owner source_of(const key_scan_options& options, clients::engine& on, scan_sink& into) {
+    check(options.count >= 1, "the count of a scan must be at least 1");
+    check(options.parallel >= 1, "a scan must use at least 1 node at a time");
+    const layout servers = [&on] {
+        const std::lock_guard lock{on.mutex()};
+        return on.layout();
+    }();
+    if (servers == layout::undecided) return scan_source_owner{new undecided_source{options, on, into}};
+    return keys_of(options, on.settings(), servers != layout::cluster, into).value();
+}
+
+scan_source_owner source_of(const member_scan_plan& plan, clients::engine& /*on*/, scan_sink& into) {
     check(plan.options.count >= 1, "the count of a scan must be at least 1");
     return scan_source_owner{new members_source{{.command = plan.command,
                                                  .key = std::string{plan.key},

@@ -67,7 +67,7 @@ class scan_course {
 };
 
 /// Both throw `exception` with `invalid_argument`.
-scan_source_owner source_of(const key_scan_options& options, const config& settings, bool one_server, scan_sink& into);
-scan_source_owner source_of(const member_scan_plan& plan, const config& settings, bool one_server, scan_sink& into);
+scan_source_owner source_of(const key_scan_options& options, clients::engine& on, scan_sink& into);
+scan_source_owner source_of(const member_scan_plan& plan, clients::engine& on, scan_sink& into);
 
 }  // namespace valkeyxx::detail

@@ -204,7 +204,11 @@ void cache_front::check_shared_cache(const shard_map& topology) {
         add(shard.primary);
         std::for_each(shard.replicas.begin(), shard.replicas.end(), add);
     }
-    if (names.empty() || engine_.cache()->has_nodes(std::move(names)) || !engine_.report().active()) return;
+    if (!names.empty() && !engine_.cache()->has_nodes(std::move(names))) warn_of_own_cache();
+}
+
+void cache_front::warn_of_own_cache() {
+    if (!engine_.report().active()) return;
     const error why{errc::invalid_argument,
                     "config::cache.shared is used by clients of other servers, so this client has a cache of its own"};
     engine_.report().tell(&observer::happened, {.name = "cache_not_shared", .level = log_level::warning, .why = &why});

@@ -71,6 +71,8 @@ class cache_front final : public cache_events {
     /// The topology has changed. Both require a cache.
     void owners_changed();
     void check_shared_cache(const shard_map& topology);
+    /// Tells the observer that the client cannot use config::cache.shared.
+    void warn_of_own_cache();
     void close(const error& why) noexcept;
 
     /// Remove everything, the replies that depend on a key, or the reply to a command.

@@ -68,7 +68,9 @@ void round::start_part(std::size_t index, io::time_point deadline) {
 }
 
 void round::replied(child_request& part, reply_view reply) noexcept {
-    owner_->on_reply(part.index(), reply, engine_->router().at(part.answered_by()));
+    // No node has answered a command without keys. The first node stands in for it.
+    const routing::node_id by = part.answered_by() != routing::no_node ? part.answered_by() : 0;
+    owner_->on_reply(part.index(), reply, engine_->router().at(by));
     one_done();
 }
 

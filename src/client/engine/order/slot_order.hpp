@@ -82,6 +82,8 @@ class slot_order final : private retry_queue::owner, private topology_queue::own
     };
 
     slot_order(owner& who, const routing::router& router, timer_queue& timers, settings how) noexcept;
+    /// Requires that no request has started.
+    void set_one_shard(bool one_shard) noexcept { settings_.one_shard = one_shard; }
 
     /// Whether the request may go on. If not, it waits here or for room, or has failed.
     /// @param next  for origin::routed: the step that sends it
@@ -220,7 +222,7 @@ class slot_order final : private retry_queue::owner, private topology_queue::own
 
     slot_order::owner& owner_;
     const routing::router& router_;
-    const settings settings_;
+    settings settings_;
     retry_queue retries_;
     reply_barriers barriers_;
     once_order once_;

@@ -22,6 +22,8 @@ namespace valkeyxx::clients {
 class confirmed_writes final : private replica_wait::owner, private commit_group::owner {
   public:
     explicit confirmed_writes(engine& e) noexcept;
+    /// Requires that no request has started.
+    void set_one_shard(bool one_shard) noexcept { doubts_ = routing::doubtful_writes{one_shard}; }
 
     /// Whether something is in progress here.
     [[nodiscard]] bool is_active() const noexcept { return is_active_; }

@@ -72,6 +72,15 @@ routing::node_id joined_read_is_late(engine& e, request& r) {
     return e.router().primary(r.facts().slot);
 }
 
+// For a request that waits until the layout is decided.
+error no_answer_of_seed(engine& e, giving_up why) {
+    if (why == giving_up::cancelled) return {errc::cancelled, "cancelled"};
+    const std::string problem = e.updater().problem();
+    return {errc::timed_out, "not sent, since " + e.settings().seeds.front().text() +
+                                 " has not said within the deadline whether it is a node of a cluster" +
+                                 (problem.empty() ? "" : "; the last error was: " + problem)};
+}
+
 // @param may_have_run  whether the server may have run the request; also valid if this throws
 void end_early(engine& e, request& r, giving_up why, bool& may_have_run) {
     if (r.where() == request::place::scattered) {
@@ -87,9 +96,10 @@ void end_early(engine& e, request& r, giving_up why, bool& may_have_run) {
     };
     if (r.where() == request::place::awaiting_admission) {
         const bool was_paused = r.waited.reason == wait_reason::earlier;
-        error why_not =
-            no_room(was_paused ? "the client waits for its first exactly-once transaction" : e.limits().load())
-                .with(r.name(), {}, 0, executed::no);
+        const error cause = e.is_undecided() ? no_answer_of_seed(e, why)
+                            : was_paused     ? no_room("the client waits for its first exactly-once transaction")
+                                             : no_room(e.limits().load());
+        error why_not = cause.with(r.name(), {}, 0, executed::no);
         e.limits().leave_client_queue(r);
         e.refuse_as_is(r, std::move(why_not));
         return;

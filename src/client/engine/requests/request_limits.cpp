@@ -30,6 +30,10 @@ bool request_limits::admits(request& r) {
     r.room.waits = true;  // for its parts, which start while later calls still wait
     admission_.enqueue(r);
     if (!r.has_own_clock()) engine_.timers().add(r, r.deadline());
+    if (engine_.is_undecided()) {
+        r.waited.reason = wait_reason::topology;
+        engine_.topology().want(routing::no_node);
+    }
     return false;
 }
 
@@ -207,12 +211,19 @@ std::string request_limits::load() const {
            " bytes are in progress (see config::max_in_flight and max_bytes_in_flight)";
 }
 
-void request_limits::close(const error& why) noexcept {
-    while (!admission_.waiting().empty()) {
-        request& r = admission_.next();
+void request_limits::refuse_waiting(const error& why, const std::function<bool(const request&)>& which) noexcept {
+    // The owner of a request that fails may give up others, so the search begins again after each.
+    for (admission::queue& all = admission_.waiting();;) {
+        const auto found = std::find_if(all.begin(), all.end(), std::cref(which));
+        if (found == all.end()) return;
+        request& r = *found;
         leave_client_queue(r);
         engine_.refuse(r, why);
     }
+}
+
+void request_limits::close(const error& why) noexcept {
+    refuse_waiting(why, [](const request& /*any*/) { return true; });
     for (connection* const c : std::exchange(full_, {})) {
         while (!c->limit().waiting().empty()) {
             request& r = c->limit().next();

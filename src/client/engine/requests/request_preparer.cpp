@@ -24,6 +24,7 @@
 #include "routing/replication/confirmation_rules.hpp"
 #include "routing/replication/replication.hpp"
 #include "routing/request_text.hpp"
+#include "routing/retry/order_key.hpp"
 #include "routing/retry/repeat_rule.hpp"
 
 #include <valkeyxx/detail/movable_state.hpp>
@@ -238,6 +239,10 @@ bool request_preparer::prepare_special(request& r) {
         features::asks_for_outcome(r.bytes())) {
         return engine_.refuse_argument(r, "with config::once_prefix, find_outcome() cannot be part of a transaction");
     }
+    if (r.facts().how == handling::transaction && !engine_.one_shard() &&
+        r.facts().info == &routing::exec_across_slots()) {
+        return refuse_transaction_across_slots(r);
+    }
     if (routing::publishes_anywhere(r.facts()) && engine_.router().ready()) [[unlikely]] {
         const bool has_own_node = r.facts().route == key_route::slot && !engine_.one_shard();
         const routing::node_id node = has_own_node         ? routing::no_node
@@ -269,6 +274,18 @@ bool request_preparer::prepare_special(request& r) {
     engine_.reads().begin_read(r);
     r.route.attempt.reset(subject_of(r));
     return true;
+}
+
+// The transaction was started before the client knew that it has a cluster. Later ones get a more exact error.
+bool request_preparer::refuse_transaction_across_slots(request& r) {
+    r.route.session = nullptr;  // the request has not started there
+    r.route.attempt.reset({});
+    engine_.fail(r,
+                 error{errc::cross_slot,
+                       "its commands are for several slots or nodes, but a transaction runs on one node; give its keys "
+                       "a common hash tag such as {user:1}"},
+                 executed::no);
+    return false;
 }
 
 // adopt() has not known its session or its nodes.

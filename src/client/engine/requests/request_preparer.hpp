@@ -50,6 +50,7 @@ class request_preparer {
     [[nodiscard]] bool goes_by_channel(const request& r) const noexcept;
     // False: the request has failed.
     [[nodiscard]] bool accepts_options(request& r);
+    bool refuse_transaction_across_slots(request& r);
     // Answers a command for any number of keys that has none.
     void answer_without_keys(request& r);
 

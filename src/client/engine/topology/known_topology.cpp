@@ -1,5 +1,6 @@
 #include "client/engine/topology/known_topology.hpp"
 
+#include <new>
 #include <string>
 #include <utility>
 
@@ -32,6 +33,19 @@ void known_topology::adopt_seeds() {
     }
     for (const endpoint& replica : engine_.settings().replicas) all.replicas.push_back({.address = reached(replica)});
     engine_.router().adopt(shard_map{{std::move(all)}}, engine_.router().tick());
+}
+
+void known_topology::replace_updater(std::unique_ptr<topology_updater> next) noexcept try {
+    former_updater_ = std::exchange(updater_, std::move(next));
+    why_no_map_.reset();
+    if (engine_.settings().cache.shared && !engine_.cache()->is_shared()) engine_.cached().warn_of_own_cache();
+    if (engine_.router().ready()) {
+        changed();
+    } else {
+        updater_->want(io::clock::now());
+    }
+} catch (const std::bad_alloc&) {
+    // Commands and subscriptions ask for a topology themselves if they lack one.
 }
 
 std::shared_ptr<const shard_map> known_topology::current() {

@@ -19,6 +19,10 @@ class known_topology {
     known_topology(engine& e, const detail::server_kind& servers);
 
     [[nodiscard]] topology_updater& updater() const noexcept { return *updater_; }
+    /// The seeds become the topology, of a single server or of sentinels.
+    void adopt_seeds();
+    /// The layout has been decided. The former updater may be on the stack, so it is kept.
+    void replace_updater(std::unique_ptr<topology_updater> next) noexcept;
     /// A copy for users.
     [[nodiscard]] std::shared_ptr<const shard_map> current();
     /// Why there is no topology; nullopt: there is one, or nothing has failed yet.
@@ -64,12 +68,12 @@ class known_topology {
     void followed_move(std::uint16_t slot);
 
   private:
-    void adopt_seeds();
     void leave_former_nodes();
 
     engine& engine_;
     bool replicas_wanted_;
     std::unique_ptr<topology_updater> updater_;
+    std::unique_ptr<topology_updater> former_updater_;
     std::shared_ptr<const shard_map> map_;  // a copy of the router's topology, made when requested
     std::optional<error> why_no_map_;
     std::optional<error> failure_;  // of the last refresh

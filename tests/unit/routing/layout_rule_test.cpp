@@ -1,0 +1,63 @@
+// Which answers of a seed decide between a cluster and a single server.
+#include "routing/layout_rule.hpp"
+
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "resp/server_error.hpp"
+#include "support/wire.hpp"
+
+namespace valkeyxx::routing::layout_rule_test {
+namespace {
+
+using enum layout_rule::verdict;
+
+layout_rule::verdict after_reply(const std::string& wire) {
+    const value reply = testing::reply_from(wire);
+    return layout_rule{}.after(reply.view(), false);
+}
+
+layout_rule::verdict after_refusal(const std::string& text, bool is_standalone = false) {
+    return layout_rule{}.after(resp::read_server_error(text), is_standalone);
+}
+
+TEST(layout_rule, takes_slots_for_a_cluster_even_if_there_are_none_yet) {
+    EXPECT_EQ(after_reply("*1\r\n*3\r\n:0\r\n:16383\r\n*2\r\n$1\r\nh\r\n:7000\r\n"), cluster);
+    EXPECT_EQ(after_reply("*0\r\n"), cluster);
+}
+
+TEST(layout_rule, takes_a_server_that_will_not_say_for_a_single_one) {
+    for (const char* text : {"ERR This instance has cluster support disabled", "ERR unknown command 'CLUSTER'",
+                             "NOPERM User app has no permissions to run the 'cluster|slots' command", "not supported"})
+        EXPECT_EQ(after_refusal(text), one_server) << text;
+    EXPECT_EQ(after_reply("+OK\r\n"), one_server);
+}
+
+TEST(layout_rule, learns_nothing_from_an_outage) {
+    for (const char* text : {"LOADING Valkey is loading the dataset in memory", "BUSY Valkey is busy running a script",
+                             "CLUSTERDOWN The cluster is down", "NOAUTH Authentication required."})
+        EXPECT_EQ(after_refusal(text), ask_again) << text;
+    layout_rule rule;
+    for (int round = 0; round < 10; ++round) {
+        for (const errc code : {errc::connection_lost, errc::connection_lost, errc::cannot_connect, errc::timed_out,
+                                errc::authentication_failed})
+            EXPECT_EQ(rule.after(error{code, "an outage"}, false), ask_again);
+    }
+}
+
+TEST(layout_rule, does_not_wait_for_a_busy_server_that_has_no_cluster_mode) {
+    EXPECT_EQ(after_refusal("BUSY Valkey is busy running a script", true), one_server);
+    EXPECT_EQ(after_refusal("NOAUTH Authentication required.", true), ask_again);
+}
+
+TEST(layout_rule, takes_a_proxy_that_always_closes_the_connection_for_a_single_server) {
+    layout_rule rule;
+    const error closed{errc::connection_lost, "closed by the server"};
+    EXPECT_EQ(rule.after(closed, false), ask_again);
+    EXPECT_EQ(rule.after(closed, false), ask_again);
+    EXPECT_EQ(rule.after(closed, false), one_server);
+}
+
+}  // namespace
+}  // namespace valkeyxx::routing::layout_rule_test
