@@ -122,12 +122,22 @@ class client {
     template <class R = value, std::convertible_to<std::string_view> Name, class... Words>
         requires argument_types<Words...>
     result<R> try_execute(const Name& name, const Words&... words) {
-        return try_execute(raw<R>(name, words...));
+        VALKEYXX_TRY {
+            return try_execute(raw<R>(name, words...));
+        }
+        VALKEYXX_CATCH(const exception&) {  // the type does not fit the command
+            return detail::caught_error();
+        }
     }
     template <class T, class R>
         requires(!std::same_as<T, R>)
     result<T> try_execute(const command<R>& c) {
-        return try_execute(c.template as<T>());
+        VALKEYXX_TRY {
+            return try_execute(c.template as<T>());
+        }
+        VALKEYXX_CATCH(const exception&) {  // the type does not fit the command
+            return detail::caught_error();
+        }
     }
     template <class R>
     result<R> try_execute(const command<R>& c, const target& to) {

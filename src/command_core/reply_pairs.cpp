@@ -20,17 +20,18 @@ struct unpaired_reply {
     std::string_view commands;        // each between commas
     std::string_view returns;         // for the error
     std::string_view instead = {};    // the right call. "*" stands for the command's name in lower case
-    std::string_view unless = {};     // an option with which the reply has pairs, or how all such options begin
+    std::string_view unless = {};     // an option with which the reply has pairs
     std::string_view only_with = {};  // an option without which it has pairs
     pairing at_most = pairing::none;
 };
 
+constexpr std::string_view scores_later = "zmscore() for the scores";
 constexpr std::string_view in_order = "a std::vector, in which they have the order of the arguments";
 
 constexpr std::array unpaired_replies{
     unpaired_reply{",ZRANGE,ZREVRANGE,ZRANGEBYSCORE,ZREVRANGEBYSCORE,ZDIFF,ZINTER,ZUNION,ZRANDMEMBER,",
                    "members without their scores", "*_with_scores(), or add WITHSCORES", "WITHSCORES"},
-    unpaired_reply{",ZRANGEBYLEX,ZREVRANGEBYLEX,", "members without their scores", "zmscore() for the scores"},
+    unpaired_reply{",ZRANGEBYLEX,ZREVRANGEBYLEX,", "members without their scores", scores_later},
     unpaired_reply{",ZSCAN,", "members without their scores", "zscan()", {}, "NOSCORES"},
     unpaired_reply{",HRANDFIELD,", "fields without their values", "*_with_values(), or add WITHVALUES", "WITHVALUES"},
     unpaired_reply{",HKEYS,", "fields without their values", "hgetall()"},
@@ -44,9 +45,10 @@ constexpr std::array unpaired_replies{
     unpaired_reply{",VSIM,", "elements without their scores", "vsim(), or add WITHSCORES", "WITH"},
     unpaired_reply{",PUBSUB CHANNELS,PUBSUB SHARDCHANNELS,", "channels without their numbers of subscribers",
                    "pubsub_numsub() or pubsub_shardnumsub()"},
-    unpaired_reply{",ACL CAT,ACL LIST,ACL USERS,COMMAND LIST,FT._LIST,", "single names or lines"},
+    unpaired_reply{",ACL CAT,ACL LIST,ACL USERS,COMMAND LIST,FT._LIST,JSON.OBJKEYS,", "single names or lines"},
     unpaired_reply{",XCLAIM,XAUTOCLAIM,", "IDs without their entries", "*()", {}, "JUSTID"},
     unpaired_reply{",LPOS,", "positions without their elements"},
+    unpaired_reply{",VEMB,", "the numbers of a vector", "a std::vector<float>", "RAW", {}, pairing::pairs},
     // The caller may have asked for things that belong together, such as a longitude and a latitude.
     unpaired_reply{",HMGET,HGETEX,HGETDEL,",
                    "values without their fields",
@@ -54,13 +56,14 @@ constexpr std::array unpaired_replies{
                    {},
                    {},
                    pairing::pairs},
-    unpaired_reply{",ZMSCORE,SMISMEMBER,GEOHASH,GEOPOS,SCRIPT EXISTS,BF.MEXISTS,BF.MADD,HTTL,HPTTL,HEXPIRETIME,"
-                   "HPEXPIRETIME,HEXPIRE,HPEXPIRE,HEXPIREAT,HPEXPIREAT,HPERSIST,",
-                   "answers without the arguments that they are about",
-                   in_order,
-                   {},
-                   {},
-                   pairing::pairs},
+    unpaired_reply{
+        ",ZMSCORE,SMISMEMBER,GEOHASH,GEOPOS,SCRIPT EXISTS,BF.MEXISTS,BF.MADD,BF.INSERT,HTTL,HPTTL,HEXPIRETIME,"
+        "HPEXPIRETIME,HEXPIRE,HPEXPIRE,HEXPIREAT,HPEXPIREAT,HPERSIST,",
+        "answers without the arguments that they are about",
+        in_order,
+        {},
+        {},
+        pairing::pairs},
 };
 
 bool is_for(const unpaired_reply& rule, std::string_view name) noexcept {
@@ -71,19 +74,24 @@ bool is_for(const unpaired_reply& rule, std::string_view name) noexcept {
     return false;
 }
 
-// Whether a word after the required arguments begins with this text.
-bool has_option(const encoded_command& sent, std::string_view beginning) {
+// Looks only behind the required arguments. "WITH" stands for all options that begin so.
+bool has_option(const encoded_command& sent, std::string_view option) {
     const auto required = static_cast<std::size_t>(std::abs(sent.facts().info->arity));
     std::size_t at = 0;
     const std::size_t words = resp::read_header(sent.bytes(), at);
+    std::string_view before;
     for (std::size_t i = 0; i < words; ++i) {
         const std::string_view word = resp::read_word(sent.bytes(), at);
-        if (i >= required && same_word(word.substr(0, beginning.size()), beginning)) return true;
+        const bool is_option = i >= required && !same_word(before, "MATCH");
+        if (is_option && same_word(option == "WITH" ? word.substr(0, option.size()) : word, option)) return true;
+        before = word;
     }
     return false;
 }
 
-std::string remedy_of(const unpaired_reply& rule, std::string_view name) {
+std::string remedy_of(const unpaired_reply& rule, const encoded_command& sent) {
+    const std::string_view name = sent.facts().info->name;
+    if (name == "ZRANGE" && has_option(sent, "BYLEX")) return std::string{scores_later};
     if (rule.instead.empty()) return "a std::vector or a std::set of single values";
     if (!rule.instead.starts_with('*')) return std::string{rule.instead};
     std::string function{name};
@@ -103,7 +111,7 @@ void refuse_missing_pairs(const encoded_command& sent, pairing wanted) {
     const char* const read_as = wanted == pairing::names ? "names and values" : "pairs";
     throw exception{error{errc::invalid_argument, std::string{info.name} + " returns " + std::string{rule->returns} +
                                                       ", which cannot be read as " + read_as + ": use " +
-                                                      remedy_of(*rule, info.name)}};
+                                                      remedy_of(*rule, sent)}};
 }
 
 }  // namespace valkeyxx::detail

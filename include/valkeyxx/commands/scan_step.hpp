@@ -46,7 +46,7 @@ namespace detail {
 result<std::uint64_t> decode_cursor(reply_view v);
 
 template <class A, class B>
-inline constexpr bool is_list_of_pairs<commands::scan_step<std::pair<A, B>>> = true;
+inline constexpr bool reads_pairs<commands::scan_step<std::pair<A, B>>> = true;
 
 }  // namespace detail
 

@@ -475,6 +475,8 @@ template <std::convertible_to<std::string_view>... More>
 
 namespace valkeyxx {
 
+template <>
+inline constexpr bool detail::reads_pairs<std::optional<commands::scored_member>> = true;
 /// An empty array becomes nullopt.
 template <>
 struct reply_to<std::optional<commands::scored_member>> {

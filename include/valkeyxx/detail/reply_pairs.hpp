@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <initializer_list>
+#include <string>
 #include <tuple>
 #include <type_traits>
 #include <utility>
@@ -19,10 +20,18 @@ enum class pairing : std::uint8_t {
     names,  ///< the same, and the first of each pair is the name of the second
 };
 
+/// Whether the decoder of a `T` reads pairs. The headers of further types specialize it.
 template <class T>
-inline constexpr bool is_list_of_pairs = false;
+inline constexpr bool reads_pairs = false;
 template <class A, class B>
-inline constexpr bool is_list_of_pairs<std::vector<std::pair<A, B>>> = true;
+inline constexpr bool reads_pairs<std::vector<std::pair<A, B>>> = read_by_library<std::vector<std::pair<A, B>>>;
+
+/// Two values by position are no pair, since they may be the first and the second member. These are.
+template <class Parts>
+inline constexpr bool are_member_and_score = false;
+template <class A, class B>
+inline constexpr bool are_member_and_score<std::tuple<A, B>> =
+    std::is_same_v<std::remove_cvref_t<A>, std::string> && std::is_floating_point_v<std::remove_cvref_t<B>>;
 
 /// What a `T`, or any of its parts, makes of it. What a codec or a reply_to of the program does is not known.
 /// @tparam Levels  how deep to look; a structure may contain a list of itself
@@ -40,17 +49,18 @@ consteval pairing pairing_of_parts(std::type_identity<std::tuple<Part...>> /*par
 
 template <class T, int Levels>
 consteval pairing pairing_of() {
-    if constexpr (Levels == 0 || has_codec<T> || !read_by_library<T>) {
-        return pairing::none;
-    } else if constexpr (requires { typename T::mapped_type; }) {
-        return pairing::names;
-    } else if constexpr (is_list_of_pairs<T>) {
+    if constexpr (!has_codec<T> && reads_pairs<T>) {
         return pairing::pairs;
-    } else if constexpr (requires { typename reply_to<T>::parts; }) {
-        return pairing_of_parts<Levels - 1>(std::type_identity<typename reply_to<T>::parts>{});
-    } else {
-        return pairing::none;
+    } else if constexpr (Levels > 0 && !has_codec<T> && read_by_library<T>) {
+        if constexpr (requires { typename T::mapped_type; }) {
+            return pairing::names;
+        } else if constexpr (requires { typename reply_to<T>::parts; }) {
+            using parts = typename reply_to<T>::parts;
+            const pairing inner = pairing_of_parts<Levels - 1>(std::type_identity<parts>{});
+            return are_member_and_score<parts> ? pairing::pairs : inner;
+        }
     }
+    return pairing::none;
 }
 
 }  // namespace valkeyxx::detail

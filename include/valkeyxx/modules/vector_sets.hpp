@@ -78,6 +78,8 @@ struct vector_set_info {
 namespace valkeyxx {
 
 template <>
+inline constexpr bool detail::reads_pairs<std::vector<commands::similar_element>> = true;
+template <>
 struct reply_to<std::vector<commands::similar_element>> {
     static result<std::vector<commands::similar_element>> from(reply_view v);
 };

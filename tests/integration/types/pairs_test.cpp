@@ -13,6 +13,8 @@
 #include "integration/testing/deployments.hpp"
 #include "integration/types/both_protocols.hpp"
 
+#include <valkeyxx/modules/vector_sets.hpp>
+
 namespace valkeyxx::testing::pairs_test {
 namespace {
 
@@ -36,6 +38,8 @@ TEST(unpaired_reply, is_refused_with_the_name_of_the_right_call) {
         {{"ZRANGEBYSCORE", "k", "0", "9", "LIMIT", "0", "2"}, "zrangebyscore_with_scores()"},
         {{"ZUNION", "2", "a", "b"}, "zunion_with_scores()"},
         {{"ZRANDMEMBER", "k", "4"}, "zrandmember_with_scores()"},
+        {{"ZUNION", "2", "a", "withscores:b"}, "zunion_with_scores()"},
+        {{"ZRANGE", "k", "-", "+", "BYLEX"}, "zmscore()"},
         {{"ZRANGEBYLEX", "k", "-", "+"}, "zmscore()"},
         {{"HRANDFIELD", "k", "4"}, "hrandfield_with_values()"},
         {{"HKEYS", "k"}, "hgetall()"},
@@ -56,13 +60,21 @@ TEST(unpaired_reply, is_refused_with_the_name_of_the_right_call) {
               "zrevrange_with_scores(), or add WITHSCORES");
 }
 
+TEST(unpaired_reply, is_refused_for_other_types_with_a_score) {
+    const words best_two{"ZREVRANGE", "k", "0", "1"};
+    EXPECT_THAT((refusal_of<std::pair<std::string, double>>(best_two)), HasSubstr("without their scores"));
+    EXPECT_THAT(refusal_of<std::optional<scored_member>>(best_two), HasSubstr("without their scores"));
+    EXPECT_THAT(refusal_of<std::vector<similar_element>>({"VSIM", "k", "ELE", "1"}), HasSubstr("without their scores"));
+    EXPECT_EQ((refusal_of<std::pair<std::string, std::string>>(best_two)), accepted);
+}
+
 TEST(unpaired_reply, of_a_scan_is_refused_too) {
     using step = scan_step<std::pair<std::string, std::string>>;
     EXPECT_THAT(refusal_of<step>({"SSCAN", "k", "0"}), HasSubstr("members in no order"));
     EXPECT_THAT(refusal_of<step>({"HSCAN", "k", "0", "NOVALUES"}), HasSubstr("hscan()"));
     EXPECT_THAT((refusal_of<std::pair<std::string, text_map>>({"SCAN", "0"})), HasSubstr("keys without"));
     EXPECT_EQ(refusal_of<step>({"HSCAN", "k", "0"}), accepted);
-    EXPECT_EQ(refusal_of<step>({"ZSCAN", "noscores", "0"}), accepted);
+    EXPECT_EQ(refusal_of<step>({"ZSCAN", "noscores", "0", "MATCH", "noscores"}), accepted);
 }
 
 TEST(answers_in_the_order_of_the_arguments, are_refused_only_as_a_map) {
@@ -82,6 +94,12 @@ TEST_P(pairs, are_read_where_the_reply_has_them) {
     EXPECT_EQ(c.execute(zrevrange_with_scores("k", 0, -1).as<scores>()), stored);
     EXPECT_EQ(c.execute(raw<scores>("zrange", "k", 0, -1, "withscores", "rev")), stored);
     EXPECT_EQ(c.execute(raw<scores>("ZPOPMAX", "k", 2)), stored);
+}
+
+TEST_P(pairs, that_are_missing_are_an_error_of_try_execute) {
+    EXPECT_EQ(c.try_execute<scores>(zrevrange("k", 0, -1)).error(), errc::invalid_argument);
+    EXPECT_EQ(c.try_execute<text_map>("HMGET", "k", "a", "b").error(), errc::invalid_argument);
+    EXPECT_EQ(c.new_session().try_execute<text_map>(hvals("k")).error(), errc::invalid_argument);
 }
 
 TEST_P(pairs, are_read_where_the_user_decides_on_the_order) {
