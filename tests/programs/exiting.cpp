@@ -10,6 +10,7 @@
 #include <map>
 #include <stdexcept>
 #include <string>
+#include <thread>
 
 #include <valkeyxx/patterns/cache_aside.hpp>
 #include <valkeyxx/patterns/group_consumer.hpp>
@@ -70,6 +71,31 @@ void in_on_error(const char* url) {
     consumer.run([](const vk::job& /*one*/) { throw std::runtime_error{"it fails"}; });
 }
 
+void beside_other_consumer(const char* url) {
+    vk::client& c = client_for(url);
+    static vk::group_consumer first{c, "jobs", "workers"};
+    static vk::group_consumer second{c, "jobs", "others"};
+    std::latch begun{1};
+    std::thread{[&] {
+        second.run([&](const vk::job& /*one*/) {
+            begun.count_down();
+            wait_for_ever();
+        });
+    }}.detach();
+    begun.wait();
+    first.run([](const vk::job& /*one*/) { leave(); });
+}
+
+// No job runs, so only the call of run() keeps the consumer's state.
+void in_on_error_of_outage(const char* url) {
+    vk::config settings = vk::parse_url(url).value();
+    settings.seeds.front().port = 1;
+    static vk::client c{settings};
+    static vk::group_consumer consumer{
+        c, "jobs", "workers", {.timeout = 100ms, .on_error = [](const vk::error& /*why*/) { leave(); }}};
+    consumer.run([](const vk::job& /*one*/) {});
+}
+
 void in_async_job(const char* url) {
     client_for(url);
     static vk::async_client c{url};
@@ -105,6 +131,8 @@ int main(int /*argc*/, char** argv) {
         const std::map<std::string, void (*)(const char*)> places{{"job", in_job},
                                                                   {"beside_busy_job", beside_busy_job},
                                                                   {"beside_endless_job", beside_endless_job},
+                                                                  {"beside_other_consumer", beside_other_consumer},
+                                                                  {"on_error_of_outage", in_on_error_of_outage},
                                                                   {"on_error", in_on_error},
                                                                   {"async_job", in_async_job},
                                                                   {"loader", in_loader},

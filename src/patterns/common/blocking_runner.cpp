@@ -20,7 +20,6 @@ namespace {
 
 // A cancel_scope can only be asked, since a signal handler may cancel it.
 constexpr std::chrono::milliseconds check_interval{20};
-constexpr std::chrono::milliseconds time_for_other_workers{2000};
 
 // For a cancel_scope.
 struct event_token {
@@ -137,7 +136,11 @@ class blocking_runner final : public runner {
         return std::make_unique<subscription>(*client_, channel);
     }
 
-    void close() noexcept override {
+    void close() noexcept override { close_until(time_point::max()); }
+    void close_within(std::chrono::milliseconds limit) noexcept override { close_until(after(limit)); }
+
+  private:
+    void close_until(time_point limit) noexcept {
         if (is_inherited()) {
             [[maybe_unused]] const auto* const of_parent = workers_.release();
             return;
@@ -152,11 +155,9 @@ class blocking_runner final : public runner {
         guard.lock();
         joined.swap(*workers_);
         guard.unlock();
-        const auto is_caller = [](const worker& one) { return one.thread.get_id() == std::this_thread::get_id(); };
-        if (std::ranges::any_of(joined, is_caller)) detach_late(joined);
+        if (limit != time_point::max()) detach_late(joined, limit);
     }
 
-  private:
     struct worker {
         ~worker() {
             if (thread.get_id() == std::this_thread::get_id()) thread.detach();
@@ -166,10 +167,7 @@ class blocking_runner final : public runner {
         event finished;
     };
 
-    // For a function of the user that closes the runner, as it does by exit(). The others get some time, since they may
-    // use objects that are destroyed next. But they may never end: they may wait for the caller, or call exit(), too.
-    static void detach_late(std::list<worker>& workers) noexcept {
-        const time_point limit = after(time_for_other_workers);
+    static void detach_late(std::list<worker>& workers, time_point limit) noexcept {
         for (worker& one : workers) {
             if (!one.thread.joinable() || one.thread.get_id() == std::this_thread::get_id()) continue;
             // Polled, since a wait for the event would need memory.

@@ -93,6 +93,8 @@ class runner {
     /// Commands and waits, now and later, fail with `client_closed`, and the client is not used any more. Waits for the
     /// tasks of a synchronous client, except for the caller's. The public object calls this in its destructor.
     virtual void close() noexcept = 0;
+    /// The same, but the tasks of spawn_for_user() that take longer than this go on by themselves.
+    virtual void close_within(std::chrono::milliseconds /*limit*/) noexcept { close(); }
 
     /// Whether this is a forked child of the process that made the runner. It has none of its threads.
     [[nodiscard]] bool is_inherited() const noexcept {

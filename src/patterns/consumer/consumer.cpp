@@ -39,13 +39,20 @@ task<result<void>> consumer::run(detail::user_function<void, job> work, event ca
     const event told = state_.all_told();
     co_await tasks().join(told);
     work_ = nullptr;
+    if (is_abandoned_) co_return result<void>{};  // an exception would end the program before exit() does
     co_return state_.outcome();
 }
 
-void consumer::abandon() const noexcept {
-    if (tasks().is_inherited()) return;
-    stop();
-    state_.jobs_ended.set();
+void consumer::abandon() noexcept {
+    // The other jobs may use objects that are destroyed next. But they may also wait for the one that has called
+    // exit().
+    constexpr std::chrono::milliseconds time_for_jobs{2000};
+    if (!tasks().is_inherited()) {
+        is_abandoned_ = true;
+        stop();
+        state_.jobs_ended.set();
+    }
+    tasks().close_within(time_for_jobs);
 }
 
 // On the thread of the caller, so that the threads of the jobs inherit its signal mask.

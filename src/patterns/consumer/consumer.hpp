@@ -19,8 +19,9 @@ class consumer : public std::enable_shared_from_this<consumer> {
 
     task<result<void>> run(detail::user_function<void, job> work, event cancelled);
     void stop() const noexcept { state_.stop(); }
-    /// Its other tasks stop waiting for the jobs. A job that calls exit() destroys a static consumer, and never ends.
-    void abandon() const noexcept;
+    /// Closes the runner without waiting long for the jobs. A run is only in progress then if exit() destroys a static
+    /// consumer, and the job that has called it never ends.
+    void abandon() noexcept;
     task<result<std::vector<stream_lag>>> lag(event cancelled);
 
   private:
@@ -39,6 +40,7 @@ class consumer : public std::enable_shared_from_this<consumer> {
     std::vector<lease_keeper> keepers_;
     detail::user_function<void, job> work_;
     std::atomic<bool> has_run_ = false;
+    std::atomic<bool> is_abandoned_ = false;
 };
 
 }  // namespace valkeyxx::patterns::consuming

@@ -23,12 +23,12 @@ group_consumer::group_consumer(client& servers, const strings& streams, const st
 
 group_consumer::~group_consumer() {
     consumer_->abandon();
-    consumer_->tasks().close();
 }
 
 result<void> group_consumer::run_with(detail::user_function<void, job> work) {
     if (this_thread_cancelled()) stop();
-    return consumer_->run(std::move(work), detail::event::never()).get();
+    const auto kept = consumer_;  // exit() may destroy this object meanwhile
+    return kept->run(std::move(work), detail::event::never()).get();
 }
 
 void group_consumer::stop() noexcept {

@@ -16,8 +16,8 @@ TEST(static_storage, outlives_what_the_library_keeps_for_itself) {
 }
 
 TEST(static_storage, lets_a_function_of_the_user_end_the_program) {
-    for (const char* place :
-         {"job", "beside_busy_job", "beside_endless_job", "on_error", "async_job", "loader", "on_loss", "callback"}) {
+    for (const char* place : {"job", "beside_busy_job", "beside_endless_job", "beside_other_consumer",
+                              "on_error_of_outage", "on_error", "async_job", "loader", "on_loss", "callback"}) {
         server().admin()({"FLUSHALL"});
         const auto ended = run_program({VALKEYXX_EXITING, "valkey://" + server().address(), place});
         EXPECT_EQ(ended, (program_result{.exit_code = 7, .out = "", .err = ""})) << place;
