@@ -56,8 +56,7 @@ int valkeyxx::cli::run_program(int argc, char** argv) {
     fill_closed_outputs();
     valkeyxx::cli::remember_urls(argc, argv);
     const auto fail = [argc, argv](const std::string& sentence) {
-        const auto about_key = misplaced_key_in({argv, argv + argc});
-        complain(about_key ? *about_key : without_urls(sentence));
+        complain(without_keys(without_urls(sentence), {argv, argv + argc}));
         return 1;
     };
     CLI::App program{"Valkey clusters from the command line.", "valkeyxx"};

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "cli/options/duration.hpp"
+#include "cli/options/misplaced_key.hpp"
 #include "cli/options/password.hpp"
 
 namespace valkeyxx::cli {
@@ -145,6 +146,7 @@ config connection_options::settings(const std::string& last_url) const {
         settings.limit_blocking = true;  // an explicit time limit also applies to blocking commands
     }
     transport_.apply(settings);
+    refuse_keys_in_paths(settings);
     if (!read_from_.empty()) settings.reads = *parse_reader(read_from_);
     if (!zone_.empty()) settings.availability_zone = zone_;
     if (settings.reads == read_from::same_zone && settings.availability_zone.empty()) {

@@ -1,14 +1,19 @@
-// Finds a key that was given in place of the path of its file, so that no error quotes it.
+// Finds a key that was given in place of the path of its file, so that no output quotes it.
 #pragma once
 
-#include <optional>
 #include <span>
 #include <string>
 
+#include <valkeyxx/config.hpp>
+
 namespace valkeyxx::cli {
 
-/// The error for the first option for a file whose value is PEM; nullopt if there is none. A shell may have split the
-/// key into many words, and an error about any of these would show a part of it.
-[[nodiscard]] std::optional<std::string> misplaced_key_in(std::span<const char* const> words);
+/// The error, or another one in its place if it may show a part of a key in the words of the command line. A shell may
+/// have split the key into many words.
+[[nodiscard]] std::string without_keys(const std::string& error, std::span<const char* const> words);
+
+/// Throws std::runtime_error if a path is the text of a key. The library does not look at paths that it does not need,
+/// but `doctor` prints them.
+void refuse_keys_in_paths(const config& settings);
 
 }  // namespace valkeyxx::cli

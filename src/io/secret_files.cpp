@@ -8,8 +8,9 @@
 #include <utility>
 
 #include "base/immortal.hpp"
-#include "base/key_text.hpp"
 #include "io/system/system.hpp"
+
+#include <valkeyxx/detail/key_text.hpp>
 
 namespace valkeyxx::io {
 namespace {
@@ -17,8 +18,7 @@ namespace {
 using system::file_contents;
 
 // A command that decrypts a key may ask for a passphrase first.
-constexpr system::pipe_limits waits_for_pipe{.for_writer = std::chrono::seconds{1},
-                                             .for_end = std::chrono::seconds{60}};
+constexpr std::chrono::seconds longest_wait_for_pipe{60};
 
 error unusable_file(std::string why) {
     return {errc::invalid_argument, std::move(why)};
@@ -43,15 +43,21 @@ result<std::string> bytes_of(file_contents file, std::size_t most_kib) {
 // The bytes of the pipes that this process has read. Thread-safe.
 class read_pipes {
   public:
-    result<std::string> read(const std::string& path, std::size_t most_kib, reading when) const {
+    result<std::string> read(const std::string& path, const secret_limits& limits, reading when) const {
         const key pipe{path, system::version_of(path).number};  // a shell uses /dev/fd/63 again and again
-        if (auto known = find(pipe)) return *std::move(known);
-        if (when == reading::again) return unusable_file("it has become a pipe, which only a new client reads");
+        if (when == reading::again) {
+            if (auto known = find(pipe)) return *std::move(known);
+            return unusable_file("it has become a pipe, which only a new client reads");
+        }
         const std::lock_guard one_reader{reader_mutex_};
-        if (auto known = find(pipe)) return *std::move(known);
-        auto bytes = bytes_of(system::read_pipe(path, most_kib * 1024, waits_for_pipe), most_kib);
+        // A named pipe may have another writer by now. Nobody waits for one.
+        auto known = find(pipe);
+        const auto for_writer = known ? std::chrono::milliseconds{} : limits.for_writer;
+        auto file = system::read_pipe(path, limits.most_kib * 1024, {for_writer, longest_wait_for_pipe});
+        if (known && !file.failure && file.bytes.empty()) return *std::move(known);
+        auto bytes = bytes_of(std::move(file), limits.most_kib);
         const std::lock_guard lock{map_mutex_};
-        if (bytes && !bytes->empty()) bytes_.emplace(pipe, *bytes);
+        if (bytes && !bytes->empty()) bytes_.insert_or_assign(pipe, *bytes);
         return bytes;
     }
 
@@ -71,19 +77,19 @@ class read_pipes {
 
 }  // namespace
 
-result<std::string> read_secret_file(const std::string& path, std::size_t most_kib, reading when) {
+result<std::string> read_secret_file(const std::string& path, const secret_limits& limits, reading when) {
     if (system::is_pipe(path)) {
         static const base::immortal<read_pipes> pipes;
-        return (*pipes).read(path, most_kib, when);
+        return (*pipes).read(path, limits, when);
     }
-    auto file = system::read_regular_file(path, most_kib * 1024);
-    if (file.failure && base::is_key_text(path))
+    auto file = system::read_regular_file(path, limits.most_kib * 1024);
+    if (file.failure && detail::is_key_text(path))
         return unusable_file("it is the text of a key or a certificate, not the path of a file");
-    return bytes_of(std::move(file), most_kib);
+    return bytes_of(std::move(file), limits.most_kib);
 }
 
 std::string named_file(const std::string& name, const std::string& path) {
-    return base::is_key_text(path) ? name : name + " \"" + path + "\"";
+    return detail::is_key_text(path) ? name : name + " \"" + path + "\"";
 }
 
 }  // namespace valkeyxx::io

@@ -2,6 +2,7 @@
 // shell.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -15,10 +16,14 @@ enum class reading : std::uint8_t {
     again,  ///< to renew the contents, in an event loop: it does not wait
 };
 
+struct secret_limits {
+    std::size_t most_kib;                  ///< for the size
+    std::chrono::milliseconds for_writer;  ///< of a named pipe, to open it
+};
+
 /// All bytes of the file. A pipe can be read only once, so the process keeps its bytes for later calls. The error
 /// (`invalid_argument`) is the reason alone, without the path.
-/// @param most_kib  the limit for the size, in KiB
-result<std::string> read_secret_file(const std::string& path, std::size_t most_kib, reading when);
+result<std::string> read_secret_file(const std::string& path, const secret_limits& limits, reading when);
 
 /// `name "path"`, for an error. If the path is the text of a key, only the name.
 std::string named_file(const std::string& name, const std::string& path);

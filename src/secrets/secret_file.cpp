@@ -9,7 +9,7 @@
 namespace valkeyxx::secrets {
 namespace {
 
-constexpr std::size_t largest_kib = 64;
+constexpr io::secret_limits of_password_file{.most_kib = 64, .for_writer = std::chrono::seconds{1}};
 
 error unusable(std::string why) {
     return {errc::invalid_argument, std::move(why)};
@@ -47,7 +47,7 @@ result<std::string> only_line_of(std::string_view text) {
 }  // namespace
 
 result<std::string> read_secret(const std::string& option, const std::string& path, io::reading when) {
-    const auto bytes = io::read_secret_file(path, largest_kib, when);
+    const auto bytes = io::read_secret_file(path, of_password_file, when);
     auto line = bytes ? only_line_of(*bytes) : bytes;
     if (line) return line;
     return unusable(io::named_file(option, path) + " cannot be used: " + line.error().text());

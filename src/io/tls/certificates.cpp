@@ -3,6 +3,7 @@
 #include <openssl/err.h>
 #include <openssl/pem.h>
 #include <openssl/ssl.h>
+#include <chrono>
 #include <cstddef>
 #include <filesystem>
 #include <limits>
@@ -33,7 +34,8 @@ error bad_tls(const std::string& what) {
 
 namespace {
 
-constexpr std::size_t largest_pem_kib = std::size_t{16} * 1024;  // the authorities of Debian have about 200 KiB
+// The authorities of Debian have about 200 KiB. A command that decrypts a key may ask for a passphrase first.
+constexpr secret_limits of_pem_file{.most_kib = std::size_t{16} * 1024, .for_writer = std::chrono::seconds{60}};
 
 template <auto Free>
 struct freed_by {
@@ -91,7 +93,7 @@ result<pem_source> from_file(const std::string& option, const std::string& path,
                              reading when) {
     pem_source source{.pem = {}, .name = named_file(option, path), .when_none = {}};
     source.when_none = "no " + what + " can be read from " + source.name + ": ";
-    auto bytes = read_secret_file(path, largest_pem_kib, when);
+    auto bytes = read_secret_file(path, of_pem_file, when);
     if (!bytes) return bad_tls(source.when_none + bytes.error().text());
     source.pem = *std::move(bytes);
     return source;

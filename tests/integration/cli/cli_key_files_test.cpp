@@ -61,7 +61,6 @@ TEST_F(key_files, that_never_end_or_never_begin_are_refused) {
     EXPECT_THAT(shell(with_key + "<(yes 2>&-) PING").err, HasSubstr("it is larger than 16 MiB"));
     EXPECT_THAT(shell(with_key + "/dev/zero PING").err, HasSubstr("it is not a regular file or a pipe"));
     EXPECT_THAT(shell(with_key + "<(true) PING").err, HasSubstr("it is empty"));
-    EXPECT_THAT(shell("mkfifo $FOLDER/fifo; " + with_key + "$FOLDER/fifo PING").err, HasSubstr("no program writes"));
     EXPECT_THAT(shell("truncate -s 100G $FOLDER/huge; vk exec --cacert $FOLDER/huge PING").err,
                 HasSubstr("it is larger than 16 MiB"));
     EXPECT_THAT(shell("vk exec --cacert $CA --password-file /dev/zero PING").err, HasSubstr("longer than 64 KiB"));
@@ -77,9 +76,15 @@ TEST_F(key_files, given_as_text_in_place_of_a_path_are_not_shown) {
             EXPECT_THAT(ended.out + ended.err, Not(HasSubstr(part)));
         }
     }
-    for (const char* text : {"$(base64 -w 0 $KEY)", "$(grep -v -- ----- $KEY)"}) {
-        const auto ended = shell(std::string{"vk exec --cert $CERT --key \""} + text + "\" PING");
-        EXPECT_THAT(ended.err, HasSubstr("from private_key_file: it is the text of a key"));
+    for (const char* line :
+         {R"sh(vk exec --cert $CERT --key "$(base64 -w 0 $KEY)" PING)sh",
+          R"sh(vk exec --cert $CERT --key "$(grep -v -- ----- $KEY)" PING)sh",
+          R"sh(vk exec --password-file "$(base64 -w 0 $KEY)" PING)sh", "vk scan --key $(base64 $KEY)",
+          R"sh(vk scan --tls-key "$(cat $KEY)")sh", "vk scan --url valkeys://127.0.0.1?tls_key=$(cat $KEY)",
+          R"sh(vk doctor --insecure --cacert "$(cat $KEY)")sh"}) {
+        const auto ended = shell(line);
+        EXPECT_THAT(ended.err, HasSubstr("a key or a certificate")) << line;
+        EXPECT_THAT(ended.out + ended.err, Not(HasSubstr(part))) << line;
     }
 }
 

@@ -1,11 +1,11 @@
 // The text of a key is told from the path of a file.
-#include "base/key_text.hpp"
+#include <valkeyxx/detail/key_text.hpp>
 
 #include <gtest/gtest.h>
 
 #include <string>
 
-namespace valkeyxx::base::key_text_test {
+namespace valkeyxx::detail::key_text_test {
 namespace {
 
 TEST(key_text, is_recognized_in_the_forms_in_which_people_pass_it) {
@@ -26,4 +26,4 @@ TEST(key_text, is_not_a_path) {
 }
 
 }  // namespace
-}  // namespace valkeyxx::base::key_text_test
+}  // namespace valkeyxx::detail::key_text_test
