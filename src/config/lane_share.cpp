@@ -7,6 +7,7 @@
 namespace valkeyxx::detail {
 
 config share_of_lane(const config& whole, std::size_t lane) {
+    if (whole.lanes == 1) return whole;
     config part = whole;
     const auto divide = [&](const char* name, std::size_t config::*limit) {
         const std::size_t all = whole.*limit;

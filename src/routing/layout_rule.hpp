@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 
 #include <valkeyxx/result.hpp>
 #include <valkeyxx/value.hpp>
@@ -15,15 +16,18 @@ class layout_rule {
   public:
     enum class verdict : std::uint8_t { cluster, one_server, ask_again };
 
-    /// @param is_standalone  the handshake of the connection has shown that the server has no cluster mode
-    [[nodiscard]] verdict after(const result<reply_view>& answer, bool is_standalone);
+    /// @param in_cluster  what the seed has said in its reply to HELLO; nullopt: nothing
+    [[nodiscard]] verdict after(const result<reply_view>& answer, std::optional<bool> in_cluster);
 
   private:
-    // Some proxies close the connection at a command that they do not know. A node that dies does that only once, since
-    // the next attempt ends before the question is sent.
-    static constexpr int closes_of_a_proxy = 3;
+    // Some proxies close the connection at a command that they do not know, or stay silent. A node that dies or stalls
+    // does that only once, since the next attempt ends in the handshake.
+    static constexpr int unanswered_by_proxy = 3;
 
-    int closes_in_a_row_ = 0;
+    int unanswered_in_a_row_ = 0;
 };
+
+/// Whether a question was sent, and has got no valid reply.
+[[nodiscard]] bool is_unanswered(const error& why) noexcept;
 
 }  // namespace valkeyxx::routing

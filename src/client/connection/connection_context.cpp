@@ -50,6 +50,8 @@ connection_context::connection_context(io::context& loop, config settings, detai
 void connection_context::set_layout(detail::layout servers, const config& limits) {
     if (cache_) cache_->set_layout(config_, servers);  // first, since it may throw
     servers_ = servers;
+    connects_for_layout_ = stats_.connects;
+    for (node_tally& of_seed : tallies_) of_seed.most = of_seed.open;  // its next connection replaces none
     config_.max_in_flight_per_shard = limits.max_in_flight_per_shard;
     config_.max_bytes_in_flight_per_shard = limits.max_bytes_in_flight_per_shard;
     if (keeps_room_for_shards()) admission_.reserve_for_shards();

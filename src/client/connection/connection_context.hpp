@@ -69,6 +69,7 @@ struct node_tally {
 struct node_connect_state {
     protocol::address_memory<io::address> addresses;
     protocol::greeting_memory words;
+    std::optional<bool> in_cluster;  ///< as the last reply to HELLO has said
 };
 
 class connection_context : public std::enable_shared_from_this<connection_context> {
@@ -103,6 +104,8 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     [[nodiscard]] detail::layout layout() const noexcept { return servers_; }
     /// Whether calls wait until the seed has said what the layout is.
     [[nodiscard]] bool is_undecided() const noexcept { return servers_ == detail::layout::undecided; }
+    /// Whether the client has made exactly one connection, apart from those that asked for the layout.
+    [[nodiscard]] bool has_first_connection() const noexcept { return stats_.connects == connects_for_layout_ + 1; }
     /// Whether there is one primary, which gets all commands except reads from replicas.
     [[nodiscard]] bool one_shard() const noexcept { return servers_ != detail::layout::cluster; }
     /// Whether sentinels name the primary.
@@ -281,6 +284,7 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     watched_connections watched_;
     admission admission_;
     stats stats_;
+    std::uint64_t connects_for_layout_ = 0;
     reporter reporter_{config_, router_, *thrown_};
     authenticator authenticator_{*this};
     std::unique_ptr<reply_cache> cache_;

@@ -31,57 +31,65 @@ layout_probe::layout_probe(engine& e)
       pauses_{e.settings().retry_delay, e.settings().max_retry_delay} {}
 
 void layout_probe::want(io::time_point now, routing::node_id /*informed*/) {
-    if (!busy() && !engine_.closed()) ask(now);
+    if (engine_.closed()) return;
+    if (!busy()) ask(now);
+    if (engine_.settings().when_down == down_policy::fail && is_down(now)) fail_calls_that_cannot_wait(now);
 }
 
 void layout_probe::ask(io::time_point now) noexcept {
+    asked_at_ = now;
     question_.ask(now + engine_.settings().connect_timeout + engine_.settings().command_timeout);
 }
 
 void layout_probe::answered(const result<reply_view>& answer) {
     if (engine_.closed()) return;
-    engine_.timers().add(*this, io::clock::now());  // not now, since a connection or a new call is on the stack
-    const bool has_reply = answer || answer.error() == errc::server_error;
-    const connection* const on = has_reply ? question_.wire.on : nullptr;
-    verdict_ = rule_.after(answer, on != nullptr && on->ready() && on->greeting().is_standalone());
+    const auto now = io::clock::now();
+    engine_.timers().add(*this, now);  // not at once, since a connection or a new call is on the stack
+    verdict_ = rule_.after(answer, engine_.connect_state_of(question_.node()).in_cluster);
+    failure_.reset();
     if (answer) return;
     const error& why = answer.error();
-    // For the calls, which were not sent, the lost connection of the question is one that could not be made.
     const bool is_lost = why == errc::connection_lost || why == errc::timed_out;
-    failure_ = error{{.code = is_lost ? errc::cannot_connect : why.which(),
-                      .text = why.text(),
-                      .server_code = std::string{why.server_code()}}};
+    failure_ = is_lost && !routing::is_unanswered(why) ? error{errc::cannot_connect, why.text()} : why;
+    // Between its calls, a synchronous client does not notice that an attempt has failed.
+    failed_at_ = std::min(now, asked_at_ + engine_.settings().connect_timeout);
+}
+
+bool layout_probe::is_down(io::time_point now) const noexcept {
+    const config& c = engine_.settings();
+    return failure_ && *failure_ == errc::cannot_connect && now - failed_at_ < c.connect_timeout + c.max_retry_delay;
 }
 
 void layout_probe::on_due(io::time_point now) {
     if (!verdict_) return ask(now);
     if (*verdict_ != verdict::ask_again) return decide();
     verdict_.reset();
-    ++failures_;
     if (failure_) {
         engine_.topology().missing(*failure_, true);
-        fail_calls_that_cannot_wait();
+        fail_calls_that_cannot_wait(now);
     }
     if (engine_.limits().has_waiting()) {
         engine_.timers().add(*this, now + pauses_.next(engine_.router().random()));
     } else {
-        failures_ = 0;
         pauses_.reset();
     }
 }
 
-void layout_probe::fail_calls_that_cannot_wait() {
-    const bool is_down = *failure_ == errc::cannot_connect;
-    const bool fails_all = failure_->which() == errc::authentication_failed ||
-                           (is_down && engine_.settings().when_down == down_policy::fail);
-    engine_.limits().refuse_waiting(*failure_, [&](const request& r) {
-        return fails_all || (is_down && !engine_.dispatcher().may_send_again(r, failures_));
-    });
+void layout_probe::fail_calls_that_cannot_wait(io::time_point now) {
+    const bool is_shut_out = failure_->which() == errc::authentication_failed;
+    if (!is_shut_out && !is_down(now)) return;
+    const bool fails_all = is_shut_out || engine_.settings().when_down == down_policy::fail;
+    engine_.limits().refuse_waiting(
+        *failure_, [&](const request& r) { return fails_all || !engine_.dispatcher().may_send_again(r, 1); });
 }
 
 void layout_probe::decide() {
     leave_server(engine_, question_.node(), error{errc::client_closed, "its question is answered"},
                  [](const connection& c) { return c.is_for_probes(); });
+    // A proxy that has closed the connection at the question is not down.
+    engine_.dialling_of(question_.node()) = {};
+    engine_.router().set_health(question_.node(), routing::health::well);
+    engine_.health().review(question_.node());
     const detail::server_kind& servers = verdict_ == verdict::cluster ? whole_cluster : one_server;
     engine_.decide_layout(servers, detail::checked(engine_.settings(), servers.layout));
 }

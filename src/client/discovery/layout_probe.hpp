@@ -31,7 +31,9 @@ class layout_probe final : public topology_updater, private timed {
     void answered(const result<reply_view>& answer);
     void on_due(io::time_point now) override;
     void decide();
-    void fail_calls_that_cannot_wait();
+    // Whether an attempt to connect has failed just now.
+    [[nodiscard]] bool is_down(io::time_point now) const noexcept;
+    void fail_calls_that_cannot_wait(io::time_point now);
 
     engine& engine_;
     internal_query question_;
@@ -39,7 +41,8 @@ class layout_probe final : public topology_updater, private timed {
     routing::backoff pauses_;
     std::optional<verdict> verdict_;  // from the answer until on_due()
     std::optional<error> failure_;    // of the last question
-    int failures_ = 0;                // since the last time that no call was waiting
+    io::time_point asked_at_{};
+    io::time_point failed_at_{};
 };
 
 }  // namespace valkeyxx::clients

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "integration/testing/deployments.hpp"
+#include "testing/scripted/fake_server.hpp"
 
 namespace valkeyxx::testing::one_host_test {
 namespace {
@@ -104,12 +105,15 @@ TEST_P(one_host, keys_of_several_slots_follow_the_rules_of_the_servers) {
 TEST_P(one_host, pipeline_takes_effect_once) {
     pipeline batch;
     for (const char* key : {"a", "b", "c", "a", "b", "c"}) batch.add(incr(key));
-    servers.lose_next_reply({"INCR", "b"});
+    servers.lose_next_reply("INCR b");
     client{url("&repeat=exactly_once")}.execute(batch).throw_first_error();
     EXPECT_EQ(servers.lost_replies(), 1);
     EXPECT_EQ(other.execute(get("b")), "2");
 
+    batch.add(set("a", 1));
+    batch.add(incr("a"));
     batch.add(del("a", "b"));
+    servers.lose_next_reply("SET a");
     client{url("&repeat=exactly_once")}.execute(batch).throw_first_error();
     EXPECT_EQ(other.execute(exists("a", "b")), 0);
     EXPECT_EQ(other.execute(get("c")), "4");
@@ -194,6 +198,19 @@ TEST_P(one_host, warns_that_it_has_one_lane) {
     c.execute(set("b", 1), [&](const auto& r) { done.set_value(r.has_value()); });
     EXPECT_TRUE(done.get_future().get());
     EXPECT_THAT(heard->names(), Contains("lanes_not_used"));
+}
+
+TEST(one_host_of_a_proxy, that_cannot_answer_the_question_is_a_single_server) {
+    for (const answer& instead : {answer::close(), answer::reset(), answer{"garbage\r\n"}, answer{"+OK\r\n"}}) {
+        fake_server proxy{fake_server::handler{[&](const fake_server::request& words) {
+            if (words.front() == "CLUSTER") return instead;
+            return answer_greeting(words).value_or(answer{":7\r\n"});
+        }}};
+        for (const std::string protocol : {"2", "3"}) {
+            client c{url_of({"127.0.0.1", proxy.port()}, "&when_down=fail&protocol=" + protocol)};
+            EXPECT_EQ(c.execute(del("a", "b")), 7);
+        }
+    }
 }
 
 TEST(one_host_of_a_cluster, may_be_a_replica_or_have_reads_from_replicas) {

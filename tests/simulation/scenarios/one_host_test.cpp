@@ -83,6 +83,42 @@ SCENARIO(one_host, that_is_a_single_server_is_asked_once_and_keeps_one_connectio
     EXPECT_EQ(servers.count_of("CLUSTER SLOTS"), 1);
 }
 
+SCENARIO_FOR(one_host, that_is_down_leaves_a_blocking_call_its_time, client_kind kind, synchronous, asynchronous) {
+    deployment servers{one_server};
+    servers.primary().crash();
+    either_client c{kind, asking(servers)};
+    const auto worker = start(c, raw("BLPOP", "jobs", 20));
+    pass(10s);
+    servers.primary().restart();
+    EXPECT_TRUE(worker.get().value().view().is_null());
+    EXPECT_GE(worker.took(), 20s);
+    EXPECT_LT(worker.took(), 21s);
+}
+
+SCENARIO_FOR(one_host, that_is_cut_off_fails_calls_at_once_on_request, client_kind kind, synchronous, asynchronous) {
+    deployment servers{three_shards};
+    servers.primary().cut_off();
+    either_client c{kind, asking(servers, "when_down=fail")};
+    EXPECT_EQ(ending_of(call(c, incr("a"))), "cannot_connect, not run");
+    const auto second = start(c, incr("a"));
+    EXPECT_EQ(ending_of(second.get()), "cannot_connect, not run");
+    EXPECT_EQ(second.took(), 0ms);
+    servers.primary().end_cut();
+    pass(1min);
+    EXPECT_EQ(ending_of(call(c, incr("a"))), "ok") << "an old failure does not count";
+}
+
+SCENARIO(one_host, that_is_a_replica_without_a_cluster_answers_reads) {
+    deployment servers{one_server_with_replica};
+    config settings = asking(servers);
+    settings.seeds = {servers.replica().address()};
+    client c{settings};
+    EXPECT_EQ(c.topology()->shards().size(), 1U);
+    c.execute(get("a"));
+    EXPECT_EQ(servers.primary().count_of("GET"), 0);
+    EXPECT_EQ(statistics_of(c, servers.replica().address()).reconnects, 0U);
+}
+
 SCENARIO(one_host, is_no_longer_needed_once_it_has_led_to_its_cluster) {
     deployment servers{three_shards};
     client c{asking(servers, "command_timeout=30s")};

@@ -179,7 +179,6 @@ const protocol::handshake& handshaker::accept(io::time_point now) {
     is_anonymous_ = handshake_->is_anonymous();
     is_unidentified_ = handshake_->is_unidentified() && !owner_.is_listener_only();
     at_replica_ = handshake_->at_replica();
-    is_standalone_ = protocol_ == 3 && !handshake_->in_cluster();
     if (at_replica_) context_.node_listener().at_replica(owner_);
     if (handshake_->in_cluster() && context_.layout() == detail::layout::one_server &&
         context_.report().is_first(reporter::once::no_cluster)) {
@@ -188,6 +187,7 @@ const protocol::handshake& handshaker::accept(io::time_point now) {
                                "cluster=yes to the URL",
                                &owner_.at());
     }
+    if (protocol_ == 3) context_.connect_state_of(owner_.node()).in_cluster = handshake_->in_cluster();
     auto& words = context_.connect_state_of(owner_.node()).words;
     words.worked(handshake_->words());
     incomplete_ = handshake_->incomplete() || words.checks();

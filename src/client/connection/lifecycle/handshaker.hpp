@@ -55,8 +55,6 @@ class handshaker final : private protocol::membership {
 
     /// Whether the server was a replica then, as far as it has told.
     [[nodiscard]] bool at_replica() const noexcept { return at_replica_; }
-    /// Whether the server has said that it has no cluster mode. It does so only in RESP3.
-    [[nodiscard]] bool is_standalone() const noexcept { return is_standalone_; }
     /// The ID of the node in its cluster; empty: it was not asked, or has not told it.
     [[nodiscard]] const std::string& node_id() const noexcept { return node_id_; }
     /// See protocol::handshake::is_anonymous().
@@ -109,7 +107,6 @@ class handshaker final : private protocol::membership {
     bool subscribed_ = false;
     bool incomplete_ = false;
     bool at_replica_ = false;
-    bool is_standalone_ = false;
     bool is_anonymous_ = false;
     bool is_unidentified_ = false;
     bool outdated_ = false;  // the credentials have changed since they were requested

@@ -112,11 +112,8 @@ void batch::start_groups() noexcept {
         const auto which = !engine_->runs_once()                   ? features::once_scope::marked
                            : engine_->once().leaves_out_optional() ? features::once_scope::required
                                                                    : features::once_scope::harmful;
-        // Only keys of several slots in one command make the groups of a cluster and of a single server differ.
-        const auto spans = [](const features::once_member& c) { return c.facts->route == key_route::cross_slot; };
-        groups_.clear();
-        if (!engine_->is_undecided() || std::ranges::none_of(all, spans))
-            groups_ = features::group_once(all, which, engine_->one_shard());
+        // Groups by slot are right for a single server, too.
+        groups_ = features::group_once(all, which, engine_->one_shard() && !engine_->is_undecided());
     } catch (const std::bad_alloc&) {
         groups_.clear();  // then each command is sent by itself
     }

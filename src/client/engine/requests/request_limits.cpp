@@ -29,11 +29,12 @@ bool request_limits::admits(request& r) {
     r.waited.reason = is_paused ? wait_reason::earlier : wait_reason::room;
     r.room.waits = true;  // for its parts, which start while later calls still wait
     admission_.enqueue(r);
-    if (!r.has_own_clock()) engine_.timers().add(r, r.deadline());
     if (engine_.is_undecided()) {
         r.waited.reason = wait_reason::topology;
-        engine_.topology().want(routing::no_node);
+        r.set_deadline(r.deadline() + engine_.preparer().time_to_block(r));
     }
+    if (!r.has_own_clock()) engine_.timers().add(r, r.deadline());
+    if (engine_.is_undecided()) engine_.topology().want(routing::no_node);
     return false;
 }
 
@@ -212,14 +213,21 @@ std::string request_limits::load() const {
 }
 
 void request_limits::refuse_waiting(const error& why, const std::function<bool(const request&)>& which) noexcept {
-    // The owner of a request that fails may give up others, so the search begins again after each.
-    for (admission::queue& all = admission_.waiting();;) {
-        const auto found = std::find_if(all.begin(), all.end(), std::cref(which));
-        if (found == all.end()) return;
-        request& r = *found;
+    admission::queue& all = admission_.waiting();
+    for (auto next = all.begin(); next != all.end();) {
+        request& r = *next++;
+        if (!which(r)) continue;
         leave_client_queue(r);
+        const std::size_t left = all.size();
         engine_.refuse(r, why);
+        if (all.size() != left) next = all.begin();  // its owner has given up others, or started some
     }
+}
+
+void request_limits::layout_is_decided() noexcept {
+    // A request that starts gets its time to block from request_preparer.
+    for (request& r : admission_.waiting()) r.set_deadline(r.deadline() - engine_.preparer().time_to_block(r));
+    resume();
 }
 
 void request_limits::close(const error& why) noexcept {

@@ -63,6 +63,8 @@ class request_limits {
         admission_.set_paused(false);
         admit_waiting();
     }
+    /// Ends the pause of layout::undecided.
+    void layout_is_decided() noexcept;
     /// Fails those of the requests that wait for the limits of the client which `which` selects.
     void refuse_waiting(const error& why, const std::function<bool(const request&)>& which) noexcept;
     void leave_client_queue(request& r) noexcept;

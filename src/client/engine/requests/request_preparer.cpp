@@ -36,10 +36,8 @@ namespace {
 constexpr const char* wait_needs_slot =
     "with several lanes, only the target on_slot() leads it to the connection of a write: use that, or confirmed_by()";
 
-// The deadline of a command that may block forever.
-io::time_point far_future(io::time_point from) {
-    return from + std::chrono::hours{24 * 365 * 10};
-}
+// What a command that may block forever adds to its deadline.
+constexpr std::chrono::hours ten_years{24 * 365 * 10};
 
 [[gnu::always_inline]] inline void choose_lease(request& r) noexcept {
     const auto of_call = r.leases() != nullptr ? r.leases()->reason() : routing::lease_reason::none;
@@ -321,9 +319,21 @@ void request_preparer::prepare_blocking(request& r, std::span<const std::string_
         r.wire.blocking = std::make_unique<features::blocking_call>(*r.facts().info, r.bytes(), begun,
                                                                     engine_.settings().blocking_check_interval);
     }
-    if (r.is_part() || engine_.settings().limit_blocking || own.has_limit()) return;
-    const auto time = *blocking_time(*r.facts().info, words);
-    r.set_deadline(time == std::chrono::milliseconds::max() ? far_future(r.deadline()) : r.deadline() + time);
+    r.set_deadline(r.deadline() + time_to_block(r, words));
+}
+
+std::chrono::milliseconds request_preparer::time_to_block(const request& r,
+                                                          std::span<const std::string_view> words) const noexcept {
+    if (r.is_part() || engine_.settings().limit_blocking || r.own().has_limit()) return {};
+    const auto time = blocking_time(*r.facts().info, words).value_or(std::chrono::milliseconds{});
+    return time == std::chrono::milliseconds::max() ? ten_years : time;
+}
+
+std::chrono::milliseconds request_preparer::time_to_block(const request& r) const noexcept try {
+    if (r.facts().how != handling::blocks) return {};
+    return time_to_block(r, routing::words_of(r.bytes()));
+} catch (const std::bad_alloc&) {
+    return {};  // only its deadline is affected
 }
 
 // After the user's MULTI, commands are only queued. Their EXEC is confirmed.

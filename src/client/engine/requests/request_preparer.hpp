@@ -2,6 +2,7 @@
 // Requires the engine's lock. Functions that are not noexcept may throw std::bad_alloc: see engine::proceed().
 #pragma once
 
+#include <chrono>
 #include <span>
 #include <string>
 #include <string_view>
@@ -31,6 +32,8 @@ class request_preparer {
     [[nodiscard]] bool prepare(request& r);
     /// A server has described its command, which the table does not know, so its facts have changed.
     void described(request& r) noexcept;
+    /// What prepare() adds to its deadline, since its command blocks.
+    [[nodiscard]] std::chrono::milliseconds time_to_block(const request& r) const noexcept;
     /// What its attempt needs to know.
     [[nodiscard]] routing::subject subject_of(const request& r) const noexcept;
 
@@ -41,6 +44,8 @@ class request_preparer {
     // For requests that need more than routing by slot.
     [[nodiscard]] bool prepare_special(request& r);
     void prepare_blocking(request& r, std::span<const std::string_view> words);
+    [[nodiscard]] std::chrono::milliseconds time_to_block(const request& r,
+                                                          std::span<const std::string_view> words) const noexcept;
     // Makes WAIT count for the request, if it is a write.
     void watch_write(request& r) noexcept;
     // False: the request has failed.

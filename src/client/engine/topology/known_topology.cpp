@@ -21,7 +21,7 @@ known_topology::known_topology(engine& e, const detail::server_kind& servers)
 
 // Without discovery, the seeds are the topology: the first is the primary, and the others can take its place.
 // config::replicas only answer reads.
-void known_topology::adopt_seeds() {
+shard_map known_topology::map_of_seeds() const {
     const auto reached = [this](const endpoint& seed) {
         return engine_.settings().remap_seeds && engine_.settings().address_remap
                    ? engine_.settings().address_remap(seed)
@@ -32,11 +32,16 @@ void known_topology::adopt_seeds() {
         all.replicas.push_back({.address = reached(engine_.settings().seeds[i])});
     }
     for (const endpoint& replica : engine_.settings().replicas) all.replicas.push_back({.address = reached(replica)});
-    engine_.router().adopt(shard_map{{std::move(all)}}, engine_.router().tick());
+    return shard_map{{std::move(all)}};
+}
+
+void known_topology::adopt_seeds() {
+    engine_.router().adopt(map_of_seeds(), engine_.router().tick());
 }
 
 void known_topology::replace_updater(std::unique_ptr<topology_updater> next) noexcept try {
     former_updater_ = std::exchange(updater_, std::move(next));
+    map_.reset();
     why_no_map_.reset();
     if (engine_.settings().cache.shared && !engine_.cache()->is_shared()) engine_.cached().warn_of_own_cache();
     if (engine_.router().ready()) {
@@ -50,7 +55,8 @@ void known_topology::replace_updater(std::unique_ptr<topology_updater> next) noe
 
 std::shared_ptr<const shard_map> known_topology::current() {
     if (engine_.inherited()) return std::make_shared<const shard_map>();
-    if (!map_) map_ = std::make_shared<const shard_map>(engine_.router().snapshot());
+    if (!map_)
+        map_ = std::make_shared<const shard_map>(engine_.is_undecided() ? map_of_seeds() : engine_.router().snapshot());
     return map_;
 }
 

@@ -68,6 +68,7 @@ class known_topology {
     void followed_move(std::uint16_t slot);
 
   private:
+    [[nodiscard]] shard_map map_of_seeds() const;
     void leave_former_nodes();
 
     engine& engine_;
