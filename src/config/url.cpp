@@ -100,7 +100,8 @@ result<void> take_user(config& c, std::string_view text) {
     if (!take_said(c.username, *std::move(username)) || !take_said(c.password, *std::move(password))) {
         return urls::bad_url("the user or password before the host differs from that in the options");
     }
-    // "valkey://:@host" is what a template gives for an empty password.
+    // ":@" and "default:@" are what templates give for an empty password.
+    if (text == "default:" && c.password.empty()) c.username.clear();
     if (c.password.empty() && !c.username.empty())
         return urls::bad_url("there is a user but no password: write user:password@, or :password@");
     return {};

@@ -33,7 +33,7 @@ const std::vector<row> same_meaning{
     {{"redis+cluster://a:1,b:2", "valkey+cluster://a:1,b:2"}, "valkey://a:1,b:2?cluster=yes"},
     {{"valkeys+cluster://a:1,b:2", "rediss+cluster://a:1,b:2"}, "valkeys://a:1,b:2?cluster=yes"},
     {{"valkey+cluster://h?cluster=yes"}, "valkey://h?cluster=yes"},
-    {{"valkey+cluster://h?cluster=no", "redis://:@h", "redis://@h"}, "valkey://h"},
+    {{"valkey+cluster://h?cluster=no", "redis://:@h", "redis://@h", "redis://default:@h"}, "valkey://h"},
     {{"redis+cluster://h"}, "valkey+cluster://h"},
     {{"redis://:@h?password=pw"}, "valkey://:pw@h"},
     {{"redis+sentinel://a,b/orders/2"}, "valkey+sentinel://a:26379,b:26379/orders/2"},
