@@ -296,8 +296,7 @@ TEST(tls, refuses_files_that_it_cannot_use_at_once) {
     const auto said = why({.certificate_file = s.client.certificate, .private_key = secret});
     expect_in("no key can be read from private_key: ", said);
     EXPECT_EQ(said.find("hush"), std::string::npos) << said;
-    for (const auto path : {&tls_options::ca_file, &tls_options::ca_directory, &tls_options::certificate_file,
-                            &tls_options::private_key_file}) {
+    for (const auto path : {&tls_options::ca_file, &tls_options::certificate_file, &tls_options::private_key_file}) {
         tls_options misplaced{.certificate_file = s.client.certificate, .private_key_file = s.client.key};
         misplaced.*path = secret;
         const auto refusal = why(misplaced);
@@ -316,6 +315,7 @@ TEST(tls, refuses_a_folder_that_is_not_there) {
         return "none";
     };
     expect_in("ca_directory \"/no/where\" cannot be used: No such file or directory", refused("/no/where"));
+    expect_in("ca_directory cannot be used", refused("-----BEGIN%20PRIVATE%20KEY-----hush"));
     expect_in("ca_directory \"/dev/null\" cannot be used: it is not a directory", refused("/dev/null"));
 }
 
