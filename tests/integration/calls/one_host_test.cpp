@@ -43,8 +43,7 @@ class warnings final : public observer {
 };
 
 // The parameter: whether the host is a node of a cluster.
-class one_host : public ::testing::TestWithParam<bool> {
-  protected:
+struct one_host : ::testing::TestWithParam<bool> {
     static constexpr std::size_t keys = 30;
 
     [[nodiscard]] std::string url(const std::string& options = {}) const {

@@ -17,8 +17,7 @@ namespace {
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-class key_files : public ::testing::Test {
-  protected:
+struct key_files : ::testing::Test {
     // In the line, `vk` is the program with the address of the cluster. $CA, $CERT and $KEY are paths.
     [[nodiscard]] program_result shell(const std::string& line) const {
         const endpoint host = servers().primary_of("a");
