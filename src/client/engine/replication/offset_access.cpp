@@ -36,14 +36,13 @@ class offset_access::question {
         const bool is_refused = !answer && answer.error() == errc::server_error &&
                                 answer.error().which() != errc::authentication_failed &&
                                 !routing::may_answer_later(answer.error());
-        const result<void> access = is_refused ? result<void>{routing::needs_info(answer.error())} : result<void>{};
         if (!is_refused) ask_from_ = answer ? io::time_point::max() : io::clock::now() + std::chrono::seconds{1};
         while (!waiting_.empty()) {
             request& r = waiting_.front();
             waiting_.pop_front();
             r.move_to(request::place::nowhere);
-            if (!access || engine_.closed()) {
-                engine_.fail(r, access ? engine_.end_reason() : access.error(), executed::no);
+            if (is_refused || engine_.closed()) {
+                engine_.fail(r, is_refused ? routing::needs_info(answer.error()) : engine_.end_reason(), executed::no);
                 continue;
             }
             engine_.proceed(r, [&] { engine_.recovery().start_again(r); });
