@@ -3,6 +3,7 @@
 #include <string>
 #include <string_view>
 
+#include "command_core/library_calls.hpp"
 #include "features/exactly_once/once_script.hpp"
 #include "fuzz/target.hpp"
 #include "resp/server_error.hpp"
@@ -37,7 +38,12 @@ void check_as_error(std::string_view text) {
     require(why == errc::server_error, "an error reply is a server_error");
     require(why.text().starts_with(why.server_code()), "the code begins the text");
     const error noted = routing::read_error_to("*2\r\n$10\r\nEXPIRETIME\r\n$1\r\nk\r\n", text);
-    require(noted.which() == why.which() && noted.text().starts_with(why.text()), "a note on versions only adds text");
+    if (is_version_conflict(text)) {
+        require(noted == errc::transaction_conflict, "the refusal of the script for hashes is a conflict");
+    } else {
+        require(noted.which() == why.which() && noted.text().starts_with(why.text()),
+                "a note on versions only adds text");
+    }
     require(!routing::passes_by_itself(why) || routing::may_answer_later(why), "what passes is answered later");
     const auto clock = features::read_clock_error(text).value_or(std::chrono::milliseconds{0});
     require(clock.count() >= 0 && clock < std::chrono::milliseconds::max() / 4, "times can be added and subtracted");
