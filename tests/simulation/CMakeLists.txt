@@ -75,7 +75,8 @@ set_tests_properties(simulation.replicas PROPERTIES LABELS simulation TIMEOUT 60
 add_test(NAME simulation.replicas_withheld COMMAND valkeyxx_simulation --replicas --withhold-promises --runs 50)
 set_tests_properties(simulation.replicas_withheld PROPERTIES LABELS simulation TIMEOUT 600
                      PASS_REGULAR_EXPRESSION "a read (breaks its bound|misses an own write)")
-add_test(NAME simulation.fleet COMMAND valkeyxx_simulation --fleet small --clients $<IF:$<CONFIG:Release>,40,5>)
+# The bounds are for averages over the clients. With fewer clients, the busiest node exceeds them by chance.
+add_test(NAME simulation.fleet COMMAND valkeyxx_simulation --fleet small --clients 40)
 set_tests_properties(simulation.fleet PROPERTIES LABELS simulation TIMEOUT 600)
 add_test(NAME simulation.dialogues COMMAND valkeyxx_simulation --dialogues)
 set_tests_properties(simulation.dialogues PROPERTIES LABELS simulation TIMEOUT 600)
