@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "integration/testing/deployments.hpp"
+#include "support/features.hpp"
 #include "testing/scripted/fake_server.hpp"
 
 namespace valkeyxx::testing::one_host_test {
@@ -144,6 +145,7 @@ TEST_P(one_host, threads_make_their_first_calls_at_once) {
 }
 
 TEST_P(one_host, subscriber_gets_messages_and_notifications_of_all_shards) {
+    SKIP_WITHOUT("sharded Pub/Sub");
     other.execute(config_set("notify-keyspace-events", "E$"));
     client c{url()};
     subscriber feed = c.subscriber({.events = false});
@@ -160,6 +162,7 @@ TEST_P(one_host, subscriber_gets_messages_and_notifications_of_all_shards) {
 }
 
 TEST_P(one_host, shares_a_cache_with_a_client_that_knows_its_servers) {
+    SKIP_WITHOUT("client-side caching");
     config known = parse_url(url(is_cluster ? "&cluster=yes" : "&cluster=no")).value();
     config asking = parse_url(url()).value();
     known.cache.shared = asking.cache.shared = std::make_shared<shared_cache>(cache_options{.max_silence = 60s});
