@@ -146,6 +146,8 @@ class one_run {
 
     void close() {
         stats_ = client_.statistics();
+        world_.net.observed().add(stats_);
+        for (const node_stats& node : client_.node_statistics()) world_.net.observed().add(node);
         check_refreshes(world_, stats_);
         load_.stop();
         if (good()) client_.check_bytes();

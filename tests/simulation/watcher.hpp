@@ -10,11 +10,7 @@ namespace valkeyxx::simulation {
 
 class watcher final : public observer {
   public:
-    explicit watcher(trace& log, bool commands = false, bool starts = false)
-        : log_{log}, commands_{commands}, starts_{starts} {}
-
-    [[nodiscard]] bool wants_commands() const override { return commands_; }
-    [[nodiscard]] bool wants_starts() const override { return starts_; }
+    explicit watcher(trace& log) : log_{log} {}
 
     void connected(const endpoint& node, int protocol) override {
         log_([&] { return "client: connected to " + node.text() + ", RESP" + std::to_string(protocol); });
@@ -48,8 +44,6 @@ class watcher final : public observer {
 
   private:
     trace& log_;
-    bool commands_;
-    bool starts_;
 };
 
 }  // namespace valkeyxx::simulation

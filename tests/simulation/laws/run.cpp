@@ -15,6 +15,7 @@
 #include <valkeyxx/credentials.hpp>
 #include <valkeyxx/sentinel_link.hpp>
 #include <valkeyxx/shared_cache.hpp>
+#include "hashing_observer.hpp"
 
 namespace valkeyxx::simulation::laws {
 namespace {
@@ -75,8 +76,10 @@ class whole_run {
         const scenario& plan = stage_.plan;
         config c = stage_.settings();
         if (plan.observed != observation::none) {
-            c.watcher = std::make_shared<watcher>(world_.log, plan.observed >= observation::commands,
-                                                  plan.observed == observation::starts);
+            c.watcher = std::make_shared<observers>(std::vector<std::shared_ptr<observer>>{
+                std::make_shared<watcher>(world_.log),
+                std::make_shared<hashing_observer>(world_.net.observed(), plan.observed >= observation::commands,
+                                                   plan.observed == observation::starts)});
         }
         if (plan.has_credential_source) c.credentials = slow_source(std::exchange(c.password, {}));
         if (plan.shares_cache) c.cache.shared = std::make_shared<shared_cache>(c.cache);
