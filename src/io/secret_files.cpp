@@ -17,9 +17,6 @@ namespace {
 
 using system::file_contents;
 
-// A command that decrypts a key may ask for a passphrase first.
-constexpr std::chrono::seconds longest_wait_for_pipe{60};
-
 error unusable_file(std::string why) {
     return {errc::invalid_argument, std::move(why)};
 }
@@ -27,8 +24,10 @@ error unusable_file(std::string why) {
 result<std::string> bytes_of(file_contents file, std::size_t most_kib) {
     using kind = file_contents::kind;
     constexpr std::size_t kib = 1024;
-    if (file.failure == std::errc::timed_out)
-        return unusable_file("it is a pipe, and the program that writes to it has not finished within 60 s");
+    if (file.failure == std::errc::timed_out) {
+        return unusable_file("it is a pipe, and the program that writes to it has not finished within " +
+                             std::to_string(longest_wait_for_pipe.count()) + " s");
+    }
     if (file.failure) return unusable_file(file.failure.message());
     if (file.is == kind::directory) return unusable_file("it is a directory; name the file in it");
     if (file.is == kind::pipe_without_writer)

@@ -11,6 +11,9 @@
 
 namespace valkeyxx::io {
 
+/// A command that decrypts a key may ask for a passphrase before it writes the key to a pipe.
+inline constexpr std::chrono::seconds longest_wait_for_pipe{60};
+
 enum class reading : std::uint8_t {
     first,  ///< while a client or a credential source is made: it may wait for a pipe
     again,  ///< to renew the contents, in an event loop: it does not wait

@@ -35,7 +35,7 @@ error bad_tls(const std::string& what) {
 namespace {
 
 // The authorities of Debian have about 200 KiB. A command that decrypts a key may ask for a passphrase first.
-constexpr secret_limits of_pem_file{.most_kib = std::size_t{16} * 1024, .for_writer = std::chrono::seconds{60}};
+constexpr secret_limits of_pem_file{.most_kib = std::size_t{16} * 1024, .for_writer = longest_wait_for_pipe};
 
 template <auto Free>
 struct freed_by {
