@@ -21,8 +21,10 @@ config share_of_lane(const config& whole, std::size_t lane) {
     };
     divide("max_in_flight", &config::max_in_flight);
     divide("max_bytes_in_flight", &config::max_bytes_in_flight);
-    divide("max_in_flight_per_shard", &config::max_in_flight_per_shard);
-    divide("max_bytes_in_flight_per_shard", &config::max_bytes_in_flight_per_shard);
+    // These are still 0 if their default depends on an answer of the seed.
+    if (whole.max_in_flight_per_shard != 0) divide("max_in_flight_per_shard", &config::max_in_flight_per_shard);
+    if (whole.max_bytes_in_flight_per_shard != 0)
+        divide("max_bytes_in_flight_per_shard", &config::max_bytes_in_flight_per_shard);
     divide("max_exclusive_connections", &config::max_exclusive_connections);
     return part;
 }

@@ -23,4 +23,11 @@ auto layout_rule::after(const result<reply_view>& answer, std::optional<bool> in
     return is_refused && (is_standalone || !may_answer_later(why)) ? verdict::one_server : verdict::ask_again;
 }
 
+auto layout_rule::calls_after(const error& why, bool is_recent, bool fails_fast) noexcept -> failing {
+    if (!is_recent) return failing::none;
+    if (why.which() == errc::authentication_failed) return failing::all;
+    if (why != errc::cannot_connect) return failing::none;
+    return fails_fast ? failing::all : failing::without_retries;
+}
+
 }  // namespace valkeyxx::routing

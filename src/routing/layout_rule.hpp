@@ -19,6 +19,14 @@ class layout_rule {
     /// @param in_cluster  what the seed has said in its reply to HELLO; nullopt: nothing
     [[nodiscard]] verdict after(const result<reply_view>& answer, std::optional<bool> in_cluster);
 
+    /// Which of the calls fail that wait for the verdict.
+    enum class failing : std::uint8_t { none, without_retries, all };
+
+    /// @param why         the error of the last question
+    /// @param is_recent   that error still describes the seed
+    /// @param fails_fast  config::when_down is `fail`
+    [[nodiscard]] static failing calls_after(const error& why, bool is_recent, bool fails_fast) noexcept;
+
   private:
     // Some proxies close the connection at a command that they do not know, or stay silent. A node that dies or stalls
     // does that only once, since the next attempt ends in the handshake.

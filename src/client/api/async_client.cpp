@@ -177,11 +177,12 @@ void async_client::refuse_all(const pipeline& batch, pipeline_result& into) {
                                                  detail::receiver& r, detail::call_storage& storage,
                                                  detail::cancel_ticket* ticket) {
     if (!state_) return detail::refuse_moved_from(r);
-    auto lane = state_->rule.of(c.facts(), to);
+    const routing::lane_rule rule = state_->rule();
+    auto lane = rule.of(c.facts(), to);
     if (!lane && each) lane = routing::lane_rule::first;  // the caller gets the reply of each node
     if (!lane) {
         try {
-            detail::pipeline_split parts{state_->rule};
+            detail::pipeline_split parts{rule};
             parts.add(detail::command_view::of(c), to);
             lane = parts.only_lane();
             if (!lane) {
@@ -209,7 +210,8 @@ void async_client::refuse_all(const pipeline& batch, pipeline_result& into) {
 
 void async_client::run_in_lanes(const pipeline& batch, pipeline_result& into, detail::receiver& r,
                                 detail::cancel_ticket* ticket) {
-    if (const auto lane = detail::pipeline_split::lane_for_all(batch, state_->rule)) {
+    const routing::lane_rule rule = state_->rule();
+    if (const auto lane = detail::pipeline_split::lane_for_all(batch, rule)) {
         if (ticket == nullptr) {
             start<started_batch>(*state_->lanes[*lane], batch, into, r);
         } else {
@@ -217,7 +219,7 @@ void async_client::run_in_lanes(const pipeline& batch, pipeline_result& into, de
         }
         return;
     }
-    detail::pipeline_split parts{state_->rule};
+    detail::pipeline_split parts{rule};
     parts.add(batch);
     const detail::result_writer results{into, batch};
     std::make_shared<clients::split_call>(state_->lanes, std::move(parts), r, results)->start(ticket);
@@ -261,7 +263,7 @@ void async_client::run(const transaction& t, detail::receiver& r, detail::call_s
                        detail::cancel_ticket* ticket) {
     if (!state_) return detail::refuse_moved_from(r);
     // Its commands are for one slot. Otherwise the engine refuses it.
-    const auto lane = state_->rule.of(detail::transaction_access::facts(t)).value_or(routing::lane_rule::first);
+    const auto lane = state_->rule().of(detail::transaction_access::facts(t)).value_or(routing::lane_rule::first);
     clients::start(*state_->lanes[lane], t, r, storage, nullptr, ticket);
 }
 
@@ -279,30 +281,34 @@ cache_stats async_client::cache_statistics() const {
 }
 
 void async_client::clear_cache() {
-    const std::lock_guard lock{state_->engine->mutex()};
-    state_->engine->cached().clear();
+    clients::engine& lane = state_->informed_lane();
+    const std::lock_guard lock{lane.mutex()};
+    lane.cached().clear();
 }
 
 void async_client::forget_cached(std::string_view key) {
-    const std::lock_guard lock{state_->engine->mutex()};
-    state_->engine->cached().forget(key);
+    clients::engine& lane = state_->informed_lane();
+    const std::lock_guard lock{lane.mutex()};
+    lane.cached().forget(key);
 }
 
 void async_client::forget_reply(const encoded_command& c) {
-    const std::lock_guard lock{state_->engine->mutex()};
-    state_->engine->cached().forget(c);
+    clients::engine& lane = state_->informed_lane();
+    const std::lock_guard lock{lane.mutex()};
+    lane.cached().forget(c);
 }
 
 std::shared_ptr<const shard_map> async_client::topology() const {
-    const std::lock_guard lock{state_->engine->mutex()};
-    return state_->engine->topology().current();
+    clients::engine& lane = state_->informed_lane();
+    const std::lock_guard lock{lane.mutex()};
+    return lane.topology().current();
 }
 
 void async_client::refresh_topology() {
     for (const auto& lane : state_->lanes) {
         const clients::engine::call_scope locked{*lane};
         lane->topology().demand();
-        if (state_->rule.splits()) return;  // the first lane of a cluster's client does it for all
+        if (state_->shares_topology) return;
     }
 }
 

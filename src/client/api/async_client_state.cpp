@@ -54,10 +54,7 @@ async_client::state::state(io::context& users, config settings, detail::server_k
 
 async_client::state::state(config settings, detail::server_kind servers) {
     settings = detail::checked(std::move(settings), servers.layout);
-    // Which lane runs a command depends on the layout, and could not change later without changing the order.
-    const bool loses_lanes = servers.layout == detail::layout::undecided && settings.lanes > 1;
-    if (is_for_sentinels(servers.layout) || loses_lanes) settings.lanes = 1;
-    rule = {settings.lanes, servers.layout == detail::layout::cluster};
+    if (is_for_sentinels(servers.layout)) settings.lanes = 1;
     // A write removes the cached replies to reads of other lanes, too: in a session, for example.
     if (settings.lanes > 1 && settings.cache.enabled && !settings.cache.shared) {
         settings.cache.shared = cache = std::make_shared<shared_cache>(settings.cache);
@@ -73,8 +70,8 @@ async_client::state::state(config settings, detail::server_kind servers) {
     engine = lanes.front();
     for (const auto& lane : lanes) lane->reads().share_writes_with(engine->reads());
     for (const auto& lane : lanes) lane->report().share_warnings_with(engine->report());
-    if (lanes.size() > 1 && servers.connect != nullptr) servers.connect(lanes);
-    if (loses_lanes) engine->report().note_lost_lanes();
+    shares_topology = lanes.size() > 1 && servers.connect != nullptr;
+    if (shares_topology) servers.connect(lanes);
     for (const auto& loop : own_loops) loop->start();
 }
 

@@ -34,7 +34,19 @@ struct async_client::state {
     }
     /// nullptr: there are several lanes.
     [[nodiscard]] clients::engine* only_lane() const noexcept { return lanes.size() == 1 ? engine.get() : nullptr; }
-    [[nodiscard]] clients::engine& lane_of(std::uint16_t slot) const noexcept { return *lanes[rule.of(slot)]; }
+    /// The first lane that knows whether the servers are a cluster. With config::may_be_cluster, each lane asks the
+    /// seed when it gets its first call.
+    [[nodiscard]] clients::engine& informed_lane() const noexcept {
+        for (const auto& lane : lanes) {
+            if (lane->published_layout() != detail::layout::undecided) return *lane;
+        }
+        return *engine;
+    }
+    /// A slot always has the same lane. Commands for several slots are divided among the lanes only in a cluster.
+    [[nodiscard]] routing::lane_rule rule() const noexcept {
+        return {lanes.size(), informed_lane().published_layout() == detail::layout::cluster};
+    }
+    [[nodiscard]] clients::engine& lane_of(std::uint16_t slot) const noexcept { return *lanes[rule().of(slot)]; }
     /// For something that has a connection of its own, and can be in any lane: each one in turn.
     [[nodiscard]] const std::shared_ptr<clients::engine>& next_lane() noexcept { return lanes[turn++ % lanes.size()]; }
 
@@ -42,7 +54,7 @@ struct async_client::state {
     std::vector<std::shared_ptr<clients::engine>> lanes;
     std::shared_ptr<clients::engine> engine;  // the first lane, for everything that is not for a slot
     std::shared_ptr<shared_cache> cache;      // of several lanes, if they have one that is not the user's
-    routing::lane_rule rule{1, true};
+    bool shares_topology = false;             // the first lane refreshes the topology for all lanes
     std::atomic<std::size_t> turn = 0;
     clients::extension_slot extension;
 

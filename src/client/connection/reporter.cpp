@@ -197,11 +197,6 @@ void reporter::attach(const monitor& client) noexcept try {
     tell(&observer::attached, client);
     if (!is_first(once::settings)) return;
     for (const auto& [event, text] : features::warnings_about(settings_)) warn(event, errc::invalid_argument, text);
-    if (has_lost_lanes_) {
-        warn("lanes_not_used", errc::invalid_argument,
-             "the client has one lane, since its URL does not say whether the host is a node of a cluster: add "
-             "cluster=yes or cluster=no");
-    }
 } catch (const std::bad_alloc&) {
     // The client works without the warnings.
 }

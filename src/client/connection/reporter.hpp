@@ -47,8 +47,6 @@ class reporter {
     [[nodiscard]] bool needs_monitor() const noexcept { return active() && !attached_; }
     /// Also warns of mistakes in the settings.
     void attach(const monitor& client) noexcept;
-    /// The client has fewer lanes than its user has asked for. Called before attach().
-    void note_lost_lanes() noexcept { has_lost_lanes_ = true; }
 
     /// Warnings that a client gives only once.
     enum class once : std::uint8_t { settings, no_cache, no_cluster };
@@ -101,7 +99,6 @@ class reporter {
     exception_count::element_type& thrown_;
     std::shared_ptr<const shard_map> topology_;  // the last one that the observer got
     bool attached_ = false;
-    bool has_lost_lanes_ = false;
     bool wants_commands_;
     bool wants_starts_;
     bool takes_groups_;  // it can get the ends of several commands at once

@@ -33,7 +33,8 @@ layout_probe::layout_probe(engine& e)
 void layout_probe::want(io::time_point now, routing::node_id /*informed*/) {
     if (engine_.closed()) return;
     if (!busy()) ask(now);
-    if (engine_.settings().when_down == down_policy::fail && is_down(now)) fail_calls_that_cannot_wait(now);
+    // Credentials that were refused may have been renewed, so a new call waits for the next attempt.
+    if (failing_calls(now) == failing::all && *failure_ == errc::cannot_connect) fail_calls(failing::all);
 }
 
 void layout_probe::ask(io::time_point now) noexcept {
@@ -55,18 +56,13 @@ void layout_probe::answered(const result<reply_view>& answer) {
     failed_at_ = std::min(now, asked_at_ + engine_.settings().connect_timeout);
 }
 
-bool layout_probe::is_down(io::time_point now) const noexcept {
-    const config& c = engine_.settings();
-    return failure_ && *failure_ == errc::cannot_connect && now - failed_at_ < c.connect_timeout + c.max_retry_delay;
-}
-
 void layout_probe::on_due(io::time_point now) {
     if (!verdict_) return ask(now);
     if (*verdict_ != verdict::ask_again) return decide();
     verdict_.reset();
     if (failure_) {
         engine_.topology().missing(*failure_, true);
-        fail_calls_that_cannot_wait(now);
+        fail_calls(failing_calls(now));
     }
     if (engine_.limits().has_waiting()) {
         engine_.timers().add(*this, now + pauses_.next(engine_.router().random()));
@@ -75,12 +71,22 @@ void layout_probe::on_due(io::time_point now) {
     }
 }
 
-void layout_probe::fail_calls_that_cannot_wait(io::time_point now) {
-    const bool is_shut_out = failure_->which() == errc::authentication_failed;
-    if (!is_shut_out && !is_down(now)) return;
-    const bool fails_all = is_shut_out || engine_.settings().when_down == down_policy::fail;
-    engine_.limits().refuse_waiting(
-        *failure_, [&](const request& r) { return fails_all || !engine_.dispatcher().may_send_again(r, 1); });
+auto layout_probe::failing_calls(io::time_point now) const noexcept -> failing {
+    if (!failure_) return failing::none;
+    const config& c = engine_.settings();
+    const bool is_recent =
+        *failure_ != errc::cannot_connect || now - failed_at_ < c.connect_timeout + c.max_retry_delay;
+    return routing::layout_rule::calls_after(*failure_, is_recent, c.when_down == down_policy::fail);
+}
+
+// Each failed attempt to connect counts as a retry for the calls that wait.
+void layout_probe::fail_calls(failing which) {
+    if (which == failing::none) return;
+    if (which == failing::without_retries) engine_.limits().count_retry();
+    engine_.limits().refuse_waiting(*failure_, [&](const request& r) {
+        return which == failing::all || r.route.attempt.is_exhausted(engine_.policy()) ||
+               !engine_.dispatcher().may_send_again(r, 1);
+    });
 }
 
 void layout_probe::decide() {

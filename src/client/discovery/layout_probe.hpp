@@ -25,15 +25,15 @@ class layout_probe final : public topology_updater, private timed {
     [[nodiscard]] std::string problem() const override { return failure_ ? failure_->text() : std::string{}; }
 
   private:
+    using failing = routing::layout_rule::failing;
     using verdict = routing::layout_rule::verdict;
 
     void ask(io::time_point now) noexcept;
     void answered(const result<reply_view>& answer);
     void on_due(io::time_point now) override;
     void decide();
-    // Whether an attempt to connect has failed just now.
-    [[nodiscard]] bool is_down(io::time_point now) const noexcept;
-    void fail_calls_that_cannot_wait(io::time_point now);
+    [[nodiscard]] failing failing_calls(io::time_point now) const noexcept;
+    void fail_calls(failing which);
 
     engine& engine_;
     internal_query question_;

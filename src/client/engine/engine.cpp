@@ -208,6 +208,7 @@ void engine::decide_layout(const detail::server_kind& servers, const config& lim
     order_.set_one_shard(one_shard());
     commits_.set_one_shard(one_shard());
     topology_.replace_updater(std::move(updater));
+    published_layout_ = servers.layout;
     limits_.layout_is_decided();
 }
 

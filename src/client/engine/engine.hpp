@@ -86,6 +86,8 @@ class engine final : public connection_context {
     [[nodiscard]] std::weak_ptr<engine> weak_self() { return self(); }
     /// For code that may outlive the engine.
     [[nodiscard]] const std::shared_ptr<weak_engine>& weak_ref() const noexcept { return weak_; }
+    /// The same as layout(), for threads that do not hold the lock.
+    [[nodiscard]] detail::layout published_layout() const noexcept { return published_layout_; }
     [[nodiscard]] const call_clock& times() const noexcept { return times_; }
     /// For a command with these options that starts at `begin`.
     [[nodiscard]] io::time_point deadline_of(const detail::call_options& own, io::time_point begin) const noexcept;
@@ -250,6 +252,7 @@ class engine final : public connection_context {
     std::unique_ptr<once_calls> once_;
     std::unique_ptr<subscription_service> subscriptions_;
     turn_runner turns_{*this};  // destroyed before the parts that retired objects refer to
+    std::atomic<detail::layout> published_layout_{layout()};
     std::shared_ptr<weak_engine> weak_ = std::make_shared<weak_engine>();
     fork_watch watch_{*this};  // the last member: the engine is complete before a fork can mark it
 };

@@ -5,7 +5,6 @@
 #include <cstddef>
 #include <future>
 #include <memory>
-#include <mutex>
 #include <set>
 #include <string>
 #include <thread>
@@ -20,28 +19,18 @@ namespace {
 
 using namespace commands;
 using namespace std::chrono_literals;
-using ::testing::Contains;
 using ::testing::HasSubstr;
 
 std::string url_of(const endpoint& host, const std::string& options = {}) {
     return "valkey+cluster://" + host.text() + "?" + patient + options;
 }
 
-class warnings final : public observer {
-  public:
-    void happened(const client_event& what) override {
-        const std::lock_guard lock{mutex_};
-        names_.emplace_back(what.name);
-    }
-    std::vector<std::string> names() {
-        const std::lock_guard lock{mutex_};
-        return names_;
-    }
-
-  private:
-    std::mutex mutex_;
-    std::vector<std::string> names_;
-};
+template <class R>
+result<R> result_of(async_client& c, const command<R>& what) {
+    std::promise<result<R>> done;
+    c.execute(what, [&done](result<R> r) { done.set_value(std::move(r)); });
+    return done.get_future().get();
+}
 
 // The parameter: whether the host is a node of a cluster.
 struct one_host : ::testing::TestWithParam<bool> {
@@ -191,15 +180,30 @@ TEST_P(one_host, is_asked_again_after_an_outage) {
     EXPECT_EQ(c.topology()->shards().size(), is_cluster ? 3U : 1U);
 }
 
-TEST_P(one_host, warns_that_it_has_one_lane) {
-    const auto heard = std::make_shared<warnings>();
-    config settings = parse_url(url("&lanes=4")).value();
-    settings.watcher = heard;
-    async_client c{settings};
-    std::promise<bool> done;
-    c.execute(set("b", 1), [&](const auto& r) { done.set_value(r.has_value()); });
-    EXPECT_TRUE(done.get_future().get());
-    EXPECT_THAT(heard->names(), Contains("lanes_not_used"));
+TEST_P(one_host, keeps_its_lanes) {
+    fill();
+    async_client c{url("&lanes=4")};
+    std::vector<std::promise<std::thread::id>> callers(keys);
+    for (std::size_t i = 0; i < keys; ++i) {
+        c.execute(get("k" + std::to_string(i)), [&callers, i](const auto& r) {
+            EXPECT_EQ(r.value(), std::to_string(i));
+            callers[i].set_value(std::this_thread::get_id());
+        });
+    }
+    std::set<std::thread::id> threads;
+    for (auto& caller : callers) threads.insert(caller.get_future().get());
+    EXPECT_EQ(threads.size(), 4U);
+    EXPECT_EQ(result_of(c, del("k0", "k1", "k2", "k3")).value(), 4);
+}
+
+TEST_P(one_host, with_lanes_has_a_topology_and_a_cache_before_the_first_lane_is_used) {
+    async_client c{url("&lanes=2&cache=yes&protocol=3")};
+    ASSERT_GE(key_slot("a"), slot_count / 2);
+    EXPECT_EQ(result_of(c, get("a").cached(1min)).value(), std::nullopt);
+    EXPECT_EQ(c.topology()->shards().size(), is_cluster ? 3U : 1U);
+    poll_until("the reply to be cached", [&] { return c.cache_statistics().entries == 1; });
+    c.clear_cache();
+    EXPECT_EQ(c.cache_statistics().entries, 0U);
 }
 
 TEST(one_host_of_a_proxy, that_cannot_answer_the_question_is_a_single_server) {

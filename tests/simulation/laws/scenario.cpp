@@ -237,7 +237,7 @@ void draw_schedule(plan& p, dice& random, const std::string& profile) {
 // As with valkey+cluster:// and one host, where the other settings leave open which servers these are.
 void draw_scheme(config& c, dice& random) {
     const bool fits = c.seeds.size() == 1 && c.service.empty() && c.replicas.empty() && c.reads == read_from::primary;
-    c.may_be_cluster = fits && c.lanes == 1 && random.percent(25);
+    c.may_be_cluster = fits && random.percent(25);
     if (c.may_be_cluster) c.cluster = false;
 }
 

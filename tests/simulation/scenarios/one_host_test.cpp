@@ -49,6 +49,29 @@ SCENARIO_FOR(one_host, that_stalls_is_waited_for, layout kind, one_server, three
     EXPECT_EQ(second.get().value(), 2);
 }
 
+SCENARIO_FOR(one_host, that_is_down_fails_a_call_after_its_retries, client_kind kind, synchronous, asynchronous) {
+    deployment servers{one_server};
+    servers.primary().crash();
+    either_client c{kind, asking(servers, "max_retries=3")};
+    const auto first = start(c, incr("a"));
+    EXPECT_EQ(ending_of(first.get()), "cannot_connect, not run");
+    EXPECT_LT(first.took(), 1s);
+}
+
+SCENARIO(one_host, with_lanes_keeps_the_order_of_a_command_for_several_slots_in_a_cluster) {
+    deployment servers{three_shards};
+    async_client c{asking(servers, "lanes=2")};
+    EXPECT_EQ(ending_of(call(c, incr("a"))), "ok");
+    for (const char* const first : {"a", "b"}) {
+        const auto removed = start(c, del(first, "a", "b"));
+        const auto a = start(c, incr("a"));
+        const auto b = start(c, incr("b"));
+        EXPECT_EQ(ending_of(removed.get()), "ok");
+        EXPECT_EQ(a.get().value(), 1);
+        EXPECT_EQ(b.get().value(), 1);
+    }
+}
+
 SCENARIO(one_host, that_is_down_fails_only_the_calls_without_retries_at_once) {
     deployment servers{one_server};
     servers.primary().crash();

@@ -27,6 +27,16 @@ layout_rule::verdict after_refusal(const std::string& text, std::optional<bool> 
     return layout_rule{}.after(resp::read_server_error(text), in_cluster);
 }
 
+TEST(layout_rule, fails_waiting_calls_only_if_the_seed_is_down_or_refuses_the_credentials) {
+    using failing = layout_rule::failing;
+    const error down{errc::cannot_connect, "refused"};
+    EXPECT_EQ(layout_rule::calls_after(down, true, false), failing::without_retries);
+    EXPECT_EQ(layout_rule::calls_after(down, true, true), failing::all);
+    EXPECT_EQ(layout_rule::calls_after(down, false, true), failing::none);
+    EXPECT_EQ(layout_rule::calls_after(resp::read_server_error("WRONGPASS no"), true, false), failing::all);
+    EXPECT_EQ(layout_rule::calls_after(resp::read_server_error("LOADING wait"), true, true), failing::none);
+}
+
 TEST(layout_rule, takes_slots_for_a_cluster_even_if_there_are_none_yet) {
     EXPECT_EQ(after_reply("*1\r\n*3\r\n:0\r\n:16383\r\n*2\r\n$1\r\nh\r\n:7000\r\n"), cluster);
     EXPECT_EQ(after_reply("*0\r\n"), cluster);

@@ -31,6 +31,7 @@ bool request_limits::admits(request& r) {
     admission_.enqueue(r);
     if (engine_.is_undecided()) {
         r.waited.reason = wait_reason::topology;
+        r.route.attempt.reset({});
         r.set_deadline(r.deadline() + engine_.preparer().time_to_block(r));
     }
     if (!r.has_own_clock()) engine_.timers().add(r, r.deadline());

@@ -63,6 +63,10 @@ class request_limits {
         admission_.set_paused(false);
         admit_waiting();
     }
+    /// An attempt to reach the seed has failed in layout::undecided. That counts as a retry for each waiting request.
+    void count_retry() noexcept {
+        for (request& r : admission_.waiting()) r.route.attempt.count_retries(1);
+    }
     /// Ends the pause of layout::undecided.
     void layout_is_decided() noexcept;
     /// Fails those of the requests that wait for the limits of the client which `which` selects.
