@@ -23,7 +23,7 @@ valkeyxx_optimized_little(valkeyxx_cli_code)
 
 # The files that each command of `bench` and `pipe` passes through. The rest waits for servers or for its user.
 add_library(valkeyxx_cli_loops OBJECT)
-valkeyxx_move_sources(valkeyxx_cli_code valkeyxx_cli_loops "/cli/(bench|pipe|output)/")
+valkeyxx_move_sources(valkeyxx_cli_code valkeyxx_cli_loops "/cli/(bench|pipe|output)/|/command_scope\\.cpp$")
 valkeyxx_move_sources(valkeyxx_cli_loops valkeyxx_cli_code "/(bench|pipe)(_report|_plot)?\\.cpp$")
 valkeyxx_headers_of(valkeyxx_cli_loops cli)
 target_link_libraries(valkeyxx_cli_loops PRIVATE valkeyxx_testing_internals CLI11::CLI11 nlohmann_json::nlohmann_json)
