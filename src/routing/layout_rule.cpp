@@ -5,6 +5,12 @@
 
 namespace valkeyxx::routing {
 
+error no_answer_of_seed(const endpoint& seed, const std::string& problem) {
+    return {errc::timed_out, "not sent, since " + seed.text() +
+                                 " has not said within the deadline whether it is a node of a cluster" +
+                                 (problem.empty() ? "" : "; the last error was: " + problem)};
+}
+
 bool is_unanswered(const error& why) noexcept {
     return why != errc::server_error && why.executed() != executed::no;
 }

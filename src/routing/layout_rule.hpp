@@ -6,7 +6,9 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 
+#include <valkeyxx/endpoint.hpp>
 #include <valkeyxx/result.hpp>
 #include <valkeyxx/value.hpp>
 
@@ -34,6 +36,9 @@ class layout_rule {
 
     int unanswered_in_a_row_ = 0;
 };
+
+/// The error of a call whose deadline passes before the verdict. @param problem  the last error; may be empty
+[[nodiscard]] error no_answer_of_seed(const endpoint& seed, const std::string& problem);
 
 /// Whether a question was sent, and has got no valid reply.
 [[nodiscard]] bool is_unanswered(const error& why) noexcept;

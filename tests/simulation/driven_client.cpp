@@ -106,7 +106,7 @@ class driven_client::command_call final : public call, private detail::receiver 
         }
     }
     [[nodiscard]] bool waits_for_retry() const noexcept override {
-        return request_->where() == clients::request::place::waiting;
+        return request_->is_held_by(engine().order().retries());
     }
 
   private:

@@ -41,7 +41,7 @@ class casualties {
     void tell(connection_context& context, const connection_end& how) noexcept {
         // The client's own questions come last: the end of one may bring a new topology, and then all requests that
         // wait go on. They must find those before them waiting, too.
-        std::stable_partition(listed_.begin(), listed_.end(), [](const casualty& c) { return c.who->room.counted; });
+        std::stable_partition(listed_.begin(), listed_.end(), [](const casualty& c) { return c.who->is_from_user(); });
         for (const casualty& c : listed_) c.who->move_to(request::place::nowhere);
         if (!listed_.empty()) context.request_listener().lost(listed_, how);
         for (auto* const line : {&sent_, &unsent_}) {
@@ -107,9 +107,9 @@ void connection::enqueue(request& r, bool asking) {
     // the exclusive_pool, which limits its own connections.
     if (state_ != state::idle) return;
     const bool is_pinned = r.route.pinned != routing::no_node;
-    dial((is_pinned || is_for_probes()) && r.room.counted ? dial_time::at_once
-         : is_pinned || exclusive_                        ? dial_time::soon
-                                                          : dial_time::after_pause);
+    dial((is_pinned || is_for_probes()) && r.is_from_user() ? dial_time::at_once
+         : is_pinned || exclusive_                          ? dial_time::soon
+                                                            : dial_time::after_pause);
 }
 
 void connection::note_end_of_wait(request& r) noexcept {
@@ -142,7 +142,7 @@ void connection::write_or_hold(request& r) {
     if (r.wire.blocking) ask_if_too_late(r);
     if (queue_.is_parked()) {  // for that, or by an earlier transaction
         enqueue(r, r.route.asking);
-    } else if (r.room.counted && !r.route.asking &&
+    } else if (r.is_from_user() && !r.route.asking &&
                (is_common() || is_for_commits() || context_.router().status(node()).is_leaving()) &&
                context_.request_listener().held_back(r)) {
         limit_.leave(r.wire_size());
@@ -192,7 +192,7 @@ bool connection::has_queued_for_other_node() const noexcept {
 // Replies to the connection's own commands, and to the parts of a transaction, lie between those to requests.
 bool connection::follows_given_up(const request& r) const noexcept {
     int found = 0;
-    for (auto position = r.wire.position; position != mux_.front() && found != 2;) {
+    for (auto position = r.position; position != mux_.front() && found != 2;) {
         if (!takes_room(mux_.kind_at(--position))) continue;
         if (mux_.owner_at(position) != nullptr) return false;
         ++found;
@@ -227,7 +227,7 @@ std::vector<request*> connection::tracked_in_flight() const {
 
 bool connection::abandon(request& r) noexcept {
     const bool is_written = r.where() == request::place::in_flight;
-    if (is_written && r.wire.position == mux_.front()) {
+    if (is_written && r.position == mux_.front()) {
         if (resp::string_in_buffer* const text = in_.text_in_buffer()) text->leave_buffer();
     }
     limit_.leave(r.wire_size());
@@ -452,7 +452,7 @@ void connection::end_for_renewal() noexcept {
     const error why = base::brief_error(errc::client_closed, leaves_server);
     // Commands that name this node are never retried, so they stay for the next connection. Others have to return to
     // the engine, and those that stayed could then overtake them.
-    const auto is_of_user = [](const request& r) { return r.room.counted; };
+    const auto is_of_user = [](const request& r) { return r.is_from_user(); };
     const auto is_routed = [](const request& r) { return r.route.pinned == routing::no_node; };
     if (exclusive_ || has_listener() || !queue_.any_of(is_of_user) || queue_.any_of(is_routed)) return fail(why);
     record_.tell_failure(why, ended_by::client, connector_, io::clock::now());

@@ -211,7 +211,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     /// Whether most of the latest requests in flight have much more time than this one. Then its timeout says little.
     [[nodiscard]] bool has_unusually_little_time(const request& r) const noexcept;
     /// Whether the socket has taken all of it. Requires that it is in flight.
-    [[nodiscard]] bool has_sent(const request& r) const noexcept { return mux_.unsent(r.wire.position) == 0; }
+    [[nodiscard]] bool has_sent(const request& r) const noexcept { return mux_.unsent(r.position) == 0; }
     /// The tracked requests of users that were written, or are about to be, and have no reply.
     [[nodiscard]] std::vector<request*> tracked_in_flight() const;
     /// Also for a transaction of which only MULTI was written; for others, once for each reply. Requires track_plain().
@@ -219,7 +219,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     void for_each_in_flight(Use use) const {
         for (auto position = mux_.front(); position != next(); ++position) {
             request* const r = mux_.owner_at(position);
-            if (r != nullptr && r->room.counted) use(*r);
+            if (r != nullptr && r->is_from_user()) use(*r);
         }
     }
     /// The request was given up, and its reply will be discarded. Returns whether the node may still run it.
@@ -488,13 +488,13 @@ class connection final : public std::enable_shared_from_this<connection>,
         if (request_writer::is_needed_for(r, asking)) [[unlikely]] {
             writer_.write(r, asking);
         } else if (!r.borrows() && out_.try_copy(r.bytes())) [[likely]] {
-            r.wire.position = mux_.add(&r, r.bytes().size());
+            r.position = mux_.add(&r, r.bytes().size());
         } else {
-            r.wire.position = out_.add_large(r);
+            r.position = out_.add_large(r);
         }
         r.move_to(request::place::in_flight);
         if (!r.facts().info->has(command_flags::readonly) && !has_writes_) [[unlikely]]
-            has_writes_ = r.room.counted && routing::may_be_replicated(r.facts());
+            has_writes_ = r.is_from_user() && routing::may_be_replicated(r.facts());
         mark();
         if (context_.report().wants_starts()) [[unlikely]]
             context_.report().sent(r, connector_.peer());

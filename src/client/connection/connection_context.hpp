@@ -196,7 +196,7 @@ class connection_context : public std::enable_shared_from_this<connection_contex
 
     /// Called before the owner gets the result. @param why  nullptr: there is a reply
     void finished(request& r, const error* why) noexcept {
-        if (r.room.counted) admission_.leave(r.wire_size());  // the client's own commands do not count
+        if (r.room.counted) admission_.leave(r.wire_size());
         if (!r.at_end.empty()) {
             if (r.at_end.has_other_than(on_end::leave_timers)) [[unlikely]]
                 tell_end(r, why);

@@ -98,7 +98,7 @@ void reporter::started(request& r) const noexcept {
 void reporter::ended(request& r, const error* why) const noexcept {
     const std::string unlisted = unlisted_name(r);
     const routing::node_id at = r.route.attempt.at();
-    const bool several = r.where() == request::place::scattered;
+    const bool several = r.where() == request::place::substituted;
     const auto of = r.is_part() ? ended_command::scope::part : ended_command::scope::one;
     tell(&observer::command_ended,
          {.name = unlisted.empty() ? r.facts().info->name : unlisted,

@@ -34,6 +34,8 @@
 #include <valkeyxx/detail/text_reply.hpp>
 #include <valkeyxx/slot.hpp>
 #include <valkeyxx/value.hpp>
+#include "client/connection/request_holder.hpp"
+#include "routing/retry/timeout_error.hpp"
 
 namespace valkeyxx::features {
 class once_dialogue;
@@ -66,12 +68,6 @@ struct caller {
     [[nodiscard]] bool may_have_written_after(std::uint64_t number, routing::order_key keys) const noexcept {
         return number < timed_out && routing::may_share_keys(timed_out_keys, keys);
     }
-};
-
-/// Why a request is given up by its owner.
-enum class giving_up : std::uint8_t {
-    expired,    ///< the deadline has passed: something may be wrong with the node or the connection
-    cancelled,  ///< the caller does not need it any more, which says nothing about the node
 };
 
 /// How recent the topology must be for a request.
@@ -129,38 +125,19 @@ enum class on_end : std::uint8_t {
     tell_own_write = 128,  ///< later reads must see it: see replica_reads
 };
 
-/// What a request has last waited for in the client.
-enum class wait_reason : std::uint8_t {
-    none,
-    connection,
-    room,
-    topology,
-    retry,
-    earlier,      ///< commands that it must not overtake
-    unreachable,  ///< its node, in this state
-    refusing,
-    limit,      ///< room in the in_flight_limit of its node
-    successor,  ///< of a primary that is about to be replaced
-};
+using routing::wait_reason;
 
 class request : public timed,
                 public boost::intrusive::list_base_hook<boost::intrusive::link_mode<boost::intrusive::safe_link>> {
   public:
     /// Where the request is.
     enum class place : std::uint8_t {
-        nowhere,              ///< with its owner
-        plain,                ///< written without being tracked
-        scattered,            ///< its substitute is in progress: the parts of a split command, for example
-        queued,               ///< at a connection that is not ready
-        in_flight,            ///< written, or about to be
-        waiting,              ///< for its retry
-        awaiting_connection,  ///< for an exclusive connection
-        awaiting_admission,   ///< for room in the client's limits, before it starts
-        awaiting_shard,       ///< for room in its shard's limits, before it is first sent
-        awaiting_topology,    ///< in the topology_queue, before it is first sent
-        joined,               ///< in joined_reads, before it is first sent
-        awaiting_turn,        ///< in confirmed_writes, before it is sent
-        confirming,           ///< in a replica_wait, with its reply
+        nowhere,      ///< with its owner, or with the code that decides its next step
+        plain,        ///< written without being tracked
+        substituted,  ///< its substitute is in progress: the parts of a split command, for example
+        queued,       ///< at a connection that is not ready
+        in_flight,    ///< written, or about to be
+        held,         ///< in the container of holder()
     };
 
     /// The replies to MULTI and to the commands after it, which arrive before that to EXEC.
@@ -176,8 +153,7 @@ class request : public timed,
 
     /// Kept by its connection.
     struct wire_state {
-        connection* on = nullptr;
-        std::uint64_t position = 0;  ///< in the multiplexer, or in the queue of a connection that is not ready
+        connection* on = nullptr;  ///< the connection that it was last given to
         std::unique_ptr<transaction_replies> transaction;
         std::unique_ptr<features::blocking_call> blocking;  ///< for a user's command that blocks, if the table knows it
     };
@@ -207,9 +183,8 @@ class request : public timed,
         std::uint32_t barrier = 0;  ///< the one that it waits for (reply_barriers); 0: none
         /// The lost connection on which an earlier attempt may still arrive (late_writes); 0: none.
         std::uint32_t late_write = 0;
-        routing::node_id waits_for = routing::no_node;
-        std::uint16_t waits_in = 0;  ///< its queue in the retry_queue or exclusive_pool
-        bool named : 1 = false;      ///< it takes effect once under a user's name, so another call may have run it
+        routing::node_id waits_for = routing::no_node;  ///< the node for which its holder keeps it
+        bool named : 1 = false;  ///< it takes effect once under a user's name, so another call may have run it
         bool has_unnamed_keys : 1 = false;  ///< for the cache: see features::changed_keys::unnamed
         /// It waits since it has got NOSCRIPT, or is a read that has run before such a request.
         bool lacks_script : 1 = false;
@@ -377,6 +352,8 @@ class request : public timed,
     }
     /// Whether a connection is chosen for each attempt, and may be the shared one: see apart_calls::send().
     [[nodiscard]] bool has_free_choice() const noexcept { return route.leases == nullptr && !terms().stands_alone; }
+    /// False for a query that the client sends for itself.
+    [[nodiscard]] bool is_from_user() const noexcept { return !is_query_; }
     /// Whether it is sent for another request.
     [[nodiscard]] bool is_part() const noexcept { return part_; }
     [[nodiscard]] bool has_caller() const noexcept { return order.caller != nullptr; }
@@ -398,19 +375,31 @@ class request : public timed,
     [[nodiscard]] bool has_own_clock() const noexcept { return !at_end.has(on_end::leave_timers); }
 
     [[nodiscard]] place where() const noexcept { return place_; }
+    /// For every place but `held`.
     void move_to(place next) noexcept { place_ = next; }
-    /// Whether it waits in the queue of a commit_group.
-    [[nodiscard]] bool is_in_group() const noexcept { return place_ == place::awaiting_turn && !is_linked(); }
+    void move_to(request_holder& next) noexcept {
+        place_ = place::held;
+        holder_ = &next;
+    }
+    /// Requires place::held.
+    [[nodiscard]] request_holder& holder() const noexcept { return *holder_; }
+    [[nodiscard]] bool is_held_by(const request_holder& one) const noexcept {
+        return place_ == place::held && holder_ == &one;
+    }
+    /// Whether it is held, and has come exactly so far.
+    [[nodiscard]] bool is_held(send_progress stage) const noexcept {
+        return place_ == place::held && holder_->how_far() == stage;
+    }
     /// Whether it is on its way to a node, and has no reply.
     [[nodiscard]] bool has_left() const noexcept {
-        return place_ == place::in_flight || place_ == place::queued || is_in_group();
+        return place_ == place::in_flight || place_ == place::queued || is_held(send_progress::on_its_way);
     }
     /// nullptr if it is not in flight, and does not wait for replicas.
     [[nodiscard]] connection* in_flight_on() const noexcept {
         if (place_ == place::plain || place_ == place::in_flight) [[likely]]
             return wire.on;
-        if (place_ == place::confirming) return wire.on;
-        return place_ == place::scattered ? route.substitute->awaited() : nullptr;
+        if (is_held(send_progress::answered)) return wire.on;
+        return place_ == place::substituted ? route.substitute->awaited() : nullptr;
     }
 
     /// The observer's value for it; nullptr: there is none.
@@ -460,6 +449,7 @@ class request : public timed,
         part_ = true;
         number_ = number;
     }
+    void become_query() noexcept { is_query_ = true; }
     void set_owner(engine& e) noexcept { engine_ = &e; }
     [[nodiscard]] engine& owner() const noexcept { return *engine_; }
 
@@ -470,17 +460,21 @@ class request : public timed,
     std::string_view bytes_;
     command_facts facts_;
     const detail::caller_memory* memory_ = nullptr;
+    request_holder* holder_;  // set by move_to(); a plain request does not pay for a value
     std::uint64_t number_ = 0;
     io::time_point deadline_{};
     place place_ = place::nowhere;
     bool part_ = false;
-    bool takes_replies_ = false;
+    bool takes_replies_ : 1 = false;
+    bool is_query_ : 1 = false;
     routing::lease_reason lease_reason_ = routing::lease_reason::none;
 
   public:
     base::flag_set<on_end> at_end;
     room_state room;
     routing::detour detour = routing::detour::none;
+    /// Its position in the container that where() names. Only that container sets and reads it.
+    std::uint64_t position = 0;
     wire_state wire;
     wait_state waited;
     trace_state trace;

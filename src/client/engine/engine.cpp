@@ -114,8 +114,7 @@ void engine::fail(request& r, const error& why, executed ran) noexcept {
 }
 
 void engine::no_memory(request& r, executed ran) noexcept {
-    if (detach(*this, r)) ran = executed::unknown;
-    r.move_to(request::place::nowhere);
+    if (detach(r)) ran = executed::unknown;
     fail(r, base::no_memory(ran), ran);
 }
 

@@ -127,7 +127,7 @@ class slot_order_gate : public ::testing::Test {
         for (const origin from : {origin::submitted, origin::got_room, origin::resumed, origin::routed,
                                   origin::connection_ready, origin::lost}) {
             if (!order.gate(r, from, next)) kept.push_back(from);
-            if (r.where() != place::nowhere) order.remove(r);
+            if (r.where() != place::nowhere) r.holder().remove(r);
         }
         return kept;
     }

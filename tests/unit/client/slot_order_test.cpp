@@ -70,7 +70,7 @@ TEST_F(slot_order_gate, fails_all_that_still_wait_as_not_run) {
     retry(given_up);
     retry(write());
     retry(write());
-    order.remove(given_up);
+    given_up.holder().remove(given_up);
     order.fail_all(lost);
     EXPECT_EQ(engine.take(), (events{"fail 2", "fail 3"}));
     EXPECT_TRUE(order.idle());

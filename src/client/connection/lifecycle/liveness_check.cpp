@@ -243,7 +243,7 @@ auto liveness_check::at_stake() const noexcept -> stake {
         if (!owner_.reading() || !(is_plain(entry.kind()) || may_leave(*entry.owner))) return stake::users;
     }
     const auto needs_it = [this](const request& r) {
-        return r.room.counted && !context_.request_listener().may_be_retried(r);
+        return r.is_from_user() && !context_.request_listener().may_be_retried(r);
     };
     if (queue_.any_of(needs_it)) return stake::users;
     if (owner_.reading()) return stake::nothing;

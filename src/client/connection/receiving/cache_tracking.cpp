@@ -61,7 +61,7 @@ void cache_tracking::write(request& r, bool asking) {
         }
     }
     if (ticket == 0) {
-        r.wire.position = out_.add(r, r.bytes());
+        r.position = out_.add(r, r.bytes());
         return;
     }
     std::vector<std::string> questions;
@@ -78,7 +78,7 @@ void cache_tracking::write(request& r, bool asking) {
     }
     // From here on nothing throws: all of this is written, or nothing.
     out_.add_own(caching_bytes, protocol::entry_kind::caching);
-    r.wire.position = out_.add(r, r.bytes(), protocol::entry_kind::cached);
+    r.position = out_.add(r, r.bytes(), protocol::entry_kind::cached);
     for (const std::string& question : questions) out_.add_own(question, protocol::entry_kind::expiry);
 }
 

@@ -9,8 +9,8 @@ namespace valkeyxx::clients {
 void blocking_writer::write(request& r, bool asking) {
     const auto now = io::clock::now();
     if (!r.wire.blocking) {
-        r.wire.position = out_.add(r, r.bytes(), protocol::entry_kind::blocking);
-        life_.begin_block({.position = r.wire.position, .until = std::nullopt, .wake_at = std::nullopt}, now);
+        r.position = out_.add(r, r.bytes(), protocol::entry_kind::blocking);
+        life_.begin_block({.position = r.position, .until = std::nullopt, .wake_at = std::nullopt}, now);
         return;
     }
     const auto next = r.wire.blocking->send(now, {.deadline = r.deadline(), .round_trip = owner_.round_trip()});
@@ -18,10 +18,10 @@ void blocking_writer::write(request& r, bool asking) {
         out_.add_own(question, protocol::entry_kind::last_id);
         if (asking) out_.add_own(request_writer::asking_bytes, protocol::entry_kind::asking);
     }
-    r.wire.position = out_.add(r, next.command, protocol::entry_kind::blocking);
+    r.position = out_.add(r, next.command, protocol::entry_kind::blocking);
     if (r.wire.blocking->must_not_be_sent_again()) r.route.attempt.reads_from_now();
     const auto until = next.blocks_for ? std::optional{now + *next.blocks_for} : std::nullopt;
-    life_.begin_block({.position = r.wire.position, .until = until, .wake_at = next.wake_at}, now);
+    life_.begin_block({.position = r.position, .until = until, .wake_at = next.wake_at}, now);
 }
 
 request* blocking_writer::in_flight() const noexcept {

@@ -16,15 +16,15 @@ std::size_t request_queue::bytes() const noexcept {
 
 void request_queue::add(request& r) {
     requests_.push_back(&r);
-    r.wire.position = requests_.size() - 1;
+    r.position = requests_.size() - 1;
     r.move_to(request::place::queued);
-    if (!r.room.counted) ++questions_;
+    if (!r.is_from_user()) ++questions_;
 }
 
 void request_queue::remove(const request& r) noexcept {
-    assert(r.wire.position < requests_.size() && requests_[r.wire.position] == &r);
-    requests_[r.wire.position] = nullptr;
-    if (!r.room.counted) --questions_;
+    assert(r.position < requests_.size() && requests_[r.position] == &r);
+    requests_[r.position] = nullptr;
+    if (!r.is_from_user()) --questions_;
     while (!requests_.empty() && requests_.back() == nullptr) requests_.pop_back();
     assert(questions_ <= requests_.size());
 }
@@ -37,7 +37,7 @@ std::vector<request*> request_queue::take_all() noexcept {
     questions_ = 0;
     std::erase(all, nullptr);
     for (auto from = all.begin(); from != all.end();) {
-        const auto to = std::find_if(from, all.end(), [](const request* r) { return !r->room.counted; });
+        const auto to = std::find_if(from, all.end(), [](const request* r) { return !r->is_from_user(); });
         std::stable_sort(from, to, [](const request* a, const request* b) { return a->number() < b->number(); });
         from = to == all.end() ? to : to + 1;
     }

@@ -21,7 +21,7 @@ enum class parked_by : std::uint8_t {
     silence = 64,     ///< see protocol::liveness::holds_back()
 };
 
-/// Each request knows its index, in request::wire_state::position.
+/// Each request knows its index, in request::position.
 class request_queue {
   public:
     [[nodiscard]] bool empty() const noexcept { return requests_.empty(); }

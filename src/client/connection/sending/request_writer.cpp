@@ -15,7 +15,7 @@ namespace valkeyxx::clients {
 // remembers ASKING until the end of the transaction that follows it.
 void request_writer::write(request& r, bool asking) {
     if (asking) out_.add_own(asking_bytes, protocol::entry_kind::asking);
-    if (r.facts().how == handling::blocks && r.room.counted) {
+    if (r.facts().how == handling::blocks && r.is_from_user()) {
         blocking_.write(r, asking);
     } else if (r.facts().how == handling::script) {
         write_script(r);
@@ -25,17 +25,17 @@ void request_writer::write(request& r, bool asking) {
         const bool has_eval_ro = !refuses_eval_ro_ && !owner_.server().lacks_eval_ro();
         const std::string request = features::outcome_request_with(once_prefix_, r.bytes(), has_eval_ro);
         out_.append(request);
-        r.wire.position = mux_.add(&r, request.size());
+        r.position = mux_.add(&r, request.size());
     } else if (r.facts().how == handling::transaction) {
         transactions_.write(r);
     } else if (r.facts().how == handling::cached) {
         tracking_.write(r, asking);
     } else if (r.borrows()) {
-        r.wire.position = out_.add_large(r);
+        r.position = out_.add_large(r);
     } else {
-        r.wire.position =
-            out_.add(r, r.bytes(), r.room.counted ? protocol::entry_kind::request : protocol::entry_kind::question);
-        if (!r.room.counted) record_.count_without_effect();
+        r.position =
+            out_.add(r, r.bytes(), r.is_from_user() ? protocol::entry_kind::request : protocol::entry_kind::question);
+        if (!r.is_from_user()) record_.count_without_effect();
     }
     if (r.order.has_unnamed_keys && !r.has_caller() && !transactions_.is_in_first()) tracking_.probe_behind_write();
 }
@@ -44,7 +44,7 @@ void request_writer::forget_scripts_before(const request& r) noexcept {
     if (r.facts().how == handling::once_record) {
         refuses_eval_ro_ = true;
     } else {
-        scripts_.lost(r.wire.position);
+        scripts_.lost(r.position);
     }
 }
 
@@ -68,7 +68,7 @@ void request_writer::write_script(request& r) {
         scripts_.add(script.digest(), mux_.next());
         r.route.attempt.sends_script();
     }
-    r.wire.position = mux_.add(&r, out_.size() - before);
+    r.position = mux_.add(&r, out_.size() - before);
 }
 
 // The same for a script that runs commands once. The request contains its digest.
@@ -86,25 +86,25 @@ void request_writer::write_once(request& r) {
         scripts_.add(script.digest, mux_.next());
         r.route.attempt.sends_script();
     }
-    r.wire.position = mux_.add(&r, out_.size() - before);
+    r.position = mux_.add(&r, out_.size() - before);
 }
 
 // If no part of the request was passed to the socket, it is not sent any more. Otherwise the rest must be sent, too,
 // and counts until then.
 bool request_writer::abandon(request& r) noexcept {
-    assert(r.wire.position >= mux_.front() && r.wire.position < mux_.next() && mux_.owner_at(r.wire.position) == &r);
+    assert(r.position >= mux_.front() && r.position < mux_.next() && mux_.owner_at(r.position) == &r);
     if (withdraw(r)) return false;
-    out_.give_back(mux_.at(r.wire.position));
+    out_.give_back(mux_.at(r.position));
     const std::uint64_t before = r.wire.transaction ? r.wire.transaction->before : 0;
-    const auto first = std::max(r.wire.position - before, mux_.front());
+    const auto first = std::max(r.position - before, mux_.front());
     const auto left = std::min(mux_.unsent(first), r.wire_size());
-    for (auto each = first; each <= r.wire.position; ++each) mux_.abandon(each);
+    for (auto each = first; each <= r.position; ++each) mux_.abandon(each);
     if (left != 0) out_.abandon(left);
     return true;
 }
 
 bool request_writer::withdraw(request& r) noexcept {
-    const std::uint64_t position = r.wire.position;
+    const std::uint64_t position = r.position;
     // A connection with one user has one command at a time. For a cached read, the cache expects certain replies.
     if (owner_.has_one_user() || mux_.kind_at(position) == protocol::entry_kind::cached) return false;
     // Later requests rely on the script being known to the server.
@@ -116,7 +116,7 @@ bool request_writer::withdraw(request& r) noexcept {
     auto first = position - (r.wire.transaction ? r.wire.transaction->before : 0);
     if (first > mux_.front() && mux_.kind_at(first - 1) == protocol::entry_kind::asking) --first;
     if (!out_.withdraw(first, position)) return false;
-    if (!r.room.counted) record_.uncount_without_effect();
+    if (!r.is_from_user()) record_.uncount_without_effect();
     if (out_.has_many_gaps()) {
         owner_.track_plain();  // plain requests do not know their positions
         out_.close_gaps();

@@ -158,7 +158,7 @@ void send_buffer::close_gaps() noexcept {
     protocol::output_queue::compactor rest{bytes_};
     rest.finish(
         mux_.close_gaps([&rest](std::size_t from, std::size_t to, std::size_t size) { rest.keep(from, to, size); },
-                        [](request& r, std::uint64_t position) { r.wire.position = position; }));
+                        [](request& r, std::uint64_t position) { r.position = position; }));
     not_requests_ -= before - mux_.size();
     delay_.moved();
 }

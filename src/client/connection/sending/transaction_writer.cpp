@@ -30,11 +30,11 @@ void transaction_writer::write(request& r) {
     out_.add_part(r, r.bytes(), protocol::entry_kind::part);  // for MULTI; only the last entry needs the exact bytes
     parts.before = parts.replies;
     for (std::uint32_t i = 1; i < parts.replies; ++i) out_.add_part(r, {}, protocol::entry_kind::part);
-    r.wire.position = out_.add(r, {});
+    r.position = out_.add(r, {});
 }
 
 void transaction_writer::begin_first(request& r) {
-    r.wire.position = out_.add_part(r, multi_bytes, protocol::entry_kind::multi);
+    r.position = out_.add_part(r, multi_bytes, protocol::entry_kind::multi);
     r.wire.transaction->before = 0;
     state_ = state::begun;
     queue_.park(parked_by::transaction);
@@ -44,7 +44,7 @@ void transaction_writer::part_reply(request* whose, reply_view reply) {
     if (whose == nullptr || !reply.is_error()) return;
     request::transaction_replies& parts = *whose->wire.transaction;
     // Replies before that to EXEC. The first of all is for MULTI.
-    const auto left = whose->wire.position - owner_.oldest();
+    const auto left = whose->position - owner_.oldest();
     if (left + 1 == parts.replies) {
         parts.multi_refused = true;
         state_ = state::untried;
@@ -84,7 +84,7 @@ void transaction_writer::multi_reply(request* whose, reply_view reply) {
     for (std::uint32_t i = 0; i < parts.before; ++i) {
         out_.add_part(r, i == 0 ? rest : std::string_view{}, protocol::entry_kind::part);
     }
-    r.wire.position = out_.add(r, parts.before == 0 ? rest : std::string_view{}, protocol::entry_kind::exec);
+    r.position = out_.add(r, parts.before == 0 ? rest : std::string_view{}, protocol::entry_kind::exec);
     out_.flush();
 }
 

@@ -39,7 +39,7 @@ bool joined_reads::joins(request& r) {
     }
     if (found->second.is_dissolving || !has_room_for(r)) return false;
     found->second.waiting.push_back(r);
-    r.move_to(request::place::joined);
+    r.move_to(*this);
     ++waiting_;
     waiting_bytes_ += r.bytes().size();
     return true;
@@ -67,12 +67,18 @@ void joined_reads::remove(group_map::iterator from, request& r) noexcept {
     if (g.first == nullptr && g.waiting.empty() && !g.is_dissolving) groups_.erase(from);
 }
 
-void joined_reads::leave(request& r) noexcept {
-    remove(groups_.find(name_of(r)), r);
-}
-
-const request* joined_reads::awaited_by(const request& r) const noexcept {
-    return groups_.find(name_of(r))->second.first;
+// A read that times out here gets the last error of the first read. Its timeout says as much about the connection as if
+// it had been sent.
+void joined_reads::give_up(engine& e, request& r, giving_up why) {
+    const bool is_late = why == giving_up::expired;
+    if (const request* const first = groups_.find(name_of(r))->second.first; first != nullptr && is_late) {
+        r.route.last_error = first->route.last_error;
+        connection* const on = first->in_flight_on();
+        if (on != nullptr && !on->exclusive()) leave_connection(e, *on, r, why);
+    }
+    remove(r);
+    end_unsent(e, r, why, is_late ? e.router().primary(r.facts().slot) : routing::no_node,
+               routing::last_stage::behind_same_read);
 }
 
 // The others stay in the group while one goes on, since its end may give them up.

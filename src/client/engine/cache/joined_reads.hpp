@@ -15,7 +15,7 @@
 
 namespace valkeyxx::clients {
 
-class joined_reads {
+class joined_reads final : private request_holder {
   public:
     explicit joined_reads(engine& e) noexcept : engine_{e} {}
 
@@ -23,10 +23,6 @@ class joined_reads {
     [[nodiscard]] bool joins(request& r);
     /// For on_end::tell_cache of a read.
     void ended(const request& first, const error* why) noexcept;
-    /// A request that waits is given up.
-    void leave(request& r) noexcept;
-    /// The read that this one waits for; nullptr: it has ended.
-    [[nodiscard]] const request* awaited_by(const request& r) const noexcept;
 
     [[nodiscard]] bool empty() const noexcept { return groups_.empty(); }
     /// Whether before_write() would do anything.
@@ -69,6 +65,8 @@ class joined_reads {
     template <class Next>
     void dissolve(group_map::iterator which, Next next) noexcept;
     void send(request& r) noexcept;
+    void remove(request& r) noexcept override { remove(groups_.find(name_of(r)), r); }
+    void give_up(engine& e, request& r, giving_up why) override;
 
     engine& engine_;
     group_map groups_;

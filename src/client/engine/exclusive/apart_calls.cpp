@@ -64,7 +64,7 @@ bool apart_calls::runs_apart(const request& r) const noexcept {
 }
 
 bool apart_calls::send_unusual(request& r, const routing::step& s) {
-    if (!r.terms().like_shared || !r.room.counted || routing::asks_for_replicas(r.facts())) return false;
+    if (!r.terms().like_shared || !r.is_from_user() || routing::asks_for_replicas(r.facts())) return false;
     if (r.leases() != nullptr) return send_with_lease(r, s);
     if (s.apart) return false;
     // The way of a pipeline was chosen at its start.
@@ -126,7 +126,7 @@ auto apart_calls::find(doubts& in, const connection& on) noexcept -> doubtful_co
 
 bool apart_calls::given_up(const request& r, giving_up why) noexcept try {
     connection& on = *r.wire.on;
-    const bool is_write = r.room.counted && routing::may_have_effect(r.facts());
+    const bool is_write = r.is_from_user() && routing::may_have_effect(r.facts());
     if (on.has_one_user() && !r.terms().like_shared) return false;
     if (!is_write) return on.has_one_user() && keeps_open(on);
     doubts& all = on.has_one_user() ? on_exclusive_ : on_shared_;
@@ -140,7 +140,7 @@ bool apart_calls::given_up(const request& r, giving_up why) noexcept try {
                        .ready_at = on.ready_at()});
         known = &all.back();
     }
-    known->writes.add(routing::keys_reached_by(r.facts()), r.wire.position);
+    known->writes.add(routing::keys_reached_by(r.facts()), r.position);
     if (!on.has_one_user()) return false;
     const auto now = io::clock::now();
     known->close_at = now + engine_.settings().connect_timeout;
@@ -189,11 +189,22 @@ bool apart_calls::admits(request& r) noexcept {
     const bool by_slot = !engine_.one_shard() && r.route.attempt.has_slot();
     held_keys_->add(by_slot ? r.facts().slot : routing::keys_reached_by(r.facts()));
     r.wire.on = nullptr;
-    r.order.waits_for = routing::no_node;
-    r.move_to(request::place::awaiting_connection);
+    r.move_to(*this);
     r.waited.reason = wait_reason::earlier;
     held_.push_back(r);
     return false;
+}
+
+void apart_calls::remove(request& r) noexcept {
+    held_.erase(held_.iterator_to(r));
+    r.move_to(request::place::nowhere);
+}
+
+void apart_calls::give_up(engine& e, request& r, giving_up why) {
+    remove(r);
+    if (why == giving_up::cancelled) return end_unsent(e, r, why);
+    e.fail(r, error{errc::timed_out, "not sent: an earlier write for its slot was given up, and may still run"},
+           executed::no);
 }
 
 bool apart_calls::settle(doubtful_connection& d, io::time_point now) {

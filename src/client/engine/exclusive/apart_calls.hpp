@@ -23,7 +23,7 @@
 
 namespace valkeyxx::clients {
 
-class apart_calls final : private timed {
+class apart_calls final : private request_holder, private timed {
   public:
     explicit apart_calls(engine& e) noexcept : engine_{e}, transfers_{e} {}
 
@@ -68,9 +68,6 @@ class apart_calls final : private timed {
     [[nodiscard]] bool given_up(const request& r, giving_up why) noexcept;
     /// For a connection whose call has ended. True: it must stay open, since it has such a write.
     [[nodiscard]] bool keeps_open(const connection& on) noexcept;
-    /// For a request in place::awaiting_connection: whether it waits here, and not in the exclusive_pool.
-    [[nodiscard]] static bool holds(const request& r) noexcept { return r.order.waits_for == routing::no_node; }
-    void forget(request& r) noexcept { held_.erase(held_.iterator_to(r)); }
 
     /// Fails the requests that wait.
     void close(const error& why) noexcept;
@@ -108,6 +105,8 @@ class apart_calls final : private timed {
     // Closes the connection if its time is over. True: its writes need not be waited for any more.
     [[nodiscard]] bool settle(doubtful_connection& d, io::time_point now);
     void release_held() noexcept;
+    void remove(request& r) noexcept override;
+    void give_up(engine& e, request& r, giving_up why) override;
     void on_due(io::time_point now) override;
 
     engine& engine_;

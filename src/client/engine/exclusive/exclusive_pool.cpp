@@ -80,7 +80,7 @@ void exclusive_pool::send_probe(request& r, routing::node_id node, bool reading)
     if (const auto found = std::find_if(h.members.begin(), h.members.end(), is_unused); found != h.members.end()) {
         found->taken = true;
         start(r, found->on, false);
-    } else if (const auto& d = engine_.dialling_of(node); r.room.counted || d.may_dial(io::clock::now(), false)) {
+    } else if (const auto& d = engine_.dialling_of(node); r.is_from_user() || d.may_dial(io::clock::now(), false)) {
         start(r, add_member(h, node, reading, connection::purpose::probes), false);
     } else {
         engine_.recovery().unsent(r, error{d.why()});
@@ -107,7 +107,7 @@ bool exclusive_pool::send_in_session(request& r, routing::node_id node, bool ask
 void exclusive_pool::enqueue(node_pool& h, request& r, routing::node_id node, bool reading) {
     r.wire.on = nullptr;
     r.order.waits_for = node;
-    r.order.waits_in = reading ? 1 : 0;
+    r.position = node_connections::place_of(node, reading);
     if (engine_.report().active() && h.queue.empty() && is_full_for(r)) {
         const error why{errc::queue_full, "commands wait for a connection: " + limit_text()};
         engine_.report().tell(&observer::happened, {.name = "exclusive_connections_full",
@@ -115,13 +115,13 @@ void exclusive_pool::enqueue(node_pool& h, request& r, routing::node_id node, bo
                                                     .node = &engine_.router().at(node),
                                                     .why = &why});
     }
-    r.move_to(request::place::awaiting_connection);
+    r.move_to(*this);
     r.waited.reason = wait_reason::connection;
     h.queue.push_back(r);
 }
 
 bool exclusive_pool::is_full_for(const request& r) const noexcept {
-    const auto found = pools_.find(node_connections::place_of(r.order.waits_for, r.order.waits_in != 0));
+    const auto found = pools_.find(static_cast<std::size_t>(r.position));
     return found != pools_.end() && found->second.counted() >= engine_.settings().max_exclusive_connections;
 }
 
@@ -237,9 +237,17 @@ void exclusive_pool::start(request& r, std::shared_ptr<connection> on, bool aski
     }
 }
 
-void exclusive_pool::forget(request& r) noexcept {
-    node_pool& h = pool_of(r.order.waits_for, r.order.waits_in != 0);
-    h.queue.erase(h.queue.iterator_to(r));
+void exclusive_pool::remove(request& r) noexcept {
+    auto& queue = pools_.find(static_cast<std::size_t>(r.position))->second.queue;
+    queue.erase(queue.iterator_to(r));
+    r.move_to(request::place::nowhere);
+}
+
+void exclusive_pool::give_up(engine& e, request& r, giving_up why) {
+    const bool is_full = why == giving_up::expired && is_full_for(r);
+    remove(r);
+    if (!is_full) return end_unsent(e, r, why);
+    e.fail(r, error{errc::timed_out, "no connection within the deadline: " + limit_text()}, executed::no);
 }
 
 void exclusive_pool::give_back(connection_lease& lease, bool stays_open) noexcept {
@@ -288,8 +296,7 @@ void exclusive_pool::route_queued_again(routing::node_id primary) noexcept {
     auto& queue = found->second.queue;
     for (auto left = queue.size(); left != 0 && !queue.empty(); --left) {
         request& r = queue.front();
-        queue.pop_front();
-        r.move_to(request::place::nowhere);
+        remove(r);
         engine_.proceed(r, [&] { engine_.recovery().start_again(r); });
     }
     serve_queue(found->second, primary, false);
@@ -365,8 +372,7 @@ void exclusive_pool::serve_queue(node_pool& h, routing::node_id node, bool readi
             auto on = take(h, next, node, reading, io::clock::now());
             served = on != nullptr;
             if (!served) return;
-            h.queue.pop_front();
-            next.move_to(request::place::nowhere);
+            remove(next);
             call_leases* const whose = next.session() == nullptr ? next.leases() : nullptr;
             start(next, std::move(on), next.route.asking);
             if (whose != nullptr) serve_lease(h, whose, whose->lease_for(node));
@@ -419,8 +425,7 @@ void exclusive_pool::connect_over(routing::node_id node) noexcept {
 void exclusive_pool::send_back(node_pool& h, const error& why) {
     for (auto left = h.queue.size(); left != 0 && !h.queue.empty(); --left) {
         request& r = h.queue.front();
-        h.queue.pop_front();
-        r.move_to(request::place::nowhere);
+        remove(r);
         engine_.recovery().unsent(r, why);
     }
 }
@@ -445,8 +450,7 @@ void exclusive_pool::send_back_moved() {
         for (auto found = std::find_if(h->queue.begin(), h->queue.end(), has_moved); found != h->queue.end();
              found = std::find_if(h->queue.begin(), h->queue.end(), has_moved)) {
             request& r = *found;
-            h->queue.erase(found);
-            r.move_to(request::place::nowhere);
+            remove(r);
             engine_.recovery().unsent(r, why);
         }
     }

@@ -20,7 +20,7 @@
 
 namespace valkeyxx::clients {
 
-class exclusive_pool final : public exclusive_events, private timed {
+class exclusive_pool final : public exclusive_events, private request_holder, private timed {
   public:
     explicit exclusive_pool(engine& e) noexcept : engine_{e} {}
 
@@ -40,16 +40,11 @@ class exclusive_pool final : public exclusive_events, private timed {
     [[nodiscard]] bool can_lend_for_commits(const request& r, routing::node_id node) const noexcept;
     /// Requires that. The group returns it with give_back().
     [[nodiscard]] std::shared_ptr<connection> lend_for_commits(routing::node_id node);
-    /// Removes the request from the queue.
-    void forget(request& r) noexcept;
     /// The session has ended. Others may use its connection again.
     void end(session_binding& session) noexcept;
     /// The same for a lease, which may have no connection.
     /// @param stays_open  the connection is not closed if it still owes replies: see apart_calls::keeps_open()
     void give_back(connection_lease& lease, bool stays_open = false) noexcept;
-    /// Whether the request is in the queue because of config::max_exclusive_connections.
-    [[nodiscard]] bool is_full_for(const request& r) const noexcept;
-    [[nodiscard]] std::string limit_text() const;
     /// Whether requests of the call wait for a connection to the node.
     [[nodiscard]] bool has_queued(const call_leases& whose, routing::node_id node);
     /// Requests for the node, except probes, wait at their connections until release(). Only one node is held at a
@@ -124,10 +119,15 @@ class exclusive_pool final : public exclusive_events, private timed {
     void serve_queue(node_pool& h, routing::node_id node, bool reading) noexcept;
     void serve_lease(node_pool& h, const call_leases* whose, connection_lease& lease) noexcept;
     void enqueue(node_pool& h, request& r, routing::node_id node, bool reading);
+    // Whether the request is in a queue because of config::max_exclusive_connections.
+    [[nodiscard]] bool is_full_for(const request& r) const noexcept;
+    [[nodiscard]] std::string limit_text() const;
+    void remove(request& r) noexcept override;
+    void give_up(engine& e, request& r, giving_up why) override;
     void on_due(io::time_point now) override;
 
     engine& engine_;
-    std::unordered_map<std::size_t, node_pool> pools_;
+    std::unordered_map<std::size_t, node_pool> pools_;  // by node_connections::place_of(), which is request::position
     routing::node_id held_ = routing::no_node;
 };
 

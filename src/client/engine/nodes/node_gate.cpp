@@ -4,7 +4,6 @@
 #include <string>
 
 #include "client/engine/engine.hpp"
-#include "client/engine/requests/timeout_error.hpp"
 #include "routing/nodes/successor_rule.hpp"
 
 namespace valkeyxx::clients {
@@ -35,7 +34,7 @@ routing::command_traits node_gate::traits_of(const request& r) const noexcept {
 // Whether the node is the one that the request would be sent to again.
 bool node_gate::may_wait_for(const request& r, routing::node_id node) const noexcept {
     const routing::attempt& tried = r.route.attempt;
-    if (!r.room.counted || r.route.pinned != no_node) return false;
+    if (!r.is_from_user() || r.route.pinned != no_node) return false;
     return !tried.has_slot() || tried.reads() || engine_.router().primary(tried.slot()) == node;
 }
 
@@ -75,7 +74,7 @@ bool node_gate::keeps(request& r, const routing::step& next) {
 }
 
 bool node_gate::keeps_for_successor(request& r, routing::node_id node) {
-    if (!engine_.router().status(node).is_leaving() || !r.room.counted) return false;
+    if (!engine_.router().status(node).is_leaving() || !r.is_from_user()) return false;
     if (!routing::waits_for_successor(r.facts(), r.route.pinned != no_node)) return false;
     r.at_end.remove(on_end::tell_node);
     r.route.attempt.not_sent();
@@ -123,7 +122,8 @@ bool node_gate::is_kept_by_limit(request& r, routing::node_id node, io::time_poi
     if (in_flight == 0 && limit.expects_too_late(allowed) && !engine_.order().retries().holds_for(node)) return false;
     if (limit.is_in_time(allowed, r.deadline() - now, in_flight)) return false;
     r.route.attempt.not_sent();
-    engine_.fail(r, too_late_to_send(engine_, r, now), executed::no);
+    engine_.fail(r, routing::too_late_to_send(time_account_of(engine_, r, routing::last_stage::in_client)),
+                 executed::no);
     return true;
 }
 
@@ -156,11 +156,11 @@ bool node_gate::waits_for_topology(request& r, const routing::step& wait) {
     const routing::router& router = engine_.router();
     const routing::attempt& tried = r.route.attempt;
     const bool is_not_served = router.ready() && tried.has_slot() && router.primary(tried.slot()) == no_node;
-    if (wait.own_reason || !r.room.counted || (router.ready() && !is_not_served)) return false;
+    if (wait.own_reason || !r.is_from_user() || (router.ready() && !is_not_served)) return false;
     const bool fails = engine_.settings().when_down == down_policy::fail;
     if (fails && waits_for_refresh(r)) return true;
     if (fails && is_not_served) {
-        engine_.fail(r, slot_not_served(tried.slot()), executed::no);
+        engine_.fail(r, routing::slot_not_served(tried.slot()), executed::no);
     } else if (const auto& why = engine_.topology().why_missing(); fails && why) {
         engine_.fail(r, *why, executed::no);
     } else {

@@ -27,7 +27,7 @@ class once_order {
         features::once_request* sent = nullptr;
 
         /// It has a reply, but replicas still have to confirm it.
-        [[nodiscard]] bool is_answered() const noexcept { return call->where() == request::place::confirming; }
+        [[nodiscard]] bool is_answered() const noexcept { return call->is_held(send_progress::answered); }
         [[nodiscard]] bool entered() const noexcept { return whose_ != nullptr; }
 
       private:

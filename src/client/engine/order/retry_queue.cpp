@@ -7,6 +7,7 @@
 #include <utility>
 
 #include <valkeyxx/slot.hpp>
+#include "client/engine/requests/give_up.hpp"
 
 namespace valkeyxx::clients {
 
@@ -87,7 +88,7 @@ void retry_queue::join_all(queue& common) noexcept {
             ++each;
             continue;
         }
-        for (request& r : other.waiting) r.order.waits_in = every_slot;
+        for (request& r : other.waiting) r.position = every_slot;
         common.waiting.splice(common.waiting.end(), other.waiting);
         common.own_reason = common.own_reason && other.own_reason;
         common.reads_pass = common.reads_pass && other.reads_pass;
@@ -121,8 +122,8 @@ auto retry_queue::place(request& r, std::uint16_t in, routing::node_id shard) ->
         r.waited.failed_probes = loads_[shard].failed_probes;
     }
     if (r.order.caller != nullptr) ++r.order.caller->waiting;
-    r.order.waits_in = in;
-    r.move_to(request::place::waiting);
+    r.position = in;
+    r.move_to(*this);
     auto next = together.waiting.end();
     if (!together.waiting.empty() && together.waiting.back().number() > r.number()) {
         // Refused requests return before later ones that already wait: one after the other, and there may be many.
@@ -215,10 +216,10 @@ void retry_queue::leave(request& r) noexcept {
 }
 
 void retry_queue::remove(request& r) noexcept {
-    assert(r.where() == request::place::waiting);
+    assert(r.is_held_by(*this));
     leave(r);
     r.move_to(request::place::nowhere);
-    const auto found = queues_.find(key_of(r.order.waits_in, r.order.waits_for));
+    const auto found = queues_.find(key_of(static_cast<std::uint16_t>(r.position), r.order.waits_for));
     found->second.waiting.erase(group::s_iterator_to(r));
     if (found->second.newest == &r) found->second.newest = nullptr;
     if (found->second.waiting.empty()) {
@@ -226,6 +227,11 @@ void retry_queue::remove(request& r) noexcept {
     } else if (found->second.is_held()) {
         line_up(found->second, found->second.node);
     }
+}
+
+void retry_queue::give_up(engine& e, request& r, giving_up why) {
+    remove(r);
+    end_unsent(e, r, why, r.order.waits_for);
 }
 
 auto retry_queue::take_all() noexcept -> group {

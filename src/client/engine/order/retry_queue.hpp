@@ -22,7 +22,7 @@
 
 namespace valkeyxx::clients {
 
-class retry_queue {
+class retry_queue final : public request_holder {
   public:
     using group = boost::intrusive::list<request>;
     /// In the place of a node: the one that will replace the primary. It has no probes and no limit.
@@ -84,7 +84,8 @@ class retry_queue {
     [[nodiscard]] std::size_t bytes_for(routing::node_id shard) const noexcept {
         return shard < loads_.size() ? loads_[shard].bytes : 0;
     }
-    void remove(request& r) noexcept;
+    void remove(request& r) noexcept override;
+    void give_up(engine& e, request& r, giving_up why) override;
     /// Removes the first request of a group that has left the queue.
     static request& take_first(group& from) noexcept;
 

@@ -185,14 +185,6 @@ void slot_order::wait(request& r, bool own_reason) {
                                                                        : wait_reason::earlier;
 }
 
-void slot_order::remove(request& r) noexcept {
-    if (r.where() == request::place::awaiting_topology) {
-        topology_.remove(r);
-    } else {
-        retries_.remove(r);
-    }
-}
-
 void slot_order::release_all() noexcept {
     retries_.release_if([this](const retry_queue::summary& q) {
         return !q.is_held || (q.node != retry_queue::successor && (!q.has_slots || has_moved(q)));

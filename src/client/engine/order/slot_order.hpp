@@ -112,8 +112,6 @@ class slot_order final : private retry_queue::owner, private topology_queue::own
     /// The request waits for topology_news(). So do later ones of its caller.
     /// @param holds_all  and all other later ones
     void wait_for_topology(request& r, bool holds_all) noexcept { topology_.add(r, holds_all); }
-    /// The request is given up while it waits for one of these.
-    void remove(request& r) noexcept;
     /// The requests that wait for the slot continue.
     void release(std::uint16_t slot) noexcept { retries_.release(slot); }
     /// All requests in the retry queue continue, except those that wait for a node which still serves their slot, or

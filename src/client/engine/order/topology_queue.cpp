@@ -2,6 +2,7 @@
 
 #include <cassert>
 #include <iterator>
+#include "client/engine/engine.hpp"
 
 namespace valkeyxx::clients {
 
@@ -19,13 +20,13 @@ void topology_queue::add(request& r, bool holds_all) noexcept {
     auto next = waiting_.end();
     while (next != waiting_.begin() && std::prev(next)->number() > r.number()) --next;
     waiting_.insert(next, r);
-    r.move_to(request::place::awaiting_topology);
+    r.move_to(*this);
     r.waited.reason = wait_reason::topology;
     if (r.has_caller()) ++r.order.caller->awaiting_topology;
 }
 
 void topology_queue::take(line& from, request& r) noexcept {
-    assert(r.where() == request::place::awaiting_topology);
+    assert(r.is_held_by(*this));
     from.erase(line::s_iterator_to(r));
     r.move_to(request::place::nowhere);
     if (waiting_.empty()) holds_all_ = holds_others_ = false;
@@ -35,6 +36,12 @@ void topology_queue::remove(request& r) noexcept {
     if (r.has_caller()) --r.order.caller->awaiting_topology;
     take(waiting_, r);
     look_again_soon();  // others may have waited only for this one
+}
+
+void topology_queue::give_up(engine& e, request& r, giving_up why) {
+    remove(r);
+    if (why == giving_up::cancelled) return end_unsent(e, r, why);
+    e.fail(r, e.topology().too_old(), executed::no);
 }
 
 request* topology_queue::take_first() noexcept {

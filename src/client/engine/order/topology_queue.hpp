@@ -11,7 +11,7 @@
 
 namespace valkeyxx::clients {
 
-class topology_queue final : private timed {
+class topology_queue final : public request_holder, private timed {
   public:
     class owner {
       public:
@@ -30,7 +30,8 @@ class topology_queue final : private timed {
     void add(request& r, bool holds_all) noexcept;
     /// True: the request waits here for an earlier one.
     [[nodiscard]] bool keeps_behind(request& r) noexcept;
-    void remove(request& r) noexcept;
+    void remove(request& r) noexcept override;
+    void give_up(engine& e, request& r, giving_up why) override;
     /// Removes the first request; nullptr: there is none.
     [[nodiscard]] request* take_first() noexcept;
     /// All requests start again, in their order. Not at once, since the updater may be in the middle of a step.

@@ -27,7 +27,7 @@ void commit_group::enter(request& r, std::uint64_t turn, bool after_shared) {
     if (front_ != 0 && front_ >= queue_.size() / 2) {
         queue_.erase(queue_.begin(), queue_.begin() + static_cast<std::ptrdiff_t>(std::exchange(front_, 0)));
         for (std::size_t i = 0; i < queue_.size(); ++i) {
-            if (queue_[i].who != nullptr) queue_[i].who->wire.position = i;
+            if (queue_[i].who != nullptr) queue_[i].who->position = i;
         }
     }
     const bool had_unanswered = has_unanswered();
@@ -38,9 +38,9 @@ void commit_group::enter(request& r, std::uint64_t turn, bool after_shared) {
     ++queued_;
     queued_bytes_ += r.wire_size();
     r.wire.on = nullptr;
-    r.wire.position = queue_.size() - 1;
+    r.position = queue_.size() - 1;
     r.order.waits_for = node_;
-    r.move_to(request::place::awaiting_turn);
+    r.move_to(*this);
 }
 
 request& commit_group::take(std::size_t index) noexcept {
@@ -52,9 +52,11 @@ request& commit_group::take(std::size_t index) noexcept {
     return r;
 }
 
-void commit_group::forget(request& r) noexcept {
-    assert(r.where() == request::place::awaiting_turn && queue_[r.wire.position].who == &r);
-    take(r.wire.position);
+void commit_group::give_up(engine& e, request& r, giving_up why) {
+    assert(queue_[r.position].who == &r);
+    remove(r);
+    r.waited.reason = wait_reason::earlier;
+    end_unsent(e, r, why);
 }
 
 bool commit_group::has_queued_before(const request& r) const noexcept {

@@ -15,7 +15,7 @@
 
 namespace valkeyxx::clients {
 
-class commit_group final : public reply_source {
+class commit_group final : public reply_source, private request_holder {
   public:
     class owner {
       public:
@@ -31,8 +31,6 @@ class commit_group final : public reply_source {
     /// @param turn          greater than that of any earlier request
     /// @param after_shared  it must not overtake what the shared connection has
     void enter(request& r, std::uint64_t turn, bool after_shared);
-    /// Removes a request that has not been sent.
-    void forget(request& r) noexcept;
     /// Requests before this turn have their replies, or have left.
     [[nodiscard]] std::uint64_t first_open() const noexcept;
     [[nodiscard]] bool has_unanswered() const noexcept { return queued_ != 0 || !has_all_replies(); }
@@ -84,11 +82,14 @@ class commit_group final : public reply_source {
     void send(request& r);
     void choose_link();
     void give_back_idle() noexcept;
+    void remove(request& r) noexcept override { take(r.position); }
+    void give_up(engine& e, request& r, giving_up why) override;
+    [[nodiscard]] send_progress how_far() const noexcept override { return send_progress::on_its_way; }
 
     engine& engine_;
     owner& owner_;
     const routing::node_id node_;
-    std::vector<entry> queue_;  // request::wire.position is the index
+    std::vector<entry> queue_;  // request::position is the index
     std::size_t front_ = 0;     // the first that has not left, if there is one
     std::size_t queued_ = 0;
     std::size_t queued_bytes_ = 0;

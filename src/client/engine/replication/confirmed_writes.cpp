@@ -64,7 +64,7 @@ void confirmed_writes::begin_write(const request& r) {
 
 bool confirmed_writes::send(request& r, const routing::step& s, bool has_own_connection) {
     const bool is_confirmed = r.is_confirmed();
-    if (!r.room.counted || (s.reading && !is_confirmed)) return false;
+    if (!r.is_from_user() || (s.reading && !is_confirmed)) return false;
     if (has_own_connection) return is_confirmed && r.facts().how == handling::blocks && !offsets_.admits(r, s.node);
     if (!is_confirmed && !(routing::is_same_on_any_connection(r.facts()) && is_before(r.facts(), s.node))) return false;
     enter(r, s);
@@ -224,16 +224,6 @@ void confirmed_writes::not_confirmed(request& write, const error& why, bool may_
 
 // --- requests that are given up ---
 
-void confirmed_writes::forget(request& r) noexcept {
-    if (r.where() == request::place::confirming) {
-        replica_wait::of(*r.wire.on)->forget(r);
-    } else if (!r.is_in_group()) {
-        offsets_.forget(r);
-    } else {
-        groups_[r.order.waits_for]->forget(r);
-    }
-}
-
 // The WAIT for it may not have been sent, since another connection waits for the same replicas.
 int confirmed_writes::count_for(const request& write) const noexcept {
     const connection& on = *write.wire.on;
@@ -252,7 +242,7 @@ void confirmed_writes::give_up(request& write, giving_up why) noexcept {
     } catch (const std::bad_alloc&) {
         reason = error{{.code = errc::timed_out}};
     }
-    forget(write);
+    write.holder().remove(write);
     in_doubt(write, on.get());
     if (why == giving_up::expired && on->suspected()) on->timed_out(io::clock::now());
     // The next command of a session would have to wait for the WAIT.

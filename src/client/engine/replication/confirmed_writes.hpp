@@ -47,10 +47,6 @@ class confirmed_writes final : private replica_wait::owner, private commit_group
     [[nodiscard]] bool send(request& r, const routing::step& s, bool has_own_connection);
     /// A confirmed write has a reply that is no error.
     void replied(request& write, reply_view reply) noexcept;
-    /// Removes a request in place::awaiting_turn or place::confirming.
-    void forget(request& r) noexcept;
-    /// Ends a write in place::confirming.
-    void give_up(request& write, giving_up why) noexcept;
     /// A confirmed write ends with an error, and may have run.
     /// @param on  the connection that it has been sent on, if that is still open
     void in_doubt(request& write, connection* on) noexcept;
@@ -87,7 +83,7 @@ class confirmed_writes final : private replica_wait::owner, private commit_group
     void confirmed(request& write, reply_view reply) noexcept override;
     void not_confirmed(request& write, const error& why, bool may_pass) noexcept override;
     [[nodiscard]] bool has_other_write(const replica_wait& asking, routing::order_key keys) const noexcept override;
-    void overdue(request& write) noexcept override { give_up(write, giving_up::expired); }
+    void give_up(request& write, giving_up why) noexcept override;
     [[nodiscard]] std::unique_ptr<replica_wait> make_wait() override;
 
     engine& engine_;

@@ -11,7 +11,7 @@
 
 namespace valkeyxx::clients {
 
-class offset_access::question {
+class offset_access::question final : private request_holder {
   public:
     question(engine& e, routing::node_id node)
         : engine_{e},
@@ -21,16 +21,23 @@ class offset_access::question {
     [[nodiscard]] bool admits(request& r) {
         const auto now = io::clock::now();
         if (now < ask_from_) return true;
-        r.order.waits_for = query_.node();
-        r.move_to(request::place::awaiting_turn);
+        r.move_to(*this);
         waiting_.push_back(r);
         if (!query_.under_way()) query_.ask(now + engine_.settings().connect_timeout);
         return false;
     }
-    void forget(request& r) noexcept { waiting_.erase(waiting_.iterator_to(r)); }
     void refused() noexcept { ask_from_ = io::time_point::min(); }
 
   private:
+    void remove(request& r) noexcept override {
+        waiting_.erase(waiting_.iterator_to(r));
+        r.move_to(request::place::nowhere);
+    }
+    void give_up(engine& e, request& r, giving_up why) override {
+        remove(r);
+        r.waited.reason = wait_reason::earlier;
+        end_unsent(e, r, why);
+    }
     // If the node does not say, writes are sent without an answer for a second.
     void told(const result<reply_view>& answer) {
         const bool is_refused = !answer && answer.error() == errc::server_error &&
@@ -39,8 +46,7 @@ class offset_access::question {
         if (!is_refused) ask_from_ = answer ? io::time_point::max() : io::clock::now() + std::chrono::seconds{1};
         while (!waiting_.empty()) {
             request& r = waiting_.front();
-            waiting_.pop_front();
-            r.move_to(request::place::nowhere);
+            remove(r);
             if (is_refused || engine_.closed()) {
                 engine_.fail(r, is_refused ? routing::needs_info(answer.error()) : engine_.end_reason(), executed::no);
                 continue;
@@ -63,10 +69,6 @@ bool offset_access::admits(request& r, routing::node_id node) {
     auto found = questions_.find(node);
     if (found == questions_.end()) found = questions_.emplace(node, std::make_unique<question>(engine_, node)).first;
     return found->second->admits(r);
-}
-
-void offset_access::forget(request& r) noexcept {
-    questions_.find(r.order.waits_for)->second->forget(r);
 }
 
 void offset_access::refused_by(routing::node_id node) noexcept {

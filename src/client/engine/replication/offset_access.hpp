@@ -16,7 +16,6 @@ class offset_access {
 
     /// False: the request waits here for the node's answer, or has failed.
     [[nodiscard]] bool admits(request& r, routing::node_id node);
-    void forget(request& r) noexcept;
     /// The node has refused INFO after such a write.
     void refused_by(routing::node_id node) noexcept;
 

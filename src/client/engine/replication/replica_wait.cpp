@@ -86,8 +86,8 @@ void replica_wait::keep(request& write, reply_view reply) {
     k.is_script_at_replica = write.route.pinned != routing::no_node && context_.router().is_replica(on_->node()) &&
                              routing::runs_program(write.facts());
     kept_.push_back(std::move(k));
-    write.wire.position = kept_.size() - 1;
-    write.move_to(request::place::confirming);
+    write.position = kept_.size() - 1;
+    write.move_to(*this);
     ++count_;
     bytes_ += write.wire_size();
     expect(write);
@@ -102,9 +102,9 @@ auto replica_wait::take(std::size_t index) noexcept -> kept {
     return k;
 }
 
-void replica_wait::forget(request& write) noexcept {
-    assert(write.where() == request::place::confirming && kept_[write.wire.position].write == &write);
-    write.order.early_reply = take(write.wire.position).large;
+void replica_wait::remove(request& write) noexcept {
+    assert(write.is_held_by(*this) && kept_[write.position].write == &write);
+    write.order.early_reply = take(write.position).large;
 }
 
 void replica_wait::owe(const request& write, std::uint64_t next_number) noexcept {
@@ -122,12 +122,12 @@ bool replica_wait::has_write_for(routing::order_key keys) const noexcept {
 
 void replica_wait::close_gaps() noexcept {
     std::erase_if(kept_, [](const kept& k) { return k.write == nullptr; });
-    for (std::size_t i = 0; i < kept_.size(); ++i) kept_[i].write->wire.position = i;
+    for (std::size_t i = 0; i < kept_.size(); ++i) kept_[i].write->position = i;
 }
 
 void replica_wait::fail(std::size_t index, const error& why, bool may_pass) noexcept {
     request& write = *kept_[index].write;
-    forget(write);
+    remove(write);
     owner_.not_confirmed(write, why, may_pass);
 }
 
@@ -239,7 +239,7 @@ void replica_wait::end_round() {
             const bool has_changed = *info_error_ == errc::connection_lost;
             fail(i, has_changed ? *info_error_ : routing::needs_info(*info_error_), has_changed);
         } else if (kept_[i].deadline() <= now) {
-            owner_.overdue(*kept_[i].write);
+            owner_.give_up(*kept_[i].write, giving_up::expired);
         }
     }
     if (confirmed != 0 && context_.report().active()) {

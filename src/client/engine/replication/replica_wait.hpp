@@ -24,7 +24,7 @@ namespace valkeyxx::clients {
 
 class connection_context;
 
-class replica_wait final : public replica_listener, private timed {
+class replica_wait final : public replica_listener, public request_holder, private timed {
   public:
     /// The requests that it passes to these functions are in no queue.
     class owner {
@@ -35,8 +35,8 @@ class replica_wait final : public replica_listener, private timed {
         /// Whether a write for these keys waits at the same node, and the WAIT of `asking` says nothing about it.
         [[nodiscard]] virtual bool has_other_write(const replica_wait& asking,
                                                    routing::order_key keys) const noexcept = 0;
-        /// Its time for the confirmation is over. It is still kept.
-        virtual void overdue(request& write) noexcept = 0;
+        /// Removes a write that is still kept, and ends it.
+        virtual void give_up(request& write, giving_up why) noexcept = 0;
 
       protected:
         ~owner() = default;
@@ -66,7 +66,9 @@ class replica_wait final : public replica_listener, private timed {
     /// Takes over a write that has its reply. It stays with the caller if this throws.
     void keep(request& write, reply_view reply);
     /// Removes a write that is kept. Its reply is in `order.early_reply` afterwards, if it is an aggregate.
-    void forget(request& write) noexcept;
+    void remove(request& write) noexcept override;
+    void give_up(engine& /*e*/, request& write, giving_up why) override { owner_.give_up(write, why); }
+    [[nodiscard]] send_progress how_far() const noexcept override { return send_progress::answered; }
     /// The write was given up. WAIT goes on for it, since its caller may repeat it.
     void owe(const request& write, std::uint64_t next_number) noexcept;
 
@@ -132,7 +134,7 @@ class replica_wait final : public replica_listener, private timed {
     routing::doubtful_writes& doubts_;
     const routing::doubtful_writes::carrier name_;
     std::shared_ptr<connection> on_;
-    std::vector<kept> kept_;  // request::wire.position is the index
+    std::vector<kept> kept_;  // request::position is the index
     std::size_t count_ = 0;   // of those that have not left
     std::size_t bytes_ = 0;
     int lowest_ = 0;

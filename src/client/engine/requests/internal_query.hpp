@@ -41,6 +41,7 @@ class internal_query final : public request {
     /// @param reading  on the connection for reads from replicas
     internal_query(engine& e, routing::node_id whom, command what, handler tell, bool reading = false)
         : request{e, false}, what_{std::move(what)}, tell_{std::move(tell)}, node_{whom} {
+        become_query();
         pin(whom, reading);
     }
 

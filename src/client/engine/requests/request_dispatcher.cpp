@@ -53,7 +53,6 @@ void request_dispatcher::ask(request& r) noexcept {
         r.on_error(engine_.end_reason());
         return;
     }
-    r.room.counted = false;
     r.route.attempt.reset({.by_reader = r.route.by_reader, .pinned = r.route.pinned});
     engine_.timers().add(r, r.deadline());
     engine_.proceed(r, [&] {
@@ -106,7 +105,7 @@ void request_dispatcher::route(request& r) {
         // It has to follow those writes on their connections.
         engine_.order().wait_until(r, io::clock::now() + std::chrono::milliseconds{1}, true);
     } else if (!engine_.topology().keeps(r)) {
-        r.move_to(request::place::scattered);
+        r.move_to(request::place::substituted);
         r.route.substitute->start();
     }
 }
@@ -216,8 +215,8 @@ void request_dispatcher::send_ahead(request& r, const routing::step& s) {
 // --- for slot_order ---
 
 slot_order::source request_dispatcher::route_and_follow(request& r) {
-    const bool in_flight =
-        outlives(r, [&] { route(r); }) && (r.where() == request::place::in_flight || r.is_in_group());
+    const bool in_flight = outlives(r, [&] { route(r); }) &&
+                           (r.where() == request::place::in_flight || r.is_held(send_progress::on_its_way));
     return in_flight ? connection_of(r) : nullptr;
 }
 
@@ -239,7 +238,7 @@ late_write request_dispatcher::first_attempt_of(const request& r, routing::node_
 }
 
 slot_order::source request_dispatcher::connection_of(const request& r) const noexcept {
-    if (r.is_in_group()) return engine_.commits().source_of(r.order.waits_for);
+    if (r.is_held(send_progress::on_its_way)) return engine_.commits().source_of(r.order.waits_for);
     if (r.wire.on->is_for_commits()) return engine_.commits().source_of(r.wire.on->node());
     return r.wire.on->shared_from_this();
 }

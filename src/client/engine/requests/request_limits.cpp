@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "client/engine/engine.hpp"
+#include "routing/layout_rule.hpp"
 
 namespace valkeyxx::clients {
 
@@ -25,13 +26,13 @@ bool request_limits::admits(request& r) {
         return false;
     }
     if (engine_.report().wants_commands()) engine_.report().started(r);
-    r.move_to(request::place::awaiting_admission);
+    r.move_to(for_client_);
+    r.route.attempt.reset({});
     r.waited.reason = is_paused ? wait_reason::earlier : wait_reason::room;
     r.room.waits = true;  // for its parts, which start while later calls still wait
     admission_.enqueue(r);
     if (engine_.is_undecided()) {
         r.waited.reason = wait_reason::topology;
-        r.route.attempt.reset({});
         r.set_deadline(r.deadline() + engine_.preparer().time_to_block(r));
     }
     if (!r.has_own_clock()) engine_.timers().add(r, r.deadline());
@@ -48,7 +49,7 @@ void request_limits::admit_waiting() noexcept {
             if (!shard_queue_moves(c)) continue;
             moved = true;
             request& r = c.limit().next();
-            leave_shard_queue(r);
+            for_shards_.remove(r);
             count(r);
             engine_.proceed(r, [&] { engine_.dispatcher().dispatch(r, slot_order::origin::got_room); });
         }
@@ -56,16 +57,30 @@ void request_limits::admit_waiting() noexcept {
     }
     while (admission_.next_can_go()) {
         request& r = admission_.next();
-        leave_client_queue(r);
+        for_client_.remove(r);
         engine_.proceed(r, [&] { engine_.dispatcher().start(r); });
     }
 }
 
-void request_limits::leave_client_queue(request& r) noexcept {
-    assert(r.where() == request::place::awaiting_admission);
-    admission_.dequeue(r);
+void request_limits::client_queue::remove(request& r) noexcept {
+    limit.dequeue(r);
     timer_queue::remove(r);
     r.move_to(request::place::nowhere);
+}
+
+void request_limits::client_queue::give_up(engine& e, request& r, giving_up why) {
+    const bool is_cancelled = why == giving_up::cancelled;
+    error cause{errc::cancelled, "cancelled"};
+    if (!e.is_undecided()) {
+        const bool was_paused = r.waited.reason == wait_reason::earlier;
+        cause = routing::no_room_error(
+            is_cancelled, was_paused ? "the client waits for its first exactly-once transaction" : e.limits().load());
+    } else if (!is_cancelled) {
+        cause = routing::no_answer_of_seed(e.settings().seeds.front(), e.updater().problem());
+    }
+    cause = cause.with(r.name(), {}, 0, executed::no);
+    remove(r);
+    e.refuse_as_is(r, std::move(cause));
 }
 
 void request_limits::count_substitute_of(request& whole) noexcept {
@@ -99,7 +114,7 @@ void request_limits::wait_for_room(request& r, connection& c) {
     r.room.counted = false;
     r.route.attempt.reset(engine_.preparer().subject_of(r));  // it has not been sent
     r.wire.on = &c;
-    r.move_to(request::place::awaiting_shard);
+    r.move_to(for_shards_);
     r.waited.reason = wait_reason::room;
     c.limit().enqueue(r);
     if (std::find(full_.begin(), full_.end(), &c) == full_.end()) full_.push_back(&c);
@@ -186,10 +201,15 @@ bool request_limits::any_shard_queue_moves() const noexcept {
     return std::any_of(full_.begin(), full_.end(), [this](connection* c) { return shard_queue_moves(*c); });
 }
 
-void request_limits::leave_shard_queue(request& r) noexcept {
-    assert(r.where() == request::place::awaiting_shard);
+void request_limits::shard_queues::remove(request& r) noexcept {
     r.wire.on->limit().dequeue(r);
     r.move_to(request::place::nowhere);
+}
+
+void request_limits::shard_queues::give_up(engine& e, request& r, giving_up why) {
+    const error cause = routing::no_room_error(why == giving_up::cancelled, e.limits().load_of(*r.wire.on));
+    remove(r);
+    e.fail(r, cause, executed::no);
 }
 
 std::size_t request_limits::waiting() const noexcept {
@@ -218,7 +238,7 @@ void request_limits::refuse_waiting(const error& why, const std::function<bool(c
     for (auto next = all.begin(); next != all.end();) {
         request& r = *next++;
         if (!which(r)) continue;
-        leave_client_queue(r);
+        for_client_.remove(r);
         const std::size_t left = all.size();
         engine_.refuse(r, why);
         if (all.size() != left) next = all.begin();  // its owner has given up others, or started some
@@ -236,7 +256,7 @@ void request_limits::close(const error& why) noexcept {
     for (connection* const c : std::exchange(full_, {})) {
         while (!c->limit().waiting().empty()) {
             request& r = c->limit().next();
-            leave_shard_queue(r);
+            for_shards_.remove(r);
             engine_.fail(r, why, executed::no);
         }
     }

@@ -71,14 +71,9 @@ class request_limits {
     void layout_is_decided() noexcept;
     /// Fails those of the requests that wait for the limits of the client which `which` selects.
     void refuse_waiting(const error& why, const std::function<bool(const request&)>& which) noexcept;
-    void leave_client_queue(request& r) noexcept;
-    static void leave_shard_queue(request& r) noexcept;
 
     [[nodiscard]] std::size_t in_progress() const noexcept { return admission_.commands(); }
     [[nodiscard]] std::size_t waiting() const noexcept;
-    /// For error texts: what is in progress in the client, and in a shard.
-    [[nodiscard]] std::string load() const;
-    [[nodiscard]] std::string load_of(const connection& c) const;
 
     /// Fails the requests that wait, and admits no more.
     void close(const error& why) noexcept;
@@ -86,6 +81,21 @@ class request_limits {
     void inherit() noexcept;
 
   private:
+    struct client_queue final : request_holder {
+        explicit client_queue(admission& of) noexcept : limit{of} {}
+        void remove(request& r) noexcept override;
+        void give_up(engine& e, request& r, giving_up why) override;
+        admission& limit;
+    };
+    // A request waits in the shard_limit of its request::wire_state::on.
+    struct shard_queues final : request_holder {
+        void remove(request& r) noexcept override;
+        void give_up(engine& e, request& r, giving_up why) override;
+    };
+
+    // These say for an error what is in progress in the client, and in a shard.
+    [[nodiscard]] std::string load() const;
+    [[nodiscard]] std::string load_of(const connection& c) const;
     // Whether it is a confirmed write, and others wait for the replicas of that node in vain.
     [[nodiscard]] bool is_stalled(const request& r, const connection& c) const noexcept;
     void wait_for_room(request& r, connection& c);
@@ -103,6 +113,8 @@ class request_limits {
 
     engine& engine_;
     admission& admission_;
+    client_queue for_client_{admission_};
+    shard_queues for_shards_;
     std::vector<connection*> full_;  // connections whose shard has requests that wait for room
     admission::queue of_parent_;     // in a forked child; neither used nor destroyed
 };

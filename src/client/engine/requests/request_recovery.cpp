@@ -59,7 +59,7 @@ void request_recovery::track(request& r, connection& on, std::uint64_t position)
         r.route.attempt.was_sent_to(on.node());
     }
     r.wire.on = &on;
-    r.wire.position = position;
+    r.position = position;
     r.move_to(request::place::in_flight);
     if (!r.has_own_clock()) engine_.timers().add(r, r.deadline());
 }
@@ -110,7 +110,7 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
     if (is_at_wrong_server(*r.wire.on, said, text)) r.wire.on->renew();
     const routing::node_id from = r.route.attempt.at();
     const auto before = engine_.router().tick();
-    if (said.kind != routing::rejection::none && r.room.counted) r.wire.on->count_refusal();
+    if (said.kind != routing::rejection::none && r.is_from_user()) r.wire.on->count_refusal();
     const routing::step s = r.route.attempt.on_error(said, engine_.router(), policy);
     engine_.writes().sent_again(r, from, s);
     if (engine_.router().tick() != before) {  // a MOVED, whether the command follows it now or after a wait
@@ -126,7 +126,7 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
     }
     r.route.last_error = by_its_parts ? error_of_refused_part(r, text) : routing::read_error_to(r.bytes(), text);
     if (from != routing::no_node) ++engine_.tally(from).errors;
-    if (from != routing::no_node && r.room.counted) engine_.gate().rejected(r, from, said.kind, s);
+    if (from != routing::no_node && r.is_from_user()) engine_.gate().rejected(r, from, said.kind, s);
     if (s.lost_script) r.wire.on->forget_scripts_before(r);
     if ((s.act == routing::action::wait || s.lost_script) && engine_.order().is_overtaken(r)) return;
     r.order.lacks_script = false;
@@ -291,7 +291,7 @@ void request_recovery::lost(request& r, const routing::loss& how, const connecti
         return;
     }
     if (r.detour == routing::detour::taken && !end.was_ready) return leave_detour(r);
-    if (r.room.counted && r.route.attempt.at() != routing::no_node) {
+    if (r.is_from_user() && r.route.attempt.at() != routing::no_node) {
         engine_.router().status(r.route.attempt.at()).used(io::clock::now());
     }
     const bool shut_out = !how.sent && end.why.which() == errc::authentication_failed;
