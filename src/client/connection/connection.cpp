@@ -143,7 +143,7 @@ void connection::write_or_hold(request& r) {
     if (queue_.is_parked()) {  // for that, or by an earlier transaction
         enqueue(r, r.route.asking);
     } else if (r.is_from_user() && !r.route.asking &&
-               (is_common() || is_for_commits() || context_.router().status(node()).is_leaving()) &&
+               (is_common() || is_in_side_channel() || context_.router().status(node()).is_leaving()) &&
                context_.request_listener().held_back(r)) {
         limit_.leave(r.wire_size());
     } else {

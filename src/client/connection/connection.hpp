@@ -85,8 +85,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] const endpoint& peer() const noexcept { return connector_.peer(); }
     [[nodiscard]] bool reading() const noexcept { return reading_only_; }
     [[nodiscard]] bool exclusive() const noexcept { return exclusive_; }
-    /// Whether it is exclusive, and not shared by the calls of a commit_group.
-    [[nodiscard]] bool has_one_user() const noexcept { return exclusive_ && !is_for_commits(); }
+    /// Whether it is exclusive, and not shared by the calls of a side_channel.
+    [[nodiscard]] bool has_one_user() const noexcept { return exclusive_ && !is_in_side_channel(); }
     [[nodiscard]] bool ready() const noexcept { return state_ == state::ready; }
     /// Whether the node has left the oldest command unanswered for config::suspect_after, and has sent nothing else.
     [[nodiscard]] bool suspected() const noexcept { return liveness_.suspected(); }
@@ -319,12 +319,12 @@ class connection final : public std::enable_shared_from_this<connection>,
     void hold(bool held) noexcept { held_ = held; }
     [[nodiscard]] bool held() const noexcept { return held_; }
     /// What an exclusive connection is for. Only those for calls count towards config::max_exclusive_connections.
-    enum class purpose : std::uint8_t { calls, probes, commits };
+    enum class purpose : std::uint8_t { calls, probes, side_channel };
     /// Called before it connects.
     void keep_for(purpose what) noexcept { purpose_ = what; }
     [[nodiscard]] purpose kept_for() const noexcept { return purpose_; }
     [[nodiscard]] bool is_for_probes() const noexcept { return purpose_ == purpose::probes; }
-    [[nodiscard]] bool is_for_commits() const noexcept { return purpose_ == purpose::commits; }
+    [[nodiscard]] bool is_in_side_channel() const noexcept { return purpose_ == purpose::side_channel; }
     /// Too high if the server was busy when it was measured.
     [[nodiscard]] io::clock::duration round_trip() const noexcept { return liveness_.round_trip(); }
     /// The ID that the server has given to the connection (CLIENT ID); 0: unknown, as in RESP2.

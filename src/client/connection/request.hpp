@@ -473,7 +473,8 @@ class request : public timed,
     base::flag_set<on_end> at_end;
     room_state room;
     routing::detour detour = routing::detour::none;
-    /// Its position in the container that where() names. Only that container sets and reads it.
+    /// Its position in the container that where() names. Only that container sets it. The position on a
+    /// connection stays valid until the request goes elsewhere.
     std::uint64_t position = 0;
     wire_state wire;
     wait_state waited;

@@ -33,26 +33,11 @@ void apart_calls::review() noexcept {
 
 void apart_calls::describe(const command_facts& command, routing::call_traits& call) const noexcept {
     call.add(command);
-    call.behind_given_up = call.behind_given_up || follows_given_up(command);
-}
-
-bool apart_calls::follows_given_up(const command_facts& command) const noexcept {
-    if (on_shared_.empty()) return has_gap_;
-    const routing::order_key keys = routing::keys_reached_by(command);
-    const auto precedes = [keys](const doubtful_connection& d) {
-        return d.writes.precede(keys) && d.open() && !d.is_answered();
-    };
-    return has_gap_ || std::any_of(on_shared_.begin(), on_shared_.end(), precedes);
-}
-
-bool apart_calls::has_given_up_on(const connection& shared, routing::order_key keys) const noexcept {
-    return std::ranges::any_of(on_shared_, [&](const doubtful_connection& d) {
-        return d.open().get() == &shared && d.writes.precede(keys) && !d.is_answered();
-    });
+    call.behind_given_up = call.behind_given_up || engine_.recovery().abandoned().precede(command);
 }
 
 lease_reason apart_calls::way_of(const routing::call_traits& call) const noexcept {
-    // A commit_group keeps the order with the shared connection only.
+    // A side_channel keeps the order with the shared connection only.
     const config& settings = engine_.settings();
     const bool confirms = settings.confirmed_by != 0 || settings.min_replicas_acknowledging != 0;
     return routing::way_of(call, confirms || engine_.tracks_all_for().has(tracking::wait));
@@ -60,7 +45,7 @@ lease_reason apart_calls::way_of(const routing::call_traits& call) const noexcep
 
 bool apart_calls::runs_apart(const request& r) const noexcept {
     if (r.leases() != nullptr) return r.leases()->reason() == lease_reason::apart;
-    return r.own().apart() && !r.has_caller() && !follows_given_up(r.facts());
+    return r.own().apart() && !r.has_caller() && !engine_.recovery().abandoned().precede(r.facts());
 }
 
 bool apart_calls::send_unusual(request& r, const routing::step& s) {
@@ -108,20 +93,9 @@ void apart_calls::send_exclusively(request& r, const routing::step& s) {
 
 // --- requests that were given up ---
 
-std::shared_ptr<connection> apart_calls::doubtful_connection::open() const noexcept {
-    auto c = on.lock();
-    return c && c->generation() == generation ? c : nullptr;
-}
-
-bool apart_calls::doubtful_connection::is_answered() const noexcept {
-    const auto c = open();
-    return c && (writes.are_answered(c->oldest()) || c->in_flight() == 0);
-}
-
-auto apart_calls::find(doubts& in, const connection& on) noexcept -> doubtful_connection* {
-    const auto found =
-        std::find_if(in.begin(), in.end(), [&on](const auto& d) { return d.open().get() == &on && !d.is_answered(); });
-    return found != in.end() ? &*found : nullptr;
+auto apart_calls::find(const connection& on) noexcept -> unsettled_connection* {
+    const auto found = std::ranges::find_if(on_exclusive_, [&on](const auto& d) { return d.is_open_on(on); });
+    return found != on_exclusive_.end() ? &*found : nullptr;
 }
 
 bool apart_calls::given_up(const request& r, giving_up why) noexcept try {
@@ -129,19 +103,16 @@ bool apart_calls::given_up(const request& r, giving_up why) noexcept try {
     const bool is_write = r.is_from_user() && routing::may_have_effect(r.facts());
     if (on.has_one_user() && !r.terms().like_shared) return false;
     if (!is_write) return on.has_one_user() && keeps_open(on);
-    doubts& all = on.has_one_user() ? on_exclusive_ : on_shared_;
-    doubtful_connection* known = find(all, on);
+    if (!on.has_one_user()) {
+        engine_.recovery().abandoned().add(r);
+        return false;
+    }
+    unsettled_connection* known = find(on);
     if (known == nullptr) {
-        on_shared_.remove_if([](const doubtful_connection& d) { return !d.open() || d.is_answered(); });
-        all.push_back({.on = on.weak_from_this(),
-                       .generation = on.generation(),
-                       .node = on.node(),
-                       .client_id = on.client_id(),
-                       .ready_at = on.ready_at()});
-        known = &all.back();
+        on_exclusive_.push_back({{.on = connection_mark{on}}, on.node(), on.client_id(), on.ready_at()});
+        known = &on_exclusive_.back();
     }
     known->writes.add(routing::keys_reached_by(r.facts()), r.position);
-    if (!on.has_one_user()) return false;
     const auto now = io::clock::now();
     known->close_at = now + engine_.settings().connect_timeout;
     if (!scheduled()) engine_.timers().add(*this, now + usual_look);
@@ -149,13 +120,13 @@ bool apart_calls::given_up(const request& r, giving_up why) noexcept try {
     if (why == giving_up::expired) engine_.updater().want(now);  // a silent node may have been replaced
     return true;
 } catch (const std::bad_alloc&) {
-    has_gap_ = true;
+    engine_.recovery().abandoned().note_gap();
     return false;
 }
 
 // The connection counts until it has answered everything.
 bool apart_calls::keeps_open(const connection& on) noexcept {
-    doubtful_connection* const known = find(on_exclusive_, on);
+    unsettled_connection* const known = find(on);
     if (known != nullptr) known->writes.add(routing::no_slot, on.next() - 1);
     return known != nullptr;
 }
@@ -172,7 +143,7 @@ bool apart_calls::must_wait(const request& r) const noexcept {
     const routing::node_id node = has_node ? engine_.router().primary(facts.slot) : r.route.pinned;
     const bool is_anywhere =
         !has_node && (engine_.one_shard() || node == routing::no_node || !engine_.router().is_primary(node));
-    const auto precedes = [&](const doubtful_connection& d) {
+    const auto precedes = [&](const unsettled_connection& d) {
         return d.writes.precede(keys) && !d.is_answered() && (is_anywhere || node == d.node);
     };
     return (held_keys_ && held_keys_->meets(has_node ? facts.slot : keys)) ||
@@ -207,11 +178,11 @@ void apart_calls::give_up(engine& e, request& r, giving_up why) {
            executed::no);
 }
 
-bool apart_calls::settle(doubtful_connection& d, io::time_point now) {
+bool apart_calls::settle(unsettled_connection& d, io::time_point now) {
     if (d.is_answered()) return true;
     const bool is_replaced = !engine_.router().is_primary(d.node);
     const error why = base::brief_error(errc::timed_out, "a write that was given up had no reply");
-    if (const auto on = d.open()) {
+    if (const auto on = d.on.open()) {
         if (on->held() || (now < d.close_at && !is_replaced)) return false;
         on->fail(why);
     }

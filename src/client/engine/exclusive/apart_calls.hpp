@@ -19,6 +19,7 @@
 
 #include "client/connection/connection.hpp"
 #include "client/engine/exclusive/large_transfers.hpp"
+#include "client/engine/order/abandoned_writes.hpp"
 #include "routing/apart/apart_rule.hpp"
 
 namespace valkeyxx::clients {
@@ -49,10 +50,6 @@ class apart_calls final : private request_holder, private timed {
     }
     /// Whether send() would choose an exclusive connection because of apart().
     [[nodiscard]] bool runs_apart(const request& r) const noexcept;
-    /// Whether a write for its keys was given up on a connection that calls share, and has no reply yet.
-    [[nodiscard]] bool follows_given_up(const command_facts& command) const noexcept;
-    /// The same for one connection.
-    [[nodiscard]] bool has_given_up_on(const connection& shared, routing::order_key keys) const noexcept;
     /// For a request that has been prepared. False: it waits here, and is dispatched later.
     [[nodiscard]] bool admits(request& r) noexcept;
     /// For a request that is about to be sent. False: the caller sends it as usual.
@@ -73,22 +70,14 @@ class apart_calls final : private request_holder, private timed {
     void close(const error& why) noexcept;
 
   private:
-    // A connection with writes that were given up.
-    struct doubtful_connection {
-        std::weak_ptr<connection> on;
-        std::uint64_t generation;
-        routing::node_id node;
-        std::int64_t client_id;
-        io::time_point ready_at;
-        io::time_point close_at{};     // if it is exclusive
+    // An exclusive connection with writes that were given up.
+    struct unsettled_connection : doubtful_connection {
+        routing::node_id node = routing::no_node;
+        std::int64_t client_id = 0;
+        io::time_point ready_at{};
+        io::time_point close_at{};
         std::uint32_t late_write = 0;  // its number in late_writes; 0: it has not ended
-        routing::given_up_writes writes{};
-
-        // nullptr: it has ended.
-        [[nodiscard]] std::shared_ptr<connection> open() const noexcept;
-        [[nodiscard]] bool is_answered() const noexcept;
     };
-    using doubts = std::list<doubtful_connection>;
     // Without a size, so that a request can be erased from whichever it is in.
     using line = boost::intrusive::list<request, boost::intrusive::constant_time_size<false>>;
 
@@ -100,10 +89,10 @@ class apart_calls final : private request_holder, private timed {
 
     void send_exclusively(request& r, const routing::step& s);
 
-    [[nodiscard]] static doubtful_connection* find(doubts& in, const connection& on) noexcept;
+    [[nodiscard]] unsettled_connection* find(const connection& on) noexcept;
     [[nodiscard]] bool must_wait(const request& r) const noexcept;
     // Closes the connection if its time is over. True: its writes need not be waited for any more.
-    [[nodiscard]] bool settle(doubtful_connection& d, io::time_point now);
+    [[nodiscard]] bool settle(unsettled_connection& d, io::time_point now);
     void release_held() noexcept;
     void remove(request& r) noexcept override;
     void give_up(engine& e, request& r, giving_up why) override;
@@ -111,13 +100,11 @@ class apart_calls final : private request_holder, private timed {
 
     engine& engine_;
     large_transfers transfers_;
-    doubts on_shared_;
-    doubts on_exclusive_;
+    std::list<unsettled_connection> on_exclusive_;
     line held_;
     line released_;                                // within release_held()
     std::optional<routing::key_marks> held_keys_;  // set while requests wait
     bool follows_writes_ = false;                  // that ran apart
-    bool has_gap_ = false;                         // there was no memory to record a write that was given up
 };
 
 }  // namespace valkeyxx::clients

@@ -160,26 +160,26 @@ bool exclusive_pool::is_free(const connection& c) {
 void exclusive_pool::lend(connection& c, connection_lease& to) noexcept {
     member& own = *pool_of(c).find(c);
     to.on = own.on;
-    to.borrowed = c.is_for_commits();
+    to.borrowed = c.is_in_side_channel();
     if (to.borrowed) return;
     own.taken = true;
     c.hold(true);
 }
 
-bool exclusive_pool::can_lend_for_commits(const request& r, routing::node_id node) const noexcept {
+bool exclusive_pool::can_lend_to_side_channel(const request& r, routing::node_id node) const noexcept {
     if (engine_.dialling_of(node).may_dial(io::clock::now(), keeps_pause(r))) return true;
     const auto found = pools_.find(node_connections::place_of(node, false));
     return found != pools_.end() && std::ranges::any_of(found->second.members, [](const member& s) {
-               return s.is_free_for(connection::purpose::commits);
+               return s.is_free_for(connection::purpose::side_channel);
            });
 }
 
-std::shared_ptr<connection> exclusive_pool::lend_for_commits(routing::node_id node) {
+std::shared_ptr<connection> exclusive_pool::lend_to_side_channel(routing::node_id node) {
     node_pool& h = pool_of(node, false);
-    drop_ended(h, connection::purpose::commits);
-    member* own = h.free(connection::purpose::commits);
+    drop_ended(h, connection::purpose::side_channel);
+    member* own = h.free(connection::purpose::side_channel);
     if (own == nullptr) {
-        add_member(h, node, false, connection::purpose::commits);
+        add_member(h, node, false, connection::purpose::side_channel);
         own = &h.members.back();
         own->reason = routing::lease_reason::confirmed;
     }
@@ -327,8 +327,9 @@ io::time_point exclusive_pool::end_of(const member& idle) const noexcept {
 }
 
 void exclusive_pool::close_idle(routing::node_id node) {
-    using enum connection::purpose;
-    for (const auto& [reading, what] : {std::pair{false, calls}, {false, commits}, {true, calls}}) {
+    using purpose = connection::purpose;
+    for (const auto& [reading, what] :
+         {std::pair{false, purpose::calls}, {false, purpose::side_channel}, {true, purpose::calls}}) {
         while (const member* const idle = pool_of(node, reading).free(what)) {
             const auto on = idle->on;
             on->fail(base::brief_error(errc::client_closed, "another connection to the node was dead"));

@@ -34,12 +34,12 @@ class exclusive_pool final : public exclusive_events, private request_holder, pr
     }
     /// Whether the connection is ready, and has no user.
     [[nodiscard]] bool is_free(const connection& c);
-    /// Gives this very connection to a lease. Requires is_free(), unless it is for commits: those are shared.
+    /// Gives this very connection to a lease. Requires is_free(), unless it is in a side_channel, where calls share it.
     void lend(connection& c, connection_lease& to) noexcept;
-    /// Whether a connection for a commit_group is free, or may be opened now for this request.
-    [[nodiscard]] bool can_lend_for_commits(const request& r, routing::node_id node) const noexcept;
-    /// Requires that. The group returns it with give_back().
-    [[nodiscard]] std::shared_ptr<connection> lend_for_commits(routing::node_id node);
+    /// Whether a connection for a side_channel is free, or may be opened now for this request.
+    [[nodiscard]] bool can_lend_to_side_channel(const request& r, routing::node_id node) const noexcept;
+    /// Requires that. The channel returns it with give_back().
+    [[nodiscard]] std::shared_ptr<connection> lend_to_side_channel(routing::node_id node);
     /// The session has ended. Others may use its connection again.
     void end(session_binding& session) noexcept;
     /// The same for a lease, which may have no connection.

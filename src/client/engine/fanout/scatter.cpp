@@ -239,8 +239,7 @@ void scatter::add_waits_apart() {
         call_leases& leases = leases_.emplace_back(engine_, routing::lease_reason::apart);
         destinations_.push_back({.at = on->at(),
                                  .node = node,
-                                 .counts_on = on,
-                                 .generation = on->generation(),
+                                 .counts_on = connection_mark{*on},
                                  .leases = &leases,
                                  .lease = &leases.lease_for(node)});
     }
@@ -256,9 +255,7 @@ std::optional<error> scatter::objection_to_wait(const part& p, bool has_reply) c
     if (!has_reply && !passes && engine_.nodes().has_waiting_for(to.node))
         why = routing::error_for(routing::wait_ledger::doubt::retried);
     if (!why && has_reply) why = writes.objection(p.answered_by(), *wait_);
-    const bool has_lost_connection =
-        to.counts_on && (p.wire.on != to.counts_on.get() || to.counts_on->generation() != to.generation);
-    if (!why && has_reply && has_lost_connection) {
+    if (!why && has_reply && to.leases != nullptr && !to.counts_on.is(*p.wire.on)) {
         why = base::brief_error(errc::connection_lost, "the connection of a write that ran apart has ended");
     }
     if (!why) return std::nullopt;
@@ -312,9 +309,9 @@ void scatter::start_at_nodes() {
         } else {
             p.pin(to.node, to.reading);
         }
-        if (to.counts_on) {
+        if (to.leases != nullptr) {
             p.run_on(*to.leases);
-            engine_.exclusive().lend(*to.counts_on, *to.lease);
+            engine_.exclusive().lend(*to.counts_on.open(), *to.lease);
         }
     }
     open_.begin(size_);

@@ -17,6 +17,7 @@
 #include "routing/fanout/gather.hpp"
 
 #include <valkeyxx/target.hpp>
+#include "client/connection/connection_mark.hpp"
 
 namespace valkeyxx::clients {
 
@@ -46,8 +47,7 @@ class scatter final : public substitute, private child_request::parent {
         bool follows_primary = false;              // of the node's shard
         bool reading = false;                      // on the connection for reads from replicas
         // For a WAIT that has to run on an exclusive connection:
-        std::shared_ptr<connection> counts_on = nullptr;
-        std::uint64_t generation = 0;
+        connection_mark counts_on = {};
         call_leases* leases = nullptr;
         connection_lease* lease = nullptr;
     };

@@ -35,7 +35,7 @@ std::vector<node_stats> statistics_by_node(engine& e) {
                  : e.router().is_primary(node) ? node_role::primary
                                                : node_role::replica;
         n.queued = e.order().retries().count_for(node);
-        if (const commit_group* const group = e.commits().group_of(node)) n.queued += group->queued();
+        if (const side_channel* const side = e.nodes().side_channel_to(node)) n.queued += side->load().queued;
         const node_tally& counted = e.tally(node);
         n.commands = counted.commands;
         n.errors = counted.errors;

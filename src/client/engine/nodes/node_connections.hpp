@@ -8,7 +8,9 @@
 
 #include "client/connection/connection.hpp"
 
+#include <utility>
 #include <valkeyxx/stats.hpp>
+#include "client/engine/nodes/side_channel.hpp"
 
 namespace valkeyxx::clients {
 
@@ -42,6 +44,21 @@ class node_connections {
     /// Creates a connection for messages only. Its user calls forget() before destroying it.
     std::shared_ptr<connection> new_link(routing::node_id node);
     void forget(connection& c) noexcept;
+
+    /// From now on, this is the side_channel to the node.
+    void add_side_channel(routing::node_id node, std::shared_ptr<const side_channel> channel) {
+        if (node >= side_channels_.size()) side_channels_.resize(node + std::size_t{1});
+        side_channels_[node] = std::move(channel);
+    }
+    /// nullptr: the node has none, or it is idle.
+    [[nodiscard]] const side_channel* side_channel_to(routing::node_id node) const noexcept {
+        const side_channel* const channel = node < side_channels_.size() ? side_channels_[node].get() : nullptr;
+        return channel != nullptr && !channel->is_idle() ? channel : nullptr;
+    }
+    /// The same for a barrier, which may outlive the use of the channel. Requires that the node has one.
+    [[nodiscard]] std::shared_ptr<const reply_source> side_source(routing::node_id node) const noexcept {
+        return side_channels_[node];
+    }
 
     /// Whether the connection to the node is ready.
     [[nodiscard]] bool connected(routing::node_id node, bool reading) const noexcept;
@@ -78,6 +95,7 @@ class node_connections {
 
     engine& engine_;
     std::vector<std::shared_ptr<connection>> connections_;
+    std::vector<std::shared_ptr<const side_channel>> side_channels_;  // by node
 };
 
 }  // namespace valkeyxx::clients

@@ -35,9 +35,8 @@ routing::node_status& node_health::review(routing::node_id node) noexcept {
         open.shared = open.shared || (c != nullptr && c->ready());
         open.silent = open.silent || (c != nullptr && c->suspected());
     }
-    if (const commit_group* const group = engine_.commits().group_of(node)) {
-        for (const auto& link : group->links()) open.silent = open.silent || link->on()->suspected();
-    }
+    const side_channel* const side = engine_.nodes().side_channel_to(node);
+    open.silent = open.silent || (side != nullptr && side->is_silent());
     const bool has_changed = status.review(open, engine_.order().retries().holds_for(node));
     if (connection* const c = engine_.nodes().shared_connection(node)) {
         c->limit().restrict(!status.is_open());

@@ -6,6 +6,7 @@
 #include <optional>
 #include <vector>
 
+#include "client/connection/connection_mark.hpp"
 #include "client/engine/engine.hpp"
 #include "client/engine/requests/internal_query.hpp"
 #include "command_core/table.hpp"
@@ -24,16 +25,15 @@ class stalled_connection_check::question final {
     void add(connection& c) {
         std::erase_if(subjects_, [](const subject& s) { return !s.still_silent(); });
         const bool is_known =
-            std::any_of(subjects_.begin(), subjects_.end(), [&c](const subject& s) { return s.on.lock().get() == &c; });
-        if (!is_known)
-            subjects_.push_back({.on = c.weak_from_this(), .generation = c.generation(), .oldest = c.oldest()});
+            std::any_of(subjects_.begin(), subjects_.end(), [&c](const subject& s) { return s.on.is(c); });
+        if (!is_known) subjects_.push_back({.on = connection_mark{c}, .oldest = c.oldest()});
     }
 
     void ask(io::time_point now) {
         if (query_.under_way() || now - asked_at_ < settings_.suspect_after * 3 / 4) return;
         std::vector<std::int64_t> clients;
         for (subject& s : subjects_) {
-            const auto c = s.on.lock();
+            const auto c = s.on.open();
             s.connected_for = std::chrono::floor<std::chrono::seconds>(now - c->ready_at());
             if (c->client_id() != 0) clients.push_back(c->client_id());
         }
@@ -59,15 +59,14 @@ class stalled_connection_check::question final {
     static constexpr std::chrono::seconds refusal_lasts{60};
 
     struct subject {
-        std::weak_ptr<connection> on;
-        std::uint64_t generation = 0;
+        connection_mark on;
         std::uint64_t oldest = 0;
         std::optional<std::chrono::seconds> connected_for{};  // at the last question; nullopt: it has come later
         std::optional<topology::client_work> work{};          // as last reported
 
         [[nodiscard]] bool still_silent() const noexcept {
-            const auto c = on.lock();
-            return c && c->generation() == generation && c->suspected() && c->oldest() == oldest;
+            const auto c = on.open();
+            return c && c->suspected() && c->oldest() == oldest;
         }
     };
 
@@ -79,7 +78,7 @@ class stalled_connection_check::question final {
         if (!reply && is_answered_ && !is_busy && asks_for_list_) refused_until_ = io::clock::now() + refusal_lasts;
         for (subject& s : subjects_) {
             if (!s.connected_for || !s.still_silent()) continue;
-            const auto c = s.on.lock();
+            const auto c = s.on.open();
             c->answered(!is_answered_ ? answer::none
                         : is_busy     ? answer::works
                         : reply       ? read(*reply, c->client_id(), s)

@@ -29,8 +29,9 @@ bool was_refused(const request& r, reply_view reply) {
 }
 
 bool has_given_up_write_for(engine& e, const request& r) {
-    return std::ranges::any_of(routing::slots_of(r.route.attempt.ordered_by(), r.facts(), r.bytes()),
-                               [&](routing::order_key slot) { return e.apart().has_given_up_on(*r.wire.on, slot); });
+    return std::ranges::any_of(
+        routing::slots_of(r.route.attempt.ordered_by(), r.facts(), r.bytes()),
+        [&](routing::order_key slot) { return e.recovery().abandoned().precede_on(*r.wire.on, slot); });
 }
 
 }  // namespace
@@ -57,10 +58,10 @@ bool wait_for_later_calls(engine& e, request& refused) {
             later.route.attempt.ordered_by() == routing::every_slot)
             keys.add(later.route.attempt.ordered_by());
     });
-    if (!on.is_for_commits()) e.order().hold_until_answered(on.shared_from_this(), keys);
-    // Those that wait in the commit group have to return from there.
-    if (e.commits().group_of(on.node()) != nullptr)
-        e.order().hold_until_answered(e.commits().source_of(on.node()), keys);
+    if (!on.is_in_side_channel()) e.order().hold_until_answered(on.shared_from_this(), keys);
+    // The requests in the side channel have to return from there, too.
+    if (e.nodes().side_channel_to(on.node()) != nullptr)
+        e.order().hold_until_answered(e.nodes().side_source(on.node()), keys);
     return true;
 }
 

@@ -63,7 +63,7 @@ class slot_order final : private retry_queue::owner, private topology_queue::own
         /// node. If not, this one counts as sent to `next`.
         [[nodiscard]] virtual bool has_sibling_elsewhere(const request& r, routing::node_id next) = 0;
         [[nodiscard]] virtual late_write first_attempt_of(const request& r, routing::node_id next) = 0;
-        /// Requires request::has_left(). For a request of a commit_group, that is the group.
+        /// Requires request::has_left(). For a request in a side_channel, that is the channel.
         [[nodiscard]] virtual source connection_of(const request& r) const noexcept = 0;
         /// The request had ended, but goes on. It counts towards the limits again.
         virtual void count_again(request& r) noexcept = 0;

@@ -116,15 +116,16 @@ bool commit_group::is_stalled() const noexcept {
     return std::ranges::any_of(links_, [](const auto& link) { return link->is_stalled(); });
 }
 
-std::size_t commit_group::commands() const noexcept {
-    std::size_t all = queued_;
-    for (const auto& link : links_) all += link->writes() + link->on()->backlog();
-    return all;
+bool commit_group::is_silent() const noexcept {
+    return std::ranges::any_of(links_, [](const auto& link) { return link->on()->suspected(); });
 }
 
-std::size_t commit_group::bytes() const noexcept {
-    std::size_t all = queued_bytes_;
-    for (const auto& link : links_) all += link->bytes() + link->on()->limit().bytes();
+auto commit_group::load() const noexcept -> amount {
+    amount all{.commands = queued_, .bytes = queued_bytes_, .queued = queued_};
+    for (const auto& link : links_) {
+        all.commands += link->writes() + link->on()->backlog();
+        all.bytes += link->bytes() + link->on()->limit().bytes();
+    }
     return all;
 }
 
@@ -156,7 +157,7 @@ bool commit_group::can_send() const noexcept {
     if (open_link() != nullptr) return true;
     if (!has_all_replies()) return false;
     const auto comes_back = [](const auto& link) { return link->is_waiting() && !link->is_lost(); };
-    return engine_.exclusive().can_lend_for_commits(*queue_[front_].who, node_) ||
+    return engine_.exclusive().can_lend_to_side_channel(*queue_[front_].who, node_) ||
            (!engine_.dialling_of(node_).under_way() && std::ranges::none_of(links_, comes_back));
 }
 
@@ -225,7 +226,7 @@ void commit_group::send_queued() noexcept {
 
 void commit_group::send(request& r) {
     if (current_ == nullptr || !takes_commands(*current_)) {
-        if (open_link() == nullptr && !engine_.exclusive().can_lend_for_commits(r, node_)) {
+        if (open_link() == nullptr && !engine_.exclusive().can_lend_to_side_channel(r, node_)) {
             return engine_.recovery().unsent(r, error{engine_.dialling_of(node_).why()});
         }
         choose_link();
@@ -246,7 +247,7 @@ void commit_group::choose_link() {
         spare_.reserve(links_.size() + spare_.size() + 1);
         links_.reserve(links_.size() + 1);
         if (spare_.empty()) spare_.push_back(owner_.make_wait());
-        spare_.back()->attach(engine_.exclusive().lend_for_commits(node_));
+        spare_.back()->attach(engine_.exclusive().lend_to_side_channel(node_));
         link = links_.emplace_back(std::move(spare_.back())).get();
         spare_.pop_back();
     }

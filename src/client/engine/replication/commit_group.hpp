@@ -10,12 +10,12 @@
 #include <memory>
 #include <vector>
 
-#include "client/connection/reply_source.hpp"
+#include "client/engine/nodes/side_channel.hpp"
 #include "client/engine/replication/replica_wait.hpp"
 
 namespace valkeyxx::clients {
 
-class commit_group final : public reply_source, private request_holder {
+class commit_group final : public side_channel, private request_holder {
   public:
     class owner {
       public:
@@ -44,8 +44,7 @@ class commit_group final : public reply_source, private request_holder {
     void step() noexcept;
     /// Sends requests, but no WAIT behind them.
     void send_due() noexcept;
-    /// Whether it has neither requests nor connections.
-    [[nodiscard]] bool is_idle() const noexcept { return queued_ == 0 && links_.empty(); }
+    [[nodiscard]] bool is_idle() const noexcept override { return queued_ == 0 && links_.empty(); }
 
     /// Requests that have not been sent follow their slots to other nodes.
     void send_back_moved() noexcept;
@@ -53,10 +52,9 @@ class commit_group final : public reply_source, private request_holder {
     void close(const error& why) noexcept;
 
     /// Whether a WAIT has found too few replicas, and is repeated.
-    [[nodiscard]] bool is_stalled() const noexcept;
-    /// The requests that have entered and have no result, with those that were given up and have no reply.
-    [[nodiscard]] std::size_t commands() const noexcept;
-    [[nodiscard]] std::size_t bytes() const noexcept;
+    [[nodiscard]] bool is_stalled() const noexcept override;
+    [[nodiscard]] bool is_silent() const noexcept override;
+    [[nodiscard]] amount load() const noexcept override;
     [[nodiscard]] std::size_t queued() const noexcept { return queued_; }
     /// One for each connection.
     [[nodiscard]] const std::vector<std::unique_ptr<replica_wait>>& links() const noexcept { return links_; }

@@ -76,11 +76,14 @@ void confirmed_writes::enter(request& r, const routing::step& s) {
         entered_.reserve();
         groups_.resize(std::max(groups_.size(), engine_.router().known_nodes()));
         active_.reserve(groups_.size());
-        groups_[s.node] = std::make_shared<commit_group>(engine_, static_cast<commit_group::owner&>(*this), s.node);
+        auto made = std::make_shared<commit_group>(engine_, static_cast<commit_group::owner&>(*this), s.node);
+        engine_.nodes().add_side_channel(s.node, made);
+        groups_[s.node] = std::move(made);
     }
     commit_group& group = *groups_[s.node];
     // The call of a thread has no order with those of other threads.
-    const bool after_shared = !engine_.has_waiters() || r.has_caller() || engine_.apart().follows_given_up(r.facts());
+    const bool after_shared =
+        !engine_.has_waiters() || r.has_caller() || engine_.recovery().abandoned().precede(r.facts());
     const bool was_idle = group.is_idle();
     r.route.asking = s.asking;
     group.enter(r, ++turns_, after_shared);
@@ -143,7 +146,7 @@ void confirmed_writes::close(const error& why) noexcept {
 // --- replies ---
 
 replica_wait& confirmed_writes::wait_on(connection& c) {
-    if (c.is_for_commits()) return *replica_wait::of(c);
+    if (c.is_in_side_channel()) return *replica_wait::of(c);
     auto found = std::ranges::find_if(own_waits_, [&c](const own_wait& own) { return own.wait->on() == &c; });
     if (found == own_waits_.end()) {
         own_waits_.push_back({.wait = make_wait()});
@@ -196,7 +199,7 @@ bool confirmed_writes::has_other_write(const replica_wait& asking, routing::orde
     if (std::ranges::any_of(own_waits_, [&](const own_wait& own) { return has_write(*own.wait); })) return true;
     const commit_group* const group = group_of(on.node());
     return group != nullptr && std::ranges::any_of(group->links(), [&](const auto& link) {
-               return (!on.is_for_commits() || link->replicas() > asking.replicas()) && has_write(*link);
+               return (!on.is_in_side_channel() || link->replicas() > asking.replicas()) && has_write(*link);
            });
 }
 
@@ -228,7 +231,7 @@ void confirmed_writes::not_confirmed(request& write, const error& why, bool may_
 int confirmed_writes::count_for(const request& write) const noexcept {
     const connection& on = *write.wire.on;
     int count = replica_wait::of(on)->last_count();
-    if (on.is_for_commits()) {
+    if (on.is_in_side_channel()) {
         for (const auto& link : groups_[on.node()]->links()) count = std::max(count, link->last_count());
     }
     return std::min(count, write.own().replicas() - 1);
@@ -247,14 +250,14 @@ void confirmed_writes::give_up(request& write, giving_up why) noexcept {
     if (why == giving_up::expired && on->suspected()) on->timed_out(io::clock::now());
     // The next command of a session would have to wait for the WAIT.
     const replica_wait& wait = *replica_wait::of(*on);
-    if (why == giving_up::cancelled && !on->is_for_commits() && !wait.has_writes() && wait.has_asked())
+    if (why == giving_up::cancelled && !on->is_in_side_channel() && !wait.has_writes() && wait.has_asked())
         on->fail(base::brief_error(errc::client_closed, "its command was cancelled"));
     engine_.fail(write, reason, executed::yes);
 }
 
 void confirmed_writes::in_doubt(request& write, connection* on) noexcept {
     // WAIT on this connection does not count for an earlier attempt.
-    if (on != nullptr && on->is_for_commits() && !write.may_have_run_before()) {
+    if (on != nullptr && on->is_in_side_channel() && !write.may_have_run_before()) {
         replica_wait::of(*on)->owe(write, engine_.next_number());
     } else {
         doubts_.add(routing::doubtful_writes::no_carrier,

@@ -33,10 +33,6 @@ class confirmed_writes final : private replica_wait::owner, private commit_group
     [[nodiscard]] commit_group* group_of(routing::node_id node) const noexcept {
         return node < groups_.size() && groups_[node] && !groups_[node]->is_idle() ? groups_[node].get() : nullptr;
     }
-    /// Requires that the node has had a group.
-    [[nodiscard]] std::shared_ptr<const reply_source> source_of(routing::node_id node) const noexcept {
-        return groups_[node];
-    }
     /// Whether a request that has started before this one still waits in a group.
     [[nodiscard]] bool has_queued_before(const request& r) const noexcept;
 

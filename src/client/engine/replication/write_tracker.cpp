@@ -37,28 +37,22 @@ bool write_tracker::written(const request& r, connection& on) noexcept {
     return ran_apart;
 }
 
-std::shared_ptr<connection> write_tracker::carrier::open() const noexcept {
-    auto c = on.lock();
-    return c && c->generation() == generation ? c : nullptr;
-}
-
 void write_tracker::written_apart(const request& r, connection& on) noexcept {
     constexpr std::uint64_t most_awaited = 10'000;  // commands; a client that only reads gets plain requests again
     forget_carriers_before(r, on.node());
     if (routing::is_replicated_each_time(r.facts())) ledger_.wrote_as(on.node(), r.number());
     carried_by(on);
-    if (!on.is_for_commits()) awaits_until_ = engine_.counters().commands + most_awaited;
+    if (!on.is_in_side_channel()) awaits_until_ = engine_.counters().commands + most_awaited;
 }
 
 void write_tracker::carried_by(connection& on) noexcept {
     const std::uint64_t last_started = engine_.counters().commands;
     forget_ended_carriers();
-    std::erase_if(carriers_, [&on](const carrier& c) { return c.open().get() == &on; });
+    std::erase_if(carriers_, [&on](const carrier& c) { return c.on.is(on); });
     ledger_.wrote_apart(on.node(), last_started);
     if (!on.ready()) return ledger_.apart_connection_ended(on.node());
     try {
-        carriers_.push_back(
-            {.on = on.weak_from_this(), .generation = on.generation(), .node = on.node(), .until = last_started});
+        carriers_.push_back({.on = connection_mark{on}, .node = on.node(), .until = last_started});
     } catch (const std::bad_alloc&) {
         ledger_.apart_connection_ended(on.node());
     }
@@ -71,9 +65,9 @@ void write_tracker::forget_carriers_before(const request& r, routing::node_id no
 
 void write_tracker::forget_ended_carriers() noexcept {
     for (const carrier& c : carriers_) {
-        if (!c.open()) ledger_.apart_connection_ended(c.node);
+        if (!c.on.open()) ledger_.apart_connection_ended(c.node);
     }
-    std::erase_if(carriers_, [](const carrier& c) { return !c.open(); });
+    std::erase_if(carriers_, [](const carrier& c) { return !c.on.open(); });
 }
 
 // A later write on the shared connection may have changed nothing. So each connection that is free is asked.
@@ -83,7 +77,7 @@ bool write_tracker::connections_apart(routing::node_id node, std::vector<std::sh
     bool has_all = ledger_.can_ask_apart(node);
     for (const carrier& c : carriers_) {
         if (c.node != node) continue;
-        if (auto on = c.open(); on->is_for_commits() || engine_.exclusive().is_free(*on)) {
+        if (auto on = c.on.open(); on->is_in_side_channel() || engine_.exclusive().is_free(*on)) {
             into.push_back(std::move(on));
         } else if (is_needed) {
             has_all = false;

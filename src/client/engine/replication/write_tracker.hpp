@@ -12,6 +12,7 @@
 #include <span>
 #include <vector>
 
+#include "client/connection/connection_mark.hpp"
 #include "client/connection/request.hpp"
 #include "io/thread_id.hpp"
 #include "routing/replication/wait_ledger.hpp"
@@ -63,13 +64,9 @@ class write_tracker {
   private:
     // An exclusive connection with writes that ran apart.
     struct carrier {
-        std::weak_ptr<connection> on;
-        std::uint64_t generation;
+        connection_mark on;
         routing::node_id node;
         std::uint64_t until;  // commands up to this number may have run before its last write
-
-        // nullptr: it has ended.
-        [[nodiscard]] std::shared_ptr<connection> open() const noexcept;
     };
 
     void written_apart(const request& r, connection& on) noexcept;

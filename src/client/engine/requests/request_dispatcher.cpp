@@ -238,8 +238,8 @@ late_write request_dispatcher::first_attempt_of(const request& r, routing::node_
 }
 
 slot_order::source request_dispatcher::connection_of(const request& r) const noexcept {
-    if (r.is_held(send_progress::on_its_way)) return engine_.commits().source_of(r.order.waits_for);
-    if (r.wire.on->is_for_commits()) return engine_.commits().source_of(r.wire.on->node());
+    if (r.is_held(send_progress::on_its_way)) return engine_.nodes().side_source(r.order.waits_for);
+    if (r.wire.on->is_in_side_channel()) return engine_.nodes().side_source(r.wire.on->node());
     return r.wire.on->shared_from_this();
 }
 

@@ -136,9 +136,10 @@ auto request_limits::held_by(routing::node_id node) const noexcept -> amount {
     const retry_queue& waiting = engine_.order().retries();
     amount all{.commands = (c != nullptr ? c->backlog() : 0) + waiting.count_for(node),
                .bytes = (c != nullptr ? c->limit().bytes() : 0) + waiting.bytes_for(node)};
-    if (const commit_group* const group = engine_.commits().group_of(node)) {
-        all.commands += group->commands();
-        all.bytes += group->bytes();
+    if (const side_channel* const side = engine_.nodes().side_channel_to(node)) {
+        const side_channel::amount more = side->load();
+        all.commands += more.commands;
+        all.bytes += more.bytes;
     }
     return all;
 }
@@ -150,8 +151,8 @@ bool request_limits::may_fill_a_shard() const noexcept {
 }
 
 bool request_limits::is_stalled(const request& r, const connection& c) const noexcept {
-    const commit_group* const group = r.is_confirmed() ? engine_.commits().group_of(c.node()) : nullptr;
-    return group != nullptr && group->is_stalled();
+    const side_channel* const side = r.is_confirmed() ? engine_.nodes().side_channel_to(c.node()) : nullptr;
+    return side != nullptr && side->is_stalled();
 }
 
 bool request_limits::shard_takes(const connection& c, const request& r) const noexcept {
@@ -193,8 +194,8 @@ bool request_limits::shard_queue_moves(connection& c) const noexcept {
                            engine_.router().primary(r.route.attempt.slot()) != c.node();
     // The requests before it are redirected to the new node, too, and must not be overtaken.
     if (!elsewhere) return shard_takes(c, r);
-    const commit_group* const group = engine_.commits().group_of(c.node());
-    return c.backlog() == 0 && (group == nullptr || !group->has_unanswered());
+    const side_channel* const side = engine_.nodes().side_channel_to(c.node());
+    return c.backlog() == 0 && (side == nullptr || side->progress_now().in_flight == 0);
 }
 
 bool request_limits::any_shard_queue_moves() const noexcept {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "client/connection/connection_events.hpp"
+#include "client/engine/order/abandoned_writes.hpp"
 #include "client/engine/order/late_writes.hpp"
 #include "client/engine/requests/internal_query.hpp"
 #include "routing/retry/repeat_rule.hpp"
@@ -30,6 +31,7 @@ class request_recovery final : public request_events {
     [[nodiscard]] bool may_go_elsewhere(const request& r) const noexcept override;
     [[nodiscard]] bool may_be_retried(const request& r) const noexcept override;
 
+    [[nodiscard]] abandoned_writes& abandoned() noexcept { return abandoned_; }
     [[nodiscard]] late_writes& lost_writes() noexcept { return late_writes_; }
 
     /// Sends a write again that has run, since its confirmation has failed.
@@ -59,6 +61,7 @@ class request_recovery final : public request_events {
     void leave_detour(request& r);
 
     engine& engine_;
+    abandoned_writes abandoned_;
     late_writes late_writes_;
     internal_query primary_question_;  // see routing/retry/primary_question.hpp
 };

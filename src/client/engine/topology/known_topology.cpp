@@ -125,8 +125,9 @@ void known_topology::note_departures() {
     for (const auto& d : engine_.router().take_departures()) {
         connection* const c = engine_.nodes().shared_connection(d.from);
         engine_.writes().slots_left(d.from, c);
-        if (const commit_group* const group = engine_.commits().group_of(d.from); group && group->has_unanswered())
-            engine_.order().slots_left(engine_.commits().source_of(d.from), d.slots, engine_.counters().commands);
+        const side_channel* const side = engine_.nodes().side_channel_to(d.from);
+        if (side != nullptr && side->progress_now().in_flight != 0)
+            engine_.order().slots_left(engine_.nodes().side_source(d.from), d.slots, engine_.counters().commands);
         if (c == nullptr || (c->backlog() == 0 && c->limit().waiting().empty())) continue;
         engine_.order().slots_left(c->shared_from_this(), d.slots, engine_.counters().commands);
     }

@@ -1,0 +1,53 @@
+// The writes that were given up after they had been written to a connection that calls share. The server may still run
+// them, so a later command for the same keys must not take another way to that server. Requires the engine's lock.
+#pragma once
+
+#include <algorithm>
+#include <list>
+
+#include "client/connection/connection_mark.hpp"
+#include "routing/apart/apart_rule.hpp"
+
+namespace valkeyxx::clients {
+
+/// A connection with writes that were given up.
+struct doubtful_connection {
+    connection_mark on;
+    routing::given_up_writes writes{};
+
+    [[nodiscard]] bool is_answered() const noexcept {
+        const auto c = on.open();
+        return c && (writes.are_answered(c->oldest()) || c->in_flight() == 0);
+    }
+    [[nodiscard]] bool is_open_on(const connection& c) const noexcept { return on.is(c) && !is_answered(); }
+};
+
+class abandoned_writes {
+  public:
+    /// The write has just left its connection. Throws std::bad_alloc; the caller then calls note_gap().
+    void add(const request& write) {
+        all_.remove_if([](const doubtful_connection& d) { return !d.on.open() || d.is_answered(); });
+        auto known = std::ranges::find_if(all_, [&](const auto& d) { return d.on.is(*write.wire.on); });
+        if (known == all_.end()) known = all_.insert(known, {.on = connection_mark{*write.wire.on}});
+        known->writes.add(routing::keys_reached_by(write.facts()), write.position);
+    }
+    /// There was no memory to record a write. From now on, every command may follow one.
+    void note_gap() noexcept { has_gap_ = true; }
+
+    /// Whether such a write for the keys of the command has no reply yet.
+    [[nodiscard]] bool precede(const command_facts& command) const noexcept {
+        return has_gap_ || std::ranges::any_of(all_, [&](const doubtful_connection& d) {
+                   return d.writes.precede(routing::keys_reached_by(command)) && d.on.open() && !d.is_answered();
+               });
+    }
+    /// The same for one connection.
+    [[nodiscard]] bool precede_on(const connection& c, routing::order_key keys) const noexcept {
+        return std::ranges::any_of(all_, [&](const auto& d) { return d.is_open_on(c) && d.writes.precede(keys); });
+    }
+
+  private:
+    std::list<doubtful_connection> all_;
+    bool has_gap_ = false;
+};
+
+}  // namespace valkeyxx::clients
