@@ -1,5 +1,5 @@
 #include "client/connection/connection_context.hpp"
-#include "features/exactly_once/once_dialogue.hpp"
+#include "client/connection/wrapped_command.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -83,14 +83,8 @@ void connection_context::refused(routing::node_id node, bool readonly, const err
     known = {why, delay, now + delay};
 }
 
-void connection_context::replied_once(request& r, reply_view result) noexcept {
-    std::optional<std::string_view> refusal;
-    try {
-        refusal = r.dialogue()->refusal_in(result);
-    } catch (const std::bad_alloc&) {
-        refusal = result[1].text();  // without what came with it
-    }
-    if (refusal) return request_listener().rejected(r, *refusal);
+void connection_context::replied_wrapped(request& r, reply_view result) noexcept {
+    if (const auto refusal = r.wrapped()->refusal_in(result)) return request_listener().rejected(r, *refusal);
     if (r.is_confirmed()) return confirm(r, result);
     finished(r, nullptr);
     r.on_reply(result);

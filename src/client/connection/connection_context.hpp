@@ -211,8 +211,8 @@ class connection_context : public std::enable_shared_from_this<connection_contex
             return;
         if (reply.is_error()) [[unlikely]] {
             request_listener().rejected(r, reply.text());
-        } else if (r.facts().how == handling::once_script) [[unlikely]] {
-            replied_once(r, reply);
+        } else if (r.is_wrapped()) [[unlikely]] {
+            replied_wrapped(r, reply);
         } else if (r.is_confirmed()) [[unlikely]] {
             confirm(r, reply);
         } else {
@@ -220,8 +220,8 @@ class connection_context : public std::enable_shared_from_this<connection_contex
             r.on_reply(reply);
         }
     }
-    /// The same for handling::once_script, whose reply may contain a refusal.
-    void replied_once(request& r, reply_view result) noexcept;
+    /// The same for a wrapped_command, whose reply may contain a refusal.
+    void replied_wrapped(request& r, reply_view result) noexcept;
     /// The same for a long bulk string whose memory the result may take over.
     void replied(request& r, std::string text) {
         if (r.is_confirmed() || r.order.behind_lost_script || r.fills_buffer())

@@ -37,16 +37,13 @@
 #include "client/connection/request_holder.hpp"
 #include "routing/retry/timeout_error.hpp"
 
-namespace valkeyxx::features {
-class once_dialogue;
-}  // namespace valkeyxx::features
-
 namespace valkeyxx::clients {
 
 class call_leases;
 class connection;
 class engine;
 class session_binding;
+class wrapped_command;
 struct unread_replies;
 
 /// The sender of commands that take effect in their order within a slot: those of one pipeline, or of several that
@@ -225,12 +222,8 @@ class request : public timed,
 
     /// The observer's value for what this request is part of: see started_command::whole.
     [[nodiscard]] virtual void* whole_started() noexcept { return nullptr; }
-    /// For handling::once_script; otherwise nullptr.
-    [[nodiscard]] virtual features::once_dialogue* dialogue() noexcept { return nullptr; }
-    /// For handling::once_script, before the bytes of its dialogue() are written: sets what depends on the node and its
-    /// connection.
-    /// @param protocol  2 or 3
-    virtual void on_write(routing::node_id /*node*/, int /*protocol*/) noexcept {}
+    /// Requires is_wrapped().
+    [[nodiscard]] virtual wrapped_command* wrapped() const noexcept { return nullptr; }
     /// The requests whose attempts the observer is told of in place of this one's.
     [[nodiscard]] virtual std::span<request* const> stands_for() const noexcept { return {}; }
 
@@ -354,6 +347,8 @@ class request : public timed,
     [[nodiscard]] bool has_free_choice() const noexcept { return route.leases == nullptr && !terms().stands_alone; }
     /// False for a query that the client sends for itself.
     [[nodiscard]] bool is_from_user() const noexcept { return !is_query_; }
+    /// Whether it is a wrapped_command. The server keeps the order of such requests of one caller: see once_order.
+    [[nodiscard]] bool is_wrapped() const noexcept { return facts_.how == handling::once_script; }
     /// Whether it is sent for another request.
     [[nodiscard]] bool is_part() const noexcept { return part_; }
     [[nodiscard]] bool has_caller() const noexcept { return order.caller != nullptr; }
@@ -439,7 +434,7 @@ class request : public timed,
         route.demands.keep_only(demand::own_target);
         order.early_reply.reset();
         order.barrier = order.late_write = 0;
-        order.lacks_script = order.behind_lost_script = order.after_multi = false;
+        order.named = order.lacks_script = order.behind_lost_script = order.after_multi = false;
         waited = {};
         at_end.remove(on_end::tell_node);
         room.counted = false;

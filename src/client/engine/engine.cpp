@@ -5,9 +5,9 @@
 
 #include "base/brief_error.hpp"
 #include "base/later.hpp"
+#include "client/connection/wrapped_command.hpp"
 #include "client/engine/exactly_once/once_calls.hpp"
 #include "client/engine/nodes/all_connections.hpp"
-#include "features/exactly_once/once_script.hpp"
 #include "routing/replication/confirmation_rules.hpp"
 
 #include <valkeyxx/monitor.hpp>
@@ -103,8 +103,7 @@ bool engine::refuse_argument(request& r, std::string why) {
 void engine::fail(request& r, const error& why, executed ran) noexcept {
     assert(!r.is_linked());
     if (ran == executed::no && r.route.attempt.may_have_run()) ran = executed::unknown;
-    // Without its record, the client cannot tell whether the server still has the effect of a write that has run.
-    const bool is_unconfirmed = r.waited.has_run && !features::is_gone_error(why.text());
+    const bool is_unconfirmed = r.waited.has_run && !(r.is_wrapped() && r.wrapped()->is_loss(why.text()));
     if (r.waited.has_run) ran = is_unconfirmed ? executed::yes : executed::unknown;
     error whole = with_circumstances(r, is_unconfirmed ? routing::unconfirmed(why) : why, ran);
     if (r.is_confirmed() && whole.may_have_run()) commits_.in_doubt(r, nullptr);

@@ -26,6 +26,7 @@ class once_dialogue {
                   bool named) noexcept;
 
     [[nodiscard]] once_request& request() noexcept { return request_; }
+    [[nodiscard]] const once_request& request() const noexcept { return request_; }
     [[nodiscard]] once_form form() const noexcept { return request_.form(); }
     [[nodiscard]] const once_script& script() const { return script_ ? *script_ : the_once_script(); }
 

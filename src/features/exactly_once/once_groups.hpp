@@ -12,6 +12,7 @@
 #include "routing/apart/apart_rule.hpp"
 
 #include <valkeyxx/error.hpp>
+#include <valkeyxx/value.hpp>
 
 namespace valkeyxx::features {
 
@@ -24,6 +25,8 @@ struct once_group {
     bool is_optional = false;  ///< it is not in once_scope::required
     /// For its owner: why the server has refused the record of an optional group, whose commands have no result yet.
     std::optional<error> refusal = {};
+    /// For its owner: the replies that have come with the error of the group.
+    std::optional<value> replies = {};
 };
 
 /// A command of a pipeline, with its own options.

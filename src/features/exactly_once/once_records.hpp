@@ -7,11 +7,11 @@
 #include <string_view>
 #include <unordered_map>
 #include <vector>
+#include "routing/record_query.hpp"
 
 namespace valkeyxx::features {
 
-/// The default of config::once_prefix.
-inline constexpr std::string_view usual_once_prefix = "valkeyxx:once:";
+using routing::usual_once_prefix;
 
 /// The key of a record whose name the user has chosen.
 std::string named_record(std::string_view prefix, std::uint16_t slot, std::string_view chosen);

@@ -5,7 +5,6 @@
 
 #include "features/exactly_once/once_records.hpp"
 #include "features/exactly_once/once_script.hpp"
-#include "resp/encoder.hpp"
 #include "routing/request_text.hpp"
 
 #include <valkeyxx/command_id.hpp>
@@ -22,16 +21,6 @@ encoded_command detail::outcome_request(std::string_view name, std::string_view 
     question.options().set_reads(read_from::primary);  // a replica may not know of the command yet
     question.ask_for_record();
     return question;
-}
-
-std::string features::outcome_request_with(std::string_view prefix, std::string_view request, bool has_eval_ro) {
-    auto words = routing::words_of(request);  // EVAL_RO script 1 record
-    const std::string record = std::string{prefix}.append(words[3].substr(usual_once_prefix.size()));
-    words[3] = record;
-    if (!has_eval_ro) words[0] = "EVAL";
-    std::string made;
-    resp::append_command(made, words);
-    return made;
 }
 
 bool features::asks_for_outcome(std::string_view transaction) {

@@ -5,9 +5,9 @@
 #include <string>
 
 #include "client/connection/connection.hpp"
+#include "client/connection/wrapped_command.hpp"
 #include "command_core/script_request.hpp"
-#include "features/exactly_once/once_dialogue.hpp"
-#include "features/exactly_once/outcome_request.hpp"
+#include "routing/record_query.hpp"
 
 namespace valkeyxx::clients {
 
@@ -19,11 +19,11 @@ void request_writer::write(request& r, bool asking) {
         blocking_.write(r, asking);
     } else if (r.facts().how == handling::script) {
         write_script(r);
-    } else if (r.facts().how == handling::once_script) {
-        write_once(r);
+    } else if (r.is_wrapped()) {
+        write_wrapped(r);
     } else if (r.facts().how == handling::once_record) {
         const bool has_eval_ro = !refuses_eval_ro_ && !owner_.server().lacks_eval_ro();
-        const std::string request = features::outcome_request_with(once_prefix_, r.bytes(), has_eval_ro);
+        const std::string request = routing::record_query_with(once_prefix_, r.bytes(), has_eval_ro);
         out_.append(request);
         r.position = mux_.add(&r, request.size());
     } else if (r.facts().how == handling::transaction) {
@@ -71,19 +71,18 @@ void request_writer::write_script(request& r) {
     r.position = mux_.add(&r, out_.size() - before);
 }
 
-// The same for a script that runs commands once. The request contains its digest.
-void request_writer::write_once(request& r) {
-    r.on_write(owner_.node(), owner_.protocol());
-    const features::once_dialogue& dialogue = *r.dialogue();
-    const features::once_script& script = dialogue.script();
+// The same for a wrapped_command.
+void request_writer::write_wrapped(request& r) {
+    wrapped_command& command = *r.wrapped();
+    const auto call = command.begin_attempt(owner_.node(), owner_.protocol());
     const auto before = out_.size();
-    if (scripts_.contains(script.digest)) {
-        out_.append(dialogue.bytes());
+    if (scripts_.contains(call.digest)) {
+        out_.append(call.bytes);
     } else {
-        const auto whole = features::with_script(dialogue.bytes(), script);
-        out_.append(whole.head);
-        out_.append(whole.tail);
-        scripts_.add(script.digest, mux_.next());
+        const auto [head, tail] = command.with_script();
+        out_.append(head);
+        out_.append(tail);
+        scripts_.add(call.digest, mux_.next());
         r.route.attempt.sends_script();
     }
     r.position = mux_.add(&r, out_.size() - before);
@@ -110,7 +109,7 @@ bool request_writer::withdraw(request& r) noexcept {
     // Later requests rely on the script being known to the server.
     const auto whole_script = r.bytes().size() - script_request::digest_size;
     if (r.facts().how == handling::script && mux_.unsent(position) >= whole_script) return false;
-    if (r.facts().how == handling::once_script && mux_.unsent(position) > r.bytes().size()) return false;
+    if (r.is_wrapped() && mux_.unsent(position) > r.bytes().size()) return false;
     // Other requests wait until the transaction has ended.
     if (transactions_.is_in_first() && r.facts().how == handling::transaction) return false;
     auto first = position - (r.wire.transaction ? r.wire.transaction->before : 0);

@@ -60,7 +60,7 @@ class request_writer {
 
   private:
     void write_script(request& r);
-    void write_once(request& r);
+    void write_wrapped(request& r);
     bool withdraw(request& r) noexcept;
 
     connection& owner_;

@@ -22,14 +22,6 @@ using namespace std::chrono_literals;
 
 // The server keeps a record for this long after its last use, or for four times as long as a call may take.
 constexpr std::chrono::milliseconds least_kept = 10min;
-constexpr std::chrono::milliseconds longest_call = 24h;
-
-// A request may run this long after its deadline, so that small differences between the clocks do not matter.
-constexpr std::chrono::milliseconds tolerance = 100ms;
-
-std::chrono::milliseconds left(io::time_point deadline) noexcept {
-    return std::min(std::chrono::duration_cast<std::chrono::milliseconds>(deadline - io::clock::now()), longest_call);
-}
 
 }  // namespace
 
@@ -42,7 +34,7 @@ once_call::once_call(engine& e, request& whole, features::once_form how,
       has_record_{name == nullptr},
       reserved_{has_record_ ? e.once().records.take(whole.facts().slot)
                             : features::once_records::reservation{.number = 1}},
-      dialogue_{dialogue_for(how, commands, name)},
+      attempts_{e, place_, dialogue_for(how, commands, name)},
       observed_{std::move(observed)} {
     commands_.reserve(commands.size());
     for (const features::once_member& member : commands) commands_.push_back(member.facts->info->id);
@@ -53,7 +45,6 @@ once_call::once_call(engine& e, request& whole, features::once_form how,
     call_.order.named = name != nullptr;
     place_.call = &call_;
     place_.whole = &whole;
-    place_.sent = &dialogue_.request();
 }
 
 features::once_dialogue once_call::dialogue_for(features::once_form how,
@@ -64,7 +55,7 @@ features::once_dialogue once_call::dialogue_for(features::once_form how,
         .name = name != nullptr ? features::named_record(settings.once_prefix, whole_.facts().slot, name->text)
                                 : engine_.once().records.name_of(reserved_),
         .number = reserved_.number,
-        .kept_for = std::max({least_kept, 4 * left(whole_.deadline()), name != nullptr ? name->kept_for : 0ms})};
+        .kept_for = std::max({least_kept, 4 * time_left(whole_.deadline()), name != nullptr ? name->kept_for : 0ms})};
     if (!features::is_script(how)) {
         const std::size_t most = features::most_packed({settings.max_reply_bytes, settings.max_reply_values});
         return {{how, record, commands, most}, nullptr, record.kept_for, name != nullptr};
@@ -72,10 +63,6 @@ features::once_dialogue once_call::dialogue_for(features::once_form how,
     const auto script = engine_.once().script_with(routing::words_of(commands.front().bytes)[1]);
     const auto database = static_cast<std::uint64_t>(settings.database);
     return {{how, record, commands, database, *script}, script, record.kept_for, name != nullptr};
-}
-
-bool once_call::is_single() const noexcept {
-    return dialogue_.form() == features::once_form::one || dialogue_.form() == features::once_form::named;
 }
 
 once_call::~once_call() {
@@ -115,15 +102,6 @@ bool once_call::unnoticed() const noexcept {
 
 connection* once_call::awaited() const noexcept {
     return sent_->in_flight_on();
-}
-
-void once_call::on_write(const request& attempt, routing::node_id node, int protocol) noexcept {
-    dialogue_.begin_attempt(
-        {.node = node,
-         .latest = io::unix_time() + left(whole_.deadline()) + engine_.once().ahead(node) + tolerance,
-         .protocol = protocol,
-         .in_order = once_order::follows(place_),
-         .in_doubt = attempt.may_have_run_before()});
 }
 
 std::span<request* const> once_call::stands_for() const noexcept {
@@ -167,12 +145,13 @@ void once_call::deliver(reply_view reply) noexcept {
             const error why = routing::read_error_to(whole_.bytes(), reply.text());
             return fail(engine_.with_circumstances(call_, why, executed::yes));
         }
-        if (!is_script) reply = features::as_from_commands(commands_, !is_single(), reply, dialogue_.protocol(), room);
+        if (!is_script)
+            reply = features::as_from_commands(commands_, !attempts_.is_single(), reply, dialogue_.protocol(), room);
     } catch (const std::bad_alloc&) {
         return fail(base::no_memory(executed::yes));
     }
     end(nullptr);
-    whole_.facts().how = handling::once_script;  // tells runs_again() who has answered
+    whole_.order.named = call_.order.named;
     whole_.on_reply(reply);
 }
 
@@ -215,8 +194,7 @@ void once_call::failed(child_request& child, error why) noexcept {
     const bool by_server = !why.server_code().empty();
     try {
         if (call_.waited.has_run) {
-            if (call_.order.early_reply && features::is_group(dialogue_.form()))
-                keep_replies(features::reply_in(*call_.order.early_reply));
+            if (const value* const result = attempts_.unconfirmed_result()) keep_replies(features::reply_in(*result));
         } else if (dialogue_.form() == features::once_form::transaction && by_server) {
             // If an error comes instead of the replies to a transaction, none of its commands has run.
             if (why.executed() == executed::yes) why = engine_.with_circumstances(call_, why, executed::no);
@@ -240,10 +218,9 @@ void once_call::failed(child_request& child, error why) noexcept {
 }
 
 void once_call::keep_replies(reply_view replies) {
-    if (replies.size() != commands_.size()) return;
+    if (replies_ == nullptr || replies.size() != commands_.size()) return;
     std::vector<resp::node> room;
-    whole_.order.early_reply =
-        std::make_unique<value>(features::as_from_commands(commands_, true, replies, dialogue_.protocol(), room));
+    replies_->emplace(features::as_from_commands(commands_, true, replies, dialogue_.protocol(), room));
 }
 
 void once_call::trim_record() noexcept {

@@ -6,17 +6,15 @@
 #include <span>
 #include <vector>
 
-#include "client/engine/order/once_order.hpp"
+#include "client/engine/exactly_once/once_attempts.hpp"
 #include "client/engine/requests/child_request.hpp"
-#include "features/exactly_once/once_dialogue.hpp"
 #include "features/exactly_once/once_records.hpp"
 
 namespace valkeyxx::clients {
 
 class once_call final : public substitute, public child_request::parent {
   public:
-    /// @param whole     gets the reply; for several commands, the array of replies. If the writes of a group were
-    ///                  refused or not confirmed, `order.early_reply` has the replies when it gets the error
+    /// @param whole     gets the reply; for several commands, the array of replies.
     /// @param commands  in the slot of `whole`, unless its route is not key_route::slot; copied
     /// @param observed  the requests whose attempts the observer is told of
     /// @param name      of the record, as the user has chosen it; nullptr: the client chooses one
@@ -26,6 +24,9 @@ class once_call final : public substitute, public child_request::parent {
 
     /// If the user has no right to the record, the command or transaction is sent as it is.
     void make_record_optional() noexcept;
+    /// If the writes of a group are refused or not confirmed, `into` gets the replies before the request gets the
+    /// error.
+    void keep_replies_in(std::optional<value>& into) noexcept { replies_ = &into; }
 
     void start() override;
     void give_up(giving_up why) noexcept override;
@@ -37,14 +38,12 @@ class once_call final : public substitute, public child_request::parent {
     [[nodiscard]] features::once_dialogue dialogue_for(features::once_form how,
                                                        std::span<const features::once_member> commands,
                                                        const features::once_name* name) const;
-    [[nodiscard]] bool is_single() const noexcept;
     void replied(child_request& child, reply_view result) noexcept override;
     void failed(child_request& child, error why) noexcept override;
     [[nodiscard]] void* started() const noexcept override { return whole_.started(); }
     [[nodiscard]] std::span<request* const> stands_for() const noexcept override;
     void deliver(reply_view reply) noexcept;
-    features::once_dialogue* dialogue() noexcept override { return &dialogue_; }
-    void on_write(const request& attempt, routing::node_id node, int protocol) noexcept override;
+    wrapped_command* wrapped() noexcept override { return &attempts_; }
     void keep_replies(reply_view replies);
     // True: the whole request has been sent without a record.
     [[nodiscard]] bool does_without_record(const error& why) noexcept;
@@ -60,13 +59,15 @@ class once_call final : public substitute, public child_request::parent {
     bool has_record_;
     std::uint64_t optional_since_ = 0;  // once_calls::requests_so_far() at its start; 0: the record is required
     features::once_records::reservation reserved_;
-    features::once_dialogue dialogue_;
+    once_order::place place_;
+    once_attempts attempts_;
+    features::once_dialogue& dialogue_ = attempts_.dialogue();
     std::vector<command_id> commands_;
     std::vector<request*> observed_;
     child_request call_{engine_, *this};
     std::unique_ptr<child_request> unrecorded_;  // after the record was refused
     child_request* sent_ = &call_;               // the later of these
-    once_order::place place_;
+    std::optional<value>* replies_ = nullptr;
     routing::node_id answered_by_ = routing::no_node;
 };
 

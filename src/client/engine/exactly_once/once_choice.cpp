@@ -78,13 +78,14 @@ bool take_effect_once(engine& e, request& r) {
     return true;
 }
 
-void submit_together(engine& e, request& r, std::span<const once_member> commands,
-                     std::vector<request*> observed) noexcept {
+void submit_together(engine& e, request& r, std::span<const once_member> commands, std::vector<request*> observed,
+                     std::optional<value>& replies) noexcept {
     try {
         // Then the group can be sent again.
         const bool waits_for_memory = (e.policy_for(r).retries & retry_on::resources) != retry_on::nothing;
         substitute_once(e, r, waits_for_memory ? once_form::with_memory : once_form::several, commands,
-                        std::move(observed));
+                        std::move(observed))
+            .keep_replies_in(replies);
     } catch (const std::bad_alloc&) {
         e.no_memory(r, executed::no);
         return;

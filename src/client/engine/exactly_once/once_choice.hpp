@@ -15,7 +15,8 @@ namespace valkeyxx::clients {
 /// Starts commands of one slot that take effect once, together. `r` has demand::for_group, and gets the array of
 /// their replies.
 /// @param observed  the requests of the commands, if the observer is told of their attempts
+/// @param replies   see once_call::keep_replies_in()
 void submit_together(engine& e, request& r, std::span<const features::once_member> commands,
-                     std::vector<request*> observed) noexcept;
+                     std::vector<request*> observed, std::optional<value>& replies) noexcept;
 
 }  // namespace valkeyxx::clients

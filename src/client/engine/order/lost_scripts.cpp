@@ -5,8 +5,8 @@
 #include <new>
 
 #include "client/connection/connection.hpp"
+#include "client/connection/wrapped_command.hpp"
 #include "client/engine/engine.hpp"
-#include "features/exactly_once/once_script.hpp"
 #include "routing/apart/apart_rule.hpp"
 #include "routing/retry/program_error.hpp"
 
@@ -19,12 +19,12 @@ bool keeps_order_with_calls(const request& r) noexcept {
 
 // The server runs such requests of one pipeline only in their order: see once_order.
 bool is_ordered_by_server(const request& r) noexcept {
-    return r.facts().how == handling::once_script && r.has_caller();
+    return r.is_wrapped() && r.has_caller();
 }
 
 bool was_refused(const request& r, reply_view reply) {
     if (!reply.is_error()) return false;
-    return (r.facts().how == handling::once_script && features::is_refusal_of_script(reply.text())) ||
+    return (r.is_wrapped() && r.wrapped()->is_refusal(reply.text())) ||
            routing::read_error_of(r.facts(), reply.text(), retry_on::everything).kind != routing::rejection::none;
 }
 
@@ -54,7 +54,7 @@ bool wait_for_later_calls(engine& e, request& refused) {
     on.track_plain();
     on.for_each_in_flight([&keys](request& later) {
         later.order.behind_lost_script = true;
-        if (later.facts().how == handling::script || later.facts().how == handling::once_script ||
+        if (later.facts().how == handling::script || later.is_wrapped() ||
             later.route.attempt.ordered_by() == routing::every_slot)
             keys.add(later.route.attempt.ordered_by());
     });

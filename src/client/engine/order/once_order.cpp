@@ -1,6 +1,7 @@
 #include "client/engine/order/once_order.hpp"
 
 #include <utility>
+#include "client/connection/wrapped_command.hpp"
 
 namespace valkeyxx::clients {
 
@@ -10,7 +11,7 @@ void once_order::enter(place& p) {
     const routing::order_key slot =
         p.call->facts().route == key_route::slot ? p.call->facts().slot : routing::every_slot;
     place*& latest = latest_[{whose, slot}];
-    if (latest != nullptr) p.sent->run_after(*latest->sent);
+    if (latest != nullptr) p.call->wrapped()->run_after(*latest->call->wrapped());
     p.whose_ = whose;
     p.slot_ = slot;
     p.after_previous_ = latest != nullptr;
@@ -49,7 +50,7 @@ const request* once_order::before_in_any_slot(const request& r) const noexcept {
 
 // A call cannot name one that has a record in another slot: a proxy may have the slots on different servers.
 const request* once_order::before_across_slots(const request& r) const noexcept {
-    const bool only_reads = r.facts().how != handling::once_script && r.facts().info->has(command_flags::readonly);
+    const bool only_reads = !r.is_wrapped() && r.facts().info->has(command_flags::readonly);
     const auto found = only_reads ? latest_.end() : latest_.find({r.order.caller, routing::every_slot});
     for (const place* p = found != latest_.end() ? found->second : nullptr; p != nullptr; p = p->previous_) {
         if (!p->is_answered() && p->whole->number() < r.number()) return p->call;

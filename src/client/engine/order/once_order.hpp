@@ -2,7 +2,7 @@
 //
 // All of them are sent without waiting for replies. If the server refuses one of them and the connection then breaks,
 // the client does not know which later ones have run. So each names the one before it, and the server runs it only
-// after that one: see once_request::run_after().
+// after that one: see wrapped_command::run_after().
 //
 // Calls that replicas have to confirm stay in the order until then. If a failover loses them, they run again, and must
 // name each other once more. Requires the engine's lock.
@@ -14,7 +14,6 @@
 #include <unordered_map>
 
 #include "client/connection/request.hpp"
-#include "features/exactly_once/once_request.hpp"
 
 namespace valkeyxx::clients {
 
@@ -24,7 +23,6 @@ class once_order {
     struct place {
         const request* call = nullptr;
         const request* whole = nullptr;  ///< in whose place the call is sent
-        features::once_request* sent = nullptr;
 
         /// It has a reply, but replicas still have to confirm it.
         [[nodiscard]] bool is_answered() const noexcept { return call->is_held(send_progress::answered); }

@@ -49,7 +49,7 @@ checks checks_for(slot_order::origin from, const request& r, const routing::step
             // It has passed the gate before. Since then, an earlier request may have been refused, or the call that it
             // follows may have been given up.
             const bool ordered = r.route.attempt.is_ordered();
-            return {.retries = ordered, .siblings = ordered && r.facts().how == handling::once_script};
+            return {.retries = ordered, .siblings = ordered && r.is_wrapped()};
         }
         case origin::lost:
             return {.first_attempt = true};
@@ -280,11 +280,11 @@ void slot_order::pass_barriers() noexcept {
 // --- commands that were overtaken ---
 
 bool slot_order::runs_again(request& r, const reply_view& reply) noexcept {
-    // The server keeps the order of calls that take effect once. What they replace cannot be sent: the bytes are those
-    // of the first command only, or have a name behind them.
+    // A wrapped command has answered a group or a command with a name. Neither can be sent as it is: a group has the
+    // bytes of its first command only, and the name follows the bytes of its command.
     const listed_command& info = *r.facts().info;
     const bool changes_nothing = info.has(command_flags::readonly) && info.repeat == repeatable::read_only;
-    if (!changes_nothing || r.facts().how == handling::once_script) {
+    if (!changes_nothing || r.wants(demand::for_group) || r.order.named) {
         fail_overtaken(r);
         return false;
     }
@@ -362,7 +362,7 @@ void slot_order::overtaken(request& r) noexcept {
         if (r.route.attempt.ordered_by() == routing::every_slot) fail_overtaken(r);
         retries_.remove(r);
         owner_.answer(r, *r.order.early_reply);
-    } else if (r.route.last_error && r.facts().how != handling::once_script) {  // the server keeps the order of those
+    } else if (r.route.last_error && !r.is_wrapped()) {  // the server keeps the order of those
         retries_.remove(r);
         fail_as_overtaken(r);
     }
@@ -384,7 +384,7 @@ bool slot_order::may_have_been_overtaken(const request& r) const noexcept {
 }
 
 bool slot_order::is_overtaken(request& r) {
-    if (r.facts().how == handling::once_script) return false;  // the server keeps their order
+    if (r.is_wrapped()) return false;  // the server keeps their order
     if (!may_have_been_overtaken(r)) return false;
     fail_as_overtaken(r);
     return true;

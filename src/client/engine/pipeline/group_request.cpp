@@ -58,7 +58,7 @@ void batch::group_request::submit() noexcept {
     } catch (const std::bad_alloc&) {
         return failed(base::no_memory(executed::no));
     }
-    clients::submit_together(e, sent, members, std::move(observed));
+    clients::submit_together(e, sent, members, std::move(observed), group_.replies);
 }
 
 void batch::group_request::replied(reply_view replies) noexcept {
@@ -75,7 +75,7 @@ void batch::group_request::failed(const error& why) noexcept {
 
 // The server may have run the reads and refused the writes, or have run all commands without confirmation.
 void batch::group_request::store_failure(const error& why) noexcept {
-    const auto replies = std::move(first().order.early_reply);
+    const auto replies = std::exchange(group_.replies, std::nullopt);
     const bool have_run = why.may_have_run();
     const bool all_wait = of_.engine_->settings().min_replicas_acknowledging != 0;
     auto reply = replies ? replies->view().begin() : reply_view::iterator{};

@@ -6,9 +6,8 @@
 #include <utility>
 
 #include "base/brief_error.hpp"
+#include "client/connection/wrapped_command.hpp"
 #include "client/engine/engine.hpp"
-#include "features/exactly_once/once_dialogue.hpp"
-#include "features/exactly_once/once_script.hpp"
 #include "routing/replication/confirmation_rules.hpp"
 #include "routing/replication/replication.hpp"
 
@@ -18,16 +17,12 @@ namespace {
 // With fewer, the system calls cost more than the primary gains.
 constexpr std::size_t enough_to_send = 40;
 
-// There is nothing to confirm.
-bool has_not_run(request& write, reply_view reply) noexcept {
+wrapped_command::effect effect_of(const request& write, reply_view reply) noexcept {
+    if (write.is_wrapped()) return write.wrapped()->effect_of(reply);
+    // After a null, a watched key has changed, or the time to block is over.
     const command_facts& facts = write.facts();
-    if (facts.how != handling::once_script) {  // a watched key has changed, or the time to block is over
-        return reply.is_null() && (facts.how == handling::blocks || facts.info->id == command_id::exec);
-    }
-    const auto status = features::status_of(reply);
-    const features::once_form form = write.dialogue()->form();
-    const bool is_single = form == features::once_form::one || form == features::once_form::named;
-    return !status || status == features::once_status::refused || (is_single && features::reply_in(reply).is_error());
+    const bool has_not_run = reply.is_null() && (facts.how == handling::blocks || facts.info->id == command_id::exec);
+    return has_not_run ? wrapped_command::effect::none : wrapped_command::effect::replicated;
 }
 
 }  // namespace
@@ -59,7 +54,7 @@ void confirmed_writes::begin_write(const request& r) {
     }
     const bool is_split = facts.route == key_route::cross_slot && !engine_.one_shard();
     if (!is_split && !r.route.substitute && routing::may_be_replicated(facts))
-        written_.note(facts, facts.how == handling::once_script ? std::string_view{} : r.bytes(), r.number());
+        written_.note(facts, r.is_wrapped() ? std::string_view{} : r.bytes(), r.number());
 }
 
 bool confirmed_writes::send(request& r, const routing::step& s, bool has_own_connection) {
@@ -161,8 +156,9 @@ replica_wait& confirmed_writes::wait_on(connection& c) {
 
 void confirmed_writes::replied(request& write, reply_view reply) noexcept try {
     connection& on = *write.wire.on;
-    if (write.facts().how == handling::once_script && is_put_off(write, reply)) return;
-    if (has_not_run(write, reply)) return confirmed(write, reply);
+    const wrapped_command::effect effect = effect_of(write, reply);
+    if (effect == wrapped_command::effect::not_replicated) return put_off(write);
+    if (effect == wrapped_command::effect::none) return confirmed(write, reply);
     assert(on.exclusive());
     engine_.has_run(write);
     wait_on(on).keep(write, reply);
@@ -172,16 +168,12 @@ void confirmed_writes::replied(request& write, reply_view reply) noexcept try {
     engine_.no_memory(write, executed::yes);
 }
 
-// While the server refuses writes, it does not write the record again, and WAIT would count for nothing.
-bool confirmed_writes::is_put_off(request& write, reply_view result) {
-    const bool is_refused_now = write.waited.has_run && features::status_of(result) == features::once_status::refused;
-    if (!features::has_not_renewed(result) && !is_refused_now) return false;
+void confirmed_writes::put_off(request& write) {
     write.waited.has_run = true;
-    write.dialogue()->answered(write.answered_by());
+    write.wrapped()->repeats_after_reply();
     write.route.last_error = error{errc::timed_out, "the primary refuses writes, so no replica can confirm it"};
     write.move_to(request::place::nowhere);
     engine_.recovery().put_off(write);
-    return true;
 }
 
 void confirmed_writes::confirmed(request& write, reply_view reply) noexcept {
@@ -208,7 +200,7 @@ bool confirmed_writes::may_repeat(const request& write) const noexcept {
     if (engine_.closed() || write.session() != nullptr) return false;
     if (!routing::is_replicated_each_time(write.facts()) || !engine_.recovery().may_be_retried(write)) return false;
     const bool has_no_order = !write.has_caller() && (engine_.has_waiters() || write.own().apart());
-    if (write.facts().how == handling::once_script || has_no_order) return true;
+    if (write.is_wrapped() || has_no_order) return true;
     return written_.has_begun() && !written_.follow(write.facts(), write.bytes(), write.number());
 }
 
@@ -218,9 +210,8 @@ void confirmed_writes::not_confirmed(request& write, const error& why, bool may_
         if (may_pass && !engine_.closed()) engine_.updater().want(io::clock::now());
         return engine_.fail(write, why, executed::yes);
     }
-    write.order.early_reply.reset();
     engine_.proceed(write, [&] {
-        if (write.facts().how == handling::once_script) write.dialogue()->answered(write.answered_by());
+        if (write.is_wrapped()) write.wrapped()->repeats_after_reply();
         engine_.recovery().repeat(write, why);
     });
 }

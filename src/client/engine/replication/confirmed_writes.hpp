@@ -71,8 +71,8 @@ class confirmed_writes final : private replica_wait::owner, private commit_group
     [[nodiscard]] replica_wait& wait_on(connection& c);
     [[nodiscard]] static bool can_ask(const own_wait& own) noexcept;
     [[nodiscard]] static bool is_over(const own_wait& own) noexcept;
-    // True: it is sent again later.
-    [[nodiscard]] bool is_put_off(request& write, reply_view result);
+    // Sends a wrapped write again after a pause.
+    void put_off(request& write);
     [[nodiscard]] bool may_repeat(const request& write) const noexcept;
     [[nodiscard]] int count_for(const request& write) const noexcept;
 

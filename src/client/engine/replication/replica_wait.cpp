@@ -15,6 +15,7 @@
 #include "routing/retry/redirect.hpp"
 
 #include <valkeyxx/observer.hpp>
+#include "client/connection/wrapped_command.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -104,7 +105,8 @@ auto replica_wait::take(std::size_t index) noexcept -> kept {
 
 void replica_wait::remove(request& write) noexcept {
     assert(write.is_held_by(*this) && kept_[write.position].write == &write);
-    write.order.early_reply = take(write.position).large;
+    kept left = take(write.position);
+    if (write.is_wrapped()) write.wrapped()->not_confirmed(std::move(left.large));
 }
 
 void replica_wait::owe(const request& write, std::uint64_t next_number) noexcept {

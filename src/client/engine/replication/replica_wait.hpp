@@ -65,7 +65,7 @@ class replica_wait final : public replica_listener, public request_holder, priva
     }
     /// Takes over a write that has its reply. It stays with the caller if this throws.
     void keep(request& write, reply_view reply);
-    /// Removes a write that is kept. Its reply is in `order.early_reply` afterwards, if it is an aggregate.
+    /// Removes a write that is kept.
     void remove(request& write) noexcept override;
     void give_up(engine& /*e*/, request& write, giving_up why) override { owner_.give_up(write, why); }
     [[nodiscard]] send_progress how_far() const noexcept override { return send_progress::answered; }

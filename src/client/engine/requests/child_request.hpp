@@ -20,9 +20,8 @@ class child_request final : public request {
         virtual void failed(child_request& child, error why) noexcept = 0;
         /// What the observer returned for the call; nullptr: the child is not reported as a part of it.
         [[nodiscard]] virtual void* started() const noexcept { return nullptr; }
-        // For a child with handling::once_script: as in `request`.
-        [[nodiscard]] virtual features::once_dialogue* dialogue() noexcept { return nullptr; }
-        virtual void on_write(const request& /*child*/, routing::node_id /*node*/, int /*protocol*/) noexcept {}
+        // For a wrapped child: as in `request`.
+        [[nodiscard]] virtual wrapped_command* wrapped() noexcept { return nullptr; }
         [[nodiscard]] virtual std::span<request* const> stands_for() const noexcept { return {}; }
         // For a plain child: the same.
         virtual taken take_replies(const unread_replies& /*offered*/) noexcept { return {}; }
@@ -75,8 +74,7 @@ class child_request final : public request {
     void on_reply(reply_view reply) noexcept override { parent_->replied(*this, reply); }
     void on_error(error why) noexcept override { parent_->failed(*this, std::move(why)); }
     [[nodiscard]] void* whole_started() noexcept override { return parent_->started(); }
-    [[nodiscard]] features::once_dialogue* dialogue() noexcept override { return parent_->dialogue(); }
-    void on_write(routing::node_id to, int protocol) noexcept override { parent_->on_write(*this, to, protocol); }
+    [[nodiscard]] wrapped_command* wrapped() const noexcept override { return parent_->wrapped(); }
     [[nodiscard]] std::span<request* const> stands_for() const noexcept override { return parent_->stands_for(); }
     taken take_replies(const unread_replies& offered) noexcept override { return parent_->take_replies(offered); }
     void before_tracking(const connection& /*on*/) noexcept override { parent_->before_tracking(*this); }

@@ -13,8 +13,7 @@ namespace valkeyxx::clients {
 bool request_limits::admits(request& r) {
     const bool is_paused = admission_.is_paused();
     const bool may_wait = engine_.settings().when_full == full_policy::wait || r.room.waits ||
-                          has_room_after_pause(r.wire_size()) ||
-                          r.facts().how == handling::once_script;  // which takes the room of its call
+                          has_room_after_pause(r.wire_size()) || r.is_wrapped();  // which takes the room of its call
     const bool waits = may_wait && !engine_.closed();
     if (waits && r.is_part()) return true;  // the whole command is admitted and waits for its parts
     if (!engine_.closed() && !is_paused && admission_.waiting().empty() && admission_.takes(r.wire_size())) return true;

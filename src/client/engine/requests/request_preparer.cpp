@@ -188,7 +188,7 @@ bool request_preparer::prepare(request& r) {
 }
 
 bool request_preparer::prepare_special(request& r) {
-    if (r.facts().how == handling::once_script) {  // sent in place of another request, which was prepared
+    if (r.is_wrapped()) {  // sent in place of another request, which was prepared
         engine_.once().note_script();
         if (r.is_confirmed()) engine_.features().note_confirmed_write();
         if (r.wants(demand::for_group)) engine_.commits().begin_write(r);
@@ -406,10 +406,9 @@ routing::subject request_preparer::subject_of(const request& r) const noexcept {
         .apart = apart,
         .promised = reads && r.route.pinned == routing::no_node && engine_.reads().has_promise(r),
         .no_redirects = r.wants(demand::no_redirects),
-        .has_script = r.facts().how == handling::script || r.facts().how == handling::once_script ||
-                      r.facts().how == handling::once_record,
+        .has_script = r.facts().how == handling::script || r.is_wrapped() || r.facts().how == handling::once_record,
         .by_reader = r.route.by_reader || (where_named && reads && r.route.pinned == engine_.router().only_reader()),
-        .persistent = r.facts().how == handling::once_script,
+        .persistent = r.is_wrapped(),
         .by_lease = r.leases() != nullptr,
         .spans_slots = engine_.one_shard() && in_order && routing::spans_slots(r.facts()),
         .by_channel = by_channel,

@@ -8,11 +8,9 @@
 #include <string>
 
 #include "base/brief_error.hpp"
+#include "client/connection/wrapped_command.hpp"
 #include "client/engine/engine.hpp"
-#include "client/engine/exactly_once/once_calls.hpp"
 #include "client/engine/order/lost_scripts.hpp"
-#include "features/exactly_once/once_dialogue.hpp"
-#include "features/exactly_once/once_member.hpp"
 #include "resp/server_error.hpp"
 #include "routing/request_text.hpp"
 #include "routing/retry/needed_version.hpp"
@@ -81,10 +79,11 @@ void request_recovery::track_with_features(request& r, const connection& on, rou
 
 void request_recovery::rejected(request& r, std::string_view text) noexcept try {
     r.move_to(request::place::nowhere);
-    if (r.facts().how == handling::once_script) {
-        if (must_start_over(r, text)) return;
-        if (features::skips_record_after(r.facts(), text) && !r.may_have_run_before())
-            return engine_.fail(r, resp::read_server_error(text), executed::no);  // its once_call goes on
+    if (r.is_wrapped()) {
+        const auto next = r.wrapped()->refused(text);
+        if (next == wrapped_command::next_step::start_over) return start_over(r, text);
+        if (next == wrapped_command::next_step::not_run)
+            return engine_.fail(r, resp::read_server_error(text), executed::no);
     }
     const std::optional<std::string> current = resp::in_current_words(text);
     if (current) text = *current;
@@ -98,7 +97,29 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
         }
     }
     const routing::retry_policy policy = engine_.policy_for(r);
-    routing::redirect said = routing::read_error_of(r.facts(), text, policy.retries);
+    const routing::redirect said = read_refusal(r, text, policy.retries);
+    const routing::node_id from = r.route.attempt.at();
+    const auto before = engine_.router().tick();
+    if (said.kind != routing::rejection::none && r.is_from_user()) r.wire.on->count_refusal();
+    const routing::step s = r.route.attempt.on_error(said, engine_.router(), policy);
+    engine_.writes().sent_again(r, from, s);
+    if (engine_.router().tick() != before) note_move(said);
+    // After ASK, others have followed it to the new node: see request_dispatcher::send_ahead().
+    const bool follows_ask = s.asking && !s.lost_script;
+    if (r.order.caller != nullptr && s.act != routing::action::finish && !follows_ask && r.route.attempt.is_ordered()) {
+        engine_.order().refused(r);
+    }
+    r.route.last_error = by_its_parts ? error_of_refused_part(r, text) : routing::read_error_to(r.bytes(), text);
+    if (from != routing::no_node) ++engine_.tally(from).errors;
+    if (from != routing::no_node && r.is_from_user()) engine_.gate().rejected(r, from, said.kind, s);
+    go_on_after(r, said, from, s);
+} catch (const std::bad_alloc&) {
+    engine_.no_memory(r, executed::unknown);  // the error may mean that the command ran in part
+}
+
+// Reads an error reply, and acts on what it says about the server.
+routing::redirect request_recovery::read_refusal(const request& r, std::string_view text, retry_on retries) {
+    routing::redirect said = routing::read_error_of(r.facts(), text, retries);
     // The connection of a session cannot change to reading from a replica.
     said.of_read = r.facts().info->has(command_flags::readonly) && !r.wants(demand::primary) &&
                    r.route.session == nullptr && !r.own().bounded();
@@ -108,25 +129,20 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
                               engine_.default_deadline());
     }
     if (is_at_wrong_server(*r.wire.on, said, text)) r.wire.on->renew();
-    const routing::node_id from = r.route.attempt.at();
-    const auto before = engine_.router().tick();
-    if (said.kind != routing::rejection::none && r.is_from_user()) r.wire.on->count_refusal();
-    const routing::step s = r.route.attempt.on_error(said, engine_.router(), policy);
-    engine_.writes().sent_again(r, from, s);
-    if (engine_.router().tick() != before) {  // a MOVED, whether the command follows it now or after a wait
-        engine_.topology().edited();
-        engine_.topology().note_departures();
-        if (said.kind == routing::rejection::moved) engine_.updater().slot_moved(said.slot);
-        engine_.preparer().review_reader();
-    }
-    // After ASK, others have followed it to the new node: see request_dispatcher::send_ahead().
-    const bool follows_ask = s.asking && !s.lost_script;
-    if (r.order.caller != nullptr && s.act != routing::action::finish && !follows_ask && r.route.attempt.is_ordered()) {
-        engine_.order().refused(r);
-    }
-    r.route.last_error = by_its_parts ? error_of_refused_part(r, text) : routing::read_error_to(r.bytes(), text);
-    if (from != routing::no_node) ++engine_.tally(from).errors;
-    if (from != routing::no_node && r.is_from_user()) engine_.gate().rejected(r, from, said.kind, s);
+    return said;
+}
+
+// The router has applied a MOVED or a REDIRECT, whether the command follows it now or after a wait.
+void request_recovery::note_move(const routing::redirect& said) {
+    engine_.topology().edited();
+    engine_.topology().note_departures();
+    if (said.kind == routing::rejection::moved) engine_.updater().slot_moved(said.slot);
+    engine_.preparer().review_reader();
+}
+
+// Performs the step that follows the refusal, unless a later command has overtaken the request.
+void request_recovery::go_on_after(request& r, const routing::redirect& said, routing::node_id from,
+                                   const routing::step& s) {
     if (s.lost_script) r.wire.on->forget_scripts_before(r);
     if ((s.act == routing::action::wait || s.lost_script) && engine_.order().is_overtaken(r)) return;
     r.order.lacks_script = false;
@@ -142,8 +158,6 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
         engine_.report().retried(r, *r.route.last_error);
     }
     engine_.dispatcher().perform(r, s);
-} catch (const std::bad_alloc&) {
-    engine_.no_memory(r, executed::unknown);  // the error may mean that the command ran in part
 }
 
 // Whether the refusal suggests that the address of the connection leads to another server by now.
@@ -165,20 +179,13 @@ bool request_recovery::is_at_wrong_server(const connection& on, const routing::r
     return said.target && router.named(*said.target, on.node()) == on.node();
 }
 
-bool request_recovery::must_start_over(request& r, std::string_view text) {
-    const bool has_changed = r.dialogue()->refused(text);
-    if (const auto now = features::read_clock_error(text)) {
-        engine_.once().learn_clock(r.route.attempt.at(), *now - io::unix_time());
-    } else if (!has_changed && (!features::is_order_error(text) || r.order.caller == nullptr)) {
-        return false;
-    }
+void request_recovery::start_over(request& r, std::string_view text) {
     if (r.order.caller != nullptr) engine_.order().refused(r);
     const routing::node_id from = r.route.attempt.at();
     const routing::step s = r.route.attempt.start_over(engine_.router(), engine_.policy());
     engine_.writes().sent_again(r, from, s);
     if (s.act != routing::action::send) r.route.last_error = resp::read_server_error(text);
     engine_.dispatcher().perform(r, s);
-    return true;
 }
 
 bool request_recovery::has_overtaken(request& r, reply_view reply) noexcept {

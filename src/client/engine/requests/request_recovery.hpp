@@ -52,9 +52,11 @@ class request_recovery final : public request_events {
     // The request gets the state that it would have if it had been tracked from its start.
     // @param read  what plain_features::choose() has noted in it
     void track_with_features(request& r, const connection& on, routing::read_reason read) noexcept;
-    // True: the server has not run the request because the clocks differ, because one before it has not run, or because
-    // of its keys. It is sent again.
-    [[nodiscard]] bool must_start_over(request& r, std::string_view text);
+    [[nodiscard]] routing::redirect read_refusal(const request& r, std::string_view text, retry_on retries);
+    void note_move(const routing::redirect& said);
+    void go_on_after(request& r, const routing::redirect& said, routing::node_id from, const routing::step& s);
+    // Sends a wrapped command again, without counting a retry.
+    void start_over(request& r, std::string_view text);
     // One entry for each request that was sent.
     [[nodiscard]] std::vector<routing::unanswered> which_may_repeat(std::span<const casualty> all) const;
     void lost(request& r, const routing::loss& how, const connection_end& end, late_number& late);

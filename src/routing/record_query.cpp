@@ -1,0 +1,18 @@
+#include "routing/record_query.hpp"
+
+#include "resp/encoder.hpp"
+#include "routing/request_text.hpp"
+
+namespace valkeyxx::routing {
+
+std::string record_query_with(std::string_view prefix, std::string_view request, bool has_eval_ro) {
+    auto words = words_of(request);  // EVAL_RO script 1 record
+    const std::string record = std::string{prefix}.append(words[3].substr(usual_once_prefix.size()));
+    words[3] = record;
+    if (!has_eval_ro) words[0] = "EVAL";
+    std::string made;
+    resp::append_command(made, words);
+    return made;
+}
+
+}  // namespace valkeyxx::routing
