@@ -28,9 +28,10 @@ valkeyxx_module(io           SEES base LINKS Boost::headers Threads::Threads ${o
 valkeyxx_module(secrets      SEES io)
 valkeyxx_module(client/connection SEES features protocol io)
 valkeyxx_module(client/engine     SEES client/connection)
+valkeyxx_module(client/assembly   SEES client/engine)
 valkeyxx_module(client/discovery  SEES client/engine config)
 valkeyxx_module(client/pubsub     SEES client/engine)
-valkeyxx_module(client/api        SEES client/discovery client/pubsub)
+valkeyxx_module(client/api        SEES client/assembly client/discovery client/pubsub)
 valkeyxx_module(patterns     SEES routing io)  # and of the client, only its public interface
 
 # A header instead of a definition, so that a compiler cache serves all files that do not include it.
@@ -39,7 +40,7 @@ file(CONFIGURE OUTPUT ${chosen}/chosen_system.hpp CONTENT "#include \"io/system/
 target_include_directories(valkeyxx_io INTERFACE ${chosen})
 
 # The longest first, so that none of them is compiled alone in the end.
-valkeyxx_part(engine    io client/connection client/engine)
+valkeyxx_part(engine    io client/connection client/engine client/assembly)
 valkeyxx_part(api       client/pubsub client/api)
 valkeyxx_part(logic     base resp command_core protocol routing features)
 valkeyxx_part(commands  commands telemetry types)

@@ -20,6 +20,7 @@
 #include "features/settings/setting_warnings.hpp"
 
 #include <valkeyxx/sentinel_link.hpp>
+#include "client/assembly/feature_set.hpp"
 
 namespace valkeyxx {
 namespace {
@@ -102,7 +103,7 @@ template <class... Ticket>
     if (e.turns().staged().open_here()) return e.turns().staged().add(request);
     const clients::engine::call_scope locked{e};
     e.called(io::clock::now());
-    e.cached().submit(request, e.called_at());
+    e.features().cache.submit(request, e.called_at());
 }
 
 // A command without a target. Nearly all commands take this path.
@@ -283,19 +284,19 @@ cache_stats async_client::cache_statistics() const {
 void async_client::clear_cache() {
     clients::engine& lane = state_->informed_lane();
     const std::lock_guard lock{lane.mutex()};
-    lane.cached().clear();
+    lane.features().cache.clear();
 }
 
 void async_client::forget_cached(std::string_view key) {
     clients::engine& lane = state_->informed_lane();
     const std::lock_guard lock{lane.mutex()};
-    lane.cached().forget(key);
+    lane.features().cache.forget(key);
 }
 
 void async_client::forget_reply(const encoded_command& c) {
     clients::engine& lane = state_->informed_lane();
     const std::lock_guard lock{lane.mutex()};
-    lane.cached().forget(c);
+    lane.features().cache.forget(c);
 }
 
 std::shared_ptr<const shard_map> async_client::topology() const {

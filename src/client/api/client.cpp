@@ -92,22 +92,22 @@ std::vector<node_stats> client::node_statistics() const {
 
 cache_stats client::cache_statistics() const {
     const std::lock_guard lock{state_->engine->mutex()};
-    return state_->engine->cached().statistics();
+    return state_->engine->cache_statistics();
 }
 
 void client::clear_cache() {
     const std::lock_guard lock{state_->engine->mutex()};
-    state_->engine->cached().clear();
+    state_->engine->features().cache.clear();
 }
 
 void client::forget_cached(std::string_view key) {
     const std::lock_guard lock{state_->engine->mutex()};
-    state_->engine->cached().forget(key);
+    state_->engine->features().cache.forget(key);
 }
 
 void client::forget_reply(const encoded_command& c) {
     const std::lock_guard lock{state_->engine->mutex()};
-    state_->engine->cached().forget(c);
+    state_->engine->features().cache.forget(c);
 }
 
 std::shared_ptr<const shard_map> client::topology() const {

@@ -23,6 +23,7 @@
 #include "io/context.hpp"
 
 #include <valkeyxx/client.hpp>
+#include "client/assembly/feature_set.hpp"
 
 namespace valkeyxx {
 
@@ -80,7 +81,7 @@ struct client::state {
     static auto submission(const encoded_command& c, const target* to, bool each) noexcept {
         return [&c, to, each](clients::engine& e, clients::waiting_request& request) {
             if (c.options().any() && c.facts().how == handling::cached) [[unlikely]]
-                e.cached().take_news(c.facts());
+                e.features().cache.take_news(c.facts());
             clients::submit_command(e, request, c, to, each);
         };
     }
@@ -130,7 +131,7 @@ struct client::state {
     }
     bool deliver_cached(const encoded_command& c, detail::receiver& r) {
         std::unique_lock lock{engine->mutex()};
-        const value* const reply = engine->cached().check_and_find(c, arrive(lock));
+        const value* const reply = engine->features().cache.check_and_find(c, arrive(lock));
         if (reply != nullptr) r.deliver(reply->view());
         engine->turns().flush_if_needed();
         return reply != nullptr;
@@ -207,7 +208,7 @@ struct client::state {
         detail::batch& running = detail::batch::of(into);
         running.make_room(commands, into);
         const auto deadline = arrive(lock) + engine->settings().command_timeout;
-        engine->cached().take_all_news();
+        engine->features().cache.take_all_news();
         running.start(*engine, commands, deadline, waiting, true, whose);
         engine->flush_soon();
     }

@@ -158,7 +158,7 @@ void connection::unpark(parked_by reason) {
 
 void connection::give_back(const error& why) {
     for (request* const r : queue_.take_all_and_reserve()) {
-        if (r->route.pinned != routing::no_node && r->detour != routing::detour::taken) {
+        if (r->route.pinned != routing::no_node && r->order.detour != routing::detour::taken) {
             queue_.add(*r);
             continue;
         }
@@ -182,7 +182,7 @@ bool connection::waits_in_vain() const noexcept {
 }
 
 bool connection::has_queued_detour() const noexcept {
-    return queue_.any_of([](const request& r) { return r.detour == routing::detour::taken; });
+    return queue_.any_of([](const request& r) { return r.order.detour == routing::detour::taken; });
 }
 
 bool connection::has_queued_for_other_node() const noexcept {

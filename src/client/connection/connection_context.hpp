@@ -187,7 +187,9 @@ class connection_context : public std::enable_shared_from_this<connection_contex
 
     [[nodiscard]] virtual request_events& request_listener() noexcept = 0;
     [[nodiscard]] virtual node_events& node_listener() noexcept = 0;
-    [[nodiscard]] virtual cache_events& cache_listener() noexcept = 0;
+    [[nodiscard]] cache_events& cache_listener() noexcept { return *cache_listener_; }
+    /// Called once, while the engine is constructed.
+    void set_cache_listener(cache_events& who) noexcept { cache_listener_ = &who; }
     [[nodiscard]] virtual exclusive_events& exclusive_listener() noexcept = 0;
     /// Whether the node is a sentinel. Sentinels have their own users and passwords.
     [[nodiscard]] virtual bool is_sentinel(routing::node_id node) const noexcept = 0;
@@ -288,6 +290,7 @@ class connection_context : public std::enable_shared_from_this<connection_contex
     reporter reporter_{config_, router_, *thrown_};
     authenticator authenticator_{*this};
     std::unique_ptr<reply_cache> cache_;
+    cache_events* cache_listener_ = nullptr;
     std::vector<node_tally> tallies_;                 // by node
     std::vector<node_connect_state> connect_states_;  // by node
     topology::outage_clock connect_failures_;

@@ -116,6 +116,8 @@ class cache_events {
     [[nodiscard]] virtual bool may_keep(routing::node_id node, std::uint16_t slot) const noexcept = 0;
     /// The server has answered a probe, or the last question about a cached read.
     virtual void probed(const connection& c, std::uint16_t slot, io::time_point asked, reply_view reply) = 0;
+    /// The server has sent a push message. True: it was an invalidation.
+    virtual bool invalidated(const connection& c, reply_view push) = 0;
 
   protected:
     ~cache_events() = default;

@@ -86,6 +86,8 @@ class substitute : public retirable<std::unique_ptr<substitute>> {
     [[nodiscard]] virtual bool needs_topology() const noexcept { return true; }
     /// nullopt: any topology will do.
     [[nodiscard]] virtual std::optional<topology_need> needs() const noexcept { return std::nullopt; }
+    /// False: they must follow requests that a feature still holds. The engine asks again a moment later.
+    [[nodiscard]] virtual bool can_start() const noexcept { return true; }
     /// Starts them. Requires such a topology.
     virtual void start() = 0;
     /// Ends all of them that have no result.
@@ -185,9 +187,10 @@ class request : public timed,
         bool has_unnamed_keys : 1 = false;  ///< for the cache: see features::changed_keys::unnamed
         /// It waits since it has got NOSCRIPT, or is a read that has run before such a request.
         bool lacks_script : 1 = false;
-        bool behind_lost_script : 1 = false;  ///< it was in flight when an earlier request got NOSCRIPT
-        bool after_multi : 1 = false;         ///< of its session: the server only queues it
-        bool without_record : 1 = false;      ///< it is sent as it is, after its record was refused
+        bool behind_lost_script : 1 = false;             ///< it was in flight when an earlier request got NOSCRIPT
+        bool after_multi : 1 = false;                    ///< of its session: the server only queues it
+        bool without_record : 1 = false;                 ///< it is sent as it is, after its record was refused
+        routing::detour detour = routing::detour::none;  ///< whether it passes a large transfer
         routing::key_reach writes = routing::key_reach::nothing;  ///< with on_end::tell_own_write
     };
     /// How it has waited in the client.
@@ -289,6 +292,11 @@ class request : public timed,
     }
     [[nodiscard]] std::uint32_t inner_commands() const noexcept { return wire.transaction->replies - 1; }
 
+    /// The substitute has a route of its own, so the keys of this request no longer choose a node.
+    void substitute_by(std::unique_ptr<clients::substitute> other) noexcept {
+        route.substitute = std::move(other);
+        facts_.route = key_route::any;
+    }
     /// Sends it only to this node.
     /// @param reading  on the connection for reads from replicas
     void pin(routing::node_id only, bool reading = false) noexcept {
@@ -430,7 +438,7 @@ class request : public timed,
         route.leases = nullptr;
         lease_reason_ = routing::lease_reason::none;
         route.read = routing::read_reason::none;
-        detour = routing::detour::none;
+        order.detour = routing::detour::none;
         route.demands.keep_only(demand::own_target);
         order.early_reply.reset();
         order.barrier = order.late_write = 0;
@@ -460,14 +468,13 @@ class request : public timed,
     io::time_point deadline_{};
     place place_ = place::nowhere;
     bool part_ = false;
-    bool takes_replies_ : 1 = false;
-    bool is_query_ : 1 = false;
+    bool takes_replies_ = false;
+    bool is_query_ = false;
     routing::lease_reason lease_reason_ = routing::lease_reason::none;
 
   public:
     base::flag_set<on_end> at_end;
     room_state room;
-    routing::detour detour = routing::detour::none;
     /// Its position in the container that where() names. Only that container sets it. The position on a
     /// connection stays valid until the request goes elsewhere.
     std::uint64_t position = 0;

@@ -6,7 +6,6 @@
 #include "base/brief_error.hpp"
 #include "base/later.hpp"
 #include "client/connection/wrapped_command.hpp"
-#include "client/engine/exactly_once/once_calls.hpp"
 #include "client/engine/nodes/all_connections.hpp"
 #include "routing/replication/confirmation_rules.hpp"
 
@@ -57,11 +56,6 @@ void engine::set_subscriptions(std::unique_ptr<subscription_service> made) {
     if (const auto& why = topology_.why_missing()) subscriptions_->no_map(*why);
 }
 
-once_calls& engine::once() {
-    if (!once_) once_ = std::make_unique<once_calls>(*this, router().random().next());
-    return *once_;
-}
-
 io::time_point engine::deadline_of(const detail::call_options& own, io::time_point begin) const noexcept {
     return own.has_limit() ? base::later(begin, own.within()) : begin + settings().command_timeout;
 }
@@ -93,10 +87,10 @@ void engine::refuse_as_is(request& r, error why) noexcept {
     r.on_error(std::move(why));
 }
 
-bool engine::refuse_argument(request& r, std::string why) {
+bool engine::refuse_started(request& r, const error& why) noexcept {
     r.route.session = nullptr;  // the request has not started there
     r.route.attempt.reset({});
-    fail(r, error{errc::invalid_argument, std::move(why)}, executed::no);
+    fail(r, why, executed::no);
     return false;
 }
 
@@ -106,7 +100,7 @@ void engine::fail(request& r, const error& why, executed ran) noexcept {
     const bool is_unconfirmed = r.waited.has_run && !(r.is_wrapped() && r.wrapped()->is_loss(why.text()));
     if (r.waited.has_run) ran = is_unconfirmed ? executed::yes : executed::unknown;
     error whole = with_circumstances(r, is_unconfirmed ? routing::unconfirmed(why) : why, ran);
-    if (r.is_confirmed() && whole.may_have_run()) commits_.in_doubt(r, nullptr);
+    if (r.is_confirmed() && whole.may_have_run()) hooks::in_doubt(*this, r, nullptr);
     retire_substitute(r);
     finished(r, &whole);
     r.on_error(std::move(whole));
@@ -143,22 +137,11 @@ void engine::end_substitute(request& whole, const error* why) noexcept {
     finished(whole, why);
 }
 
-void engine::has_run(request& write) noexcept {
-    write.waited.has_run = true;
-    if (write.at_end.take(on_end::tell_node)) gate_.probe_ended(write, nullptr);
-    if (write.at_end.take(on_end::tell_write) && !write.wire.on->reading() && writes_.written(write, *write.wire.on))
-        apart_.review();
-    if (write.has_waiting_siblings()) order_.fail_overtaken(write);
-}
-
 void engine::tell_end(request& r, const error* why) noexcept {
     if (r.at_end.take(on_end::tell_starter)) dispatcher_.ended(r);
     if (r.at_end.take(on_end::tell_node)) gate_.probe_ended(r, why);
-    if (r.at_end.take(on_end::tell_cache)) cached_.ended(r, why);
-    // A write that has failed does not count: its caller expects nothing of it.
+    if (r.at_end.has(on_end::tell_cache) || r.at_end.has(on_end::tell_write)) hooks::ended(*this, r, why);
     const bool has_run = why == nullptr && r.where() == request::place::in_flight;
-    if (r.at_end.take(on_end::tell_write) && has_run && !r.wire.on->reading() && writes_.written(r, *r.wire.on))
-        apart_.review();
     if (r.at_end.take(on_end::tell_own_write)) reads_.write_ended(r, why);
     if (r.at_end.take(on_end::tell_read) && has_run) reads_.answered(r);
     if (r.at_end.take(on_end::tell_observer)) report().ended(r, why);
@@ -186,7 +169,7 @@ bool engine::is_sentinel(routing::node_id node) const noexcept {
 
 stats engine::statistics() const noexcept {
     stats now = counted();
-    if (once_) now.commands += static_cast<std::uint64_t>(once_->uncounted);
+    now.commands += static_cast<std::uint64_t>(uncounted_);
     if (cache() != nullptr) now.commands += cache()->hits_of_readers();
     now.under_way = limits_.in_progress();
     now.waiting_for_room = limits_.waiting();
@@ -204,7 +187,7 @@ void engine::decide_layout(const detail::server_kind& servers, const config& lim
     set_layout(servers.layout, limits);
     policy_ = retry_policy_of(settings(), servers.layout);
     order_.set_one_shard(one_shard());
-    commits_.set_one_shard(one_shard());
+    hooks::layout_decided(*this);
     topology_.replace_updater(std::move(updater));
     published_layout_ = servers.layout;
     limits_.layout_is_decided();
@@ -218,14 +201,13 @@ void engine::close() noexcept {
     authentication().close();
     const error why = base::brief_error(errc::client_closed, "the client was closed");
     limits_.close(why);
-    cached_.close(why);
     order_.stop_waiting_for_topology(why);
     topology_.missing(why);
     if (subscriptions_) subscriptions_->close(why);  // before their connections fail, which they would replace
     nodes_.fail_all(why);
     order_.drop_barriers();
     apart_.close(why);
-    commits_.close(why);
+    hooks::close(*this, why);
     exclusive_.close(why);
     turns_.stop();
     nodes_.clear();

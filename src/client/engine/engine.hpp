@@ -17,7 +17,6 @@
 #include "client/connection/connection.hpp"
 #include "client/connection/connection_context.hpp"
 #include "client/connection/request.hpp"
-#include "client/engine/cache/cache_front.hpp"
 #include "client/engine/exclusive/apart_calls.hpp"
 #include "client/engine/exclusive/exclusive_pool.hpp"
 #include "client/engine/fork.hpp"
@@ -26,8 +25,6 @@
 #include "client/engine/nodes/node_health.hpp"
 #include "client/engine/order/slot_order.hpp"
 #include "client/engine/reads/replica_reads.hpp"
-#include "client/engine/replication/confirmed_writes.hpp"
-#include "client/engine/replication/write_tracker.hpp"
 #include "client/engine/requests/call_clock.hpp"
 #include "client/engine/requests/give_up.hpp"
 #include "client/engine/requests/plain_features.hpp"
@@ -45,10 +42,9 @@
 #include <valkeyxx/config.hpp>
 #include <valkeyxx/detail/layout.hpp>
 #include <valkeyxx/stats.hpp>
+#include "client/engine/hooks.hpp"
 
 namespace valkeyxx::clients {
-
-class once_calls;
 
 /// Lets code outside of the client, such as a `monitor` or a cancel_ticket, access the engine while it exists.
 struct weak_engine {
@@ -101,15 +97,13 @@ class engine final : public connection_context {
     // --- the parts, in the order in which a request meets them ---
 
     [[nodiscard]] plain_writer& writer() noexcept { return writer_; }
-    [[nodiscard]] plain_features& features() noexcept { return features_; }
+    [[nodiscard]] plain_features& plain() noexcept { return plain_; }
     [[nodiscard]] request_limits& limits() noexcept { return limits_; }
     [[nodiscard]] request_preparer& preparer() noexcept { return preparer_; }
-    [[nodiscard]] cache_front& cached() noexcept { return cached_; }
     [[nodiscard]] slot_order& order() noexcept { return order_; }
     [[nodiscard]] request_dispatcher& dispatcher() noexcept { return dispatcher_; }
     [[nodiscard]] replica_reads& reads() noexcept { return reads_; }
     [[nodiscard]] node_gate& gate() noexcept { return gate_; }
-    [[nodiscard]] confirmed_writes& commits() noexcept { return commits_; }
     [[nodiscard]] node_connections& nodes() noexcept { return nodes_; }
     [[nodiscard]] apart_calls& apart() noexcept { return apart_; }
     [[nodiscard]] exclusive_pool& exclusive() noexcept { return exclusive_; }
@@ -119,9 +113,8 @@ class engine final : public connection_context {
     [[nodiscard]] known_topology& topology() noexcept { return topology_; }
     [[nodiscard]] topology_updater& updater() const noexcept { return topology_.updater(); }
     [[nodiscard]] node_health& health() noexcept { return health_; }
-    [[nodiscard]] write_tracker& writes() noexcept { return writes_; }
-    /// For commands that take effect once. Created on first use.
-    [[nodiscard]] once_calls& once();
+    /// The engine cannot look into this object. It reaches the features through hooks.hpp.
+    [[nodiscard]] feature_set& features() noexcept { return *features_; }
     /// nullptr: there has been no subscription yet.
     [[nodiscard]] subscription_service* subscriptions() noexcept { return subscriptions_.get(); }
     void set_subscriptions(std::unique_ptr<subscription_service> made);
@@ -155,8 +148,11 @@ class engine final : public connection_context {
     void refuse_as_is(request& r, error why) noexcept;
     /// Fails a request that has started, and is in no queue.
     void fail(request& r, const error& why, executed ran) noexcept;
-    /// The same with `invalid_argument`, while it is prepared. Returns false.
-    bool refuse_argument(request& r, std::string why);
+    /// The same while the request is prepared. Both return false.
+    bool refuse_started(request& r, const error& why) noexcept;
+    bool refuse_argument(request& r, std::string why) {
+        return refuse_started(r, {errc::invalid_argument, std::move(why)});
+    }
     /// Ends a request in progress, wherever it is.
     void give_up(request& r, giving_up why) noexcept { give_up_request(*this, r, why); }
     void expire(request& r) noexcept { give_up(r, giving_up::expired); }
@@ -174,8 +170,6 @@ class engine final : public connection_context {
     /// Called before a request with a substitute gets its result. The substitute is destroyed later, since it is on the
     /// stack.
     void end_substitute(request& whole, const error* why) noexcept;
-    /// A write has its reply, and goes on to wait for replicas.
-    void has_run(request& write) noexcept;
     /// Adds the command's name, its node and the number of attempts to an error.
     [[nodiscard]] error with_circumstances(const request& r, const error& why, executed ran) const noexcept;
 
@@ -200,6 +194,11 @@ class engine final : public connection_context {
     // --- the client ---
 
     [[nodiscard]] stats statistics() const noexcept;
+    [[nodiscard]] cache_stats cache_statistics() const {
+        return cache() != nullptr ? cache()->statistics() : cache_stats{};
+    }
+    /// Corrects stats::commands for a request that stands for several commands of the user, or for none.
+    void count_commands(std::int64_t more) noexcept { uncounted_ += more; }
     /// Gives the observer its monitor. Called before each new connection, not by the constructor, which may still
     /// throw.
     void introduce();
@@ -215,7 +214,6 @@ class engine final : public connection_context {
 
     [[nodiscard]] request_events& request_listener() noexcept override { return recovery_; }
     [[nodiscard]] node_events& node_listener() noexcept override { return health_; }
-    [[nodiscard]] cache_events& cache_listener() noexcept override { return cached_; }
     [[nodiscard]] exclusive_events& exclusive_listener() noexcept override { return exclusive_; }
     [[nodiscard]] bool is_sentinel(routing::node_id node) const noexcept override;
 
@@ -224,7 +222,7 @@ class engine final : public connection_context {
     // The request fails. A substitute that was never started must not stay in it: the owner may destroy the request
     // without the lock, or after the engine.
     void retire_substitute(request& r) noexcept;
-    void confirm(request& write, reply_view reply) noexcept override { commits_.replied(write, reply); }
+    void confirm(request& write, reply_view reply) noexcept override { hooks::keep_reply(*this, write, reply); }
     void tell_end(request& r, const error* why) noexcept override;
     void resumed(io::time_point now) noexcept override;
     void end_turn(std::unique_lock<std::mutex>& lock) noexcept override { turns_.end_turn(lock); }
@@ -232,24 +230,22 @@ class engine final : public connection_context {
     call_clock times_;
     routing::retry_policy policy_;
     base::flag_set<tracking> tracks_all_for_;
+    std::int64_t uncounted_ = 0;
     request_limits limits_;
     request_preparer preparer_{*this};
-    cache_front cached_{*this};
     request_dispatcher dispatcher_{*this};
     replica_reads reads_{*this};
-    plain_features features_{*this};
+    plain_features plain_{*this};
     plain_writer writer_{*this};
     slot_order order_;
     known_topology topology_;
     node_connections nodes_{*this};
     apart_calls apart_{*this};
     exclusive_pool exclusive_{*this};
-    confirmed_writes commits_{*this};
     node_health health_{*this};
     node_gate gate_{*this};
     request_recovery recovery_{*this};
-    write_tracker writes_{*this};
-    std::unique_ptr<once_calls> once_;
+    std::shared_ptr<feature_set> features_ = hooks::make_features(*this);
     std::unique_ptr<subscription_service> subscriptions_;
     turn_runner turns_{*this};  // destroyed before the parts that retired objects refer to
     std::atomic<detail::layout> published_layout_{layout()};

@@ -42,7 +42,7 @@ stats monitor::statistics() const {
 }
 
 cache_stats monitor::cache() const {
-    return asked(of_, [](clients::engine& e) { return e.cached().statistics(); });
+    return asked(of_, [](clients::engine& e) { return e.cache_statistics(); });
 }
 
 }  // namespace valkeyxx

@@ -5,6 +5,7 @@
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/target.hpp>
+#include "client/engine/fanout/fanout_choice.hpp"
 
 namespace valkeyxx::clients {
 
@@ -19,7 +20,7 @@ namespace valkeyxx::clients {
     if (to == nullptr) [[likely]] {
         e.submit(r);
     } else {
-        e.preparer().submit_to(r, *to, each);
+        submit_to(e, r, *to, each);
     }
 }
 

@@ -33,7 +33,7 @@ class waiting_request final : public request, public waiter {
         if (size == 0) return {};
         if (const engine& e = owner(); e.report().wants_commands()) [[unlikely]]
             e.report().answered(facts(), 1, offered.from, io::clock::now() - e.time_of_call(*this), trace.started);
-        owner().features().answered(offered, 1);
+        owner().plain().answered(offered, 1);
         const taken one{.replies = 1, .bytes = size, .request_bytes = bytes().size()};
         route.attempt.was_sent_to(offered.from);
         receiver_.deliver({offered.bytes.data(), &reply});

@@ -96,7 +96,7 @@ std::vector<node_stats> node_statistics_of(lanes_of_client lanes) {
 
 cache_stats cache_statistics_of(lanes_of_client lanes, const shared_cache* own) {
     cache_stats all;
-    look_at_each(lanes, [&](engine& e) { add(all, e.cached().statistics()); });
+    look_at_each(lanes, [&](engine& e) { add(all, e.cache_statistics()); });
     if (own == nullptr) return all;
     cache_stats together = own->statistics();
     together.untracked = all.untracked;  // which only the lanes know

@@ -20,6 +20,10 @@
 
 namespace valkeyxx::clients {
 
+cache_front::cache_front(engine& e) noexcept : engine_{e}, joined_{e} {
+    e.set_cache_listener(*this);
+}
+
 [[gnu::always_inline]] inline const value* cache_front::find(std::string_view bytes, const command_facts& facts,
                                                              io::time_point now) {
     const auto found = engine_.cache()->find(bytes, std::chrono::milliseconds{facts.kept_for}, now);
@@ -59,7 +63,7 @@ const value* cache_front::check_and_find(const encoded_command& c, io::time_poin
 void cache_front::submit(request& r, io::time_point now) noexcept try {
     const value* const reply = unnamed_writes_ == 0 ? find_untracked(r.bytes(), r.facts(), now) : nullptr;
     if (reply == nullptr) return engine_.submit(r);
-    last_hit_ = now;
+    engine_.turns().note_hit(now);
     r.take_cached(reply->view());
 } catch (const std::bad_alloc&) {
     engine_.submit(r);
@@ -188,8 +192,10 @@ void cache_front::forget(const encoded_command& c) {
     for (const auto& part : split.fragments) engine_.cache()->forget_request(part.bytes);
 }
 
-void cache_front::owners_changed() {
+void cache_front::topology_edited(bool is_new) {
     engine_.cache()->owners_changed([this](std::uint16_t slot) { return engine_.router().primary(slot); });
+    if (is_new && engine_.cache()->is_shared() && engine_.layout() != detail::layout::one_server)
+        check_shared_cache(*engine_.topology().current());
 }
 
 // The configuration does not tell whether the clients of a shared cache use the same cluster or service. The nodes do.
@@ -207,11 +213,10 @@ void cache_front::check_shared_cache(const shard_map& topology) {
     if (!names.empty() && !engine_.cache()->has_nodes(std::move(names))) warn_of_own_cache();
 }
 
-void cache_front::warn_of_own_cache() {
-    if (!engine_.report().active()) return;
-    const error why{errc::invalid_argument,
-                    "config::cache.shared is used by clients of other servers, so this client has a cache of its own"};
-    engine_.report().tell(&observer::happened, {.name = "cache_not_shared", .level = log_level::warning, .why = &why});
+void cache_front::warn_of_own_cache() const noexcept {
+    engine_.report().warn(
+        "cache_not_shared", errc::invalid_argument,
+        "config::cache.shared is used by clients of other servers, so this client has a cache of its own");
 }
 
 void cache_front::take_news(const command_facts& about) {
@@ -232,10 +237,6 @@ void cache_front::close(const error& why) noexcept {
     if (engine_.cache() == nullptr) return;
     engine_.cache()->exclude_readers();
     joined_.close(why);
-}
-
-cache_stats cache_front::statistics() const {
-    return engine_.cache() != nullptr ? engine_.cache()->statistics() : cache_stats{};
 }
 
 bool cache_front::may_keep(routing::node_id node, std::uint16_t slot) const noexcept {

@@ -11,12 +11,13 @@
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/stats.hpp>
+#include "command_core/library_calls.hpp"
 
 namespace valkeyxx::clients {
 
 class cache_front final : public cache_events {
   public:
-    explicit cache_front(engine& e) noexcept : engine_{e}, joined_{e} {}
+    explicit cache_front(engine& e) noexcept;
 
     // --- single commands, before they are tracked; these require a cache ---
 
@@ -32,8 +33,6 @@ class cache_front final : public cache_events {
     [[nodiscard]] const value* check_and_find(const encoded_command& c, io::time_point now) noexcept;
     /// In place of engine::submit(), for an asynchronous one without other options.
     void submit(request& r, io::time_point now) noexcept;
-    /// When that has last found a reply.
-    [[nodiscard]] io::time_point last_hit() const noexcept { return last_hit_; }
 
     // --- tracked reads ---
 
@@ -47,9 +46,9 @@ class cache_front final : public cache_events {
 
     // --- writes ---
 
-    /// Whether the write must be tracked, since it concerns joined_reads.
-    [[nodiscard]] bool has_reads_before(const command_facts& write) noexcept {
-        return !joined_.empty() && joined_.is_reached_by(write);
+    /// A write must be tracked if joined reads precede it, or if it is a script, whose end the cache has to learn.
+    [[nodiscard]] bool needs_tracking(const command_facts& write) noexcept {
+        return (!joined_.empty() && joined_.is_reached_by(write)) || is_users_script(*write.info);
     }
     /// A tracked write starts. This and the next ones require a cache.
     void begin_write(request& r) noexcept;
@@ -64,33 +63,32 @@ class cache_front final : public cache_events {
     /// that is about to read the cache and does not run the event loop.
     void take_news(const command_facts& about);
     void take_all_news();
-    /// True: the push was an invalidation.
-    bool invalidated(const connection& c, reply_view push);
+    bool invalidated(const connection& c, reply_view push) override;
     void probed(const connection& c, std::uint16_t slot, io::time_point asked, reply_view reply) override;
     [[nodiscard]] bool may_keep(routing::node_id node, std::uint16_t slot) const noexcept override;
-    /// The topology has changed. Both require a cache.
-    void owners_changed();
-    void check_shared_cache(const shard_map& topology);
+    /// Requires a cache.
+    void topology_edited(bool is_new);
     /// Tells the observer that the client cannot use config::cache.shared.
-    void warn_of_own_cache();
+    void warn_of_own_cache() const noexcept;
     void close(const error& why) noexcept;
 
     /// Remove everything, the replies that depend on a key, or the reply to a command.
     void clear();
     void forget(std::string_view key);
     void forget(const encoded_command& c);
-    [[nodiscard]] cache_stats statistics() const;
 
   private:
     [[nodiscard]] const value* find(std::string_view bytes, const command_facts& facts, io::time_point now);
     [[nodiscard]] const value* find_untracked(std::string_view bytes, const command_facts& facts, io::time_point now);
+    void check_shared_cache(const shard_map& topology);
     bool overwrite(const request& r) noexcept;
     bool overwrite_by_words(const command_facts& facts, std::string_view bytes);
 
     engine& engine_;
     joined_reads joined_;
-    io::time_point last_hit_{};
     std::size_t unnamed_writes_ = 0;  // in progress: reads that follow one must be sent
 };
+
+[[nodiscard]] cache_front& cache_of(engine& e) noexcept;
 
 }  // namespace valkeyxx::clients

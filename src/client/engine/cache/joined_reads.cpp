@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "client/engine/cache/cache_front.hpp"
 #include "client/engine/engine.hpp"
 #include "routing/reads/key_reach.hpp"
 
@@ -152,9 +153,9 @@ void joined_reads::resume() noexcept {
         }
         dissolve(place, [this, has_news = !engine_.has_waiters()](request& r) mutable {
             engine_.proceed(r, [&] {
-                if (!has_news) engine_.cached().take_news(r.facts());
+                if (!has_news) cache_of(engine_).take_news(r.facts());
                 has_news = true;
-                if (!engine_.cached().answers(r)) send(r);
+                if (!cache_of(engine_).answers(r)) send(r);
             });
         });
     }

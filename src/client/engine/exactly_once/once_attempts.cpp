@@ -19,7 +19,7 @@ auto once_attempts::begin_attempt(routing::node_id node, int protocol) -> script
     constexpr std::chrono::milliseconds tolerance{100};
     dialogue_.begin_attempt(
         {.node = node,
-         .latest = io::unix_time() + time_left(place_.whole->deadline()) + engine_.once().ahead(node) + tolerance,
+         .latest = io::unix_time() + time_left(place_.whole->deadline()) + once_of(engine_).ahead(node) + tolerance,
          .protocol = protocol,
          .in_order = once_order::follows(place_),
          .in_doubt = place_.call->may_have_run_before()});
@@ -51,7 +51,7 @@ auto once_attempts::refused(std::string_view error) -> next_step {
     const request& call = *place_.call;
     const bool has_changed = dialogue_.refused(error);
     const auto clock = features::read_clock_error(error);
-    if (clock) engine_.once().learn_clock(call.route.attempt.at(), *clock - io::unix_time());
+    if (clock) once_of(engine_).learn_clock(call.route.attempt.at(), *clock - io::unix_time());
     if (clock || has_changed || (features::is_order_error(error) && call.has_caller())) return next_step::start_over;
     // The once_call then sends the command without a record.
     const bool skips_record = features::skips_record_after(call.facts(), error) && !call.may_have_run_before();

@@ -32,7 +32,7 @@ once_call::once_call(engine& e, request& whole, features::once_form how,
       whole_{whole},
       route_{whole.facts().route},
       has_record_{name == nullptr},
-      reserved_{has_record_ ? e.once().records.take(whole.facts().slot)
+      reserved_{has_record_ ? once_of(e).records.take(whole.facts().slot)
                             : features::once_records::reservation{.number = 1}},
       attempts_{e, place_, dialogue_for(how, commands, name)},
       observed_{std::move(observed)} {
@@ -53,14 +53,14 @@ features::once_dialogue once_call::dialogue_for(features::once_form how,
     const config& settings = engine_.settings();
     const features::once_record record{
         .name = name != nullptr ? features::named_record(settings.once_prefix, whole_.facts().slot, name->text)
-                                : engine_.once().records.name_of(reserved_),
+                                : once_of(engine_).records.name_of(reserved_),
         .number = reserved_.number,
         .kept_for = std::max({least_kept, 4 * time_left(whole_.deadline()), name != nullptr ? name->kept_for : 0ms})};
     if (!features::is_script(how)) {
         const std::size_t most = features::most_packed({settings.max_reply_bytes, settings.max_reply_values});
         return {{how, record, commands, most}, nullptr, record.kept_for, name != nullptr};
     }
-    const auto script = engine_.once().script_with(routing::words_of(commands.front().bytes)[1]);
+    const auto script = once_of(engine_).script_with(routing::words_of(commands.front().bytes)[1]);
     const auto database = static_cast<std::uint64_t>(settings.database);
     return {{how, record, commands, database, *script}, script, record.kept_for, name != nullptr};
 }
@@ -68,18 +68,18 @@ features::once_dialogue once_call::dialogue_for(features::once_form how,
 once_call::~once_call() {
     leave_order();
     if (!has_record_) return;
-    engine_.once().records.give_back(reserved_);
-    engine_.once().trial.end(call_);  // it has failed before its start
+    once_of(engine_).records.give_back(reserved_);
+    once_of(engine_).trial.end(call_);  // it has failed before its start
 }
 
 void once_call::start() {
     engine_.limits().count_substitute_of(whole_);
     call_.inherit(whole_);
-    engine_.once().need_least_replicas(call_);
+    once_of(engine_).need_least_replicas(call_);
     call_.insist_on_primary();  // a group may begin with a read, and the record is written in any case
     engine_.order().once_calls().enter(place_);
     call_.set_command(dialogue_.request().bytes(), call_.facts());
-    if (features::is_group(dialogue_.form())) engine_.once().uncounted += std::ssize(commands_) - 1;
+    if (features::is_group(dialogue_.form())) engine_.count_commands(std::ssize(commands_) - 1);
     engine_.submit(call_);
 }
 
@@ -120,7 +120,7 @@ void once_call::replied(child_request& child, reply_view result) noexcept {
         return;
     }
     answered_by_ = call_.answered_by();
-    engine_.once().note_record();
+    once_of(engine_).note_record();
     if (status == features::once_status::found || status == features::once_status::not_renewed) {
         ++engine_.counters().found_done;
         engine_.report().tell(
@@ -128,7 +128,7 @@ void once_call::replied(child_request& child, reply_view result) noexcept {
             {.name = "found_done", .level = log_level::debug, .node = &engine_.router().at(answered_by_)});
     }
     try {
-        engine_.once().eviction.check(answered_by_);
+        once_of(engine_).eviction.check(answered_by_);
     } catch (const std::bad_alloc&) {
         // The next call checks it.
     }
@@ -156,33 +156,33 @@ void once_call::deliver(reply_view reply) noexcept {
 }
 
 void once_call::make_record_optional() noexcept {
-    optional_since_ = engine_.once().requests_so_far();
+    optional_since_ = once_of(engine_).requests_so_far();
     if (dialogue_.form() == features::once_form::transaction && !whole_.own().apart())
-        engine_.once().trial.begin(call_);
+        once_of(engine_).trial.begin(call_);
 }
 
 bool once_call::does_without_record(const error& why) noexcept {
     const bool is_for_one_command = !dialogue_.beside_refusal().view().is_null();  // of a transaction
     if (optional_since_ == 0 || is_for_one_command) return false;
     const bool is_moving = !why.may_have_run() && features::skips_record_after(whole_.facts(), why.text());
-    if (!is_moving && !engine_.once().note_refusal(whole_, why)) return false;
+    if (!is_moving && !once_of(engine_).note_refusal(whole_, why)) return false;
     if (whole_.has_caller()) return false;  // later commands of its pipeline may have run
     const bool has_order = !whole_.facts().info->has(command_flags::of_pattern) && !whole_.own().apart();
-    if (has_order && !engine_.once().trial.is_for(call_) && !engine_.once().can_restart_in_order(optional_since_))
+    if (has_order && !once_of(engine_).trial.is_for(call_) && !once_of(engine_).can_restart_in_order(optional_since_))
         return false;
     try {
         auto again = std::make_unique<child_request>(engine_, *this);
         again->take_over(whole_, whole_.facts());
         again->facts().route = route_;
         again->order.without_record = true;
-        engine_.once().need_least_replicas(*again);
+        once_of(engine_).need_least_replicas(*again);
         unrecorded_ = std::move(again);
     } catch (const std::bad_alloc&) {
         return false;  // it fails with the refusal
     }
-    --engine_.once().uncounted;
+    engine_.count_commands(-1);
     sent_ = unrecorded_.get();
-    engine_.once().trial.end(call_);
+    once_of(engine_).trial.end(call_);
     engine_.submit(*sent_);
     return true;
 }
@@ -224,7 +224,7 @@ void once_call::keep_replies(reply_view replies) {
 }
 
 void once_call::trim_record() noexcept {
-    if (answered_by_ != routing::no_node) engine_.once().trimmer.trim(dialogue_.request(), answered_by_);
+    if (answered_by_ != routing::no_node) once_of(engine_).trimmer.trim(dialogue_.request(), answered_by_);
 }
 
 void once_call::fail(error why) noexcept {
@@ -234,8 +234,8 @@ void once_call::fail(error why) noexcept {
 
 void once_call::end(const error* why) noexcept {
     leave_order();
-    engine_.once().trial.end(call_);
-    if (std::exchange(has_record_, false)) engine_.once().records.give_back(reserved_);
+    once_of(engine_).trial.end(call_);
+    if (std::exchange(has_record_, false)) once_of(engine_).records.give_back(reserved_);
     whole_.route.attempt = sent_->route.attempt;
     whole_.facts().route = route_;  // again: the cache drops what the commands have changed
     whole_.move_to(request::place::nowhere);

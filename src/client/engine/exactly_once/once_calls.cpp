@@ -36,6 +36,11 @@ void once_calls::tell_unsupported(const request& r, const char* why) {
                           {.name = "once_unsupported", .level = log_level::warning, .why = &reason});
 }
 
+void once_calls::note_script() noexcept {
+    ++scripts_started_;
+    engine_.count_commands(-1);
+}
+
 std::uint64_t once_calls::requests_so_far() const noexcept {
     return engine_.counters().commands - scripts_started_;
 }
@@ -54,7 +59,7 @@ void once_calls::need_least_replicas(request& write) const noexcept {
     const int least = least_replicas_for(write.facts());
     if (least <= write.own().replicas()) return;
     write.need_replicas(least);
-    engine_.features().note_confirmed_write();
+    engine_.plain().note_confirmed_write();
 }
 
 // The handshake tells the version only in RESP3. What transactions need came with the same one as EVAL_RO.

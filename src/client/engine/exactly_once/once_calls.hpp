@@ -57,17 +57,12 @@ class once_calls {
     /// Whether a call can start again without running after a later one of its caller.
     /// @param requests  requests_so_far() after it had started
     [[nodiscard]] bool can_restart_in_order(std::uint64_t requests) const noexcept;
-    void note_script() noexcept {
-        ++scripts_started_;
-        --uncounted;
-    }
+    void note_script() noexcept;
 
     features::once_records records;
     eviction_check eviction;
     record_trimmer trimmer;
     record_trial trial;
-    /// For stats::commands: the users' commands minus the requests that have been started for them.
-    std::int64_t uncounted = 0;
 
   private:
     engine& engine_;
@@ -78,5 +73,8 @@ class once_calls {
     bool is_refused_ = false;
     bool has_met_old_server_ = false;
 };
+
+/// Creates the object on first use.
+[[nodiscard]] once_calls& once_of(engine& e);
 
 }  // namespace valkeyxx::clients

@@ -10,6 +10,7 @@
 #include "client/engine/exactly_once/once_call.hpp"
 #include "client/engine/exactly_once/once_calls.hpp"
 #include "features/exactly_once/once_plan.hpp"
+#include "features/exactly_once/outcome_request.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -21,8 +22,7 @@ once_call& substitute_once(engine& e, request& r, once_form how, std::span<const
                            std::vector<request*> observed, const features::once_name* name = nullptr) {
     auto call = std::make_unique<once_call>(e, r, how, commands, std::move(observed), name);
     once_call& made = *call;
-    r.route.substitute = std::move(call);
-    r.facts().route = key_route::any;  // the substitute has a route of its own
+    r.substitute_by(std::move(call));
     return made;
 }
 
@@ -32,10 +32,10 @@ const char* try_to_substitute(engine& e, request& r, bool named, bool asked_for)
     const features::once_plan plan{detail::whole_request(r.bytes(), r.memory(), room), r.facts(), named, e.one_shard()};
     if (plan.obstacle() != nullptr) return plan.obstacle();
     const bool optional = !asked_for && plan.is_optional();
-    if (optional && e.once().leaves_out_optional()) return once_calls::no_right;
+    if (optional && once_of(e).leaves_out_optional()) return once_calls::no_right;
     if (optional && plan.form() == once_form::transaction) {
-        if (const char* const why = e.once().obstacle_for_transactions(r.facts().slot)) {
-            e.once().need_least_replicas(r);
+        if (const char* const why = once_of(e).obstacle_for_transactions(r.facts().slot)) {
+            once_of(e).need_least_replicas(r);
             return why;
         }
     }
@@ -55,9 +55,12 @@ bool deserves_warning(const engine& e, const request& r) noexcept {
 }  // namespace
 
 bool take_effect_once(engine& e, request& r) {
-    if (r.order.without_record) return true;
+    if (r.facts().how == handling::transaction && e.settings().once_prefix != features::usual_once_prefix &&
+        features::asks_for_outcome(r.bytes()))
+        return e.refuse_argument(r, "with config::once_prefix, find_outcome() cannot be part of a transaction");
     const bool named = r.facts().how == handling::named_once;
     const bool asked_for = named || r.facts().how == handling::once || r.wants(demand::exactly_once);
+    if ((!asked_for && !e.runs_once()) || r.order.without_record) return true;
     if (named || r.facts().how == handling::once) r.facts().how = handling::ordinary;
     // The parts of a command with a target come here one by one.
     if (!named && (r.route.substitute || !routing::harmful_twice(r.facts()) || r.own().repeatable())) return true;
@@ -74,7 +77,7 @@ bool take_effect_once(engine& e, request& r) {
     if (asked_for)
         return e.refuse_argument(
             r, std::string{"it cannot take effect exactly once, so leave exactly_once() out: "} + why);
-    if (deserves_warning(e, r)) e.once().tell_unsupported(r, why);
+    if (deserves_warning(e, r)) once_of(e).tell_unsupported(r, why);
     return true;
 }
 

@@ -25,7 +25,7 @@ constexpr std::chrono::minutes longest_kill{1};
 
 void apart_calls::review() noexcept {
     transfers_.review();
-    follows_writes_ = !on_exclusive_.empty() || !held_.empty() || engine_.writes().awaits_write();
+    follows_writes_ = !on_exclusive_.empty() || !held_.empty() || hooks::awaits_write(engine_);
     engine_.tracks_all_for().set(tracking::apart, is_active());
 }
 
@@ -58,7 +58,7 @@ bool apart_calls::send_unusual(request& r, const routing::step& s) {
         describe(r.facts(), call);
         const lease_reason way = way_of(call);
         const bool passes = way == lease_reason::past_transfer && transfers_.is_passed_by(r, s);
-        if (passes) r.detour = routing::detour::taken;
+        if (passes) r.order.detour = routing::detour::taken;
         if (passes || way == lease_reason::apart) {
             send_exclusively(r, s);
             return true;
@@ -80,7 +80,8 @@ bool apart_calls::send_with_lease(request& r, const routing::step& s) {
         transfers_.note_request(r, s);
         engine_.nodes().connection_to(s.node, s.reading).submit(r, false);
     } else {
-        if (r.terms().prefers_shared && r.detour == routing::detour::none) r.detour = routing::detour::taken;
+        if (r.terms().prefers_shared && r.order.detour == routing::detour::none)
+            r.order.detour = routing::detour::taken;
         send_exclusively(r, s);
     }
     return true;

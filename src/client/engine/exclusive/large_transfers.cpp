@@ -78,7 +78,7 @@ bool large_transfers::is_passed_by(const request& r, const routing::step& s) {
     const bool passes = routing::passes_transfer(
         {.has_transfer = has_transfer,
          .has_connection = has_transfer && engine_.exclusive().has_connection_for(r, s.node, s.reading),
-         .has_failed = r.route.last_error || r.detour == routing::detour::declined});
+         .has_failed = r.route.last_error || r.order.detour == routing::detour::declined});
     if (!passes) return false;
     // If the transfer was given up, no thread waits for it. It must go on while they read other connections.
     if (!std::exchange(runs_loop_, true)) engine_.dispatcher().expect_answer();

@@ -6,6 +6,7 @@
 
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
+#include "client/engine/replication/confirmed_writes.hpp"
 #include "routing/fanout/joined_error.hpp"
 #include "routing/fanout/owner_split.hpp"
 #include "routing/option_rules.hpp"
@@ -207,8 +208,8 @@ std::optional<topology_need> scatter::needs() const noexcept {
 
 // Writes that have followed ASK, or whose slot has moved since, are at other nodes than the topology says.
 void scatter::begin_wait() {
-    const auto others = engine_.writes().begin_wait(engine_.nodes().all());
-    wait_ = engine_.writes().now();
+    const auto others = writes_of(engine_).begin_wait(engine_.nodes().all());
+    wait_ = writes_of(engine_).now();
     if (each_ || destinations_.empty()) return;
     for (const routing::node_id node : others) {
         if (std::ranges::find(destinations_, node, &destination::node) != destinations_.end()) continue;
@@ -226,8 +227,8 @@ void scatter::add_waits_apart() {
         const routing::node_id node = to.node;
         if (node == routing::no_node || std::find(nodes.begin(), nodes.end(), node) != nodes.end()) continue;
         nodes.push_back(node);
-        if (!engine_.writes().connections_apart(node, all)) return;
-        const commit_group* const group = engine_.commits().group_of(node);
+        if (!writes_of(engine_).connections_apart(node, all)) return;
+        const commit_group* const group = commits_of(engine_).group_of(node);
         if (group == nullptr) continue;
         for (const auto& link : group->links()) {
             const auto on = link->on()->shared_from_this();
@@ -248,7 +249,7 @@ void scatter::add_waits_apart() {
 
 std::optional<error> scatter::objection_to_wait(const part& p, bool has_reply) const noexcept {
     const destination& to = destinations_[p.index()];
-    const write_tracker& writes = engine_.writes();
+    const write_tracker& writes = writes_of(engine_);
     auto why = has_reply ? writes.objection(to.node, *wait_) : std::nullopt;
     // The writes that wait for a failover are those of other threads.
     const bool passes = engine_.has_waiters() && !p.has_caller() && engine_.router().status(to.node).is_leaving();
@@ -271,6 +272,11 @@ std::optional<error> scatter::objection_to_nodes() const {
     return routing::objection_to(
         whole_.own(), facts_,
         {.way = routing::call_way::nodes, .at_replica = std::ranges::any_of(destinations_, is_replica)});
+}
+
+// WAIT has to follow the confirmed writes on their connections.
+bool scatter::can_start() const noexcept {
+    return !routing::asks_for_replicas(facts_) || !commits_of(engine_).has_queued_before(whole_);
 }
 
 void scatter::start() {
@@ -353,7 +359,7 @@ void scatter::replied(part& p, reply_view reply) noexcept {
     if (p.has_waiting_siblings() && engine_.order().runs_again(p, reply)) return;
     if (wait_) {
         if (auto why = objection_to_wait(p, true)) return failed(p, *std::move(why));
-        engine_.writes().reported(p.answered_by());
+        writes_of(engine_).reported(p.answered_by());
     }
     if (each_) {
         whole_.on_part(engine_.router().at(p.route.attempt.at()), reply);
@@ -370,7 +376,7 @@ void scatter::failed(part& p, error why) noexcept {
         ++needless_;
         return one_done();
     }
-    if (wait_ && to.node != routing::no_node) engine_.writes().reported(to.node);
+    if (wait_ && to.node != routing::no_node) writes_of(engine_).reported(to.node);
     const bool knows_only_its_slot = to.at.host.empty() && p.route.attempt.at() != routing::no_node;
     const endpoint& where = knows_only_its_slot ? engine_.router().at(p.route.attempt.at()) : to.at;
     try {

@@ -31,6 +31,7 @@ class scatter final : public substitute, private child_request::parent {
 
     [[nodiscard]] bool needs_topology() const noexcept override { return busy_seed() == routing::no_node; }
     [[nodiscard]] std::optional<topology_need> needs() const noexcept override;
+    [[nodiscard]] bool can_start() const noexcept override;
     void start() override;
     void give_up(giving_up why) noexcept override;
     void postpone(io::time_point deadline) noexcept override;

@@ -90,7 +90,7 @@ request::taken scatter::take_replies(const unread_replies& offered) noexcept {
     done.bytes = offered.bytes.size() - rest.size();
     done.request_bytes = offered.request_bytes(offered.due.front().owner->bytes().size(), done.replies);
     if (engine_.report().wants_commands()) report_answered(offered, done.replies);
-    engine_.features().answered(offered, done.replies);
+    engine_.plain().answered(offered, done.replies);
     if (open_.some_done(done.replies)) finish();
     return done;
 }

@@ -10,7 +10,7 @@ connection& node_connections::new_connection(routing::node_id node, bool reading
         connections_.resize(engine_.router().known_nodes() * 2);
     }
     engine_.introduce();
-    engine_.writes().reserve(engine_.router().known_nodes());
+    hooks::making_connection(engine_);
     auto made = std::make_shared<connection>(engine_, engine_.turns().output().queue(), node, reading);
     auto& c = connections_[place_of(node, reading)];
     c = std::move(made);
@@ -19,7 +19,7 @@ connection& node_connections::new_connection(routing::node_id node, bool reading
 
 std::shared_ptr<connection> node_connections::new_exclusive(routing::node_id node, bool reading) {
     engine_.introduce();
-    engine_.writes().reserve(engine_.router().known_nodes());
+    hooks::making_connection(engine_);
     return std::make_shared<connection>(engine_, engine_.turns().output().queue(), node, reading, true);
 }
 

@@ -183,7 +183,7 @@ void node_health::publishes(const connection& c) {
 
 void node_health::shared_ended(const connection& c) noexcept {
     if (c.has_carried_commands() || c.has_listener()) engine_.router().status(c.node()).used(io::clock::now());
-    engine_.writes().ended(c);
+    hooks::connection_ended(engine_, c);
 }
 
 void node_health::large_reply(const connection& c) noexcept {
@@ -191,7 +191,7 @@ void node_health::large_reply(const connection& c) noexcept {
 }
 
 void node_health::pushed(const connection& c, reply_view push) {
-    if (!engine_.cached().invalidated(c, push)) engine_.updater().heard(c.node(), push);
+    if (!engine_.cache_listener().invalidated(c, push)) engine_.updater().heard(c.node(), push);
 }
 
 }  // namespace valkeyxx::clients

@@ -2,7 +2,7 @@
 
 #include <cassert>
 #include <iterator>
-#include "client/engine/engine.hpp"
+#include "client/engine/requests/give_up.hpp"
 
 namespace valkeyxx::clients {
 
@@ -40,8 +40,7 @@ void topology_queue::remove(request& r) noexcept {
 
 void topology_queue::give_up(engine& e, request& r, giving_up why) {
     remove(r);
-    if (why == giving_up::cancelled) return end_unsent(e, r, why);
-    e.fail(r, e.topology().too_old(), executed::no);
+    end_unrefreshed(e, r, why);
 }
 
 request* topology_queue::take_first() noexcept {

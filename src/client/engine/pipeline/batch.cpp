@@ -9,6 +9,7 @@
 #include "base/brief_error.hpp"
 #include "base/immortal.hpp"
 #include "client/engine/exactly_once/once_calls.hpp"
+#include "client/engine/fanout/fanout_choice.hpp"
 #include "client/engine/pipeline/batch_part.hpp"
 #include "client/engine/pipeline/batch_report.hpp"
 #include "resp/size_reply.hpp"
@@ -85,7 +86,7 @@ void batch::submit(std::size_t index) noexcept {
         if (!adopt_options(index)) return;
     }
     if (entry.target != 0) [[unlikely]] {
-        engine_->preparer().submit_to(p, commands_->targets_[entry.target - 1], false);
+        clients::submit_to(*engine_, p, commands_->targets_[entry.target - 1], false);
     } else {
         engine_->submit(p);
     }
@@ -109,9 +110,9 @@ void batch::start_groups() noexcept {
                 features::member_of_pipeline(parts_[i].bytes(), entry.facts, entry.options, entry.target != 0));
             all.back().borrowed = parts_[i].wire_size() - entry.size;
         }
-        const auto which = !engine_->runs_once()                   ? features::once_scope::marked
-                           : engine_->once().leaves_out_optional() ? features::once_scope::required
-                                                                   : features::once_scope::harmful;
+        const auto which = !engine_->runs_once()                              ? features::once_scope::marked
+                           : clients::once_of(*engine_).leaves_out_optional() ? features::once_scope::required
+                                                                              : features::once_scope::harmful;
         // Groups by slot are right for a single server, too.
         groups_ = features::group_once(all, which, engine_->one_shard() && !engine_->is_undecided());
     } catch (const std::bad_alloc&) {
@@ -129,7 +130,7 @@ void batch::start_groups() noexcept {
             group_request{*this, *in}.submit();
         }
     }
-    if (!groups_.empty()) requests_at_start_ = engine_->once().requests_so_far();
+    if (!groups_.empty()) requests_at_start_ = clients::once_of(*engine_).requests_so_far();
 }
 
 bool batch::must_end_before(const pipeline& next) const noexcept {

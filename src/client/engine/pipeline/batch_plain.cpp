@@ -133,7 +133,7 @@ clients::request::taken batch::take_replies(const clients::unread_replies& offer
             out_.store(index_of(entry.owner), error{{.code = errc::out_of_memory, .executed = executed::yes}});
     }
     if (engine_->report().wants_commands()) report_answered(offered, replies);
-    engine_->features().answered(offered, replies);
+    engine_->plain().answered(offered, replies);
     share_of(offered.on)->due -= replies;
     ended(replies);  // this object may be gone afterwards
     return done;

@@ -18,7 +18,8 @@ bool is_put_off(const features::once_group* group) noexcept {
 }  // namespace
 
 bool batch::puts_off(features::once_group& group, const error& why) noexcept {
-    if (!group.is_optional || !engine_->once().note_refusal(parts_[group.commands.front()], why)) return false;
+    if (!group.is_optional || !clients::once_of(*engine_).note_refusal(parts_[group.commands.front()], why))
+        return false;
     // The next pipeline of a stream may have run, and the connections of a lease have been returned.
     if (caller_ != &own_caller_ || leases_) return false;
     group.refusal = why;
@@ -29,7 +30,7 @@ bool batch::puts_off(features::once_group& group, const error& why) noexcept {
 
 bool batch::may_resend() const noexcept {
     if (engine_->closed() || deadline_ > usual_deadline_) return false;  // a later timer would end them too late
-    if (!engine_->once().can_restart_in_order(requests_at_start_)) return false;
+    if (!clients::once_of(*engine_).can_restart_in_order(requests_at_start_)) return false;
     const io::time_point now = io::clock::now();
     features::put_off_commands waiting;
     for (std::size_t i = 0; i < size_; ++i) {
@@ -57,7 +58,7 @@ void batch::resend_refused() noexcept {
         open_.hold();  // until it has its result
         prepare(i);
         // The statistics and the observer have seen its start.
-        --engine_->once().uncounted;
+        engine_->count_commands(-1);
         if (engine_->report().wants_commands()) parts_[i].at_end.add(clients::on_end::tell_observer);
         submit(i);
     }

@@ -7,6 +7,7 @@
 
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
+#include "client/engine/replication/write_tracker.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -263,7 +264,7 @@ void commit_group::give_back_idle() noexcept {
         spare_.push_back(std::move(links_[i]));
         links_.erase(links_.begin() + static_cast<std::ptrdiff_t>(i));
         if (engine_.closed()) continue;
-        if (lease.on->take_writes()) engine_.writes().carried_by(*lease.on);
+        if (lease.on->take_writes()) writes_of(engine_).carried_by(*lease.on);
         engine_.exclusive().give_back(lease);
     }
 }

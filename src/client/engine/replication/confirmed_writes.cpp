@@ -8,6 +8,7 @@
 #include "base/brief_error.hpp"
 #include "client/connection/wrapped_command.hpp"
 #include "client/engine/engine.hpp"
+#include "client/engine/replication/write_tracker.hpp"
 #include "routing/replication/confirmation_rules.hpp"
 #include "routing/replication/replication.hpp"
 
@@ -45,6 +46,29 @@ bool confirmed_writes::has_queued_before(const request& r) const noexcept {
     return std::ranges::any_of(active_, [&r](const commit_group* group) { return group->has_queued_before(r); });
 }
 
+// An unconfirmed write must be known, so that no earlier write is repeated after it, and so that WAIT counts for it.
+bool confirmed_writes::needs_tracking(const command_facts& command) const noexcept {
+    if (command.info->has(command_flags::readonly))
+        return is_active_ && is_before(command, engine_.router().primary(command.slot));
+    return engine_.settings().confirmed_by != 0 || is_active_ || writes_of(engine_).has_writes_apart();
+}
+
+// After the user's MULTI, commands are only queued. Their EXEC is confirmed.
+void confirmed_writes::choose_replicas(request& r) {
+    const bool has_asked = r.is_confirmed();
+    // A group has the facts of only one of its commands, and the number for all.
+    int replicas = r.wants(demand::for_group)
+                       ? r.own().replicas()
+                       : routing::replicas_for(r.facts(), r.own(), engine_.settings().confirmed_by);
+    if (session_binding* const session = r.session(); session != nullptr && session->in_multi() && replicas != 0) {
+        const bool is_exec = r.facts().info->id == command_id::exec;
+        if (!is_exec) session->note_queued_write();
+        if (!has_asked && !(is_exec && session->has_queued_write())) replicas = 0;
+    }
+    if (replicas != 0 || has_asked) r.need_replicas(replicas);
+    if (replicas != 0) engine_.plain().note_confirmed_write();
+}
+
 // The parts of a command that is split are noted by themselves.
 void confirmed_writes::begin_write(const request& r) {
     const command_facts& facts = r.facts();
@@ -57,12 +81,20 @@ void confirmed_writes::begin_write(const request& r) {
         written_.note(facts, r.is_wrapped() ? std::string_view{} : r.bytes(), r.number());
 }
 
-bool confirmed_writes::send(request& r, const routing::step& s, bool has_own_connection) {
+bool confirmed_writes::divert(request& r, const routing::step& s) {
     const bool is_confirmed = r.is_confirmed();
     if (!r.is_from_user() || (s.reading && !is_confirmed)) return false;
-    if (has_own_connection) return is_confirmed && r.facts().how == handling::blocks && !offsets_.admits(r, s.node);
+    if (r.terms().stands_alone || s.apart || engine_.apart().runs_apart(r))  // It has a connection of its own.
+        return is_confirmed && r.facts().how == handling::blocks && !offsets_.admits(r, s.node);
+    if (s.reading) {  // The replica that the request names may have been promoted.
+        engine_.exclusive().send(r, s.node, true, false);
+        return true;
+    }
     if (!is_confirmed && !(routing::is_same_on_any_connection(r.facts()) && is_before(r.facts(), s.node))) return false;
+    // After ASK, the other commands of its caller wait for its reply: see request_dispatcher::send_ahead().
+    const auto ahead = r.has_caller() && s.asking ? std::optional{engine_.order().sending_apart(r)} : std::nullopt;
     enter(r, s);
+    if (ahead) engine_.order().sent_apart(groups_[s.node], *ahead);
     return true;
 }
 
@@ -160,7 +192,11 @@ void confirmed_writes::replied(request& write, reply_view reply) noexcept try {
     if (effect == wrapped_command::effect::not_replicated) return put_off(write);
     if (effect == wrapped_command::effect::none) return confirmed(write, reply);
     assert(on.exclusive());
-    engine_.has_run(write);
+    // The rest of the engine goes on as if the write had ended.
+    write.waited.has_run = true;
+    if (write.at_end.take(on_end::tell_node)) engine_.gate().probe_ended(write, nullptr);
+    if (write.at_end.take(on_end::tell_write)) writes_of(engine_).written(write);
+    if (write.has_waiting_siblings()) engine_.order().fail_overtaken(write);
     wait_on(on).keep(write, reply);
 } catch (const std::bad_alloc&) {
     write.waited.has_run = true;

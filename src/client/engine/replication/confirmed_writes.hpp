@@ -27,8 +27,8 @@ class confirmed_writes final : private replica_wait::owner, private commit_group
 
     /// Whether something is in progress here.
     [[nodiscard]] bool is_active() const noexcept { return is_active_; }
-    /// Whether a command for the node would overtake one in its group that may have the same keys.
-    [[nodiscard]] bool is_before(const command_facts& command, routing::node_id node) const noexcept;
+    /// Whether the command cannot be a plain request.
+    [[nodiscard]] bool needs_tracking(const command_facts& command) const noexcept;
     /// nullptr: the node has none that is in use.
     [[nodiscard]] commit_group* group_of(routing::node_id node) const noexcept {
         return node < groups_.size() && groups_[node] && !groups_[node]->is_idle() ? groups_[node].get() : nullptr;
@@ -36,11 +36,12 @@ class confirmed_writes final : private replica_wait::owner, private commit_group
     /// Whether a request that has started before this one still waits in a group.
     [[nodiscard]] bool has_queued_before(const request& r) const noexcept;
 
+    /// Sets how many replicas must confirm the request.
+    void choose_replicas(request& r);
     /// A command of a user starts that may be a write.
     void begin_write(const request& r);
     /// For a request that is about to be sent. False: the caller sends it as usual.
-    /// @param has_own_connection  it does not use the shared connection in any case
-    [[nodiscard]] bool send(request& r, const routing::step& s, bool has_own_connection);
+    [[nodiscard]] bool divert(request& r, const routing::step& s);
     /// A confirmed write has a reply that is no error.
     void replied(request& write, reply_view reply) noexcept;
     /// A confirmed write ends with an error, and may have run.
@@ -67,6 +68,8 @@ class confirmed_writes final : private replica_wait::owner, private commit_group
         bool holds = false;  // no lease keeps the connection
     };
 
+    // Whether a command for the node would overtake one in its group that may have the same keys.
+    [[nodiscard]] bool is_before(const command_facts& command, routing::node_id node) const noexcept;
     void enter(request& r, const routing::step& s);
     [[nodiscard]] replica_wait& wait_on(connection& c);
     [[nodiscard]] static bool can_ask(const own_wait& own) noexcept;
@@ -95,5 +98,7 @@ class confirmed_writes final : private replica_wait::owner, private commit_group
     bool is_active_ = false;
     bool has_enough_ = false;
 };
+
+[[nodiscard]] confirmed_writes& commits_of(engine& e) noexcept;
 
 }  // namespace valkeyxx::clients

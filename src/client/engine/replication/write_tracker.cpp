@@ -12,16 +12,24 @@ bool write_tracker::awaits_write() const noexcept {
     return engine_.counters().commands < awaits_until_ && ledger_.has_writes_apart();
 }
 
-void write_tracker::exclusive_write_begins() noexcept {
-    exclusive_writer_ = engine_.driven() == drive::by_waiters ? io::this_thread_id() : io::thread_id{};
+void write_tracker::watch(request& r) noexcept {
+    const bool is_followed = engine_.tracks_all_for().has_other_than(tracking::named_replica) ||
+                             (engine_.plain().has_confirmed_writes() && !r.is_confirmed());
+    if ((!is_followed && r.has_free_choice()) || r.route.substitute || !routing::is_replicated(r.facts())) return;
+    r.at_end.add(on_end::tell_write);
+    const routing::lease_reason of_connection = r.leases() != nullptr ? r.leases()->reason() : r.lease_reason();
+    if (!routing::terms_of(of_connection).like_shared)
+        exclusive_writer_ = engine_.driven() == drive::by_waiters ? io::this_thread_id() : io::thread_id{};
 }
 
-bool write_tracker::written(const request& r, connection& on) noexcept {
+void write_tracker::written(const request& r) noexcept {
+    connection& on = *r.wire.on;
+    if (on.reading()) return;
     const bool ran_apart = on.exclusive() && r.terms().like_shared;
     if (ran_apart) {
         written_apart(r, on);
     } else {
-        if (!routing::is_replicated(r.facts())) return false;
+        if (!routing::is_replicated(r.facts())) return;
         ledger_.wrote(on.node(), !on.exclusive());
         if (!on.exclusive()) {
             ledger_.wrote_as(on.node(), r.number());
@@ -34,7 +42,7 @@ bool write_tracker::written(const request& r, connection& on) noexcept {
     if (by_slot ? router.primary(r.facts().slot) != on.node() : !router.is_primary(on.node())) {
         ledger_.is_not_owner(on.node());
     }
-    return ran_apart;
+    if (ran_apart) engine_.apart().review();  // The result of awaits_write() may have changed.
 }
 
 void write_tracker::written_apart(const request& r, connection& on) noexcept {

@@ -36,10 +36,10 @@ class write_tracker {
     /// while after a write that ran apart: WAIT counts for it only after a write on the shared connection.
     [[nodiscard]] bool awaits_write() const noexcept;
 
-    /// Called by the thread that starts it.
-    void exclusive_write_begins() noexcept;
-    /// The write has its reply, from this connection. True: it ran apart, so awaits_write() may have changed.
-    [[nodiscard]] bool written(const request& r, connection& on) noexcept;
+    /// Makes WAIT count for the request, if it is a write. Called by the thread that starts the request.
+    void watch(request& r) noexcept;
+    /// A request with on_end::tell_write has its reply.
+    void written(const request& r) noexcept;
     /// The exclusive connection has carried writes. It may have ended.
     void carried_by(connection& on) noexcept;
     /// Whether there are such writes that no later one on a shared connection covers.
@@ -82,5 +82,7 @@ class write_tracker {
     io::thread_id exclusive_writer_{};
     std::uint64_t awaits_until_ = 0;  // the number of a command
 };
+
+[[nodiscard]] write_tracker& writes_of(engine& e) noexcept;
 
 }  // namespace valkeyxx::clients

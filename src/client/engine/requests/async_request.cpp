@@ -91,7 +91,7 @@ auto async_request::take_replies(const unread_replies& offered) noexcept -> take
     if (replies == 0) return {};
     among->text.append(unread.substr(0, size));
     if (e.report().wants_commands()) report_answered(offered, replies);
-    e.features().answered(offered, replies);
+    e.plain().answered(offered, replies);
     return {.replies = replies, .bytes = size, .request_bytes = offered.request_bytes(bytes().size(), replies)};
 }
 

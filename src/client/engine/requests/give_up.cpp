@@ -95,7 +95,7 @@ void give_up_written(engine& e, request& r, giving_up why, bool& may_have_run) {
     if (may_have_run) {
         may_have_passed_lost_script(e, r);
         if (why == giving_up::expired) e.order().timed_out(r);
-        if (r.is_confirmed()) e.commits().in_doubt(r, &on);
+        if (r.is_confirmed()) hooks::in_doubt(e, r, &on);
     }
     const bool stays_open = may_have_run && e.apart().given_up(r, why);
     if (!stays_open) leave_connection(e, on, r, why);
@@ -148,6 +148,11 @@ void end_unsent(engine& e, request& r, giving_up why, routing::node_id awaited, 
         if (why == giving_up::expired && e.nodes().unreachable(awaited)) e.updater().want(io::clock::now());
     }
     end_given_up(e, r, why, {.stage = stage}, awaited);
+}
+
+void end_unrefreshed(engine& e, request& r, giving_up why) {
+    if (why == giving_up::cancelled) return end_unsent(e, r, why);
+    e.fail(r, e.topology().too_old(), executed::no);
 }
 
 bool detach(request& r) noexcept {

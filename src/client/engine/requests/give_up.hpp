@@ -23,6 +23,9 @@ void give_up_request(engine& e, request& r, giving_up why) noexcept;
 void end_unsent(engine& e, request& r, giving_up why, routing::node_id awaited = routing::no_node,
                 routing::last_stage stage = routing::last_stage::in_client);
 
+/// The same for a request that has waited for a more recent topology.
+void end_unrefreshed(engine& e, request& r, giving_up why);
+
 /// Tells the connection and the topology updater that this request no longer waits for a reply on the connection.
 void leave_connection(engine& e, connection& on, const request& r, giving_up why);
 

@@ -10,7 +10,6 @@ plain_features::plain_features(engine& e) noexcept
     : engine_{e},
       context_{e},
       router_{e.router()},
-      cached_{e.cached()},
       reads_{e.reads()},
       caches_{e.settings().cache.enabled},
       reads_replicas_{e.settings().reads != read_from::primary},
@@ -21,14 +20,6 @@ plain_features::plain_features(engine& e) noexcept
       confirms_{e.settings().confirmed_by != 0},
       any_{confirms_ || caches_ || reads_replicas_ || traces_ || tracks_writes_ ||
            e.settings().repeat != repeat_policy::at_most_once} {}
-
-// An unconfirmed write must be known, so that no earlier write is repeated after it, and so that WAIT counts for it.
-bool plain_features::concerns_commits(const command_facts& facts) const noexcept {
-    const confirmed_writes& commits = engine_.commits();
-    if (facts.info->has(command_flags::readonly))
-        return commits.is_active() && commits.is_before(facts, router_.primary(facts.slot));
-    return context_.settings().confirmed_by != 0 || commits.is_active() || engine_.writes().has_writes_apart();
-}
 
 void plain_features::tell_start(request& owner, const command_facts& facts, const connection& on) noexcept {
     owner.trace.started = engine_.report().started_plain(facts, owner.whole_started());

@@ -10,10 +10,9 @@
 #include <string_view>
 
 #include "client/connection/plain_io.hpp"
-#include "client/engine/cache/cache_front.hpp"
+#include "client/engine/hooks.hpp"
 #include "client/engine/nodes/node_connections.hpp"
 #include "client/engine/reads/replica_reads.hpp"
-#include "command_core/library_calls.hpp"
 #include "routing/retry/program_error.hpp"
 
 namespace valkeyxx::clients {
@@ -37,10 +36,11 @@ class plain_features {
         owner.route.read = routing::read_reason::none;
         if (context_.closed() || facts.how != handling::ordinary || (traces_ && routing::runs_program(facts)))
             return none;
-        if (confirms_ && concerns_commits(facts)) return none;
         if (!facts.info->has(command_flags::readonly)) {
-            if (tracks_writes_ || (runs_once_ && !facts.repeatable) || cached_.has_reads_before(facts)) return none;
-            if (caches_ && is_users_script(*facts.info)) return none;  // the cache must learn of its end
+            if (tracks_writes_ || (runs_once_ && !facts.repeatable)) return none;
+            if ((confirms_ || caches_) && !hooks::allows_plain(engine_, facts)) return none;
+        } else if (confirms_ && !hooks::allows_plain(engine_, facts)) {
+            return none;
         } else if (reads_replicas_) {
             const routing::reader chosen = reads_.choose_plain(facts);
             owner.route.read = chosen.reason;
@@ -50,7 +50,7 @@ class plain_features {
     }
     [[gnu::always_inline]] void written(request& owner, const command_facts& facts, std::string_view bytes,
                                         const connection& on) noexcept {
-        if (caches_ && !facts.info->has(command_flags::readonly)) cached_.overwrite(facts, bytes);
+        if (caches_ && !facts.info->has(command_flags::readonly)) hooks::plain_written(engine_, facts, bytes);
         if (traces_) tell_start(owner, facts, on);
         if (has_promises_) reads_.sent_plain(facts, owner.route.read);
     }
@@ -63,13 +63,11 @@ class plain_features {
     }
 
   private:
-    [[nodiscard]] bool concerns_commits(const command_facts& facts) const noexcept;
     void tell_start(request& owner, const command_facts& facts, const connection& on) noexcept;
 
     engine& engine_;
     const connection_context& context_;
     const routing::router& router_;
-    cache_front& cached_;
     replica_reads& reads_;
     const bool caches_;
     const bool reads_replicas_;

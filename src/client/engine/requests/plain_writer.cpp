@@ -38,7 +38,7 @@ struct request_cursor {
 
 }  // namespace
 
-plain_writer::plain_writer(engine& e) noexcept : engine_{e}, router_{e.router()}, features_{e.features()} {}
+plain_writer::plain_writer(engine& e) noexcept : engine_{e}, router_{e.router()}, features_{e.plain()} {}
 
 std::size_t plain_writer::write(std::span<request* const> requests) noexcept {
     run all{.kind = protocol::entry_kind::plain, .commands = requests.size(), .bytes = 0};

@@ -7,7 +7,6 @@
 
 #include "client/engine/engine.hpp"
 #include "client/engine/exclusive/call_leases.hpp"
-#include "client/engine/fanout/scatter.hpp"
 #include "routing/fanout/fanout.hpp"
 #include "routing/retry/verdict_error.hpp"
 
@@ -67,12 +66,8 @@ void request_dispatcher::ask(request& r) noexcept {
 void request_dispatcher::split_or_route(request& r) {
     if (r.facts().route != key_route::slot && r.facts().route != key_route::unlisted && !r.route.substitute &&
         r.route.pinned == routing::no_node && r.route.shard == routing::no_node && r.route.session == nullptr &&
-        !engine_.one_shard()) {
-        const auto how = routing::spread_of(r.facts());
-        // A command that is not in the command table cannot be split: its parts would lack the encoded name.
-        const bool whole = how == routing::spread::slots && r.facts().info->id == command_id::raw;
-        if (how != routing::spread::one && !whole) r.route.substitute = std::make_unique<scatter>(engine_, r, how);
-    }
+        !engine_.one_shard())
+        hooks::split(engine_, r);
     route(r);
 }
 
@@ -101,8 +96,7 @@ void request_dispatcher::route(request& r) {
         perform(r, r.route.attempt.start(router, policy_));
     } else if (!router.ready() && r.route.substitute->needs_topology()) {
         perform(r, {.act = routing::action::wait, .refresh = true, .delay = policy_.max_delay});
-    } else if (routing::asks_for_replicas(r.facts()) && engine_.commits().has_queued_before(r)) {
-        // It has to follow those writes on their connections.
+    } else if (!r.route.substitute->can_start()) {
         engine_.order().wait_until(r, io::clock::now() + std::chrono::milliseconds{1}, true);
     } else if (!engine_.topology().keeps(r)) {
         r.move_to(request::place::substituted);
@@ -131,7 +125,7 @@ void request_dispatcher::perform(request& r, const routing::step& s) {
 
 void request_dispatcher::send(request& r, const routing::step& s) {
     assert(r.where() == request::place::nowhere && !r.route.substitute && s.node != routing::no_node);
-    if (r.detour == routing::detour::taken) r.detour = routing::detour::none;  // each attempt chooses again
+    if (r.order.detour == routing::detour::taken) r.order.detour = routing::detour::none;  // each attempt chooses again
     if (routing::stops_script(r.facts()) && needs_own_way(r, s)) [[unlikely]] {
         r.set_lease_reason(routing::lease_reason::probe);
         return engine_.exclusive().send(r, s.node, s.reading, false);
@@ -140,7 +134,7 @@ void request_dispatcher::send(request& r, const routing::step& s) {
         return;
     if (s.reading && r.route.attempt.has_promise()) [[unlikely]]
         return send_promised(r, s);
-    if (engine_.features().has_confirmed_writes() && send_for_commit(r, s)) [[unlikely]]
+    if (engine_.plain().has_confirmed_writes() && hooks::divert(engine_, r, s)) [[unlikely]]
         return;
     if (engine_.apart().send(r, s)) return;
     const bool leased = r.leases() != nullptr && !s.reading;
@@ -153,20 +147,6 @@ void request_dispatcher::send(request& r, const routing::step& s) {
     } else {
         engine_.nodes().connection_to(s.node, s.reading).submit(r, s.asking);
     }
-}
-
-// False: it is no confirmed write, and need not follow one. Or it has a connection of its own.
-bool request_dispatcher::send_for_commit(request& r, const routing::step& s) {
-    const bool has_own_connection = r.terms().stands_alone || s.apart || engine_.apart().runs_apart(r);
-    if (s.reading && r.is_confirmed() && !has_own_connection) {  // the replica that it names may have been promoted
-        engine_.exclusive().send(r, s.node, true, false);
-        return true;
-    }
-    if (has_own_connection || !r.has_caller() || !s.asking) return engine_.commits().send(r, s, has_own_connection);
-    const auto apart = engine_.order().sending_apart(r);  // as in send_ahead()
-    if (!engine_.commits().send(r, s, false)) return false;
-    engine_.order().sent_apart(connection_of(r), apart);
-    return true;
 }
 
 // The script may have come on the shared connection, which the server then does not read. And a busy server refuses the

@@ -43,7 +43,6 @@ class request_dispatcher final : public slot_order::owner {
     void split_or_route(request& r);
     // Every tracked request leaves here for a node.
     void send(request& r, const routing::step& s);
-    [[nodiscard]] bool send_for_commit(request& r, const routing::step& s);
     // For a command that stops a script.
     [[nodiscard]] bool needs_own_way(const request& r, const routing::step& s) const noexcept;
     void send_promised(request& r, const routing::step& s);

@@ -9,20 +9,13 @@
 
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
-#include "client/engine/exactly_once/once_calls.hpp"
-#include "client/engine/exactly_once/once_choice.hpp"
 #include "client/engine/exclusive/call_leases.hpp"
-#include "client/engine/fanout/scatter.hpp"
 #include "client/engine/topology/refresh_call.hpp"
 #include "command_core/blocking.hpp"
 #include "command_core/without_keys.hpp"
-#include "features/caching/cache_rules.hpp"
-#include "features/exactly_once/outcome_request.hpp"
 #include "resp/request_words.hpp"
 #include "routing/fanout/fanout.hpp"
 #include "routing/option_rules.hpp"
-#include "routing/replication/confirmation_rules.hpp"
-#include "routing/replication/replication.hpp"
 #include "routing/request_text.hpp"
 #include "routing/retry/order_key.hpp"
 #include "routing/retry/repeat_rule.hpp"
@@ -32,9 +25,6 @@
 
 namespace valkeyxx::clients {
 namespace {
-
-constexpr const char* wait_needs_slot =
-    "with several lanes, only the target on_slot() leads it to the connection of a write: use that, or confirmed_by()";
 
 // What a command that may block forever adds to its deadline.
 constexpr std::chrono::hours ten_years{24 * 365 * 10};
@@ -51,19 +41,6 @@ std::uint16_t slot_of_channel(const request& r) noexcept {
     if (resp::read_header(r.bytes(), at) < 2) return 0;
     resp::read_word(r.bytes(), at);
     return key_slot(resp::read_word(r.bytes(), at));
-}
-
-bool asks_for_record(const request& r) noexcept {
-    return r.facts().how == handling::named_once ||
-           (r.wants(demand::exactly_once) && routing::harmful_twice(r.facts()));
-}
-
-// The first argument of an unknown command counts as its key.
-bool has_key_in(const request& r, std::uint16_t slot) noexcept {
-    std::size_t at = 0;
-    const bool has_key = r.facts().route == key_route::slot ||
-                         (r.facts().route == key_route::unlisted && resp::read_header(r.bytes(), at) > 1);
-    return has_key && r.facts().slot == slot;
 }
 
 }  // namespace
@@ -95,92 +72,24 @@ bool request_preparer::adopt(request& r, const detail::call_options& own) noexce
     return false;
 }
 
-void request_preparer::submit_to(request& r, const target& to, bool each) noexcept try {
-    if (r.facts().how == handling::refreshes && (each || to.to() != target::where::by_command)) {
-        engine_.refuse(r,
-                       error{errc::invalid_argument, "it cannot have a target: the client chooses the nodes to ask"});
-        return;
-    }
-    if (each && r.fills_buffer()) {
-        engine_.refuse(r, error{errc::invalid_argument, "into() has room for one reply: use execute() with a target"});
-        return;
-    }
-    // Another lane has other connections.
-    if (routing::asks_for_replicas(r.facts()) && to.to() != target::where::slot && !engine_.has_waiters() &&
-        engine_.settings().lanes > 1) {
-        engine_.refuse(r, error{errc::invalid_argument, wait_needs_slot});
-        return;
-    }
-    if (r.facts().how == handling::without_keys) {
-        if (!each) {
-            engine_.submit(r);
-            return;
-        }
-        r.facts().how = handling::ordinary;  // the caller asks what each node says
-    }
-    const bool to_one = !each || r.facts().route == key_route::named_node;
-    switch (to.to()) {
-        case target::where::by_command:
-            if (to_one) {
-                engine_.submit(r);
-                return;
-            }
-            break;
-        case target::where::primary:
-            if (to_one) {
-                r.insist_on_primary();
-                engine_.submit(r);
-                return;
-            }
-            break;
-        case target::where::replica:
-            engine_.topology().want_replicas();
-            if (to_one) {
-                r.prefer_replica();
-                engine_.submit(r);
-                return;
-            }
-            break;
-        case target::where::slot:
-            if (to.slot() >= slot_count) {
-                engine_.refuse_as_is(
-                    r, error{errc::invalid_argument,
-                             "slot " + std::to_string(to.slot()) + " is not below " + std::to_string(slot_count)});
-                return;
-            }
-            // For the slot of its own keys, the target says nothing new: the command follows redirects, and keeps its
-            // order. But exactly_once() refuses each target that names nodes.
-            if (to_one && has_key_in(r, to.slot()) && !asks_for_record(r)) {
-                r.facts().route = key_route::slot;
-                r.insist_on_primary();
-                engine_.submit(r);
-                return;
-            }
-            break;
-        default:
-            break;
-    }
-    r.route.substitute = std::make_unique<scatter>(engine_, r, to, each);
-    r.facts().route = key_route::any;  // the parts have routes of their own
-    engine_.submit(r);
-} catch (const std::bad_alloc&) {
-    engine_.no_memory(r, executed::no);
-}
-
 void request_preparer::review_reader() noexcept {
     engine_.tracks_all_for().set(tracking::named_replica, engine_.router().only_reader() != routing::no_node);
 }
 
 bool request_preparer::prepare(request& r) {
-    const bool is_special = !engine_.tracks_all_for().empty() || engine_.features().any() ||
+    const bool is_special = !engine_.tracks_all_for().empty() || engine_.plain().any() ||
                             engine_.report().wants_commands() || !r.route.demands.empty() ||
                             !detail::is_plain(r.facts(), {});
     if (is_special) {
         apart_calls& apart = engine_.apart();
         if (apart.is_active()) apart.review();
-        if (!prepare_special(r)) return false;
-        if (r.facts().how == handling::cached && engine_.cached().waits_for_same(r)) return false;
-        return !apart.is_active() || apart.admits(r);
+        if (r.is_wrapped()) {  // The request that it stands for has been prepared.
+            choose_lease(r);
+        } else if (!prepare_special(r)) {
+            return false;
+        }
+        r.route.attempt.reset(subject_of(r));
+        return hooks::prepared(engine_, r) && (!apart.is_active() || apart.admits(r));
     }
     r.route.attempt.reset({.route = key_route::slot, .slot = r.facts().slot, .repeatable = r.facts().repeatable});
     if (!r.has_own_clock()) engine_.timers().add(r, r.deadline());
@@ -188,22 +97,8 @@ bool request_preparer::prepare(request& r) {
 }
 
 bool request_preparer::prepare_special(request& r) {
-    if (r.is_wrapped()) {  // sent in place of another request, which was prepared
-        engine_.once().note_script();
-        if (r.is_confirmed()) engine_.features().note_confirmed_write();
-        if (r.wants(demand::for_group)) engine_.commits().begin_write(r);
-        choose_lease(r);
-        watch_write(r);
-        r.route.attempt.reset(subject_of(r));
-        return true;
-    }
     if (engine_.report().wants_commands()) engine_.report().started(r);
-    if (r.facts().how == handling::moved_from) {
-        r.route.session = nullptr;  // the request has not started there
-        r.route.attempt.reset({});
-        engine_.fail(r, detail::moved_from(), executed::no);
-        return false;
-    }
+    if (r.facts().how == handling::moved_from) return engine_.refuse_started(r, detail::moved_from());
     // From the first write on, reads follow the configuration, so that the client reads its own writes. A bound on
     // staleness needs the primary, too.
     if (engine_.router().only_reader() != routing::no_node &&
@@ -221,69 +116,60 @@ bool request_preparer::prepare_special(request& r) {
     const bool has_other_way = r.wants(demand::own_target) || r.route.substitute;
     if ((has_other_way || r.facts().how == handling::uncacheable) && !accepts_options(r)) return false;
     choose_lease(r);
-    if (r.facts().how == handling::cached && engine_.cached().answers_request(r)) return false;
-    if (engine_.cache() != nullptr && !r.facts().info->has(command_flags::readonly)) engine_.cached().begin_write(r);
-
-    if (r.facts().how == handling::breaks || (r.facts().how == handling::binds && r.route.session == nullptr)) {
-        const auto* const why = r.facts().how == handling::breaks
-                                    ? "the client cannot send this command, since it does not have exactly one reply"
-                                    : "it changes the state of the connection, which is shared: run it in a session";
-        return engine_.refuse_argument(r, why);
-    }
-    if (r.route.session != nullptr && r.route.session->in_multi() && r.fills_buffer())
-        return engine_.refuse_argument(r, "after MULTI it is only queued, so it cannot have into(): use a transaction");
+    if ((engine_.cache() != nullptr || r.facts().how == handling::cached) && hooks::answers_at_once(engine_, r))
+        return false;
+    if (!accepts_command(r)) return false;
     if (r.facts().how == handling::blocks) prepare_blocking(r, words);
-    if (r.facts().how == handling::transaction && engine_.settings().once_prefix != features::usual_once_prefix &&
-        features::asks_for_outcome(r.bytes())) {
-        return engine_.refuse_argument(r, "with config::once_prefix, find_outcome() cannot be part of a transaction");
-    }
-    if (r.facts().how == handling::transaction && !engine_.one_shard() &&
-        r.facts().info == &routing::exec_across_slots()) {
-        return refuse_transaction_across_slots(r);
-    }
-    if (routing::publishes_anywhere(r.facts()) && engine_.router().ready()) [[unlikely]] {
-        const bool has_own_node = r.facts().route == key_route::slot && !engine_.one_shard();
-        const routing::node_id node = has_own_node         ? routing::no_node
-                                      : goes_by_channel(r) ? engine_.router().publisher_for(slot_of_channel(r))
-                                                           : engine_.router().default_node();
-        engine_.updater().relies_on(node, topology::reliance::publishing);
-    }
-    if (r.is_confirmed() || engine_.settings().confirmed_by != 0) choose_replicas(r);
-    if (engine_.features().has_confirmed_writes() && !r.facts().info->has(command_flags::readonly))
-        engine_.commits().begin_write(r);
+    if (routing::publishes_anywhere(r.facts()) && engine_.router().ready()) [[unlikely]]
+        report_publishing(r);
     engine_.reads().begin_write(r);
-    if (engine_.runs_once() || r.facts().how == handling::once || r.facts().how == handling::named_once ||
-        r.wants(demand::exactly_once)) {
-        if (!take_effect_once(engine_, r)) return false;
+    if (!hooks::prepare(engine_, r)) return false;
+    if (r.facts().how == handling::refreshes) {
+        r.substitute_by(std::make_unique<refresh_call>(engine_, r));
     }
-    if (!r.route.substitute && !r.is_part() && !choose_substitute(r)) return false;
-    if (r.route.session != nullptr) {
-        // A part is sent in place of the session's command.
-        if (const auto why = r.is_part() ? std::nullopt : r.route.session->begin()) {
-            r.route.session = nullptr;  // the request has not started there
-            engine_.fail(r, *why, executed::no);
-            return false;
-        }
-        if (!r.route.session->open()) r.route.pinned = r.route.session->node();
-        r.order.after_multi = r.route.session->in_multi();
-    }
+    if (r.route.session != nullptr && !enter_session(r)) return false;
     if (!r.has_own_clock()) engine_.timers().add(r, r.deadline());
-    watch_write(r);
     engine_.reads().begin_read(r);
-    r.route.attempt.reset(subject_of(r));
     return true;
 }
 
-// The transaction was started before the client knew that it has a cluster. Later ones get a more exact error.
-bool request_preparer::refuse_transaction_across_slots(request& r) {
-    r.route.session = nullptr;  // the request has not started there
-    r.route.attempt.reset({});
-    engine_.fail(r,
-                 error{errc::cross_slot,
-                       "its commands are for several slots or nodes, but a transaction runs on one node; give its keys "
-                       "a common hash tag such as {user:1}"},
-                 executed::no);
-    return false;
+[[gnu::always_inline]] inline bool request_preparer::accepts_command(request& r) {
+    const handling how = r.facts().how;
+    const session_binding* const session = r.session();
+    if (how == handling::breaks)
+        return engine_.refuse_argument(r,
+                                       "the client cannot send this command, since it does not have exactly one reply");
+    if (how == handling::binds && session == nullptr)
+        return engine_.refuse_argument(r,
+                                       "it changes the state of the connection, which is shared: run it in a session");
+    if (session != nullptr && session->in_multi() && r.fills_buffer())
+        return engine_.refuse_argument(r, "after MULTI it is only queued, so it cannot have into(): use a transaction");
+    if (how == handling::refreshes && session != nullptr)
+        return engine_.refuse_argument(r, "it cannot run in a session");
+    if (how != handling::transaction || engine_.one_shard() || r.facts().info != &routing::exec_across_slots())
+        return true;
+    // The transaction was started before the client knew that it has a cluster. Later ones get a more exact error.
+    return engine_.refuse_started(
+        r, error{errc::cross_slot,
+                 "its commands are for several slots or nodes, but a transaction runs on one node; give its keys "
+                 "a common hash tag such as {user:1}"});
+}
+
+void request_preparer::report_publishing(const request& r) {
+    const bool has_own_node = r.facts().route == key_route::slot && !engine_.one_shard();
+    const routing::node_id node = has_own_node         ? routing::no_node
+                                  : goes_by_channel(r) ? engine_.router().publisher_for(slot_of_channel(r))
+                                                       : engine_.router().default_node();
+    engine_.updater().relies_on(node, topology::reliance::publishing);
+}
+
+bool request_preparer::enter_session(request& r) {
+    session_binding& session = *r.session();
+    // A part is sent in place of a command that has entered the session already.
+    if (const auto why = r.is_part() ? std::nullopt : session.begin()) return engine_.refuse_started(r, *why);
+    if (!session.open()) r.route.pinned = session.node();
+    r.order.after_multi = session.in_multi();
+    return true;
 }
 
 // adopt() has not known its session or its nodes.
@@ -336,49 +222,9 @@ std::chrono::milliseconds request_preparer::time_to_block(const request& r) cons
     return {};  // only its deadline is affected
 }
 
-// After the user's MULTI, commands are only queued. Their EXEC is confirmed.
-void request_preparer::choose_replicas(request& r) {
-    const bool has_asked = r.is_confirmed();
-    // A group has the facts of only one of its commands, and the number for all.
-    int replicas = r.wants(demand::for_group)
-                       ? r.own().replicas()
-                       : routing::replicas_for(r.facts(), r.own(), engine_.settings().confirmed_by);
-    if (session_binding* const session = r.session(); session != nullptr && session->in_multi() && replicas != 0) {
-        const bool is_exec = r.facts().info->id == command_id::exec;
-        if (!is_exec) session->note_queued_write();
-        if (!has_asked && !(is_exec && session->has_queued_write())) replicas = 0;
-    }
-    if (replicas != 0 || has_asked) r.need_replicas(replicas);
-    if (replicas != 0) engine_.features().note_confirmed_write();
-}
-
-[[gnu::always_inline]] inline bool request_preparer::choose_substitute(request& r) {
-    if (r.facts().how == handling::refreshes) {
-        if (r.route.session != nullptr) return engine_.refuse_argument(r, "it cannot run in a session");
-        r.route.substitute = std::make_unique<refresh_call>(engine_, r);
-    } else if (routing::asks_for_replicas(r.facts()) && r.route.session == nullptr) {
-        if (!engine_.has_waiters() && engine_.settings().lanes > 1) return engine_.refuse_argument(r, wait_needs_slot);
-        r.route.substitute = std::make_unique<scatter>(engine_, r, routing::spread::primaries);
-    } else if (r.facts().how == handling::names_slot && !r.wants(demand::own_target) && !engine_.one_shard()) {
-        r.route.substitute = std::make_unique<scatter>(engine_, r, on_slot(r.facts().slot), false);
-    }
-    if (r.route.substitute) r.facts().route = key_route::any;  // the substitute has a route of its own
-    return true;
-}
-
 void request_preparer::described(request& r) noexcept {
-    if (r.is_confirmed() && !routing::may_be_replicated(r.facts())) r.need_replicas(0);
     choose_lease(r);
-    watch_write(r);
-}
-
-void request_preparer::watch_write(request& r) noexcept {
-    const bool is_followed = engine_.tracks_all_for().has_other_than(tracking::named_replica) ||
-                             (engine_.features().has_confirmed_writes() && !r.is_confirmed());
-    if ((!is_followed && r.has_free_choice()) || r.route.substitute || !routing::is_replicated(r.facts())) return;
-    r.at_end.add(on_end::tell_write);
-    const routing::lease_reason of_connection = r.leases() != nullptr ? r.leases()->reason() : r.lease_reason();
-    if (!routing::terms_of(of_connection).like_shared) engine_.writes().exclusive_write_begins();
+    hooks::described(engine_, r);
 }
 
 void request_preparer::answer_without_keys(request& r) {

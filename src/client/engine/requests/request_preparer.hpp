@@ -1,4 +1,4 @@
-// Finds out what a tracked request needs before it is routed: its options, its target, a substitute, or a refusal.
+// Finds out what a tracked request needs before it is routed: its options, a substitute, or a refusal.
 // Requires the engine's lock. Functions that are not noexcept may throw std::bad_alloc: see engine::proceed().
 #pragma once
 
@@ -25,10 +25,7 @@ class request_preparer {
         r.set_memory(c.memory());
         return adopt(r, c.options());
     }
-    /// Submits a request for nodes that the caller has chosen.
-    /// @param each  the owner wants the reply of each node
-    void submit_to(request& r, const target& to, bool each) noexcept;
-    /// The request has been admitted. False: it has ended, or waits in apart_calls or joined_reads.
+    /// The request has been admitted. False: it has ended, or waits in apart_calls or in a feature.
     [[nodiscard]] bool prepare(request& r);
     /// A server has described its command, which the table does not know, so its facts have changed.
     void described(request& r) noexcept;
@@ -46,16 +43,12 @@ class request_preparer {
     void prepare_blocking(request& r, std::span<const std::string_view> words);
     [[nodiscard]] std::chrono::milliseconds time_to_block(const request& r,
                                                           std::span<const std::string_view> words) const noexcept;
-    // Makes WAIT count for the request, if it is a write.
-    void watch_write(request& r) noexcept;
-    // False: the request has failed.
-    [[nodiscard]] bool choose_substitute(request& r);
-    // Sets how many replicas must confirm it.
-    void choose_replicas(request& r);
+    void report_publishing(const request& r);
     [[nodiscard]] bool goes_by_channel(const request& r) const noexcept;
-    // False: the request has failed.
+    // These return false if the request has failed.
     [[nodiscard]] bool accepts_options(request& r);
-    bool refuse_transaction_across_slots(request& r);
+    [[nodiscard]] bool accepts_command(request& r);
+    [[nodiscard]] bool enter_session(request& r);
     // Answers a command for any number of keys that has none.
     void answer_without_keys(request& r);
 

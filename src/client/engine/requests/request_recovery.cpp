@@ -50,7 +50,7 @@ void request_recovery::track(request& r, connection& on, std::uint64_t position)
     assert(r.where() == request::place::plain || r.where() == request::place::nowhere);
     if (engine_.report().wants_commands()) r.at_end.add(on_end::tell_observer);
     r.room.counted = true;
-    if (engine_.features().any()) {
+    if (engine_.plain().any()) {
         track_with_features(r, on, read);
     } else {
         r.route.attempt.reset({.route = key_route::slot, .slot = r.facts().slot, .repeatable = r.facts().repeatable});
@@ -102,7 +102,7 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
     const auto before = engine_.router().tick();
     if (said.kind != routing::rejection::none && r.is_from_user()) r.wire.on->count_refusal();
     const routing::step s = r.route.attempt.on_error(said, engine_.router(), policy);
-    engine_.writes().sent_again(r, from, s);
+    hooks::sent_again(engine_, r, from, s);
     if (engine_.router().tick() != before) note_move(said);
     // After ASK, others have followed it to the new node: see request_dispatcher::send_ahead().
     const bool follows_ask = s.asking && !s.lost_script;
@@ -183,7 +183,7 @@ void request_recovery::start_over(request& r, std::string_view text) {
     if (r.order.caller != nullptr) engine_.order().refused(r);
     const routing::node_id from = r.route.attempt.at();
     const routing::step s = r.route.attempt.start_over(engine_.router(), engine_.policy());
-    engine_.writes().sent_again(r, from, s);
+    hooks::sent_again(engine_, r, from, s);
     if (s.act != routing::action::send) r.route.last_error = resp::read_server_error(text);
     engine_.dispatcher().perform(r, s);
 }
@@ -297,7 +297,7 @@ void request_recovery::lost(request& r, const routing::loss& how, const connecti
                      how.sent ? executed::unknown : executed::no);
         return;
     }
-    if (r.detour == routing::detour::taken && !end.was_ready) return leave_detour(r);
+    if (r.order.detour == routing::detour::taken && !end.was_ready) return leave_detour(r);
     if (r.is_from_user() && r.route.attempt.at() != routing::no_node) {
         engine_.router().status(r.route.attempt.at()).used(io::clock::now());
     }
@@ -315,7 +315,7 @@ void request_recovery::lost(request& r, const routing::loss& how, const connecti
     // Other calls need not wait because this one gets no connection of its own.
     const bool has_no_order = r.terms().stands_alone || r.lease_reason() == routing::lease_reason::apart;
     if (!how.sent && has_no_order && from != routing::no_node && engine_.nodes().answers(from)) s.own_reason = true;
-    engine_.writes().sent_again(r, from, s);
+    hooks::sent_again(engine_, r, from, s);
     if (shut_out) engine_.preparer().review_reader();  // a named replica may have lost its reads
     if (s.act == routing::action::wait) {
         ++engine_.counters().retries;
@@ -341,7 +341,7 @@ void request_recovery::repeat(request& r, const error& why) {
 
 // Nothing has failed for the request: it only wanted to be faster than on the shared connection.
 void request_recovery::leave_detour(request& r) {
-    r.detour = routing::detour::declined;
+    r.order.detour = routing::detour::declined;
     if (r.leases() != nullptr) r.leases()->decline(r.route.attempt.at());
     start_again(r);
 }
@@ -360,7 +360,7 @@ bool request_recovery::held_back(request& r) {
     const routing::node_id node = r.route.attempt.at();
     const bool is_leaving = engine_.of_service() && engine_.router().status(node).is_leaving();
     // A WAIT may be queued behind it.
-    if (is_leaving) engine_.writes().sent_again(r, node, {.act = routing::action::wait});
+    if (is_leaving) hooks::sent_again(engine_, r, node, {.act = routing::action::wait});
     if (!engine_.order().gate(r, slot_order::origin::connection_ready)) return true;
     return is_leaving && engine_.gate().keeps_for_successor(r, node);
 }

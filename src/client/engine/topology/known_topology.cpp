@@ -43,7 +43,6 @@ void known_topology::replace_updater(std::unique_ptr<topology_updater> next) noe
     former_updater_ = std::exchange(updater_, std::move(next));
     map_.reset();
     why_no_map_.reset();
-    if (engine_.settings().cache.shared && !engine_.cache()->is_shared()) engine_.cached().warn_of_own_cache();
     if (engine_.router().ready()) {
         changed();
     } else {
@@ -115,16 +114,16 @@ void known_topology::refresh_failed(io::time_point asked, const error& why, bool
     engine_.order().topology_news();
 }
 
-void known_topology::edited() {
+void known_topology::edited(bool is_new) {
     map_.reset();
     engine_.reads().topology_edited();
-    if (engine_.cache() != nullptr) engine_.cached().owners_changed();
+    hooks::topology_edited(engine_, is_new);
 }
 
 void known_topology::note_departures() {
     for (const auto& d : engine_.router().take_departures()) {
         connection* const c = engine_.nodes().shared_connection(d.from);
-        engine_.writes().slots_left(d.from, c);
+        hooks::slots_left(engine_, d.from, c);
         const side_channel* const side = engine_.nodes().side_channel_to(d.from);
         if (side != nullptr && side->progress_now().in_flight != 0)
             engine_.order().slots_left(engine_.nodes().side_source(d.from), d.slots, engine_.counters().commands);
@@ -134,16 +133,14 @@ void known_topology::note_departures() {
 }
 
 void known_topology::changed() {
-    edited();
-    const bool shares_cache = engine_.cache() != nullptr && engine_.cache()->is_shared();
-    if (shares_cache && engine_.layout() != detail::layout::one_server) engine_.cached().check_shared_cache(*current());
+    edited(true);
     note_departures();
     why_no_map_.reset();
     if (engine_.report().active() && updater_->reports_topology()) engine_.report().topology_changed(current());
     leave_former_nodes();
     engine_.nodes().close_unneeded();
     engine_.exclusive().close_unneeded();
-    engine_.commits().topology_changed();
+    hooks::topology_changed(engine_);
     engine_.order().release_all();
     updater_->map_changed(io::clock::now());
     if (engine_.subscriptions() != nullptr) engine_.subscriptions()->map_changed();

@@ -52,9 +52,8 @@ class known_topology {
     void refresh_failed(io::time_point asked, const error& why, bool may_pass) noexcept;
     /// The router has a new topology.
     void changed();
-    /// Something in the router's topology was edited: discards the copy for users, and lets the cache check the owners
-    /// of its slots.
-    void edited();
+    /// Something in the router's topology was edited: discards the copy for users, and tells the features.
+    void edited(bool is_new = false);
     /// Slots may have left their nodes with that edit.
     void note_departures();
     /// There is no topology.

@@ -10,8 +10,7 @@ namespace valkeyxx::clients {
 namespace {
 
 [[gnu::always_inline]] inline bool requests_wait_in(engine& e) noexcept {
-    return e.limits().has_waiting() || e.order().has_barriers() || e.gate().has_waiting() ||
-           e.cached().joined().has_ended() || e.commits().is_active();
+    return e.limits().has_waiting() || e.order().has_barriers() || e.gate().has_waiting() || hooks::has_waiting(e);
 }
 
 }  // namespace
@@ -22,8 +21,7 @@ bool flusher::has_waiting() const noexcept {
 
 [[gnu::noinline]] bool flusher::can_resume() const noexcept {
     return engine_.limits().can_admit() || engine_.order().can_pass_barriers() || engine_.gate().can_resume() ||
-           (engine_.cached().joined().has_ended() && engine_.cached().joined().can_resume()) ||
-           (engine_.commits().is_active() && engine_.commits().can_step());
+           hooks::can_resume(engine_);
 }
 
 void flusher::flush() noexcept {
@@ -45,8 +43,7 @@ void flusher::flush() noexcept {
     } while (requests_wait_in(engine_) && can_resume());
 }
 
-void flusher::send_ahead() noexcept {
-    engine_.commits().send_ahead();
+void flusher::write_all() noexcept {
     while (!dirty_.empty()) {
         connection& next = dirty_.front();
         dirty_.pop_front();
@@ -57,9 +54,9 @@ void flusher::send_ahead() noexcept {
 [[gnu::noinline]] void flusher::resume() noexcept {
     engine_.order().pass_barriers();
     engine_.gate().resume();
-    engine_.cached().joined().resume();
+    hooks::resume(engine_);
     engine_.limits().admit_waiting();
-    if (engine_.commits().is_active()) engine_.commits().step();
+    hooks::before_writing(engine_);
 }
 
 // The event loop may already know of replies on other connections, and their callbacks will start commands for the same

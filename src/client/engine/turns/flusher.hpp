@@ -13,8 +13,7 @@ class flusher {
     /// Connections add themselves to it.
     [[nodiscard]] flush_queue& queue() noexcept { return dirty_; }
     [[nodiscard]] bool empty() const noexcept { return dirty_.empty(); }
-    /// Whether requests wait for room, for a barrier, for the limit of a node, for a reply to be cached, or for
-    /// replicas.
+    /// Whether requests wait for room, for a barrier, for the limit of a node, or in a feature.
     [[nodiscard]] bool has_waiting() const noexcept;
     /// Whether one of them can go on, since replies have arrived.
     [[nodiscard]] bool can_resume() const noexcept;
@@ -23,8 +22,8 @@ class flusher {
     void called_from_outside() noexcept { called_from_outside_ = true; }
     /// Lets such requests go on, and writes. The commands for a busy node may wait: see decision 028.
     void flush() noexcept;
-    /// See confirmed_writes::send_ahead().
-    void send_ahead() noexcept;
+    /// Writes without a delay, and lets no waiting request go on.
+    void write_all() noexcept;
     /// Whether a turn may leave the commands of its completions to a later one.
     [[nodiscard]] bool can_wait() const noexcept;
 

@@ -60,7 +60,7 @@ void turn_runner::start_all_staged() noexcept {
         request& next = *rest.front();
         if (next.facts().how == handling::cached) {
             if (now == io::time_point{}) now = io::clock::now();
-            engine_.cached().submit(next, now);
+            hooks::submit_cached(engine_, next, now);
         } else {
             engine_.submit(next);
         }
@@ -110,8 +110,8 @@ void turn_runner::end_call(std::unique_lock<std::mutex>& lock) noexcept {
     const bool in_turn =
         engine_.driven() == drive::by_loop && !completing_.empty() && completing_.back().thread == io::this_thread_id();
     if (in_turn) {
-        if (engine_.commits().has_enough()) [[unlikely]]
-            output_.send_ahead();
+        if (hooks::send_ahead(engine_)) [[unlikely]]
+            output_.write_all();
         return;
     }
     flush_soon();
@@ -158,7 +158,7 @@ void turn_runner::end_turn(std::unique_lock<std::mutex>& lock, flush when) noexc
     start_staged();  // of another thread, whose callback may take long
     int rounds = 0;
     int most_rounds = 1;
-    const auto hit_before_turn = engine_.cached().last_hit();
+    const auto hit_before_turn = last_hit_;
     while (!completions_.empty() || !output_.empty() || !retired_.empty() || !retired_connections_.empty() ||
            output_.can_resume()) {
         // Completions first: the commands that they submit leave in the same write.
@@ -181,12 +181,11 @@ void turn_runner::end_turn(std::unique_lock<std::mutex>& lock, flush when) noexc
             post_flush();
             break;
         }
-        const auto hit_before_round = engine_.cached().last_hit();
+        const auto hit_before_round = last_hit_;
         run_completions(lock);
         ++rounds;
-        if (const auto hit = engine_.cached().last_hit(); hit != hit_before_round && output_.empty() &&
-                                                          rounds < rounds_of_hits &&
-                                                          hit - hit_before_turn < time_for_hits)
+        if (last_hit_ != hit_before_round && output_.empty() && rounds < rounds_of_hits &&
+            last_hit_ - hit_before_turn < time_for_hits)
             ++most_rounds;
     }
     if (!engine_.closed()) arm_timer();
@@ -203,7 +202,7 @@ void turn_runner::run_completions(std::unique_lock<std::mutex>& lock) {
     completing_.push_back(here);
     ++completing_rounds;
     const bool stages =
-        !engine_.closed() && engine_.tracks_all_for().empty() && engine_.features().allows_staging() && staged_.open();
+        !engine_.closed() && engine_.tracks_all_for().empty() && engine_.plain().allows_staging() && staged_.open();
     lock.unlock();
     while (!here.left.empty()) {
         completion& c = here.left.front();

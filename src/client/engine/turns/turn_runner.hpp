@@ -41,6 +41,9 @@ class turn_runner {
         if (!staged_.empty()) [[unlikely]]
             start_all_staged();
     }
+    /// A command has got its reply without the network, so its completion may run in the same turn.
+    void note_hit(io::time_point now) noexcept { last_hit_ = now; }
+
     /// Destroys an object that has ended later, since it may still be on the stack.
     void retire(std::unique_ptr<substitute> done) noexcept { retired_.add(std::move(done)); }
     void retire(std::shared_ptr<connection> done) noexcept { retired_connections_.add(std::move(done)); }
@@ -128,6 +131,7 @@ class turn_runner {
     retired<std::shared_ptr<connection>> retired_connections_;
     std::unique_ptr<io::timer> timer_;  // nullptr after leave_loop()
     io::time_point armed_ = io::time_point::max();
+    io::time_point last_hit_{};
     bool flush_posted_ = false;
     bool is_last_ = false;  // each turn runs all completions
     // In a forked child: objects of the parent, which must be neither used nor destroyed.

@@ -1,0 +1,23 @@
+// The objects that the features have for each engine. Fan-out and pipelines have objects only for each call.
+#pragma once
+
+#include <memory>
+
+#include "client/engine/cache/cache_front.hpp"
+#include "client/engine/exactly_once/once_calls.hpp"
+#include "client/engine/replication/confirmed_writes.hpp"
+#include "client/engine/replication/write_tracker.hpp"
+
+namespace valkeyxx::clients {
+
+class feature_set {
+  public:
+    explicit feature_set(engine& e) noexcept : cache{e}, commits{e}, writes{e} {}
+
+    cache_front cache;
+    confirmed_writes commits;
+    write_tracker writes;
+    std::unique_ptr<once_calls> once;  ///< created by the first call of once_of()
+};
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,165 @@
+// Passes each event of the engine to the features that need it. Where their order matters, a comment says why.
+#include "client/engine/hooks.hpp"
+
+#include "client/assembly/feature_set.hpp"
+#include "client/engine/engine.hpp"
+#include "client/engine/exactly_once/once_choice.hpp"
+#include "client/engine/fanout/fanout_choice.hpp"
+
+namespace valkeyxx::clients {
+
+cache_front& cache_of(engine& e) noexcept {
+    return e.features().cache;
+}
+
+confirmed_writes& commits_of(engine& e) noexcept {
+    return e.features().commits;
+}
+
+write_tracker& writes_of(engine& e) noexcept {
+    return e.features().writes;
+}
+
+once_calls& once_of(engine& e) {
+    auto& once = e.features().once;
+    if (!once) once = std::make_unique<once_calls>(e, e.router().random().next());
+    return *once;
+}
+
+namespace hooks {
+
+// The cache comes before all checks of a write, since cached reads that wait must be sent before that write.
+bool answers_at_once(engine& e, request& r) {
+    if (r.facts().how == handling::cached && cache_of(e).answers_request(r)) return true;
+    if (e.cache() != nullptr && !r.facts().info->has(command_flags::readonly)) cache_of(e).begin_write(r);
+    return false;
+}
+
+// Confirmation comes first, since a substitute inherits the number of replicas, and hides the keys of its request.
+// Exactly-once comes before fan-out, since it refuses a command whose parts could not share one name.
+bool prepare(engine& e, request& r) {
+    if (r.is_confirmed() || e.settings().confirmed_by != 0) commits_of(e).choose_replicas(r);
+    if (e.plain().has_confirmed_writes() && !r.facts().info->has(command_flags::readonly)) commits_of(e).begin_write(r);
+    return take_effect_once(e, r) && (r.route.substitute || r.is_part() || choose_nodes(e, r));
+}
+
+bool prepared(engine& e, request& r) {
+    if (r.is_wrapped()) {
+        once_of(e).note_script();
+        if (r.is_confirmed()) e.plain().note_confirmed_write();
+        if (r.wants(demand::for_group)) commits_of(e).begin_write(r);
+    }
+    writes_of(e).watch(r);
+    return r.facts().how != handling::cached || !cache_of(e).waits_for_same(r);
+}
+
+// The write_tracker leaves out confirmed writes, so it must know whether this is one.
+void described(engine& e, request& r) noexcept {
+    if (r.is_confirmed() && !routing::may_be_replicated(r.facts())) r.need_replicas(0);
+    writes_of(e).watch(r);
+}
+
+void split(engine& e, request& r) {
+    split_by_keys(e, r);
+}
+
+void submit_cached(engine& e, request& r, io::time_point now) noexcept {
+    cache_of(e).submit(r, now);
+}
+
+bool allows_plain(engine& e, const command_facts& command) noexcept {
+    if (e.plain().has_confirmed_writes() && commits_of(e).needs_tracking(command)) return false;
+    return command.info->has(command_flags::readonly) || e.cache() == nullptr || !cache_of(e).needs_tracking(command);
+}
+
+void plain_written(engine& e, const command_facts& command, std::string_view bytes) noexcept {
+    cache_of(e).overwrite(command, bytes);
+}
+
+bool divert(engine& e, request& r, const routing::step& next) {
+    return commits_of(e).divert(r, next);
+}
+
+void sent_again(engine& e, const request& r, routing::node_id from, const routing::step& next) {
+    writes_of(e).sent_again(r, from, next);
+}
+
+void keep_reply(engine& e, request& write, reply_view reply) noexcept {
+    commits_of(e).replied(write, reply);
+}
+
+void in_doubt(engine& e, request& write, connection* on) noexcept {
+    commits_of(e).in_doubt(write, on);
+}
+
+void ended(engine& e, request& r, const error* why) noexcept {
+    if (r.at_end.take(on_end::tell_cache)) cache_of(e).ended(r, why);
+    // WAIT need not count for a write that has failed, since its caller expects nothing of it.
+    if (r.at_end.take(on_end::tell_write) && why == nullptr && r.where() == request::place::in_flight)
+        writes_of(e).written(r);
+}
+
+bool has_waiting(engine& e) noexcept {
+    return cache_of(e).joined().has_ended() || commits_of(e).is_active();
+}
+
+bool can_resume(engine& e) noexcept {
+    return (cache_of(e).joined().has_ended() && cache_of(e).joined().can_resume()) ||
+           (commits_of(e).is_active() && commits_of(e).can_step());
+}
+
+void resume(engine& e) noexcept {
+    cache_of(e).joined().resume();
+}
+
+void before_writing(engine& e) noexcept {
+    if (commits_of(e).is_active()) commits_of(e).step();
+}
+
+bool send_ahead(engine& e) noexcept {
+    if (!commits_of(e).has_enough()) [[likely]]
+        return false;
+    commits_of(e).send_ahead();
+    return true;
+}
+
+void making_connection(engine& e) {
+    writes_of(e).reserve(e.router().known_nodes());
+}
+
+void connection_ended(engine& e, const connection& shared) noexcept {
+    writes_of(e).ended(shared);
+}
+
+void topology_edited(engine& e, bool is_new) {
+    if (e.cache() != nullptr) cache_of(e).topology_edited(is_new);
+}
+
+void slots_left(engine& e, routing::node_id node, const connection* shared) {
+    writes_of(e).slots_left(node, shared);
+}
+
+void topology_changed(engine& e) noexcept {
+    commits_of(e).topology_changed();
+}
+
+std::shared_ptr<feature_set> make_features(engine& e) {
+    return std::make_shared<feature_set>(e);
+}
+
+void layout_decided(engine& e) noexcept {
+    commits_of(e).set_one_shard(e.one_shard());
+    if (e.settings().cache.shared && !e.cache()->is_shared()) cache_of(e).warn_of_own_cache();
+}
+
+bool awaits_write(engine& e) noexcept {
+    return writes_of(e).awaits_write();
+}
+
+void close(engine& e, const error& why) noexcept {
+    cache_of(e).close(why);
+    commits_of(e).close(why);
+}
+
+}  // namespace hooks
+}  // namespace valkeyxx::clients

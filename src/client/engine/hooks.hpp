@@ -1,0 +1,87 @@
+// Every call from the engine to a feature, apart from those through substitute, request_holder, side_channel,
+// wrapped_command and cache_events. client/assembly/hooks.cpp defines these functions, and so decides the order of the
+// features. Both are compiled as one file, so the compiler can inline a hook.
+//
+// All hooks require the engine's lock. Those that are not noexcept may throw std::bad_alloc: see engine::proceed().
+#pragma once
+
+#include <memory>
+
+#include "client/connection/request.hpp"
+
+namespace valkeyxx::clients {
+
+class feature_set;
+
+namespace hooks {
+
+// --- the start of a request ---
+
+/// For a client with a cache, or a command with cached(). True: the request has ended with a cached reply.
+[[nodiscard]] bool answers_at_once(engine& e, request& r);
+/// The engine has accepted the request. A feature may give it a substitute. False: the request has failed.
+[[nodiscard]] bool prepare(engine& e, request& r);
+/// The request is ready to be routed. Also called for a wrapped one. False: a feature holds the request.
+[[nodiscard]] bool prepared(engine& e, request& r);
+/// A server has described a command that the table does not know, so the facts of the request have changed.
+void described(engine& e, request& r) noexcept;
+/// The request has no single slot in a cluster. A feature may give it a substitute.
+void split(engine& e, request& r);
+/// Takes the place of engine::submit() for a staged command with cached().
+void submit_cached(engine& e, request& r, io::time_point now) noexcept;
+/// Whether the command may be a plain request. Called for writes with a cache, and if writes are confirmed.
+[[nodiscard]] bool allows_plain(engine& e, const command_facts& command) noexcept;
+/// A client with a cache has written a plain request that is no read.
+void plain_written(engine& e, const command_facts& command, std::string_view bytes) noexcept;
+
+// --- its attempts, and its end ---
+
+/// The request is about to be sent by a client that confirms writes. True: a feature has taken it.
+[[nodiscard]] bool divert(engine& e, request& r, const routing::step& next);
+/// The node `from` has not run the request, or its reply is lost. `next` is what happens to the request now.
+void sent_again(engine& e, const request& r, routing::node_id from, const routing::step& next);
+/// A confirmed write has a reply that is no error. A feature ends the request, now or later.
+void keep_reply(engine& e, request& write, reply_view reply) noexcept;
+/// A confirmed write is about to fail, and may have run. @param on  its connection, if that is still open
+void in_doubt(engine& e, request& write, connection* on) noexcept;
+/// A request with on_end::tell_cache or on_end::tell_write has ended. @param why  nullptr: it has a reply
+void ended(engine& e, request& r, const error* why) noexcept;
+
+// --- the end of a turn ---
+
+/// Whether a feature holds requests that may go on after a reply.
+[[nodiscard]] bool has_waiting(engine& e) noexcept;
+/// Whether resume() or before_writing() would do something.
+[[nodiscard]] bool can_resume(engine& e) noexcept;
+/// Lets such requests go on, before the engine admits later ones that wait for room.
+void resume(engine& e) noexcept;
+/// Called after that admission, just before the output buffers are written.
+void before_writing(engine& e) noexcept;
+/// A callback has started a command. True: a feature has passed requests to connections, which should write them now.
+[[nodiscard]] bool send_ahead(engine& e) noexcept;
+
+// --- nodes ---
+
+/// Called before a connection for commands is created.
+void making_connection(engine& e);
+/// A shared connection that was ready is being closed.
+void connection_ended(engine& e, const connection& shared) noexcept;
+/// The router's topology has changed. No request has used it yet. @param is_new  it is more than a small edit
+void topology_edited(engine& e, bool is_new);
+/// The node no longer serves some of its slots. @param shared  its connection; nullptr: it has none
+void slots_left(engine& e, routing::node_id node, const connection* shared);
+/// The engine has closed the connections that a new topology does not need.
+void topology_changed(engine& e) noexcept;
+
+// --- the client ---
+
+[[nodiscard]] std::shared_ptr<feature_set> make_features(engine& e);
+/// The client has left layout::undecided. No request has started.
+void layout_decided(engine& e) noexcept;
+/// Whether a feature must see the next writes on shared connections, so that no request can be plain.
+[[nodiscard]] bool awaits_write(engine& e) noexcept;
+/// The client is closed, and its shared connections have ended. Features fail the requests that they hold.
+void close(engine& e, const error& why) noexcept;
+
+}  // namespace hooks
+}  // namespace valkeyxx::clients
