@@ -4,14 +4,11 @@
     scripts/check/check_layers.py ROOT       exit 0: all is right; 1: prints each wrong line
 
 The modules of src/ (its folders, or folders in those) and what each may see are read from src/CMakeLists.txt, which builds them the same way.
-It also fails when code outside the folders for a system asks which system it is compiled for,
-and when too many parts of the engine call each other: see engine_pairs.py.
+It also fails when code outside the folders for a system asks which system it is compiled for.
 """
 import pathlib
 import re
 import sys
-
-import engine_pairs
 
 # Only these modules may touch the outside world: sockets, clocks, threads, TLS.
 OUTSIDE_MODULES = {"io", "client", "patterns", "secrets", "telemetry"}
@@ -152,8 +149,6 @@ def wrong_lines(root):
         for path, where, line in lines(root / folder):
             if why := tie(path, line):
                 yield f"{where}: {why}"
-    engine = {path.name: "\n".join(code_of(path.read_text())) for path in (root / engine_pairs.FOLDER).rglob("*.[ch]pp")}
-    yield from engine_pairs.complaints(engine)
 
 
 if __name__ == "__main__":

@@ -5,7 +5,6 @@ import tempfile
 import unittest
 
 import check_layers
-import engine_pairs
 
 MODULES = """
 valkeyxx_module(base)
@@ -121,41 +120,15 @@ class CheckLayers(unittest.TestCase):
         found = wrong({}, modules=MODULES.replace("routing  SEES command", "routing  SEES command io"))
         self.assertEqual(found, ["src/CMakeLists.txt: routing may not see io"])
 
-
-class EnginePairs(unittest.TestCase):
-    @staticmethod
-    def engine(parts: str, **code: str) -> dict[str, str]:
-        """An engine with a part for each letter, such as `part_a& a()`, and further files by their names."""
-        header = "".join(f"    part_{p}& {p}() {{ return {p}_; }}\n    part_{p} {p}_{{*this}};\n" for p in parts)
-        files = {"engine.hpp": header} | {f"part_{p}.hpp": "" for p in parts}
-        return files | {".".join(name.rsplit("_", 1)): text for name, text in code.items()}
-
-    def test_each_way_to_call_a_part_counts(self) -> None:
-        for call in ("engine_.a().run();", "void f(engine& e) { e.a().run(); }", "part_a& held_;", "part_a::run();"):
-            with self.subTest(call):
-                self.assertEqual(engine_pairs.pairs(self.engine("ab", part_b_cpp=call)), [])
-                both = self.engine("ab", part_a_cpp="engine_.b().run();", part_b_cpp=call)
-                self.assertEqual(engine_pairs.pairs(both), [("part_a", "part_b")])
-
-    def test_the_members_of_a_part_count_for_it(self) -> None:
-        files = self.engine("ab", part_a_cpp="engine_.b();", part_b_hpp="    helper helper_;", helper_hpp="engine_.a();")
-        self.assertEqual(engine_pairs.pairs(files), [("part_a", "part_b")])
-
-    def test_types_and_functions_of_other_objects_do_not_count(self) -> None:
-        files = self.engine("ab", part_a_cpp="engine_.b();", part_b_cpp="options.a(); part_a::origin from;")
-        self.assertEqual(engine_pairs.pairs(files), [])
-
-    def test_one_pair_too_many_fails_and_all_are_named(self) -> None:
-        def check(count: int) -> list[str]:
-            others = "bcdefghijklmnopq"[:count]
-            code = {f"part_{p}_cpp": "engine_.a();" for p in others}
-            files = self.engine("a" + others, part_a_cpp="".join(f"engine_.{p}();" for p in others), **code)
-            return wrong({f"{engine_pairs.FOLDER}/{name}": text for name, text in files.items()})
-
-        self.assertEqual(check(engine_pairs.MOST_PAIRS), [])
-        found = check(engine_pairs.MOST_PAIRS + 1)
-        self.assertEqual(len(found), engine_pairs.MOST_PAIRS + 2)
-        self.assertEqual(found[1], "    part_a and part_b")
+    def test_the_engine_of_the_project_sees_no_feature(self) -> None:
+        declared = (pathlib.Path(__file__).parents[2] / "src" / "CMakeLists.txt").read_text()
+        above = ("client/cache", "client/exactly_once", "client/replication", "client/fanout", "client/pipeline",
+                 "client/assembly", "features/exactly_once")
+        for core in "client/connection", "client/engine":
+            for feature in above:
+                with self.subTest(core=core, feature=feature):
+                    found = wrong({f"src/{core}/a.cpp": f'#include "{feature}/a.hpp"\n'}, modules=declared)
+                    self.assertEqual(found, [f"src/{core}/a.cpp:1: {core} may not see {feature}"])
 
 
 if __name__ == "__main__":

@@ -9,9 +9,9 @@
 #include "client/discovery/server_kinds.hpp"
 #include "client/engine/engine.hpp"
 #include "client/engine/nodes/all_connections.hpp"
-#include "client/engine/pipeline/batch.hpp"
 #include "client/engine/requests/async_request.hpp"
 #include "client/engine/requests/transaction.hpp"
+#include "client/pipeline/batch.hpp"
 #include "config/checked.hpp"
 #include "watcher.hpp"
 

@@ -10,14 +10,14 @@
 #include "client/api/calls/started_request.hpp"
 #include "client/api/calls/submit_command.hpp"
 #include "client/api/lanes/lane_statistics.hpp"
-#include "client/api/lanes/pipeline_split.hpp"
 #include "client/api/lanes/split_call.hpp"
 #include "client/api/usability.hpp"
 #include "client/engine/nodes/all_connections.hpp"
-#include "client/engine/pipeline/batch.hpp"
-#include "client/engine/pipeline/result_writer.hpp"
 #include "client/engine/requests/cancellable.hpp"
+#include "client/pipeline/batch.hpp"
 #include "features/settings/setting_warnings.hpp"
+#include "routing/lanes/pipeline_split.hpp"
+#include "routing/results/result_writer.hpp"
 
 #include <valkeyxx/sentinel_link.hpp>
 #include "client/assembly/feature_set.hpp"

@@ -12,7 +12,7 @@
 #include "client/api/own_loop.hpp"
 #include "client/discovery/server_kinds.hpp"
 #include "client/engine/engine.hpp"
-#include "routing/lane_rule.hpp"
+#include "routing/lanes/lane_rule.hpp"
 
 #include <valkeyxx/async_client.hpp>
 

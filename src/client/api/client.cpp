@@ -7,9 +7,9 @@
 #include "client/api/client_state.hpp"
 #include "client/api/usability.hpp"
 #include "client/engine/nodes/all_connections.hpp"
-#include "client/engine/pipeline/result_writer.hpp"
 #include "client/engine/turns/pause.hpp"
 #include "io/event.hpp"
+#include "routing/results/result_writer.hpp"
 #include "routing/retry/not_offered.hpp"
 
 #include <valkeyxx/commands/connection.hpp>

@@ -17,10 +17,10 @@
 #include "client/api/known_nodes.hpp"
 #include "client/discovery/server_kinds.hpp"
 #include "client/engine/engine.hpp"
-#include "client/engine/pipeline/result_writer.hpp"
 #include "client/engine/threads/leader_follower.hpp"
 #include "config/checked.hpp"
 #include "io/context.hpp"
+#include "routing/results/result_writer.hpp"
 
 #include <valkeyxx/client.hpp>
 #include "client/assembly/feature_set.hpp"

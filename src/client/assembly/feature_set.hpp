@@ -3,10 +3,10 @@
 
 #include <memory>
 
-#include "client/engine/cache/cache_front.hpp"
-#include "client/engine/exactly_once/once_calls.hpp"
-#include "client/engine/replication/confirmed_writes.hpp"
-#include "client/engine/replication/write_tracker.hpp"
+#include "client/cache/cache_front.hpp"
+#include "client/exactly_once/once_calls.hpp"
+#include "client/replication/confirmed_writes.hpp"
+#include "client/replication/write_tracker.hpp"
 
 namespace valkeyxx::clients {
 

@@ -3,8 +3,8 @@
 
 #include "client/assembly/feature_set.hpp"
 #include "client/engine/engine.hpp"
-#include "client/engine/exactly_once/once_choice.hpp"
-#include "client/engine/fanout/fanout_choice.hpp"
+#include "client/exactly_once/once_choice.hpp"
+#include "client/fanout/fanout_choice.hpp"
 
 namespace valkeyxx::clients {
 

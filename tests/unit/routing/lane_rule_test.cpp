@@ -1,5 +1,5 @@
 // Which lane gets a command, and when a command has parts in several lanes.
-#include "routing/lane_rule.hpp"
+#include "routing/lanes/lane_rule.hpp"
 
 #include <gtest/gtest.h>
 

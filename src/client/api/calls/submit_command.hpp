@@ -5,7 +5,7 @@
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/target.hpp>
-#include "client/engine/fanout/fanout_choice.hpp"
+#include "client/fanout/fanout_choice.hpp"
 
 namespace valkeyxx::clients {
 

@@ -4,8 +4,8 @@
 #include <mutex>
 
 #include "client/api/calls/thread_scopes.hpp"
-#include "client/engine/pipeline/batch.hpp"
 #include "client/engine/threads/leader_follower.hpp"
+#include "client/pipeline/batch.hpp"
 
 namespace valkeyxx::clients {
 

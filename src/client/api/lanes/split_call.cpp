@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/brief_error.hpp"
-#include "client/engine/pipeline/batch.hpp"
+#include "client/pipeline/batch.hpp"
 #include "io/context.hpp"
 
 namespace valkeyxx::clients {

@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "base/annotated_atomic.hpp"
-#include "client/api/lanes/pipeline_split.hpp"
 #include "client/engine/engine.hpp"
 #include "client/engine/requests/cancellable.hpp"
+#include "routing/lanes/pipeline_split.hpp"
 
 #include <valkeyxx/detail/receiver.hpp>
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "client/engine/fanout/round.hpp"
+#include "client/fanout/round.hpp"
 #include "features/scan/element_scan.hpp"
 #include "features/scan/key_scan.hpp"
 

@@ -1,0 +1,245 @@
+#include "client/exactly_once/once_call.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <new>
+#include <string>
+#include <utility>
+
+#include "base/brief_error.hpp"
+#include "client/engine/engine.hpp"
+#include "client/exactly_once/once_calls.hpp"
+#include "features/exactly_once/once_replies.hpp"
+#include "routing/request_text.hpp"
+#include "routing/retry/needed_version.hpp"
+
+#include <valkeyxx/observer.hpp>
+
+namespace valkeyxx::clients {
+namespace {
+
+using namespace std::chrono_literals;
+
+// The server keeps a record for this long after its last use, or for four times as long as a call may take.
+constexpr std::chrono::milliseconds least_kept = 10min;
+
+}  // namespace
+
+once_call::once_call(engine& e, request& whole, features::once_form how,
+                     std::span<const features::once_member> commands, std::vector<request*> observed,
+                     const features::once_name* name)
+    : engine_{e},
+      whole_{whole},
+      route_{whole.facts().route},
+      has_record_{name == nullptr},
+      reserved_{has_record_ ? once_of(e).records.take(whole.facts().slot)
+                            : features::once_records::reservation{.number = 1}},
+      attempts_{e, place_, dialogue_for(how, commands, name)},
+      observed_{std::move(observed)} {
+    commands_.reserve(commands.size());
+    for (const features::once_member& member : commands) commands_.push_back(member.facts->info->id);
+    call_.facts() = whole.facts();
+    call_.facts().how = handling::once_script;
+    call_.facts().route = route_ == key_route::slot ? key_route::slot : key_route::cross_slot;
+    call_.facts().repeatable = true;
+    call_.order.named = name != nullptr;
+    place_.call = &call_;
+    place_.whole = &whole;
+}
+
+features::once_dialogue once_call::dialogue_for(features::once_form how,
+                                                std::span<const features::once_member> commands,
+                                                const features::once_name* name) const {
+    const config& settings = engine_.settings();
+    const features::once_record record{
+        .name = name != nullptr ? features::named_record(settings.once_prefix, whole_.facts().slot, name->text)
+                                : once_of(engine_).records.name_of(reserved_),
+        .number = reserved_.number,
+        .kept_for = std::max({least_kept, 4 * time_left(whole_.deadline()), name != nullptr ? name->kept_for : 0ms})};
+    if (!features::is_script(how)) {
+        const std::size_t most = features::most_packed({settings.max_reply_bytes, settings.max_reply_values});
+        return {{how, record, commands, most}, nullptr, record.kept_for, name != nullptr};
+    }
+    const auto script = once_of(engine_).script_with(routing::words_of(commands.front().bytes)[1]);
+    const auto database = static_cast<std::uint64_t>(settings.database);
+    return {{how, record, commands, database, *script}, script, record.kept_for, name != nullptr};
+}
+
+once_call::~once_call() {
+    leave_order();
+    if (!has_record_) return;
+    once_of(engine_).records.give_back(reserved_);
+    once_of(engine_).trial.end(call_);  // it has failed before its start
+}
+
+void once_call::start() {
+    engine_.limits().count_substitute_of(whole_);
+    call_.inherit(whole_);
+    once_of(engine_).need_least_replicas(call_);
+    call_.insist_on_primary();  // a group may begin with a read, and the record is written in any case
+    engine_.order().once_calls().enter(place_);
+    call_.set_command(dialogue_.request().bytes(), call_.facts());
+    if (features::is_group(dialogue_.form())) engine_.count_commands(std::ssize(commands_) - 1);
+    engine_.submit(call_);
+}
+
+void once_call::leave_order() noexcept {
+    if (!place_.entered()) return;  // the engine may be gone
+    engine_.order().once_calls().leave(place_);
+}
+
+void once_call::give_up(giving_up why) noexcept {
+    sent_->give_up(why);
+}
+
+void once_call::postpone(io::time_point deadline) noexcept {
+    sent_->postpone(deadline);
+}
+
+bool once_call::unnoticed() const noexcept {
+    return is_unnoticed(*sent_);
+}
+
+connection* once_call::awaited() const noexcept {
+    return sent_->in_flight_on();
+}
+
+std::span<request* const> once_call::stands_for() const noexcept {
+    return unrecorded_ ? std::span<request* const>{} : observed_;
+}
+
+void once_call::replied(child_request& child, reply_view result) noexcept {
+    if (&child != &call_) {
+        end(nullptr);
+        return whole_.on_reply(result);
+    }
+    if (call_.has_waiting_siblings()) engine_.order().fail_overtaken(call_);
+    const auto status = features::status_of(result);
+    if (!status) {
+        fail(base::brief_error(errc::unexpected_reply, "the script that runs it once has returned something else"));
+        return;
+    }
+    answered_by_ = call_.answered_by();
+    once_of(engine_).note_record();
+    if (status == features::once_status::found || status == features::once_status::not_renewed) {
+        ++engine_.counters().found_done;
+        engine_.report().tell(
+            &observer::happened,
+            {.name = "found_done", .level = log_level::debug, .node = &engine_.router().at(answered_by_)});
+    }
+    try {
+        once_of(engine_).eviction.check(answered_by_);
+    } catch (const std::bad_alloc&) {
+        // The next call checks it.
+    }
+    deliver(features::reply_in(result));
+}
+
+void once_call::deliver(reply_view reply) noexcept {
+    const bool is_script = features::is_script(dialogue_.form());
+    if (has_record_ && features::wire_size(reply) >= record_trimmer::least_bytes) trim_record();
+    std::vector<resp::node> room;
+    try {
+        if (reply.is_error()) {
+            ++engine_.tally(answered_by_).errors;
+            const error why = routing::read_error_to(whole_.bytes(), reply.text());
+            return fail(engine_.with_circumstances(call_, why, executed::yes));
+        }
+        if (!is_script)
+            reply = features::as_from_commands(commands_, !attempts_.is_single(), reply, dialogue_.protocol(), room);
+    } catch (const std::bad_alloc&) {
+        return fail(base::no_memory(executed::yes));
+    }
+    end(nullptr);
+    whole_.order.named = call_.order.named;
+    whole_.on_reply(reply);
+}
+
+void once_call::make_record_optional() noexcept {
+    optional_since_ = once_of(engine_).requests_so_far();
+    if (dialogue_.form() == features::once_form::transaction && !whole_.own().apart())
+        once_of(engine_).trial.begin(call_);
+}
+
+bool once_call::does_without_record(const error& why) noexcept {
+    const bool is_for_one_command = !dialogue_.beside_refusal().view().is_null();  // of a transaction
+    if (optional_since_ == 0 || is_for_one_command) return false;
+    const bool is_moving = !why.may_have_run() && features::skips_record_after(whole_.facts(), why.text());
+    if (!is_moving && !once_of(engine_).note_refusal(whole_, why)) return false;
+    if (whole_.has_caller()) return false;  // later commands of its pipeline may have run
+    const bool has_order = !whole_.facts().info->has(command_flags::of_pattern) && !whole_.own().apart();
+    if (has_order && !once_of(engine_).trial.is_for(call_) && !once_of(engine_).can_restart_in_order(optional_since_))
+        return false;
+    try {
+        auto again = std::make_unique<child_request>(engine_, *this);
+        again->take_over(whole_, whole_.facts());
+        again->facts().route = route_;
+        again->order.without_record = true;
+        once_of(engine_).need_least_replicas(*again);
+        unrecorded_ = std::move(again);
+    } catch (const std::bad_alloc&) {
+        return false;  // it fails with the refusal
+    }
+    engine_.count_commands(-1);
+    sent_ = unrecorded_.get();
+    once_of(engine_).trial.end(call_);
+    engine_.submit(*sent_);
+    return true;
+}
+
+void once_call::failed(child_request& child, error why) noexcept {
+    if (&child != &call_) return fail(std::move(why));
+    if (does_without_record(why)) return;
+    const value& beside = dialogue_.beside_refusal();
+    const bool by_server = !why.server_code().empty();
+    try {
+        if (call_.waited.has_run) {
+            if (const value* const result = attempts_.unconfirmed_result()) keep_replies(features::reply_in(*result));
+        } else if (dialogue_.form() == features::once_form::transaction && by_server) {
+            // If an error comes instead of the replies to a transaction, none of its commands has run.
+            if (why.executed() == executed::yes) why = engine_.with_circumstances(call_, why, executed::no);
+            const auto nth = static_cast<std::size_t>(beside.view().as_integer().value_or(0));
+            if (nth != 0 && nth <= commands_.size()) {
+                const error own = routing::with_needed_version(routing::queued_in(whole_.bytes())[nth - 1], why);
+                why = engine_.with_circumstances(call_, own, why.executed())
+                          .refusing(std::string{info_of(commands_[nth - 1]).name});
+            }
+        } else if (!why.may_have_run()) {
+            keep_replies(beside);
+        }
+    } catch (const std::bad_alloc&) {
+        // The error lacks the name, or the reads fail with the writes.
+    }
+    if (has_record_ && why == errc::protocol_error) {  // the reply is above the limits
+        answered_by_ = call_.answered_by();
+        trim_record();
+    }
+    fail(std::move(why));
+}
+
+void once_call::keep_replies(reply_view replies) {
+    if (replies_ == nullptr || replies.size() != commands_.size()) return;
+    std::vector<resp::node> room;
+    replies_->emplace(features::as_from_commands(commands_, true, replies, dialogue_.protocol(), room));
+}
+
+void once_call::trim_record() noexcept {
+    if (answered_by_ != routing::no_node) once_of(engine_).trimmer.trim(dialogue_.request(), answered_by_);
+}
+
+void once_call::fail(error why) noexcept {
+    end(&why);
+    whole_.on_error(std::move(why));
+}
+
+void once_call::end(const error* why) noexcept {
+    leave_order();
+    once_of(engine_).trial.end(call_);
+    if (std::exchange(has_record_, false)) once_of(engine_).records.give_back(reserved_);
+    whole_.route.attempt = sent_->route.attempt;
+    whole_.facts().route = route_;  // again: the cache drops what the commands have changed
+    whole_.move_to(request::place::nowhere);
+    engine_.end_substitute(whole_, why);
+}
+
+}  // namespace valkeyxx::clients

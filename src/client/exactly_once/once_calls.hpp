@@ -1,0 +1,80 @@
+// What the requests of one client share that take effect once. Requires the engine's lock.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "client/connection/request.hpp"
+#include "client/exactly_once/eviction_check.hpp"
+#include "client/exactly_once/record_trial.hpp"
+#include "client/exactly_once/record_trimmer.hpp"
+#include "features/exactly_once/once_records.hpp"
+#include "features/exactly_once/once_script.hpp"
+
+namespace valkeyxx::clients {
+
+class once_calls {
+  public:
+    once_calls(engine& e, std::uint64_t client);
+
+    /// How far the node's clock is ahead of ours.
+    [[nodiscard]] std::chrono::milliseconds ahead(routing::node_id node) const noexcept {
+        return node < ahead_.size() ? ahead_[node] : std::chrono::milliseconds{0};
+    }
+    void learn_clock(routing::node_id node, std::chrono::milliseconds ahead);
+
+    /// The script for a script of the user.
+    std::shared_ptr<const features::once_script> script_with(std::string_view program);
+
+    /// Tells the observer that the request runs at most once, if it is the first such one with its name.
+    void tell_unsupported(const request& r, const char* why);
+
+    /// For the error of a request whose record is optional. True: it has not run, since the user has no right to
+    /// records. Optional ones are then left out, until a server keeps another record. With
+    /// `min_replicas_acknowledging`, only that of a transaction is optional.
+    [[nodiscard]] bool note_refusal(const request& r, const error& why) noexcept;
+    void note_record() noexcept { is_refused_ = false; }
+    [[nodiscard]] bool leaves_out_optional() const noexcept;
+    /// The reason for tell_unsupported() in that case.
+    static constexpr const char* no_right =
+        "the server refuses its record: allow what docs/reference/exactly-once.md lists under Rights";
+
+    /// Why a transaction whose record is optional does without it; nullptr: it asks for one.
+    [[nodiscard]] const char* obstacle_for_transactions(std::uint16_t slot) const noexcept;
+    static constexpr const char* too_old = "exactly-once transactions need Valkey, or Redis 7.0";
+    /// By config::min_replicas_acknowledging. A pattern has a number of its own.
+    [[nodiscard]] int least_replicas_for(const command_facts& write) const noexcept;
+    /// The request waits for at least so many.
+    void need_least_replicas(request& write) const noexcept;
+
+    /// Grows with each request that starts, except for the scripts that are sent in place of one.
+    [[nodiscard]] std::uint64_t requests_so_far() const noexcept;
+    /// Whether a call can start again without running after a later one of its caller.
+    /// @param requests  requests_so_far() after it had started
+    [[nodiscard]] bool can_restart_in_order(std::uint64_t requests) const noexcept;
+    void note_script() noexcept;
+
+    features::once_records records;
+    eviction_check eviction;
+    record_trimmer trimmer;
+    record_trial trial;
+
+  private:
+    engine& engine_;
+    std::vector<std::chrono::milliseconds> ahead_;                                              // by node
+    std::map<std::string, std::shared_ptr<const features::once_script>, std::less<>> scripts_;  // by the user's
+    std::set<std::string> unsupported_;                                                         // names of commands
+    std::uint64_t scripts_started_ = 0;
+    bool is_refused_ = false;
+    bool has_met_old_server_ = false;
+};
+
+/// Creates the object on first use.
+[[nodiscard]] once_calls& once_of(engine& e);
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,99 @@
+#include "client/exactly_once/once_choice.hpp"
+
+#include <memory>
+#include <new>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "client/engine/engine.hpp"
+#include "client/exactly_once/once_call.hpp"
+#include "client/exactly_once/once_calls.hpp"
+#include "features/exactly_once/once_plan.hpp"
+#include "features/exactly_once/outcome_request.hpp"
+
+namespace valkeyxx::clients {
+namespace {
+
+using features::once_form;
+using features::once_member;
+
+once_call& substitute_once(engine& e, request& r, once_form how, std::span<const once_member> commands,
+                           std::vector<request*> observed, const features::once_name* name = nullptr) {
+    auto call = std::make_unique<once_call>(e, r, how, commands, std::move(observed), name);
+    once_call& made = *call;
+    r.substitute_by(std::move(call));
+    return made;
+}
+
+// Returns why the request cannot take effect once; nullptr: it has its substitute.
+const char* try_to_substitute(engine& e, request& r, bool named, bool asked_for) {
+    std::string room;
+    const features::once_plan plan{detail::whole_request(r.bytes(), r.memory(), room), r.facts(), named, e.one_shard()};
+    if (plan.obstacle() != nullptr) return plan.obstacle();
+    const bool optional = !asked_for && plan.is_optional();
+    if (optional && once_of(e).leaves_out_optional()) return once_calls::no_right;
+    if (optional && plan.form() == once_form::transaction) {
+        if (const char* const why = once_of(e).obstacle_for_transactions(r.facts().slot)) {
+            once_of(e).need_least_replicas(r);
+            return why;
+        }
+    }
+    auto observed = e.report().follows(r) ? std::vector{&r} : std::vector<request*>{};
+    once_call& call = substitute_once(e, r, plan.form(), plan.commands(), std::move(observed), plan.name());
+    if (optional) call.make_record_optional();
+    return nullptr;
+}
+
+// Not for a command that the server will refuse, or whose parts take effect once.
+bool deserves_warning(const engine& e, const request& r) noexcept {
+    if (r.facts().route == key_route::cross_slot && !e.one_shard()) return false;
+    if (r.facts().how != handling::transaction && features::is_malformed({r.bytes(), &r.facts()})) return false;
+    return features::has_effect_twice(r.facts());
+}
+
+}  // namespace
+
+bool take_effect_once(engine& e, request& r) {
+    if (r.facts().how == handling::transaction && e.settings().once_prefix != features::usual_once_prefix &&
+        features::asks_for_outcome(r.bytes()))
+        return e.refuse_argument(r, "with config::once_prefix, find_outcome() cannot be part of a transaction");
+    const bool named = r.facts().how == handling::named_once;
+    const bool asked_for = named || r.facts().how == handling::once || r.wants(demand::exactly_once);
+    if ((!asked_for && !e.runs_once()) || r.order.without_record) return true;
+    if (named || r.facts().how == handling::once) r.facts().how = handling::ordinary;
+    // The parts of a command with a target come here one by one.
+    if (!named && (r.route.substitute || !routing::harmful_twice(r.facts()) || r.own().repeatable())) return true;
+
+    const char* why = nullptr;
+    if (r.route.session != nullptr) {
+        why = "it runs in a session, which cannot be continued on another connection";
+    } else if (r.wants(demand::own_target)) {
+        why = "its target names the nodes";
+    } else {
+        why = try_to_substitute(e, r, named, asked_for);
+    }
+    if (why == nullptr) return true;
+    if (asked_for)
+        return e.refuse_argument(
+            r, std::string{"it cannot take effect exactly once, so leave exactly_once() out: "} + why);
+    if (deserves_warning(e, r)) once_of(e).tell_unsupported(r, why);
+    return true;
+}
+
+void submit_together(engine& e, request& r, std::span<const once_member> commands, std::vector<request*> observed,
+                     std::optional<value>& replies) noexcept {
+    try {
+        // Then the group can be sent again.
+        const bool waits_for_memory = (e.policy_for(r).retries & retry_on::resources) != retry_on::nothing;
+        substitute_once(e, r, waits_for_memory ? once_form::with_memory : once_form::several, commands,
+                        std::move(observed))
+            .keep_replies_in(replies);
+    } catch (const std::bad_alloc&) {
+        e.no_memory(r, executed::no);
+        return;
+    }
+    e.submit(r);
+}
+
+}  // namespace valkeyxx::clients

@@ -1,0 +1,437 @@
+#include "client/fanout/scatter.hpp"
+
+#include <algorithm>
+#include <new>
+#include <utility>
+
+#include "base/brief_error.hpp"
+#include "client/engine/engine.hpp"
+#include "client/replication/confirmed_writes.hpp"
+#include "routing/fanout/joined_error.hpp"
+#include "routing/fanout/owner_split.hpp"
+#include "routing/option_rules.hpp"
+#include "routing/replication/replication.hpp"
+#include "routing/retry/redirect.hpp"
+#include "topology/age.hpp"
+
+namespace valkeyxx::clients {
+
+scatter::scatter(engine& e, request& whole, routing::spread how)
+    : engine_{e}, whole_{whole}, facts_{whole.facts()}, how_{how} {}
+
+scatter::scatter(engine& e, request& whole, target to, bool each)
+    : engine_{e}, whole_{whole}, facts_{whole.facts()}, to_{std::move(to)}, each_{each} {
+    // Sends it to each of the nodes to which the command would go without a target.
+    const bool by_itself = to_->to() == target::where::by_command || to_->to() == target::where::primary ||
+                           to_->to() == target::where::replica;
+    if (by_itself) how_ = routing::spread_of(facts_);
+}
+
+[[gnu::flatten]] void scatter::make_parts(std::size_t count) {
+    parts_ = std::make_unique<part[]>(count);
+    size_ = count;
+    std::size_t index = 0;
+    for (part& p : parts()) {
+        p.belong_to(engine_, *this, index++);
+        p.inherit(whole_);
+    }
+}
+
+// Sends a part to this very node. A replica gets reads on a READONLY connection, since it would redirect them to the
+// primary otherwise. With sentinels, replicas have no other connection.
+void scatter::pin_to(routing::node_id node) {
+    const auto& router = engine_.router();
+    const bool reading =
+        router.is_replica(node) && (engine_.of_service() || whole_.facts().info->has(command_flags::readonly));
+    destinations_.push_back({.at = router.at(node), .node = node, .reading = reading});
+}
+
+// Sends a part to the primary of a shard, even if another node becomes the primary meanwhile.
+void scatter::aim_at_shard_of(routing::node_id primary) {
+    destinations_.push_back({.at = engine_.router().at(primary), .node = primary, .follows_primary = true});
+}
+
+void scatter::aim_at_all_shards() {
+    const routing::router& router = engine_.router();
+    for (const routing::node_id head : router.primaries()) aim_at_shard_of(head);
+    is_for_all_shards_ = true;
+    if (!routing::concerns_all_keys(facts_)) return;
+    for (const routing::node_id node : router.primaries_without_slots()) {
+        if (!router.serves(node)) pin_to(node);
+    }
+}
+
+void scatter::aim_at_members(bool only_replicas) {
+    const routing::router& router = engine_.router();
+    for (const routing::node_id node : only_replicas ? router.replicas() : router.members()) pin_to(node);
+    if (!engine_.report().active()) return;
+    const std::string text = engine_.updater().left_out().warning_for(facts_.info->name, only_replicas);
+    if (!text.empty()) engine_.report().warn("nodes_left_out", errc::unknown_node, text);
+}
+
+// Its slots are with primaries that have parts of their own. The same holds for the keys of a node without slots that
+// has become a replica.
+bool scatter::is_needless(const destination& to, const error& why) const noexcept {
+    const routing::router& router = engine_.router();
+    if (!is_for_all_shards_ || each_ || wait_) return false;
+    if (!to.follows_primary) return why.server_code() == "READONLY";
+    const auto has_part = [&](routing::node_id primary) {
+        return std::ranges::any_of(destinations_, [&](const destination& other) {
+            return !router.has_merged(other.node) && router.head_of(other.node) == primary;
+        });
+    };
+    return router.has_merged(to.node) && std::ranges::all_of(router.heads(), has_part);
+}
+
+void scatter::aim_at_head_of(std::uint16_t slot) {
+    const auto head = engine_.router().primary(slot);
+    if (head != routing::no_node) aim_at_shard_of(head);
+}
+
+// Selects the node that answers a read if replicas may.
+void scatter::aim_at_reader() {
+    auto& router = engine_.router();
+    const bool reads = whole_.facts().info->has(command_flags::readonly);
+    if (facts_.route != key_route::slot) {
+        pin_to(router.default_node());
+    } else if (!reads || engine_.reads().has_promise(whole_)) {  // a part for one node cannot keep a promise
+        aim_at_head_of(facts_.slot);
+    } else if (const auto reader = routing::choose_reader(router, facts_.slot,
+                                                          routing::with_replicas(engine_.reads().policy_of(whole_)))
+                                       .node;
+               reader != routing::no_node) {
+        pin_to(reader);
+    }
+}
+
+void scatter::take_apart() {
+    split_ = how_ == routing::spread::owners ? routing::split_by_owner(whole_.bytes(), facts_, engine_.router())
+                                             : routing::split_by_slot(whole_.bytes(), facts_);
+    make_parts(split_.fragments.size());
+    auto next = parts().begin();
+    for (const routing::fragment& f : split_.fragments) (next++)->set_command(f.bytes, f.facts);
+    gather_.emplace(*facts_.info, split_.fragments, split_.places.size());
+    if (whole_.leases() != nullptr || whole_.has_caller()) return;
+    // There may be thousands of parts. If they run apart, those for one node share a connection.
+    const routing::lease_reason why = engine_.apart().reason_for(split_.fragments, whole_.own().apart());
+    if (why == routing::lease_reason::none) return;
+    call_leases& leases = leases_.emplace_back(engine_, why);
+    for (part& p : parts()) p.run_on(leases);
+}
+
+// A command that stops a script goes to the seed that reports no topology because of one; otherwise `no_node`.
+routing::node_id scatter::busy_seed() const noexcept {
+    if (engine_.router().ready() || !routing::stops_script(facts_)) return routing::no_node;
+    const routing::node_id seed = engine_.updater().busy_node();
+    if (seed == routing::no_node || how_ != routing::spread::one) return seed;
+    const auto& named = to_->nodes();
+    return named.size() == 1 && named.front() == engine_.router().at(seed) ? seed : routing::no_node;
+}
+
+void scatter::aim_at_nodes() {
+    if (const routing::node_id seed = busy_seed(); seed != routing::no_node) return pin_to(seed);
+    auto& router = engine_.router();
+    if (how_ == routing::spread::primaries) return aim_at_all_shards();
+    if (how_ == routing::spread::nodes) return aim_at_members(false);
+    switch (to_->to()) {
+        case target::where::all_primaries:
+            aim_at_all_shards();
+            return;
+        case target::where::all_nodes:
+            aim_at_members(false);
+            return;
+        case target::where::all_replicas:
+            aim_at_members(true);
+            return;
+        case target::where::random_node:
+            pin_to(whole_.own().bounded() ? router.random_primary() : router.random_member());
+            return;
+        case target::where::by_command:
+        case target::where::primary:
+            if (facts_.route == key_route::slot) {
+                aim_at_head_of(facts_.slot);
+            } else {
+                pin_to(router.default_node());
+            }
+            return;
+        case target::where::replica:
+            aim_at_reader();
+            return;
+        case target::where::default_node:
+            pin_to(router.default_node());
+            return;
+        case target::where::slot:
+            aim_at_head_of(to_->slot());
+            return;
+        case target::where::node:
+        case target::where::some_nodes:
+            for (const endpoint& each : to_->nodes()) {
+                const auto node = router.member_at(each);
+                if (node != routing::no_node) {
+                    pin_to(node);
+                } else {
+                    destinations_.push_back({.at = each});
+                }
+            }
+            return;
+    }
+}
+
+// No server corrects a choice of nodes that an outdated topology has made.
+std::optional<topology_need> scatter::needs() const noexcept {
+    // WAIT concerns only nodes that the client has used.
+    if (how_ == routing::spread::slots || routing::asks_for_replicas(facts_) || !needs_topology()) return std::nullopt;
+    // The caller of `each` sees which nodes have answered. A service goes on without its sentinels. A node
+    // that runs a script reports no topology.
+    topology_need need{.since = called_ - topology::age::most_for_all_nodes,
+                       .or_known = each_ || engine_.of_service() || routing::stops_script(facts_)};
+    if (how_ != routing::spread::one) return need;
+    const bool has_keys = facts_.route == key_route::slot && facts_.how != handling::names_slot;
+    const auto is_member = [this](const endpoint& at) { return engine_.router().member_at(at) != routing::no_node; };
+    switch (to_->to()) {
+        case target::where::all_primaries:
+        case target::where::all_nodes:
+        case target::where::all_replicas:
+            return need;
+        case target::where::slot:
+            if (has_keys || engine_.one_shard()) return std::nullopt;
+            return need;
+        case target::where::node:
+        case target::where::some_nodes:
+            if (std::all_of(to_->nodes().begin(), to_->nodes().end(), is_member)) return std::nullopt;
+            need.or_known = true;
+            return need;
+        default:
+            return std::nullopt;
+    }
+}
+
+// Writes that have followed ASK, or whose slot has moved since, are at other nodes than the topology says.
+void scatter::begin_wait() {
+    const auto others = writes_of(engine_).begin_wait(engine_.nodes().all());
+    wait_ = writes_of(engine_).now();
+    if (each_ || destinations_.empty()) return;
+    for (const routing::node_id node : others) {
+        if (std::ranges::find(destinations_, node, &destination::node) != destinations_.end()) continue;
+        destinations_.push_back({.at = engine_.router().at(node), .node = node});
+    }
+    add_waits_apart();
+}
+
+// WAIT counts for the writes of its own connection. So it is also sent on those of writes that ran apart, or
+// were confirmed.
+void scatter::add_waits_apart() {
+    std::vector<routing::node_id> nodes;
+    std::vector<std::shared_ptr<connection>> all;
+    for (const destination& to : destinations_) {
+        const routing::node_id node = to.node;
+        if (node == routing::no_node || std::find(nodes.begin(), nodes.end(), node) != nodes.end()) continue;
+        nodes.push_back(node);
+        if (!writes_of(engine_).connections_apart(node, all)) return;
+        const commit_group* const group = commits_of(engine_).group_of(node);
+        if (group == nullptr) continue;
+        for (const auto& link : group->links()) {
+            const auto on = link->on()->shared_from_this();
+            if (on->ready() && !link->is_lost() && std::ranges::find(all, on) == all.end()) all.push_back(on);
+        }
+    }
+    for (const auto& on : all) {
+        const routing::node_id node = on->node();
+        call_leases& leases = leases_.emplace_back(engine_, routing::lease_reason::apart);
+        destinations_.push_back({.at = on->at(),
+                                 .node = node,
+                                 .counts_on = connection_mark{*on},
+                                 .leases = &leases,
+                                 .lease = &leases.lease_for(node)});
+    }
+    wait_->asks_apart = true;
+}
+
+std::optional<error> scatter::objection_to_wait(const part& p, bool has_reply) const noexcept {
+    const destination& to = destinations_[p.index()];
+    const write_tracker& writes = writes_of(engine_);
+    auto why = has_reply ? writes.objection(to.node, *wait_) : std::nullopt;
+    // The writes that wait for a failover are those of other threads.
+    const bool passes = engine_.has_waiters() && !p.has_caller() && engine_.router().status(to.node).is_leaving();
+    if (!has_reply && !passes && engine_.nodes().has_waiting_for(to.node))
+        why = routing::error_for(routing::wait_ledger::doubt::retried);
+    if (!why && has_reply) why = writes.objection(p.answered_by(), *wait_);
+    if (!why && has_reply && to.leases != nullptr && !to.counts_on.is(*p.wire.on)) {
+        why = base::brief_error(errc::connection_lost, "the connection of a write that ran apart has ended");
+    }
+    if (!why) return std::nullopt;
+    return engine_.with_circumstances(p, *why, executed::no);
+}
+
+// If the replies are to be combined, no node may get a command that is refused for another one.
+std::optional<error> scatter::objection_to_nodes() const {
+    const auto is_replica = [this](const destination& to) {
+        return to.node != routing::no_node && !to.follows_primary && engine_.router().is_replica(to.node);
+    };
+    if (each_ || !whole_.own().any()) return std::nullopt;
+    return routing::objection_to(
+        whole_.own(), facts_,
+        {.way = routing::call_way::nodes, .at_replica = std::ranges::any_of(destinations_, is_replica)});
+}
+
+// WAIT has to follow the confirmed writes on their connections.
+bool scatter::can_start() const noexcept {
+    return !routing::asks_for_replicas(facts_) || !commits_of(engine_).has_queued_before(whole_);
+}
+
+void scatter::start() {
+    if (how_ == routing::spread::slots || how_ == routing::spread::owners) {
+        take_apart();
+        start_fragments();
+    } else {
+        aim_at_nodes();
+        if (auto why = objection_to_nodes()) {
+            whole_.move_to(request::place::nowhere);
+            return engine_.fail(whole_, *why, executed::no);
+        }
+        if (routing::asks_for_replicas(facts_)) begin_wait();
+        start_at_nodes();
+    }
+    one_done();
+}
+
+void scatter::start_fragments() noexcept {
+    open_.begin(size_);
+    if (how_ == routing::spread::slots && !each_) return start_plain();
+    for (part& p : parts()) engine_.submit(p);
+}
+
+void scatter::start_at_nodes() {
+    make_parts(destinations_.size());
+    gather_.emplace(*facts_.info, size_);
+    // From here on, nothing throws.
+    for (part& p : parts()) {
+        const destination& to = destinations_[p.index()];
+        p.set_command(whole_.bytes(), whole_.facts());
+        p.set_memory(whole_.memory());
+        p.facts().route = key_route::any;
+        if (to.follows_primary) {
+            p.lead_to_shard_of(to.node);
+        } else {
+            p.pin(to.node, to.reading);
+        }
+        if (to.leases != nullptr) {
+            p.run_on(*to.leases);
+            engine_.exclusive().lend(*to.counts_on.open(), *to.lease);
+        }
+    }
+    open_.begin(size_);
+    for (part& p : parts()) {
+        if (const destination& to = destinations_[p.index()]; to.node == routing::no_node) {
+            p.on_error(not_a_member(to.at));
+        } else if (auto why = wait_ ? objection_to_wait(p, false) : std::nullopt) {
+            p.on_error(*std::move(why));
+        } else {
+            engine_.submit(p);
+        }
+    }
+}
+
+error scatter::not_a_member(const endpoint& node) const noexcept {
+    try {
+        return error{errc::unknown_node, "the node is not part of the cluster"}.with(whole_.name(), node.text(), 0,
+                                                                                     executed::no);
+    } catch (const std::bad_alloc&) {
+        return error{{.code = errc::unknown_node}};
+    }
+}
+
+void scatter::give_up(giving_up why) noexcept {
+    open_.hold();
+    for (part& p : parts()) p.give_up(why);
+    one_done();
+}
+
+void scatter::postpone(io::time_point deadline) noexcept {
+    for (part& p : parts()) p.postpone(deadline);
+}
+
+bool scatter::unnoticed() const noexcept {
+    return std::ranges::all_of(parts(), is_unnoticed);
+}
+
+void scatter::replied(part& p, reply_view reply) noexcept {
+    if (p.has_waiting_siblings() && engine_.order().runs_again(p, reply)) return;
+    if (wait_) {
+        if (auto why = objection_to_wait(p, true)) return failed(p, *std::move(why));
+        writes_of(engine_).reported(p.answered_by());
+    }
+    if (each_) {
+        whole_.on_part(engine_.router().at(p.route.attempt.at()), reply);
+    } else {
+        keep(p.index(), reply);
+    }
+    one_done();
+}
+
+void scatter::failed(part& p, error why) noexcept {
+    const destination by_slot{};
+    const destination& to = destinations_.empty() ? by_slot : destinations_[p.index()];
+    if (is_needless(to, why)) {
+        ++needless_;
+        return one_done();
+    }
+    if (wait_ && to.node != routing::no_node) writes_of(engine_).reported(to.node);
+    const bool knows_only_its_slot = to.at.host.empty() && p.route.attempt.at() != routing::no_node;
+    const endpoint& where = knows_only_its_slot ? engine_.router().at(p.route.attempt.at()) : to.at;
+    try {
+        if (why.node().empty() && !where.host.empty()) {
+            why = why.with(why.command(), where.text(), why.attempts(), why.executed());
+        }
+        errors_.push_back(why);
+        // The node may have left. A part for one node is not retried, so nothing else starts a refresh. Nor does WAIT
+        // get a redirect from a node that has become a replica.
+        const bool unreachable = why == errc::cannot_connect || why == errc::connection_lost;
+        if ((unreachable && p.route.pinned != routing::no_node) || routing::is_wait_at_replica(why))
+            engine_.topology().want(routing::no_node);
+    } catch (const std::bad_alloc&) {
+        no_memory_ = true;
+    }
+    if (each_) whole_.on_part_error(where, std::move(why));
+    one_done();
+}
+
+void scatter::one_done() noexcept {
+    if (open_.one_done()) finish();
+}
+
+// The error of the whole command; nullopt: the replies suffice.
+std::optional<error> scatter::outcome() const {
+    if (size_ == 0) {
+        return error{errc::unknown_node, "there is no node to send it to"}.with(whole_.name(), {}, 0, executed::no);
+    }
+    if (each_ || errors_.empty()) return std::nullopt;
+    const bool one_is_enough = whole_.facts().info->response == response_policy::one_succeeded;
+    if (one_is_enough && errors_.size() != size_ - needless_) return std::nullopt;
+    return routing::joined_error(errors_, size_ - needless_);
+}
+
+void scatter::finish() noexcept {
+    std::optional<error> why;
+    std::optional<result<reply_view>> joined;
+    if (no_memory_) {
+        why = base::no_memory(executed::unknown);
+    } else {
+        try {
+            why = outcome();
+            if (!why && !each_) joined.emplace(gather_->joined());
+            if (joined && !*joined) why = joined->error().with(whole_.name(), {}, 0, executed::yes);
+        } catch (const std::bad_alloc&) {
+            why = base::no_memory(executed::unknown);
+        }
+    }
+    for (call_leases& leases : leases_) leases.give_back();
+    engine_.end_substitute(whole_, why ? &*why : nullptr);
+    if (why) {
+        whole_.on_error(*std::move(why));
+    } else {
+        whole_.on_reply(each_ ? reply_view{} : **joined);
+    }
+}
+
+}  // namespace valkeyxx::clients

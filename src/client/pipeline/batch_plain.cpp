@@ -1,0 +1,182 @@
+// The plain requests of a pipeline: see request.hpp. Their parts are not touched until they are tracked. Meanwhile the
+// place for its result has the number of a command.
+#include <algorithm>
+#include <cassert>
+#include <cstdint>
+#include <new>
+#include <span>
+
+#include "client/pipeline/batch.hpp"
+#include "client/pipeline/batch_part.hpp"
+
+namespace valkeyxx::detail {
+
+namespace {
+
+template <class Part>
+std::size_t index_in(std::span<const Part> parts, const Part* one) noexcept {
+    // NOLINTNEXTLINE(bugprone-pointer-arithmetic-on-polymorphic-object): the class is final
+    return static_cast<std::size_t>(one - parts.data());
+}
+
+std::size_t place_of(const clients::connection& on) noexcept {
+    return clients::node_connections::place_of(on.node(), on.reading());
+}
+
+}  // namespace
+
+// For plain_writer::write().
+class batch::cursor {
+  public:
+    cursor(batch& b, std::size_t first) noexcept
+        : entry_{b.commands_->entries_.data() + first},
+          end_{b.commands_->entries_.data() + b.size_},
+          bytes_{b.commands_->bytes_.data()},
+          part_{std::span{b.parts_.get(), b.size_}.subspan(first).begin()},
+          result_{b.out_.place_of(first)},
+          all_plain_{b.commands_->all_plain_} {}
+
+    [[nodiscard]] bool is_plain() const noexcept {
+        return entry_ != end_ &&
+               (all_plain_ || (entry_->target == 0 && detail::is_plain(entry_->facts, entry_->options)));
+    }
+    [[nodiscard]] clients::request* owner() const noexcept { return &*part_; }
+    [[nodiscard]] const command_facts& facts() const noexcept { return entry_->facts; }
+    [[nodiscard]] std::string_view bytes() const noexcept { return {bytes_ + entry_->at, entry_->size}; }
+    void advance(std::uint64_t number, const clients::connection& /*on*/) noexcept {
+        result_writer::begin(result_++, number);
+        ++entry_;
+        ++part_;
+    }
+    [[nodiscard]] std::size_t left() const noexcept { return static_cast<std::size_t>(end_ - entry_); }
+
+  private:
+    const pipeline::entry* entry_;
+    const pipeline::entry* end_;
+    const char* bytes_;
+    std::span<part>::iterator part_;
+    result_writer::place result_;
+    bool all_plain_;
+};
+
+void batch::start_each() noexcept {
+    for (std::size_t i = 0; i < size_; ++i) {
+        i = write_plain(i);
+        if (i == size_) break;
+        prepare(i);
+        submit(i);
+    }
+}
+
+std::size_t batch::write_plain(std::size_t first) noexcept {
+    if (!commands_->follows_ || caller_->once != 0 || leases_ || commands_->options_.replicas() != 0) return first;
+    try {
+        shares_.reserve(2 * engine_->router().known_nodes());  // see node_connections::place_of()
+    } catch (const std::bad_alloc&) {
+        return first;
+    }
+    const clients::plain_writer::run rest{.kind = protocol::entry_kind::plain_part,
+                                          .commands = size_ - first,
+                                          .bytes = commands_->bytes_.size() - commands_->entries_[first].at,
+                                          .tells = this};
+    return size_ - engine_->writer().write(cursor{*this, first}, rest).left();
+}
+
+void batch::written(clients::connection& on, std::size_t requests) noexcept {
+    if (plain_share* const known = share_of(on)) {
+        known->on = &on;
+        known->due += requests;
+    } else {
+        assert(shares_.size() < shares_.capacity());
+        shares_.push_back({.on = &on, .place = place_of(on), .due = requests});
+    }
+}
+
+auto batch::share_of(const clients::connection& on) noexcept -> plain_share* {
+    const std::size_t place = place_of(on);
+    const auto found = std::find_if(shares_.begin(), shares_.end(), [=](const auto& s) { return s.place == place; });
+    return found != shares_.end() ? &*found : nullptr;
+}
+
+std::size_t batch::index_of(const clients::request* r) const noexcept {
+    return index_in<part>({parts_.get(), size_}, static_cast<const part*>(r));
+}
+
+clients::request::taken batch::take_replies(const clients::unread_replies& offered) noexcept {
+    // If commands of this pipeline wait for a retry, a reply can mean more: see part::on_reply().
+    if (caller_->waiting != 0) return {};
+    const std::span<const part> own{parts_.get(), size_};
+    const auto results = out_.place_of(0);
+    const auto due = offered.due;
+    const resp::decoder& decoder = offered.decoder;
+    auto next = due.begin();
+    std::string_view rest = offered.bytes;
+    std::size_t offset = out_.appended();
+    for (; next != due.end() && next->kind() == protocol::entry_kind::plain_part; ++next) {
+        if (!clients::is_among(own, next->owner)) break;  // it belongs to the next pipeline, or to a split command
+        const std::size_t index = index_in(own, static_cast<const part*>(next->owner));
+        resp::node reply;
+        const std::size_t size = decoder.parse_value(rest, reply);
+        if (size == 0) break;
+        result_writer::refer(results + index, offset, reply);
+        rest.remove_prefix(size);
+        offset += size;
+    }
+    const auto replies = static_cast<std::size_t>(next - due.begin());
+    if (replies == 0) return {};
+    const clients::request::taken done{
+        .replies = replies,
+        .bytes = offered.bytes.size() - rest.size(),
+        .request_bytes = offered.request_bytes(commands_->entries_[index_of(due.front().owner)].size, replies)};
+    if (!out_.append(offered.bytes.substr(0, done.bytes))) {
+        for (const auto& entry : due.first(replies))
+            out_.store(index_of(entry.owner), error{{.code = errc::out_of_memory, .executed = executed::yes}});
+    }
+    if (engine_->report().wants_commands()) report_answered(offered, replies);
+    engine_->plain().answered(offered, replies);
+    share_of(offered.on)->due -= replies;
+    ended(replies);  // this object may be gone afterwards
+    return done;
+}
+
+// Commands with the same name that follow each other are reported together, unless each has had its start.
+void batch::report_answered(const clients::unread_replies& offered, std::size_t count) const noexcept {
+    const auto took = io::clock::now() - began_;
+    const bool has_starts = engine_->report().wants_starts();
+    const auto facts_of = [&](std::size_t i) -> const command_facts& {
+        return commands_->entries_[index_of(offered.due[i].owner)].facts;
+    };
+    for (std::size_t first = 0, last = 0; first != count; first = last) {
+        const command_facts& each = facts_of(first);
+        ++last;
+        while (!has_starts && last != count && facts_of(last).info == each.info) ++last;
+        engine_->report().answered(each, last - first, offered.from, took,
+                                   has_starts ? offered.due[first].owner->trace.started : nullptr);
+    }
+}
+
+// @param on  nullptr: not known any more
+void batch::before_tracking(std::size_t index, const clients::connection* on) noexcept {
+    if (on != nullptr) --share_of(*on)->due;
+    first_open_ = std::min(first_open_, index);
+    prepare(index);
+    parts_[index].set_number(out_.take_number(index));
+    parts_[index].trace.began = began_;
+}
+
+void batch::track_all() noexcept {
+    if (engine_->inherited()) {  // the connections belong to the parent process
+        for (std::size_t i = 0; i < size_; ++i) {
+            if (!out_.has_number(i)) continue;
+            before_tracking(i, nullptr);
+            parts_[i].move_to(clients::request::place::plain);
+        }
+        shares_.clear();
+        return;
+    }
+    for (const plain_share& s : shares_) {
+        if (s.due != 0) s.on->track_plain();
+    }
+}
+
+}  // namespace valkeyxx::detail

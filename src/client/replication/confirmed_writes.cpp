@@ -1,0 +1,297 @@
+#include "client/replication/confirmed_writes.hpp"
+
+#include <algorithm>
+#include <cassert>
+#include <new>
+#include <utility>
+
+#include "base/brief_error.hpp"
+#include "client/connection/wrapped_command.hpp"
+#include "client/engine/engine.hpp"
+#include "client/replication/write_tracker.hpp"
+#include "routing/replication/confirmation_rules.hpp"
+#include "routing/replication/replication.hpp"
+
+namespace valkeyxx::clients {
+namespace {
+
+// With fewer, the system calls cost more than the primary gains.
+constexpr std::size_t enough_to_send = 40;
+
+wrapped_command::effect effect_of(const request& write, reply_view reply) noexcept {
+    if (write.is_wrapped()) return write.wrapped()->effect_of(reply);
+    // After a null, a watched key has changed, or the time to block is over.
+    const command_facts& facts = write.facts();
+    const bool has_not_run = reply.is_null() && (facts.how == handling::blocks || facts.info->id == command_id::exec);
+    return has_not_run ? wrapped_command::effect::none : wrapped_command::effect::replicated;
+}
+
+}  // namespace
+
+confirmed_writes::confirmed_writes(engine& e) noexcept : engine_{e}, doubts_{e.one_shard()} {}
+
+std::unique_ptr<replica_wait> confirmed_writes::make_wait() {
+    return std::make_unique<replica_wait>(engine_, static_cast<replica_wait::owner&>(*this), doubts_, ++waits_made_);
+}
+
+// --- the way to a connection ---
+
+bool confirmed_writes::is_before(const command_facts& command, routing::node_id node) const noexcept {
+    const commit_group* const group = group_of(node);
+    return group != nullptr && group->has_unanswered() &&
+           entered_.has_since(routing::keys_behind(command, true), group->first_open());
+}
+
+bool confirmed_writes::has_queued_before(const request& r) const noexcept {
+    return std::ranges::any_of(active_, [&r](const commit_group* group) { return group->has_queued_before(r); });
+}
+
+// An unconfirmed write must be known, so that no earlier write is repeated after it, and so that WAIT counts for it.
+bool confirmed_writes::needs_tracking(const command_facts& command) const noexcept {
+    if (command.info->has(command_flags::readonly))
+        return is_active_ && is_before(command, engine_.router().primary(command.slot));
+    return engine_.settings().confirmed_by != 0 || is_active_ || writes_of(engine_).has_writes_apart();
+}
+
+// After the user's MULTI, commands are only queued. Their EXEC is confirmed.
+void confirmed_writes::choose_replicas(request& r) {
+    const bool has_asked = r.is_confirmed();
+    // A group has the facts of only one of its commands, and the number for all.
+    int replicas = r.wants(demand::for_group)
+                       ? r.own().replicas()
+                       : routing::replicas_for(r.facts(), r.own(), engine_.settings().confirmed_by);
+    if (session_binding* const session = r.session(); session != nullptr && session->in_multi() && replicas != 0) {
+        const bool is_exec = r.facts().info->id == command_id::exec;
+        if (!is_exec) session->note_queued_write();
+        if (!has_asked && !(is_exec && session->has_queued_write())) replicas = 0;
+    }
+    if (replicas != 0 || has_asked) r.need_replicas(replicas);
+    if (replicas != 0) engine_.plain().note_confirmed_write();
+}
+
+// The parts of a command that is split are noted by themselves.
+void confirmed_writes::begin_write(const request& r) {
+    const command_facts& facts = r.facts();
+    if (!written_.has_begun()) {
+        if (!r.is_confirmed() || routing::second_run_of(facts) != routing::second_run::overwrites) return;
+        written_.begin();
+    }
+    const bool is_split = facts.route == key_route::cross_slot && !engine_.one_shard();
+    if (!is_split && !r.route.substitute && routing::may_be_replicated(facts))
+        written_.note(facts, r.is_wrapped() ? std::string_view{} : r.bytes(), r.number());
+}
+
+bool confirmed_writes::divert(request& r, const routing::step& s) {
+    const bool is_confirmed = r.is_confirmed();
+    if (!r.is_from_user() || (s.reading && !is_confirmed)) return false;
+    if (r.terms().stands_alone || s.apart || engine_.apart().runs_apart(r))  // It has a connection of its own.
+        return is_confirmed && r.facts().how == handling::blocks && !offsets_.admits(r, s.node);
+    if (s.reading) {  // The replica that the request names may have been promoted.
+        engine_.exclusive().send(r, s.node, true, false);
+        return true;
+    }
+    if (!is_confirmed && !(routing::is_same_on_any_connection(r.facts()) && is_before(r.facts(), s.node))) return false;
+    // After ASK, the other commands of its caller wait for its reply: see request_dispatcher::send_ahead().
+    const auto ahead = r.has_caller() && s.asking ? std::optional{engine_.order().sending_apart(r)} : std::nullopt;
+    enter(r, s);
+    if (ahead) engine_.order().sent_apart(groups_[s.node], *ahead);
+    return true;
+}
+
+void confirmed_writes::enter(request& r, const routing::step& s) {
+    if (s.node >= groups_.size() || !groups_[s.node]) {
+        entered_.reserve();
+        groups_.resize(std::max(groups_.size(), engine_.router().known_nodes()));
+        active_.reserve(groups_.size());
+        auto made = std::make_shared<commit_group>(engine_, static_cast<commit_group::owner&>(*this), s.node);
+        engine_.nodes().add_side_channel(s.node, made);
+        groups_[s.node] = std::move(made);
+    }
+    commit_group& group = *groups_[s.node];
+    // The call of a thread has no order with those of other threads.
+    const bool after_shared =
+        !engine_.has_waiters() || r.has_caller() || engine_.recovery().abandoned().precede(r.facts());
+    const bool was_idle = group.is_idle();
+    r.route.asking = s.asking;
+    group.enter(r, ++turns_, after_shared);
+    entered_.note(r.is_confirmed() ? routing::keys_behind(r.facts(), true) : routing::keys_reached_by(r.facts()),
+                  turns_);
+    if (r.is_confirmed()) r.at_end.remove(on_end::tell_write);  // the group reports its connections instead
+    if (was_idle && std::ranges::find(active_, &group) == active_.end()) active_.push_back(&group);
+    is_active_ = true;
+    has_enough_ = has_enough_ || group.queued() == enough_to_send;
+}
+
+void confirmed_writes::send_ahead() noexcept {
+    has_enough_ = false;
+    // NOLINTNEXTLINE(modernize-loop-convert): as in step()
+    for (std::size_t i = 0; i < active_.size(); ++i) {
+        if (active_[i]->queued() >= enough_to_send) active_[i]->send_due();
+    }
+}
+
+bool confirmed_writes::can_ask(const own_wait& own) noexcept {
+    return own.wait->has_writes() && own.wait->can_ask() && own.wait->on()->backlog() == 0;
+}
+
+// Its session or pipeline may go on.
+bool confirmed_writes::is_over(const own_wait& own) noexcept {
+    return own.wait->is_lost() || (!own.wait->has_writes() && !own.wait->has_asked());
+}
+
+bool confirmed_writes::can_step() const noexcept {
+    return std::ranges::any_of(active_, [](const commit_group* g) { return g->can_step() || g->is_idle(); }) ||
+           std::ranges::any_of(own_waits_, [](const own_wait& own) { return can_ask(own) || is_over(own); });
+}
+
+void confirmed_writes::step() noexcept {
+    // NOLINTNEXTLINE(modernize-loop-convert): a request may go on to another group
+    for (std::size_t i = 0; i < active_.size(); ++i) active_[i]->step();
+    std::erase_if(active_, [](const commit_group* group) { return group->is_idle(); });
+    for (std::size_t i = own_waits_.size(); i-- != 0;) {
+        if (can_ask(own_waits_[i])) own_waits_[i].wait->ask();
+        if (!is_over(own_waits_[i])) continue;
+        connection_lease lease{.on = own_waits_[i].wait->detach()};
+        const bool holds = own_waits_[i].holds;
+        own_waits_.erase(own_waits_.begin() + static_cast<std::ptrdiff_t>(i));
+        if (holds && !engine_.closed()) engine_.exclusive().give_back(lease);
+    }
+    is_active_ = !active_.empty() || !own_waits_.empty();
+}
+
+void confirmed_writes::topology_changed() noexcept {
+    // NOLINTNEXTLINE(modernize-loop-convert): as in step()
+    for (std::size_t i = 0; i < active_.size(); ++i) active_[i]->send_back_moved();
+}
+
+void confirmed_writes::close(const error& why) noexcept {
+    for (commit_group* const group : active_) group->close(why);
+    for (const own_wait& own : own_waits_) own.wait->lost(why);
+    step();
+}
+
+// --- replies ---
+
+replica_wait& confirmed_writes::wait_on(connection& c) {
+    if (c.is_in_side_channel()) return *replica_wait::of(c);
+    auto found = std::ranges::find_if(own_waits_, [&c](const own_wait& own) { return own.wait->on() == &c; });
+    if (found == own_waits_.end()) {
+        own_waits_.push_back({.wait = make_wait()});
+        found = own_waits_.end() - 1;
+        found->wait->attach(c.shared_from_this());
+        is_active_ = true;
+    }
+    found->holds = found->holds || !c.held();
+    c.hold(true);
+    return *found->wait;
+}
+
+void confirmed_writes::replied(request& write, reply_view reply) noexcept try {
+    connection& on = *write.wire.on;
+    const wrapped_command::effect effect = effect_of(write, reply);
+    if (effect == wrapped_command::effect::not_replicated) return put_off(write);
+    if (effect == wrapped_command::effect::none) return confirmed(write, reply);
+    assert(on.exclusive());
+    // The rest of the engine goes on as if the write had ended.
+    write.waited.has_run = true;
+    if (write.at_end.take(on_end::tell_node)) engine_.gate().probe_ended(write, nullptr);
+    if (write.at_end.take(on_end::tell_write)) writes_of(engine_).written(write);
+    if (write.has_waiting_siblings()) engine_.order().fail_overtaken(write);
+    wait_on(on).keep(write, reply);
+} catch (const std::bad_alloc&) {
+    write.waited.has_run = true;
+    write.move_to(request::place::nowhere);
+    engine_.no_memory(write, executed::yes);
+}
+
+void confirmed_writes::put_off(request& write) {
+    write.waited.has_run = true;
+    write.wrapped()->repeats_after_reply();
+    write.route.last_error = error{errc::timed_out, "the primary refuses writes, so no replica can confirm it"};
+    write.move_to(request::place::nowhere);
+    engine_.recovery().put_off(write);
+}
+
+void confirmed_writes::confirmed(request& write, reply_view reply) noexcept {
+    write.waited.has_run = false;
+    engine_.finished(write, nullptr);
+    write.on_reply(reply);
+}
+
+// Another connection of the same group that waits for as many replicas has only later writes.
+bool confirmed_writes::has_other_write(const replica_wait& asking, routing::order_key keys) const noexcept {
+    const connection& on = *asking.on();
+    const auto has_write = [&](const replica_wait& other) {
+        return &other != &asking && other.on()->node() == on.node() && other.has_write_for(keys);
+    };
+    if (std::ranges::any_of(own_waits_, [&](const own_wait& own) { return has_write(*own.wait); })) return true;
+    const commit_group* const group = group_of(on.node());
+    return group != nullptr && std::ranges::any_of(group->links(), [&](const auto& link) {
+               return (!on.is_in_side_channel() || link->replicas() > asking.replicas()) && has_write(*link);
+           });
+}
+
+// A second run must be passed on to the replicas, and must not undo a later write.
+bool confirmed_writes::may_repeat(const request& write) const noexcept {
+    if (engine_.closed() || write.session() != nullptr) return false;
+    if (!routing::is_replicated_each_time(write.facts()) || !engine_.recovery().may_be_retried(write)) return false;
+    const bool has_no_order = !write.has_caller() && (engine_.has_waiters() || write.own().apart());
+    if (write.is_wrapped() || has_no_order) return true;
+    return written_.has_begun() && !written_.follow(write.facts(), write.bytes(), write.number());
+}
+
+void confirmed_writes::not_confirmed(request& write, const error& why, bool may_pass) noexcept {
+    if (why == errc::server_error) offsets_.refused_by(write.answered_by());
+    if (!may_pass || !may_repeat(write)) {
+        if (may_pass && !engine_.closed()) engine_.updater().want(io::clock::now());
+        return engine_.fail(write, why, executed::yes);
+    }
+    engine_.proceed(write, [&] {
+        if (write.is_wrapped()) write.wrapped()->repeats_after_reply();
+        engine_.recovery().repeat(write, why);
+    });
+}
+
+// --- requests that are given up ---
+
+// The WAIT for it may not have been sent, since another connection waits for the same replicas.
+int confirmed_writes::count_for(const request& write) const noexcept {
+    const connection& on = *write.wire.on;
+    int count = replica_wait::of(on)->last_count();
+    if (on.is_in_side_channel()) {
+        for (const auto& link : groups_[on.node()]->links()) count = std::max(count, link->last_count());
+    }
+    return std::min(count, write.own().replicas() - 1);
+}
+
+void confirmed_writes::give_up(request& write, giving_up why) noexcept {
+    const auto on = write.wire.on->shared_from_this();
+    error reason = base::brief_error(why == giving_up::cancelled ? errc::cancelled : errc::timed_out, "cancelled");
+    try {
+        if (why == giving_up::expired) reason = routing::too_few_replicas(count_for(write), write.own().replicas());
+    } catch (const std::bad_alloc&) {
+        reason = error{{.code = errc::timed_out}};
+    }
+    write.holder().remove(write);
+    in_doubt(write, on.get());
+    if (why == giving_up::expired && on->suspected()) on->timed_out(io::clock::now());
+    // The next command of a session would have to wait for the WAIT.
+    const replica_wait& wait = *replica_wait::of(*on);
+    if (why == giving_up::cancelled && !on->is_in_side_channel() && !wait.has_writes() && wait.has_asked())
+        on->fail(base::brief_error(errc::client_closed, "its command was cancelled"));
+    engine_.fail(write, reason, executed::yes);
+}
+
+void confirmed_writes::in_doubt(request& write, connection* on) noexcept {
+    // WAIT on this connection does not count for an earlier attempt.
+    if (on != nullptr && on->is_in_side_channel() && !write.may_have_run_before()) {
+        replica_wait::of(*on)->owe(write, engine_.next_number());
+    } else {
+        doubts_.add(routing::doubtful_writes::no_carrier,
+                    {routing::keys_behind(write.facts(), engine_.one_shard()), write.own().replicas()},
+                    engine_.next_number(), io::clock::now());
+    }
+    write.need_replicas(0);  // it is noted once
+}
+
+}  // namespace valkeyxx::clients

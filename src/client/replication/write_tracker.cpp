@@ -1,0 +1,146 @@
+#include "client/replication/write_tracker.hpp"
+
+#include <new>
+#include <utility>
+
+#include "client/engine/engine.hpp"
+#include "routing/replication/replication.hpp"
+
+namespace valkeyxx::clients {
+
+bool write_tracker::awaits_write() const noexcept {
+    return engine_.counters().commands < awaits_until_ && ledger_.has_writes_apart();
+}
+
+void write_tracker::watch(request& r) noexcept {
+    const bool is_followed = engine_.tracks_all_for().has_other_than(tracking::named_replica) ||
+                             (engine_.plain().has_confirmed_writes() && !r.is_confirmed());
+    if ((!is_followed && r.has_free_choice()) || r.route.substitute || !routing::is_replicated(r.facts())) return;
+    r.at_end.add(on_end::tell_write);
+    const routing::lease_reason of_connection = r.leases() != nullptr ? r.leases()->reason() : r.lease_reason();
+    if (!routing::terms_of(of_connection).like_shared)
+        exclusive_writer_ = engine_.driven() == drive::by_waiters ? io::this_thread_id() : io::thread_id{};
+}
+
+void write_tracker::written(const request& r) noexcept {
+    connection& on = *r.wire.on;
+    if (on.reading()) return;
+    const bool ran_apart = on.exclusive() && r.terms().like_shared;
+    if (ran_apart) {
+        written_apart(r, on);
+    } else {
+        if (!routing::is_replicated(r.facts())) return;
+        ledger_.wrote(on.node(), !on.exclusive());
+        if (!on.exclusive()) {
+            ledger_.wrote_as(on.node(), r.number());
+            forget_carriers_before(r, on.node());
+        }
+    }
+    if (r.may_have_run_before() && !routing::is_replicated_each_time(r.facts())) ledger_.wrote_before(on.node());
+    const auto& router = engine_.router();
+    const bool by_slot = r.facts().route == key_route::slot;
+    if (by_slot ? router.primary(r.facts().slot) != on.node() : !router.is_primary(on.node())) {
+        ledger_.is_not_owner(on.node());
+    }
+    if (ran_apart) engine_.apart().review();  // The result of awaits_write() may have changed.
+}
+
+void write_tracker::written_apart(const request& r, connection& on) noexcept {
+    constexpr std::uint64_t most_awaited = 10'000;  // commands; a client that only reads gets plain requests again
+    forget_carriers_before(r, on.node());
+    if (routing::is_replicated_each_time(r.facts())) ledger_.wrote_as(on.node(), r.number());
+    carried_by(on);
+    if (!on.is_in_side_channel()) awaits_until_ = engine_.counters().commands + most_awaited;
+}
+
+void write_tracker::carried_by(connection& on) noexcept {
+    const std::uint64_t last_started = engine_.counters().commands;
+    forget_ended_carriers();
+    std::erase_if(carriers_, [&on](const carrier& c) { return c.on.is(on); });
+    ledger_.wrote_apart(on.node(), last_started);
+    if (!on.ready()) return ledger_.apart_connection_ended(on.node());
+    try {
+        carriers_.push_back({.on = connection_mark{on}, .node = on.node(), .until = last_started});
+    } catch (const std::bad_alloc&) {
+        ledger_.apart_connection_ended(on.node());
+    }
+}
+
+void write_tracker::forget_carriers_before(const request& r, routing::node_id node) noexcept {
+    if (carriers_.empty() || !routing::is_replicated_each_time(r.facts())) return;
+    std::erase_if(carriers_, [&](const carrier& c) { return c.node == node && c.until < r.number(); });
+}
+
+void write_tracker::forget_ended_carriers() noexcept {
+    for (const carrier& c : carriers_) {
+        if (!c.on.open()) ledger_.apart_connection_ended(c.node);
+    }
+    std::erase_if(carriers_, [](const carrier& c) { return !c.on.open(); });
+}
+
+// A later write on the shared connection may have changed nothing. So each connection that is free is asked.
+bool write_tracker::connections_apart(routing::node_id node, std::vector<std::shared_ptr<connection>>& into) {
+    forget_ended_carriers();
+    const bool is_needed = ledger_.has_writes_apart(node);
+    bool has_all = ledger_.can_ask_apart(node);
+    for (const carrier& c : carriers_) {
+        if (c.node != node) continue;
+        if (auto on = c.on.open(); on->is_in_side_channel() || engine_.exclusive().is_free(*on)) {
+            into.push_back(std::move(on));
+        } else if (is_needed) {
+            has_all = false;
+        }
+    }
+    return has_all;
+}
+
+void write_tracker::sent_again(const request& r, routing::node_id from, const routing::step& next) {
+    if (next.act == routing::action::finish || !r.has_free_choice()) return;
+    if (!routing::is_replicated(r.facts())) return;
+    ledger_.reserve(engine_.router().known_nodes());
+    if (from != routing::no_node) ledger_.retries(from);
+    if (!next.asking) return;
+    ledger_.may_write(next.node);
+    ledger_.is_not_owner(next.node);
+}
+
+void write_tracker::assume_writes(const connection& shared) noexcept {
+    if (!engine_.tracks_all_for().has(tracking::wait) && shared.has_carried_commands() && shared.has_carried_writes())
+        ledger_.may_write(shared.node());
+}
+
+void write_tracker::slots_left(routing::node_id node, const connection* shared) {
+    ledger_.reserve(engine_.router().known_nodes());
+    if (shared != nullptr) {
+        assume_writes(*shared);
+        if (shared->backlog() != 0) ledger_.may_write(node);
+    }
+    ledger_.is_not_owner(node);
+}
+
+void write_tracker::ended(const connection& shared) noexcept {
+    assume_writes(shared);
+    ledger_.connection_ended(shared.node());
+}
+
+std::vector<routing::node_id> write_tracker::begin_wait(std::span<const std::shared_ptr<connection>> shared) {
+    ledger_.reserve(engine_.router().known_nodes());
+    if (engine_.tracks_all_for().has(tracking::wait)) return ledger_.former_owners();
+    for (const auto& c : shared) {
+        if (c && !c->reading() && ((c->has_carried_commands() && c->has_carried_writes()) || c->backlog() != 0))
+            ledger_.may_write(c->node());
+    }
+    engine_.tracks_all_for().add(tracking::wait);
+    return ledger_.former_owners();
+}
+
+auto write_tracker::now() const noexcept -> ticket {
+    return {.begun = ledger_.begin_wait(), .own_exclusive = exclusive_writer_ == io::this_thread_id()};
+}
+
+std::optional<error> write_tracker::objection(routing::node_id node, ticket begun) const noexcept {
+    const auto why = ledger_.doubt_at(node, begun.begun, begun.own_exclusive);
+    return why == routing::wait_ledger::doubt::apart && begun.asks_apart ? std::nullopt : routing::error_for(why);
+}
+
+}  // namespace valkeyxx::clients
