@@ -1,6 +1,6 @@
 #include "routing/layout_rule.hpp"
 
-#include "routing/retry/redirect.hpp"
+#include "routing/own_queries.hpp"
 #include "topology/cluster_reply.hpp"
 
 namespace valkeyxx::routing {
@@ -25,8 +25,9 @@ auto layout_rule::after(const result<reply_view>& answer, std::optional<bool> in
     const error& why = answer.error();
     unanswered_in_a_row_ = is_unanswered(why) && in_cluster != true ? unanswered_in_a_row_ + 1 : 0;
     if (unanswered_in_a_row_ >= (is_standalone ? 1 : unanswered_by_proxy)) return verdict::one_server;
-    const bool is_refused = why == errc::server_error && why.which() != errc::authentication_failed;
-    return is_refused && (is_standalone || !may_answer_later(why)) ? verdict::one_server : verdict::ask_again;
+    const query_outcome outcome = outcome_of(answer);
+    return is_declined(outcome) || (is_standalone && outcome == query_outcome::busy) ? verdict::one_server
+                                                                                     : verdict::ask_again;
 }
 
 auto layout_rule::calls_after(const error& why, bool is_recent, bool fails_fast) noexcept -> failing {

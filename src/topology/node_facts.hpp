@@ -24,8 +24,6 @@ struct cluster_facts {
     std::size_t known_nodes = 0;  ///< also those that have failed or have no slots
 };
 
-/// CLUSTER INFO in RESP.
-inline constexpr std::string_view cluster_info_question = "*2\r\n$7\r\nCLUSTER\r\n$4\r\nINFO\r\n";
 /// nullopt: the reply does not contain them (an error, such as NOPERM). Source: https://valkey.io/commands/cluster-info
 std::optional<cluster_facts> read_cluster_info(reply_view reply);
 
@@ -42,8 +40,6 @@ struct role_facts {
 
 /// nullopt: the reply has an unexpected type. Source: https://valkey.io/commands/role
 std::optional<role_facts> read_role(reply_view reply);
-/// Asks for the role on a connection in RESP3. Every user may run it.
-inline constexpr std::string_view hello_question = "*2\r\n$5\r\nHELLO\r\n$1\r\n3\r\n";
 /// Whether the reply to HELLO or ROLE is that of a replica.
 bool says_replica(reply_view reply) noexcept;
 /// nullopt: the reply does not say the role. Source: https://valkey.io/commands/info

@@ -35,8 +35,7 @@ void channel_check::ask(routing::node_id node, io::time_point now) {
     entry.pace = topology::check_pace{now};
     if (!entry.question) {
         entry.question = std::make_unique<internal_query>(
-            engine_, node,
-            internal_query::plain(std::string{topology::cluster_info_question}, command_id::cluster_info),
+            engine_, node, routing::query_of(routing::question::cluster_info),
             [this, node](const result<reply_view>& answer) {
                 const auto facts = answer ? topology::read_cluster_info(*answer) : std::nullopt;
                 if (facts && facts->is_cut_off) {

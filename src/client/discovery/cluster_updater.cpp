@@ -4,8 +4,6 @@
 
 #include "client/discovery/topology_exchange.hpp"
 #include "client/engine/engine.hpp"
-#include "client/engine/requests/internal_query.hpp"
-#include "command_core/table.hpp"
 #include "routing/retry/not_offered.hpp"
 #include "topology/cluster_reply.hpp"
 
@@ -25,46 +23,6 @@ constexpr std::size_t between_seeds = 16;  // after so many other nodes in a row
 constexpr auto topology_lifetime = 60s;
 
 }  // namespace
-
-// Sends CLUSTER INFO and CLUSTER SLOTS to one node, in this order on one connection. So the facts are known when the
-// slots arrive.
-class cluster_updater::probe final {
-  public:
-    probe(cluster_updater& updater, routing::node_id node, std::uint64_t refresh)
-        : refresh_{refresh},
-          info_{updater.engine_, node,
-                internal_query::plain(std::string{topology::cluster_info_question}, command_id::cluster_info),
-                // The user may not be allowed to run CLUSTER INFO. The slots suffice.
-                [this](const auto& answer) {
-                    if (answer) facts_ = topology::read_cluster_info(*answer);
-                }},
-          slots_{updater.engine_, node,
-                 internal_query::plain("*2\r\n$7\r\nCLUSTER\r\n$5\r\nSLOTS\r\n", command_id::cluster_slots),
-                 [this, &updater](const auto& answer) {
-                     if (answer) {
-                         updater.answered(*this, *answer);
-                     } else {
-                         updater.failed(*this, answer.error());
-                     }
-                 }} {}
-
-    void ask(io::time_point deadline) {
-        info_.ask(deadline);
-        slots_.ask(deadline);
-    }
-
-    [[nodiscard]] bool idle() const noexcept { return info_.idle() && slots_.idle(); }
-    [[nodiscard]] routing::node_id node() const noexcept { return slots_.node(); }
-    [[nodiscard]] std::uint64_t refresh() const noexcept { return refresh_; }
-    [[nodiscard]] const std::optional<topology::cluster_facts>& facts() const noexcept { return facts_; }
-    [[nodiscard]] const request& question() const noexcept { return slots_; }
-
-  private:
-    std::uint64_t refresh_;
-    std::optional<topology::cluster_facts> facts_;
-    internal_query info_;
-    internal_query slots_;
-};
 
 cluster_updater::cluster_updater(engine& e)
     : node_watching_updater{e},
@@ -117,7 +75,6 @@ void cluster_updater::break_off() noexcept {
 }
 
 void cluster_updater::start(io::time_point now) {
-    std::erase_if(probes_, [](const auto& p) { return p->idle(); });
     ++refresh_;
     const bool tries_all = std::exchange(demanded_since_, false) || !engine_.router().ready();
     engine_.topology().refresh_started();
@@ -201,38 +158,47 @@ void cluster_updater::ask_next(io::time_point now) {
     candidates_.pop_back();
     ++open_;
     const auto limit = std::min<io::clock::duration>(engine_.settings().connect_timeout, longest_question);
-    probes_.push_back(std::make_unique<probe>(*this, last_asked_, refresh_));
+    const auto p = std::make_shared<probe>(probe{.node = last_asked_, .refresh = refresh_});
     engine_.timers().add(*this, now + second_node_after);
-    probes_.back()->ask(now + limit);
+    // Both queries use one connection, so the facts are known when the slots arrive. If the user has no right to
+    // CLUSTER INFO, the slots suffice.
+    engine_.queries().ask(p->node, routing::query_of(routing::question::cluster_info), now + limit,
+                          [p](const auto& answer) {
+                              if (answer) p->facts = topology::read_cluster_info(*answer);
+                          });
+    engine_.queries().ask(
+        p->node, routing::query_of(routing::question::cluster_slots), now + limit,
+        [this, p](const auto& answer) { answer ? answered(*p, *answer) : failed(*p, answer.error()); });
 }
 
-void cluster_updater::answered(probe& p, reply_view slots) {
-    if (p.refresh() != refresh_ || !policy_.running() || stopped_) return;
-    auto map = topology::read_cluster_slots(slots, engine_.router().host_of(p.node()));
+void cluster_updater::answered(const probe& p, reply_view slots) {
+    if (p.refresh != refresh_ || !policy_.running() || stopped_) return;
+    connection& on = engine_.nodes().connection_to(p.node);
+    auto map = topology::read_cluster_slots(slots, engine_.router().host_of(p.node));
     if (!map) {
         unreadable_ = true;
         failed(p, map.error());
         return;
     }
     if (map->covered_slots() == 0) {
-        node_connections::try_other_addresses(p.question());  // the node is outside of the cluster
+        node_connections::try_other_addresses(on);  // the node is outside of the cluster
         failed(p, error{errc::no_topology, std::string{topology::of_no_cluster}});
         return;
     }
     using relation = topology::cluster_identity::relation;
-    const handshaker& greeting = p.question().wire.on->greeting();
+    const handshaker& greeting = on.greeting();
     const topology::cluster_identity its{*map, greeting.node_id()};
     const relation related =
-        greeting.is_anonymous() ? relation::same : engine_.router().identity().relation_to(its, url_.is_seed(p.node()));
+        greeting.is_anonymous() ? relation::same : engine_.router().identity().relation_to(its, url_.is_seed(p.node));
     if (related == relation::other) {
-        url_.met_other_cluster(p.node(), its);
-        p.question().wire.on->renew();
+        url_.met_other_cluster(p.node, its);
+        on.renew();
         failed(p, error{errc::no_topology, std::string{topology::of_other_cluster}});
         return;
     }
-    const bool is_cut_off = p.facts() && p.facts()->is_cut_off;
-    if (is_cut_off && !engine_.router().serves(p.node())) node_connections::try_other_addresses(p.question());
-    url_.answered(p.node(), !is_cut_off && related == relation::same);
+    const bool is_cut_off = p.facts && p.facts->is_cut_off;
+    if (is_cut_off && !engine_.router().serves(p.node)) node_connections::try_other_addresses(on);
+    url_.answered(p.node, !is_cut_off && related == relation::same);
     if (engine_.settings().require_full_coverage && map->covered_slots() < slot_count) {
         failed(p, error{errc::no_topology, "it knows the nodes of " + std::to_string(map->covered_slots()) +
                                                " of the " + std::to_string(slot_count) +
@@ -241,7 +207,7 @@ void cluster_updater::answered(probe& p, reply_view slots) {
     }
     --open_;
     carry_out([&] {
-        if (ballot_.add({*std::move(map), p.facts(), p.node(), related == relation::unclear}) ==
+        if (ballot_.add({*std::move(map), p.facts, p.node, related == relation::unclear}) ==
             topology::ballot::outcome::enough) {
             candidates_.clear();
             open_ = 0;
@@ -250,20 +216,20 @@ void cluster_updater::answered(probe& p, reply_view slots) {
     });
 }
 
-void cluster_updater::failed(probe& p, const error& why) {
-    if (p.refresh() != refresh_ || !policy_.running() || stopped_) return;
+void cluster_updater::failed(const probe& p, const error& why) {
+    if (p.refresh != refresh_ || !policy_.running() || stopped_) return;
     --open_;
-    const endpoint& at = engine_.router().at(p.node());
+    const endpoint& at = engine_.router().at(p.node);
     engine_.report().tell(&observer::refresh_failed, at, why);
-    if (routing::is_busy(why)) busy_ = p.node();
+    if (routing::is_busy(why)) busy_ = p.node;
     if (routing::is_no_cluster(why)) {
         worst_ = errc::not_a_cluster;
-        node_connections::try_other_addresses(p.question());
+        node_connections::try_other_addresses(engine_.nodes().connection_to(p.node));
     }
     unreadable_ = unreadable_ || why.which() == errc::protocol_error;
     carry_out([&] {
         note_refusal(why);
-        url_.failed(p.node(), why);
+        url_.failed(p.node, why);
         problems_ += (problems_.empty() ? "" : "; ") + at.text() + ": " + why.text();
         go_on(io::clock::now());
     });

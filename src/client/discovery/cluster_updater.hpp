@@ -53,7 +53,12 @@ class cluster_updater final : public node_watching_updater, private timed {
     void share_with(std::shared_ptr<topology_exchange> lanes) noexcept;
 
   private:
-    class probe;
+    // One node that a refresh asks.
+    struct probe {
+        routing::node_id node;
+        std::uint64_t refresh;
+        std::optional<topology::cluster_facts> facts = {};
+    };
     using reason = topology::refresh_policy::reason;
 
     // Runs one step of a refresh. If there is no memory for it, the refresh is cancelled, and another one follows.
@@ -72,8 +77,8 @@ class cluster_updater final : public node_watching_updater, private timed {
     void mix_in_seeds(std::vector<routing::node_id>& all) const;
     void limit_connects(std::vector<routing::node_id>& all) const;
     void ask_next(io::time_point now);
-    void answered(probe& p, reply_view slots);
-    void failed(probe& p, const error& why);
+    void answered(const probe& p, reply_view slots);
+    void failed(const probe& p, const error& why);
     void note_refusal(const error& why);
     void go_on(io::time_point now);
     void complete(const topology::view& chosen);
@@ -87,8 +92,7 @@ class cluster_updater final : public node_watching_updater, private timed {
     std::shared_ptr<topology_exchange> lanes_;  // nullptr: the client has one lane
     topology::refresh_policy policy_;
     topology::ballot ballot_;
-    std::vector<std::unique_ptr<probe>> probes_;  // sent in this refresh
-    std::vector<routing::node_id> candidates_;    // nodes that may still be asked; the last one is next
+    std::vector<routing::node_id> candidates_;  // nodes that may still be asked; the last one is next
     seed_check url_;
     cut_off_check cut_off_;
     channel_check channels_;

@@ -45,9 +45,9 @@ routing::node_id cut_off_check::witness_for(routing::node_id node) {
 }
 
 void cut_off_check::ask(routing::node_id whom) {
-    questions_.push_back(std::make_unique<internal_query>(
-        engine_, whom, internal_query::plain(std::string{topology::cluster_info_question}, command_id::cluster_info),
-        [this, whom](const result<reply_view>& answer) { answered(whom, answer); }));
+    questions_.push_back(
+        std::make_unique<internal_query>(engine_, whom, routing::query_of(routing::question::cluster_info),
+                                         [this, whom](const result<reply_view>& answer) { answered(whom, answer); }));
     questions_.back()->ask(io::clock::now() + engine_.settings().connect_timeout);
 }
 

@@ -4,7 +4,6 @@
 #include <new>
 
 #include "client/engine/engine.hpp"
-#include "routing/retry/redirect.hpp"
 
 namespace valkeyxx::clients {
 
@@ -14,10 +13,10 @@ io::clock::duration importer_search::patience() const noexcept {
 
 // A user who may not run CLUSTER NODES gets no such nodes.
 void importer_search::start(const topology::view& reported) {
-    std::erase_if(questions_, [](const auto& q) { return q->idle(); });
     view_ = &reported;
     const auto read = [this](std::size_t /*index*/, const result<reply_view>& answer) {
-        has_list_ = answer || (answer.error() == errc::server_error && !routing::may_answer_later(answer.error()));
+        const routing::query_outcome outcome = routing::outcome_of(answer);
+        has_list_ = outcome != routing::query_outcome::busy && outcome != routing::query_outcome::unreachable;
         if (!has_list_) return;
         const reply_view list = answer ? *answer : reply_view{};
         found_.take_list(list, view_->map);
@@ -49,8 +48,11 @@ void importer_search::ask_primaries() {
 void importer_search::ask(const std::vector<routing::node_id>& nodes, io::clock::duration limit, const reader& read,
                           const std::function<void()>& next) {
     const auto step = ++step_;
-    const std::size_t first = questions_.size();
-    for (std::size_t i = 0; i < nodes.size(); ++i) {
+    open_ = nodes.size();
+    if (open_ == 0) return next();
+    const auto deadline = io::clock::now() + limit;
+    // The last answer may come at once, and begin the next step.
+    for (std::size_t i = 0; i < nodes.size() && step == step_; ++i) {
         const auto answered = [this, step, i, read, next](const result<reply_view>& answer) {
             if (step != step_ || engine_.closed()) return;
             try {
@@ -61,15 +63,8 @@ void importer_search::ask(const std::vector<routing::node_id>& nodes, io::clock:
                 done_(false);
             }
         };
-        questions_.push_back(std::make_unique<internal_query>(
-            engine_, nodes[i],
-            internal_query::plain("*2\r\n$7\r\nCLUSTER\r\n$5\r\nNODES\r\n", command_id::cluster_nodes), answered));
+        engine_.queries().ask(nodes[i], routing::query_of(routing::question::cluster_nodes), deadline, answered);
     }
-    open_ = nodes.size();
-    if (open_ == 0) return next();
-    const auto deadline = io::clock::now() + limit;
-    // The last answer may come at once, and begin the next step.
-    for (std::size_t i = 0; i < nodes.size() && step == step_; ++i) questions_[first + i]->ask(deadline);
 }
 
 }  // namespace valkeyxx::clients

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "client/engine/requests/internal_query.hpp"
+#include "client/connection/request.hpp"
 #include "features/membership/primaries_without_slots.hpp"
 
 namespace valkeyxx::clients {
@@ -47,7 +47,6 @@ class importer_search {
     features::primaries_without_slots found_;
     topology::left_out_nodes unlisted_;
     const topology::view* view_ = nullptr;
-    std::vector<std::unique_ptr<internal_query>> questions_;
     std::uint64_t step_ = 0;  // late replies to earlier ones are ignored
     std::size_t open_ = 0;
     bool has_list_ = false;

@@ -16,18 +16,13 @@ routing::node_id only_seed_of(engine& e) {
     return e.settings().remap_seeds ? e.router().named(seed) : e.router().intern(seed);
 }
 
-// On a connection of its own, since the handshake and the limits of a shared one depend on the answer.
-internal_query::command question_for_slots() {
-    auto command = internal_query::plain("*2\r\n$7\r\nCLUSTER\r\n$5\r\nSLOTS\r\n", command_id::cluster_slots);
-    command.lease = routing::lease_reason::probe;
-    return command;
-}
-
 }  // namespace
 
+// The question has a connection of its own, since the handshake and the limits of a shared one depend on the answer.
 layout_probe::layout_probe(engine& e)
     : engine_{e},
-      question_{e, only_seed_of(e), question_for_slots(), [this](const auto& answer) { answered(answer); }},
+      question_{e, only_seed_of(e), routing::on_own_connection(routing::query_of(routing::question::cluster_slots)),
+                [this](const auto& answer) { answered(answer); }},
       pauses_{e.settings().retry_delay, e.settings().max_retry_delay} {}
 
 void layout_probe::want(io::time_point now, routing::node_id /*informed*/) {

@@ -215,7 +215,7 @@ replica_watch::watched& replica_watch::entry_of(routing::node_id node, bool read
     if (w.probe) return w;
     if (!engine_.settings().availability_zone.empty()) {  // a single command may ask for read_from::same_zone, too
         w.zone = std::make_unique<internal_query>(
-            engine_, node, internal_query::plain("*2\r\n$4\r\nINFO\r\n$6\r\nSERVER\r\n", command_id::info),
+            engine_, node, routing::query_of(routing::question::info_server),
             [this, node, reading](const auto& answer) {
                 if (!answer) return;  // the next round asks again
                 entry_of(node, reading).zone_known = true;
@@ -339,7 +339,7 @@ void replica_watch::look_for_data(routing::node_id node, bool reading) {
     watched& w = entry_of(node, reading);
     if (!w.size) {
         w.size = std::make_unique<internal_query>(
-            engine_, node, internal_query::plain("*1\r\n$6\r\nDBSIZE\r\n", command_id::dbsize),
+            engine_, node, routing::query_of(routing::question::dbsize),
             [this, node](const auto& answer) {
                 if (stopped_) return;
                 const bool has_data = answer && answer->as_integer().value_or(0) > 0;

@@ -27,9 +27,6 @@ class role_probe final {
         with_history,  ///< with INFO, which has the replication ID. If the node refuses that, with ROLE for a while
     };
 
-    /// ROLE.
-    [[nodiscard]] static internal_query::command command();
-
     /// @param reading  on the connection for reads from replicas
     role_probe(engine& e, owner& who, routing::node_id whom, bool reading);
 

@@ -17,7 +17,7 @@ class sentinel_queries::sentinel_query final {
         for (const auto what : topology::sentinel_questions) {
             const encoded_command words = topology::request_for(what, of.service_);
             questions_.push_back(std::make_unique<internal_query>(
-                of.engine_, node, internal_query::command{std::string{words.bytes()}, {.info = words.facts().info}},
+                of.engine_, node, routing::query{std::string{words.bytes()}, words.facts().info},
                 [this, what](const auto& answer) { answered(what, answer); }));
         }
     }
@@ -58,13 +58,15 @@ class sentinel_queries::sentinel_query final {
             if (!read) complain(read.error().text());
             // It does not monitor the service.
             const bool useless = what == topology::sentinel_question::address && !report_.primary;
-            if (useless && !of_.reader_.shares(node_)) node_connections::try_other_addresses(*questions_.back());
+            if (useless && !of_.reader_.shares(node_))
+                node_connections::try_other_addresses(*questions_.back()->wire.on);
         } else {
             // Only the address is required. A sentinel that is too old to have an ID can be told apart by its address.
             using topology::sentinel_question;
             const error& why = answer.error();
-            const bool may_not = why.which() == errc::access_denied;
-            const bool without = may_not || (what == sentinel_question::myid && why.which() == errc::server_error);
+            const routing::query_outcome outcome = routing::outcome_of(answer);
+            const bool may_not = outcome == routing::query_outcome::denied;
+            const bool without = may_not || (what == sentinel_question::myid && routing::has_reply(outcome));
             if (what == sentinel_question::state && may_not) report_.tells_state = false;
             if (what == sentinel_question::address || !without) complain(why);
         }

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "client/engine/engine.hpp"
-#include "command_core/table.hpp"
 #include "topology/node_facts.hpp"
 #include "topology/refresh_policy.hpp"
 #include "topology/sentinel_event.hpp"
@@ -149,7 +148,6 @@ void sentinel_updater::forget_unlisted() {
     std::vector<endpoint> known;
     for (const auto& seat : discovery_.roster().seats()) known.push_back(seat.at);
     channel_->keep_only(std::move(known));
-    std::erase_if(questions_, [](const auto& q) { return q->query.idle(); });
 }
 
 // --- what to make of the answers -------------------------------------------------------------------------------------
@@ -232,42 +230,40 @@ void sentinel_updater::advance(io::time_point now) {
     engine_.router().set_confirmed_at(discovery_.confirmed_at());
     if (round >= held_until_) {
         end_hold();
-    } else if (held_ != routing::no_node && limit_.due() == io::time_point::max()) {
+    } else if (engine_.nodes().held() != routing::no_node && limit_.due() == io::time_point::max()) {
         engine_.timers().add(limit_, now + longest_hold);
     }
 }
 
+// Sends ROLE to a node that is reported to be the primary. The handshake of its connection sends ROLE as well.
 void sentinel_updater::verify(const endpoint& candidate, io::time_point now) {
-    auto found =
-        std::find_if(questions_.begin(), questions_.end(), [&](const auto& q) { return q->whose == candidate; });
-    if (found == questions_.end()) {
-        const auto node = engine_.router().named(candidate);
-        if (node == routing::no_node) {
-            role_told(candidate, sentinel_discovery::role::unreachable, "too many different addresses were reported");
-            return;
-        }
-        questions_.emplace_back(
-            new role_question{candidate,
-                              {engine_, node, internal_query::plain("*1\r\n$4\r\nROLE\r\n", command_id::role),
-                               [this, candidate](const auto& answer) { role_answered(candidate, answer); }}});
-        found = questions_.end() - 1;
+    const auto node = engine_.router().named(candidate);
+    if (node == routing::no_node)
+        return role_told(candidate, sentinel_discovery::role::unreachable,
+                         "too many different addresses were reported");
+    if (!verifying_.insert(candidate).second) return;
+    try {
+        engine_.queries().ask(node, routing::query_of(routing::question::role),
+                              now + std::min<io::clock::duration>(engine_.settings().connect_timeout, longest_question),
+                              [this, candidate](const auto& answer) { role_answered(candidate, answer); });
+    } catch (const std::bad_alloc&) {
+        verifying_.erase(candidate);
+        throw;
     }
-    internal_query& query = (*found)->query;
-    if (query.under_way()) return;
-    query.ask(now + std::min<io::clock::duration>(engine_.settings().connect_timeout, longest_question));
 }
 
 void sentinel_updater::role_answered(const endpoint& of, const result<reply_view>& answer) {
     using is = sentinel_discovery::role;
+    verifying_.erase(of);
     if (answer) {
         const auto role = topology::read_role(*answer);
         role_told(of, !role ? is::not_told : role->primary ? is::primary : is::replica, {});
         return;
     }
     // A node that refuses the client, or runs a script, is there. Commands get its refusal themselves.
-    const errc why = answer.error().which();
-    const bool may_not_ask =
-        why == errc::access_denied || why == errc::authentication_failed || routing::is_busy(answer.error());
+    const routing::query_outcome outcome = routing::outcome_of(answer);
+    const bool may_not_ask = outcome == routing::query_outcome::denied || outcome == routing::query_outcome::shut_out ||
+                             routing::is_busy(answer.error());
     role_told(of, may_not_ask ? is::not_told : is::unreachable, answer.error().text());
 }
 
@@ -425,11 +421,9 @@ void sentinel_updater::hold(std::uint64_t round, io::time_point until) {
     held_until_ = std::max(held_until_, round);
     const auto primary = engine_.router().primary(0);
     if (primary == routing::no_node) return;
-    if (held_ != primary) {
+    if (engine_.nodes().held() != primary) {
         end_hold();
-        engine_.nodes().connection_to(primary).park();
-        engine_.exclusive().hold(primary);
-        held_ = primary;
+        engine_.nodes().hold(primary);
         engine_.timers().add(limit_, until);
     } else if (until == io::time_point::max() || limit_.due() <= io::clock::now()) {
         engine_.timers().add(limit_, until);
@@ -439,10 +433,7 @@ void sentinel_updater::hold(std::uint64_t round, io::time_point until) {
 void sentinel_updater::end_hold() {
     timer_queue::remove(limit_);
     announcers_.clear();
-    const auto held = std::exchange(held_, routing::no_node);
-    if (held == routing::no_node || stopped_) return;
-    engine_.nodes().connection_to(held).unpark();
-    engine_.exclusive().release();
+    engine_.nodes().end_hold();
 }
 
 void sentinel_updater::stop() noexcept {

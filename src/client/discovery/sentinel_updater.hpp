@@ -13,11 +13,11 @@
 #include <string>
 #include <vector>
 
+#include <unordered_set>
 #include "client/connection/timer_queue.hpp"
 #include "client/discovery/node_watching_updater.hpp"
 #include "client/discovery/sentinel_channel.hpp"
 #include "client/discovery/write_hold.hpp"
-#include "client/engine/requests/internal_query.hpp"
 #include "topology/news_pace.hpp"
 #include "topology/outage_pace.hpp"
 #include "topology/sentinel_discovery.hpp"
@@ -45,12 +45,6 @@ class sentinel_updater final : public node_watching_updater, private timed, priv
     [[nodiscard]] std::string problem() const override;
 
   private:
-    // Sends ROLE to a node that is reported to be the primary. The handshake of its connection sends ROLE as well.
-    struct role_question {
-        endpoint whose;
-        internal_query query;
-    };
-
     // Limits how long commands wait if sentinels do not answer.
     struct hold_limit final : timed {
         explicit hold_limit(sentinel_updater& k) noexcept : updater{k} {}
@@ -91,9 +85,8 @@ class sentinel_updater final : public node_watching_updater, private timed, priv
     engine& engine_;
     topology::sentinel_discovery discovery_;
     std::unique_ptr<sentinel_channel> channel_;
-    // one for each node that a sentinel has named as the primary
-    std::vector<std::unique_ptr<role_question>> questions_;
-    std::set<routing::node_id> cut_off_;  // replicas whose link to the primary is down, according to the sentinels
+    std::unordered_set<endpoint> verifying_;  // the nodes whose answer to ROLE is awaited
+    std::set<routing::node_id> cut_off_;      // replicas whose link to the primary is down, according to the sentinels
     std::uint64_t round_ = 0;
     std::uint64_t first_recent_round_ = 0;  // answers to earlier ones may have waited through a pause
     topology::news_pace pace_;
@@ -104,16 +97,15 @@ class sentinel_updater final : public node_watching_updater, private timed, priv
     io::time_point calm_until_{};  // want() waits until then in a long outage
     io::time_point due_ = io::time_point::max();
     hold_limit limit_{*this};
-    routing::node_id held_ = routing::no_node;  // the primary whose commands wait, since it may have been replaced
-    std::uint64_t held_until_ = 0;              // the number of the round that decides this
-    std::vector<endpoint> announcers_;          // the sentinels that have caused it
-    std::optional<error> refusal_;              // by a sentinel, in this round
-    io::time_point gave_up_at_{};               // when a round has found no primary
-    int failures_ = 0;                          // consecutive rounds that found no primary
-    bool begins_again_ = false;                 // the current round was cancelled
-    bool unadopted_ = false;                    // the last result is not in use yet
-    bool unanswered_ = false;                   // no sentinel that knows the service has answered in the last round
-    bool has_silent_ = false;                   // a sentinel could not be reached in this round
+    std::uint64_t held_until_ = 0;      // the number of the round until whose end the commands for the primary wait
+    std::vector<endpoint> announcers_;  // the sentinels that have caused it
+    std::optional<error> refusal_;      // by a sentinel, in this round
+    io::time_point gave_up_at_{};       // when a round has found no primary
+    int failures_ = 0;                  // consecutive rounds that found no primary
+    bool begins_again_ = false;         // the current round was cancelled
+    bool unadopted_ = false;            // the last result is not in use yet
+    bool unanswered_ = false;           // no sentinel that knows the service has answered in the last round
+    bool has_silent_ = false;           // a sentinel could not be reached in this round
     bool stopped_ = false;
 };
 

@@ -97,7 +97,8 @@ void single_server_updater::check(routing::node_id node, topology::reliance how)
     const connection& shared = engine_.nodes().connection_to(node);
     const bool has_hello = shared.ready() && shared.protocol() == 3;
     const auto answered = [this, node, how](const result<reply_view>& answer) {
-        if (!answer && answer.error() == errc::access_denied) pace_.emplace(io::clock::now() + pause_after_refusal);
+        if (routing::outcome_of(answer) == routing::query_outcome::denied)
+            pace_.emplace(io::clock::now() + pause_after_refusal);
         if (!answer || !topology::says_replica(*answer)) return;
         if (how == topology::reliance::publishing) {
             demoted_ = node;
@@ -105,8 +106,8 @@ void single_server_updater::check(routing::node_id node, topology::reliance how)
             ask_url(node, reason::listening);
         }
     };
-    const auto hello = internal_query::plain(std::string{topology::hello_question}, command_id::hello);
-    check_.emplace(engine_, node, has_hello ? hello : role_probe::command(), answered);
+    check_.emplace(engine_, node, routing::query_of(has_hello ? routing::question::hello : routing::question::role),
+                   answered);
     check_->ask(io::clock::now() + patience());
 }
 
@@ -129,8 +130,7 @@ bool single_server_updater::ask_url(routing::node_id doubted, reason why) {
 void single_server_updater::ask(std::optional<internal_query>& question, routing::node_id whom) {
     leave_server(engine_, whom, error{errc::client_closed, std::string{may_lead_elsewhere}},
                  [](const connection& c) { return c.is_for_probes() && c.unused(); });
-    auto command = role_probe::command();
-    command.lease = routing::lease_reason::probe;
+    auto command = routing::on_own_connection(routing::query_of(routing::question::role));
     question.emplace(engine_, whom, std::move(command), [this, &question](const result<reply_view>& answer) {
         if (engine_.closed()) return;
         found(*question, answer);
@@ -143,9 +143,7 @@ void single_server_updater::ask(std::optional<internal_query>& question, routing
 
 // If the URL leads to a replica, a publisher goes on to its primary. A subscriber gets more messages at the replica.
 void single_server_updater::found(const internal_query& by, const result<reply_view>& answer) {
-    const bool is_declined =
-        !answer && answer.error() == errc::server_error && answer.error().which() != errc::authentication_failed;
-    if (!answer && !is_declined) return;
+    if (!routing::has_reply(routing::outcome_of(answer))) return;
     connection& on = *by.wire.on;
     const auto role = answer ? topology::read_role(*answer) : std::nullopt;
     if (role ? role->primary : on.protocol() == 3 && !on.greeting().at_replica()) {
@@ -167,13 +165,11 @@ void single_server_updater::on_due(io::time_point now) {
         if (better != routing::no_node && !stays_at(doubted_)) move_to(better);
         if (std::exchange(wants_redirect_, false) && (!redirect_ || redirect_->idle())) {
             // The user may not run ROLE. The router learns from the REDIRECT.
-            redirect_.emplace(engine_, routing::no_node,
-                              internal_query::for_primary("*2\r\n$6\r\nEXISTS\r\n$0\r\n\r\n", command_id::exists),
-                              [](const result<reply_view>& /*answer*/) {});
+            redirect_.emplace(engine_, routing::no_node, routing::query_for_redirect(), internal_query::handler{});
             redirect_->ask(now + patience());
         }
     }
-    end_hold();
+    engine_.nodes().end_hold();
 }
 
 void single_server_updater::move_to(routing::node_id primary) {
@@ -192,18 +188,9 @@ void single_server_updater::move_to(routing::node_id primary) {
 }
 
 void single_server_updater::hold(routing::node_id node, io::clock::duration limit) {
-    end_hold();
-    engine_.nodes().connection_to(node).park();
-    engine_.exclusive().hold(node);
-    held_ = node;
+    engine_.nodes().end_hold();
+    engine_.nodes().hold(node);
     engine_.timers().add(*this, io::clock::now() + limit);
-}
-
-void single_server_updater::end_hold() {
-    const routing::node_id held = std::exchange(held_, routing::no_node);
-    if (held == routing::no_node || engine_.closed()) return;
-    engine_.nodes().connection_to(held).unpark();
-    engine_.exclusive().release();
 }
 
 }  // namespace valkeyxx::clients

@@ -48,7 +48,6 @@ class single_server_updater final : public topology_updater, private role_probe:
     void found(const internal_query& by, const result<reply_view>& answer);
     void move_to(routing::node_id primary);
     void hold(routing::node_id node, io::clock::duration limit);
-    void end_hold();
     void on_due(io::time_point now) override;
 
     engine& engine_;
@@ -72,7 +71,6 @@ class single_server_updater final : public topology_updater, private role_probe:
     std::size_t searches_ = 0;
     routing::node_id doubted_ = routing::no_node;
     routing::node_id better_ = routing::no_node;  // the result, until on_due()
-    routing::node_id held_ = routing::no_node;    // its commands wait for the result
     reason why_ = reason::disconnected;
     bool is_over_ = false;
     bool wants_redirect_ = false;

@@ -102,6 +102,7 @@ class engine final : public connection_context {
     [[nodiscard]] request_preparer& preparer() noexcept { return preparer_; }
     [[nodiscard]] slot_order& order() noexcept { return order_; }
     [[nodiscard]] request_dispatcher& dispatcher() noexcept { return dispatcher_; }
+    [[nodiscard]] node_queries& queries() noexcept { return dispatcher_.queries(); }
     [[nodiscard]] replica_reads& reads() noexcept { return reads_; }
     [[nodiscard]] node_gate& gate() noexcept { return gate_; }
     [[nodiscard]] node_connections& nodes() noexcept { return nodes_; }

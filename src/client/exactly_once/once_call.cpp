@@ -22,6 +22,8 @@ using namespace std::chrono_literals;
 
 // The server keeps a record for this long after its last use, or for four times as long as a call may take.
 constexpr std::chrono::milliseconds least_kept = 10min;
+// Smaller replies stay in their records, since another call of a script would cost the server more than they do.
+constexpr std::size_t least_trimmed = 4096;
 
 }  // namespace
 
@@ -128,7 +130,7 @@ void once_call::replied(child_request& child, reply_view result) noexcept {
             {.name = "found_done", .level = log_level::debug, .node = &engine_.router().at(answered_by_)});
     }
     try {
-        once_of(engine_).eviction.check(answered_by_);
+        once_of(engine_).check_eviction(answered_by_);
     } catch (const std::bad_alloc&) {
         // The next call checks it.
     }
@@ -137,7 +139,7 @@ void once_call::replied(child_request& child, reply_view result) noexcept {
 
 void once_call::deliver(reply_view reply) noexcept {
     const bool is_script = features::is_script(dialogue_.form());
-    if (has_record_ && features::wire_size(reply) >= record_trimmer::least_bytes) trim_record();
+    if (has_record_ && features::wire_size(reply) >= least_trimmed) trim_record();
     std::vector<resp::node> room;
     try {
         if (reply.is_error()) {
@@ -223,8 +225,13 @@ void once_call::keep_replies(reply_view replies) {
     replies_->emplace(features::as_from_commands(commands_, true, replies, dialogue_.protocol(), room));
 }
 
-void once_call::trim_record() noexcept {
-    if (answered_by_ != routing::no_node) once_of(engine_).trimmer.trim(dialogue_.request(), answered_by_);
+// Removes the reply from the record, since the caller has that reply now.
+void once_call::trim_record() noexcept try {
+    if (answered_by_ == routing::no_node) return;
+    engine_.queries().ask(answered_by_, {dialogue_.request().trimming(), &info_of(command_id::eval)},
+                          engine_.default_deadline());
+} catch (const std::bad_alloc&) {
+    // The record expires as usual.
 }
 
 void once_call::fail(error why) noexcept {

@@ -6,15 +6,32 @@
 #include "client/engine/engine.hpp"
 
 #include <valkeyxx/observer.hpp>
+#include "topology/node_facts.hpp"
 
 namespace valkeyxx::clients {
 
 once_calls::once_calls(engine& e, std::uint64_t client)
-    : records{client, e.settings().once_prefix}, eviction{e}, trimmer{e}, trial{e}, engine_{e} {}
+    : records{client, e.settings().once_prefix}, trial{e}, engine_{e} {}
 
 void once_calls::learn_clock(routing::node_id node, std::chrono::milliseconds ahead) {
     if (node >= ahead_.size()) ahead_.resize(node + std::size_t{1});
     ahead_[node] = ahead;
+}
+
+void once_calls::check_eviction(routing::node_id node) {
+    if (!engine_.report().active() || (node < is_checked_.size() && is_checked_[node])) return;
+    if (node >= is_checked_.size()) is_checked_.resize(node + std::size_t{1});
+    const auto tell = [this, node](const result<reply_view>& answer) {
+        if (!answer) return;  // The user may have no right to INFO. The manual names the condition.
+        const std::string policy{topology::read_eviction_policy(answer->text())};
+        if (policy.empty()) return;
+        engine_.report().warn(
+            "once_records_evictable", errc::server_error,
+            "maxmemory-policy is " + policy + ": the server may forget which commands have run; it must be noeviction",
+            &engine_.router().at(node));
+    };
+    engine_.queries().ask(node, routing::query_of(routing::question::info_memory), engine_.default_deadline(), tell);
+    is_checked_[node] = true;
 }
 
 std::shared_ptr<const features::once_script> once_calls::script_with(std::string_view program) {

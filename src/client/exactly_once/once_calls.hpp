@@ -10,9 +10,7 @@
 #include <vector>
 
 #include "client/connection/request.hpp"
-#include "client/exactly_once/eviction_check.hpp"
 #include "client/exactly_once/record_trial.hpp"
-#include "client/exactly_once/record_trimmer.hpp"
 #include "features/exactly_once/once_records.hpp"
 #include "features/exactly_once/once_script.hpp"
 
@@ -27,6 +25,9 @@ class once_calls {
         return node < ahead_.size() ? ahead_[node] : std::chrono::milliseconds{0};
     }
     void learn_clock(routing::node_id node, std::chrono::milliseconds ahead);
+
+    /// The first time for each node: warns the observer if the node may evict records.
+    void check_eviction(routing::node_id node);
 
     /// The script for a script of the user.
     std::shared_ptr<const features::once_script> script_with(std::string_view program);
@@ -60,8 +61,6 @@ class once_calls {
     void note_script() noexcept;
 
     features::once_records records;
-    eviction_check eviction;
-    record_trimmer trimmer;
     record_trial trial;
 
   private:
@@ -69,6 +68,7 @@ class once_calls {
     std::vector<std::chrono::milliseconds> ahead_;                                              // by node
     std::map<std::string, std::shared_ptr<const features::once_script>, std::less<>> scripts_;  // by the user's
     std::set<std::string> unsupported_;                                                         // names of commands
+    std::vector<bool> is_checked_;                                                              // by node
     std::uint64_t scripts_started_ = 0;
     bool is_refused_ = false;
     bool has_met_old_server_ = false;

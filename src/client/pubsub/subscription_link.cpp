@@ -8,6 +8,7 @@
 #include "client/pubsub/subscription_hub.hpp"
 #include "features/pubsub/subscription_push.hpp"
 #include "resp/encoder.hpp"
+#include "routing/own_queries.hpp"
 #include "topology/node_facts.hpp"
 
 namespace valkeyxx::clients {
@@ -139,7 +140,7 @@ void subscription_link::ping() {
 }
 
 void subscription_link::ask_for_role() {
-    ask(topology::hello_question);
+    ask(routing::query_of(routing::question::hello).bytes);
 }
 
 void subscription_link::ask(std::string_view bytes) {

@@ -7,7 +7,6 @@
 #include "client/engine/engine.hpp"
 #include "client/engine/requests/internal_query.hpp"
 #include "routing/replication/confirmation_rules.hpp"
-#include "routing/retry/redirect.hpp"
 
 namespace valkeyxx::clients {
 
@@ -15,7 +14,7 @@ class offset_access::question final : private request_holder {
   public:
     question(engine& e, routing::node_id node)
         : engine_{e},
-          query_{e, node, internal_query::plain("*2\r\n$4\r\nINFO\r\n$11\r\nREPLICATION\r\n", command_id::info),
+          query_{e, node, routing::query_of(routing::question::info_replication),
                  [this](const auto& answer) { told(answer); }} {}
 
     [[nodiscard]] bool admits(request& r) {
@@ -40,9 +39,7 @@ class offset_access::question final : private request_holder {
     }
     // If the node does not say, writes are sent without an answer for a second.
     void told(const result<reply_view>& answer) {
-        const bool is_refused = !answer && answer.error() == errc::server_error &&
-                                answer.error().which() != errc::authentication_failed &&
-                                !routing::may_answer_later(answer.error());
+        const bool is_refused = routing::is_declined(routing::outcome_of(answer));
         if (!is_refused) ask_from_ = answer ? io::time_point::max() : io::clock::now() + std::chrono::seconds{1};
         while (!waiting_.empty()) {
             request& r = waiting_.front();

@@ -16,6 +16,7 @@
 
 #include <valkeyxx/observer.hpp>
 #include "client/connection/wrapped_command.hpp"
+#include "routing/own_queries.hpp"
 
 namespace valkeyxx::clients {
 namespace {
@@ -23,7 +24,6 @@ namespace {
 using namespace std::chrono_literals;
 using routing::doubtful_writes;
 
-constexpr std::string_view info_bytes = "*2\r\n$4\r\nINFO\r\n$11\r\nREPLICATION\r\n";
 constexpr int more_than_any_has = 1000;  // replicas
 
 constexpr auto pause_if_busy = 50ms;
@@ -182,6 +182,8 @@ void replica_wait::send(io::time_point now) {
     wait_error_.reset();
     info_error_.reset();
     has_info_ = needs_offsets_;
+    const std::string info_bytes =
+        has_info_ ? routing::query_of(routing::question::info_replication).bytes : std::string{};
     if (has_info_) on_->ask_replicas(info_bytes);
     on_->ask_replicas(command_);
     // An idle server notices the end of the time only when data arrives.

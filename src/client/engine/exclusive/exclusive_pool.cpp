@@ -20,8 +20,6 @@ bool may_await_replies(const engine& e, const connection& c) noexcept {
     return e.router().has_merged(c.node()) || !c.blocks_unwatched();
 }
 
-constexpr std::string_view unwatch_bytes = "*1\r\n$7\r\nUNWATCH\r\n";
-
 // A probe must not use a connection that has died together with the one that it asks about.
 constexpr auto probe_idle_timeout = protocol::liveness::longest_between_questions + std::chrono::seconds{1};
 
@@ -265,7 +263,7 @@ void exclusive_pool::give_back(connection_lease& lease, bool stays_open) noexcep
         return;
     }
     try {
-        if (lease.watching) on->tell(unwatch_bytes);
+        if (lease.watching) on->tell(routing::query_of(routing::question::unwatch).bytes);
     } catch (const std::bad_alloc&) {
         on->fail(base::brief_error(errc::client_closed, "its session is over"));
         return;

@@ -47,8 +47,7 @@ class exclusive_pool final : public exclusive_events, private request_holder, pr
     void give_back(connection_lease& lease, bool stays_open = false) noexcept;
     /// Whether requests of the call wait for a connection to the node.
     [[nodiscard]] bool has_queued(const call_leases& whose, routing::node_id node);
-    /// Requests for the node, except probes, wait at their connections until release(). Only one node is held at a
-    /// time.
+    /// The share of the exclusive connections in node_connections::hold() and end_hold().
     void hold(routing::node_id node) noexcept;
     void release();
     /// The requests that wait for a connection to this primary are routed again, in their order.

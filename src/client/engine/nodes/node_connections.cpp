@@ -69,9 +69,21 @@ bool node_connections::needed(const connection& c) const noexcept {
                                 : engine_.router().is_member(c.node());
 }
 
-void node_connections::try_other_addresses(const request& answered) {
-    connection& c = *answered.wire.on;
+void node_connections::try_other_addresses(connection& c) {
     if (!io::stream::address_of(c.at()) || topology::has_expired(c.ready_at(), io::clock::now())) c.renew();
+}
+
+void node_connections::hold(routing::node_id primary) {
+    connection_to(primary).park();
+    engine_.exclusive().hold(primary);
+    held_ = primary;
+}
+
+void node_connections::end_hold() {
+    const routing::node_id primary = std::exchange(held_, routing::no_node);
+    if (primary == routing::no_node || engine_.closed()) return;
+    connection_to(primary).unpark();
+    engine_.exclusive().release();
 }
 
 void node_connections::look_at_tracked() {

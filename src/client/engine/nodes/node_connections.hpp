@@ -75,9 +75,16 @@ class node_connections {
     /// Whether the topology needs the connection.
     [[nodiscard]] bool needed(const connection& c) const noexcept;
 
-    /// The server that has just answered the request is of no use. The client reconnects: at once if the node has a
-    /// host name, whose other addresses are tried first; otherwise when topology::has_expired().
-    static void try_other_addresses(const request& answered);
+    /// The server that has just answered on the connection is of no use. The client reconnects: at once if the node has
+    /// a host name, whose other addresses are tried first; otherwise when topology::has_expired().
+    static void try_other_addresses(connection& c);
+    /// New requests for this primary wait at its connections until end_hold(), since it may have been replaced. Probes
+    /// do not wait. Requires that no node is held.
+    void hold(routing::node_id primary);
+    void end_hold();
+    /// `no_node`: no node is held.
+    [[nodiscard]] routing::node_id held() const noexcept { return held_; }
+
     /// Processes the invalidations that have arrived on any connection.
     void look_at_tracked();
 
@@ -96,6 +103,7 @@ class node_connections {
     engine& engine_;
     std::vector<std::shared_ptr<connection>> connections_;
     std::vector<std::shared_ptr<const side_channel>> side_channels_;  // by node
+    routing::node_id held_ = routing::no_node;
 };
 
 }  // namespace valkeyxx::clients

@@ -9,8 +9,6 @@
 #include "client/connection/connection_mark.hpp"
 #include "client/engine/engine.hpp"
 #include "client/engine/requests/internal_query.hpp"
-#include "command_core/table.hpp"
-#include "routing/retry/redirect.hpp"
 #include "topology/node_facts.hpp"
 
 namespace valkeyxx::clients {
@@ -39,10 +37,8 @@ class stalled_connection_check::question final {
         }
         // A PING at least shows whether the node answers.
         asks_for_list_ = !clients.empty() && now >= refused_until_;
-        auto what = asks_for_list_ ? internal_query::about_connections(command_id::client_list, clients)
-                                   : internal_query::command{.bytes = "*1\r\n$4\r\nPING\r\n",
-                                                             .facts = {.info = &info_of(command_id::ping)},
-                                                             .lease = routing::lease_reason::probe};
+        auto what = asks_for_list_ ? routing::about_connections(command_id::client_list, clients)
+                                   : routing::on_own_connection(routing::query_of(routing::question::ping));
         asked_at_ = now;
         is_answered_ = false;
         query_.ask(std::move(what), now + settings_.connect_timeout);
@@ -72,10 +68,10 @@ class stalled_connection_check::question final {
 
     void told(const result<reply_view>& reply) {
         // A refused handshake is no answer: while no other connection can be made, closing one does not help.
-        is_answered_ =
-            reply || (reply.error() == errc::server_error && reply.error().which() != errc::authentication_failed);
-        const bool is_busy = !reply && is_answered_ && routing::may_answer_later(reply.error());
-        if (!reply && is_answered_ && !is_busy && asks_for_list_) refused_until_ = io::clock::now() + refusal_lasts;
+        const routing::query_outcome outcome = routing::outcome_of(reply);
+        is_answered_ = routing::has_reply(outcome);
+        const bool is_busy = outcome == routing::query_outcome::busy;
+        if (routing::is_declined(outcome) && asks_for_list_) refused_until_ = io::clock::now() + refusal_lasts;
         for (subject& s : subjects_) {
             if (!s.connected_for || !s.still_silent()) continue;
             const auto c = s.on.open();

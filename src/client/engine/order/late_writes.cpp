@@ -5,11 +5,9 @@
 #include <utility>
 
 #include "client/engine/engine.hpp"
-#include "client/engine/requests/internal_query.hpp"
-#include "command_core/table.hpp"
-#include "routing/retry/redirect.hpp"
 #include "topology/node_facts.hpp"
 
+#include <new>
 #include <valkeyxx/observer.hpp>
 
 namespace valkeyxx::clients {
@@ -23,63 +21,49 @@ constexpr std::size_t most_kept = 64;  // connections whose state is known, for 
 }  // namespace
 
 // First checks that the ID still belongs to the same connection: after a restart, the server uses the same IDs again.
-class late_writes::connection_killer final : private timed {
+class late_writes::connection_killer final : public std::enable_shared_from_this<connection_killer>, private timed {
   public:
     connection_killer(engine& e, std::uint32_t number, const connection_end& of, io::time_point until)
-        : engine_{e},
-          number_{number},
-          client_{of.client_id},
-          since_{of.since},
-          until_{until},
-          list_{e, of.node, internal_query::about_connections(command_id::client_list, {&client_, 1}),
-                [this](const auto& answer) { listed(answer); }},
-          kill_{e, of.node, internal_query::about_connections(command_id::client_kill, {&client_, 1}),
-                [this](const auto& answer) { killed(answer); }} {}
+        : engine_{e}, number_{number}, client_{of.client_id}, since_{of.since}, until_{until}, node_{of.node} {}
 
     [[nodiscard]] std::uint32_t number() const noexcept { return number_; }
-    [[nodiscard]] routing::node_id node() const noexcept { return list_.node(); }
+    [[nodiscard]] routing::node_id node() const noexcept { return node_; }
     [[nodiscard]] state stop() {
         if (state_ != state::elsewhere) return state_;
         state_ = client_ == 0 ? state::possible : state::open;
-        if (client_ != 0) ask();  // may set the state
+        try {
+            if (client_ != 0) on_due(io::clock::now());  // This may change the state.
+        } catch (const std::bad_alloc&) {
+            engine_.timers().add(*this, io::clock::now() + timer_queue::a_moment);
+        }
         return state_;
     }
-    /// Whether it may be destroyed.
-    [[nodiscard]] bool over() const noexcept {
-        return state_ != state::open && list_.idle() && kill_.idle() && !telling_;
-    }
+    /// Whether no answer is awaited.
+    [[nodiscard]] bool over() const noexcept { return state_ != state::open; }
     [[nodiscard]] io::time_point until() const noexcept { return until_; }
 
     std::vector<std::uint32_t> earlier;  // see join()
 
   private:
-    void ask() noexcept {
+    void on_due(io::time_point /*now*/) override {
         asked_ = io::clock::now();
-        list_.ask(until_);
+        ask(command_id::client_list);
     }
-    void listed(const result<reply_view>& answer) {
-        if (!answer) {
-            refused(answer.error());
-            return;
-        }
+    void ask(command_id what) {
+        engine_.queries().ask(node_, routing::about_connections(what, {&client_, 1}), until_,
+                              [self = shared_from_this(), what](const auto& answer) { self->told(what, answer); });
+    }
+    void told(command_id what, const result<reply_view>& answer) {
+        if (!answer) return refused(answer.error(), routing::outcome_of(answer));
         // Not the time of the answer, which the client may read much later than the server has written it.
         const auto connected_for = std::chrono::floor<std::chrono::seconds>(asked_ - since_);
-        if (topology::is_same_client(*answer, client_, connected_for)) {
-            kill_.ask(until_);
-        } else {
-            end(state::prevented);
-        }
+        if (what == command_id::client_list && topology::is_same_client(*answer, client_, connected_for))
+            return ask(command_id::client_kill);
+        end(state::prevented);  // The connection has been closed, or did not exist any more.
     }
-    void killed(const result<reply_view>& answer) {
-        if (answer) {
-            end(state::prevented);  // also if the connection did not exist any more
-        } else {
-            refused(answer.error());
-        }
-    }
-    void refused(const error& why) {
-        const bool answered = why == errc::server_error || why == errc::access_denied;
-        const bool passes = !answered || routing::may_answer_later(why);
+    void refused(const error& why, routing::query_outcome outcome) {
+        const bool answered = outcome != routing::query_outcome::unreachable;
+        const bool passes = !answered || outcome == routing::query_outcome::busy;
         const auto again = io::clock::now() + between_tries;
         if (passes && again < until_ && !engine_.closed()) {
             engine_.timers().add(*this, again);
@@ -88,17 +72,14 @@ class late_writes::connection_killer final : private timed {
         if (engine_.report().active() && answered) {
             engine_.report().tell(&observer::happened, {.name = "late_write_possible",
                                                         .level = log_level::warning,
-                                                        .node = &engine_.router().at(list_.node()),
+                                                        .node = &engine_.router().at(node_),
                                                         .why = &why});
         }
         end(state::possible);
     }
-    void on_due(io::time_point /*now*/) noexcept override { ask(); }
     void end(state how) noexcept {
         state_ = how;
-        telling_ = true;
         engine_.order().release_all();
-        telling_ = false;
     }
 
     engine& engine_;
@@ -107,10 +88,8 @@ class late_writes::connection_killer final : private timed {
     io::time_point since_;
     io::time_point asked_{};
     io::time_point until_;
-    internal_query list_;
-    internal_query kill_;
+    routing::node_id node_;
     state state_ = state::elsewhere;
-    bool telling_ = false;
 };
 
 // What holds for a write that was on two connections.
@@ -131,7 +110,7 @@ std::uint32_t late_writes::add(const connection_end& of, io::time_point until) {
     std::erase_if(all_,
                   [&](const auto& k) { return k->over() && (k->until() < now || (endless(k) && left-- > most_kept)); });
     if (++made_ == 0) ++made_;
-    all_.push_back(std::make_unique<connection_killer>(engine_, made_, of, until));
+    all_.push_back(std::make_shared<connection_killer>(engine_, made_, of, until));
     return made_;
 }
 

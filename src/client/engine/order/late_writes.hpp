@@ -37,7 +37,7 @@ class late_writes {
     static state worse(state a, state b) noexcept;
 
     engine& engine_;
-    std::vector<std::unique_ptr<connection_killer>> all_;
+    std::vector<std::shared_ptr<connection_killer>> all_;
     std::uint32_t made_ = 0;
 };
 

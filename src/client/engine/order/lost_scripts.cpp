@@ -43,7 +43,7 @@ bool wait_for_later_calls(engine& e, request& refused) {
     refused.order.lacks_script = keeps_order_with_calls(refused) && !refused.may_have_run_before();
     const bool sibling_timed_out = is_ordered_by_server(refused) && refused.order.caller->timed_out != 0;
     if (refused.order.lacks_script && !sibling_timed_out && has_given_up_write_for(e, refused)) {
-        e.order().fail_as_overtaken(refused);
+        e.order().end_overtaken(refused);
         return false;
     }
     if (refused.order.behind_lost_script && e.order().is_held(refused)) return true;

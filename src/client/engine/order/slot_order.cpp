@@ -360,15 +360,15 @@ void slot_order::overtaken(request& r) noexcept {
     if (r.order.early_reply) {
         // Its reply is right if the commands before it never run. Those for the same slot have failed by now.
         if (r.route.attempt.ordered_by() == routing::every_slot) fail_overtaken(r);
-        retries_.remove(r);
-        owner_.answer(r, *r.order.early_reply);
-    } else if (r.route.last_error && !r.is_wrapped()) {  // the server keeps the order of those
-        retries_.remove(r);
-        fail_as_overtaken(r);
+    } else if (!r.route.last_error || r.is_wrapped()) {
+        return;  // It has not been sent yet, or the server keeps its order.
     }
+    retries_.remove(r);
+    end_overtaken(r);
 }
 
-void slot_order::fail_as_overtaken(request& r) noexcept {
+void slot_order::end_overtaken(request& r) noexcept {
+    if (r.order.early_reply) return owner_.answer(r, *r.order.early_reply);
     owner_.fail(r, not_retried(*r.route.last_error), executed::no);
 }
 
@@ -386,7 +386,7 @@ bool slot_order::may_have_been_overtaken(const request& r) const noexcept {
 bool slot_order::is_overtaken(request& r) {
     if (r.is_wrapped()) return false;  // the server keeps their order
     if (!may_have_been_overtaken(r)) return false;
-    fail_as_overtaken(r);
+    end_overtaken(r);
     return true;
 }
 
@@ -403,12 +403,8 @@ void slot_order::fail_lost_scripts_before(const request& r) noexcept {
     while (request* const earlier = retries_.lost_script_before(r)) {
         retries_.remove(*earlier);
         earlier->order.lacks_script = false;
-        if (earlier->order.early_reply) {
-            fail_lost_scripts_before(*earlier);  // it may have more keys than `r`
-            owner_.answer(*earlier, *earlier->order.early_reply);
-        } else {
-            fail_as_overtaken(*earlier);
-        }
+        if (earlier->order.early_reply) fail_lost_scripts_before(*earlier);  // It may have more keys than `r`.
+        end_overtaken(*earlier);
     }
 }
 

@@ -194,8 +194,8 @@ class slot_order final : private retry_queue::owner, private topology_queue::own
     /// @param reply  counts if the script never runs
     void read_again_after_script(request& read, std::unique_ptr<value> reply);
     void fail_lost_scripts_before(const request& r) noexcept;
-    /// For a request that was refused, and is in no queue.
-    void fail_as_overtaken(request& r) noexcept;
+    /// For a request in no queue. A read that has an early reply gets that reply, and a refused request fails.
+    void end_overtaken(request& r) noexcept;
 
   private:
     [[nodiscard]] bool passes(request& r, origin from, const routing::step& next);

@@ -4,6 +4,8 @@
 #include <cctype>
 #include <utility>
 
+#include <array>
+#include <new>
 #include "client/engine/engine.hpp"
 #include "command_core/keys.hpp"
 #include "routing/request_text.hpp"
@@ -36,11 +38,6 @@ std::string name_to_ask(const std::vector<std::string_view>& words) {
 const described_command& meant_by(const described_command* known, const std::vector<std::string_view>& words) {
     const described_command* const sub = words.size() > 1 ? known->subcommand(words[1]) : nullptr;
     return sub != nullptr ? *sub : *known;
-}
-
-std::string request_of(std::vector<std::string_view> words) {
-    const encoded_command c{words};
-    return std::string{c.bytes()};
 }
 
 }  // namespace
@@ -90,11 +87,16 @@ routing::node_id command_resolver::whom_to_ask(const command_facts& guess) const
 }
 
 void command_resolver::ask_for_description(const std::string& name, routing::node_id whom) {
-    if (entries_[name].asked.contains(whom)) return;
-    internal_query& info = question(whom, command_id::command_info, request_of({"COMMAND", "INFO", name}),
-                                    [this, name, whom](const auto& answer) { described(name, whom, answer); });
-    entries_[name].asked.insert(whom);
-    info.ask(engine_.default_deadline());
+    std::set<routing::node_id>& asked = entries_[name].asked;
+    if (!asked.insert(whom).second) return;
+    try {
+        const std::array<std::string_view, 3> words{"COMMAND", "INFO", name};
+        engine_.queries().ask(whom, routing::query_of(command_id::command_info, words), engine_.default_deadline(),
+                              [this, name, whom](const auto& answer) { described(name, whom, answer); });
+    } catch (const std::bad_alloc&) {
+        asked.erase(whom);
+        throw;
+    }
 }
 
 bool command_resolver::resolve_by(const described_command& known, request& r,
@@ -146,39 +148,32 @@ void command_resolver::ask_for_keys(const request& r, const described_command& k
     if (words.size() > known.info().words) note_key(guess, words[known.info().words]);
     std::vector<std::string_view> all{"COMMAND", "GETKEYS"};
     all.insert(all.end(), words.begin(), words.end());
-    internal_query& getkeys = question(
-        whom_to_ask(guess), command_id::command_getkeys, request_of(std::move(all)),
-        [this, number = r.number(), slot = r.facts().slot](const auto& keys) { keys_found(number, slot, keys); });
     const io::time_point deadline = engine_.default_deadline();
     keys_.try_emplace(r.number(), keys_of_request{.found = guess, .deadline = deadline});
-    getkeys.ask(deadline);
-}
-
-internal_query& command_resolver::question(routing::node_id whom, command_id what, std::string bytes,
-                                           internal_query::handler tell) {
-    if (queries_.size() == queries_.capacity()) {
-        std::erase_if(queries_, [](const auto& q) { return q->idle(); });
-        queries_.reserve(2 * queries_.size());
+    try {
+        engine_.queries().ask(
+            whom_to_ask(guess), routing::query_of(command_id::command_getkeys, all), deadline,
+            [this, number = r.number(), slot = r.facts().slot](const auto& keys) { keys_found(number, slot, keys); });
+    } catch (const std::bad_alloc&) {
+        keys_.erase(r.number());
+        throw;
     }
-    queries_.push_back(std::make_unique<internal_query>(engine_, whom, internal_query::plain(std::move(bytes), what),
-                                                        std::move(tell)));
-    return *queries_.back();
 }
 
 void command_resolver::described(const std::string& name, routing::node_id by, const result<reply_view>& answer) {
     entry& e = entries_[name];
     e.asked.erase(by);
     if (e.known) return;
-    const bool is_declined = !answer && answer.error().which() == errc::access_denied;
-    if (!answer && !is_declined && by != routing::no_node && !engine_.closed())
+    const routing::query_outcome outcome = routing::outcome_of(answer);
+    if (!answer && outcome != routing::query_outcome::denied && by != routing::no_node && !engine_.closed())
         return ask_for_description(name, routing::no_node);
     if (answer && answer->size() == 1) {
         std::string spaced = name;
         std::replace(spaced.begin(), spaced.end(), '|', ' ');
         e.known = described_command::read((*answer)[0], spaced);
     }
-    const bool has_not_arrived = !answer && (answer.error() == errc::timed_out || !answer.error().may_have_run()) &&
-                                 answer.error() != errc::server_error;
+    const bool has_not_arrived = outcome == routing::query_outcome::unreachable &&
+                                 (answer.error() == errc::timed_out || !answer.error().may_have_run());
     if (!e.known) e.unknown_until = io::clock::now() + (has_not_arrived ? ask_again_after : forget_after);
     for (std::uint16_t slot : std::exchange(e.waiting, {})) engine_.order().release(slot);
 }

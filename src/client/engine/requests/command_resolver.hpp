@@ -13,8 +13,8 @@
 #include <unordered_map>
 #include <vector>
 
+#include "client/connection/request.hpp"
 #include "client/connection/timer_queue.hpp"
-#include "client/engine/requests/internal_query.hpp"
 #include "command_core/described.hpp"
 
 namespace valkeyxx::clients {
@@ -52,8 +52,6 @@ class command_resolver final : private timed {
 
     /// Routes a command whose description is known. Asks the server for the keys if only the server can find them.
     bool resolve_by(const described_command& known, request& r, const std::vector<std::string_view>& words);
-    // For a new question. Its ask() may report a failure before it returns.
-    internal_query& question(routing::node_id whom, command_id what, std::string bytes, internal_query::handler tell);
     [[nodiscard]] routing::node_id whom_to_ask(const command_facts& guess) const noexcept;
     void ask_for_description(const std::string& name, routing::node_id whom);
     void described(const std::string& name, routing::node_id by, const result<reply_view>& answer);
@@ -65,7 +63,6 @@ class command_resolver final : private timed {
     std::unordered_map<std::string, entry> entries_;  // by name in upper case
     std::map<std::uint64_t, keys_of_request> keys_;   // by request number
     std::set<std::uint16_t> answered_;  // the slots under which requests wait whose keys have just been found
-    std::vector<std::unique_ptr<internal_query>> queries_;
 };
 
 }  // namespace valkeyxx::clients

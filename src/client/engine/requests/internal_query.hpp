@@ -1,5 +1,6 @@
 // A command that the client sends for itself: about the role of a node, the topology, or another connection. It does
-// not count towards the limits.
+// not count towards the limits. A class that repeats one query has it as a member. All other queries belong to
+// node_queries.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +10,7 @@
 #include <utility>
 
 #include "client/connection/request.hpp"
-#include "command_core/table.hpp"
+#include "routing/own_queries.hpp"
 
 #include <valkeyxx/result.hpp>
 
@@ -21,25 +22,10 @@ class internal_query final : public request {
     /// it throws std::bad_alloc when it gets the reply, it is called again with `out_of_memory`.
     using handler = std::function<void(const result<reply_view>& answer)>;
 
-    struct command {
-        std::string bytes;
-        command_facts facts;
-        routing::lease_reason lease = routing::lease_reason::none;
-        bool for_primary = false;
-    };
-    /// For a command whose arguments do not matter to the client: its RESP bytes and its ID.
-    static command plain(std::string bytes, command_id what) { return {std::move(bytes), {.info = &info_of(what)}}; }
-    /// The same for a read that follows a REDIRECT, although the node would answer it as a replica.
-    static command for_primary(std::string bytes, command_id what) {
-        return {.bytes = std::move(bytes), .facts = {.info = &info_of(what)}, .for_primary = true};
-    }
-    /// CLIENT LIST for connections of the node, or CLIENT KILL for one, by the IDs that the node gave them. Sent on a
-    /// connection for probes, since any other may be silent, too.
-    static command about_connections(command_id what, std::span<const std::int64_t> clients);
-
     /// @param whom     `no_node`: any node
+    /// @param tell     may be empty
     /// @param reading  on the connection for reads from replicas
-    internal_query(engine& e, routing::node_id whom, command what, handler tell, bool reading = false)
+    internal_query(engine& e, routing::node_id whom, routing::query what, handler tell, bool reading = false)
         : request{e, false}, what_{std::move(what)}, tell_{std::move(tell)}, node_{whom} {
         become_query();
         pin(whom, reading);
@@ -48,7 +34,7 @@ class internal_query final : public request {
     /// Requires !under_way().
     void ask(io::time_point deadline) noexcept;
     /// The same with another command.
-    void ask(command what, io::time_point deadline) noexcept {
+    void ask(routing::query what, io::time_point deadline) noexcept {
         what_ = std::move(what);
         ask(deadline);
     }
@@ -64,7 +50,7 @@ class internal_query final : public request {
   private:
     void tell(const result<reply_view>& answer) noexcept;
 
-    command what_;
+    routing::query what_;
     handler tell_;
     routing::node_id node_;
     bool under_way_ = false;

@@ -8,6 +8,7 @@
 #include "client/connection/request.hpp"
 #include "client/engine/order/slot_order.hpp"
 #include "client/engine/requests/command_resolver.hpp"
+#include "client/engine/requests/node_queries.hpp"
 #include "client/engine/requests/starting.hpp"
 #include "routing/retry/attempt.hpp"
 
@@ -21,6 +22,7 @@ class request_dispatcher final : public slot_order::owner {
     void start(request& r);
     /// Starts a command of the client's own, on the node that it is pinned to. The client's limits do not apply to it.
     void ask(request& r) noexcept;
+    [[nodiscard]] node_queries& queries() noexcept { return queries_; }
     /// Routes a request that has not been sent yet, unless it must wait for others.
     void dispatch(request& r, slot_order::origin from);
     void perform(request& r, const routing::step& s);
@@ -68,6 +70,7 @@ class request_dispatcher final : public slot_order::owner {
 
     engine& engine_;
     const routing::retry_policy& policy_;
+    node_queries queries_{engine_};
     command_resolver resolver_;
     starting* starting_ = nullptr;  // the latest one
     std::size_t answers_due_ = 0;

@@ -40,7 +40,7 @@ error error_of_refused_part(const request& r, std::string_view text) {
 
 // The answer to the question does not matter: the router learns from the REDIRECT, and the next refusal asks again.
 request_recovery::request_recovery(engine& e)
-    : engine_{e}, late_writes_{e}, primary_question_{e, routing::no_node, {}, [](const result<reply_view>&) {}} {}
+    : engine_{e}, late_writes_{e}, primary_question_{e, routing::no_node, {}, {}} {}
 
 void request_recovery::track(request& r, connection& on, std::uint64_t position) noexcept {
     r.trace.began = engine_.time_of_call(r);  // a part of a pipeline knows better
@@ -125,7 +125,9 @@ routing::redirect request_recovery::read_refusal(const request& r, std::string_v
                    r.route.session == nullptr && !r.own().bounded();
     if (engine_.layout() == detail::layout::one_server && routing::is_script_at_replica(r.facts(), text) &&
         !primary_question_.under_way()) {
-        primary_question_.ask(internal_query::for_primary(routing::primary_question(r.bytes()), command_id::exists),
+        primary_question_.ask({.bytes = routing::primary_question(r.bytes()),
+                               .info = &info_of(command_id::exists),
+                               .is_for_primary = true},
                               engine_.default_deadline());
     }
     if (is_at_wrong_server(*r.wire.on, said, text)) r.wire.on->renew();

@@ -1,0 +1,32 @@
+// Owns the client's own queries that are sent once, until their handlers have returned. Requires the engine's lock.
+#pragma once
+
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "client/engine/requests/internal_query.hpp"
+
+namespace valkeyxx::clients {
+
+class node_queries {
+  public:
+    explicit node_queries(engine& e) noexcept : engine_{e} {}
+
+    /// The handler may be called before this returns. If this throws std::bad_alloc, the handler is never called.
+    /// @param whom  `no_node`: any node
+    void ask(routing::node_id whom, routing::query what, io::time_point deadline, internal_query::handler tell = {}) {
+        if (all_.size() == all_.capacity()) {
+            std::erase_if(all_, [](const auto& q) { return q->idle(); });
+            all_.reserve(2 * all_.size());
+        }
+        all_.push_back(std::make_unique<internal_query>(engine_, whom, std::move(what), std::move(tell)));
+        all_.back()->ask(deadline);
+    }
+
+  private:
+    engine& engine_;
+    std::vector<std::unique_ptr<internal_query>> all_;
+};
+
+}  // namespace valkeyxx::clients
