@@ -30,7 +30,6 @@ cluster_updater::cluster_updater(engine& e)
       policy_{std::chrono::duration_cast<io::clock::duration>(e.settings().refresh_interval)},
       url_{e},
       cut_off_{e},
-      channels_{e},
       importers_{e, [this](bool is_complete) { carry_out([&] { adopt(*ballot_.winner(), is_complete); }); }} {}
 
 cluster_updater::~cluster_updater() = default;
@@ -62,7 +61,7 @@ void cluster_updater::need(io::time_point since, io::time_point now) {
 void cluster_updater::relies_on(routing::node_id node, topology::reliance how) {
     const bool by_slot = engine_.settings().channels_by_slot;
     const bool uses_all = by_slot && how == topology::reliance::publishing;
-    if (by_slot) channels_.relies_on(uses_all ? node : routing::no_node);
+    if (by_slot) cut_off_.routes_channel_to(uses_all ? node : routing::no_node);
     cut_off_.relies_on(uses_all ? routing::no_node : node, how);
 }
 

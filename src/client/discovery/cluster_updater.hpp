@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "client/connection/request.hpp"
-#include "client/discovery/channel_check.hpp"
 #include "client/discovery/cut_off_check.hpp"
 #include "client/discovery/importer_search.hpp"
 #include "client/discovery/node_watching_updater.hpp"
@@ -95,7 +94,6 @@ class cluster_updater final : public node_watching_updater, private timed {
     std::vector<routing::node_id> candidates_;  // nodes that may still be asked; the last one is next
     seed_check url_;
     cut_off_check cut_off_;
-    channel_check channels_;
     importer_search importers_;
     io::time_point complete_at_ = io::time_point::min();  // the start of the last refresh that knew the importers, too
     shard_map adopted_;        // as the cluster has reported it: with its own addresses, and without changes by MOVED
