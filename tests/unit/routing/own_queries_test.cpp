@@ -6,6 +6,7 @@
 #include <array>
 #include <cstdint>
 
+#include "command_core/library_calls.hpp"
 #include "resp/server_error.hpp"
 #include "routing/request_text.hpp"
 
