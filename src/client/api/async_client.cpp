@@ -1,5 +1,3 @@
-#include <valkeyxx/async_client.hpp>
-
 #include <cstddef>
 #include <memory>
 #include <new>
@@ -12,6 +10,7 @@
 #include "client/api/lanes/lane_statistics.hpp"
 #include "client/api/lanes/split_call.hpp"
 #include "client/api/usability.hpp"
+#include "client/assembly/feature_set.hpp"
 #include "client/engine/nodes/all_connections.hpp"
 #include "client/engine/requests/cancellable.hpp"
 #include "client/pipeline/batch.hpp"
@@ -19,8 +18,8 @@
 #include "routing/lanes/pipeline_split.hpp"
 #include "routing/results/result_writer.hpp"
 
+#include <valkeyxx/async_client.hpp>
 #include <valkeyxx/sentinel_link.hpp>
-#include "client/assembly/feature_set.hpp"
 
 namespace valkeyxx {
 namespace {

@@ -35,7 +35,7 @@ struct async_client::state {
     /// nullptr: there are several lanes.
     [[nodiscard]] clients::engine* only_lane() const noexcept { return lanes.size() == 1 ? engine.get() : nullptr; }
     /// The first lane that knows whether the servers are a cluster. With config::may_be_cluster, each lane asks the
-    /// seed when it gets its first call.
+    /// seed when it gets its first call. If no lane knows it yet, this is the first lane.
     [[nodiscard]] clients::engine& informed_lane() const noexcept {
         for (const auto& lane : lanes) {
             if (lane->published_layout() != detail::layout::undecided) return *lane;

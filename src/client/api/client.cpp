@@ -1,5 +1,3 @@
-#include <valkeyxx/client.hpp>
-
 #include <algorithm>
 #include <mutex>
 
@@ -12,6 +10,7 @@
 #include "routing/results/result_writer.hpp"
 #include "routing/retry/not_offered.hpp"
 
+#include <valkeyxx/client.hpp>
 #include <valkeyxx/commands/connection.hpp>
 #include <valkeyxx/session.hpp>
 

@@ -15,6 +15,7 @@
 #include "client/api/calls/waiting_request.hpp"
 #include "client/api/extension_slot.hpp"
 #include "client/api/known_nodes.hpp"
+#include "client/assembly/feature_set.hpp"
 #include "client/discovery/server_kinds.hpp"
 #include "client/engine/engine.hpp"
 #include "client/engine/threads/leader_follower.hpp"
@@ -23,7 +24,6 @@
 #include "routing/results/result_writer.hpp"
 
 #include <valkeyxx/client.hpp>
-#include "client/assembly/feature_set.hpp"
 
 namespace valkeyxx {
 

@@ -8,10 +8,10 @@
 #include "client/cache/joined_reads.hpp"
 #include "client/connection/connection_events.hpp"
 #include "client/connection/request.hpp"
+#include "command_core/library_calls.hpp"
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/stats.hpp>
-#include "command_core/library_calls.hpp"
 
 namespace valkeyxx::clients {
 

@@ -1,9 +1,9 @@
 #include "client/connection/connection_context.hpp"
-#include "client/connection/wrapped_command.hpp"
 
 #include <algorithm>
 #include <utility>
 
+#include "client/connection/wrapped_command.hpp"
 #include "io/seed.hpp"
 
 namespace valkeyxx::clients {

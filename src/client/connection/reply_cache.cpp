@@ -67,7 +67,14 @@ bool reply_cache::join_shared(const config& settings, detail::layout servers) {
 void reply_cache::set_layout(const config& settings, detail::layout servers) {
     exclude_readers();
     slots_move_ = servers == detail::layout::cluster;
-    if (!keep_ || !join_shared(settings, servers)) use_own(keep_ ? keep_->replies_->limits : settings.cache);
+    if (!keep_ || !join_shared(settings, servers))
+        use_own(keep_ ? limits_in_place_of(keep_->replies_->limits) : settings.cache);
+}
+
+// A lane that cannot join the shared cache keeps nothing, since it would not see the writes of other lanes.
+cache_options reply_cache::limits_in_place_of(cache_options shared) const noexcept {
+    if (has_lanes_) shared.max_entry_bytes = 0;
+    return shared;
 }
 
 reply_cache::~reply_cache() {
@@ -93,9 +100,7 @@ bool reply_cache::has_nodes(std::set<std::string> names) {
             return true;
         }
     }
-    cache_options limits = shared_->limits;
-    if (has_lanes_) limits.max_entry_bytes = 0;  // caches nothing: lanes would not see each other's writes
-    use_own(limits);
+    use_own(limits_in_place_of(shared_->limits));
     leave_shared();
     shared_ = nullptr;
     client_ = 0;

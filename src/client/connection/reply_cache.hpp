@@ -199,6 +199,7 @@ class reply_cache {
     }
     hit find_shared(std::string_view request, std::chrono::milliseconds ttl, time_point now);
     void use_own(const cache_options& limits);
+    [[nodiscard]] cache_options limits_in_place_of(cache_options shared) const noexcept;
     [[nodiscard]] bool join_shared(const config& settings, detail::layout servers);
     void leave_shared() noexcept;
     [[nodiscard]] protocol::client_cache::source source_of(routing::node_id node) const noexcept {

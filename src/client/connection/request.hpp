@@ -21,6 +21,7 @@
 #include <boost/intrusive/list.hpp>
 
 #include "base/flag_set.hpp"
+#include "client/connection/request_holder.hpp"
 #include "client/connection/retired.hpp"
 #include "client/connection/timer_queue.hpp"
 #include "command_core/table.hpp"
@@ -29,13 +30,12 @@
 #include "routing/reads/key_reach.hpp"
 #include "routing/reads/read_reason.hpp"
 #include "routing/retry/attempt.hpp"
+#include "routing/retry/timeout_error.hpp"
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/detail/text_reply.hpp>
 #include <valkeyxx/slot.hpp>
 #include <valkeyxx/value.hpp>
-#include "client/connection/request_holder.hpp"
-#include "routing/retry/timeout_error.hpp"
 
 namespace valkeyxx::clients {
 
@@ -475,8 +475,8 @@ class request : public timed,
   public:
     base::flag_set<on_end> at_end;
     room_state room;
-    /// Its position in the container that where() names. Only that container sets it. The position on a
-    /// connection stays valid until the request goes elsewhere.
+    /// Its position in the container that where() names. Only that container sets it. After the reply,
+    /// it is still the position on the connection, until the request enters another container.
     std::uint64_t position = 0;
     wire_state wire;
     wait_state waited;

@@ -28,7 +28,7 @@ class wrapped_command {
     [[nodiscard]] virtual script_call begin_attempt(routing::node_id node, int protocol) = 0;
     /// The same attempt with the text of the script, in two pieces.
     [[nodiscard]] virtual std::pair<std::string, std::string_view> with_script() const = 0;
-    /// From now on, the server runs this command only after that one, which has the same class.
+    /// From now on, the server runs this command only after `earlier`. Both objects must have the same type.
     virtual void run_after(const wrapped_command& earlier) = 0;
 
     // --- replies ---

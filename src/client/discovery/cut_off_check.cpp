@@ -1,12 +1,12 @@
 #include "client/discovery/cut_off_check.hpp"
 
 #include <algorithm>
+#include <new>
+#include <utility>
 
 #include "client/engine/engine.hpp"
 #include "client/engine/nodes/all_connections.hpp"
 
-#include <new>
-#include <utility>
 #include <valkeyxx/observer.hpp>
 
 namespace valkeyxx::clients {
@@ -66,7 +66,7 @@ routing::node_id cut_off_check::witness_for(routing::node_id node) {
 // A question that is in progress serves both kinds of check.
 void cut_off_check::ask(routing::node_id whom) {
     auto& query = nodes_[whom].query;
-    if (!query) {
+    if (!query || query->idle()) {
         query.emplace(engine_, whom, routing::query_of(routing::question::cluster_info),
                       [this, whom](const result<reply_view>& answer) { answered(whom, answer); });
     }
@@ -100,8 +100,14 @@ void cut_off_check::answered(routing::node_id by, const result<reply_view>& answ
         }
     }
     if (by != awaited_) return;
-    awaited_ = routing::no_node;
-    compare(by, facts);
+    // Until the comparison has ended, `awaited_` keeps relies_on() from beginning another check.
+    try {
+        compare(by, facts);
+    } catch (const std::bad_alloc&) {
+        if (awaited_ == by) awaited_ = routing::no_node;
+        throw;
+    }
+    if (awaited_ == by) awaited_ = routing::no_node;
 }
 
 // A move loses messages of subscribers. So they stay if no other node is doing better. Publishers lose nothing, and a

@@ -92,7 +92,11 @@ void layout_probe::decide() {
     engine_.router().set_health(question_.node(), routing::health::well);
     engine_.health().review(question_.node());
     const detail::server_kind& servers = verdict_ == verdict::cluster ? whole_cluster : one_server;
-    engine_.decide_layout(servers, detail::checked(engine_.settings(), servers.layout));
+    config share = engine_.settings();
+    const std::size_t lanes = std::exchange(share.lanes, 1);  // The limits are already those of one lane.
+    share = detail::checked(std::move(share), servers.layout);
+    share.lanes = lanes;
+    engine_.decide_layout(servers, std::move(share));
 }
 
 }  // namespace valkeyxx::clients

@@ -241,20 +241,25 @@ void sentinel_updater::verify(const endpoint& candidate, io::time_point now) {
     if (node == routing::no_node)
         return role_told(candidate, sentinel_discovery::role::unreachable,
                          "too many different addresses were reported");
-    if (!verifying_.insert(candidate).second) return;
+    if (!verifying_.try_emplace(candidate, ++verifications_).second) return;
     try {
         engine_.queries().ask(node, routing::query_of(routing::question::role),
                               now + std::min<io::clock::duration>(engine_.settings().connect_timeout, longest_question),
-                              [this, candidate](const auto& answer) { role_answered(candidate, answer); });
+                              [this, candidate, number = verifications_](const auto& answer) {
+                                  role_answered(candidate, number, answer);
+                              });
     } catch (const std::bad_alloc&) {
         verifying_.erase(candidate);
         throw;
     }
 }
 
-void sentinel_updater::role_answered(const endpoint& of, const result<reply_view>& answer) {
+void sentinel_updater::role_answered(const endpoint& of, std::uint64_t number, const result<reply_view>& answer) {
     using is = sentinel_discovery::role;
-    verifying_.erase(of);
+    if (const auto awaited = verifying_.find(of); awaited != verifying_.end()) {
+        if (awaited->second != number) return;  // This call reports a lack of memory after the next query has begun.
+        verifying_.erase(awaited);
+    }
     if (answer) {
         const auto role = topology::read_role(*answer);
         role_told(of, !role ? is::not_told : role->primary ? is::primary : is::replica, {});

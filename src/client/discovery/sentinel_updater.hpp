@@ -11,9 +11,9 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
-#include <unordered_set>
 #include "client/connection/timer_queue.hpp"
 #include "client/discovery/node_watching_updater.hpp"
 #include "client/discovery/sentinel_channel.hpp"
@@ -70,7 +70,7 @@ class sentinel_updater final : public node_watching_updater, private timed, priv
     void adopt();
     void give_up(io::time_point now);
     void finish(io::time_point now);
-    void role_answered(const endpoint& of, const result<reply_view>& answer);
+    void role_answered(const endpoint& of, std::uint64_t number, const result<reply_view>& answer);
     void role_told(const endpoint& of, topology::sentinel_discovery::role is, const std::string& why);
     void ask(const endpoint& sentinel, io::time_point now);
     void told(sentinel_answer answer) override;
@@ -85,8 +85,10 @@ class sentinel_updater final : public node_watching_updater, private timed, priv
     engine& engine_;
     topology::sentinel_discovery discovery_;
     std::unique_ptr<sentinel_channel> channel_;
-    std::unordered_set<endpoint> verifying_;  // the nodes whose answer to ROLE is awaited
-    std::set<routing::node_id> cut_off_;      // replicas whose link to the primary is down, according to the sentinels
+    // The nodes whose answer to ROLE is awaited, each with the number of its query.
+    std::unordered_map<endpoint, std::uint64_t> verifying_;
+    std::uint64_t verifications_ = 0;
+    std::set<routing::node_id> cut_off_;  // replicas whose link to the primary is down, according to the sentinels
     std::uint64_t round_ = 0;
     std::uint64_t first_recent_round_ = 0;  // answers to earlier ones may have waited through a pause
     topology::news_pace pace_;

@@ -20,6 +20,7 @@
 #include "client/engine/exclusive/apart_calls.hpp"
 #include "client/engine/exclusive/exclusive_pool.hpp"
 #include "client/engine/fork.hpp"
+#include "client/engine/hooks.hpp"
 #include "client/engine/nodes/node_connections.hpp"
 #include "client/engine/nodes/node_gate.hpp"
 #include "client/engine/nodes/node_health.hpp"
@@ -42,7 +43,6 @@
 #include <valkeyxx/config.hpp>
 #include <valkeyxx/detail/layout.hpp>
 #include <valkeyxx/stats.hpp>
-#include "client/engine/hooks.hpp"
 
 namespace valkeyxx::clients {
 

@@ -66,7 +66,8 @@ void before_writing(engine& e) noexcept;
 void making_connection(engine& e);
 /// A shared connection that was ready is being closed.
 void connection_ended(engine& e, const connection& shared) noexcept;
-/// The router's topology has changed. No request has used it yet. @param is_new  it is more than a small edit
+/// The router's topology has changed. No request has used it yet.
+/// @param is_new  the whole topology was replaced; false: a redirect or a failure has changed a part of it
 void topology_edited(engine& e, bool is_new);
 /// The node no longer serves some of its slots. @param shared  its connection; nullptr: it has none
 void slots_left(engine& e, routing::node_id node, const connection* shared);

@@ -1,5 +1,3 @@
-#include <valkeyxx/monitor.hpp>
-
 #include <memory>
 #include <mutex>
 #include <utility>
@@ -7,6 +5,8 @@
 
 #include "client/engine/engine.hpp"
 #include "client/engine/nodes/all_connections.hpp"
+
+#include <valkeyxx/monitor.hpp>
 
 namespace valkeyxx {
 

@@ -2,6 +2,7 @@
 // Requires the engine's lock.
 #pragma once
 
+#include <chrono>
 #include <memory>
 #include <utility>
 

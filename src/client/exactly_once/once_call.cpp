@@ -153,7 +153,7 @@ void once_call::deliver(reply_view reply) noexcept {
         return fail(base::no_memory(executed::yes));
     }
     end(nullptr);
-    whole_.order.named = call_.order.named;
+    whole_.order.named = call_.order.named;  // A pipeline must not run a named read again: see runs_again().
     whole_.on_reply(reply);
 }
 

@@ -4,9 +4,9 @@
 #include <new>
 
 #include "client/engine/engine.hpp"
+#include "topology/node_facts.hpp"
 
 #include <valkeyxx/observer.hpp>
-#include "topology/node_facts.hpp"
 
 namespace valkeyxx::clients {
 

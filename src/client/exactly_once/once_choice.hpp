@@ -9,7 +9,7 @@
 
 namespace valkeyxx::clients {
 
-/// Called for each request that is prepared. False: the request must take effect once, but cannot, and has failed.
+/// Called for each request that is prepared. False: the request has failed with `invalid_argument`.
 [[nodiscard]] bool take_effect_once(engine& e, request& r);
 
 /// Starts commands of one slot that take effect once, together. `r` has demand::for_group, and gets the array of

@@ -9,6 +9,7 @@
 #include <span>
 #include <vector>
 
+#include "client/connection/connection_mark.hpp"
 #include "client/engine/exclusive/call_leases.hpp"
 #include "client/engine/requests/child_request.hpp"
 #include "client/fanout/open_parts.hpp"
@@ -17,7 +18,6 @@
 #include "routing/fanout/gather.hpp"
 
 #include <valkeyxx/target.hpp>
-#include "client/connection/connection_mark.hpp"
 
 namespace valkeyxx::clients {
 

@@ -1,7 +1,5 @@
 // Sends the parts of a command that was split by slot as plain requests, and takes their replies: see request.hpp.
 // Their bytes are those of a routing::split_command.
-#include "client/fanout/scatter.hpp"
-
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
@@ -9,6 +7,7 @@
 #include <string_view>
 
 #include "client/connection/plain_io.hpp"
+#include "client/fanout/scatter.hpp"
 
 namespace valkeyxx::clients {
 

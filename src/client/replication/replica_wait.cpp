@@ -9,14 +9,14 @@
 
 #include "base/brief_error.hpp"
 #include "client/connection/connection.hpp"
+#include "client/connection/wrapped_command.hpp"
 #include "resp/encoder.hpp"
 #include "resp/server_error.hpp"
+#include "routing/own_queries.hpp"
 #include "routing/replication/confirmation_rules.hpp"
 #include "routing/retry/redirect.hpp"
 
 #include <valkeyxx/observer.hpp>
-#include "client/connection/wrapped_command.hpp"
-#include "routing/own_queries.hpp"
 
 namespace valkeyxx::clients {
 namespace {

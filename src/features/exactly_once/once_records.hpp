@@ -7,6 +7,7 @@
 #include <string_view>
 #include <unordered_map>
 #include <vector>
+
 #include "routing/record_query.hpp"
 
 namespace valkeyxx::features {

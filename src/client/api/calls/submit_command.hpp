@@ -2,10 +2,10 @@
 #pragma once
 
 #include "client/engine/engine.hpp"
+#include "client/fanout/fanout_choice.hpp"
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/target.hpp>
-#include "client/fanout/fanout_choice.hpp"
 
 namespace valkeyxx::clients {
 

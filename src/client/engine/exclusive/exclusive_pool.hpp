@@ -38,7 +38,7 @@ class exclusive_pool final : public exclusive_events, private request_holder, pr
     void lend(connection& c, connection_lease& to) noexcept;
     /// Whether a connection for a side_channel is free, or may be opened now for this request.
     [[nodiscard]] bool can_lend_to_side_channel(const request& r, routing::node_id node) const noexcept;
-    /// Requires that. The channel returns it with give_back().
+    /// Requires can_lend_to_side_channel(). The channel returns the connection with give_back().
     [[nodiscard]] std::shared_ptr<connection> lend_to_side_channel(routing::node_id node);
     /// The session has ended. Others may use its connection again.
     void end(session_binding& session) noexcept;
@@ -47,7 +47,7 @@ class exclusive_pool final : public exclusive_events, private request_holder, pr
     void give_back(connection_lease& lease, bool stays_open = false) noexcept;
     /// Whether requests of the call wait for a connection to the node.
     [[nodiscard]] bool has_queued(const call_leases& whose, routing::node_id node);
-    /// The share of the exclusive connections in node_connections::hold() and end_hold().
+    /// node_connections::hold() and end_hold() call these to do the same with the exclusive connections.
     void hold(routing::node_id node) noexcept;
     void release();
     /// The requests that wait for a connection to this primary are routed again, in their order.

@@ -4,13 +4,13 @@
 
 #include <cstddef>
 #include <memory>
+#include <utility>
 #include <vector>
 
 #include "client/connection/connection.hpp"
-
-#include <utility>
-#include <valkeyxx/stats.hpp>
 #include "client/engine/nodes/side_channel.hpp"
+
+#include <valkeyxx/stats.hpp>
 
 namespace valkeyxx::clients {
 

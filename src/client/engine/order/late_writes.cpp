@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <chrono>
+#include <new>
 #include <utility>
 
 #include "client/engine/engine.hpp"
 #include "topology/node_facts.hpp"
 
-#include <new>
 #include <valkeyxx/observer.hpp>
 
 namespace valkeyxx::clients {

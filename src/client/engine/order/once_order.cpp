@@ -1,6 +1,7 @@
 #include "client/engine/order/once_order.hpp"
 
 #include <utility>
+
 #include "client/connection/wrapped_command.hpp"
 
 namespace valkeyxx::clients {

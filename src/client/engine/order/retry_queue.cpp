@@ -6,8 +6,9 @@
 #include <optional>
 #include <utility>
 
-#include <valkeyxx/slot.hpp>
 #include "client/engine/requests/give_up.hpp"
+
+#include <valkeyxx/slot.hpp>
 
 namespace valkeyxx::clients {
 

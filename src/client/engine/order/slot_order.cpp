@@ -280,8 +280,8 @@ void slot_order::pass_barriers() noexcept {
 // --- commands that were overtaken ---
 
 bool slot_order::runs_again(request& r, const reply_view& reply) noexcept {
-    // A wrapped command has answered a group or a command with a name. Neither can be sent as it is: a group has the
-    // bytes of its first command only, and the name follows the bytes of its command.
+    // A group and a command with a name can only be sent inside a wrapped command. The request of a group has the bytes
+    // of its first command only, and the request of a named command also contains the name.
     const listed_command& info = *r.facts().info;
     const bool changes_nothing = info.has(command_flags::readonly) && info.repeat == repeatable::read_only;
     if (!changes_nothing || r.wants(demand::for_group) || r.order.named) {

@@ -2,6 +2,7 @@
 
 #include <cassert>
 #include <iterator>
+
 #include "client/engine/requests/give_up.hpp"
 
 namespace valkeyxx::clients {

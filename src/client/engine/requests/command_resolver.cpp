@@ -1,11 +1,11 @@
 #include "client/engine/requests/command_resolver.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cctype>
+#include <new>
 #include <utility>
 
-#include <array>
-#include <new>
 #include "client/engine/engine.hpp"
 #include "command_core/keys.hpp"
 #include "routing/request_text.hpp"

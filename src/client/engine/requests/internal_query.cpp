@@ -1,9 +1,7 @@
 #include "client/engine/requests/internal_query.hpp"
 
 #include <new>
-#include <string_view>
 #include <utility>
-#include <vector>
 
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"

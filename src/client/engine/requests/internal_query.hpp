@@ -1,12 +1,8 @@
 // A command that the client sends for itself: about the role of a node, the topology, or another connection. It does
-// not count towards the limits. A class that repeats one query has it as a member. All other queries belong to
-// node_queries.
+// not count towards the limits. A class can have its query as a member, or leave it to node_queries.
 #pragma once
 
-#include <cstdint>
 #include <functional>
-#include <span>
-#include <string>
 #include <utility>
 
 #include "client/connection/request.hpp"

@@ -1,6 +1,8 @@
-// Owns the client's own queries that are sent once, until their handlers have returned. Requires the engine's lock.
+// Owns the client's own queries that are sent once. Later calls of ask() destroy those that have ended. Requires the
+// engine's lock.
 #pragma once
 
+#include <cstddef>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -16,9 +18,9 @@ class node_queries {
     /// The handler may be called before this returns. If this throws std::bad_alloc, the handler is never called.
     /// @param whom  `no_node`: any node
     void ask(routing::node_id whom, routing::query what, io::time_point deadline, internal_query::handler tell = {}) {
-        if (all_.size() == all_.capacity()) {
+        if (all_.size() >= next_sweep_) {
             std::erase_if(all_, [](const auto& q) { return q->idle(); });
-            all_.reserve(2 * all_.size());
+            next_sweep_ = 2 * all_.size();
         }
         all_.push_back(std::make_unique<internal_query>(engine_, whom, std::move(what), std::move(tell)));
         all_.back()->ask(deadline);
@@ -27,6 +29,7 @@ class node_queries {
   private:
     engine& engine_;
     std::vector<std::unique_ptr<internal_query>> all_;
+    std::size_t next_sweep_ = 0;  // the size of `all_` at which it is searched for queries that have ended
 };
 
 }  // namespace valkeyxx::clients
