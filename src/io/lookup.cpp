@@ -1,11 +1,13 @@
 #include "io/lookup.hpp"
 
+#include <algorithm>
 #include <atomic>
 #include <cstring>
 #include <deque>
 #include <map>
 #include <memory>
 #include <new>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -13,6 +15,8 @@
 #include <boost/asio/ip/tcp.hpp>
 
 #include "base/annotated_atomic.hpp"
+#include "io/clock.hpp"
+#include "io/lookup_turns.hpp"
 #include "io/system/system.hpp"
 #include "io/thread.hpp"
 
@@ -81,16 +85,18 @@ class office {
     [[nodiscard]] bool of_this_process() const noexcept { return process_ == system::process_id(); }
 
   private:
-    void work(std::string host) noexcept;
-    void close_question(const std::string& host, const found_addresses& found);
-    void begin_thread(const std::string& host);
-    void no_thread(const std::string& host, std::error_code why);
+    // These require the lock.
+    void begin_waiting() noexcept;
+    [[nodiscard]] std::error_code begin_thread(const std::string& host) noexcept;
+    void close_question(const std::string& host, const found_addresses& found) noexcept;
+
+    void work(lookup_turns::turn mine) noexcept;
 
     const std::int64_t process_ = system::process_id();
     std::mutex mutex_;
-    std::map<std::string, std::vector<std::shared_ptr<lookup>>> asked_;  // by host; queued or in progress
-    std::deque<std::string> waiting_;
-    int threads_ = 0;
+    std::map<std::string, std::vector<std::shared_ptr<lookup>>> asked_;  // by host
+    std::deque<std::string> waiting_;                                    // hosts that need a look-up
+    lookup_turns turns_;
 };
 
 // A forked child has none of these threads, and the mutex may be locked for ever. So the child creates its own object.
@@ -106,67 +112,54 @@ office& the_office() {
 void office::ask(const std::string& host, std::shared_ptr<lookup> who) {
     const std::lock_guard lock{mutex_};
     auto& askers = asked_[host];
-    const bool under_way = !askers.empty();
-    try {
-        askers.push_back(std::move(who));
-        if (under_way) return;
-        if (threads_ < lookup::most_at_once) {
-            begin_thread(host);
-        } else {
-            waiting_.push_back(host);
+    std::erase_if(askers, [](const auto& earlier) { return earlier->left(); });
+    if (turns_.needs_another(host, clock::now()) && std::ranges::find(waiting_, host) == waiting_.end())
+        waiting_.push_back(host);
+    askers.push_back(std::move(who));
+    begin_waiting();
+}
+
+void office::begin_waiting() noexcept {
+    for (; !waiting_.empty() && turns_.has_room(clock::now()); waiting_.pop_front()) {
+        const std::string& host = waiting_.front();
+        const auto askers = asked_.find(host);
+        if (askers == asked_.end()) continue;  // An earlier look-up has brought the answer.
+        if (std::ranges::all_of(askers->second, &lookup::left)) {
+            asked_.erase(askers);
+        } else if (const std::error_code no_thread = begin_thread(host)) {
+            if (!turns_.empty()) return;  // It is tried again when one of the running threads ends.
+            close_question(host, {.failure = no_thread, .all = {}});
         }
-    } catch (const std::bad_alloc&) {
-        if (!under_way) asked_.erase(host);  // otherwise later callers would wait for a look-up that does not run
-        throw;
     }
 }
 
-// Requires the lock.
-void office::begin_thread(const std::string& host) {
+std::error_code office::begin_thread(const std::string& host) noexcept {
+    std::optional<lookup_turns::turn> turn;
+    std::error_code failure;
     try {
-        start_thread([this, host] { work(host); }).detach();
-        ++threads_;
+        turn = turns_.begin(host, clock::now());
+        start_thread([this, mine = *turn] { work(mine); }).detach();
     } catch (const std::system_error& e) {
-        no_thread(host, e.code());
+        failure = e.code();
     } catch (const std::bad_alloc&) {
-        no_thread(host, std::make_error_code(std::errc::not_enough_memory));
+        failure = std::make_error_code(std::errc::not_enough_memory);
     }
+    if (failure && turn) turns_.end(*turn);
+    return failure;
 }
 
-// Requires the lock.
-void office::no_thread(const std::string& host, std::error_code why) {
-    if (threads_ > 0) {
-        waiting_.push_back(host);  // one of the running threads will take it
-    } else {
-        close_question(host, {.failure = why, .all = {}});
-    }
-}
-
-// Requires the lock.
-void office::close_question(const std::string& host, const found_addresses& found) {
-    auto answered = asked_.extract(host);
+void office::close_question(const std::string& host, const found_addresses& found) noexcept {
+    const auto answered = asked_.extract(host);
+    if (answered.empty()) return;
     for (const auto& who : answered.mapped()) who->answer(found);
 }
 
-void office::work(std::string host) noexcept {
-    for (;;) {
-        const found_addresses found = look_up_safely(host);
-        const std::lock_guard lock{mutex_};
-        close_question(host, found);
-        // Skips hosts for which no caller waits any more.
-        for (;;) {
-            if (waiting_.empty()) {
-                --threads_;
-                return;
-            }
-            host = std::move(waiting_.front());
-            waiting_.pop_front();
-            auto& askers = asked_.at(host);
-            std::erase_if(askers, [](const auto& who) { return who->left(); });
-            if (!askers.empty()) break;
-            asked_.erase(host);
-        }
-    }
+void office::work(lookup_turns::turn mine) noexcept {
+    const found_addresses found = look_up_safely(mine->host);
+    const std::lock_guard lock{mutex_};
+    if (!found.failure || !turns_.has_successor(mine)) close_question(mine->host, found);
+    turns_.end(mine);
+    begin_waiting();
 }
 
 }  // namespace

@@ -1,10 +1,9 @@
 // Resolves host names. getaddrinfo() blocks as long as the slowest name server and cannot be cancelled, so it runs on
 // separate threads, and callers can stop waiting at any time.
 //
-// The threads belong to the process. Each is created when a host is to be resolved, and ends when there is nothing left
-// to do. There are at most `most_at_once`, and callers that ask for the same host share the answer. A thread that is
-// blocked refers neither to clients that have stopped waiting, nor to objects that are destroyed at the end of the
-// process.
+// The threads belong to the process. Each runs one look-up, and lookup_turns limits their number. Callers that ask for
+// the same host get the first answer that arrives. A thread that is blocked refers neither to clients that have stopped
+// waiting, nor to objects that are destroyed at the end of the process.
 #pragma once
 
 #include <functional>
@@ -34,7 +33,6 @@ struct found_addresses {
 class lookup : public std::enable_shared_from_this<lookup> {
   public:
     using done = std::function<void(std::error_code, std::vector<address>)>;
-    static constexpr int most_at_once = 4;
 
     /// Calls `then` once, from the event loop. Until then, the loop does not run out of work.
     static std::shared_ptr<lookup> start(context& loop, const endpoint& at, done then);

@@ -39,10 +39,13 @@ class connect_sequence {
         between_looks_ = l.whole / 8;
         look_at_ = now + between_looks_;
         dialling_ = false;
+        tried_ = 0;
         left_.clear();
         trying_.reset();
     }
-    void set_addresses(std::vector<Address> in_order) {
+    /// @param first_has_all_time  the others are only tried if the first one fails before the end
+    void set_addresses(std::vector<Address> in_order, bool first_has_all_time = false) {
+        first_has_all_time_ = first_has_all_time;
         left_ = std::move(in_order);
         std::reverse(left_.begin(), left_.end());
     }
@@ -54,7 +57,8 @@ class connect_sequence {
         dialling_ = true;
         trying_ = std::move(left_.back());
         left_.pop_back();
-        next_at_ = left_.empty() ? never : now + address_share(end_ - now, left_.size());
+        const bool has_all_time = (++tried_ == 1 && first_has_all_time_) || left_.empty();
+        next_at_ = has_all_time ? never : now + address_share(end_ - now, left_.size());
         return &*trying_;
     }
     /// An address has accepted the connection: TLS and the handshake get the rest of the time.
@@ -67,6 +71,10 @@ class connect_sequence {
 
     /// The address that was tried last, or that the connection uses.
     [[nodiscard]] const std::optional<Address>& trying() const noexcept { return trying_; }
+    /// Whether that address has had only a part of the attempt's time.
+    [[nodiscard]] bool has_tried_several() const noexcept { return tried_ > 1; }
+    /// Whether that address has accepted the connection.
+    [[nodiscard]] bool is_connected() const noexcept { return trying_ && !dialling_; }
     [[nodiscard]] time_point began() const noexcept { return began_; }
 
     /// When to call look() next.
@@ -105,6 +113,8 @@ class connect_sequence {
     time_point next_at_ = never;
     time_point look_at_ = never;  // often enough to notice pauses
     duration between_looks_{};
+    int tried_ = 0;
+    bool first_has_all_time_ = false;
     bool dialling_ = false;  // the system is connecting to `trying_`
 };
 

@@ -1,5 +1,6 @@
 // The addresses of a host in turn, each with its share of the time.
 #include <string>
+#include <vector>
 
 #include <gtest/gtest.h>
 
@@ -20,6 +21,47 @@ sequence::time_point time_of(bool sequence::finding::*what, sequence& s) {
         const auto now = s.due();
         const auto found = s.look(now);
         if (found.*what || found.timed_out) return now;
+    }
+}
+
+struct live_address {
+    std::string name;
+    sequence::duration to_accept;
+    sequence::duration to_greet;
+};
+
+/// One attempt of a second, as the connector makes it. All other addresses drop what they get.
+bool connects(address_memory<std::string>& known, const std::vector<std::string>& all, const live_address& live) {
+    sequence s;
+    s.begin(start, {.whole = 1s, .suspicious = 200ms});
+    auto in_order = known.in_order(all);
+    const bool first_has_all_time = known.put_chosen_first(in_order);
+    s.set_addresses(in_order, first_has_all_time);
+    for (auto now = start;;) {
+        const std::string address = *s.next(now);
+        const auto given_up = time_of(&sequence::finding::next_address, s);
+        const bool has_accepted = address == live.name && now + live.to_accept < given_up;
+        if (has_accepted && now + live.to_accept + live.to_greet < start + 1s) return true;
+        now = given_up;
+        const bool is_over = has_accepted || now >= start + 1s;
+        if (is_over && s.has_tried_several()) known.ran_out_of_time(address, has_accepted);
+        known.failed(address);
+        if (is_over) return false;
+    }
+}
+
+TEST(connect_sequence, reaches_a_slow_address_among_dead_ones) {
+    std::vector<std::string> all;
+    while (all.size() < 8) {
+        all.push_back(std::to_string(all.size()));
+        for (const std::string& name : all) {
+            for (const live_address& live : {live_address{name, 1ms, 900ms}, live_address{name, 600ms, 300ms}}) {
+                address_memory<std::string> known;
+                std::size_t attempts = 1;
+                while (attempts <= 3 * all.size() && !connects(known, all, live)) ++attempts;
+                EXPECT_LE(attempts, 3 * all.size()) << name << " of " << all.size();
+            }
+        }
     }
 }
 

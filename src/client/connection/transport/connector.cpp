@@ -52,7 +52,9 @@ void connector::connect() {
     socket_.stream().resolve(first, socket_.handler([this](std::error_code ec, std::vector<io::address> found) {
         if (!through_proxy() && !drop_known_outages(found)) return;
         auto& known = context_.connect_state_of(owner_.node()).addresses;
-        sequence_.set_addresses(known.in_order(std::move(found)));
+        auto in_order = known.in_order(std::move(found));
+        const bool first_has_all_time = known.put_chosen_first(in_order);
+        sequence_.set_addresses(std::move(in_order), first_has_all_time);
         try_next_address(ec);
     }));
 }
@@ -71,6 +73,15 @@ bool connector::drop_known_outages(std::vector<io::address>& found) {
     if (!found.empty() || !why) return true;
     owner_.fail(*why);
     return false;
+}
+
+auto connector::look(io::time_point now) -> finding {
+    const finding found = sequence_.look(now);
+    if (found.timed_out && sequence_.has_tried_several()) {
+        context_.connect_state_of(owner_.node())
+            .addresses.ran_out_of_time(*sequence_.trying(), sequence_.is_connected());
+    }
+    return found;
 }
 
 void connector::go_on(const finding& found) {

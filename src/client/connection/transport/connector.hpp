@@ -30,7 +30,7 @@ class connector {
     void begin(io::time_point now);
     void connect();
     /// When the timer is due. Unless the attempt has timed out, call go_on() next.
-    [[nodiscard]] finding look(io::time_point now) noexcept { return sequence_.look(now); }
+    [[nodiscard]] finding look(io::time_point now);
     void go_on(const finding& found);
     /// Why the node has not been reached. @param limit  " within ... ms"
     [[nodiscard]] std::string why_not_connected(const std::string& limit) const;
