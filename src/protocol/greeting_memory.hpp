@@ -1,11 +1,14 @@
 // How much of the handshake to send to a server. Some proxies close the connection at an unknown command, so the next
-// attempt sends less. A server that is shutting down, or a load balancer without servers, closes it as well. So after a
-// success with a reduced handshake, the full one is tried once more.
+// attempt sends less.
+//
+// A server that is shutting down, or a load balancer without servers, closes connections as well. That must not reduce
+// the handshake. So the end of a connection only counts if the server has replied on that connection before. After an
+// end without any reply, the next handshake begins with PING, and waits for its reply.
 //
 //   greeting_memory m;
-//   m.next()        // greeting::all
-//   m.hung_up(), m.hung_up();
-//   m.next()        // greeting::needed
+//   m.hung_up(m.next(), false);   // m.next(): PING, then everything
+//   m.hung_up(m.next(), true), m.hung_up(m.next(), true);
+//   m.next().words                // greeting::needed
 #pragma once
 
 #include <cstdint>
@@ -14,44 +17,66 @@ namespace valkeyxx::protocol {
 
 enum class greeting : std::uint8_t {
     all,     ///< includes optional commands: names, tracking, redirects
-    needed,  ///< only required commands
-    older,   ///< only required commands, in RESP2 and without HELLO
+    needed,  ///< leaves out most optional commands
+    older,   ///< the same in RESP2, without HELLO
+    bare,    ///< also leaves out CLIENT SETNAME and ROLE
 };
 
 class greeting_memory {
   public:
+    struct plan {
+        greeting words = greeting::all;
+        bool pings_first = false;
+    };
+
     /// What to send on the next connection.
-    [[nodiscard]] greeting next() const noexcept { return checks_ ? greeting::all : words_; }
-    /// The server closed the connection during the handshake, without an error reply.
-    void hung_up() noexcept {
-        if (++in_a_row_ < enough) return;
+    [[nodiscard]] plan next() const noexcept { return {checks_ ? greeting::all : words_, pings_first_}; }
+
+    /// The server has closed the connection during the handshake, without an error reply. True: another attempt should
+    /// follow at once, since the cause may be the handshake.
+    /// @param has_replied  to anything on this connection
+    bool hung_up(plan with, bool has_replied) noexcept {
+        if (!has_replied) {
+            if (with.pings_first) in_a_row_ = 0;
+            pings_first_ = true;
+            return !with.pings_first;
+        }
+        if (with.words != next().words) return with.words < next().words;  // Another connection has found that out.
+        if (++in_a_row_ < enough) return true;
         in_a_row_ = 0;
         if (checks_) {
             checks_ = false;
             sure_ = true;
-        } else if (sure_) {
-            *this = {};  // the address now leads to another server
+        } else if (sure_ || words_ == greeting::bare) {
+            *this = {};  // The address leads to another server now, or the handshake is not the cause.
+            return false;
         } else {
-            words_ = words_ == greeting::older ? greeting::all : static_cast<greeting>(static_cast<int>(words_) + 1);
+            words_ = static_cast<greeting>(static_cast<int>(words_) + 1);
         }
+        return true;
     }
     /// A handshake of this kind has succeeded.
     void worked(greeting with) noexcept {
         in_a_row_ = 0;
+        pings_first_ = false;
         if (with == greeting::all) {
             *this = {};
         } else {
             checks_ = !sure_;
         }
     }
-    /// Whether the next connection will try the full handshake again.
+    /// Whether the next connection will try the full handshake once more. A server may have ended twice in the middle
+    /// of a handshake for other reasons.
     [[nodiscard]] bool checks() const noexcept { return checks_; }
+    /// Whether the server closes connections at HELLO, which all servers know and some proxies do not.
+    [[nodiscard]] bool is_strict() const noexcept { return words_ >= greeting::older; }
 
   private:
     static constexpr int enough = 2;
 
     greeting words_ = greeting::all;  // the most that the server accepts, as far as is known
     int in_a_row_ = 0;
+    bool pings_first_ = false;
     bool checks_ = false;
     bool sure_ = false;  // the server closes connections with a fuller handshake
 };

@@ -87,7 +87,15 @@ void append_auth(std::string& bytes, std::string_view username, std::string_view
 }
 
 handshake::round handshake::start() {
-    if (!settings_.resp3 || settings_.words == greeting::older) return resp2_round();
+    if (!settings_.pings_first) return first_round();
+    round r;
+    append(r, {"PING"});
+    expected_.push_back(expect::first_ping);
+    return r;
+}
+
+handshake::round handshake::first_round() {
+    if (!settings_.resp3 || settings_.words >= greeting::older) return resp2_round();
     round r;
     std::vector<std::string_view> hello{"HELLO", "3"};
     if (has_credentials()) {
@@ -194,7 +202,7 @@ void handshake::say_where(round& r, expect reply) {
         append(r, {"READONLY"});
         expected_.push_back(reply);
     }
-    if (settings_.must_be_primary) {
+    if (settings_.must_be_primary && settings_.words != greeting::bare) {
         append(r, {"ROLE"});
         expected_.push_back(expect::role);
     }
@@ -226,7 +234,7 @@ handshake::round handshake::resp2_round() {
         ++r.replies;
         expected_.push_back(expect::auth);
     }
-    if (!settings_.client_name.empty()) {
+    if (!settings_.client_name.empty() && settings_.words != greeting::bare) {
         append(r, {"CLIENT", "SETNAME", settings_.client_name});
         expected_.push_back(expect::named);
     }
@@ -242,9 +250,11 @@ handshake::round handshake::resp2_round() {
     return r;
 }
 
-// Servers without HELLO reply with various errors. The handshake in RESP2 shows whether anything else is wrong.
+// Servers without HELLO reply with various errors: NOAUTH, too, since they have not read the password. Others accept
+// HELLO and stay with RESP2, which has no maps. The handshake in RESP2 shows whether anything else is wrong.
 handshake::status handshake::on_hello(reply_view reply) {
-    if (!reply.is_error()) {
+    knows_hello_ = reply.is_aggregate();
+    if (reply.kind() == value_kind::map) {
         protocol_ = 3;
         client_id_ = resp::field(reply, "id").as_integer().value_or(0);  // https://valkey.io/commands/hello
         server_ = server_version{resp::field(reply, "version").text()};
@@ -255,11 +265,17 @@ handshake::status handshake::on_hello(reply_view reply) {
         }
         return status::more;
     }
-    if (refuses_connection(reply.text()) || is_busy(reply.text()) || is_bad_name(reply.text()))
-        return refused(reply.text());
+    const std::string_view text = reply.is_error() ? reply.text() : std::string_view{};
+    const bool wants_auth = has_credentials() && text.starts_with("NOAUTH");
+    if ((refuses_connection(text) && !wants_auth) || is_busy(text) || is_bad_name(text)) return refused(text);
     fell_back_ = true;
     pending_ = resp2_round();
     return status::more;
+}
+
+void handshake::note_optional(reply_view reply) {
+    knows_optional_ =
+        knows_optional_ || !reply.is_error() || is_busy(reply.text()) || reply.text().starts_with("NOPERM ");
 }
 
 bool handshake::ends_attempt(reply_view reply) const noexcept {
@@ -270,7 +286,14 @@ handshake::status handshake::on_reply(reply_view reply) {
     const expect expected = expected_.front();
     expected_.pop_front();
     skipped_one_ = false;
+    has_reply_ = true;
     switch (expected) {
+        case expect::first_ping:
+            if (reply.is_error() && refuses_connection(reply.text()) && !reply.text().starts_with("NOAUTH")) {
+                return refused(reply.text());
+            }
+            pending_ = first_round();
+            break;
         case expect::hello:
             if (on_hello(reply) == status::failed) return status::failed;
             break;
@@ -294,6 +317,7 @@ handshake::status handshake::on_reply(reply_view reply) {
             if (reply.is_error() && refuses_connection(reply.text())) return refused(reply.text());
             break;
         case expect::optional:
+            note_optional(reply);
             incomplete_ = incomplete_ || is_refused_for_now(reply);
             break;
         case expect::tracking:
@@ -314,6 +338,7 @@ handshake::status handshake::on_reply(reply_view reply) {
             incomplete_ = incomplete_ || is_refused_for_now(reply);
             break;
         case expect::told_role:
+            note_optional(reply);
             at_replica_ = reply.is_aggregate() && !reply.empty() && resp::is_replica_role(reply[0].text());
             break;
         case expect::node_id:

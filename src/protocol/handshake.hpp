@@ -67,6 +67,7 @@ struct handshake_settings {
     /// Commands at the end of the handshake, which must succeed.
     std::span<const connect_command> commands = {};
     greeting words = greeting::all;
+    bool pings_first = false;  ///< begin with PING, and send the rest after its reply
     /// Refuse a node to which it objects, before `commands` are sent. nullptr: any node will do.
     membership* members = nullptr;
 };
@@ -99,7 +100,11 @@ class handshake {
     [[nodiscard]] int protocol() const noexcept { return protocol_; }
     /// Whether the last reply belonged to the request after the expected one, which gets no reply.
     [[nodiscard]] bool skipped_one() const noexcept { return skipped_one_; }
-    [[nodiscard]] greeting words() const noexcept { return settings_.words; }
+    [[nodiscard]] greeting_memory::plan plan() const noexcept { return {settings_.words, settings_.pings_first}; }
+    [[nodiscard]] bool has_reply() const noexcept { return has_reply_; }
+    /// Whether the other end may be a proxy that divides the keys among servers by a rule of its own, once done. It has
+    /// refused HELLO or was not sent HELLO, and does not show otherwise that it is a server.
+    [[nodiscard]] bool may_be_proxy() const noexcept { return !knows_hello_ && (fell_back_ || !knows_optional_); }
     /// Whether the channels are subscribed, once done.
     [[nodiscard]] bool listening() const noexcept { return listening_; }
     /// The server was too busy to accept an optional command: another connection may get more.
@@ -127,6 +132,7 @@ class handshake {
 
   private:
     enum class expect : std::uint8_t {
+        first_ping,  ///< anything; the password has not been sent yet
         hello,
         auth,
         ok,
@@ -143,7 +149,9 @@ class handshake {
         subscribe,  ///< an error; no reply if it was accepted
         listened,   ///< of the HELLO after a SUBSCRIBE that was refused
     };
+    round first_round();
     status on_hello(reply_view reply);
+    void note_optional(reply_view reply);
     // A user may need no password (nopass), but must be named.
     [[nodiscard]] bool has_credentials() const noexcept {
         return !settings_.username.empty() || !settings_.password.empty();
@@ -174,6 +182,9 @@ class handshake {
     int protocol_ = 2;
     std::int64_t client_id_ = 0;
     server_version server_;
+    bool has_reply_ = false;
+    bool knows_hello_ = false;
+    bool knows_optional_ = false;  // the server knows ROLE, or an optional subcommand of CLIENT
     bool fell_back_ = false;
     bool asked_to_listen_ = false;
     bool listening_ = false;

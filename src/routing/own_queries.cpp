@@ -62,15 +62,22 @@ query query_for_redirect() {
     return made;
 }
 
-query_outcome outcome_of(const result<reply_view>& answer) noexcept try {
-    if (answer) return query_outcome::answered;
-    switch (answer.error().which()) {
+error not_asked() {
+    return error{errc::server_error, "ERR unknown command: not sent, since the server would close the connection"};
+}
+
+query_outcome outcome_of(const result<reply_view>& answer) noexcept {
+    return answer ? query_outcome::answered : outcome_of(answer.error());
+}
+
+query_outcome outcome_of(const error& why) noexcept try {
+    switch (why.which()) {
         case errc::access_denied:
             return query_outcome::denied;
         case errc::authentication_failed:
             return query_outcome::shut_out;
         case errc::server_error:
-            return may_answer_later(answer.error()) ? query_outcome::busy : query_outcome::unsupported;
+            return may_answer_later(why) ? query_outcome::busy : query_outcome::unsupported;
         default:
             return query_outcome::unreachable;
     }

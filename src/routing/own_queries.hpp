@@ -56,6 +56,9 @@ enum class query_outcome : std::uint8_t {
 };
 
 [[nodiscard]] query_outcome outcome_of(const result<reply_view>& answer) noexcept;
+[[nodiscard]] query_outcome outcome_of(const error& why) noexcept;
+/// The error of a question that is not sent: see question_memory. Its outcome is `unsupported`.
+[[nodiscard]] error not_asked();
 
 /// Whether the server works, and will not answer the query if it is asked again.
 [[nodiscard]] constexpr bool is_declined(query_outcome what) noexcept {

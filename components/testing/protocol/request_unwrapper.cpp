@@ -59,7 +59,7 @@ std::optional<unwrapped_request> unwrap_once(const command_words& request) {
     if (form == "n" || form == "m" || form == "t") return unwrap_commands(wrapping::once_group, argv.subspan(6));
     if (form != "s" && form != "p") return std::nullopt;
     if (is_any_of(request, {"EVALSHA"})) return unwrapped_request{.was = wrapping::unknown_script, .commands = {}};
-    return unwrap_script(request[1], word_span{request}.subspan(3 + records, key_count - records), argv.subspan(6));
+    return unwrap_script(request[1], word_span{request}.subspan(3, key_count - records), argv.subspan(6));
 }
 
 }  // namespace
@@ -75,7 +75,8 @@ unwrapped_request request_unwrapper::unwrap(command_words request) {
         }
     }
     if (auto once = unwrap_once(request)) {
-        once->identity = request[3] + request[3 + std::stoul(request[2])].substr(0, 16);  // its record and its number
+        const std::size_t record_at = 2 + std::stoul(request[2]);  // the last key, which its number follows
+        once->identity = request[record_at] + request[record_at + 1].substr(0, 16);
         return *std::move(once);
     }
     unwrapped_request plain;

@@ -1,5 +1,7 @@
 #include <algorithm>
 #include <mutex>
+#include <string>
+#include <vector>
 
 #include "base/later.hpp"
 #include "client/api/client_state.hpp"
@@ -7,11 +9,12 @@
 #include "client/engine/nodes/all_connections.hpp"
 #include "client/engine/turns/pause.hpp"
 #include "io/event.hpp"
+#include "routing/own_queries.hpp"
 #include "routing/results/result_writer.hpp"
-#include "routing/retry/not_offered.hpp"
 
 #include <valkeyxx/client.hpp>
 #include <valkeyxx/commands/connection.hpp>
+#include <valkeyxx/commands/generic.hpp>
 #include <valkeyxx/session.hpp>
 
 namespace valkeyxx {
@@ -33,10 +36,19 @@ void client::let_go::operator()(state* s) const noexcept {
 }
 
 void client::connect() {
+    const auto layout = [this] { return state_ ? state_->engine->published_layout() : detail::layout::one_server; };
+    // The client answers a command without keys itself, as soon as it knows the layout.
+    if (layout() == detail::layout::undecided) execute(commands::exists(std::vector<std::string>{}));
+    if (layout() == detail::layout::one_server) {
+        // Every proxy knows PING. A server that refuses it, or still loads its data, is connected all the same.
+        const retry_on retries = state_ ? state_->engine->settings().retries & retry_on::connection : retry_on::nothing;
+        const auto answer = try_execute(commands::ping().retry(retries).as<value>());
+        if (!answer && !routing::has_reply(routing::outcome_of(answer.error()))) throw exception{answer.error()};
+        return;
+    }
     // ECHO goes to any node that answers. PING would go to each primary.
-    const auto answer = try_execute(commands::echo({}));
-    // If the user may not run ECHO, or a proxy does not know it, the client is connected anyway.
-    if (!answer && !routing::is_not_offered(answer.error(), "ECHO")) throw exception{answer.error()};
+    const auto answer = try_execute(commands::echo({}).as<value>());
+    if (!answer && !routing::is_declined(routing::outcome_of(answer.error()))) throw exception{answer.error()};
 }
 
 void client::run(const encoded_command& c, const target* to, detail::receiver& r) {

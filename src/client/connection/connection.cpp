@@ -138,8 +138,31 @@ void connection::write_queued() noexcept {
     if (exclusive_ && unused()) context_.exclusive_listener().idle(*this);
 }
 
+bool connection::goes_alone(const request& r) const noexcept {
+    const bool is_single = context_.layout() == detail::layout::one_server;
+    return r.is_question() && !exclusive_ &&
+           context_.connect_state_of(node_).questions.goes_alone(r.facts().info->id, is_single);
+}
+
+void connection::submit_question(request& r, bool asking) {
+    if (!ready() || !goes_alone(r)) return submit(r, asking);
+    queue_.park(parked_by::lone_question);
+    const auto go_on = [this] {
+        if (mux_.empty()) unpark(parked_by::lone_question);
+    };
+    try {
+        submit(r, asking);
+    } catch (const std::bad_alloc&) {
+        go_on();
+        throw;
+    }
+    go_on();
+}
+
 void connection::write_or_hold(request& r) {
     if (r.wire.blocking) ask_if_too_late(r);
+    const bool is_alone = goes_alone(r);
+    if (is_alone && !mux_.empty()) queue_.park(parked_by::lone_question);
     if (queue_.is_parked()) {  // for that, or by an earlier transaction
         enqueue(r, r.route.asking);
     } else if (r.is_from_user() && !r.route.asking &&
@@ -148,6 +171,7 @@ void connection::write_or_hold(request& r) {
         limit_.leave(r.wire_size());
     } else {
         write(r, r.route.asking);
+        if (is_alone) queue_.park(parked_by::lone_question);
     }
 }
 
@@ -420,9 +444,11 @@ bool connection::is_unfit_replica() const noexcept {
 
 // --- the end ---
 
-void connection::replace() {
-    assert(queue_.awaits_replacement() && mux_.empty());
-    if (queue_.is_parked(parked_by::renewal)) {
+void connection::after_replies() {
+    assert(queue_.awaits_replies() && mux_.empty());
+    if (!queue_.awaits_replacement()) {
+        unpark(parked_by::lone_question);
+    } else if (queue_.is_parked(parked_by::renewal)) {
         end_for_renewal();
     } else if (has_had_last_reply()) {
         fail(lost_by(std::make_error_code(std::errc::connection_reset)), ended_by::server);
@@ -491,7 +517,11 @@ void connection::ended(std::error_code ec) noexcept {
     if (const auto first = out_.unwritable(); first && first != std::errc::broken_pipe) ec = first;
     // else the server may not know that the connection has ended
     const bool by_server = ec == std::errc::connection_reset;
-    if (by_server && handshake_.awaits_reply()) context_.connect_state_of(node_).words.hung_up();
+    if (by_server && handshake_.awaits_reply() && handshake_.hung_up()) {
+        const auto self = shared_from_this();
+        while (!mux_.empty()) mux_.match();
+        return dial_again();
+    }
     fail(lost_by(ec), by_server ? ended_by::server : ended_by::client);
 }
 

@@ -155,6 +155,8 @@ class connection final : public std::enable_shared_from_this<connection>,
             throw;
         }
     }
+    /// The same for a request that is_question().
+    void submit_question(request& r, bool asking);
     /// Whether this many plain requests, of `bytes` bytes together, may be added.
     [[nodiscard, gnu::always_inline]] bool is_open_to(std::size_t commands, std::size_t bytes) const noexcept {
         return state_ == state::ready && !queue_.is_parked() && limit_.open_to(backlog() + commands - 1, bytes);
@@ -440,8 +442,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     void unpark(parked_by reason);
     /// Reads what has arrived, and waits for more.
     void on_readable();
-    /// Requires request_queue::awaits_replacement(), and that all replies have arrived.
-    void replace();
+    /// Requires request_queue::awaits_replies(), and that all replies have arrived.
+    void after_replies();
     /// The connection fails. Its requests are retried as after any lost connection.
     void no_memory() noexcept;
     /// Calls no_memory() if there is no memory for `work`.
@@ -503,6 +505,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] bool is_unfit_replica() const noexcept;
     void write_queued() noexcept;
     void write_or_hold(request& r);
+    [[nodiscard]] bool goes_alone(const request& r) const noexcept;
     // There was no memory for the request.
     void not_taken(const request& r) noexcept;
 

@@ -28,6 +28,7 @@
 #include "protocol/address_memory.hpp"
 #include "protocol/connect_command.hpp"
 #include "protocol/greeting_memory.hpp"
+#include "routing/question_memory.hpp"
 #include "routing/router.hpp"
 
 #include <valkeyxx/config.hpp>
@@ -69,7 +70,10 @@ struct node_tally {
 struct node_connect_state {
     protocol::address_memory<io::address> addresses;
     protocol::greeting_memory words;
+    routing::question_memory questions;
     std::optional<bool> in_cluster;  ///< as the last reply to HELLO has said
+    /// As the last handshake has found: see protocol::handshake::may_be_proxy(). nullopt: there was none.
+    std::optional<bool> may_be_proxy;
 };
 
 class connection_context : public std::enable_shared_from_this<connection_context> {

@@ -202,8 +202,12 @@ inline void connection::take(reply_view reply) {
         case protocol::entry_kind::cached:
             tracking_.cached_reply(reply);
             [[fallthrough]];
-        case protocol::entry_kind::question:
         case protocol::entry_kind::request:
+            answer(entry.owner, reply);
+            return;
+        case protocol::entry_kind::question:
+            if (entry.owner != nullptr)
+                context_.connect_state_of(node_).questions.replied(entry.owner->facts().info->id);
             answer(entry.owner, reply);
             return;
         case protocol::entry_kind::replicas:
@@ -354,8 +358,8 @@ bool connection::parse() noexcept try {
     in_.trim();
     if (latency_.is_answered(mux_.front())) [[unlikely]]
         end_measurement();
-    if (queue_.awaits_replacement() && mux_.empty()) [[unlikely]]
-        replace();
+    if (queue_.awaits_replies() && mux_.empty()) [[unlikely]]
+        after_replies();
     else if (exclusive_ && unused()) [[unlikely]]
         handshake_.may_get_more() && !held_ ? end_for_renewal() : context_.exclusive_listener().idle(*this);
     return before == generation();

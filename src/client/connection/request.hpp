@@ -320,6 +320,7 @@ class request : public timed,
         route.leases = &leases;
         route.demands.add(demand::leased);
     }
+    void ask_for_call() noexcept { author_ = author::client_for_call; }
     void insist_on_primary() noexcept { route.demands.add(demand::primary); }
     void prefer_replica() noexcept {
         route.demands.remove(demand::primary);  // overrides command::read()
@@ -354,7 +355,9 @@ class request : public timed,
     /// Whether a connection is chosen for each attempt, and may be the shared one: see apart_calls::send().
     [[nodiscard]] bool has_free_choice() const noexcept { return route.leases == nullptr && !terms().stands_alone; }
     /// False for a query that the client sends for itself.
-    [[nodiscard]] bool is_from_user() const noexcept { return !is_query_; }
+    [[nodiscard]] bool is_from_user() const noexcept { return author_ != author::client; }
+    /// Whether the client has chosen the command: such a query, or what a call of the user asks about a node.
+    [[nodiscard]] bool is_question() const noexcept { return author_ != author::user; }
     /// Whether it is a wrapped_command. The server keeps the order of such requests of one caller: see once_order.
     [[nodiscard]] bool is_wrapped() const noexcept { return facts_.how == handling::once_script; }
     /// Whether it is sent for another request.
@@ -452,11 +455,13 @@ class request : public timed,
         part_ = true;
         number_ = number;
     }
-    void become_query() noexcept { is_query_ = true; }
+    void become_query() noexcept { author_ = author::client; }
     void set_owner(engine& e) noexcept { engine_ = &e; }
     [[nodiscard]] engine& owner() const noexcept { return *engine_; }
 
   private:
+    enum class author : std::uint8_t { user, client_for_call, client };
+
     void on_due(io::time_point now) noexcept final;
 
     engine* engine_ = nullptr;
@@ -469,7 +474,7 @@ class request : public timed,
     place place_ = place::nowhere;
     bool part_ = false;
     bool takes_replies_ = false;
-    bool is_query_ = false;
+    author author_ = author::user;
     routing::lease_reason lease_reason_ = routing::lease_reason::none;
 
   public:

@@ -95,7 +95,7 @@ void cut_off_check::answered(routing::node_id by, const result<reply_view>& answ
     if (std::exchange(nodes_[by].is_for_channels, false)) {
         if (facts && facts->is_cut_off) {
             engine_.router().replace_default_node(by);
-        } else if (answer || routing::outcome_of(answer) == routing::query_outcome::denied) {
+        } else if (answer || routing::is_declined(routing::outcome_of(answer))) {
             engine_.router().set_failed(by, false);
         }
     }

@@ -267,7 +267,7 @@ void sentinel_updater::role_answered(const endpoint& of, std::uint64_t number, c
     }
     // A node that refuses the client, or runs a script, is there. Commands get its refusal themselves.
     const routing::query_outcome outcome = routing::outcome_of(answer);
-    const bool may_not_ask = outcome == routing::query_outcome::denied || outcome == routing::query_outcome::shut_out ||
+    const bool may_not_ask = routing::is_declined(outcome) || outcome == routing::query_outcome::shut_out ||
                              routing::is_busy(answer.error());
     role_told(of, may_not_ask ? is::not_told : is::unreachable, answer.error().text());
 }

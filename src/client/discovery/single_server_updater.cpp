@@ -97,8 +97,7 @@ void single_server_updater::check(routing::node_id node, topology::reliance how)
     const connection& shared = engine_.nodes().connection_to(node);
     const bool has_hello = shared.ready() && shared.protocol() == 3;
     const auto answered = [this, node, how](const result<reply_view>& answer) {
-        if (routing::outcome_of(answer) == routing::query_outcome::denied)
-            pace_.emplace(io::clock::now() + pause_after_refusal);
+        if (routing::is_declined(routing::outcome_of(answer))) pace_.emplace(io::clock::now() + pause_after_refusal);
         if (!answer || !topology::says_replica(*answer)) return;
         if (how == topology::reliance::publishing) {
             demoted_ = node;
@@ -144,13 +143,13 @@ void single_server_updater::ask(std::optional<internal_query>& question, routing
 // If the URL leads to a replica, a publisher goes on to its primary. A subscriber gets more messages at the replica.
 void single_server_updater::found(const internal_query& by, const result<reply_view>& answer) {
     if (!routing::has_reply(routing::outcome_of(answer))) return;
-    connection& on = *by.wire.on;
+    connection* const on = by.wire.on;  // nullptr: the question was withheld
     const auto role = answer ? topology::read_role(*answer) : std::nullopt;
-    if (role ? role->primary : on.protocol() == 3 && !on.greeting().at_replica()) {
+    if (role ? role->primary : on != nullptr && on->protocol() == 3 && !on->greeting().at_replica()) {
         better_ = by.node();
         return;
     }
-    on.renew();  // other addresses of its name are tried first
+    if (on != nullptr) on->renew();  // other addresses of its name are tried first
     if (&by != &*search_ || why_ == reason::listening) return;
     const routing::node_id named = role ? engine_.router().named(role->follows, by.node()) : routing::no_node;
     if (named == doubted_ || named == by.node()) return;

@@ -22,7 +22,8 @@ auto once_attempts::begin_attempt(routing::node_id node, int protocol) -> script
          .latest = io::unix_time() + time_left(place_.whole->deadline()) + once_of(engine_).ahead(node) + tolerance,
          .protocol = protocol,
          .in_order = once_order::follows(place_),
-         .in_doubt = place_.call->may_have_run_before()});
+         .in_doubt = place_.call->may_have_run_before(),
+         .may_be_proxy = engine_.connect_state_of(node).may_be_proxy == true});
     return {.digest = dialogue_.script().digest, .bytes = dialogue_.bytes()};
 }
 
@@ -54,8 +55,9 @@ auto once_attempts::refused(std::string_view error) -> next_step {
     if (clock) once_of(engine_).learn_clock(call.route.attempt.at(), *clock - io::unix_time());
     if (clock || has_changed || (features::is_order_error(error) && call.has_caller())) return next_step::start_over;
     // The once_call then sends the command without a record.
-    const bool skips_record = features::skips_record_after(call.facts(), error) && !call.may_have_run_before();
-    return skips_record ? next_step::not_run : next_step::as_usual;
+    const bool skips_record = features::skips_record_after(call.facts(), error);
+    return (skips_record || features::is_proxy_error(error)) && !call.may_have_run_before() ? next_step::not_run
+                                                                                            : next_step::as_usual;
 }
 
 // While the server refuses writes, it does not write the record again, so WAIT would count for nothing.

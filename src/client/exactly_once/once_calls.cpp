@@ -18,6 +18,15 @@ void once_calls::learn_clock(routing::node_id node, std::chrono::milliseconds ah
     ahead_[node] = ahead;
 }
 
+features::key_places once_calls::key_places() const {
+    using enum features::key_places;
+    if (engine_.is_undecided()) return unknown;
+    const routing::node_id server = engine_.router().primary(0);
+    if (engine_.layout() != detail::layout::one_server || server == routing::no_node) return by_slot;
+    const std::optional<bool> may_be_proxy = engine_.connect_state_of(server).may_be_proxy;
+    return !may_be_proxy ? unknown : *may_be_proxy ? by_proxy : by_slot;
+}
+
 void once_calls::check_eviction(routing::node_id node) {
     if (!engine_.report().active() || (node < is_checked_.size() && is_checked_[node])) return;
     if (node >= is_checked_.size()) is_checked_.resize(node + std::size_t{1});

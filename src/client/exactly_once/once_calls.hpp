@@ -11,6 +11,7 @@
 
 #include "client/connection/request.hpp"
 #include "client/exactly_once/record_trial.hpp"
+#include "features/exactly_once/once_groups.hpp"
 #include "features/exactly_once/once_records.hpp"
 #include "features/exactly_once/once_script.hpp"
 
@@ -25,6 +26,8 @@ class once_calls {
         return node < ahead_.size() ? ahead_[node] : std::chrono::milliseconds{0};
     }
     void learn_clock(routing::node_id node, std::chrono::milliseconds ahead);
+
+    [[nodiscard]] features::key_places key_places() const;
 
     /// The first time for each node: warns the observer if the node may evict records.
     void check_eviction(routing::node_id node);

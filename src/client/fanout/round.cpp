@@ -37,6 +37,7 @@ void round::start_part(std::size_t index, io::time_point deadline) {
     const features::scan_request& r = what_.requests[index];
     child_request& p = *parts_[index];
     p.set_deadline(deadline);
+    if (r.is_question) p.ask_for_call();
     command_facts facts = r.command.facts();
     if (!r.node) {
         p.set_command(r.command.bytes(), facts);
@@ -70,7 +71,10 @@ void round::start_part(std::size_t index, io::time_point deadline) {
 void round::replied(child_request& part, reply_view reply) noexcept {
     // No node has answered a command without keys. The first node stands in for it.
     const routing::node_id by = part.answered_by() != routing::no_node ? part.answered_by() : 0;
-    owner_->on_reply(part.index(), reply, engine_->router().at(by));
+    const connection* const on = part.answered_by() != routing::no_node ? part.wire.on : nullptr;
+    if (on != nullptr && part.is_question()) engine_->connect_state_of(by).questions.replied(part.facts().info->id);
+    const auto number = on != nullptr ? on->ready_at().time_since_epoch().count() : 0;
+    owner_->on_reply(part.index(), reply, {.node = engine_->router().at(by), .connection = number});
     one_done();
 }
 

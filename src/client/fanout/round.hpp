@@ -19,8 +19,7 @@ class round final : private child_request::parent, private pause {
     class owner {
       public:
         /// One of these is called for each request.
-        /// @param from  the node that has replied
-        virtual void on_reply(std::size_t request, reply_view reply, const endpoint& from) noexcept = 0;
+        virtual void on_reply(std::size_t request, reply_view reply, features::scan_origin from) noexcept = 0;
         virtual void on_error(std::size_t request, error why) noexcept = 0;
         /// Called once, after all requests have ended or the pause is over.
         virtual void round_over() noexcept = 0;

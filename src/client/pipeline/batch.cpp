@@ -113,7 +113,8 @@ void batch::start_groups() noexcept {
                            : clients::once_of(*engine_).leaves_out_optional() ? features::once_scope::required
                                                                               : features::once_scope::harmful;
         // Groups by slot are right for a single server, too.
-        groups_ = features::group_once(all, which, engine_->one_shard() && !engine_->is_undecided());
+        groups_ = features::group_once(all, which, engine_->one_shard() && !engine_->is_undecided(),
+                                       clients::once_of(*engine_).key_places());
     } catch (const std::bad_alloc&) {
         groups_.clear();  // then each command is sent by itself
     }

@@ -1,6 +1,7 @@
 #include "client/replication/offset_access.hpp"
 
 #include <chrono>
+#include <optional>
 
 #include <boost/intrusive/list.hpp>
 
@@ -39,13 +40,14 @@ class offset_access::question final : private request_holder {
     }
     // If the node does not say, writes are sent without an answer for a second.
     void told(const result<reply_view>& answer) {
-        const bool is_refused = routing::is_declined(routing::outcome_of(answer));
+        const std::optional<error> refusal = routing::why_no_offsets(answer);
+        const bool is_refused = refusal.has_value();
         if (!is_refused) ask_from_ = answer ? io::time_point::max() : io::clock::now() + std::chrono::seconds{1};
         while (!waiting_.empty()) {
             request& r = waiting_.front();
             remove(r);
             if (is_refused || engine_.closed()) {
-                engine_.fail(r, is_refused ? routing::needs_info(answer.error()) : engine_.end_reason(), executed::no);
+                engine_.fail(r, is_refused ? *refusal : engine_.end_reason(), executed::no);
                 continue;
             }
             engine_.proceed(r, [&] { engine_.recovery().start_again(r); });

@@ -31,7 +31,9 @@ void once_dialogue::begin_attempt(const attempt_terms& terms) noexcept {
     protocol_ = terms.protocol;
     const bool only_looks = expired_ || may_have_expired(terms.latest) ||
                             std::find(answered_.begin(), answered_.end(), terms.node) != answered_.end();
-    (keyless_ ? *keyless_ : request_).set_terms(terms.latest, only_looks ? 0 : terms.protocol, terms.in_order);
+    once_request& sent = keyless_ ? *keyless_ : request_;
+    const bool may_miss_its_server = terms.may_be_proxy && !sent.follows_first_key();
+    sent.set_terms(terms.latest, may_miss_its_server ? 1 : only_looks ? 0 : terms.protocol, terms.in_order);
 }
 
 std::optional<std::string_view> once_dialogue::refusal_in(reply_view result) {

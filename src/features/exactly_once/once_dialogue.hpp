@@ -34,8 +34,9 @@ class once_dialogue {
         routing::node_id node = routing::no_node;
         std::chrono::milliseconds latest{};  ///< until when it may run, by the node's clock
         int protocol = 2;
-        bool in_order = true;   ///< false: the request that it names has ended
-        bool in_doubt = false;  ///< an earlier attempt was sent, and has no reply
+        bool in_order = true;       ///< false: the request that it names has ended
+        bool in_doubt = false;      ///< an earlier attempt was sent, and has no reply
+        bool may_be_proxy = false;  ///< the node may divide the keys among servers by a rule of its own
     };
     /// Prepares bytes() for the next attempt.
     void begin_attempt(const attempt_terms& terms) noexcept;

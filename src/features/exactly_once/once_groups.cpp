@@ -8,6 +8,7 @@
 #include "routing/retry/repeat_rule.hpp"
 
 #include <valkeyxx/config.hpp>
+#include <valkeyxx/slot.hpp>
 
 namespace valkeyxx::features {
 namespace {
@@ -65,6 +66,15 @@ bool have_same_retries(const command_facts& a, const command_facts& b) noexcept 
     return a.own_retries == b.own_retries && a.retries == b.retries;
 }
 
+// For two commands of one slot.
+bool may_be_apart(const once_member& a, const once_member& b, key_places places) {
+    if (places == key_places::by_slot) return false;
+    const auto one = only_key_of(a);
+    const auto other = only_key_of(b);
+    if (places == key_places::by_proxy) return one != other;
+    return one && other && hash_tag(*one) != hash_tag(*other);
+}
+
 void add(once_group& group, std::uint32_t index, std::span<const once_member> all) {
     const command_facts& added = *all[index].facts;
     const command_facts& so_far = *all[group.harmful].facts;
@@ -90,9 +100,10 @@ once_member member_of_pipeline(std::string_view bytes, const command_facts& fact
             .marked = options.once()};
 }
 
-std::vector<once_group> group_once(std::span<const once_member> all, once_scope which, bool one_server) {
+std::vector<once_group> group_once(std::span<const once_member> all, once_scope which, bool one_server,
+                                   key_places places) {
     const auto spans = [](const once_member& c) { return c.facts->route == key_route::cross_slot; };
-    const bool as_one_slot = one_server && std::any_of(all.begin(), all.end(), spans);
+    const bool as_one_slot = one_server && places != key_places::by_proxy && std::any_of(all.begin(), all.end(), spans);
     std::vector<once_group> groups;
     std::unordered_map<routing::order_key, slot_groups> slots;
     std::uint32_t stretch = 0;  // commands that are not for one slot divide the pipeline into stretches
@@ -103,13 +114,14 @@ std::vector<once_group> group_once(std::span<const once_member> all, once_scope 
             continue;
         }
         slot_groups& of_slot = slots[as_one_slot ? routing::every_slot : c.facts->slot];
-        if (!can_join(c, one_server)) {
+        if (!can_join(c, one_server) || (places == key_places::by_proxy && !only_key_of(c))) {
             of_slot.open = false;  // what comes after it in its slot must not run before it
             if (runs_once(c, which) && once_obstacle(c, one_server) == nullptr) of_slot.note(c, which);
             continue;
         }
         const bool shares = c.shares == once_member::sharing::any;
         if (!of_slot.open || !shares || of_slot.stretch != stretch ||
+            (!as_one_slot && may_be_apart(c, all[groups[of_slot.all.back()].harmful], places)) ||
             !have_same_retries(*c.facts, *all[groups[of_slot.all.back()].harmful].facts) ||
             groups[of_slot.all.back()].commands.size() == most_commands ||
             of_slot.bytes + c.bytes.size() + c.borrowed > most_bytes) {

@@ -40,9 +40,17 @@ enum class once_scope : std::uint8_t {
     harmful,   ///< those with a write, if the client could not send their commands again otherwise: see repeat_rule.hpp
 };
 
+/// Which keys of a slot are known to be on the same server.
+enum class key_places : std::uint8_t {
+    by_slot,   ///< all of them
+    unknown,   ///< probably those with the same hash tag: the client has not been connected yet
+    by_proxy,  ///< none: a proxy may divide them by a rule of its own
+};
+
 /// Groups the commands for each slot. Commands that cannot be in a group, and those for other slots, are left out.
 /// @param one_server  the server has no cluster mode. If a command has keys of several slots, all count as one slot
-std::vector<once_group> group_once(std::span<const once_member> all, once_scope which, bool one_server);
+std::vector<once_group> group_once(std::span<const once_member> all, once_scope which, bool one_server,
+                                   key_places places = key_places::by_slot);
 
 /// The commands of groups with a `refusal`. They may be sent without a record, unless a later command has overtaken
 /// them.

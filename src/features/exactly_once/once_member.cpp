@@ -1,6 +1,8 @@
 #include "features/exactly_once/once_member.hpp"
 
+#include <algorithm>
 #include <charconv>
+#include <vector>
 
 #include "command_core/keys.hpp"
 #include "command_core/module_table.hpp"
@@ -65,6 +67,16 @@ const char* once_obstacle(const once_member& command, bool one_server) {
     if (info.id == command_id::bitfield || info.id == command_id::bitfield_ro)
         return "scripts cannot return its integers exactly";
     return nullptr;
+}
+
+std::optional<std::string_view> only_key_of(const once_member& command) {
+    const auto words = routing::words_of(command.bytes);
+    std::vector<std::uint32_t> positions;
+    if (find_keys(*command.facts->info, words, positions) != key_search::found || positions.empty())
+        return std::nullopt;
+    const std::string_view first = words[positions.front()];
+    if (std::ranges::any_of(positions, [&](std::uint32_t at) { return words[at] != first; })) return std::nullopt;
+    return first;
 }
 
 once_name read_once_name(std::string_view command) {

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string_view>
 
 #include "routing/retry/repeat_rule.hpp"
@@ -42,6 +43,8 @@ bool skips_record_after(const command_facts& command, std::string_view refusal) 
 /// Why the command cannot be part of such a request; nullptr: it can.
 /// @param one_server  the server has no cluster mode
 const char* once_obstacle(const once_member& command, bool one_server);
+/// The key of a command that has only one, however often it names it.
+std::optional<std::string_view> only_key_of(const once_member& command);
 /// Whether the server refuses the command for the number of its words.
 bool is_malformed(const once_member& command) noexcept;
 

@@ -1,5 +1,7 @@
 #include "features/exactly_once/once_plan.hpp"
 
+#include <algorithm>
+
 #include "command_core/library_calls.hpp"
 #include "command_core/table.hpp"
 #include "routing/request_text.hpp"
@@ -9,6 +11,15 @@ namespace valkeyxx::features {
 once_plan::once_plan(std::string_view request, const command_facts& facts, bool named, bool one_server)
     : single_{request, &facts} {
     obstacle_ = facts.how == handling::transaction ? plan_transaction(one_server) : plan_command(named, one_server);
+}
+
+const char* once_plan::obstacle_behind_proxy() const {
+    if (is_script(form_)) return nullptr;
+    const auto key = only_key_of(commands().front());
+    const bool has_one_key =
+        key && std::ranges::all_of(commands(), [&](const auto& c) { return only_key_of(c) == key; });
+    return has_one_key ? nullptr
+                       : "it has several keys, and the server may be a proxy that keeps them on different servers";
 }
 
 const char* once_plan::plan_command(bool named, bool one_server) {

@@ -57,6 +57,13 @@ void append_bulk(std::string& out, std::string_view text) {
     resp::put_bulk(out.data() + before, text);
 }
 
+// The keys of the script, among the words of a request.
+std::span<const std::string_view> keys_in(std::span<const std::string_view> words) noexcept {
+    std::size_t count = 0;
+    std::from_chars(words[2].data(), words[2].data() + words[2].size(), count);
+    return words.subspan(3, count);
+}
+
 }  // namespace
 
 once_request::once_request(once_form how, const once_record& record, std::span<const once_member> commands,
@@ -78,14 +85,17 @@ once_request::once_request(once_form how, const once_record& record, std::span<c
     }
     for (const std::string_view key : keys) most += resp::bulk_size(key.size());
     if (is_script(how) && may_publish(script, all)) form_ = once_form::publishing;
+    // A script of the user goes to the server of its first key, as it does without a record.
+    follows_first_key_ =
+        !keys.empty() && (is_script(how) || std::ranges::all_of(keys, [&](auto key) { return key == keys.front(); }));
 
     bytes_.resize(most);
     char* out = resp::put_count(bytes_.data(), '*', words + keys.size());
     out = resp::put_bulk(out, "EVALSHA");
     out = resp::put_bulk(out, script.digest);
     out = put_number(out, keys.size() + 1);
-    out = resp::put_bulk(out, record.name);
     for (const std::string_view key : keys) out = resp::put_bulk(out, key);
+    out = resp::put_bulk(out, record.name);
     out = resp::put_bulk(out, text_of(padded(record.number)));
     terms_at_ = static_cast<std::size_t>(out - bytes_.data()) + resp::count_size(time_digits);
     out = resp::put_bulk(out, text_of(padded(0)));
@@ -118,23 +128,18 @@ std::size_t once_request::arguments_at() const noexcept {
 
 void once_request::run_after(const once_request& before) {
     const auto words = routing::words_of(bytes_);
-    const std::string_view record = words[3];
-    const std::string_view earlier = routing::words_of(before.bytes_)[3];
-    const auto at = [this](std::string_view word) { return static_cast<std::size_t>(word.data() - bytes_.data()); };
-    const std::size_t keys_at = at(record) + record.size() + 2;
-    const std::size_t numbers_at = arguments_at();
+    const auto keys = keys_in(words);
+    const std::string_view earlier = keys_in(routing::words_of(before.bytes_)).back();
     const std::size_t terms = terms_at_ - resp::count_size(time_digits);
-    std::size_t keys = 0;
-    std::from_chars(words[2].data(), words[2].data() + words[2].size(), keys);
 
     std::string whole(bytes_.size() + earlier.size() + time_digits + 16, '\0');
     char* out = resp::put_count(whole.data(), '*', words.size() + 1);
     out = resp::put_bulk(out, words[0]);
     out = resp::put_bulk(out, words[1]);
-    out = put_number(out, keys + 1);
-    out = resp::put_bulk(out, record);
+    out = put_number(out, keys.size() + 1);
+    for (const std::string_view key : keys.first(keys.size() - 1)) out = resp::put_bulk(out, key);
     out = resp::put_bulk(out, earlier);
-    out = std::copy(bytes_.data() + keys_at, bytes_.data() + numbers_at, out);
+    out = resp::put_bulk(out, keys.back());
     out = resp::put_count(out, '$', 2 * time_digits);
     out = std::copy(number().begin(), number().end(), out);
     after_at_ = static_cast<std::size_t>(out - whole.data());
@@ -159,15 +164,14 @@ void once_request::set_terms(std::chrono::milliseconds latest, int protocol, boo
 once_request once_request::without_keys() const {
     const auto words = routing::words_of(bytes_);
     const std::size_t records = after_at_ != 0 ? 2 : 1;
-    std::size_t keys = 0;
-    std::from_chars(words[2].data(), words[2].data() + words[2].size(), keys);
+    const auto keys = keys_in(words);
     once_request made;
     made.form_ = form_;
-    made.bytes_ = '*' + std::to_string(words.size() - keys + records) + "\r\n";
-    for (const std::string_view word : {words[0], words[1], std::string_view{records == 2 ? "2" : "1"}, words[3]}) {
+    made.bytes_ = '*' + std::to_string(words.size() - keys.size() + records) + "\r\n";
+    for (const std::string_view word : {words[0], words[1], std::string_view{records == 2 ? "2" : "1"}}) {
         append_bulk(made.bytes_, word);
     }
-    if (records == 2) append_bulk(made.bytes_, words[4]);
+    for (const std::string_view record : keys.last(records)) append_bulk(made.bytes_, record);
     const std::size_t removed = arguments_at() - made.bytes_.size();
     made.bytes_.append(bytes_, arguments_at());
     made.terms_at_ = terms_at_ - removed;
@@ -175,13 +179,18 @@ once_request once_request::without_keys() const {
     return made;
 }
 
-std::string once_request::trimming() const {
+std::string once_request::trimming(bool names_key) const {
     const auto words = routing::words_of(bytes_);
     const auto has_number = [this](std::string_view word) { return word.data() == number().data(); };
     const std::string_view kept_for = std::find_if(words.begin(), words.end(), has_number)[3];
+    const auto keys = keys_in(words);
+    std::vector<std::string_view> call{"EVAL", the_trimming_script(), "1", keys.back(), number(), kept_for};
+    if (names_key) {
+        call[2] = "2";
+        call.insert(call.begin() + 3, keys.front());
+    }
     std::string made;
-    resp::append_command(
-        made, std::array<std::string_view, 6>{"EVAL", the_trimming_script(), "1", words[3], number(), kept_for});
+    resp::append_command(made, call);
     return made;
 }
 

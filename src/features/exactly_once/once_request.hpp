@@ -38,14 +38,17 @@ class once_request {
     void run_after(const once_request& before);
 
     /// @param latest    after this time of the server's clock, the request does nothing; since 1970
-    /// @param protocol  of the connection: 2 or 3; 0: the request must not run, only look for its record
+    /// @param protocol  of the connection: 2 or 3; 0 or 1: the request must not run: see once_script.hpp
     /// @param in_order  false: the request of run_after() has ended
     void set_terms(std::chrono::milliseconds latest, int protocol, bool in_order = true) noexcept;
 
     /// The same request, with only the records as keys of the script.
     [[nodiscard]] once_request without_keys() const;
     /// The request that removes the reply from the record of this one.
-    [[nodiscard]] std::string trimming() const;
+    /// @param names_key  its first key is that of this request, for a proxy
+    [[nodiscard]] std::string trimming(bool names_key) const;
+    /// Whether the request is right at the server of its first key, wherever a proxy keeps other keys.
+    [[nodiscard]] bool follows_first_key() const noexcept { return follows_first_key_; }
 
     [[nodiscard]] std::string_view bytes() const noexcept { return bytes_; }
     [[nodiscard]] once_form form() const noexcept { return form_; }
@@ -60,6 +63,7 @@ class once_request {
     std::size_t terms_at_ = 0;
     std::size_t after_at_ = 0;  // the number of the request before; 0: there is none
     once_form form_ = once_form::one;
+    bool follows_first_key_ = false;
 };
 
 /// The same request with the text of its script instead of the digest, in parts: for a server that does not know it.

@@ -63,9 +63,13 @@ local now = time[1] * 1000 + time[2] / 1000
 if now > latest or latest > now + kept_for / 2 then
   return {err = string.format('ONCECLOCK %.0f', now)}
 end
-local number, first_key, form = ARGV[1], 2, ARGV[5]
+if ARGV[3] == '1' then
+  return {err = 'ONCEPROXY it has not run: the server may be a proxy that keeps its keys on different servers. ' ..
+    'There, an exactly-once write must have one key, which the user may read and write'}
+end
+local number, record_key, last_key, form = ARGV[1], KEYS[#KEYS], #KEYS - 1, ARGV[5]
 local after = #number > 16 and string.sub(number, 17)
-if after then number, first_key = string.sub(number, 1, 16), 3 end
+if after then number, last_key = string.sub(number, 1, 16), last_key - 1 end
 local function error_in(reply, name)
   if type(reply) ~= 'table' or not reply.err then return nil end
   local text = string.gsub(reply.err, '^@user_script: %d+: %-?', '')
@@ -81,16 +85,16 @@ local function error_in(reply, name)
   end
   return text, string.match(text, '^%S*')
 end
-local record = redis.call('GET', KEYS[1])
+local record = redis.call('GET', record_key)
 local last = record and string.sub(record, 1, 16) or '0000000000000000'
 if last == number then
   local renewed
   if redis.acl_check_cmd then
-    renewed = redis.pcall('PEXPIRE', KEYS[1], ARGV[4], 'GT')
-    if renewed == 0 then renewed = redis.pcall('SET', KEYS[1], record, 'KEEPTTL') end
+    renewed = redis.pcall('PEXPIRE', record_key, ARGV[4], 'GT')
+    if renewed == 0 then renewed = redis.pcall('SET', record_key, record, 'KEEPTTL') end
   else
-    local left = redis.pcall('PTTL', KEYS[1])
-    renewed = redis.pcall('PEXPIRE', KEYS[1], type(left) == 'number' and math.max(left, kept_for) or ARGV[4])
+    local left = redis.pcall('PTTL', record_key)
+    renewed = redis.pcall('PEXPIRE', record_key, type(left) == 'number' and math.max(left, kept_for) or ARGV[4])
   end
   local why, code = error_in(renewed)
   if code == 'READONLY' then return {err = why} end
@@ -99,27 +103,27 @@ if last == number then
 end
 if last > number then return {err = 'ERR a later request has used the record of this one'} end
 if ARGV[3] == '0' then
-  local why, code = error_in(redis.pcall('PEXPIRE', KEYS[1], ARGV[4]))
+  local why, code = error_in(redis.pcall('PEXPIRE', record_key, ARGV[4]))
   if code == 'READONLY' then return {err = why} end
   return {err = 'ONCEGONE it is not run again: it may have run, and a flush, a restart or a jump of the ' ..
     'server\'s clock has removed its record'}
 end
-if after and string.sub(redis.call('GET', KEYS[2]) or '0000000000000000', 1, 16) < after then
+if after and string.sub(redis.call('GET', KEYS[#KEYS - 1]) or '0000000000000000', 1, 16) < after then
   return {err = 'ONCEORDER an earlier request of the caller has not run'}
 end
 local probed, refused, full
 local function probe()
   probed = true
-  local why, code = error_in(redis.pcall('SET', KEYS[1], last, 'PX', ARGV[4]))
+  local why, code = error_in(redis.pcall('SET', record_key, last, 'PX', ARGV[4]))
   if code == 'OOM' then full = why else refused = why end
 end
 local function keep(value)
-  local kept = redis.pcall('SET', KEYS[1], value, 'PX', ARGV[4])
+  local kept = redis.pcall('SET', record_key, value, 'PX', ARGV[4])
   if not kept.err then return nil end
-  redis.pcall('PEXPIRE', KEYS[1], ARGV[4])
-  return error_in(redis.pcall('SET', KEYS[1], value, 'PX', ARGV[4]))
+  redis.pcall('PEXPIRE', record_key, ARGV[4])
+  return error_in(redis.pcall('SET', record_key, value, 'PX', ARGV[4]))
 end
-if not redis.acl_check_cmd or not redis.acl_check_cmd('SET', KEYS[1], '', 'PX', ARGV[4]) then probe() end
+if not redis.acl_check_cmd or not redis.acl_check_cmd('SET', record_key, '', 'PX', ARGV[4]) then probe() end
 )";
 
 // - After a write, the server does not check its memory any more. So before a write that needs none, the script finds
@@ -150,17 +154,17 @@ local function exact(at, rounded)
 end
 local several = form ~= '1' and form ~= 'k'
 local at, all = several and 7 or 6, #ARGV
-local unsure = #KEYS < first_key
+local unsure = last_key == 0
 if several then
   local used = {}
-  for i = first_key, #KEYS do
+  for i = 1, last_key do
     unsure = used[KEYS[i]]
     if unsure then break end
     used[KEYS[i]] = true
   end
 end
 if unsure then
-  local why = error_in(redis.pcall('EXISTS', KEYS[1] .. ':a', KEYS[1] .. ':b'))
+  local why = error_in(redis.pcall('EXISTS', record_key .. ':a', record_key .. ':b'))
   if why then
     local moving = string.find(why, 'non local key', 1, true) or string.find(why, 'undeclared keys', 1, true)
     return {err = moving and 'TRYAGAIN the slot is moving' or why}
@@ -251,7 +255,7 @@ constexpr std::string_view runs_users_script = R"(
 if form == 'p' and not probed then probe() end
 if refused then return {err = refused} end
 local keys, arguments = {}, {}
-for i = first_key, #KEYS do keys[#keys + 1] = KEYS[i] end
+for i = 1, last_key do keys[i] = KEYS[i] end
 for i = 7, #ARGV do arguments[i - 6] = ARGV[i] end
 local ran, reply = xpcall(function() return program(keys, arguments) end, function(why) return why end)
 if not ran then
@@ -269,14 +273,14 @@ end
 local value = number .. cmsgpack.pack(reply)
 refused = keep(value)
 if refused then return {3, refused, reply} end
-if sets_protocol and redis.pcall('SET', KEYS[1], '', 'NX') == nil then keep(value .. cmsgpack.pack(3)) end
+if sets_protocol and redis.pcall('SET', record_key, '', 'NX') == nil then keep(value .. cmsgpack.pack(3)) end
 return {0, reply}
 )";
 
 // PEXPIRE comes first, so that a full server accepts SET.
 constexpr std::string_view trims_record =
-    "if string.sub(redis.call('GET', KEYS[1]) or '', 1, 16) ~= ARGV[1] then return 0 end "
-    "redis.call('PEXPIRE', KEYS[1], ARGV[2]) redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[2]) return 1";
+    "local key = KEYS[#KEYS] if string.sub(redis.call('GET', key) or '', 1, 16) ~= ARGV[1] then return 0 end "
+    "redis.call('PEXPIRE', key, ARGV[2]) redis.call('SET', key, ARGV[1], 'PX', ARGV[2]) return 1";
 
 bool mentions(std::string_view program, std::string_view word) noexcept {
     for (std::size_t at = 0; at + word.size() <= program.size(); ++at) {
@@ -331,10 +335,10 @@ once_script once_script_with(std::string_view program) {
 
 // A record of 16 bytes has a number, but no reply yet.
 std::string_view the_outcome_script() {
-    static const base::immortal<std::string> text{
-        std::string{"local record = redis.call('GET', KEYS[1]) if not record or #record <= 16 then return false end"}
-            .append(reads_reply)
-            .append("return {reply}")};
+    static const base::immortal<std::string> text{std::string{
+        "local record = redis.call('GET', KEYS[#KEYS]) if not record or #record <= 16 then return false end"}
+                                                      .append(reads_reply)
+                                                      .append("return {reply}")};
     return *text;
 }
 
@@ -361,6 +365,10 @@ bool is_record_refused(const error& why) {
 
 bool is_gone_error(std::string_view error) noexcept {
     return error.starts_with("ONCEGONE ");
+}
+
+bool is_proxy_error(std::string_view error) noexcept {
+    return error.starts_with("ONCEPROXY ");
 }
 
 bool is_size_error(std::string_view error) noexcept {

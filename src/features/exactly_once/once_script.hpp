@@ -9,12 +9,14 @@
 // Requests of one caller are sent without waiting for replies. If the server refuses one, it must refuse the next one,
 // too. So a request can name the record of the one before it, and the number there.
 //
-//   KEYS[1]     the record
-//   KEYS[2]     only if the request names another one: the record of that
-//   KEYS[...]   the keys of the commands; none if the user has no right to pass them to a script
+//   KEYS[1...]  the keys of the commands; none if the user has no right to pass them to a script. They come first,
+//               since a proxy sends a script to the server of its first key
+//   KEYS[...]   only if the request names another one: the record of that
+//   KEYS[last]  the record
 //   ARGV[1]     the number of the request, with 16 digits; then that of the other one, if there is one
 //   ARGV[2]     until when it may run, in milliseconds of the server's clock
-//   ARGV[3]     the protocol of the connection: 2 or 3; 0: it must not run, only return the reply in its record
+//   ARGV[3]     the protocol of the connection: 2 or 3; 0: it must not run, only return the reply in its record;
+//               1: it must not run, since it may be at the wrong server
 //   ARGV[4]     how long the server keeps the record, in milliseconds
 //   ARGV[5]     a once_form
 //   ARGV[6...]  one command:  its code, and its words
@@ -90,11 +92,11 @@ struct once_script {
 const once_script& the_once_script();
 /// The script that runs a script of the user.
 once_script once_script_with(std::string_view program);
-/// The script of find_outcome(), for the record KEYS[1].
+/// The script of find_outcome(), whose last key is the record.
 std::string_view the_outcome_script();
 
-/// The script that removes the reply from the record KEYS[1], if that still has the number ARGV[1]. ARGV[2] is how long
-/// the server keeps the rest, in milliseconds.
+/// The script that removes the reply from the record, its last key, if that still has the number ARGV[1]. ARGV[2] is
+/// how long the server keeps the rest, in milliseconds.
 std::string_view the_trimming_script() noexcept;
 
 /// Whether this error concerns the record or the rights. Other errors may come from a command with a name.
@@ -107,6 +109,8 @@ bool is_order_error(std::string_view error) noexcept;
 bool is_gone_error(std::string_view error) noexcept;
 /// Whether the request has not run, since the user has no right to scripts or to its record.
 bool is_record_refused(const error& why);
+/// Whether this is the error for a request that may be at the wrong server.
+bool is_proxy_error(std::string_view error) noexcept;
 /// Whether this error stands for a reply that was left out because of its size.
 bool is_size_error(std::string_view error) noexcept;
 

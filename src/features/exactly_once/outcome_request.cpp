@@ -16,7 +16,7 @@ namespace valkeyxx {
 
 encoded_command detail::outcome_request(std::string_view name, std::string_view key) {
     const std::string record = features::named_record(features::usual_once_prefix, key_slot(key), name);
-    const std::array<std::string_view, 3> args{features::the_outcome_script(), "1", record};
+    const std::array<std::string_view, 4> args{features::the_outcome_script(), "1", record, key};
     encoded_command question{command_id::eval_ro, args, encoded_command::keys::by_table};
     question.options().set_reads(read_from::primary);  // a replica may not know of the command yet
     question.ask_for_record();

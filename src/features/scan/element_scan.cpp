@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "routing/fanout/reply_builder.hpp"
+#include "routing/own_queries.hpp"
 #include "routing/retry/not_offered.hpp"
 #include "topology/node_facts.hpp"
 
@@ -32,11 +33,11 @@ encoded_command element_scan::question() const {
     return encoded_command{settings_.command, words, encoded_command::keys::first};
 }
 
-std::optional<error> element_scan::on_reply(reply_view reply, const endpoint& from) {
-    return looks() ? take_look(reply) : take_step(reply, from);
+std::optional<error> element_scan::on_reply(reply_view reply, const endpoint& from, connection_number on) {
+    return looks() ? take_look(reply.is_string() ? reply.text() : std::string_view{}) : take_step(reply, from, on);
 }
 
-std::optional<error> element_scan::take_step(reply_view reply, const endpoint& from) {
+std::optional<error> element_scan::take_step(reply_view reply, const endpoint& from, connection_number on) {
     if (!reply.is_aggregate() || reply.size() != 2 || !reply[0].is_string()) {
         return detail::shape_error("a cursor and an array", reply);
     }
@@ -48,10 +49,11 @@ std::optional<error> element_scan::take_step(reply_view reply, const endpoint& f
         stage_ = stage::look;
         return std::nullopt;
     }
-    if (stage_ == stage::steps && from != node_) return begin_again();
+    const bool is_new_connection = std::exchange(connection_, on) != on && cursor_ != "0";
+    if (stage_ == stage::steps && (from != node_ || (process_.empty() && is_new_connection))) return begin_again();
     if (auto used = deliver(reply[1]); !used) return used.error();
     cursor_ = next;
-    if (next == "0") stage_ = stage_ == stage::first ? stage::end : stage::look_again;
+    if (next == "0") stage_ = stage_ == stage::first || process_.empty() ? stage::end : stage::look_again;
     return std::nullopt;
 }
 
@@ -69,9 +71,8 @@ result<void> element_scan::deliver(reply_view items) const {
     return use_(*built);
 }
 
-std::optional<error> element_scan::take_look(reply_view reply) {
-    const auto facts = topology::read_server_info(reply.is_string() ? reply.text() : std::string_view{});
-    if (facts.process.empty()) return detail::shape_error("INFO with a run_id", reply);
+std::optional<error> element_scan::take_look(std::string_view info) {
+    const auto facts = topology::read_server_info(info);
     if (stage_ == stage::look) {
         process_ = facts.process;
         cursor_ = "0";
@@ -95,6 +96,7 @@ std::optional<error> element_scan::on_error(const error& why) {
         drops_values_ = true;
         return std::nullopt;
     }
+    if (looks() && routing::is_declined(routing::outcome_of(why))) return take_look({});
     // The node that was to be checked is gone. The scan starts again at the node that has the key now.
     const bool gone = why == errc::cannot_connect || why == errc::connection_lost || why == errc::unknown_node ||
                       why.server_code() == "MOVED";

@@ -2,7 +2,7 @@
 //
 // A cursor is valid for one process only. So the same process must answer each step, which is checked by the address of
 // the node in each reply, and by its run_id before and after the scan. If the key has moved or the process has changed,
-// the scan starts again.
+// the scan starts again. If the node does not tell its run_id, all steps must use the same connection instead.
 #pragma once
 
 #include <cstdint>
@@ -12,6 +12,7 @@
 #include <string_view>
 
 #include "features/scan/node_snapshot.hpp"
+#include "features/scan/unnamed_processes.hpp"
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/endpoint.hpp>
@@ -41,18 +42,19 @@ class element_scan {
     /// The node for the next command; nullopt: the node that has the key. Requires !finished().
     [[nodiscard]] std::optional<endpoint> node() const;
     [[nodiscard]] encoded_command question() const;
+    /// Whether that command asks about the node, and not for members.
+    [[nodiscard]] bool looks() const noexcept { return stage_ == stage::look || stage_ == stage::look_again; }
     /// Exactly one of these is called for each command.
     /// @param from  the node that has replied
-    std::optional<error> on_reply(reply_view reply, const endpoint& from);
+    std::optional<error> on_reply(reply_view reply, const endpoint& from, connection_number on);
     std::optional<error> on_error(const error& why);
 
   private:
     enum class stage : std::uint8_t { first, look, steps, look_again, end };
 
-    [[nodiscard]] bool looks() const noexcept { return stage_ == stage::look || stage_ == stage::look_again; }
-    std::optional<error> take_step(reply_view reply, const endpoint& from);
+    std::optional<error> take_step(reply_view reply, const endpoint& from, connection_number on);
     [[nodiscard]] result<void> deliver(reply_view items) const;
-    std::optional<error> take_look(reply_view reply);
+    std::optional<error> take_look(std::string_view info);
     std::optional<error> begin_again();
 
     element_settings settings_;
@@ -60,7 +62,8 @@ class element_scan {
     stage stage_ = stage::first;
     std::string cursor_ = "0";
     endpoint node_{};
-    std::string process_{};
+    std::string process_{};             // empty: the node does not tell it
+    connection_number connection_ = 0;  // of the last step
     int restarts_ = 0;
     bool drops_values_ = false;  // the server does not know NOVALUES
 };

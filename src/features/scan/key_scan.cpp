@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "routing/key_pattern.hpp"
+#include "routing/own_queries.hpp"
 #include "routing/slot_tag.hpp"
 
 #include <valkeyxx/command_id.hpp>
@@ -53,7 +54,7 @@ bool has_no_clusterscan(const error& why) {
 }  // namespace
 
 key_scan::key_scan(scan_settings settings, scan_progress from)
-    : settings_{std::move(settings)}, done_{from.done}, from_{std::move(from.under_way)} {
+    : settings_{std::move(settings)}, unnamed_{from}, done_{from.done}, from_{std::move(from.under_way)} {
     if (settings_.one_server) {
         todo_.insert(0);
     } else if (const auto only = routing::slot_of_pattern(settings_.match)) {
@@ -198,7 +199,7 @@ void key_scan::ask(std::size_t walk, scan_round& round) {
         a.about = asked::what::look;
         a.reader.emplace(settings_.one_server, settings_.from_replicas);
         for (auto& c : look_questions(settings_.one_server)) {
-            round.requests.push_back({node, 0, std::move(c), by_replica});
+            round.requests.push_back({node, 0, std::move(c), by_replica, true});
         }
         a.count = round.requests.size() - a.first;
     }
@@ -242,11 +243,16 @@ key_scan::asked& key_scan::asked_for(std::size_t request) {
     return *std::prev(after);
 }
 
-void key_scan::on_reply(std::size_t request, reply_view reply) {
+const scan_node& key_scan::node_of(const asked& a) const {
+    return a.there ? walks_[a.walk]->there() : walks_[a.walk]->here();
+}
+
+void key_scan::on_reply(std::size_t request, reply_view reply, connection_number on) {
     asked& a = asked_for(request);
     if (a.about == asked::what::find) return;  // the slot has a primary, and the topology names it
     result<void> done;
     if (a.about == asked::what::page) {
+        unnamed_.note_page(node_of(a).at, on);
         done = read_page(*walks_[a.walk], reply);
     } else {
         done = a.reader->take(request - a.first, reply);
@@ -256,6 +262,8 @@ void key_scan::on_reply(std::size_t request, reply_view reply) {
 
 void key_scan::on_error(std::size_t request, error why) {
     asked& a = asked_for(request);
+    const bool is_info = a.about == asked::what::look && request + 1 == a.first + a.count;
+    if (is_info && routing::is_declined(routing::outcome_of(why))) return;
     if (!a.failure) a.failure = std::move(why);
 }
 
@@ -304,7 +312,8 @@ std::optional<error> key_scan::end_round() {
 void key_scan::end_look(asked& a) {
     slot_walk& w = *walks_[a.walk];
     const scan_node here = w.here();
-    const node_snapshot look = std::move(*a.reader).look();
+    node_snapshot look = std::move(*a.reader).look();
+    if (look.process.empty()) look.process = unnamed_.name_of(node_of(a).at);
     if (a.there) {
         // The node has taken over the slot, but the previous owner does not know this yet.
         if (look.ready && look.owned.has(w.crossing_slot())) hints_[w.crossing_slot()] = w.there();

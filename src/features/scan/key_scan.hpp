@@ -27,6 +27,7 @@
 #include "features/scan/node_snapshot.hpp"
 #include "features/scan/scan_cursor.hpp"
 #include "features/scan/slot_walk.hpp"
+#include "features/scan/unnamed_processes.hpp"
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/shard_map.hpp>
@@ -52,6 +53,13 @@ struct scan_request {
     encoded_command command;
     /// Without a node: by a replica, if there is one. Else, if the node is one: on its connection for reads.
     bool by_replica = false;
+    bool is_question = false;  ///< it asks about the node, and not for keys
+};
+
+/// Where a reply has come from.
+struct scan_origin {
+    const endpoint& node;
+    connection_number connection = 0;
 };
 
 struct scan_round {
@@ -68,7 +76,8 @@ class key_scan {
     /// @param map  the current topology, possibly without shards
     scan_round next_round(std::shared_ptr<const shard_map> map);
     /// Exactly one of these is called for each request of the round.
-    void on_reply(std::size_t request, reply_view reply);
+    /// @param on  the connection on which the reply has arrived
+    void on_reply(std::size_t request, reply_view reply, connection_number on = 0);
     void on_error(std::size_t request, error why);
     /// Called after all requests have ended, or after the pause. An error: the scan cannot continue, or has made no
     /// progress for too long. The caller may still try another round.
@@ -103,6 +112,7 @@ class key_scan {
     [[nodiscard]] std::optional<scan_node> owner(std::uint16_t slot) const;
     [[nodiscard]] const endpoint& scanned_node_of(const shard_info& shard) const;
     [[nodiscard]] routing::slot_set wanted_of(const scan_node& node) const;
+    [[nodiscard]] const scan_node& node_of(const asked& a) const;
     asked& asked_for(std::size_t request);
     void take_page(asked& a, reply_view reply);
     result<void> read_page(slot_walk& w, reply_view reply);
@@ -114,6 +124,7 @@ class key_scan {
     void drop_idle_walks();
 
     scan_settings settings_;
+    unnamed_processes unnamed_;
     routing::slot_set done_{};
     routing::slot_set todo_{};
     std::vector<scan_stretch> from_;  // walks of an earlier scan that have not been resumed yet

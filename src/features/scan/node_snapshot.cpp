@@ -71,15 +71,9 @@ result<void> look_reader::take(std::size_t question, reply_view reply) {
         look_.ready = look_.ready && facts->ok;
         return {};
     }
-    if (!reply.is_string()) return not_understood("the reply to INFO");
-    const auto facts = topology::read_server_info(reply.text());
-    if (facts.process.empty()) return not_understood("the run_id in the reply to INFO");
+    const auto facts = topology::read_server_info(reply.is_string() ? reply.text() : std::string_view{});
     look_.process = facts.process;
-    if (one_server_) {
-        look_.owned.insert(0);  // stands for all keys
-    } else {
-        look_.order = order_of(facts);
-    }
+    if (!one_server_) look_.order = order_of(facts);
     return {};
 }
 

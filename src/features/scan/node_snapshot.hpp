@@ -35,7 +35,7 @@ struct scan_node {
 };
 
 struct node_snapshot {
-    std::string process{};
+    std::string process{};  ///< empty: the node does not tell its ID
     std::uint64_t epoch = 0;
     bool ready = true;            ///< it is a primary, or a replica if those will do, and sees the cluster working
     routing::slot_set owned{};    ///< slots that are its own or its primary's by its own view
@@ -59,11 +59,13 @@ class look_reader {
   public:
     /// @param from_replicas  a replica will do; it does not know which slots migrate
     explicit look_reader(bool one_server, bool from_replicas = false)
-        : one_server_{one_server}, from_replicas_{from_replicas} {}
+        : one_server_{one_server}, from_replicas_{from_replicas} {
+        if (one_server) look_.owned.insert(0);  // stands for all keys
+    }
 
     /// Error `unexpected_reply`: the reply is invalid.
     result<void> take(std::size_t question, reply_view reply);
-    /// Requires that all replies have been read.
+    /// Requires that all replies have been read. That to INFO may be missing.
     node_snapshot look() && { return std::move(look_); }
 
   private:

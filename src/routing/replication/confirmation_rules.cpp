@@ -3,8 +3,11 @@
 #include <new>
 #include <string>
 
+#include "base/brief_error.hpp"
 #include "command_core/module_table.hpp"
+#include "routing/own_queries.hpp"
 #include "routing/replication/replication.hpp"
+#include "topology/node_facts.hpp"
 
 namespace valkeyxx::routing {
 
@@ -89,6 +92,17 @@ error needs_info(const error& refusal) noexcept try {
                   .server_code = std::string{refusal.server_code()}}};
 } catch (const std::bad_alloc&) {
     return refusal;
+}
+
+std::optional<error> why_no_offsets(const result<reply_view>& info) noexcept try {
+    if (!info) return is_declined(outcome_of(info)) ? std::optional{needs_info(info.error())} : std::nullopt;
+    const auto role = topology::read_replication_info(*info);
+    if (role && (!role->primary || role->offset)) return std::nullopt;
+    return error{errc::server_error,
+                 "WAIT may not count for this write, and the server's INFO has no replication offsets: send it without "
+                 "confirmed_by()"};
+} catch (const std::bad_alloc&) {
+    return base::no_memory(executed::no);
 }
 
 error too_few_replicas(int answered, int wanted) {

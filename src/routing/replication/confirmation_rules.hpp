@@ -1,10 +1,13 @@
 // Which writes wait for replicas, and whether WAIT says anything about them. See decision 030.
 #pragma once
 
+#include <optional>
+
 #include "routing/retry/order_key.hpp"
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/error.hpp>
+#include <valkeyxx/result.hpp>
 #include <valkeyxx/value.hpp>
 
 namespace valkeyxx::routing {
@@ -28,6 +31,8 @@ namespace valkeyxx::routing {
 
 /// The error of a write that cannot be confirmed without INFO. @param refusal  of INFO
 [[nodiscard]] error needs_info(const error& refusal) noexcept;
+/// The error for such a write, if this answer to INFO REPLICATION shows that the node never tells its offsets.
+[[nodiscard]] std::optional<error> why_no_offsets(const result<reply_view>& info) noexcept;
 /// The error of a write that has run, and that too few replicas have confirmed in time.
 [[nodiscard]] error too_few_replicas(int answered, int wanted);
 /// The error of a write that has run, and whose confirmation has failed for this reason.

@@ -76,6 +76,26 @@ rejection read_condition(std::string_view error) noexcept {
     return error.starts_with("OOM ") || error.starts_with("MISCONF ") ? rejection::no_resources : rejection::none;
 }
 
+// Proxies send the system's text for the error of their socket, or one of a few texts of their own. No server does.
+bool is_lost_by_proxy(std::string_view error) noexcept {
+    constexpr std::array texts{"Connection timed out"sv,
+                               "Operation timed out"sv,
+                               "Connection reset by peer"sv,
+                               "Connection refused"sv,
+                               "Broken pipe"sv,
+                               "Software caused connection abort"sv,
+                               "Transport endpoint is not connected"sv,
+                               "Host is down"sv,
+                               "No route to host"sv,
+                               "Network is unreachable"sv,
+                               "Invalid argument"sv,
+                               "unknown"sv,
+                               "upstream failure"sv,
+                               "upstream protocol error"sv};
+    if (error.starts_with("ERR ")) error.remove_prefix(4);
+    return std::ranges::find(texts, error) != texts.end();
+}
+
 retry_on retry_needs(rejection kind) noexcept {
     switch (kind) {
         case rejection::try_again:

@@ -56,6 +56,10 @@ redirect read_redirect(std::string_view error);
 /// command is only tried again after it if that is asked for (retry_on).
 rejection read_condition(std::string_view error) noexcept;
 
+/// Whether a proxy has sent this error in place of a reply that it has not got from the server. The command may have
+/// run, or may still run.
+bool is_lost_by_proxy(std::string_view error) noexcept;
+
 /// What `config::retries` must contain for a retry after this rejection.
 retry_on retry_needs(rejection kind) noexcept;
 /// Whether a client with these `config::retries` goes on with a command after this error, until its deadline. This does

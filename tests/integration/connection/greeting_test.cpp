@@ -36,9 +36,9 @@ struct steady_reader {
     std::atomic<int> replies{0};
 };
 
-/// As a proxy that has no server at first.
+/// As a proxy whose servers end in the middle of the first handshakes.
 struct late_proxy {
-    static constexpr int refused = 4;  // connections; the next handshake is the shortest
+    static constexpr int refused = 2;  // connections; the next handshake is shorter
 
     /// Whether a later connection began with the whole handshake.
     bool was_greeted_in_full() {
@@ -51,7 +51,7 @@ struct late_proxy {
     }
 
     fake_server peer{fake_server::connection_handler{[](int connection, const fake_server::request& r) -> answer {
-        if (connection < refused) return answer::close();
+        if (connection < refused && is_command(r, "CLIENT")) return answer::close();
         if (auto greeting = answer_greeting(r)) return *std::move(greeting);
         if (is_command(r, "BLPOP")) return resp::array({resp::bulk("q"), resp::bulk("x")});
         return answer{resp::bulk("v")}.after(10ms);

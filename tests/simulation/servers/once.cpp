@@ -39,10 +39,11 @@ std::size_t first_argument(const call& c) {
 
 class script_run {
   public:
-    explicit script_run(call& c) : c_{c}, at_{first_argument(c)}, record_{c.w.keys.record(c.word(3))} {}
+    explicit script_run(call& c) : c_{c}, at_{first_argument(c)}, record_{c.w.keys.record(c.word(at_ - 1))} {}
 
     void go() {
         if (!in_time()) return;
+        if (argument(3) == "1") return refuse("ONCEPROXY it has not run");
         before_ = c_.n.read(record_);
         if (const auto why = refused_record("GET")) {
             refuse(*why + std::string{suffix});
@@ -62,7 +63,7 @@ class script_run {
     [[nodiscard]] std::string_view number() const { return argument(1).substr(0, number_size); }
     // The number that the record of an earlier request must have; empty: there is none.
     [[nodiscard]] std::string_view earlier() const { return argument(1).substr(number_size); }
-    [[nodiscard]] std::size_t first_key() const { return earlier().empty() ? 4 : 5; }
+    [[nodiscard]] std::size_t end_of_keys() const { return at_ - (earlier().empty() ? 1 : 2); }  // of the commands
     [[nodiscard]] std::chrono::milliseconds kept_for() const { return std::chrono::milliseconds{integer(argument(4))}; }
 
     bool in_time() {
@@ -103,7 +104,7 @@ class script_run {
 
     bool in_order() {
         if (earlier().empty()) return true;
-        const std::string record = c_.n.read(c_.w.keys.record(c_.word(4)));
+        const std::string record = c_.n.read(c_.w.keys.record(c_.word(at_ - 2)));
         if (std::max(std::string_view{record}, no_request).substr(0, number_size) >= earlier()) return true;
         c_.for_each_number([this](command_number n) { c_.w.commands.asked_for_more(n); });
         reply::error(c_.out, "ONCEORDER an earlier request of the caller has not run");
@@ -206,7 +207,7 @@ class script_run {
         if (refused_) return refuse(*refused_);
         std::string result;
         call part{c_.w, c_.n, c_.s, c_.words, result, c_.number};
-        part.keys.assign(c_.keys.begin() + static_cast<std::ptrdiff_t>(first_key() - 3), c_.keys.end());
+        part.keys.assign(c_.keys.begin(), c_.keys.begin() + static_cast<std::ptrdiff_t>(end_of_keys() - 3));
         if (scripts::run_own(part, has_written_)) has_written_ = true;
         if (result.starts_with("-OOM ")) probe();
         if (const auto why = result.starts_with("-OOM ") && full_ ? full_ : keep(result)) {
@@ -218,7 +219,7 @@ class script_run {
 
     [[nodiscard]] bool uses_a_key_twice() const {
         std::set<std::size_t> used;
-        for (std::size_t i = first_key(); i < at_; ++i) {
+        for (std::size_t i = 3; i < end_of_keys(); ++i) {
             const std::size_t key = c_.w.keys.find(c_.words[i]);  // its name may have a command's number behind it
             if (key != keyspace::none && !used.insert(key).second) return true;
         }
@@ -293,7 +294,7 @@ bool is_script(std::string_view text) {
 }
 
 void read_commands(call& c) {
-    c.recorded = c.words.size() > 3 && c.word(0).starts_with("EVAL") && is_record(c.word(3));
+    c.recorded = c.words.size() > 3 && c.word(0).starts_with("EVAL") && is_record(c.word(first_argument(c) - 1));
     const features::once_script& script = features::the_once_script();
     if (c.word(1) != script.digest && c.word(1) != script.text) return;
     const bool alone = c.word(first_argument(c) + 4) == "1";

@@ -37,10 +37,10 @@ TEST(once_request, contains_the_keys_and_the_commands) {
     const words expected{"EVALSHA",
                          the_once_script().digest,
                          "4",
-                         "record",
                          "{a}1",
                          "{a}2",
                          "{a}3",
+                         "record",
                          "0000000000000012",
                          "0001700000000123",
                          "3",
@@ -85,9 +85,9 @@ TEST(once_request, names_the_request_before_it) {
     const words expected{"EVALSHA",
                          the_once_script().digest,
                          "3",
-                         "r2",
-                         "record 1",
                          "{a}1",
+                         "record 1",
+                         "r2",
                          "00000000000000030000000000000012",
                          "0001700000000123",
                          "3",
@@ -168,13 +168,30 @@ TEST(once_request, without_keys_has_only_the_records) {
     second.set_terms(5ms, 3, false);
     words expected = routing::words_of(second.bytes());
     expected[2] = "2";
-    expected.erase(expected.begin() + 5, expected.begin() + 7);
+    expected.erase(expected.begin() + 3, expected.begin() + 5);
     EXPECT_EQ(routing::words_of(keyless.bytes()), expected);
     EXPECT_EQ(routing::request_size(keyless.bytes()), keyless.bytes().size());
 
-    const std::string trimming = second.trimming();
+    const std::string trimming = second.trimming(false);
     EXPECT_EQ(routing::words_of(trimming),
               (words{"EVAL", the_trimming_script(), "1", "r2", "0000000000000003", "60000"}));
+    const std::string behind_proxy = second.trimming(true);
+    EXPECT_EQ(routing::words_of(behind_proxy),
+              (words{"EVAL", the_trimming_script(), "2", "{a}1", "r2", "0000000000000003", "60000"}));
+}
+
+TEST(once_request, follows_its_first_key_only_if_it_has_no_other) {
+    const auto made = [](const std::vector<encoded_command>& commands) {
+        std::vector<once_member> all;
+        all.reserve(commands.size());
+        for (const auto& c : commands) all.push_back(member(c));
+        return once_request{once_form::several, {.name = "r", .number = 1, .kept_for = 1min}, all};
+    };
+    const once_request one_key = made({incr("a").encoded(), del("a", "a").encoded()});
+    EXPECT_TRUE(one_key.follows_first_key());
+    EXPECT_FALSE(one_key.without_keys().follows_first_key());
+    EXPECT_FALSE(made({incr("{a}1").encoded(), incr("{a}2").encoded()}).follows_first_key());
+    EXPECT_FALSE(made({del("{a}1", "{a}2").encoded()}).follows_first_key());
 }
 
 struct once_attempts : ::testing::Test {
@@ -250,12 +267,25 @@ TEST(once_records, record_serves_one_request_at_a_time_and_its_numbers_grow) {
 }
 
 std::vector<std::vector<std::uint32_t>> grouped(const std::vector<encoded_command>& commands, once_scope which,
-                                                bool one_server = false) {
+                                                bool one_server = false, key_places places = key_places::by_slot) {
     std::vector<once_member> all;
     for (const auto& c : commands) all.push_back(member(c));
     std::vector<std::vector<std::uint32_t>> found;
-    for (const auto& group : group_once(all, which, one_server)) found.push_back(group.commands);
+    for (const auto& group : group_once(all, which, one_server, places)) found.push_back(group.commands);
     return found;
+}
+
+TEST(once_groups, have_only_keys_that_are_on_one_server) {
+    using groups = std::vector<std::vector<std::uint32_t>>;
+    std::string twin = "0";  // has the slot of "a"
+    for (int i = 1; key_slot(twin) != key_slot("a"); ++i) twin = std::to_string(i);
+    const std::vector<encoded_command> commands{incr("a").encoded(), incr("a").encoded(), incr("{a}1").encoded(),
+                                                incr(twin).encoded()};
+    EXPECT_EQ(grouped(commands, once_scope::harmful, true), (groups{{0, 1, 2, 3}}));
+    EXPECT_EQ(grouped(commands, once_scope::harmful, true, key_places::unknown), (groups{{0, 1, 2}, {3}}));
+    EXPECT_EQ(grouped(commands, once_scope::harmful, true, key_places::by_proxy), (groups{{0, 1}, {2}, {3}}));
+    const std::vector<encoded_command> spanning{incr("a").encoded(), del("a", "b").encoded(), incr("b").encoded()};
+    EXPECT_EQ(grouped(spanning, once_scope::harmful, true, key_places::by_proxy), (groups{{0}, {2}}));
 }
 
 TEST(once_groups, slot_with_a_harmful_command_goes_together) {

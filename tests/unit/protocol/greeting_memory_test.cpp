@@ -1,4 +1,4 @@
-// How much is said to a server that hangs up.
+// How much of the handshake is sent to a server that closes connections.
 #include "protocol/greeting_memory.hpp"
 
 #include <gtest/gtest.h>
@@ -6,29 +6,31 @@
 namespace valkeyxx::protocol::greeting_memory_test {
 namespace {
 
-/// One that hangs up at more words than it knows. Returns after how many connections one comes about.
+/// For a proxy that answers PING, and closes the connection at a fuller handshake than `knows`. Returns how many
+/// connections it takes.
 int connections_until_it_works(greeting_memory& m, greeting knows) {
     int tries = 1;
-    for (; m.next() < knows; ++tries) m.hung_up();
-    m.worked(m.next());
+    for (; m.next().words < knows; ++tries) EXPECT_TRUE(m.hung_up(m.next(), m.next().pings_first));
+    m.worked(m.next().words);
     return tries;
 }
 
-TEST(greeting_memory, says_less_to_who_hangs_up_twice_in_a_row) {
+TEST(greeting_memory, sends_less_after_two_ends_that_followed_a_reply) {
     greeting_memory m;
-    m.hung_up();
-    EXPECT_EQ(m.next(), greeting::all);
-    m.hung_up();
-    EXPECT_EQ(m.next(), greeting::needed);
-    EXPECT_EQ(connections_until_it_works(m, greeting::older), 3);
+    m.hung_up(m.next(), true);
+    EXPECT_EQ(m.next().words, greeting::all);
+    m.hung_up(m.next(), true);
+    EXPECT_EQ(m.next().words, greeting::needed);
+    EXPECT_EQ(connections_until_it_works(m, greeting::older), 4);
+    EXPECT_TRUE(m.is_strict());
 }
 
 TEST(greeting_memory, finds_out_once_whether_less_was_needed) {
-    for (const greeting knows : {greeting::needed, greeting::older}) {
+    for (const greeting knows : {greeting::needed, greeting::older, greeting::bare}) {
         greeting_memory m;
         connections_until_it_works(m, knows);
         EXPECT_TRUE(m.checks());
-        EXPECT_EQ(connections_until_it_works(m, knows), 3) << "all words twice, then as many as before";
+        EXPECT_EQ(connections_until_it_works(m, knows), 4) << "everything, twice after PING, then as before";
         for (int i = 0; i < 5; ++i) {
             EXPECT_FALSE(m.checks());
             EXPECT_EQ(connections_until_it_works(m, knows), 1);
@@ -36,21 +38,39 @@ TEST(greeting_memory, finds_out_once_whether_less_was_needed) {
     }
 }
 
-TEST(greeting_memory, one_that_was_only_away_hears_everything_again) {
+TEST(greeting_memory, learns_nothing_from_an_outage) {
     greeting_memory m;
-    for (int i = 0; i < 3; ++i) m.hung_up();
-    m.worked(m.next());
-    EXPECT_EQ(m.next(), greeting::all);
+    EXPECT_TRUE(m.hung_up(m.next(), false));
+    for (int i = 0; i < 100; ++i) {
+        EXPECT_TRUE(m.next().pings_first);
+        EXPECT_FALSE(m.hung_up(m.next(), false));
+        if (i % 3 == 0) m.hung_up(m.next(), true);  // a server ends in the middle of a handshake
+        EXPECT_EQ(m.next().words, greeting::all);
+    }
     m.worked(greeting::all);
-    EXPECT_FALSE(m.checks());
-    m.hung_up();
-    EXPECT_EQ(m.next(), greeting::all);
+    EXPECT_FALSE(m.next().pings_first);
 }
 
-TEST(greeting_memory, begins_again_with_who_hangs_up_whatever_is_said) {
+TEST(greeting_memory, forgets_nothing_in_an_outage) {
     greeting_memory m;
-    for (int i = 0; i < 6; ++i) m.hung_up();
-    EXPECT_EQ(m.next(), greeting::all);
+    connections_until_it_works(m, greeting::older);
+    connections_until_it_works(m, greeting::older);
+    for (int i = 0; i < 100; ++i) m.hung_up(m.next(), false);
+    EXPECT_EQ(connections_until_it_works(m, greeting::older), 1);
+}
+
+TEST(greeting_memory, takes_one_step_for_many_connections_that_end_together) {
+    greeting_memory m;
+    const auto first = m.next();
+    for (int i = 0; i < 16; ++i) EXPECT_TRUE(m.hung_up(first, true));
+    EXPECT_EQ(m.next().words, greeting::needed);
+}
+
+TEST(greeting_memory, gives_up_if_every_handshake_ends_the_connection) {
+    greeting_memory m;
+    for (int i = 0; i < 7; ++i) EXPECT_TRUE(m.hung_up(m.next(), true));
+    EXPECT_FALSE(m.hung_up(m.next(), true));
+    EXPECT_EQ(m.next().words, greeting::all);
 }
 
 }  // namespace

@@ -1,6 +1,4 @@
 // Scans of asynchronous clients: sends rounds of commands until there is a result.
-#include <valkeyxx/async_scan.hpp>
-
 #include <mutex>
 #include <new>
 #include <utility>
@@ -9,6 +7,8 @@
 #include "client/api/async_client_state.hpp"
 #include "client/api/scan/scan_source.hpp"
 #include "client/engine/requests/cancellable.hpp"
+
+#include <valkeyxx/async_scan.hpp>
 
 namespace valkeyxx::detail {
 
@@ -54,7 +54,7 @@ class scan_operation::running final : public clients::round::owner,
     [[nodiscard]] const scan_course& course() const noexcept { return course_; }
     [[nodiscard]] io::context& loop() const noexcept { return engine_->loop(); }
 
-    void on_reply(std::size_t request, reply_view reply, const endpoint& from) noexcept override {
+    void on_reply(std::size_t request, reply_view reply, features::scan_origin from) noexcept override {
         course_.source().on_reply(request, reply, from);
     }
     void on_error(std::size_t request, error why) noexcept override {

@@ -1,6 +1,4 @@
 // Scans of synchronous clients: each round of commands is one blocking call.
-#include <valkeyxx/scan.hpp>
-
 #include <mutex>
 #include <new>
 #include <utility>
@@ -8,6 +6,8 @@
 #include "base/brief_error.hpp"
 #include "client/api/client_state.hpp"
 #include "client/api/scan/scan_source.hpp"
+
+#include <valkeyxx/scan.hpp>
 
 namespace valkeyxx::detail {
 
@@ -38,7 +38,7 @@ class waiting_scan::running {
         waiting_round(scan_source& source, clients::round& of, clients::leader_follower& b)
             : source_{source}, round_{of}, leader_follower_{b} {}
 
-        void on_reply(std::size_t request, reply_view reply, const endpoint& from) noexcept override {
+        void on_reply(std::size_t request, reply_view reply, features::scan_origin from) noexcept override {
             source_.on_reply(request, reply, from);
         }
         void on_error(std::size_t request, error why) noexcept override { source_.on_error(request, std::move(why)); }

@@ -31,9 +31,9 @@ class keys_source final : public scan_source {
         before_ = scan_.progress();
         return scan_.next_round(std::move(map));
     }
-    void on_reply(std::size_t request, reply_view reply, const endpoint& /*from*/) noexcept override {
+    void on_reply(std::size_t request, reply_view reply, features::scan_origin from) noexcept override {
         try {
-            scan_.on_reply(request, reply);
+            scan_.on_reply(request, reply, from.connection);
         } catch (const std::bad_alloc&) {
             scan_.on_error(request, base::no_memory(executed::yes));
         }
@@ -68,12 +68,12 @@ class members_source final : public scan_source {
         features::scan_round round;
         std::optional<features::scan_node> node;
         if (auto at = scan_.node()) node = features::scan_node{*std::move(at), false};
-        round.requests.push_back({std::move(node), 0, scan_.question(), scan_.from_replicas()});
+        round.requests.push_back({std::move(node), 0, scan_.question(), scan_.from_replicas(), scan_.looks()});
         return round;
     }
-    void on_reply(std::size_t /*request*/, reply_view reply, const endpoint& from) noexcept override {
+    void on_reply(std::size_t /*request*/, reply_view reply, features::scan_origin from) noexcept override {
         try {
-            failure_ = scan_.on_reply(reply, from);
+            failure_ = scan_.on_reply(reply, from.node, from.connection);
         } catch (const std::bad_alloc&) {
             failure_ = base::no_memory(executed::yes);
         }
@@ -98,6 +98,11 @@ result<scan_source_owner> keys_of(const key_scan_options& options, const config&
         auto read = features::read_cursor(options.cursor, filter);
         if (!read) return read.error();
         from = *std::move(read);
+        if (features::unnamed_processes::repeats_in_vain(from)) {
+            return error{errc::invalid_argument,
+                         "the cursor cannot be continued, since the server does not tell its run_id: give the user the "
+                         "right +info, or scan from the cursor 0 to the end with one scan"};
+        }
     }
     return scan_source_owner{new keys_source{{.match = std::string{options.match},
                                               .type = std::string{options.type},
@@ -132,7 +137,7 @@ class undecided_source final : public scan_source {
         round.requests.push_back({.command = commands::exists(std::vector<std::string>{}).encoded()});
         return round;
     }
-    void on_reply(std::size_t request, reply_view reply, const endpoint& from) noexcept override {
+    void on_reply(std::size_t request, reply_view reply, features::scan_origin from) noexcept override {
         if (scan_ != nullptr) return scan_->on_reply(request, reply, from);
         chosen_ = engine_.one_shard() ? &of_server_ : &of_cluster_;
     }

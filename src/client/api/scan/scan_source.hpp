@@ -22,7 +22,7 @@ class scan_source {
     [[nodiscard]] virtual bool finished() const noexcept = 0;
     /// Returns the next commands. Requires !finished().
     virtual features::scan_round next_round(std::shared_ptr<const shard_map> map) = 0;
-    virtual void on_reply(std::size_t request, reply_view reply, const endpoint& from) noexcept = 0;
+    virtual void on_reply(std::size_t request, reply_view reply, features::scan_origin from) noexcept = 0;
     virtual void on_error(std::size_t request, error why) noexcept = 0;
     /// Passes the results of the round to the sink.
     virtual std::optional<error> end_round() = 0;

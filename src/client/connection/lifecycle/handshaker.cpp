@@ -66,7 +66,9 @@ void handshaker::shake_hands(const credentials& with) {
     settings.readonly = owner_.sends_readonly();
     settings.wants_tracking = owner_.wants_tracking();
     settings.for_busy_server = owner_.is_for_probes();
-    settings.words = context_.connect_state_of(owner_.node()).words.next();
+    const auto plan = context_.connect_state_of(owner_.node()).words.next();
+    settings.words = plan.words;
+    settings.pings_first = plan.pings_first;
     if (!context_.one_shard()) settings.members = this;
     settings.username = with.username;
     settings.password = with.password;
@@ -119,6 +121,11 @@ bool handshaker::handshake_reply(reply_view reply) {
             break;
     }
     return false;
+}
+
+bool handshaker::hung_up() noexcept {
+    assert(stage_ == stage::handshaking);
+    return context_.connect_state_of(owner_.node()).words.hung_up(handshake_->plan(), handshake_->has_reply());
 }
 
 bool handshaker::is_known(std::string_view id) const noexcept {
@@ -187,10 +194,14 @@ const protocol::handshake& handshaker::accept(io::time_point now) {
                                "cluster=yes to the URL",
                                &owner_.at());
     }
-    if (protocol_ == 3) context_.connect_state_of(owner_.node()).in_cluster = handshake_->in_cluster();
-    auto& words = context_.connect_state_of(owner_.node()).words;
-    words.worked(handshake_->words());
-    incomplete_ = handshake_->incomplete() || words.checks();
+    node_connect_state& node = context_.connect_state_of(owner_.node());
+    if (protocol_ == 3) node.in_cluster = handshake_->in_cluster();
+    const bool is_single =
+        context_.layout() == detail::layout::one_server || context_.layout() == detail::layout::undecided;
+    may_be_proxy_ = is_single && handshake_->may_be_proxy();
+    node.may_be_proxy = may_be_proxy_;
+    node.words.worked(handshake_->plan().words);
+    incomplete_ = handshake_->incomplete() || node.words.checks();
     repeat_after_ = incomplete_
                         ? std::clamp<io::clock::duration>(2 * repeat_after_, first_incomplete, longest_incomplete)
                         : io::clock::duration{};

@@ -38,6 +38,8 @@ class handshaker final : private protocol::membership {
     /// @param now  when the connection became ready
     const protocol::handshake& accept(io::time_point now);
     void finish();
+    /// The server has closed the connection. Requires awaits_reply(). True: try again at once.
+    [[nodiscard]] bool hung_up() noexcept;
 
     // --- its result ---
 
@@ -53,6 +55,8 @@ class handshaker final : private protocol::membership {
     /// Whether the handshake was incomplete, and it is time for another one, also if the connection is in constant use.
     [[nodiscard]] bool may_get_more() const noexcept { return incomplete_ && io::clock::now() >= repeat_at_; }
 
+    /// See protocol::handshake::may_be_proxy(). False for the nodes of a cluster or a Sentinel service.
+    [[nodiscard]] bool may_be_proxy() const noexcept { return may_be_proxy_; }
     /// Whether the server was a replica then, as far as it has told.
     [[nodiscard]] bool at_replica() const noexcept { return at_replica_; }
     /// The ID of the node in its cluster; empty: it was not asked, or has not told it.
@@ -107,6 +111,7 @@ class handshaker final : private protocol::membership {
     bool subscribed_ = false;
     bool incomplete_ = false;
     bool at_replica_ = false;
+    bool may_be_proxy_ = false;
     bool is_anonymous_ = false;
     bool is_unidentified_ = false;
     bool outdated_ = false;  // the credentials have changed since they were requested

@@ -208,8 +208,8 @@ void liveness_check::rest(io::time_point now) {
     look_at_ = never;
     if (owner_.exclusive()) return;
     const auto idle_time = context_.settings().ping_interval;
-    if (queue_.awaits_replacement()) {
-        owner_.replace();  // the last commands were withdrawn, so no reply has led to this
+    if (queue_.awaits_replies()) {
+        owner_.after_replies();  // the last commands were withdrawn, so no reply has led to this
     } else if (owner_.unused() && (handshake_.incomplete() || !context_.node_listener().needed(owner_))) {
         owner_.close();  // a new connection may get more; or the node has left, and the last reply has arrived
     } else if (!context_.has_waiters() && !owner_.has_listener() && idle_time > 0ms) {

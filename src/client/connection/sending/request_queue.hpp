@@ -12,13 +12,14 @@ namespace valkeyxx::clients {
 
 /// Reasons why requests wait although the connection is ready.
 enum class parked_by : std::uint8_t {
-    owner = 1,        ///< connection::park()
-    transaction = 2,  ///< the first transaction is in progress: see transaction_writer
-    renewal = 4,      ///< connection::renew()
-    question = 8,     ///< connection::ask_first()
-    greeting = 16,    ///< an incomplete handshake is to be repeated
-    last_reply = 32,  ///< the server is about to close the connection
-    silence = 64,     ///< see protocol::liveness::holds_back()
+    owner = 1,            ///< connection::park()
+    transaction = 2,      ///< the first transaction is in progress: see transaction_writer
+    renewal = 4,          ///< connection::renew()
+    question = 8,         ///< connection::ask_first()
+    greeting = 16,        ///< an incomplete handshake is to be repeated
+    last_reply = 32,      ///< the server is about to close the connection
+    silence = 64,         ///< see protocol::liveness::holds_back()
+    lone_question = 128,  ///< a question is sent alone: see routing::question_memory
 };
 
 /// Each request knows its index, in request::position.
@@ -56,6 +57,11 @@ class request_queue {
     /// Whether the connection is to be closed when all replies have arrived.
     [[nodiscard]] bool awaits_replacement() const noexcept {
         return (parked_ & (bit(parked_by::renewal) | bit(parked_by::greeting) | bit(parked_by::last_reply))) != 0;
+    }
+
+    /// Whether something is to be done when all replies have arrived.
+    [[nodiscard]] bool awaits_replies() const noexcept {
+        return awaits_replacement() || is_parked(parked_by::lone_question);
     }
 
     /// The connection has ended. Requests that are still here wait for the next one.

@@ -23,7 +23,8 @@ void request_writer::write(request& r, bool asking) {
         write_wrapped(r);
     } else if (r.facts().how == handling::once_record) {
         const bool has_eval_ro = !refuses_eval_ro_ && !owner_.server().lacks_eval_ro();
-        const std::string request = routing::record_query_with(once_prefix_, r.bytes(), has_eval_ro);
+        const std::string request =
+            routing::record_query_with(once_prefix_, r.bytes(), has_eval_ro, owner_.greeting().may_be_proxy());
         out_.append(request);
         r.position = mux_.add(&r, request.size());
     } else if (r.facts().how == handling::transaction) {

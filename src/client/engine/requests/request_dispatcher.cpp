@@ -130,6 +130,10 @@ void request_dispatcher::send(request& r, const routing::step& s) {
         r.set_lease_reason(routing::lease_reason::probe);
         return engine_.exclusive().send(r, s.node, s.reading, false);
     }
+    if (r.is_question() && engine_.queries().withholds(r, s.node)) [[unlikely]] {
+        r.wire.on = nullptr;
+        return engine_.fail(r, routing::not_asked(), executed::no);
+    }
     if (!engine_.router().status(s.node).is_open() && engine_.gate().keeps(r, s)) [[unlikely]]
         return;
     if (s.reading && r.route.attempt.has_promise()) [[unlikely]]
@@ -144,6 +148,8 @@ void request_dispatcher::send(request& r, const routing::step& s) {
         send_apart(r, s);
     } else if (r.has_caller() && s.asking) [[unlikely]] {
         send_ahead(r, s);
+    } else if (r.is_question()) [[unlikely]] {
+        engine_.nodes().connection_to(s.node, s.reading).submit_question(r, s.asking);
     } else {
         engine_.nodes().connection_to(s.node, s.reading).submit(r, s.asking);
     }

@@ -79,6 +79,7 @@ void request_recovery::track_with_features(request& r, const connection& on, rou
 
 void request_recovery::rejected(request& r, std::string_view text) noexcept try {
     r.move_to(request::place::nowhere);
+    if (routing::is_lost_by_proxy(text)) return lost_by_proxy(r, text);
     if (r.is_wrapped()) {
         const auto next = r.wrapped()->refused(text);
         if (next == wrapped_command::next_step::start_over) return start_over(r, text);
@@ -115,6 +116,14 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
     go_on_after(r, said, from, s);
 } catch (const std::bad_alloc&) {
     engine_.no_memory(r, executed::unknown);  // the error may mean that the command ran in part
+}
+
+// The server behind the proxy may still run the command, after later ones. So it is not sent again.
+void request_recovery::lost_by_proxy(request& r, std::string_view text) {
+    const error why = resp::read_server_error(text);
+    ++engine_.tally(r.wire.on->node()).errors;
+    if (r.has_waiting_siblings()) engine_.order().fail_overtaken(r);
+    engine_.fail(r, why, executed::unknown);
 }
 
 // Reads an error reply, and acts on what it says about the server.
@@ -300,6 +309,8 @@ void request_recovery::lost(request& r, const routing::loss& how, const connecti
         return;
     }
     if (r.order.detour == routing::detour::taken && !end.was_ready) return leave_detour(r);
+    if (r.is_question() && how.sent && end.by_server && end.node != routing::no_node)
+        engine_.connect_state_of(end.node).questions.hung_up(r.facts().info->id, end.since, io::clock::now());
     if (r.is_from_user() && r.route.attempt.at() != routing::no_node) {
         engine_.router().status(r.route.attempt.at()).used(io::clock::now());
     }

@@ -1,0 +1,142 @@
+// Behind a proxy that divides the keys among servers, a script of the library reaches the server of the user's key, or
+// fails without having run.
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "integration/fixtures/clients/client_world.hpp"
+#include "integration/fixtures/servers/sharding_proxy.hpp"
+
+namespace valkeyxx::testing::once_behind_proxy_test {
+namespace {
+
+using namespace std::chrono_literals;
+using namespace commands;
+
+// It knows only PING and commands with keys. It loses the reply for the key "late".
+std::optional<answer> strictly(int /*connection*/, const fake_server::request& r) {
+    constexpr std::array known{"PING", "GET", "SET", "INCR", "DEL", "EVAL", "EVALSHA"};
+    if (std::ranges::find(known, r[0]) == known.end()) return answer::close();
+    if (std::ranges::find(r, "late") != r.end()) return resp::error("ERR Connection timed out");
+    return std::nullopt;
+}
+
+class once_behind_proxy : public ::testing::Test {
+  protected:
+    config settings() {
+        config made = config_to(proxy_.front().port());
+        made.repeat = repeat_policy::exactly_once;
+        return made;
+    }
+    // Some of them share a slot, and are on different servers.
+    std::vector<std::string> keys_with_10() {
+        std::vector<std::string> keys;
+        keys.reserve(440);
+        for (int i = 0; i < 40; ++i) keys.push_back("{user}" + std::to_string(i));
+        for (int i = 0; i < 400; ++i) keys.push_back(std::to_string(i * 7919));
+        for (const std::string& key : keys) plain_.execute(set(key, "10"));
+        return keys;
+    }
+
+    sharding_proxy proxy_{strictly};
+    client plain_{config_to(proxy_.front().port())};
+};
+
+TEST_F(once_behind_proxy, runs_commands_and_scripts_at_the_server_of_their_key) {
+    client c{settings()};
+    const script add{"return redis.call('INCRBY', KEYS[1], #KEYS)"};
+    for (const std::string& key : keys_with_10()) {
+        ASSERT_EQ(c.execute(incr(key)), 11) << key;
+        ASSERT_EQ(c.execute(add.call<std::int64_t>({key})), 12) << key;
+        ASSERT_EQ(plain_.execute(get(key)), "12") << key;
+    }
+}
+
+TEST_F(once_behind_proxy, finds_a_name_again) {
+    client c{settings()};
+    for (const std::string key : {"a", "b"}) {
+        const auto named = incr(key).exactly_once("order", 1h);
+        EXPECT_FALSE(c.execute(find_outcome<std::int64_t>("order", key)));
+        EXPECT_EQ(c.execute(named), 1);
+        EXPECT_EQ(c.execute(named), 1);
+        EXPECT_EQ(c.execute(find_outcome<std::int64_t>("order", key)).value().reply, 1);
+    }
+}
+
+TEST_F(once_behind_proxy, divides_a_pipeline_by_key) {
+    const auto keys = keys_with_10();
+    pipeline all;
+    for (const std::string& key : keys) {
+        all.add(incr(key));
+        all.add(incr(key));
+    }
+    client c{settings()};
+    c.connect();
+    c.execute(get("x"));
+    const auto results = c.execute(all);
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+        // A server that lacks the script may refuse a group, since the client has sent the script to the other one.
+        const bool has_run = results.get<std::int64_t>(2 * i).has_value();
+        EXPECT_TRUE(has_run) << results.get<std::int64_t>(2 * i).error().message();
+        ASSERT_EQ(plain_.execute(get(keys[i])), has_run ? "12" : "10") << keys[i];
+    }
+}
+
+TEST_F(once_behind_proxy, refuses_a_group_of_several_keys_that_was_made_before_the_handshake) {
+    plain_.execute(set("{t}1", "10"));
+    plain_.execute(set("{t}2", "10"));
+    pipeline both;
+    both.add(incr("{t}1"));
+    both.add(incr("{t}2"));
+    client c{settings()};
+    const auto results = c.execute(both);
+    for (std::size_t i = 0; i < 2; ++i) EXPECT_EQ(results.get<std::int64_t>(i).error().executed(), executed::no);
+    EXPECT_EQ(plain_.execute(get("{t}1")), "10");
+    EXPECT_EQ(plain_.execute(get("{t}2")), "10");
+}
+
+TEST_F(once_behind_proxy, refuses_a_command_with_several_keys) {
+    plain_.execute(set("a", "1"));
+    client c{settings()};
+    for (const errc code : {errc::server_error, errc::invalid_argument}) {  // before and after the handshake
+        const auto removed = c.try_execute(del("a", "b").exactly_once());
+        ASSERT_FALSE(removed);
+        EXPECT_EQ(removed.error().which(), code) << removed.error().message();
+        EXPECT_EQ(removed.error().executed(), executed::no);
+    }
+    EXPECT_EQ(plain_.execute(get("a")), "1");
+}
+
+TEST_F(once_behind_proxy, removes_a_large_reply_from_its_record) {
+    client c{settings()};
+    const script large{"redis.call('INCR', KEYS[1]) return string.rep('x', 5000)"};
+    for (const char* const key : {"a", "b"}) c.execute(large.call<std::string>({key}));
+    c.execute(ping());  // its reply follows that to the trimming
+    for (std::size_t i = 0; i < 2; ++i) {
+        admin server = sharding_proxy::server(i).admin();
+        EXPECT_EQ(server({"STRLEN", server({"KEYS", "valkeyxx:once:*"})}), "16");
+    }
+}
+
+TEST_F(once_behind_proxy, counts_a_timeout_of_the_proxy_as_an_unknown_outcome) {
+    client c{settings()};
+    EXPECT_TRUE(plain_.try_execute(incr("late")).error().may_have_run());
+    EXPECT_TRUE(c.try_execute(incr("late")).error().may_have_run());
+    pipeline both;
+    both.add(incr("late"));
+    both.add(incr("a"));
+    for (client* const each : {&plain_, &c}) {
+        const auto results = each->execute(both);
+        EXPECT_TRUE(results.get<std::int64_t>(0).error().may_have_run());
+        EXPECT_TRUE(results.get<std::int64_t>(1));
+    }
+}
+
+}  // namespace
+}  // namespace valkeyxx::testing::once_behind_proxy_test
