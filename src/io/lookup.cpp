@@ -120,7 +120,7 @@ void office::ask(const std::string& host, std::shared_ptr<lookup> who) {
 }
 
 void office::begin_waiting() noexcept {
-    for (; !waiting_.empty() && turns_.has_room(clock::now()); waiting_.pop_front()) {
+    for (; !waiting_.empty() && turns_.has_room(); waiting_.pop_front()) {
         const std::string& host = waiting_.front();
         const auto askers = asked_.find(host);
         if (askers == asked_.end()) continue;  // An earlier look-up has brought the answer.

@@ -17,7 +17,6 @@ class lookup_turns {
     using time_point = std::chrono::steady_clock::time_point;
 
     static constexpr std::chrono::milliseconds slow_after{250};
-    static constexpr std::ptrdiff_t most_that_are_not_slow = 4;
     static constexpr std::ptrdiff_t most_for_a_name = 4;
     static constexpr std::size_t most_in_all = 16;
 
@@ -32,10 +31,7 @@ class lookup_turns {
         return std::ranges::count(all_, host, &running::host) < most_for_a_name &&
                std::ranges::none_of(all_, [&](const running& r) { return r.host == host && !is_slow(r, now); });
     }
-    [[nodiscard]] bool has_room(time_point now) const noexcept {
-        return all_.size() < most_in_all &&
-               std::ranges::count_if(all_, [&](const running& r) { return !is_slow(r, now); }) < most_that_are_not_slow;
-    }
+    [[nodiscard]] bool has_room() const noexcept { return all_.size() < most_in_all; }
     [[nodiscard]] bool empty() const noexcept { return all_.empty(); }
 
     turn begin(const std::string& host, time_point now) { return all_.insert(all_.end(), {host, now}); }

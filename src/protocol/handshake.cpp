@@ -230,7 +230,9 @@ void handshake::listen() {
 handshake::round handshake::resp2_round() {
     round r;
     if (has_credentials()) {
-        append_auth(r.bytes, settings_.username, settings_.password);
+        // A proxy without HELLO may not know users either.
+        const bool omits_user = settings_.words >= greeting::older && settings_.username == "default";
+        append_auth(r.bytes, omits_user ? std::string_view{} : settings_.username, settings_.password);
         ++r.replies;
         expected_.push_back(expect::auth);
     }
@@ -298,7 +300,8 @@ handshake::status handshake::on_reply(reply_view reply) {
             if (on_hello(reply) == status::failed) return status::failed;
             break;
         case expect::auth:
-            if (reply.is_error() && !(settings_.username.empty() && needs_no_password(reply.text()))) {
+            if (reply.is_error() &&
+                !((settings_.username.empty() || settings_.username == "default") && needs_no_password(reply.text()))) {
                 return refused(reply.text());
             }
             break;

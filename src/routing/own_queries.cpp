@@ -77,6 +77,7 @@ query_outcome outcome_of(const error& why) noexcept try {
         case errc::authentication_failed:
             return query_outcome::shut_out;
         case errc::server_error:
+            if (is_lost_by_proxy(why.text())) return query_outcome::unreachable;
             return may_answer_later(why) ? query_outcome::busy : query_outcome::unsupported;
         default:
             return query_outcome::unreachable;

@@ -53,7 +53,7 @@ void question_memory::hung_up(command_id what, time_point since, time_point now)
     entry* const known = find_or_add(what);
     // A server that ends closes all its connections, which is one event.
     if (known == nullptr || (known->hang_ups != 0 && since < known->last_hang_up)) return;
-    known->hang_ups = known->hang_ups == 0 ? 1 : 2;
+    known->hang_ups = known->hang_ups == 0 || now - known->last_hang_up > 2 * withheld_for ? 1 : 2;
     known->last_hang_up = now;
 }
 

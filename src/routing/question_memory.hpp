@@ -2,8 +2,8 @@
 // not know, and the user's commands on that connection would be lost with it.
 //
 // So a question that may end the connection is sent alone: after the replies to all earlier commands, and before any
-// later command. If it ends two connections, one after the other, the client does without the answer for a minute. A
-// question that the node has once replied to is never blamed, so an outage teaches nothing.
+// later command. If it ends two connections, one soon after the other, the client does without the answer for a minute.
+// A question that the node has once replied to is never blamed.
 #pragma once
 
 #include <chrono>

@@ -17,6 +17,8 @@ namespace valkeyxx::clients {
 namespace {
 
 constexpr const char* repeats_handshake = "the client repeats an incomplete handshake";
+constexpr const char* ends_handshake =
+    "closed by the server during the handshake: a proxy may not accept SELECT, or a user name in AUTH";
 constexpr const char* leaves_server = "the client cannot use this server: its address may lead to another one";
 
 // The requests of a connection that ends.
@@ -489,6 +491,7 @@ void connection::end_for_renewal() noexcept {
 // stay here, as does what is only for this node.
 void connection::greet_again() {
     if (has_listener()) {  // it has come meanwhile, and would miss messages
+        queue_.unpark(parked_by::lone_question);
         unpark(parked_by::greeting);
         return;
     }
@@ -517,7 +520,11 @@ void connection::ended(std::error_code ec) noexcept {
     if (const auto first = out_.unwritable(); first && first != std::errc::broken_pipe) ec = first;
     // else the server may not know that the connection has ended
     const bool by_server = ec == std::errc::connection_reset;
-    if (by_server && handshake_.awaits_reply() && handshake_.hung_up()) {
+    if (by_server && handshake_.awaits_reply()) {
+        if (!handshake_.hung_up()) {
+            return fail(handshake_.has_reply() ? base::brief_error(errc::connection_lost, ends_handshake) : lost_by(ec),
+                        ended_by::server);
+        }
         const auto self = shared_from_this();
         while (!mux_.empty()) mux_.match();
         return dial_again();

@@ -54,7 +54,7 @@ auto once_attempts::refused(std::string_view error) -> next_step {
     const auto clock = features::read_clock_error(error);
     if (clock) once_of(engine_).learn_clock(call.route.attempt.at(), *clock - io::unix_time());
     if (clock || has_changed || (features::is_order_error(error) && call.has_caller())) return next_step::start_over;
-    // The once_call then sends the command without a record.
+    // If it skips its record, the once_call then sends the command without one.
     const bool skips_record = features::skips_record_after(call.facts(), error);
     return (skips_record || features::is_proxy_error(error)) && !call.may_have_run_before() ? next_step::not_run
                                                                                             : next_step::as_usual;

@@ -46,7 +46,7 @@ class element_scan {
     [[nodiscard]] bool looks() const noexcept { return stage_ == stage::look || stage_ == stage::look_again; }
     /// Exactly one of these is called for each command.
     /// @param from  the node that has replied
-    std::optional<error> on_reply(reply_view reply, const endpoint& from, connection_number on);
+    std::optional<error> on_reply(reply_view reply, const endpoint& from, connection_number on = 0);
     std::optional<error> on_error(const error& why);
 
   private:

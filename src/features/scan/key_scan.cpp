@@ -6,6 +6,7 @@
 
 #include "routing/key_pattern.hpp"
 #include "routing/own_queries.hpp"
+#include "routing/retry/redirect.hpp"
 #include "routing/slot_tag.hpp"
 
 #include <valkeyxx/command_id.hpp>
@@ -41,7 +42,8 @@ bool passes(const error& why) {
     }
     constexpr std::array<std::string_view, 7> states{"MOVED",       "ASK",      "LOADING", "MASTERDOWN",
                                                      "CLUSTERDOWN", "TRYAGAIN", "BUSY"};
-    return names_primary(why) || std::find(states.begin(), states.end(), why.server_code()) != states.end();
+    return names_primary(why) || routing::is_lost_by_proxy(why.text()) ||
+           std::find(states.begin(), states.end(), why.server_code()) != states.end();
 }
 
 // Whether the server does not know CLUSTERSCAN, or the user may not run it.
@@ -313,7 +315,15 @@ void key_scan::end_look(asked& a) {
     slot_walk& w = *walks_[a.walk];
     const scan_node here = w.here();
     node_snapshot look = std::move(*a.reader).look();
-    if (look.process.empty()) look.process = unnamed_.name_of(node_of(a).at);
+    if (look.process.empty()) {
+        look.process = unnamed_.name_of(node_of(a).at);
+    } else {
+        unnamed_.note_progress();
+    }
+    if (unnamed_.takes_too_many_connections()) {
+        fatal_ = error{errc::timed_out, "the scan starts again with each new connection, since " + here.at.text() +
+                                            " does not tell its run_id: give the user the right +info, or scan faster"};
+    }
     if (a.there) {
         // The node has taken over the slot, but the previous owner does not know this yet.
         if (look.ready && look.owned.has(w.crossing_slot())) hints_[w.crossing_slot()] = w.there();
@@ -393,6 +403,7 @@ void key_scan::learn_owners(const node_snapshot& look, const routing::slot_set& 
 }
 
 void key_scan::finish_slots(const routing::slot_set& done) {
+    if (!done.empty()) unnamed_.note_progress();
     done_ |= done;
     todo_ -= done;
     if (seen_.empty()) return;

@@ -1,7 +1,7 @@
 // Stands in for the ID of a server's process, if the server does not tell it. A cursor is valid for one process only,
 // and a connection does not outlast the process. So each new connection counts as a new process.
 //
-// No other scan uses the same names. A scan that continues a stored cursor therefore begins its unfinished part again.
+// A scan that continues a stored cursor uses other names than that cursor, and so begins its unfinished part again.
 #pragma once
 
 #include <algorithm>
@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <utility>
 
 #include "features/scan/scan_cursor.hpp"
 
@@ -27,7 +28,16 @@ class unnamed_processes {
     /// A page has arrived on this connection.
     void note_page(const endpoint& node, connection_number on) {
         node_state& known = nodes_.try_emplace(node, node_state{.connection = on}).first->second;
-        if (known.connection != on) known = {.connection = on, .changes = known.changes + 1};
+        if (known.connection == on) return;
+        known = {.connection = on, .changes = known.changes + 1};
+        ++changes_without_progress_;
+    }
+    /// The scan has finished a slot, or a node has told its ID.
+    void note_progress() noexcept { changes_without_progress_ = 0; }
+    /// Whether connections end too soon for the scan. Counts from 0 again, so that the caller can try again.
+    [[nodiscard]] bool takes_too_many_connections() noexcept {
+        constexpr std::size_t most = 10;
+        return changes_without_progress_ >= most && std::exchange(changes_without_progress_, 0) != 0;
     }
     [[nodiscard]] std::string name_of(const endpoint& node) const {
         const auto known = nodes_.find(node);
@@ -58,6 +68,7 @@ class unnamed_processes {
     }
 
     std::string prefix_;
+    std::size_t changes_without_progress_ = 0;
     std::map<endpoint, node_state> nodes_;
 };
 

@@ -76,8 +76,8 @@ rejection read_condition(std::string_view error) noexcept {
     return error.starts_with("OOM ") || error.starts_with("MISCONF ") ? rejection::no_resources : rejection::none;
 }
 
-// Proxies send the system's text for the error of their socket, or one of a few texts of their own. No server does.
-bool is_lost_by_proxy(std::string_view error) noexcept {
+// Proxies send the system's text for the error of their socket, or one of a few texts of their own.
+bool is_lost_by_proxy(std::string_view error, bool may_be_proxy) noexcept {
     constexpr std::array texts{"Connection timed out"sv,
                                "Operation timed out"sv,
                                "Connection reset by peer"sv,
@@ -88,11 +88,11 @@ bool is_lost_by_proxy(std::string_view error) noexcept {
                                "Host is down"sv,
                                "No route to host"sv,
                                "Network is unreachable"sv,
-                               "Invalid argument"sv,
-                               "unknown"sv,
+
                                "upstream failure"sv,
                                "upstream protocol error"sv};
     if (error.starts_with("ERR ")) error.remove_prefix(4);
+    if (may_be_proxy && (error == "unknown" || error == "Invalid argument")) return true;
     return std::ranges::find(texts, error) != texts.end();
 }
 

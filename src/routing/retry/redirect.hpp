@@ -58,7 +58,8 @@ rejection read_condition(std::string_view error) noexcept;
 
 /// Whether a proxy has sent this error in place of a reply that it has not got from the server. The command may have
 /// run, or may still run.
-bool is_lost_by_proxy(std::string_view error) noexcept;
+/// @param may_be_proxy  also accepts texts that a script or a module could return
+bool is_lost_by_proxy(std::string_view error, bool may_be_proxy = false) noexcept;
 
 /// What `config::retries` must contain for a retry after this rejection.
 retry_on retry_needs(rejection kind) noexcept;

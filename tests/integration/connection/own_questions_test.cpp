@@ -199,6 +199,16 @@ TEST(handshake, sends_auth_if_hello_is_refused_for_lack_of_it) {
     EXPECT_EQ(client{settings}.execute(incr("n")), 1);
 }
 
+TEST(handshake, names_the_likely_cause_if_a_proxy_ends_each_one) {
+    sharding_proxy proxy{reacting("SELECT", reaction::hangs_up)};
+    config settings = config_to(proxy.front().port());
+    settings.database = 2;
+    settings.max_retries = 0;
+    const error why = client{settings}.try_execute(incr("n")).error();
+    EXPECT_EQ(why.executed(), executed::no);
+    EXPECT_NE(why.message().find("may not accept SELECT"), std::string::npos) << why.message();
+}
+
 TEST(handshake, is_the_same_after_an_outage_behind_a_load_balancer) {
     for (int closed = 1; closed <= 7; ++closed) {
         fake_server balancer{fake_server::connection_handler{[closed](int connection, const request& r) -> answer {
@@ -240,6 +250,20 @@ TEST_F(scan_without_id, starts_again_on_a_new_connection) {
     EXPECT_EQ(distinct(members), 500U);
     EXPECT_EQ(starts_of("SCAN"), 2);
     EXPECT_GT(starts_of("SSCAN"), of_members);
+}
+
+TEST_F(scan_without_id, fails_if_no_connection_lasts_long_enough) {
+    auto keys = scan(client_, {.count = 1});
+    for (int pages = 1; pages < 5000; ++pages) {
+        const auto page = keys.try_next_page();
+        if (!page) {
+            EXPECT_EQ(page.error(), errc::timed_out);
+            return;
+        }
+        ASSERT_TRUE(*page) << "the scan has ended";
+        if (pages % 100 == 0) client_.disconnect();
+    }
+    ADD_FAILURE() << "the scan goes on";
 }
 
 TEST_F(scan_without_id, trusts_no_stored_cursor_and_does_not_go_on_for_ever) {

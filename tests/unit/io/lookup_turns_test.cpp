@@ -31,11 +31,7 @@ TEST(lookup_turns, repeat_a_slow_lookup_a_few_times) {
 TEST(lookup_turns, leave_room_beside_slow_lookups_up_to_a_limit) {
     lookup_turns turns;
     std::size_t begun = 0;
-    for (auto now = start; now < start + 10s; now += 1s) {
-        const std::size_t before = begun;
-        while (turns.has_room(now)) turns.begin(std::to_string(begun++), now);
-        EXPECT_EQ(begun - before, before < lookup_turns::most_in_all ? 4U : 0U);
-    }
+    while (turns.has_room()) turns.begin(std::to_string(begun++), start);
     EXPECT_EQ(begun, lookup_turns::most_in_all);
 }
 

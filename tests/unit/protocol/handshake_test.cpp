@@ -197,7 +197,7 @@ TEST(handshake, knows_what_the_server_calls_the_connection) {
     };
     after_hello("%2\r\n+proto\r\n:3\r\n+id\r\n:12345678901\r\n").is_client(12345678901);
     after_hello(hello_reply).is_client(0);
-    for (const char* odd : {"%1\r\n+id\r\n+x\r\n", "%1\r\n+id\r\n*0\r\n", "*1\r\n+id\r\n", "*0\r\n", "+OK\r\n"}) {
+    for (const char* odd : {"%1\r\n+id\r\n+x\r\n", "%1\r\n+id\r\n*0\r\n"}) {
         after_hello(odd).is_client(0);
     }
     script s{{.resp3 = false}};
@@ -257,10 +257,42 @@ TEST(handshake, speaks_resp2_from_the_start_if_told_to) {
         .speaks(2);
 }
 
+TEST(handshake, goes_on_with_auth_if_hello_has_not_switched_to_resp3) {
+    for (const char* const reply : {"-NOAUTH Authentication required.\r\n", "*2\r\n+proto\r\n:2\r\n", "+OK\r\n"}) {
+        script s{{.password = "secret"}};
+        s.sends(request({"HELLO", "3", "AUTH", "default", "secret"}) + set_info, 3)
+            .gets(reply, status::more)
+            .sends(request({"AUTH", "secret"}), 1)
+            .gets_more_of_the_round("-NOAUTH Authentication required.\r\n")
+            .gets_more_of_the_round("-NOAUTH Authentication required.\r\n")
+            .gets("+OK\r\n", status::done)
+            .speaks(2);
+    }
+    script without_password{{}};
+    without_password.sends(request({"HELLO", "3"}) + set_info, 3)
+        .gets("-NOAUTH Authentication required.\r\n", status::failed)
+        .fails_with("NOAUTH Authentication required.", errc::authentication_failed);
+}
+
+TEST(handshake, waits_for_the_reply_to_a_first_ping) {
+    for (const char* const reply : {"+PONG\r\n", "-NOAUTH Authentication required.\r\n", "-LOADING wait\r\n"}) {
+        script s{{.pings_first = true}};
+        s.sends(request({"PING"}), 1).gets(reply, status::more).sends(request({"HELLO", "3"}) + set_info, 3);
+    }
+    script full{{.pings_first = true}};
+    full.sends(request({"PING"}), 1)
+        .gets("-ERR max number of clients reached\r\n", status::failed)
+        .fails_with("ERR max number of clients reached");
+}
+
+TEST(handshake, sends_only_the_password_to_the_strictest_proxy) {
+    script s{{.username = "default", .password = "secret", .client_name = "app", .words = greeting::bare}};
+    s.sends(request({"AUTH", "secret"}), 1).gets("+OK\r\n", status::done).speaks(2);
+}
+
 TEST(handshake, fails_with_the_servers_words) {
     const std::vector<std::pair<std::string, errc>> refusals{
         {"WRONGPASS invalid username-password pair or user is disabled.", errc::authentication_failed},
-        {"NOAUTH HELLO must be called with the client already authenticated", errc::authentication_failed},
         {"ERR Client names cannot contain spaces", errc::server_error},
         {"ERR max number of clients reached", errc::server_error},
         {"DENIED Valkey is running in protected mode", errc::server_error},

@@ -39,6 +39,8 @@ TEST(question_memory, learns_nothing_from_an_outage) {
     question_memory m;
     for (int i = 0; i < 5; ++i) m.hung_up(command_id::role, start, start + 1s);  // all its connections end together
     EXPECT_FALSE(m.withholds(command_id::role, start + 1s));
+    m.hung_up(command_id::role, start + 1h, start + 2h);  // another outage
+    EXPECT_FALSE(m.withholds(command_id::role, start + 2h));
     m.replied(info);
     for (auto now = start; now < start + 10s; now += 1s) m.hung_up(info, now, now);
     EXPECT_FALSE(m.withholds(info, start + 10s));

@@ -199,7 +199,7 @@ const protocol::handshake& handshaker::accept(io::time_point now) {
     const bool is_single =
         context_.layout() == detail::layout::one_server || context_.layout() == detail::layout::undecided;
     may_be_proxy_ = is_single && handshake_->may_be_proxy();
-    node.may_be_proxy = may_be_proxy_;
+    if (!owner_.reading()) node.may_be_proxy = may_be_proxy_;  // The handshake for reads may not ask for the role.
     node.words.worked(handshake_->plan().words);
     incomplete_ = handshake_->incomplete() || node.words.checks();
     repeat_after_ = incomplete_

@@ -40,6 +40,8 @@ class handshaker final : private protocol::membership {
     void finish();
     /// The server has closed the connection. Requires awaits_reply(). True: try again at once.
     [[nodiscard]] bool hung_up() noexcept;
+    /// Whether the server has replied to a part of the handshake that is in progress.
+    [[nodiscard]] bool has_reply() const noexcept { return handshake_ && handshake_->has_reply(); }
 
     // --- its result ---
 

@@ -79,7 +79,8 @@ void request_recovery::track_with_features(request& r, const connection& on, rou
 
 void request_recovery::rejected(request& r, std::string_view text) noexcept try {
     r.move_to(request::place::nowhere);
-    if (routing::is_lost_by_proxy(text)) return lost_by_proxy(r, text);
+    if (routing::is_lost_by_proxy(text, r.wire.on->greeting().may_be_proxy())) return lost_by_proxy(r, text);
+    if (r.is_question()) engine_.connect_state_of(r.wire.on->node()).questions.replied(r.facts().info->id);
     if (r.is_wrapped()) {
         const auto next = r.wrapped()->refused(text);
         if (next == wrapped_command::next_step::start_over) return start_over(r, text);
