@@ -2,7 +2,7 @@
 # `make help` lists the targets in this order. A line that begins with ##@ is the heading of a group.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo playground test check release-check long laws docs quick chaos failovers maintenance advice scaling patterns repeat fuzz fleet simulation-coverage package compilers platforms servers boost hosts opentelemetry bench bench-compile bench-figures bench-isolation bench-patterns bench-replicas format tidy install-deps clean
+.PHONY: help demo playground test check release-check long laws docs quick chaos failovers maintenance advice scaling networks patterns repeat fuzz fleet simulation-coverage package compilers platforms servers boost hosts opentelemetry bench bench-compile bench-figures bench-isolation bench-patterns bench-replicas format tidy install-deps clean
 
 ##@ Start here
 
@@ -54,6 +54,9 @@ maintenance: ## Hand over and restart primaries 20 times under load, and count l
 
 scaling: ## Grow a cluster from three shards to five and back under load and 100,000 shard channels
 	@scripts/test/scaling.sh
+
+networks: ## Tour the features and restart servers under load behind HAProxy, twemproxy and an imitation of Kubernetes; ONLY="pods"
+	@scripts/test/networks.sh $(ONLY)
 
 patterns: ## Run lock, limiter, consumer and cache under random faults for ten minutes; SECONDS=, ONLY="lock cache"
 	@scripts/test/patterns.sh "$(or $(SECONDS),600)" $(ONLY)

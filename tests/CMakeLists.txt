@@ -282,6 +282,8 @@ foreach(folder simulation chaos patterns_faults)
   endif()
 endforeach()
 
+add_subdirectory(networks)
+
 # What the integration tests of `make test` run. It builds the unit tests while these wait for servers.
 get_property(programs DIRECTORY PROPERTY BUILDSYSTEM_TARGETS)
 list(FILTER programs INCLUDE REGEX "^integration_")
