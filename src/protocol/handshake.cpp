@@ -68,6 +68,11 @@ bool is_busy(std::string_view refusal) {
     return starts_with_any(refusal, {"BUSY ", "LOADING ", "MISCONF "});
 }
 
+// The server knows the command, and refuses it because of its state or the user's rights.
+bool is_refusal_by_server(reply_view reply) {
+    return reply.is_error() && (is_busy(reply.text()) || reply.text().starts_with("NOPERM "));
+}
+
 }  // namespace
 
 bool is_refused_for_now(reply_view reply) {
@@ -141,10 +146,13 @@ void handshake::ask_favours(round& r) {
 
 // Optional: older servers do not support it.
 void handshake::want_redirect(round& r) {
-    if (!settings_.wants_redirect || fell_back_ || settings_.words != greeting::all) return;
-    append(r, {"CLIENT", "CAPA", "redirect"});
-    expected_.push_back(expect::optional);
-    if (expected_.front() == expect::hello || settings_.must_be_primary) return;  // both report the role
+    if (!settings_.wants_redirect || settings_.words != greeting::all) return;
+    if (!fell_back_) {  // otherwise it was sent with HELLO
+        append(r, {"CLIENT", "CAPA", "redirect"});
+        expected_.push_back(expect::optional);
+    }
+    if ((!fell_back_ && expected_.front() == expect::hello) || settings_.must_be_primary)
+        return;  // both report the role
     append(r, {"ROLE"});
     expected_.push_back(expect::told_role);
 }
@@ -275,11 +283,6 @@ handshake::status handshake::on_hello(reply_view reply) {
     return status::more;
 }
 
-void handshake::note_optional(reply_view reply) {
-    knows_optional_ =
-        knows_optional_ || !reply.is_error() || is_busy(reply.text()) || reply.text().starts_with("NOPERM ");
-}
-
 bool handshake::ends_attempt(reply_view reply) const noexcept {
     return reply.is_error() && !(settings_.for_busy_server && reply.text().starts_with("BUSY "));
 }
@@ -320,7 +323,7 @@ handshake::status handshake::on_reply(reply_view reply) {
             if (reply.is_error() && refuses_connection(reply.text())) return refused(reply.text());
             break;
         case expect::optional:
-            note_optional(reply);
+            knows_client_ = knows_client_ || !reply.is_error() || is_refusal_by_server(reply);
             incomplete_ = incomplete_ || is_refused_for_now(reply);
             break;
         case expect::tracking:
@@ -341,7 +344,8 @@ handshake::status handshake::on_reply(reply_view reply) {
             incomplete_ = incomplete_ || is_refused_for_now(reply);
             break;
         case expect::told_role:
-            note_optional(reply);
+            knows_role_ =
+                is_refusal_by_server(reply) || (reply.is_aggregate() && !reply.empty() && reply[0].is_string());
             at_replica_ = reply.is_aggregate() && !reply.empty() && resp::is_replica_role(reply[0].text());
             break;
         case expect::node_id:

@@ -102,9 +102,11 @@ class handshake {
     [[nodiscard]] bool skipped_one() const noexcept { return skipped_one_; }
     [[nodiscard]] greeting_memory::plan plan() const noexcept { return {settings_.words, settings_.pings_first}; }
     [[nodiscard]] bool has_reply() const noexcept { return has_reply_; }
-    /// Whether the other end may be a proxy that divides the keys among servers by a rule of its own, once done. It has
-    /// refused HELLO or was not sent HELLO, and does not show otherwise that it is a server.
-    [[nodiscard]] bool may_be_proxy() const noexcept { return !knows_hello_ && (fell_back_ || !knows_optional_); }
+    /// Whether the other end may be a proxy that divides the keys among servers by a rule of its own, once done. It
+    /// knows neither HELLO nor ROLE. If it was not sent HELLO, it does not know CLIENT either.
+    [[nodiscard]] bool may_be_proxy() const noexcept {
+        return !knows_hello_ && !knows_role_ && (fell_back_ || !knows_client_);
+    }
     /// Whether the channels are subscribed, once done.
     [[nodiscard]] bool listening() const noexcept { return listening_; }
     /// The server was too busy to accept an optional command: another connection may get more.
@@ -151,7 +153,6 @@ class handshake {
     };
     round first_round();
     status on_hello(reply_view reply);
-    void note_optional(reply_view reply);
     // A user may need no password (nopass), but must be named.
     [[nodiscard]] bool has_credentials() const noexcept {
         return !settings_.username.empty() || !settings_.password.empty();
@@ -184,7 +185,8 @@ class handshake {
     server_version server_;
     bool has_reply_ = false;
     bool knows_hello_ = false;
-    bool knows_optional_ = false;  // the server knows ROLE, or an optional subcommand of CLIENT
+    bool knows_role_ = false;
+    bool knows_client_ = false;  // one of the optional subcommands of CLIENT
     bool fell_back_ = false;
     bool asked_to_listen_ = false;
     bool listening_ = false;

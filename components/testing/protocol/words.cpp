@@ -22,8 +22,9 @@ bool is_word(std::string_view word, std::string_view upper) {
 
 // The script that removes a large reply from the record of an exactly-once write.
 bool trims_record(const command_words& words) {
-    return words.size() == 6 && words[0] == "EVAL" &&
-           words[1].starts_with("if string.sub(redis.call('GET', KEYS[1]) or '', 1, 16) ~= ARGV[1]");
+    return (words.size() == 6 || words.size() == 7) && words[0] == "EVAL" &&
+           words[1].starts_with(
+               "local key = KEYS[#KEYS] if string.sub(redis.call('GET', key) or '', 1, 16) ~= ARGV[1]");
 }
 
 }  // namespace

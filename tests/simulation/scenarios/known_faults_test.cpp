@@ -163,6 +163,7 @@ SCENARIO(known_faults, read_at_the_end_of_a_pipeline_is_repeated) {
     deployment servers{one_server};
     client c{servers.settings()};
     c.execute(incr("k").exactly_once());
+    c.execute(get("k"));  // Now the question about the eviction policy has its reply, too.
     pipeline all;
     all.add(get("k").at_most_stale(1s));
     all.add(incr("k").exactly_once());

@@ -221,8 +221,8 @@ void liveness_check::rest(io::time_point now) {
 
 // They have not been sent, but may not get another connection.
 bool liveness_check::has_calls_behind_check() const noexcept {
-    return queue_.is_parked(parked_by::question) && mux_.requests() == 0 && queue_.backlog() != 0 &&
-           !life_.holds_back();
+    const bool is_parked = queue_.is_parked(parked_by::question) || queue_.is_parked(parked_by::lone_question);
+    return is_parked && mux_.requests() == 0 && queue_.backlog() != 0 && !life_.holds_back();
 }
 
 // A read that has a connection to itself leaves only one node: it may be the read that takes so long.
