@@ -96,7 +96,7 @@ void layout_probe::decide() {
     const std::size_t lanes = std::exchange(share.lanes, 1);  // The limits are already those of one lane.
     share = detail::checked(std::move(share), servers.layout);
     share.lanes = lanes;
-    engine_.decide_layout(servers, std::move(share));
+    engine_.decide_layout(servers, share);
 }
 
 }  // namespace valkeyxx::clients

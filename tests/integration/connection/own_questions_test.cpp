@@ -122,7 +122,7 @@ TEST_P(each_reaction, leaves_a_cluster_usable) {
         sharding_proxy proxy{
             [&](int connection, const request& r) -> std::optional<answer> {
                 if (auto own = usual(connection, r); own || r[0] != "CLUSTER") return own;
-                const std::string id = resp::bulk(std::string(40, 'a'));
+                std::string id = resp::bulk(std::string(40, 'a'));
                 if (r[1] == "MYID") return id;
                 if (r[1] == "INFO") return resp::bulk("cluster_state:ok\r\n");
                 const std::string node = resp::array({resp::bulk("127.0.0.1"), resp::integer(port), id});
