@@ -110,7 +110,7 @@ constexpr std::size_t place_of(std::uint32_t hash) {
     return (hash ^ (hash >> 16)) % index_size;
 }
 
-constexpr auto index = [] {
+constexpr auto entry_index = [] {
     std::array<std::uint16_t, index_size> places{};
     for (std::size_t i = 1; i < entry_count; ++i) {
         if (entries[i].has(flag::module)) continue;
@@ -122,8 +122,8 @@ constexpr auto index = [] {
 }();
 
 const listed_command* search_table(std::uint32_t hash, std::string_view first, std::string_view second) noexcept {
-    for (std::size_t place = place_of(hash); index[place] != 0; place = (place + 1) % index_size) {
-        const listed_command& entry = entries[index[place]];
+    for (std::size_t place = place_of(hash); entry_index[place] != 0; place = (place + 1) % index_size) {
+        const listed_command& entry = entries[entry_index[place]];
         if (same_word(first_word(entry), first) && same_word(second_word(entry), second)) return &entry;
     }
     return nullptr;
