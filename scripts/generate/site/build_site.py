@@ -27,7 +27,7 @@ SECTIONS = {
                             "patterns recipes testing operating observing coming-from performance"),
     "Reference": ("docs/reference", "commands types options errors metrics guarantees exactly-once calls "
                                     "scans-and-locks locks rate-limiter stream-consumer cache-aside "
-                                    "connections security pubsub caching modules threads asio testing "
+                                    "connections services security pubsub caching modules threads asio testing "
                                     "cli cli-nodes prompt doctor top playground "
                                     "installing embedding platforms servers upgrading headers"),
     "Internals": ("docs/internals", "architecture decisions benchmarks fuzzing"),
