@@ -11,6 +11,7 @@
 #include "io/event.hpp"
 #include "routing/own_queries.hpp"
 #include "routing/results/result_writer.hpp"
+#include "routing/retry/redirect.hpp"
 
 #include <valkeyxx/client.hpp>
 #include <valkeyxx/commands/connection.hpp>
@@ -40,10 +41,12 @@ void client::connect() {
     // The client answers a command without keys itself, as soon as it knows the layout.
     if (layout() == detail::layout::undecided) execute(commands::exists(std::vector<std::string>{}));
     if (layout() == detail::layout::one_server) {
-        // Every proxy knows PING. A server that refuses it, or still loads its data, is connected all the same.
+        // Every proxy knows PING. Servers refuse it in more states than ECHO, but only BUSY concerns both.
         const retry_on retries = state_ ? state_->engine->settings().retries & retry_on::connection : retry_on::nothing;
         const auto answer = try_execute(commands::ping().retry(retries).as<value>());
-        if (!answer && !routing::has_reply(routing::outcome_of(answer.error()))) throw exception{answer.error()};
+        if (answer) return;
+        const error& why = answer.error();
+        if (routing::is_busy(why) || !routing::has_reply(routing::outcome_of(why))) throw exception{why};
         return;
     }
     // ECHO goes to any node that answers. PING would go to each primary.

@@ -182,6 +182,23 @@ TEST_P(each_reaction, to_the_question_about_a_silent_connection_costs_no_call) {
 INSTANTIATE_TEST_SUITE_P(questions, each_reaction,
                          ::testing::Values(reaction::refuses, reaction::answers_oddly, reaction::hangs_up));
 
+TEST(connect, throws_busy_but_accepts_what_only_ping_is_refused_for) {
+    const auto code_after = [](const std::string& refusal) -> std::string {
+        fake_server server{fake_server::handler{[&](const request& r) -> answer {
+            return is_command(r, "PING") ? resp::error(refusal) : answer_greeting(r).value_or(resp::nil());
+        }}};
+        try {
+            client{config_to(server.port())}.connect();
+        } catch (const exception& e) {
+            return std::string{e.error().server_code()};
+        }
+        return "none";
+    };
+    EXPECT_EQ(code_after("BUSY a script is running"), "BUSY");
+    for (const char* const refusal : {"LOADING wait", "MASTERDOWN no link", "MISCONF cannot save", "NOPERM no ping"})
+        EXPECT_EQ(code_after(refusal), "none") << refusal;
+}
+
 TEST(handshake, sends_auth_if_hello_is_refused_for_lack_of_it) {
     std::set<int> known;  // connections; only for the proxy's thread
     sharding_proxy proxy{[&](int connection, const request& r) -> std::optional<answer> {
