@@ -151,8 +151,7 @@ void handshake::want_redirect(round& r) {
         append(r, {"CLIENT", "CAPA", "redirect"});
         expected_.push_back(expect::optional);
     }
-    if ((!fell_back_ && expected_.front() == expect::hello) || settings_.must_be_primary)
-        return;  // both report the role
+    if (expected_.front() == expect::hello || settings_.must_be_primary) return;  // both report the role
     append(r, {"ROLE"});
     expected_.push_back(expect::told_role);
 }
@@ -187,7 +186,7 @@ void handshake::on_node_id(reply_view reply) {
     const std::string_view text = reply.text();
     const bool is_id = !reply.is_error() && text.size() == id_size;
     node_id_ = is_id ? text : "";
-    is_anonymous_ = !is_id && !is_refused_for_now(reply) && !text.starts_with("NOPERM ");
+    is_anonymous_ = !is_id && !is_refusal_by_server(reply);
 }
 
 // A node that is new, or has no slots, is in no topology. But it knows the nodes that are.

@@ -88,7 +88,6 @@ bool is_lost_by_proxy(std::string_view error, bool may_be_proxy) noexcept {
                                "Host is down"sv,
                                "No route to host"sv,
                                "Network is unreachable"sv,
-
                                "upstream failure"sv,
                                "upstream protocol error"sv};
     if (error.starts_with("ERR ")) error.remove_prefix(4);
