@@ -189,6 +189,8 @@ if(NOT with_servers)
 endif()
 valkeyxx_tests(unit testing 600 TOGETHER)
 add_subdirectory(dialogues)
+add_subdirectory(histories)
+valkeyxx_tests(unit histories 600 TOGETHER)
 
 # Real servers, which the program starts and stops itself, in a private network namespace.
 foreach(group asio cache calls client cluster connection exactly_once pubsub replicas servers together topology types)
@@ -196,6 +198,11 @@ foreach(group asio cache calls client cluster connection exactly_once pubsub rep
 endforeach()
 foreach(group patterns sentinel testing tls)
   valkeyxx_tests(integration ${group} 600 COST 40)  # failovers of services, and many handshakes that time out
+endforeach()
+foreach(program unit_histories integration_exactly_once)
+  if(TARGET ${program})
+    target_link_libraries(${program} PRIVATE valkeyxx_histories)
+  endif()
 endforeach()
 if(TARGET integration_client)
   foreach(program static_storage exiting short_of_memory slow_clock)

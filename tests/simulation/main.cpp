@@ -17,6 +17,7 @@
 #include "fleet/fleet.hpp"
 #include "laws/summary.hpp"
 #include "run.hpp"
+#include "store/store_run.hpp"
 
 namespace {
 
@@ -34,6 +35,8 @@ struct options {
     bool replicas = false;
     bool only_engine = false;
     bool only_laws = false;
+    bool store = false;
+    store::left_out without = store::left_out::nothing;
     std::optional<laws::known_fault> sought;
     wishes wanted;
     fleet::options many;
@@ -50,6 +53,8 @@ constexpr const char* usage =
     "                           [--single] [--failovers] [--keep-going] [--fingerprints] [--cost]\n"
     "                           [--replicas [--withhold-promises]]\n"
     "                           [--engine | --laws [--find KNOWN_FAULT]]\n"
+    "       valkeyxx_simulation --store [--runs N] [--first-seed S] [--seed X [--verbose]] [--profile FAULT]\n"
+    "                           [--keep-going] [--without confirmed_by | --without exactly_once]\n"
     "       valkeyxx_simulation --fleet SIZE [--scenario NAME] [--clients N] [--seed X] [--csv FILE] [--jobs N]\n"
     "       valkeyxx_simulation --dialogues\n";
 
@@ -65,6 +70,11 @@ laws::known_fault known_fault_named(std::string_view name) {
         all.append(" ").append(laws::known_faults[i].name);
     }
     refuse(std::string{name} + " is no known fault; there are" + all);
+}
+
+store::left_out setting_named(std::string_view name) {
+    if (name != "confirmed_by" && name != "exactly_once") refuse("--without takes confirmed_by or exactly_once");
+    return name == "confirmed_by" ? store::left_out::confirmed_by : store::left_out::exactly_once;
 }
 
 options parse(int argc, char** argv) {
@@ -108,6 +118,10 @@ options parse(int argc, char** argv) {
             o.only_engine = true;
         } else if (name == "--laws") {
             o.only_laws = true;
+        } else if (name == "--store") {
+            o.store = true;
+        } else if (name == "--without") {
+            o.without = setting_named(text());
         } else if (name == "--find") {
             o.sought = known_fault_named(text());
         } else if (name == "--cost") {
@@ -131,6 +145,7 @@ options parse(int argc, char** argv) {
     const bool for_fleet = !o.many.scenario.empty() || o.many.clients != 0 || !o.many.csv.empty() || o.many.jobs != 1;
     if (for_fleet && o.many.size.empty()) refuse("--scenario, --clients, --csv and --jobs need --fleet");
     if (o.wanted.withhold_promises && !o.replicas) refuse("--withhold-promises needs --replicas");
+    if (o.without != store::left_out::nothing && !o.store) refuse("--without needs --store");
     if (o.sought && !o.only_laws) refuse("--find needs --laws");
     if (o.only_laws && !o.runs_laws()) refuse("--laws excludes --engine, --failovers, --replicas and --nodes");
     return o;
@@ -156,6 +171,8 @@ void note_seed(const options& o, std::uint64_t seed, const char* part) {
     if (o.failovers) line += " --failovers";
     if (o.replicas) line += " --replicas";
     if (o.wanted.withhold_promises) line += " --withhold-promises";
+    if (o.without == store::left_out::confirmed_by) line += " --without confirmed_by";
+    if (o.without == store::left_out::exactly_once) line += " --without exactly_once";
     if (o.sought) line.append(" --find ").append(laws::known_faults[static_cast<std::size_t>(*o.sought)].name);
     line += " --verbose\n";
     std::snprintf(replay, sizeof replay, "%s", line.c_str());
@@ -249,6 +266,27 @@ bool goes_on_after(const options& o, std::uint64_t seed, Run run_with, Count cou
     return o.keep_going;
 }
 
+// True: the checker has accepted all histories.
+bool run_store(const options& o) {
+    std::size_t runs = 0, rejected = 0, operations = 0, failed = 0;
+    const auto count = [&](const store::outcome& r) {
+        ++runs;
+        rejected += r.violation ? 1 : 0;
+        operations += r.operations;
+        failed += r.failed;
+    };
+    for (std::uint64_t seed = o.first_seed; seed < o.first_seed + o.runs; ++seed) {
+        note_seed(o, seed, " --store");
+        const auto run_with = [&](trace::mode m) {
+            return store::run(store::make_store_plan(seed, o.wanted.profile, o.without), m);
+        };
+        if (!goes_on_after(o, seed, run_with, count)) break;
+    }
+    std::printf("%zu runs of the store (%zu rejected): %zu operations, %zu failed\n", runs, rejected, operations,
+                failed);
+    return rejected == 0;
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -261,6 +299,7 @@ int main(int argc, char** argv) {
     if (!o.many.size.empty()) return fleet::simulate(o.many, o.first_seed);
     for (const int s : {SIGABRT, SIGSEGV, SIGALRM, SIGFPE, SIGILL, SIGBUS}) std::signal(s, died);
     std::setvbuf(stdout, nullptr, _IOLBF, BUFSIZ);  // a run that dies loses no line
+    if (o.store) return run_store(o) ? 0 : 1;
     const auto begin = std::chrono::steady_clock::now();
     totals engine;
     laws::summary whole;

@@ -69,8 +69,11 @@ enum class fault : std::uint8_t {
     sentinel_stop,   ///< a sentinel does not answer for a while
     sentinels_anew,  ///< all servers and sentinels start again at new addresses, with epoch 0
     slow_failover,   ///< CLUSTER FAILOVER to a replica that is behind: the primary pauses writes meanwhile
+    // Only in plans for the store.
+    failback,  ///< while the clients stall, a replica that is behind takes over, and then the former primary again
 };
-inline constexpr std::size_t fault_kinds = 52;
+
+inline constexpr std::size_t fault_kinds = 53;
 /// What `distant` adds to one way at most.
 inline constexpr std::chrono::milliseconds longest_detour{100};
 inline constexpr auto common_fault_kinds = static_cast<std::size_t>(fault::stall);
@@ -115,8 +118,9 @@ struct plan {
     bool stale_reads = true;  ///< replica-serve-stale-data
     bool host_names = false;  ///< nodes are known by names, not addresses
     bool knows_hello = true;
-    bool waits_for_all = false;  ///< WAIT counts all that the server had at the last command, as before Redis 7.2
-    bool remapped = false;       ///< nodes speak of each other by addresses that the client cannot reach
+    bool replicas_persist = false;  ///< a replica restarts with its data, as with `appendonly yes`
+    bool waits_for_all = false;     ///< WAIT counts all that the server had at the last command, as before Redis 7.2
+    bool remapped = false;          ///< nodes speak of each other by addresses that the client cannot reach
     std::vector<std::string> forbidden;  ///< commands of the client's own that its user may never run
     network::settings wire;
 

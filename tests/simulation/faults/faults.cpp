@@ -58,7 +58,8 @@ constexpr std::array<std::string_view, fault_kinds> fault_names{"crash",
                                                                 "sentinel_crash",
                                                                 "sentinel_stop",
                                                                 "sentinels_anew",
-                                                                "slow_failover"};
+                                                                "slow_failover",
+                                                                "failback"};
 
 constexpr std::array holding_up{fault::hold_up, fault::stop,       fault::freeze, fault::half_open, fault::cut_client,
                                 fault::split,   fault::power_loss, fault::slow,   fault::outage};
@@ -381,6 +382,8 @@ bool faults::begin(const planned_fault& f) {
             return end_sentinel(process::stopped, f.length);
         case fault::sentinels_anew:
             return begin_sentinels_anew();
+        case fault::failback:
+            return fail_over_and_back();
         case fault::slow_failover:
             n = running_replica();
             return n != nullptr && world_.nodes.fail_over_slowly(*n, std::min<duration>(f.length, 3s),

@@ -42,6 +42,7 @@ class faults {
     bool restart_primary(duration length);
     bool move_and_return(duration length);
     bool switch_primary();
+    bool fail_over_and_back();
     bool disturb(fault kind, duration length);
     bool reuse_address(duration length);
     node* leave_out(bool forgets);

@@ -18,6 +18,30 @@ bool faults::hold_back_replica(fault kind, duration length) {
     return true;
 }
 
+// The first failover comes when the first WAIT of the clients has ended, so that their connections stay open.
+bool faults::fail_over_and_back() {
+    using namespace std::chrono_literals;
+    node* const next = running_replica();
+    if (next == nullptr || world_.settings.sentinels != 0) return false;
+    node* const first = &world_.nodes.at(next->primary);
+    world_.nodes.replicate(*next);
+    next->stream.stalled_until = scheduler::now() + 600ms;
+    later(world_.random.between(duration{}, duration{200ms}), [this] {
+        if (world_.random.percent(50)) return world_.computer.freeze(4s);
+        for (const auto& l : world_.net.usable_links()) {
+            l->hold_up();
+            later(4s, [l] { l->let_go(); });
+        }
+    });
+    later(600ms, [this, next] {
+        if (!world_.nodes.promote(*next, false)) return;
+        // The offset grows, as by the writes of other clients.
+        for (int i = 0; i < 200; ++i) next->note_writes(0, next->data[0].writes);
+    });
+    later(2500ms, [this, first] { world_.nodes.promote(*first, true); });
+    return true;
+}
+
 // Too briefly for a failover. A replica may take a while to notice, and keeps its offset of the former history.
 bool faults::restart_primary(duration length) {
     node* const n = running_node(true);

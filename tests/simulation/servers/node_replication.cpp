@@ -35,7 +35,7 @@ void node::restart_stream() {
     }
     begin_history(1);
     stream.departures.clear();
-    data.assign(data.size(), {});
+    if (!world_.settings.replicas_persist) data.assign(data.size(), {});
     source = nobody;
     position = 0;
     linked = false;

@@ -157,7 +157,7 @@ class script_run {
     }
 
     void run_commands() {
-        const bool alone = form() == features::once_form::one;
+        const bool alone = form() == features::once_form::one || form() == features::once_form::named;
         const bool all_or_nothing = form() == features::once_form::transaction;
         if (!alone && uses_a_key_twice() && is_moving()) return refuse("TRYAGAIN the slot is moving");
         if (all_or_nothing && !transaction_may_run()) return;
@@ -297,7 +297,8 @@ void read_commands(call& c) {
     c.recorded = c.words.size() > 3 && c.word(0).starts_with("EVAL") && is_record(c.word(first_argument(c) - 1));
     const features::once_script& script = features::the_once_script();
     if (c.word(1) != script.digest && c.word(1) != script.text) return;
-    const bool alone = c.word(first_argument(c) + 4) == "1";
+    const std::string_view form = c.word(first_argument(c) + 4);
+    const bool alone = form == "1" || form == "k";
     for (std::size_t at = first_argument(c) + (alone ? 5 : 6); at < c.words.size();) {
         const auto count = static_cast<std::size_t>(std::abs(integer(c.words[at])) % 10'000);
         const auto first = c.words.begin() + static_cast<std::ptrdiff_t>(at) + 1;
@@ -305,6 +306,12 @@ void read_commands(call& c) {
         c.inner_numbers.push_back(number_in(c.inner.back().back()));
         at += 1 + count;
     }
+}
+
+void find_outcome(call& c) {
+    const std::string& record = c.n.read(c.keys.back());
+    if (record.size() <= number_size) return reply::null(c.out, c.s.protocol);
+    c.out += "*1\r\n" + record.substr(number_size);
 }
 
 void run(call& c) {

@@ -19,4 +19,7 @@ bool is_script(std::string_view text);
 /// Runs it, step by step as it is written.
 void run(call& c);
 
+/// Runs the script of find_outcome().
+void find_outcome(call& c);
+
 }  // namespace valkeyxx::simulation::once

@@ -48,6 +48,7 @@ bool run_own(call& c, bool has_written) {
 }
 
 void run(call& c) {
+    if (c.words[0] == "EVAL_RO") return once::find_outcome(c);
     if (c.words[0] == "EVAL") {
         c.n.scripts.try_emplace(digest_of(c.words[1]), c.words[1]);
     } else if (!c.n.scripts.contains(c.words[1]) || c.w.random.percent(flushed_percent)) {

@@ -6,6 +6,7 @@
 
 #include "servers/blocking.hpp"
 #include "servers/cluster_words.hpp"
+#include "servers/collections.hpp"
 #include "servers/module_commands.hpp"
 #include "servers/notifications.hpp"
 #include "servers/once.hpp"
@@ -153,12 +154,6 @@ void get_range(call& c) {
     reply::bulk(c.out, c.n.read(c.keys[0]));
 }
 
-// No key has the member, so nothing is passed on to the replicas.
-void remove_member(call& c) {
-    executed(c, 0);
-    reply::integer(c.out, 0);
-}
-
 bool exists(const call& c) {
     return !c.keys.empty() && !c.n.read(c.keys[0]).empty();
 }
@@ -172,8 +167,18 @@ void time_to_live(call& c) {
     reply::integer(c.out, exists(c) ? -1 : -2);
 }
 
+// With NX, XX or GET.
+void set_with_option(call& c) {
+    const std::string old = c.n.read(c.keys[0]);
+    const bool writes_key = c.word(3) == "GET" || (c.word(3) == "NX") == old.empty();
+    if (writes_key) c.n.write(c.keys[0], std::string{c.word(2)});
+    if (!writes_key || (c.word(3) == "GET" && old.empty())) return reply::null(c.out, c.s.protocol);
+    c.word(3) == "GET" ? reply::bulk(c.out, old) : reply::simple(c.out, "OK");
+}
+
 void set(call& c) {
     executed(c, 0);
+    if (c.word(3) == "NX" || c.word(3) == "XX" || c.word(3) == "GET") return set_with_option(c);
     c.n.write(c.keys[0], std::string{c.word(2)});
     c.w.reads.wrote(c);
     numbered_ok(c);
@@ -195,7 +200,8 @@ void incr(call& c) {
     std::int64_t n = 0;
     const std::string& value = c.n.read(c.keys[0]);
     std::from_chars(value.data(), value.data() + value.size(), n);
-    c.n.write(c.keys[0], std::to_string(++n));
+    n += c.word(0) == "INCRBY" ? std::stoll(std::string{c.word(2)}) : 1;
+    c.n.write(c.keys[0], std::to_string(n));
     c.w.reads.wrote(c);
     numbered(c, n);
 }
@@ -286,7 +292,18 @@ constexpr auto known_commands = std::to_array<known_command>({
     {"DISCARD", transactions::discard, always | while_busy},
     {"EVAL", scripts::run, numbered_keys | while_stale | may_replicate},
     {"EVALSHA", scripts::run, numbered_keys | while_stale | may_replicate},
-    {"SREM", remove_member, first_key | writes},
+    {"EVAL_RO", scripts::run, numbered_keys | while_stale},
+    {"INCRBY", incr, first_key | writes | needs_memory},
+    {"SADD", collections::add_member, first_key | writes | needs_memory},
+    {"SREM", collections::remove_member, first_key | writes},
+    {"SMEMBERS", collections::all_members, first_key | reads},
+    {"HSET", collections::set_field, first_key | writes | needs_memory},
+    {"HSETNX", collections::set_field, first_key | writes | needs_memory},
+    {"HINCRBY", collections::set_field, first_key | writes | needs_memory},
+    {"HDEL", collections::remove_field, first_key | writes},
+    {"HGETALL", collections::all_fields, first_key | reads},
+    {"LPOP", collections::pop_first, first_key | writes},
+    {"LRANGE", collections::all_elements, first_key | reads},
     {"GETRANGE", get_range, first_key | reads},
     {"EXISTS", count_key, first_key | reads},
     {"PTTL", time_to_live, first_key | reads},
