@@ -2,7 +2,7 @@
 # `make help` lists the targets in this order. A line that begins with ##@ is the heading of a group.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo playground test check release-check long laws docs quick chaos failovers maintenance advice scaling networks patterns repeat fuzz fleet simulation-coverage package compilers platforms servers boost hosts opentelemetry bench bench-compile bench-figures bench-isolation bench-patterns bench-replicas format tidy install-deps clean
+.PHONY: help demo playground test check release-check long laws store docs quick chaos failovers maintenance advice scaling networks patterns repeat fuzz fleet simulation-coverage package compilers platforms servers boost hosts opentelemetry bench bench-compile bench-figures bench-isolation bench-patterns bench-replicas format tidy install-deps clean
 
 ##@ Start here
 
@@ -46,10 +46,10 @@ help: ## Show this list
 chaos: ## Break real servers for two minutes and check every reply; SECONDS=, SEED=
 	@scripts/test/chaos.sh "$(or $(SECONDS),120)" $(SEED)
 
-failovers: ## Kill primaries with stalled replicas 20 times under load, and count lost and doubled writes; ROUNDS=
+failovers: ## Replace primaries 20 times under load, and check that the writes are linearizable; ROUNDS=
 	@scripts/test/failovers.sh "$(or $(ROUNDS),20)"
 
-maintenance: ## Hand over and restart primaries 20 times under load, and count lost, doubled and failed writes; ROUNDS=
+maintenance: ## Hand over and restart primaries 20 times under load, and check that no write fails or changes its order; ROUNDS=
 	@scripts/test/maintenance.sh "$(or $(ROUNDS),20)"
 
 scaling: ## Grow a cluster from three shards to five and back under load and 100,000 shard channels
@@ -70,7 +70,10 @@ repeat: ## Run the tests of the guide on testing 200 times, eight at a time on a
 ##@ Simulation, fuzzing and sanitizers
 
 laws: ## Check the four laws in the simulation, with 50,000 seeds from a random start; RUNS=, SEED=
-	@scripts/test/laws.sh "$(or $(RUNS),50000)" $(SEED)
+	@scripts/test/seeds.sh laws "$(or $(RUNS),50000)" $(SEED)
+
+store: ## Check in the simulation that confirmed exactly-once writes are linearizable, with 50,000 new seeds; RUNS=, SEED=
+	@scripts/test/seeds.sh store "$(or $(RUNS),50000)" $(SEED)
 
 fleet: ## Simulate 2,000 clients in five kinds of outage, check their load on the nodes, and draw it
 	@scripts/bench/fleet.sh

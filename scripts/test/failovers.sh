@@ -1,12 +1,19 @@
 #!/usr/bin/env bash
-# Kills primaries whose replicas lag while 64 callers write, and counts lost and doubled writes: failovers.sh [ROUNDS]
+# Replaces primaries in five ways while clients write to shared keys, and checks that the writes are linearizable, on
+# Valkey 8 and 9: failovers.sh [ROUNDS]
 set -euo pipefail
 rounds=${1:-20}
 [[ $rounds =~ ^[1-9][0-9]*$ ]] || { echo "failovers: '$rounds' is not a number of rounds" >&2 && exit 2; }
-# shellcheck source=../steps.sh
-. "$(dirname "${BASH_SOURCE[0]}")/../steps.sh"
+# shellcheck source=testing.sh
+. "$(dirname "${BASH_SOURCE[0]}")/testing.sh"
+
+run_rounds() { VALKEYXX_FAILOVER_ROUNDS=$rounds build/release/bin/integration_exactly_once --only=failover_rounds_test; }
 
 set_up demo test
-step "configure" cmake --preset release -DVALKEYXX_BUILD_TESTS=ON
-step "build" cmake --build --preset release -j "$jobs" --target integration_exactly_once
-VALKEYXX_FAILOVER_ROUNDS=$rounds exec build/release/bin/integration_exactly_once --only=failover_rounds_test
+use_newer_server
+configure release
+compile release build --target integration_exactly_once
+echo "On the installed server:"
+run_rounds
+echo "On the newer server:"
+VALKEY_BIN_DIR=${VALKEY_NEWER_BIN_DIR:?there is none} run_rounds

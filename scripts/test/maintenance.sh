@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Hands over and restarts all servers while 16 callers write, on Valkey 8 and 9: maintenance.sh [ROUNDS]
+# Hands over and restarts all servers while synchronous and asynchronous clients write, on Valkey 8 and 9: maintenance.sh [ROUNDS]
 set -euo pipefail
 rounds=${1:-20}
 [[ $rounds =~ ^[1-9][0-9]*$ ]] || { echo "maintenance: '$rounds' is not a number of rounds" >&2 && exit 2; }

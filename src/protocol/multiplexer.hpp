@@ -44,6 +44,7 @@ enum class entry_kind : std::uint8_t {
     sign,        ///< the reply to a PING that commands wait for
     wake,        ///< the reply to a PING behind a `blocking` request; ignored
     replicas,    ///< the reply to WAIT or INFO belongs to whoever asks whether replicas have the writes
+    history,     ///< the reply to the INFO before a confirmed write: see write_history
     last_id,     ///< the reply to a question for the next `blocking` request: see features::blocking_call
     blocking,    ///< as `request`, but after a null reply the request may be sent again
     large,       ///< as `request`, but its bytes may still be sent from the owner's memory

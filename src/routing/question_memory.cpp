@@ -7,15 +7,10 @@
 namespace valkeyxx::routing {
 
 bool is_optional_question(command_id what) noexcept {
-    constexpr std::array optional{command_id::client_kill,
-                                  command_id::client_list,
-                                  command_id::cluster_info,
-                                  command_id::cluster_nodes,
-                                  command_id::command_getkeys,
-                                  command_id::command_info,
-                                  command_id::dbsize,
-                                  command_id::info,
-                                  command_id::role};
+    constexpr std::array optional{command_id::client_caching, command_id::client_kill,   command_id::client_list,
+                                  command_id::cluster_info,   command_id::cluster_nodes, command_id::command_getkeys,
+                                  command_id::command_info,   command_id::dbsize,        command_id::info,
+                                  command_id::pttl,           command_id::role,          command_id::xrevrange};
     return std::ranges::find(optional, what) != optional.end();
 }
 
@@ -35,26 +30,34 @@ auto question_memory::find_or_add(command_id what) noexcept -> entry* {
     return &entries_.back();
 }
 
-bool question_memory::goes_alone(command_id what, bool is_single) const noexcept {
+bool question_memory::has_reply(command_id what) const noexcept {
     const entry* const known = find(what);
-    return known != nullptr ? !known->has_reply : is_single && is_optional_question(what);
+    return known != nullptr && known->record.has_reply();
+}
+
+bool question_memory::goes_alone(command_id what, bool is_untried) const noexcept {
+    const entry* const known = find(what);
+    return known != nullptr ? !known->record.has_reply() : is_untried && is_optional_question(what);
 }
 
 bool question_memory::withholds(command_id what, time_point now) const noexcept {
     const entry* const known = find(what);
-    return known != nullptr && !known->has_reply && known->hang_ups == 2 && now - known->last_hang_up < withheld_for;
+    return known != nullptr && known->record.is_withheld(now);
 }
 
 void question_memory::replied(command_id what) noexcept {
-    if (entry* const known = find_or_add(what)) known->has_reply = true;
+    if (entry* const known = find_or_add(what)) known->record.replied();
 }
 
 void question_memory::hung_up(command_id what, time_point since, time_point now) noexcept {
-    entry* const known = find_or_add(what);
+    if (entry* const known = find_or_add(what)) known->record.hung_up(since, now);
+}
+
+void question_record::hung_up(time_point since, time_point now) noexcept {
     // A server that ends closes all its connections, which is one event.
-    if (known == nullptr || (known->hang_ups != 0 && since < known->last_hang_up)) return;
-    known->hang_ups = known->hang_ups == 0 || now - known->last_hang_up > 2 * withheld_for ? 1 : 2;
-    known->last_hang_up = now;
+    if (hang_ups_ != 0 && since < last_hang_up_) return;
+    hang_ups_ = hang_ups_ == 0 || now - last_hang_up_ > 2 * withheld_for ? 1 : 2;
+    last_hang_up_ = now;
 }
 
 }  // namespace valkeyxx::routing

@@ -17,12 +17,37 @@ namespace valkeyxx::routing {
 /// Whether the client can do without the answer to this command of its own.
 [[nodiscard]] bool is_optional_question(command_id what) noexcept;
 
+/// What one node has done with one such question.
+class question_record {
+  public:
+    using time_point = std::chrono::steady_clock::time_point;
+
+    [[nodiscard]] bool has_reply() const noexcept { return has_reply_; }
+    /// Whether the question may have ended a connection.
+    [[nodiscard]] bool is_suspect() const noexcept { return !has_reply_ && hang_ups_ != 0; }
+    [[nodiscard]] bool is_withheld(time_point now) const noexcept {
+        return !has_reply_ && hang_ups_ == 2 && now - last_hang_up_ < withheld_for;
+    }
+
+    // As in question_memory.
+    void replied() noexcept { has_reply_ = true; }
+    void hung_up(time_point since, time_point now) noexcept;
+
+  private:
+    static constexpr std::chrono::seconds withheld_for{60};
+
+    bool has_reply_ = false;
+    std::uint8_t hang_ups_ = 0;  // up to 2
+    time_point last_hang_up_{};
+};
+
 class question_memory {
   public:
     using time_point = std::chrono::steady_clock::time_point;
 
-    /// @param is_single  the client has one server. Only such a server may be a proxy that the client does not know of
-    [[nodiscard]] bool goes_alone(command_id what, bool is_single) const noexcept;
+    /// @param is_untried  no other node of the same deployment has replied to it, and users' commands may be beside it
+    [[nodiscard]] bool goes_alone(command_id what, bool is_untried) const noexcept;
+    [[nodiscard]] bool has_reply(command_id what) const noexcept;
     /// Whether the question is not to be sent.
     [[nodiscard]] bool withholds(command_id what, time_point now) const noexcept;
 
@@ -33,14 +58,11 @@ class question_memory {
     void hung_up(command_id what, time_point since, time_point now) noexcept;
 
   private:
-    static constexpr std::chrono::seconds withheld_for{60};
-
     struct entry {
         command_id what{};
-        bool has_reply = false;
-        std::uint8_t hang_ups = 0;  // up to 2
-        time_point last_hang_up{};
+        question_record record{};
     };
+
     [[nodiscard]] const entry* find(command_id what) const noexcept;
     // nullptr: the question is not optional, or there is no memory.
     [[nodiscard]] entry* find_or_add(command_id what) noexcept;

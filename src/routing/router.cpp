@@ -81,7 +81,7 @@ void router::enlist(std::uint16_t shard) {
     const auto note = [&](node_id id, enum role as) {
         nodes_[id].role = as;
         nodes_[id].shard = shard;
-        nodes_[id].imports = false;
+        nodes_[id].imports = nodes_[id].is_new = false;
     };
     for (node_id replica : g.replicas) note(replica, role::replica);
     note(heads_[shard], role::primary);
@@ -161,7 +161,7 @@ bool router::take_over(const shard_map& map, std::uint32_t asked, node_id by) {
     for (std::size_t i = 0; i < departures_.size(); ++i) {
         nodes_[departures_[i].from].departure = static_cast<std::uint32_t>(i);
     }
-    std::vector<node_id> heirs(before.size(), no_node);  // the replica that has taken over slots of its former shard
+    std::vector<node_id> heirs(before.size(), no_node);  // the replica or new node that has taken over its slots
     std::vector<bool> has_merged(before.size(), true);
     for (std::uint16_t slot = 0; slot < slot_count; ++slot) {
         const auto shard = shards_before[slot];
@@ -171,7 +171,11 @@ bool router::take_over(const shard_map& map, std::uint32_t asked, node_id by) {
         if (shard == no_shard) continue;
         note_departure(slot, heads_before[shard]);
         if (head < followed.size() && followed[head] == shard) heirs[shard] = head;
-        if (head >= has_led.size() || !has_led[head]) has_merged[shard] = false;
+        if (head < has_led.size() && has_led[head]) continue;
+        has_merged[shard] = false;
+        // CLUSTER SLOTS omits a replica until it has an offset.
+        const bool was_unlisted = head != no_node && (head >= followed.size() || followed[head] == no_shard);
+        if (was_unlisted && heirs[shard] == no_node) heirs[shard] = head;
     }
     for (std::size_t i = 0; i < before.size(); ++i) {
         note_successor(heads_before[i], before[i], heirs[i]);

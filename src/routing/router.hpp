@@ -116,7 +116,9 @@ class router {
         return node < nodes_.size() && nodes_[node].role != role::none;
     }
     /// ASK has led to the node. It is a member although the topology may not list it yet, until it stops answering.
-    void note_importing(node_id node) noexcept { nodes_[node].imports = !serves(node); }
+    void note_importing(node_id node) noexcept { nodes_[node].imports = nodes_[node].is_new = !serves(node); }
+    /// Whether no topology has listed the node since then. It counts as a primary that was not replaced.
+    [[nodiscard]] bool is_new_node(node_id node) const noexcept { return nodes_[node].is_new; }
     [[nodiscard]] bool is_member(node_id node) const noexcept { return serves(node) || nodes_[node].imports; }
     /// Primaries that had no slots in the last topology. They hold keys while they import their first one.
     [[nodiscard]] std::span<const node_id> primaries_without_slots() const noexcept { return without_slots_; }
@@ -223,6 +225,7 @@ class router {
         std::uint32_t departure = 0;     // its index in departures_, if it has an entry there
         enum role role = role::none;
         bool imports = false;
+        bool is_new = false;
         bool has_merged = false;
         bool has_failed = false;
     };

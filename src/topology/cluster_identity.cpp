@@ -10,6 +10,7 @@ cluster_identity::cluster_identity(const shard_map& map, std::string_view teller
     for (const shard_info& shard : map.shards()) {
         if (shard.slots.empty()) continue;  // CLUSTER SLOTS does not list it
         ids_.push_back(shard.primary.id);
+        primaries_.push_back(shard.primary.id);
         for (const node_info& replica : shard.replicas) ids_.push_back(replica.id);
     }
     std::erase(ids_, std::string{});
@@ -34,6 +35,13 @@ auto cluster_identity::relation_to(const cluster_identity& other) const noexcept
     const auto shared = std::count_if(ids_.begin(), ids_.end(), [&](const std::string& id) { return other.has(id); });
     if (shared == 0) return relation::other;
     if (shared > 1 || ids_.size() == 1) return relation::same;
+    // A new member lists a primary of the client's cluster, and knows no other one yet, except perhaps itself.
+    const auto is_known_primary = [&](const std::string& id) { return std::ranges::count(primaries_, id) != 0; };
+    const auto is_plausible = [&](const std::string& id) { return id == other.teller_ || has(id); };
+    const bool is_new_member = !other.teller_.empty() && !std::ranges::binary_search(ids_, other.teller_);
+    if (is_new_member && std::ranges::any_of(other.ids_, is_known_primary) &&
+        std::ranges::all_of(other.primaries_, is_plausible))
+        return relation::same;
     const bool is_among_unknown = other.ids_.size() > 1 && std::ranges::binary_search(ids_, other.teller_);
     return ids_.size() == 2 && !is_among_unknown ? relation::same : relation::unclear;
 }

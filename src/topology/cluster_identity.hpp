@@ -45,6 +45,7 @@ class cluster_identity {
 
   private:
     std::vector<std::string> ids_;  // sorted
+    std::vector<std::string> primaries_;
     std::string teller_;
     std::set<std::string, std::less<>> distrusted_;
 };

@@ -12,6 +12,7 @@ void left_out_nodes::follow(const shard_map& before, const shard_map& now) {
         for (const node_info& node : former) missing.push_back(node.address);
         std::erase_if(missing, [&seen](const endpoint& node) { return !seen.insert(node).second; });
     };
+    update(new_replicas, {});
     update(replicas, before.replicas());
     update(primaries, before.primaries());
 }

@@ -1,6 +1,7 @@
 // Nodes that a cluster or the sentinels know, but that a command for all nodes does not reach.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <string>
 #include <string_view>
@@ -14,7 +15,16 @@ namespace valkeyxx::topology {
 struct left_out_nodes {
     std::vector<endpoint> replicas = {};
     std::vector<endpoint> primaries = {};  ///< without slots
-    std::size_t unnamed = 0;               ///< the user may not ask for their addresses
+    /// Replicas that work, but that CLUSTER SLOTS omits until they have an offset. Such a command does reach them.
+    std::vector<endpoint> new_replicas = {};
+    std::size_t unnamed = 0;  ///< the user may not ask for their addresses
+
+    /// Whether `test(address)` holds for one of the nodes.
+    template <class Test>
+    [[nodiscard]] bool has(Test test) const {
+        return std::ranges::any_of(replicas, test) || std::ranges::any_of(primaries, test) ||
+               std::ranges::any_of(new_replicas, test);
+    }
 
     /// For a new topology that comes without a list of all nodes.
     void follow(const shard_map& before, const shard_map& now);

@@ -112,6 +112,8 @@ std::optional<replica_offsets> read_replica_offsets(reply_view reply) {
                           .produced = *role->offset};
     while (const auto line = field(info, "slave" + std::to_string(facts.acknowledged.size()))) {
         const bool is_online = value_of(*line, "state", '=', ',') == "online";
+        if (is_online && !value_of(*line, "offset", '=', ',')) return std::nullopt;
+        facts.online += is_online ? 1 : 0;
         facts.acknowledged.push_back(is_online ? number_in(value_of(*line, "offset", '=', ',')).value_or(0) : 0);
     }
     std::erase(facts.acknowledged, 0);  // also that of a replica which is still loading the data

@@ -51,6 +51,7 @@ struct replica_offsets {
     std::string history = {};
     std::int64_t produced = 0;                    ///< the primary's own offset
     std::vector<std::int64_t> acknowledged = {};  ///< by each replica that is online
+    int online = 0;                               ///< also those that have acknowledged nothing yet
 
     /// How many replicas have everything up to this offset.
     [[nodiscard]] int count_from(std::int64_t offset) const noexcept;

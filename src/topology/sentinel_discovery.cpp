@@ -90,10 +90,13 @@ bool sentinel_discovery::answered(const endpoint& sentinel, sentinel_report says
     if (t.report.primary) may_pass_ = true;
     if (t.unfit.empty()) {
         if (!first_claim_) first_claim_ = now;
-        if (!found_ || (!verdict_.empty() && roster_.is_seed(sentinel))) call_in(t.report.peers);
     } else {
         complain(sentinel.text() + ": " + t.unfit);
     }
+    // If its primary is down, the others may know a later one.
+    if ((t.unfit.empty() || t.down) && (!found_ || (!verdict_.empty() && roster_.is_seed(sentinel))))
+        call_in(t.report.peers);
+    if (!contains(connected_, sentinel)) connected_.push_back(sentinel);
     // The same sentinel may have answered already, under another address.
     const bool again =
         std::any_of(heard_.begin(), heard_.end(), [&](const testimony& other) { return other.voter == t.voter; });
@@ -161,15 +164,17 @@ bool sentinel_discovery::judge_url(time_point now) {
     return true;
 }
 
-bool sentinel_discovery::takes_second_try(const endpoint& sentinel) {
+bool sentinel_discovery::takes_second_try(const endpoint& sentinel, time_point now) {
     if (!running_ || !contains(open_, sentinel) || contains(retried_, sentinel)) return false;
     retried_.push_back(sentinel);
+    retried_at_ = now;
     return true;
 }
 
 void sentinel_discovery::failed(const endpoint& sentinel, const std::string& why) {
     if (!running_ || std::erase(open_, sentinel) == 0) return;
     silent_.push_back(sentinel);
+    std::erase(connected_, sentinel);
     complain(sentinel.text() + ": " + why);
 }
 
@@ -226,12 +231,22 @@ std::size_t sentinel_discovery::majority() const {
     return voters() / 2 + 1;
 }
 
+// The silence of an old connection says nothing about its sentinel. So a minority decides only after the others were
+// asked on new connections.
+sentinel_discovery::time_point sentinel_discovery::end_of_patience() const {
+    const auto is_on_old_connection = [this](const endpoint& at) {
+        return contains(connected_, at) && !contains(retried_, at);
+    };
+    if (heard_.size() < majority() && std::ranges::any_of(open_, is_on_old_connection)) return time_point::max();
+    return std::max(*first_claim_, retried_at_) + rules_.patience;
+}
+
 bool sentinel_discovery::enough(const std::vector<claim>& all, time_point now) const {
     if (open_.empty()) return true;
     if (all.empty()) return false;
     if (found_ && all.front().epoch > found_->epoch) return true;
     if (all.front().voters.size() >= majority() && !awaits_announcers() && !url_.is_provisional()) return true;
-    return now >= *first_claim_ + rules_.patience;
+    return now >= end_of_patience();
 }
 
 bool sentinel_discovery::believable(const claim& c, const claim& newest, time_point now) const {
@@ -273,7 +288,7 @@ sentinel_discovery::step sentinel_discovery::next(time_point now) {
     if (!running_) return {};
     const auto all = claims();
     if (!enough(all, now)) {
-        return {.what = what::wait, .until = first_claim_ ? *first_claim_ + rules_.patience : time_point::max()};
+        return {.what = what::wait, .until = first_claim_ ? end_of_patience() : time_point::max()};
     }
     if (url_.is_provisional() && judge_url(now)) {
         settle(nullptr);

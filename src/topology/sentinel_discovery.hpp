@@ -103,7 +103,7 @@ class sentinel_discovery {
     std::vector<endpoint> take_called_in() { return std::exchange(called_in_, {}); }
     /// The connection has ended before the answer. True: ask again, instead of calling failed(). It may have been
     /// closed long ago, so each sentinel gets one more connection in a round.
-    [[nodiscard]] bool takes_second_try(const endpoint& sentinel);
+    [[nodiscard]] bool takes_second_try(const endpoint& sentinel, time_point now = {});
     void failed(const endpoint& sentinel, const std::string& why);
     void role_told(const endpoint& node, role is, const std::string& why = {});
 
@@ -153,6 +153,8 @@ class sentinel_discovery {
     [[nodiscard]] std::optional<claim> successor(time_point now) const;
     [[nodiscard]] std::size_t voters() const;
     [[nodiscard]] std::size_t majority() const;
+    // Until when a round that has a claim waits for the other sentinels.
+    [[nodiscard]] time_point end_of_patience() const;
     [[nodiscard]] bool awaits_announcers() const noexcept;
     [[nodiscard]] bool enough(const std::vector<claim>& all, time_point now) const;
     [[nodiscard]] bool believable(const claim& c, const claim& newest, time_point now) const;
@@ -176,9 +178,11 @@ class sentinel_discovery {
     std::optional<sentinel_finding> found_;
 
     std::vector<endpoint> called_in_;
-    std::vector<endpoint> open_;      // asked, and not answered yet
-    std::vector<endpoint> awaited_;   // those of them who have announced another primary
-    std::vector<endpoint> retried_;   // have had their second try in this round
+    std::vector<endpoint> open_;       // asked, and not answered yet
+    std::vector<endpoint> awaited_;    // those of them who have announced another primary
+    std::vector<endpoint> retried_;    // have had their second try in this round
+    std::vector<endpoint> connected_;  // have answered an earlier round, and have not failed since
+    time_point retried_at_{};
     std::vector<endpoint> silent_;    // did not answer in this round
     std::vector<testimony> heard_;    // one for each sentinel, in the order of their answers
     std::vector<endpoint> verified_;  // candidates that are primaries

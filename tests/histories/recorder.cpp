@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <span>
 #include "histories/model.hpp"
 
 namespace valkeyxx::histories {
@@ -80,6 +81,16 @@ void recorder::found(std::size_t index, reply_view reply) {
 history recorder::so_far() const {
     const std::lock_guard lock{mutex_};
     return all_;
+}
+
+std::size_t recorder::started() const {
+    const std::lock_guard lock{mutex_};
+    return all_.size();
+}
+
+bool recorder::have_ended(std::size_t count) const {
+    const std::lock_guard lock{mutex_};
+    return std::ranges::all_of(std::span{all_}.first(count), [](const operation& op) { return op.ended != 0; });
 }
 
 std::size_t recorder::ended() const {

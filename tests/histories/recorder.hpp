@@ -26,6 +26,9 @@ class recorder {
     void found(std::size_t index, reply_view reply);
 
     [[nodiscard]] history so_far() const;
+    [[nodiscard]] std::size_t started() const;
+    /// Whether so many of the first operations have ended.
+    [[nodiscard]] bool have_ended(std::size_t count) const;
     /// How many operations have ended, and how many of them with an error.
     [[nodiscard]] std::size_t ended() const;
     [[nodiscard]] std::size_t failed() const;

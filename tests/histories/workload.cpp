@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include <algorithm>
 #include <valkeyxx/outcome.hpp>
 #include <valkeyxx/slot.hpp>
 
@@ -19,6 +20,11 @@ key_type type_of(std::size_t key) {
 command<value> encoded(const words& all) {
     const std::vector<std::string_view> views{all.begin(), all.end()};
     return raw<value>(views);
+}
+
+// In a session, such a write has no record and is repeated, so the promise does not cover it.
+bool is_safe_to_repeat(const words& write) {
+    return encoded(write).encoded().facts().repeatable;
 }
 
 }  // namespace
@@ -80,7 +86,8 @@ call caller::single(std::size_t key) {
         write = {"MSET", write[1], write[2], plan_.keys[other], new_value()};
     }
     const command<value> plain = command_for(write);
-    if (percent(plan_.session_percent)) return {plain, {start({write}, false, "in a session")}, true};
+    if (percent(plan_.session_percent) && !is_safe_to_repeat(write))
+        return {plain, {start({write}, false, "in a session")}, true};
     if (percent(plan_.apart_percent)) return {plain.apart(), {start({write}, false, "apart")}};
     if (!percent(plan_.named_percent)) return {plain, {start({write}, true, "")}};
     const std::size_t index = start({write}, true, "named");
@@ -107,6 +114,7 @@ call caller::together(std::size_t key, bool in_session) {
     transaction all;
     std::vector<words> writes{write_to(key)};
     if (percent(70)) writes.push_back(write_to(key_beside(key, plan_.any_slots)));
+    in_session = in_session && !std::ranges::all_of(writes, is_safe_to_repeat);
     for (const words& write : writes) all.add(encoded(write));
     all.confirmed_by(plan_.replicas);
     const std::size_t index = start(writes, !in_session, in_session ? "a transaction in a session" : "a transaction");

@@ -63,12 +63,6 @@ set_tests_properties(simulation.scenarios PROPERTIES LABELS simulation TIMEOUT 6
 add_test(NAME simulation.portion COMMAND valkeyxx_simulation --engine --runs $<IF:$<CONFIG:Release>,6000,300>)
 add_test(NAME simulation.laws COMMAND valkeyxx_simulation --laws --runs $<IF:$<CONFIG:Release>,1200,100>)
 set_tests_properties(simulation.portion simulation.laws PROPERTIES LABELS simulation TIMEOUT 600 COST 60)
-# The laws find these faults from random seeds. Delete a line when its fault is mended.
-add_test(NAME simulation.finds_handover
-  COMMAND valkeyxx_simulation --laws --runs 5000 --profile slow_failover --find closed_in_handover)
-add_test(NAME simulation.finds_cached_read COMMAND valkeyxx_simulation --laws --runs 5000 --find cached_read_passes)
-set_tests_properties(simulation.finds_handover simulation.finds_cached_read PROPERTIES LABELS simulation TIMEOUT 600
-                     PASS_REGULAR_EXPRESSION "seed [0-9]+: known fault" DISABLED $<NOT:$<CONFIG:Release>>)
 add_test(NAME simulation.store COMMAND valkeyxx_simulation --store --runs $<IF:$<CONFIG:Release>,1000,50>)
 set_tests_properties(simulation.store PROPERTIES LABELS simulation TIMEOUT 600)
 # The checker rejects a history soon if the clients lack one of the two settings.

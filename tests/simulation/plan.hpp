@@ -1,6 +1,7 @@
 // Everything about a run that is decided before it begins.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -122,6 +123,18 @@ struct plan {
     bool waits_for_all = false;     ///< WAIT counts all that the server had at the last command, as before Redis 7.2
     bool remapped = false;          ///< nodes speak of each other by addresses that the client cannot reach
     std::vector<std::string> forbidden;  ///< commands of the client's own that its user may never run
+    /// As some proxies: all servers and sentinels close the connection at commands that begin with these words, or
+    /// answer those with nonsense, or with an error.
+    struct oddity {
+        enum class answer : std::uint8_t { hang_up, nonsense, error };
+        std::vector<std::string> words;
+        answer how = answer::hang_up;
+
+        [[nodiscard]] bool concerns(const std::vector<std::string_view>& command) const {
+            return command.size() >= words.size() && std::equal(words.begin(), words.end(), command.begin());
+        }
+    };
+    std::optional<oddity> odd;
     network::settings wire;
 
     config client;

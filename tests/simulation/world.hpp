@@ -55,6 +55,7 @@ struct world {
     network& net = common->net;
     machine& computer = common->computer;
     keyspace& keys = common->keys;
+    int odd_answers = 0;  ///< see plan::odd
     verdict judgement;
     history commands{judgement};
     cluster nodes{*this};

@@ -1,5 +1,6 @@
 #include "testing/protocol/request_unwrapper.hpp"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdlib>
 #include <optional>
@@ -50,8 +51,9 @@ std::optional<unwrapped_request> unwrap_once(const command_words& request) {
     const auto key_count = whole_number<std::size_t>(request[2]).value_or(0);
     if (key_count > request.size() - least_words) return std::nullopt;
     const word_span argv = word_span{request}.subspan(3 + key_count);
-    const std::size_t records = argv[0].size() > 16 ? 2 : 1;
-    if (key_count < records || !is_digits(argv[0], 16 * records) || !is_digits(argv[1], 16) || !is_digits(argv[2], 1)) {
+    const std::size_t records = std::max<std::size_t>(argv[0].size() / 16, 1);
+    if (key_count < records || !is_digits(argv[0].substr(0, 16 * records), 16 * records) || !is_digits(argv[1], 16) ||
+        !is_digits(argv[2], 1)) {
         return std::nullopt;
     }
     const std::string& form = argv[4];

@@ -11,7 +11,7 @@ namespace {
 
 // For INFO: as many replicas as a write can ask for, and each has everything.
 std::string offsets_of_replicas() {
-    std::string text = "master_repl_offset:1\r\n";
+    std::string text = "master_replid:" + std::string(40, '1') + "\r\nmaster_repl_offset:1\r\n";
     for (int i = 0; i < 30; ++i) text += "slave" + std::to_string(i) + ":state=online,offset=1\r\n";
     return text;
 }

@@ -61,7 +61,8 @@ const value* cache_front::check_and_find(const encoded_command& c, io::time_poin
 }
 
 void cache_front::submit(request& r, io::time_point now) noexcept try {
-    const value* const reply = unnamed_writes_ == 0 ? find_untracked(r.bytes(), r.facts(), now) : nullptr;
+    const value* const reply =
+        unnamed_writes_ == 0 && !writes_.reach(r) ? find_untracked(r.bytes(), r.facts(), now) : nullptr;
     if (reply == nullptr) return engine_.submit(r);
     engine_.turns().note_hit(now);
     r.take_cached(reply->view());
@@ -89,9 +90,13 @@ bool cache_front::answers_request(request& r) {
     return answers(r);
 }
 
+bool cache_front::has_order(const request& r) const noexcept {
+    return r.has_caller() || !engine_.has_waiters();
+}
+
 bool cache_front::answers(request& r) {
-    // The single call of a thread has no order with the writes of other threads.
-    if (unnamed_writes_ != 0 && (r.has_caller() || !engine_.has_waiters())) return false;
+    r.order.follows_write = has_order(r) && writes_.reach(r);
+    if (r.order.follows_write || (unnamed_writes_ != 0 && has_order(r))) return false;
     const value* const reply = find(r.bytes(), r.facts(), io::clock::now());
     if (reply == nullptr) return false;
     r.route.attempt.reset({});
@@ -110,7 +115,8 @@ bool cache_front::waits_for_same(request& r) {
 // Cached replies that a write of this client changes are discarded when the write starts, and again when it ends. So
 // later reads do not get the old value. The server's invalidation comes too late for this: after the reply, or on
 // another connection.
-void cache_front::begin_write(request& r) noexcept {
+void cache_front::begin_write(request& r) {
+    if (has_order(r)) writes_.add(r, engine_.one_shard());
     joined_.before_write(r);
     r.order.has_unnamed_keys = overwrite(r);
     if (r.order.has_unnamed_keys) ++unnamed_writes_;
@@ -119,6 +125,7 @@ void cache_front::begin_write(request& r) noexcept {
 
 void cache_front::ended(request& r, const error* why) noexcept {
     if (r.facts().how == handling::cached) return joined_.ended(r, why);
+    writes_.remove(r);
     overwrite(r);
     if (!r.order.has_unnamed_keys) return;
     r.order.has_unnamed_keys = false;

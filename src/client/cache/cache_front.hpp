@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "client/cache/joined_reads.hpp"
+#include "client/cache/open_writes.hpp"
 #include "client/connection/connection_events.hpp"
 #include "client/connection/request.hpp"
 #include "command_core/library_calls.hpp"
@@ -51,7 +52,7 @@ class cache_front final : public cache_events {
         return (!joined_.empty() && joined_.is_reached_by(write)) || is_users_script(*write.info);
     }
     /// A tracked write starts. This and the next ones require a cache.
-    void begin_write(request& r) noexcept;
+    void begin_write(request& r);
     /// Drops the replies that a write is known to change. Returns features::changed_keys::unnamed.
     bool overwrite(const command_facts& facts, std::string_view bytes) noexcept;
     /// For on_end::tell_cache.
@@ -80,12 +81,15 @@ class cache_front final : public cache_events {
   private:
     [[nodiscard]] const value* find(std::string_view bytes, const command_facts& facts, io::time_point now);
     [[nodiscard]] const value* find_untracked(std::string_view bytes, const command_facts& facts, io::time_point now);
+    // The single call of a thread has no order with the writes of other threads.
+    [[nodiscard]] bool has_order(const request& r) const noexcept;
     void check_shared_cache(const shard_map& topology);
     bool overwrite(const request& r) noexcept;
     bool overwrite_by_words(const command_facts& facts, std::string_view bytes);
 
     engine& engine_;
     joined_reads joined_;
+    open_writes writes_;
     std::size_t unnamed_writes_ = 0;  // in progress: reads that follow one must be sent
 };
 

@@ -141,9 +141,7 @@ void connection::write_queued() noexcept {
 }
 
 bool connection::goes_alone(const request& r) const noexcept {
-    const bool is_single = context_.layout() == detail::layout::one_server;
-    return r.is_question() && !exclusive_ &&
-           context_.connect_state_of(node_).questions.goes_alone(r.facts().info->id, is_single);
+    return r.is_question() && !exclusive_ && context_.goes_alone(r.facts().info->id, node_);
 }
 
 void connection::submit_question(request& r, bool asking) {
@@ -163,6 +161,7 @@ void connection::submit_question(request& r, bool asking) {
 
 void connection::write_or_hold(request& r) {
     if (r.wire.blocking) ask_if_too_late(r);
+    if (exclusive_) history_.before(r);
     const bool is_alone = goes_alone(r);
     if (is_alone && !mux_.empty()) queue_.park(parked_by::lone_question);
     if (queue_.is_parked()) {  // for that, or by an earlier transaction
@@ -194,8 +193,10 @@ void connection::give_back(const error& why) {
     }
 }
 
-bool connection::waits_in_vain() const noexcept {
-    if (!casts_doubt() || reading_only_ || context_.router().is_primary(node_)) return false;
+bool connection::waits_in_vain(bool is_forgotten) const noexcept {
+    if (!casts_doubt()) return false;
+    if (is_forgotten) return true;
+    if (reading_only_ || context_.router().is_primary(node_) || context_.router().is_new_node(node_)) return false;
     bool is_named = false;
     for (auto position = mux_.front(); position != next() && !held_; ++position) {
         const auto kind = mux_.kind_at(position);
@@ -537,6 +538,25 @@ void connection::no_memory() noexcept {
     fail(base::brief_error(code, "closed, since there was no memory to continue"));
 }
 
+// The server has closed the connection, perhaps at a question that has no request. Such a question is sent together
+// with a command, so their replies may be lost together. True: that command has only asked for the last IDs of streams.
+bool connection::blame_question(io::time_point now) noexcept {
+    if (!ready()) return false;
+    routing::question_memory& questions = context_.connect_state_of(node_).questions;
+    bool has_only_asked = false;
+    for (std::size_t i = 0; i != mux_.size(); ++i) {
+        const auto kind = mux_.at_front(i).kind();
+        const command_id what = kind == protocol::entry_kind::history   ? command_id::info
+                                : kind == protocol::entry_kind::last_id ? command_id::xrevrange
+                                : kind == protocol::entry_kind::caching ? command_id::client_caching
+                                : kind == protocol::entry_kind::expiry  ? command_id::pttl
+                                                                        : command_id::raw;
+        if (what != command_id::raw) questions.hung_up(what, ready_at(), now);
+        has_only_asked = has_only_asked || (what == command_id::xrevrange && !held_);
+    }
+    return has_only_asked;
+}
+
 void connection::fail(const error& why, ended_by whom) noexcept {
     if (is_read_directly()) {
         socket_.defer_failure(why, whom);
@@ -556,13 +576,15 @@ void connection::fail(const error& why, ended_by whom) noexcept {
                              .by_user = whom == ended_by::user,
                              .was_ready = ready()};
     if (state_ == state::ready) liveness_.ask_first_next_time(how.by_server && !mux_.empty());
+    const bool has_only_asked = how.by_server && blame_question(now);
     casualties all{mux_.size() + queue_.places()};
     while (!mux_.empty()) {
         const auto entry = mux_.match();
         const bool is_request = takes_room(entry.kind()) || entry.kind() == protocol::entry_kind::question;
         if (entry.owner != nullptr && is_request) {
-            all.add(
-                {.who = entry.owner, .sent = mux_.sent(entry), .begun = mux_.begun(entry, entry.owner->wire_size())});
+            all.add({.who = entry.owner,
+                     .sent = mux_.sent(entry) && !has_only_asked,
+                     .begun = mux_.begun(entry, entry.owner->wire_size())});
         } else if (entry.owner != nullptr && entry.kind() == protocol::entry_kind::multi) {
             all.add({entry.owner, false});
         }
@@ -599,6 +621,7 @@ void connection::shut_down() noexcept {
     mux_.reset();
     latency_.restart();
     writer_.reset();
+    history_.reset();
     tracking_.reset();
     out_.reset();
     limit_.leave_all();  // after out_.reset(), which returns the bytes of requests that were given up

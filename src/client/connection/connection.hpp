@@ -43,6 +43,7 @@
 #include "client/connection/sending/request_queue.hpp"
 #include "client/connection/sending/request_writer.hpp"
 #include "client/connection/sending/send_buffer.hpp"
+#include "client/connection/sending/write_history.hpp"
 #include "client/connection/shard_limit.hpp"
 #include "client/connection/transport/connection_socket.hpp"
 #include "client/connection/transport/connector.hpp"
@@ -132,8 +133,9 @@ class connection final : public std::enable_shared_from_this<connection>,
     }
     /// Whether it has a command that blocks and whose reply is never overdue.
     [[nodiscard]] bool blocks_unwatched() const noexcept { return liveness_.blocks_unwatched(); }
-    /// Whether the topology has replaced its node, which does not answer. Commands that name the node still wait.
-    [[nodiscard]] bool waits_in_vain() const noexcept;
+    /// Whether the topology has replaced its node, which does not answer. Commands that name the node still wait,
+    /// unless the cluster has forgotten it.
+    [[nodiscard]] bool waits_in_vain(bool is_forgotten = false) const noexcept;
 
     /// Takes over the request. The next flush() sends it. If this throws std::bad_alloc, request::place says where the
     /// request is.
@@ -142,6 +144,8 @@ class connection final : public std::enable_shared_from_this<connection>,
             check_after_rest();
         if (r.wire.blocking) [[unlikely]]
             ask_if_too_late(r);
+        if (exclusive_) [[unlikely]]
+            history_.before(r);
         r.wire.on = this;
         limit_.enter(r.wire_size());
         try {
@@ -223,6 +227,17 @@ class connection final : public std::enable_shared_from_this<connection>,
             request* const r = mux_.owner_at(position);
             if (r != nullptr && r->is_from_user()) use(*r);
         }
+    }
+    /// The same, and for those that wait here or for room. Tracks them first.
+    template <class Use>
+    void for_each_request(Use use) {
+        track_plain();
+        for_each_in_flight(use);
+        for (const request& r : limit_.waiting()) use(r);
+        static_cast<void>(queue_.any_of([&use](const request& r) {
+            use(r);
+            return false;
+        }));
     }
     /// The request was given up, and its reply will be discarded. Returns whether the node may still run it.
     bool abandon(request& r) noexcept;
@@ -362,6 +377,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] replica_listener* replicas_asked_by() const noexcept { return asks_replicas_; }
     /// Whether a command that is written now follows all requests that were submitted.
     [[nodiscard]] bool has_written_all() const noexcept { return ready() && !queue_.is_parked() && queue_.empty(); }
+    [[nodiscard]] write_history& history() noexcept { return history_; }
     /// Writes a command of that listener. Requires has_written_all().
     void ask_replicas(std::string_view bytes);
     /// The reply to the last of them is not due before `until`.
@@ -427,7 +443,12 @@ class connection final : public std::enable_shared_from_this<connection>,
                !context_.is_sentinel(node_);
     }
     [[nodiscard]] bool wants_tracking() const noexcept {
-        return context_.cache() != nullptr && is_common() && !context_.is_sentinel(node_);
+        return context_.cache() != nullptr && is_common() && !context_.is_sentinel(node_) &&
+               !withholds(command_id::client_caching) && !withholds(command_id::pttl);
+    }
+    /// Whether the node would close the connection at this question of the client.
+    [[nodiscard]] bool withholds(command_id question) const noexcept {
+        return context_.connect_state_of(node_).questions.withholds(question, io::clock::now());
     }
     /// The socket has reached the node: begins the handshake.
     void greet() { handshake_.begin(); }
@@ -477,6 +498,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     void greet_again();
     void dial_again() noexcept;
     void ended(std::error_code ec) noexcept;
+    [[nodiscard]] bool blame_question(io::time_point now) noexcept;
     void shut_down() noexcept;
     // The connector and the liveness_check share one timer, since only one needs it at a time.
     void on_due(io::time_point now) noexcept override;
@@ -568,6 +590,7 @@ class connection final : public std::enable_shared_from_this<connection>,
     connector connector_{*this, context_, *this, socket_};
     connection_record record_{*this, context_, mux_, out_};
     cache_tracking tracking_{*this, context_, out_};
+    write_history history_{*this, context_, mux_, out_, queue_};
     request_writer writer_{*this, context_, liveness_, mux_, out_, queue_, record_, tracking_};
     handshaker handshake_{*this, context_, mux_, socket_, out_, writer_.transactions()};
     liveness_check liveness_{*this, context_, *this, mux_, out_, queue_, handshake_, pushes_};

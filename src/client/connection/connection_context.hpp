@@ -29,6 +29,7 @@
 #include "protocol/connect_command.hpp"
 #include "protocol/greeting_memory.hpp"
 #include "routing/question_memory.hpp"
+#include "routing/replication/offset_memory.hpp"
 #include "routing/router.hpp"
 
 #include <valkeyxx/config.hpp>
@@ -71,9 +72,16 @@ struct node_connect_state {
     protocol::address_memory<io::address> addresses;
     protocol::greeting_memory words;
     routing::question_memory questions;
+    routing::offset_memory offsets;
     std::optional<bool> in_cluster;  ///< as the last reply to HELLO has said
     /// As the last handshake has found: see protocol::handshake::may_be_proxy(). nullopt: there was none.
     std::optional<bool> may_be_proxy;
+
+    /// Whether this question of the client is not sent, since the node would close the connection.
+    [[nodiscard]] bool withholds(command_id what, io::time_point now) const noexcept {
+        return routing::is_optional_question(what) &&
+               ((may_be_proxy == true && words.is_strict()) || questions.withholds(what, now));
+    }
 };
 
 class connection_context : public std::enable_shared_from_this<connection_context> {
@@ -235,6 +243,17 @@ class connection_context : public std::enable_shared_from_this<connection_contex
         finished(r, nullptr);
         r.on_text(std::move(text));
     }
+    /// Whether this question of the client is sent alone: see routing::question_memory.
+    [[nodiscard]] bool goes_alone(command_id what, routing::node_id node) {
+        const bool has_users = router().ready() && !is_sentinel(node);
+        const bool is_untried = layout() == detail::layout::one_server || (has_users && !any_node_.has_reply(what));
+        return connect_state_of(node).questions.goes_alone(what, is_untried);
+    }
+    /// The node has replied to such a question, if only with an error.
+    void note_reply(command_id what, routing::node_id node) {
+        connect_state_of(node).questions.replied(what);
+        any_node_.replied(what);
+    }
     /// Plain requests have got their replies.
     /// @param bytes  size of the requests
     void answered(std::size_t requests, std::size_t bytes) noexcept { admission_.leave(requests, bytes); }
@@ -304,6 +323,7 @@ class connection_context : public std::enable_shared_from_this<connection_contex
         std::shared_ptr<connection_context> self;
         std::unique_ptr<reply_cache> cache;
     } of_parent_;
+    routing::question_memory any_node_;
 };
 
 }  // namespace valkeyxx::clients

@@ -206,15 +206,18 @@ inline void connection::take(reply_view reply) {
             answer(entry.owner, reply);
             return;
         case protocol::entry_kind::question:
-            if (entry.owner != nullptr)
-                context_.connect_state_of(node_).questions.replied(entry.owner->facts().info->id);
+            if (entry.owner != nullptr) context_.note_reply(entry.owner->facts().info->id, node_);
             answer(entry.owner, reply);
             return;
         case protocol::entry_kind::replicas:
             liveness_.end_block_at(position);
             if (asks_replicas_ != nullptr) asks_replicas_->answered(reply);
             return;
+        case protocol::entry_kind::history:
+            history_.answered(reply);
+            return;
         case protocol::entry_kind::last_id:
+            context_.note_reply(command_id::xrevrange, node_);
             writer_.blocking().last_id_reply(reply);
             return;
         case protocol::entry_kind::blocking:
@@ -266,9 +269,11 @@ inline void connection::take(reply_view reply) {
             }
             return;
         case protocol::entry_kind::caching:
+            context_.note_reply(command_id::client_caching, node_);
             tracking_.caching_reply(reply);
             return;
         case protocol::entry_kind::expiry:
+            context_.note_reply(command_id::pttl, node_);
             tracking_.expiry_reply(reply);
             return;
         case protocol::entry_kind::withdrawn:
@@ -280,7 +285,8 @@ inline void connection::take(reply_view reply) {
 void connection::blocking_reply(request* whose, reply_view reply) {
     liveness_.end_block();
     if (whose == nullptr || !reply.is_null()) {
-        answer(whose, reply);
+        std::vector<resp::node> room;
+        answer(whose, whose != nullptr && whose->wire.blocking ? whose->wire.blocking->result_in(reply, room) : reply);
         return;
     }
     limit_.leave(whose->wire_size());

@@ -49,7 +49,7 @@ class reporter {
     void attach(const monitor& client) noexcept;
 
     /// Warnings that a client gives only once.
-    enum class once : std::uint8_t { settings, no_cache, no_cluster };
+    enum class once : std::uint8_t { settings, no_cache, no_cluster, no_offsets };
     /// True for the first caller among the lanes of a client with an observer.
     [[nodiscard]] bool is_first(once what) const noexcept;
     /// For the lanes of a client, before they are used.

@@ -51,7 +51,7 @@ struct unread_replies;
 struct caller {
     std::uint64_t since = 0;              ///< the number of its first command; 0: none yet
     std::uint32_t waiting = 0;            ///< how many of its commands wait for a retry, or for others of this caller
-    std::uint32_t once = 0;               ///< how many of its calls in a once_order have no result yet
+    std::uint32_t once = 0;               ///< how many places its calls have in the once_order
     std::uint32_t awaiting_topology = 0;  ///< how many of its commands are in the topology_queue
     /// The number of its last write whose deadline has passed after it was sent; 0: none. The server may still run it.
     std::uint64_t timed_out = 0;
@@ -185,7 +185,9 @@ class request : public timed,
         routing::node_id waits_for = routing::no_node;  ///< the node for which its holder keeps it
         bool named : 1 = false;  ///< it takes effect once under a user's name, so another call may have run it
         bool has_unnamed_keys : 1 = false;  ///< for the cache: see features::changed_keys::unnamed
-        /// It waits since it has got NOSCRIPT, or is a read that has run before such a request.
+        bool follows_write : 1 = false;     ///< for the cache: a write of the client for its keys is in progress
+        bool holds_keys : 1 = false;  ///< while it waits in the retry_queue, later requests for its keys wait, too
+        /// It waits after a refusal as in lost_scripts.hpp, or is a read that has run before such a request.
         bool lacks_script : 1 = false;
         bool behind_lost_script : 1 = false;             ///< it was in flight when an earlier request got NOSCRIPT
         bool after_multi : 1 = false;                    ///< of its session: the server only queues it
@@ -362,6 +364,10 @@ class request : public timed,
     [[nodiscard]] bool is_wrapped() const noexcept { return facts_.how == handling::once_script; }
     /// Whether it is sent for another request.
     [[nodiscard]] bool is_part() const noexcept { return part_; }
+    /// Whether an asynchronous client keeps its order with other calls. A pattern waits for each reply instead.
+    [[nodiscard]] bool keeps_order_with_calls() const noexcept {
+        return route.attempt.is_ordered() && !facts_.info->has(command_flags::of_pattern);
+    }
     [[nodiscard]] bool has_caller() const noexcept { return order.caller != nullptr; }
     /// Whether other commands of its caller wait for a retry.
     [[nodiscard]] bool has_waiting_siblings() const noexcept { return has_caller() && order.caller->waiting != 0; }
@@ -446,6 +452,7 @@ class request : public timed,
         order.early_reply.reset();
         order.barrier = order.late_write = 0;
         order.named = order.lacks_script = order.behind_lost_script = order.after_multi = false;
+        order.follows_write = order.holds_keys = false;
         waited = {};
         at_end.remove(on_end::tell_node);
         room.counted = false;

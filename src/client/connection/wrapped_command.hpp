@@ -3,33 +3,43 @@
 // format of its replies. Requires the engine's lock.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 
 #include "routing/node_id.hpp"
+#include "routing/retry/order_key.hpp"
 
 #include <valkeyxx/value.hpp>
 
 namespace valkeyxx::clients {
 
+class request;
+
 class wrapped_command {
   public:
     // --- sending ---
 
-    struct script_call {
-        std::string_view digest;  ///< of the script
-        std::string_view bytes;   ///< of the request that calls the script by this digest
-    };
-    /// Returns the next attempt, which is written at once. @param protocol  2 or 3
-    [[nodiscard]] virtual script_call begin_attempt(routing::node_id node, int protocol) = 0;
-    /// The same attempt with the text of the script, in two pieces.
-    [[nodiscard]] virtual std::pair<std::string, std::string_view> with_script() const = 0;
-    /// From now on, the server runs this command only after `earlier`. Both objects must have the same type.
-    virtual void run_after(const wrapped_command& earlier) = 0;
+    /// Of the script.
+    [[nodiscard]] virtual std::string_view digest() const = 0;
+    /// Returns the next attempt in two pieces, which are written at once.
+    /// @param protocol  2 or 3
+    /// @param is_whole  with the text of the script instead of its digest
+    [[nodiscard]] virtual std::array<std::string_view, 2> begin_attempt(routing::node_id node, int protocol,
+                                                                        bool is_whole) = 0;
+
+    // --- order ---
+
+    /// Those of the user's command, each once.
+    [[nodiscard]] virtual std::span<const routing::key_id> keys() const noexcept = 0;
+    /// The wrapped requests that the server must have run before it runs this one: see once_order. Valid until the next
+    /// call.
+    [[nodiscard]] virtual std::span<const request* const> earlier() = 0;
 
     // --- replies ---
 
@@ -41,6 +51,7 @@ class wrapped_command {
     enum class next_step : std::uint8_t {
         as_usual,    ///< The error means the same as for any command.
         start_over,  ///< Another attempt can succeed.
+        in_order,    ///< The same, but not after a later call for its keys: see lost_scripts.hpp.
         not_run,     ///< The request fails without having run.
     };
     /// Called for each error reply and each refusal.
@@ -51,9 +62,10 @@ class wrapped_command {
     enum class effect : std::uint8_t {
         none,            ///< Nothing has changed, so there is nothing to confirm.
         replicated,      ///< WAIT counts for the command.
+        perhaps_none,    ///< WAIT may not count, and the reply may depend on the writes of others.
         not_replicated,  ///< The command has run earlier, and WAIT would not count for it. It has to be sent again.
     };
-    [[nodiscard]] virtual effect effect_of(reply_view reply) const noexcept = 0;
+    [[nodiscard]] virtual effect effect_of(reply_view reply) noexcept = 0;
     /// The last attempt has its reply, and the request will be sent again.
     virtual void repeats_after_reply() = 0;
     /// Replicas have not confirmed the last attempt. @param reply  nullptr: it is no aggregate

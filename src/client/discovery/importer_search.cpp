@@ -21,6 +21,8 @@ void importer_search::start(const topology::view& reported) {
         const reply_view list = answer ? *answer : reply_view{};
         found_.take_list(list, view_->map);
         unlisted_ = features::unlisted_nodes(*view_, list);
+        const std::string& teller = engine_.router().host_of(view_->told_by);
+        for (endpoint& replica : unlisted_.new_replicas) replica = engine_.router().meant(replica, teller);
     };
     ask({reported.told_by}, patience(), read, [this] { has_list_ ? ask_candidates() : done_(false); });
 }

@@ -4,12 +4,14 @@
 #include <new>
 #include <utility>
 
+#include <array>
 #include "client/engine/engine.hpp"
 #include "client/engine/requests/internal_query.hpp"
+#include "routing/question_memory.hpp"
 
 namespace valkeyxx::clients {
 
-// All queries to one sentinel. They are sent in one write, and again in each round.
+// All queries to one sentinel. They are usually sent in one write, and again in each round.
 class sentinel_queries::sentinel_query final {
   public:
     sentinel_query(sentinel_queries& of, endpoint sentinel, routing::node_id node)
@@ -29,7 +31,11 @@ class sentinel_queries::sentinel_query final {
         problem_.clear();
         refusal_.reset();
         lost_connection_ = false;
+        old_connection_ = of_.engine_.nodes().mark_of(node_);
         open_ = questions_.size();
+        deadline_ = deadline;
+        is_one_by_one_ = std::ranges::any_of(records_, &routing::question_record::is_suspect);
+        if (is_one_by_one_) return ask_next();
         for (const auto& q : questions_) q->ask(deadline);
     }
 
@@ -43,6 +49,30 @@ class sentinel_queries::sentinel_query final {
     bool lost() noexcept { return std::exchange(answered_, false); }
 
   private:
+    void ask_next() noexcept {
+        const std::size_t next = questions_.size() - open_;
+        if (!records_[next].is_withheld(io::clock::now())) return questions_[next]->ask(deadline_);
+        try {
+            take(topology::sentinel_questions[next], routing::not_asked());
+        } catch (const std::bad_alloc&) {
+            lost_ = true;
+        }
+        --open_;
+        ask_next();  // The last question is never withheld.
+    }
+
+    void remember(topology::sentinel_question what, const result<reply_view>& answer) noexcept {
+        if (what == topology::sentinel_question::address) return;
+        const auto index =
+            std::ranges::find(topology::sentinel_questions, what) - std::begin(topology::sentinel_questions);
+        routing::question_record& record = records_[static_cast<std::size_t>(index)];
+        if (answer || answer.error() == errc::server_error) {
+            record.replied();
+        } else if (answer.error() == errc::connection_lost && answer.error().may_have_run()) {
+            record.hung_up(io::clock::now(), io::clock::now());
+        }
+    }
+
     // Each answer counts, also if there is no memory to read it: otherwise, this sentinel would not be asked again.
     void answered(topology::sentinel_question what, const result<reply_view>& answer) noexcept {
         try {
@@ -50,12 +80,17 @@ class sentinel_queries::sentinel_query final {
         } catch (const std::bad_alloc&) {
             lost_ = true;
         }
-        if (--open_ == 0) all_answered();
+        remember(what, answer);
+        if (--open_ != 0) return is_one_by_one_ ? ask_next() : void();
+        if (!answer && answer.error() == errc::timed_out && node_connections::close_if_silent(old_connection_))
+            lost_connection_ = true;
+        all_answered();
     }
     void take(topology::sentinel_question what, const result<reply_view>& answer) {
         if (answer) {
             const auto read = topology::read_answer(what, *answer, report_);
-            if (!read) complain(read.error().text());
+            if (!read && what == topology::sentinel_question::address) complain(read.error().text());
+            if (!read && what == topology::sentinel_question::state) report_.tells_state = false;
             // It does not monitor the service.
             const bool useless = what == topology::sentinel_question::address && !report_.primary;
             if (useless && !of_.reader_.shares(node_))
@@ -65,7 +100,7 @@ class sentinel_queries::sentinel_query final {
             using topology::sentinel_question;
             const error& why = answer.error();
             const routing::query_outcome outcome = routing::outcome_of(answer);
-            const bool may_not = outcome == routing::query_outcome::denied;
+            const bool may_not = routing::is_declined(outcome) && !why.text().starts_with("ERR No such master");
             const bool without = may_not || (what == sentinel_question::myid && routing::has_reply(outcome));
             if (what == sentinel_question::state && may_not) report_.tells_state = false;
             if (what == sentinel_question::address || !without) complain(why);
@@ -109,6 +144,10 @@ class sentinel_queries::sentinel_query final {
     topology::sentinel_report report_;
     std::string problem_;
     std::optional<error> refusal_;
+    std::array<routing::question_record, std::size(topology::sentinel_questions)> records_;
+    io::time_point deadline_{};
+    bool is_one_by_one_ = false;      // one of the questions may end the connection
+    connection_mark old_connection_;  // was ready before the queries
     std::size_t open_ = 0;
     std::uint64_t round_ = 0;
     bool answered_ = false;  // the last queries

@@ -29,7 +29,7 @@ struct sentinel_answer {
     std::optional<error> refusal = {};  ///< the sentinel's error reply, if that is the problem
     bool listening = false;             ///< announcements are being received from at least one sentinel
     bool is_silent = false;             ///< the problem is that it was not reached
-    bool lost_connection = false;       ///< it is silent because its connection has ended
+    bool lost_connection = false;       ///< it is silent on a connection that has ended, so a new one may work
 };
 
 class sentinel_queries final {

@@ -161,7 +161,7 @@ void sentinel_updater::told(sentinel_answer answer) {
         answer.problem.empty() && discovery_.found() && answer.report.state.epoch > discovery_.found()->epoch;
     const bool is_too_old =
         outdated && !has_change && (answer.round < first_recent_round_ || discovery_.awaits(answer.sentinel));
-    if (is_too_old || (answer.lost_connection && discovery_.takes_second_try(answer.sentinel))) {
+    if (is_too_old || (answer.lost_connection && discovery_.takes_second_try(answer.sentinel, now))) {
         ask(answer.sentinel, now);
         return;
     }
@@ -243,11 +243,17 @@ void sentinel_updater::verify(const endpoint& candidate, io::time_point now) {
                          "too many different addresses were reported");
     if (!verifying_.try_emplace(candidate, ++verifications_).second) return;
     try {
-        engine_.queries().ask(node, routing::query_of(routing::question::role),
-                              now + std::min<io::clock::duration>(engine_.settings().connect_timeout, longest_question),
-                              [this, candidate, number = verifications_](const auto& answer) {
-                                  role_answered(candidate, number, answer);
-                              });
+        engine_.queries().ask(
+            node, routing::query_of(routing::question::role),
+            now + std::min<io::clock::duration>(engine_.settings().connect_timeout, longest_question),
+            [this, candidate, number = verifications_, old = engine_.nodes().mark_of(node)](const auto& answer) {
+                if (!answer && answer.error() == errc::timed_out && !stopped_ &&
+                    node_connections::close_if_silent(old)) {
+                    verifying_.erase(candidate);
+                    return carry_out([&] { advance(io::clock::now()); });  // It is asked again.
+                }
+                role_answered(candidate, number, answer);
+            });
     } catch (const std::bad_alloc&) {
         verifying_.erase(candidate);
         throw;

@@ -40,6 +40,7 @@ engine::engine(io::context& loop, config settings, detail::server_kind servers, 
              router(),
              timers(),
              {.one_shard = one_shard(),
+              .writes_follow_once_calls = runs_once() && !has_waiters(),
               .at_least_once = this->settings().repeat == repeat_policy::at_least_once,
               .recheck = this->settings().retry_delay}},
       topology_{*this, servers} {

@@ -14,26 +14,37 @@ std::chrono::milliseconds time_left(io::time_point deadline) noexcept {
     return std::min(std::chrono::duration_cast<std::chrono::milliseconds>(deadline - io::clock::now()), longest_call);
 }
 
-auto once_attempts::begin_attempt(routing::node_id node, int protocol) -> script_call {
+std::array<std::string_view, 2> once_attempts::begin_attempt(routing::node_id node, int protocol, bool is_whole) {
     // A request may run this long after its deadline, so that small differences between the clocks do not matter.
     constexpr std::chrono::milliseconds tolerance{100};
+    history_ = history_of(node);
     dialogue_.begin_attempt(
         {.node = node,
          .latest = io::unix_time() + time_left(place_.whole->deadline()) + once_of(engine_).ahead(node) + tolerance,
          .protocol = protocol,
-         .in_order = once_order::follows(place_),
          .in_doubt = place_.call->may_have_run_before(),
-         .may_be_proxy = engine_.connect_state_of(node).may_be_proxy == true});
-    return {.digest = dialogue_.script().digest, .bytes = dialogue_.bytes()};
+         .may_be_proxy = engine_.connect_state_of(node).may_be_proxy == true,
+         .history = history_});
+    once_calls::attempt_room& room = once_of(engine_).room;
+    room.records.clear();
+    for (const request* const call : earlier()) {
+        const auto& other = static_cast<const once_attempts&>(*call->wrapped());
+        room.records.push_back(other.mark_ ? other.mark_.get() : &other.dialogue_.request().record());
+    }
+    names_others_ = !room.records.empty();
+    const features::once_head head{
+        .earlier = room.records, .mark = mark_.get(), .has_keys = dialogue_.passes_keys(), .is_whole = is_whole};
+    return {dialogue_.request().head(head, dialogue_.script(), room.head), dialogue_.request().tail()};
 }
 
-std::pair<std::string, std::string_view> once_attempts::with_script() const {
-    auto whole = features::with_script(dialogue_.bytes(), dialogue_.script());
-    return {std::move(whole.head), whole.tail};
+std::size_t once_attempts::history_of(routing::node_id node) const noexcept {
+    return engine_.connect_state_of(node).offsets.history();
 }
 
-void once_attempts::run_after(const wrapped_command& earlier) {
-    dialogue_.request().run_after(static_cast<const once_attempts&>(earlier).dialogue_.request());
+std::span<const request* const> once_attempts::earlier() {
+    std::vector<const request*>& calls = once_of(engine_).room.calls;
+    place_.find_earlier(calls);
+    return calls;
 }
 
 std::optional<std::string_view> once_attempts::refusal_in(reply_view reply) noexcept try {
@@ -43,35 +54,44 @@ std::optional<std::string_view> once_attempts::refusal_in(reply_view reply) noex
 }
 
 bool once_attempts::is_refusal(std::string_view error) const noexcept {
-    return features::is_refusal_of_script(error);
+    return features::is_refusal_of_script(error) || features::is_without_scripts(error) ||
+           error.starts_with("CROSSSLOT ");
 }
 
-// Another attempt helps if the clocks differ, if the request has another form now, or if the call before it has not
-// run.
+// Another attempt helps if the clocks differ, if the server has another history than when it answered the call, if the
+// request has another form now, or if the call before it has not run.
 auto once_attempts::refused(std::string_view error) -> next_step {
     const request& call = *place_.call;
+    refused_on_.reset();
     const bool has_changed = dialogue_.refused(error);
     const auto clock = features::read_clock_error(error);
     if (clock) once_of(engine_).learn_clock(call.route.attempt.at(), *clock - io::unix_time());
-    if (clock || has_changed || (features::is_order_error(error) && call.has_caller())) return next_step::start_over;
+    const bool has_lost_it = features::is_gone_error(error) && history_of(call.route.attempt.at()) != history_;
+    if (clock || has_lost_it) return next_step::start_over;
+    // An earlier call for several slots may have its record where a proxy does not let this one look.
+    if (has_changed || features::is_order_error(error) || (names_others_ && error.starts_with("CROSSSLOT ")))
+        return next_step::in_order;
+    refused_on_.emplace(*call.wire.on);
     // If it skips its record, the once_call then sends the command without one.
-    const bool skips_record = features::skips_record_after(call.facts(), error);
+    const bool skips_record = features::skips_record_after(call.facts(), is_safe_, error);
     return (skips_record || features::is_proxy_error(error)) && !call.may_have_run_before() ? next_step::not_run
                                                                                             : next_step::as_usual;
 }
 
 // While the server refuses writes, it does not write the record again, so WAIT would count for nothing.
-auto once_attempts::effect_of(reply_view reply) const noexcept -> effect {
+auto once_attempts::effect_of(reply_view reply) noexcept -> effect {
+    history_ = history_of(place_.call->answered_by());
     const auto status = features::status_of(reply);
     const bool is_refused = status == features::once_status::refused;
     if (features::has_not_renewed(reply) || (is_refused && place_.call->waited.has_run)) return effect::not_replicated;
-    const bool has_not_run = !status || is_refused || (is_single() && features::reply_in(reply).is_error());
+    if (is_refused) return effect::perhaps_none;  // a script that has got by without writes
+    const bool has_not_run = !status || (is_single() && features::reply_in(reply).is_error());
     return has_not_run ? effect::none : effect::replicated;
 }
 
 void once_attempts::repeats_after_reply() {
     unconfirmed_.reset();
-    dialogue_.answered(place_.call->answered_by());
+    dialogue_.answered(place_.call->answered_by(), history_);
 }
 
 // Without the record, the client cannot tell whether the server still has the effect of the write.

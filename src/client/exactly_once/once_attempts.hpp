@@ -4,8 +4,10 @@
 
 #include <chrono>
 #include <memory>
+#include <optional>
 #include <utility>
 
+#include "client/connection/connection_mark.hpp"
 #include "client/connection/wrapped_command.hpp"
 #include "client/engine/order/once_order.hpp"
 #include "features/exactly_once/once_dialogue.hpp"
@@ -25,22 +27,43 @@ class once_attempts final : public wrapped_command {
     /// The result of the script, if replicas have not confirmed the last attempt; otherwise nullptr.
     [[nodiscard]] const value* unconfirmed_result() const noexcept { return unconfirmed_.get(); }
 
-    [[nodiscard]] script_call begin_attempt(routing::node_id node, int protocol) override;
-    [[nodiscard]] std::pair<std::string, std::string_view> with_script() const override;
-    void run_after(const wrapped_command& earlier) override;
+    /// For a call with a name: see features::once_head::mark.
+    void set_mark(features::once_record mark) { mark_ = std::make_unique<features::once_record>(std::move(mark)); }
+    /// The write is safe to repeat: see features::skips_record_after().
+    void allow_repeats() noexcept { is_safe_ = true; }
+    [[nodiscard]] bool is_safe_to_repeat() const noexcept { return is_safe_; }
+    /// The last refusal was one that another attempt in this form cannot avoid.
+    [[nodiscard]] bool is_refused() const noexcept { return refused_on_.has_value(); }
+    /// The connection of that refusal; nullptr: it has ended.
+    [[nodiscard]] std::shared_ptr<connection> refused_on() const noexcept {
+        return refused_on_ ? refused_on_->open() : nullptr;
+    }
+
+    [[nodiscard]] std::string_view digest() const override { return dialogue_.script().digest; }
+    [[nodiscard]] std::array<std::string_view, 2> begin_attempt(routing::node_id node, int protocol,
+                                                                bool is_whole) override;
+    [[nodiscard]] std::span<const routing::key_id> keys() const noexcept override { return dialogue_.request().keys(); }
+    [[nodiscard]] std::span<const request* const> earlier() override;
     [[nodiscard]] std::optional<std::string_view> refusal_in(reply_view reply) noexcept override;
     [[nodiscard]] bool is_refusal(std::string_view error) const noexcept override;
     [[nodiscard]] next_step refused(std::string_view error) override;
-    [[nodiscard]] effect effect_of(reply_view reply) const noexcept override;
+    [[nodiscard]] effect effect_of(reply_view reply) noexcept override;
     void repeats_after_reply() override;
     void not_confirmed(std::unique_ptr<value> reply) noexcept override { unconfirmed_ = std::move(reply); }
     [[nodiscard]] bool is_loss(std::string_view error) const noexcept override;
 
   private:
+    [[nodiscard]] std::size_t history_of(routing::node_id node) const noexcept;
+
     engine& engine_;
     const once_order::place& place_;
     features::once_dialogue dialogue_;
     std::unique_ptr<value> unconfirmed_;
+    std::unique_ptr<features::once_record> mark_;
+    std::optional<connection_mark> refused_on_;
+    std::size_t history_ = 0;    // of the node, at the last attempt or reply: see offset_memory::history()
+    bool names_others_ = false;  // the last attempt does
+    bool is_safe_ = false;
 };
 
 /// The time until the deadline, but at most a day.

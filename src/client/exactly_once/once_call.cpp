@@ -8,6 +8,7 @@
 
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
+#include "client/engine/order/lost_scripts.hpp"
 #include "client/exactly_once/once_calls.hpp"
 #include "features/exactly_once/once_replies.hpp"
 #include "routing/request_text.hpp"
@@ -60,11 +61,11 @@ features::once_dialogue once_call::dialogue_for(features::once_form how,
         .kept_for = std::max({least_kept, 4 * time_left(whole_.deadline()), name != nullptr ? name->kept_for : 0ms})};
     if (!features::is_script(how)) {
         const std::size_t most = features::most_packed({settings.max_reply_bytes, settings.max_reply_values});
-        return {{how, record, commands, most}, nullptr, record.kept_for, name != nullptr};
+        return {{how, record, commands, most}, nullptr, name != nullptr};
     }
     const auto script = once_of(engine_).script_with(routing::words_of(commands.front().bytes)[1]);
     const auto database = static_cast<std::uint64_t>(settings.database);
-    return {{how, record, commands, database, *script}, script, record.kept_for, name != nullptr};
+    return {{how, record, commands, database, *script}, script, name != nullptr};
 }
 
 once_call::~once_call() {
@@ -79,10 +80,22 @@ void once_call::start() {
     call_.inherit(whole_);
     once_of(engine_).need_least_replicas(call_);
     call_.insist_on_primary();  // a group may begin with a read, and the record is written in any case
-    engine_.order().once_calls().enter(place_);
+    enter_order();
     call_.set_command(dialogue_.request().bytes(), call_.facts());
     if (features::is_group(dialogue_.form())) engine_.count_commands(std::ssize(commands_) - 1);
     engine_.submit(call_);
+}
+
+void once_call::enter_order() {
+    const bool by_key =
+        !engine_.has_waiters() && !whole_.own().apart() && !whole_.facts().info->has(command_flags::of_pattern);
+    const bool is_followed_anyway = engine_.runs_once() && call_.is_confirmed();
+    engine_.order().once_calls().enter(place_, by_key, attempts_.is_safe_to_repeat() && !is_followed_anyway);
+    if (!call_.order.named || attempts_.earlier().empty()) return;
+    features::once_records& records = once_of(engine_).records;
+    reserved_ = records.take(whole_.facts().slot);
+    has_record_ = true;
+    attempts_.set_mark({.name = records.name_of(reserved_), .number = reserved_.number});
 }
 
 void once_call::leave_order() noexcept {
@@ -139,7 +152,7 @@ void once_call::replied(child_request& child, reply_view result) noexcept {
 
 void once_call::deliver(reply_view reply) noexcept {
     const bool is_script = features::is_script(dialogue_.form());
-    if (has_record_ && features::wire_size(reply) >= least_trimmed) trim_record();
+    if (!call_.order.named && features::wire_size(reply) >= least_trimmed) trim_record();
     std::vector<resp::node> room;
     try {
         if (reply.is_error()) {
@@ -157,35 +170,53 @@ void once_call::deliver(reply_view reply) noexcept {
     whole_.on_reply(reply);
 }
 
-void once_call::make_record_optional() noexcept {
-    optional_since_ = once_of(engine_).requests_so_far();
-    if (dialogue_.form() == features::once_form::transaction && !whole_.own().apart())
+void once_call::make_record_optional(bool is_safe) noexcept {
+    is_optional_ = true;
+    if (is_safe) {
+        attempts_.allow_repeats();
+    } else if (dialogue_.form() == features::once_form::transaction && !whole_.own().apart()) {
         once_of(engine_).trial.begin(call_);
+    }
 }
 
 bool once_call::does_without_record(const error& why) noexcept {
     const bool is_for_one_command = !dialogue_.beside_refusal().view().is_null();  // of a transaction
-    if (optional_since_ == 0 || is_for_one_command) return false;
-    const bool is_moving = !why.may_have_run() && features::skips_record_after(whole_.facts(), why.text());
-    if (!is_moving && !once_of(engine_).note_refusal(whole_, why)) return false;
-    if (whole_.has_caller()) return false;  // later commands of its pipeline may have run
-    const bool has_order = !whole_.facts().info->has(command_flags::of_pattern) && !whole_.own().apart();
-    if (has_order && !once_of(engine_).trial.is_for(call_) && !once_of(engine_).can_restart_in_order(optional_since_))
-        return false;
+    if (!is_optional_ || !attempts_.is_refused() || is_for_one_command || engine_.closed()) return false;
+    const bool is_safe = attempts_.is_safe_to_repeat();
+    const bool skips = !why.may_have_run() && features::skips_record_after(whole_.facts(), is_safe, why.text());
+    if (!skips && !once_of(engine_).note_refusal(whole_, why)) return false;
     try {
-        auto again = std::make_unique<child_request>(engine_, *this);
-        again->take_over(whole_, whole_.facts());
-        again->facts().route = route_;
-        again->order.without_record = true;
-        once_of(engine_).need_least_replicas(*again);
-        unrecorded_ = std::move(again);
+        unrecorded_ = std::make_unique<child_request>(engine_, *this);
+        unrecorded_->take_over(whole_, whole_.facts());
     } catch (const std::bad_alloc&) {
         return false;  // it fails with the refusal
     }
-    engine_.count_commands(-1);
     sent_ = unrecorded_.get();
+    sent_->facts().route = route_;
+    sent_->order.without_record = true;
+    if (!is_safe) once_of(engine_).need_least_replicas(*sent_);
+    leave_order();
     once_of(engine_).trial.end(call_);
-    engine_.submit(*sent_);
+    engine_.proceed(*sent_, [&] {
+        if (!keep_order(*sent_, why)) return;
+        engine_.count_commands(-1);
+        engine_.dispatcher().start(*sent_);  // It takes the room of the refused request.
+    });
+    return true;
+}
+
+// Later commands may be on the connection already. They are treated as after a lost script.
+bool once_call::keep_order(child_request& again, const error& why) {
+    again.route.attempt = call_.route.attempt;
+    again.route.last_error = why;
+    const std::shared_ptr<connection> on = attempts_.refused_on();
+    if (!on || !again.route.attempt.is_ordered()) return true;
+    again.wire.on = on.get();
+    if (engine_.order().is_overtaken(again)) return false;
+    if (again.has_caller()) engine_.order().refused(again);
+    again.order.behind_lost_script = call_.order.behind_lost_script;
+    if (!wait_for_later_calls(engine_, again)) return false;
+    again.order.behind_lost_script = false;
     return true;
 }
 
@@ -212,7 +243,7 @@ void once_call::failed(child_request& child, error why) noexcept {
     } catch (const std::bad_alloc&) {
         // The error lacks the name, or the reads fail with the writes.
     }
-    if (has_record_ && why == errc::protocol_error) {  // the reply is above the limits
+    if (!call_.order.named && why == errc::protocol_error) {  // the reply is above the limits
         answered_by_ = call_.answered_by();
         trim_record();
     }

@@ -23,7 +23,8 @@ class once_call final : public substitute, public child_request::parent {
     ~once_call() override;
 
     /// If the user has no right to the record, the command or transaction is sent as it is.
-    void make_record_optional() noexcept;
+    /// @param is_safe  see features::is_safe_write()
+    void make_record_optional(bool is_safe) noexcept;
     /// If the writes of a group are refused or not confirmed, `into` gets the replies before the request gets the
     /// error.
     void keep_replies_in(std::optional<value>& into) noexcept { replies_ = &into; }
@@ -47,6 +48,9 @@ class once_call final : public substitute, public child_request::parent {
     void keep_replies(reply_view replies);
     // True: the whole request has been sent without a record.
     [[nodiscard]] bool does_without_record(const error& why) noexcept;
+    // False: it has failed, since a later write may have run.
+    [[nodiscard]] bool keep_order(child_request& again, const error& why);
+    void enter_order();
     void fail(error why) noexcept;
     void trim_record() noexcept;
     void leave_order() noexcept;
@@ -55,9 +59,9 @@ class once_call final : public substitute, public child_request::parent {
 
     engine& engine_;
     request& whole_;
-    const key_route route_;  // of the whole request, before it had this substitute
-    bool has_record_;
-    std::uint64_t optional_since_ = 0;  // once_calls::requests_so_far() at its start; 0: the record is required
+    const key_route route_;     // of the whole request, before it had this substitute
+    bool has_record_;           // `reserved_` is its record or its mark
+    bool is_optional_ = false;  // its record
     features::once_records::reservation reserved_;
     once_order::place place_;
     once_attempts attempts_;

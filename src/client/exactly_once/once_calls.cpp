@@ -57,7 +57,9 @@ void once_calls::tell_unsupported(const request& r, const char* why) {
     if (!engine_.report().active() || unsupported_.size() == most) return;
     const auto [name, is_new] = unsupported_.insert(r.name());
     if (!is_new) return;
-    const error reason{errc::invalid_argument, *name + " runs at most once, not exactly once: " + why};
+    const char* const runs =
+        r.facts().repeatable ? " may run twice, not exactly once: " : " runs at most once, not exactly once: ";
+    const error reason{errc::invalid_argument, *name + runs + why};
     engine_.report().tell(&observer::happened,
                           {.name = "once_unsupported", .level = log_level::warning, .why = &reason});
 }
@@ -106,7 +108,8 @@ bool once_calls::note_refusal(const request& r, const error& why) noexcept try {
         tell_unsupported(r, too_old);
         return true;
     }
-    const bool needs_record = least_replicas_for(r.facts()) != 0 && r.facts().how != handling::transaction;
+    const bool needs_record = least_replicas_for(r.facts()) != 0 && r.facts().how != handling::transaction &&
+                              (r.wants(demand::for_group) || !r.facts().repeatable);
     if (needs_record || !features::is_record_refused(why)) return false;
     is_refused_ = true;
     tell_unsupported(r, no_right);

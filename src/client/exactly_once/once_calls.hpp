@@ -13,6 +13,7 @@
 #include "client/exactly_once/record_trial.hpp"
 #include "features/exactly_once/once_groups.hpp"
 #include "features/exactly_once/once_records.hpp"
+#include "features/exactly_once/once_request.hpp"
 #include "features/exactly_once/once_script.hpp"
 
 namespace valkeyxx::clients {
@@ -35,7 +36,7 @@ class once_calls {
     /// The script for a script of the user.
     std::shared_ptr<const features::once_script> script_with(std::string_view program);
 
-    /// Tells the observer that the request runs at most once, if it is the first such one with its name.
+    /// Tells the observer that the request has no record, if it is the first such one with its name.
     void tell_unsupported(const request& r, const char* why);
 
     /// For the error of a request whose record is optional. True: it has not run, since the user has no right to
@@ -44,6 +45,8 @@ class once_calls {
     [[nodiscard]] bool note_refusal(const request& r, const error& why) noexcept;
     void note_record() noexcept { is_refused_ = false; }
     [[nodiscard]] bool leaves_out_optional() const noexcept;
+    /// The same for features::is_safe_write(), whose record is always optional.
+    [[nodiscard]] bool is_refused() const noexcept { return is_refused_; }
     /// The reason for tell_unsupported() in that case.
     static constexpr const char* no_right =
         "the server refuses its record: allow what docs/reference/exactly-once.md lists under Rights";
@@ -63,6 +66,12 @@ class once_calls {
     [[nodiscard]] bool can_restart_in_order(std::uint64_t requests) const noexcept;
     void note_script() noexcept;
 
+    /// For the attempt that is being written.
+    struct attempt_room {
+        std::vector<const request*> calls;
+        std::vector<const features::once_record*> records;
+        std::string head;
+    } room;
     features::once_records records;
     record_trial trial;
 

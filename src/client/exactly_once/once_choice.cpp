@@ -27,24 +27,25 @@ once_call& substitute_once(engine& e, request& r, once_form how, std::span<const
 }
 
 // Returns why the request cannot take effect once; nullptr: it has its substitute.
-const char* try_to_substitute(engine& e, request& r, bool named, bool asked_for) {
+const char* try_to_substitute(engine& e, request& r, bool named, bool asked_for, bool is_safe) {
+    if (is_safe && once_of(e).is_refused()) return once_calls::no_right;
     std::string room;
     const features::once_plan plan{detail::whole_request(r.bytes(), r.memory(), room), r.facts(), named, e.one_shard()};
     if (plan.obstacle() != nullptr) return plan.obstacle();
     if (once_of(e).key_places() == features::key_places::by_proxy) {
         if (const char* const why = plan.obstacle_behind_proxy()) return why;
     }
-    const bool optional = !asked_for && plan.is_optional();
+    const bool optional = is_safe || (!asked_for && plan.is_optional());
     if (optional && once_of(e).leaves_out_optional()) return once_calls::no_right;
     if (optional && plan.form() == once_form::transaction) {
         if (const char* const why = once_of(e).obstacle_for_transactions(r.facts().slot)) {
-            once_of(e).need_least_replicas(r);
+            if (!is_safe) once_of(e).need_least_replicas(r);
             return why;
         }
     }
     auto observed = e.report().follows(r) ? std::vector{&r} : std::vector<request*>{};
     once_call& call = substitute_once(e, r, plan.form(), plan.commands(), std::move(observed), plan.name());
-    if (optional) call.make_record_optional();
+    if (optional) call.make_record_optional(is_safe);
     return nullptr;
 }
 
@@ -61,12 +62,15 @@ bool take_effect_once(engine& e, request& r) {
     if (r.facts().how == handling::transaction && e.settings().once_prefix != features::usual_once_prefix &&
         features::asks_for_outcome(r.bytes()))
         return e.refuse_argument(r, "with config::once_prefix, find_outcome() cannot be part of a transaction");
+    if (r.facts().how == handling::once_record && r.session() == nullptr) once_of(e).need_least_replicas(r);
     const bool named = r.facts().how == handling::named_once;
     const bool asked_for = named || r.facts().how == handling::once || r.wants(demand::exactly_once);
     if ((!asked_for && !e.runs_once()) || r.order.without_record) return true;
     if (named || r.facts().how == handling::once) r.facts().how = handling::ordinary;
     // The parts of a command with a target come here one by one.
-    if (!named && (r.route.substitute || !routing::harmful_twice(r.facts()) || r.own().repeatable())) return true;
+    if (!named && (r.route.substitute || r.own().repeatable())) return true;
+    const bool is_safe = !named && !routing::harmful_twice(r.facts());
+    if (is_safe && !((asked_for || r.is_confirmed()) && features::is_safe_write(r.facts(), r.bytes()))) return true;
 
     const char* why = nullptr;
     if (r.route.session != nullptr) {
@@ -74,9 +78,9 @@ bool take_effect_once(engine& e, request& r) {
     } else if (r.wants(demand::own_target)) {
         why = "its target names the nodes";
     } else {
-        why = try_to_substitute(e, r, named, asked_for);
+        why = try_to_substitute(e, r, named, asked_for, is_safe);
     }
-    if (why == nullptr) return true;
+    if (why == nullptr || is_safe) return true;
     if (asked_for)
         return e.refuse_argument(
             r, std::string{"it cannot take effect exactly once, so leave exactly_once() out: "} + why);

@@ -64,15 +64,25 @@ void scatter::aim_at_all_shards() {
 void scatter::aim_at_members(bool only_replicas) {
     const routing::router& router = engine_.router();
     for (const routing::node_id node : only_replicas ? router.replicas() : router.members()) pin_to(node);
+    const topology::left_out_nodes others = engine_.updater().left_out();
+    for (const endpoint& at : others.new_replicas) {
+        const routing::node_id node = engine_.router().named(at);
+        if (node == routing::no_node || router.serves(node)) continue;
+        destinations_.push_back({.at = router.at(node),
+                                 .node = node,
+                                 .reading = facts_.info->has(command_flags::readonly),
+                                 .is_new_replica = true});
+    }
     if (!engine_.report().active()) return;
-    const std::string text = engine_.updater().left_out().warning_for(facts_.info->name, only_replicas);
+    const std::string text = others.warning_for(facts_.info->name, only_replicas);
     if (!text.empty()) engine_.report().warn("nodes_left_out", errc::unknown_node, text);
 }
 
 // Its slots are with primaries that have parts of their own. The same holds for the keys of a node without slots that
-// has become a replica.
+// has become a replica. A new replica that is not ready counts as left out.
 bool scatter::is_needless(const destination& to, const error& why) const noexcept {
     const routing::router& router = engine_.router();
+    if (to.is_new_replica) return why.server_code() == "LOADING" || why == errc::cannot_connect;
     if (!is_for_all_shards_ || each_ || wait_) return false;
     if (!to.follows_primary) return why.server_code() == "READONLY";
     const auto has_part = [&](routing::node_id primary) {
@@ -369,11 +379,19 @@ void scatter::replied(part& p, reply_view reply) noexcept {
     one_done();
 }
 
+void scatter::warn_of_left_out(const endpoint& replica) noexcept try {
+    const topology::left_out_nodes one{.replicas = {replica}};
+    engine_.report().warn("nodes_left_out", errc::unknown_node, one.warning_for(facts_.info->name, true));
+} catch (const std::bad_alloc&) {
+    // Only the warning is lost.
+}
+
 void scatter::failed(part& p, error why) noexcept {
     const destination by_slot{};
     const destination& to = destinations_.empty() ? by_slot : destinations_[p.index()];
     if (is_needless(to, why)) {
         ++needless_;
+        if (to.is_new_replica) warn_of_left_out(to.at);
         return one_done();
     }
     if (wait_ && to.node != routing::no_node) writes_of(engine_).reported(to.node);

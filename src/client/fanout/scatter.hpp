@@ -47,6 +47,7 @@ class scatter final : public substitute, private child_request::parent {
         routing::node_id node = routing::no_node;  // `no_node`: it is not part of the cluster
         bool follows_primary = false;              // of the node's shard
         bool reading = false;                      // on the connection for reads from replicas
+        bool is_new_replica = false;               // see topology::left_out_nodes
         // For a WAIT that has to run on an exclusive connection:
         connection_mark counts_on = {};
         call_leases* leases = nullptr;
@@ -69,6 +70,7 @@ class scatter final : public substitute, private child_request::parent {
     void aim_at_all_shards();
     void aim_at_members(bool only_replicas);
     [[nodiscard]] bool is_needless(const destination& to, const error& why) const noexcept;
+    void warn_of_left_out(const endpoint& replica) noexcept;
     void aim_at_head_of(std::uint16_t slot);
     void aim_at_reader();
     void pin_to(routing::node_id node);

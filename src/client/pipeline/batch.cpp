@@ -63,7 +63,7 @@ call_options batch::options_of(std::size_t index) const noexcept {
     const call_options all = commands_->options_;
     call_options options = entry.options;
     const bool is_for_all = all.replicas() > options.replicas() || (all.unconfirmed() && options.replicas() == 0);
-    if (is_for_all && routing::may_be_replicated(entry.facts)) options.set_replicas(all.replicas());
+    if (is_for_all && routing::can_be_confirmed(entry.facts)) options.set_replicas(all.replicas());
     if (all.apart() || commands_->own_options_.apart()) options.set_apart();
     return options;
 }

@@ -130,6 +130,13 @@ auto commit_group::load() const noexcept -> amount {
     return all;
 }
 
+void commit_group::for_each_unanswered(const std::function<void(const request&)>& use) const {
+    for (const entry& e : queue_) {
+        if (e.who != nullptr) use(*e.who);
+    }
+    if (current_ != nullptr) current_->on()->for_each_request(use);
+}
+
 // --- the next step ---
 
 bool commit_group::is_due(const entry& e) const noexcept {

@@ -55,6 +55,7 @@ class commit_group final : public side_channel, private request_holder {
     [[nodiscard]] bool is_stalled() const noexcept override;
     [[nodiscard]] bool is_silent() const noexcept override;
     [[nodiscard]] amount load() const noexcept override;
+    void for_each_unanswered(const std::function<void(const request&)>& use) const override;
     [[nodiscard]] std::size_t queued() const noexcept { return queued_; }
     /// One for each connection.
     [[nodiscard]] const std::vector<std::unique_ptr<replica_wait>>& links() const noexcept { return links_; }

@@ -18,12 +18,16 @@ namespace {
 // With fewer, the system calls cost more than the primary gains.
 constexpr std::size_t enough_to_send = 40;
 
-wrapped_command::effect effect_of(const request& write, reply_view reply) noexcept {
+wrapped_command::effect effect_of(const request& write, reply_view reply) {
     if (write.is_wrapped()) return write.wrapped()->effect_of(reply);
-    // After a null, a watched key has changed, or the time to block is over.
+    // After a null, a watched key has changed, the time to block is over, or find_outcome() has found nothing.
     const command_facts& facts = write.facts();
-    const bool has_not_run = reply.is_null() && (facts.how == handling::blocks || facts.info->id == command_id::exec);
-    return has_not_run ? wrapped_command::effect::none : wrapped_command::effect::replicated;
+    if (reply.is_null() &&
+        (facts.how == handling::blocks || facts.how == handling::once_record || facts.info->id == command_id::exec))
+        return wrapped_command::effect::none;
+    const bool is_covered = write.wire.blocking ? write.wire.blocking->has_polled()
+                                                : routing::is_covered_by_wait(facts, write.bytes(), reply);
+    return is_covered ? wrapped_command::effect::replicated : wrapped_command::effect::perhaps_none;
 }
 
 }  // namespace
@@ -84,9 +88,9 @@ void confirmed_writes::begin_write(const request& r) {
 bool confirmed_writes::divert(request& r, const routing::step& s) {
     const bool is_confirmed = r.is_confirmed();
     if (!r.is_from_user() || (s.reading && !is_confirmed)) return false;
-    if (r.terms().stands_alone || s.apart || engine_.apart().runs_apart(r))  // It has a connection of its own.
-        return is_confirmed && r.facts().how == handling::blocks && !offsets_.admits(r, s.node);
-    if (s.reading) {  // The replica that the request names may have been promoted.
+    if (r.terms().stands_alone || s.apart || engine_.apart().runs_apart(r))
+        return false;  // It has a connection of its own.
+    if (s.reading) {   // The replica that the request names may have been promoted.
         engine_.exclusive().send(r, s.node, true, false);
         return true;
     }
@@ -197,7 +201,7 @@ void confirmed_writes::replied(request& write, reply_view reply) noexcept try {
     if (write.at_end.take(on_end::tell_node)) engine_.gate().probe_ended(write, nullptr);
     if (write.at_end.take(on_end::tell_write)) writes_of(engine_).written(write);
     if (write.has_waiting_siblings()) engine_.order().fail_overtaken(write);
-    wait_on(on).keep(write, reply);
+    wait_on(on).keep(write, reply, effect == wrapped_command::effect::replicated);
 } catch (const std::bad_alloc&) {
     write.waited.has_run = true;
     write.move_to(request::place::nowhere);
@@ -234,14 +238,15 @@ bool confirmed_writes::has_other_write(const replica_wait& asking, routing::orde
 // A second run must be passed on to the replicas, and must not undo a later write.
 bool confirmed_writes::may_repeat(const request& write) const noexcept {
     if (engine_.closed() || write.session() != nullptr) return false;
-    if (!routing::is_replicated_each_time(write.facts()) || !engine_.recovery().may_be_retried(write)) return false;
+    if (!engine_.recovery().may_be_retried(write)) return false;
+    if (write.facts().how == handling::once_record) return true;
+    if (!routing::is_replicated_each_time(write.facts())) return false;
     const bool has_no_order = !write.has_caller() && (engine_.has_waiters() || write.own().apart());
     if (write.is_wrapped() || has_no_order) return true;
     return written_.has_begun() && !written_.follow(write.facts(), write.bytes(), write.number());
 }
 
 void confirmed_writes::not_confirmed(request& write, const error& why, bool may_pass) noexcept {
-    if (why == errc::server_error) offsets_.refused_by(write.answered_by());
     if (!may_pass || !may_repeat(write)) {
         if (may_pass && !engine_.closed()) engine_.updater().want(io::clock::now());
         return engine_.fail(write, why, executed::yes);

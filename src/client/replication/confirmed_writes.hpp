@@ -12,7 +12,6 @@
 #include <vector>
 
 #include "client/replication/commit_group.hpp"
-#include "client/replication/offset_access.hpp"
 #include "routing/replication/doubtful_writes.hpp"
 #include "routing/replication/later_writes.hpp"
 #include "routing/replication/slot_turns.hpp"
@@ -87,7 +86,6 @@ class confirmed_writes final : private replica_wait::owner, private commit_group
 
     engine& engine_;
     routing::doubtful_writes doubts_;
-    offset_access offsets_{engine_};
     std::vector<std::shared_ptr<commit_group>> groups_;  // by node
     std::vector<commit_group*> active_;                  // has room for all
     std::vector<own_wait> own_waits_;

@@ -14,6 +14,7 @@
 #include "resp/server_error.hpp"
 #include "routing/own_queries.hpp"
 #include "routing/replication/confirmation_rules.hpp"
+#include "routing/replication/offset_memory.hpp"
 #include "routing/retry/redirect.hpp"
 
 #include <valkeyxx/observer.hpp>
@@ -68,7 +69,7 @@ void replica_wait::need(int replicas, io::time_point deadline) noexcept {
     first_deadline_ = deadline;
 }
 
-void replica_wait::keep(request& write, reply_view reply) {
+void replica_wait::keep(request& write, reply_view reply, bool is_covered) {
     if (kept_.size() >= 2 * count_ + 64) close_gaps();
     kept k{.write = &write, .large = nullptr};
     if (const std::string_view text = reply.text(); !reply.is_aggregate() && text.size() <= k.text.size()) {
@@ -80,9 +81,15 @@ void replica_wait::keep(request& write, reply_view reply) {
     }
     const bool blocks = write.facts().how == handling::blocks;
     if (blocks) k.until = io::clock::now() + context_.settings().command_timeout;
-    if (blocks || (write.may_have_run_before() && !routing::is_covered_by_wait(write.facts(), reply))) {
+    k.is_covered = is_covered;
+    if (!is_covered && (blocks || write.may_have_run_before() || !on_->history().lacks_offsets())) {
         k.offset = kept::unknown;
         needs_offsets_ = true;
+    }
+    // A replica that has this write has all that the earlier ones have found.
+    for (auto earlier = kept_.rbegin(); is_covered && earlier != kept_.rend() && !earlier->is_covered; ++earlier) {
+        earlier->is_covered = true;
+        earlier->offset = kept::by_wait;
     }
     k.is_script_at_replica = write.route.pinned != routing::no_node && context_.router().is_replica(on_->node()) &&
                              routing::runs_program(write.facts());
@@ -181,15 +188,16 @@ void replica_wait::send(io::time_point now) {
     resp::append_command(command_, std::array<std::string_view, 3>{"WAIT", replicas, limit});
     wait_error_.reset();
     info_error_.reset();
-    has_info_ = needs_offsets_;
+    has_offsets_ = needs_offsets_;
+    has_info_ = has_offsets_ || ((count_ != 0 || rounds_ == 0) && on_->history().will_need_comparison(now));
     const std::string info_bytes =
         has_info_ ? routing::query_of(routing::question::info_replication).bytes : std::string{};
-    if (has_info_) on_->ask_replicas(info_bytes);
+    if (has_offsets_) on_->ask_replicas(info_bytes);
     on_->ask_replicas(command_);
     // An idle server notices the end of the time only when data arrives.
     if (rounds_ != 0) on_->last_question_blocks(now + time, prompts_ ? std::optional{now + time + 1ms} : std::nullopt);
     if (has_info_) on_->ask_replicas(info_bytes);
-    due_ = has_info_ ? 3 : 1;
+    due_ = has_offsets_ ? 3 : has_info_ ? 2 : 1;
 }
 
 // --- answers ---
@@ -208,17 +216,24 @@ void replica_wait::answered(reply_view reply) {
 }
 
 void replica_wait::read_offsets(reply_view reply) {
-    if (reply.is_error()) {
-        info_error_ = resp::read_server_error(reply.text());
+    auto now = on_->history().compare(reply);
+    if (!now) {
+        info_error_ = std::move(now).error();
         return;
     }
-    auto now = topology::read_replica_offsets(reply);
-    if (!now || (offsets_ && !offsets_->history.empty() && offsets_->history != now->history)) {
-        info_error_ = error{errc::connection_lost, "the server is no longer the primary that has run it"};
-        return;
-    }
-    offsets_ = std::move(now);
+    offsets_ = *std::move(now);
     for (kept& k : kept_) k.offset = k.offset == kept::unknown ? offsets_->produced : k.offset;
+}
+
+// A replica may leave between WAIT and INFO, so one contradiction proves nothing.
+void replica_wait::check_offsets() noexcept {
+    constexpr int enough = 3;
+    const bool is_contradiction = prompts_ && !info_error_ && offsets_ && routing::are_imitated(*offsets_, found_);
+    contradictions_ = is_contradiction ? contradictions_ + 1 : 0;
+    if (contradictions_ < enough) return;
+    info_error_ = routing::no_usable_offsets();
+    on_->history().note_no_offsets(*info_error_);
+    context_.connect_state_of(on_->node()).offsets.imitated();
 }
 
 void replica_wait::end_round() {
@@ -226,23 +241,27 @@ void replica_wait::end_round() {
     const auto is_busy = [](const std::optional<error>& why) { return why && routing::is_busy(*why); };
     if (is_busy(wait_error_) || is_busy(info_error_)) {
         found_ = 0;  // so no write is confirmed
-        info_error_.reset();
+        if (is_busy(info_error_)) info_error_.reset();
         context_.timers().add(*this, now + pause_if_busy);
     } else if (wait_error_) {
         return refused(*std::exchange(wait_error_, std::nullopt));
     }
+    check_offsets();
+    const bool has_changed = info_error_ && *info_error_ == errc::connection_lost;
+    if (on_->history().needs_comparison(now) && has_changed) return fail_all(error{*info_error_}, true);
+    const bool is_same_history = has_info_ || !on_->history().needs_comparison(now);
+    on_->history().wait_has_ended(now);
     if (!doubts_.empty()) doubts_.counted(name_, found_);
     std::size_t confirmed = 0;
     for (std::size_t i = 0; i < kept_.size(); ++i) {
         if (kept_[i].write == nullptr) continue;
-        if (is_confirmed(kept_[i], now)) {
+        if (is_same_history && is_confirmed(kept_[i], now)) {
             const kept k = take(i);
             ++confirmed;
             owner_.confirmed(*k.write, k.reply());
         } else if (info_error_ && kept_[i].offset != kept::by_wait) {
-            const bool has_changed = *info_error_ == errc::connection_lost;
             fail(i, has_changed ? *info_error_ : routing::needs_info(*info_error_), has_changed);
-        } else if (kept_[i].deadline() <= now) {
+        } else if (kept_[i].deadline() <= now && (is_same_history || found_ < kept_[i].write->own().replicas())) {
             owner_.give_up(*kept_[i].write, giving_up::expired);
         }
     }
@@ -267,11 +286,12 @@ bool replica_wait::is_confirmed(kept& k, io::time_point now) noexcept {
     const request& write = *k.write;
     const int replicas = write.own().replicas();
     if (found_ < replicas) return false;
-    const bool is_covered = k.offset == kept::by_wait && routing::is_covered_by_wait(write.facts(), k.reply());
+    const bool is_covered = k.is_covered;
     if (is_covered && doubts_.empty()) [[likely]]
         return true;
     const doubtful_writes::write what{routing::keys_behind(write.facts(), context_.one_shard()), replicas};
-    if (k.offset == kept::by_wait && !is_covered) {  // it may have changed nothing, because of another write
+    if (k.offset == kept::by_wait &&
+        !is_covered) {  // The node tells no offsets, so only the client's own writes count.
         if (!doubts_.latest_for(what, now) && !owner_.has_other_write(*this, what.keys)) return true;
         k.offset = kept::unknown;
     }
@@ -294,7 +314,8 @@ void replica_wait::plan_next_round(io::time_point now) noexcept {
     first_deadline_ = io::time_point::max();
     const bool had_offsets = std::exchange(needs_offsets_, false);
     for (const kept& k : kept_) {
-        expect(*k.write);
+        const int replicas = k.write->own().replicas();
+        if (lowest_ == 0 || replicas < lowest_) need(replicas, k.write->deadline());
         needs_offsets_ = needs_offsets_ || k.offset != kept::by_wait;
     }
     const bool has_prompted = std::exchange(prompts_, had_offsets && needs_offsets_ && found_ >= lowest_);

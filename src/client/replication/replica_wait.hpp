@@ -2,7 +2,8 @@
 //
 // WAIT counts for all earlier writes of its connection, and holds up what follows on it. It is sent in slices, so that
 // a dead connection is noticed. For a write that WAIT may not cover, INFO REPLICATION before and after it gives the
-// offsets of the primary and its replicas. Requires the engine's lock.
+// offsets of the primary and its replicas. INFO also follows a WAIT that ends late: see write_history. Requires the
+// engine's lock.
 #pragma once
 
 #include <algorithm>
@@ -14,9 +15,11 @@
 #include <string>
 #include <vector>
 
+#include "client/connection/connection.hpp"
 #include "client/connection/replica_listener.hpp"
 #include "client/connection/request.hpp"
 #include "client/connection/timer_queue.hpp"
+#include "routing/replication/confirmation_rules.hpp"
 #include "routing/replication/doubtful_writes.hpp"
 #include "topology/node_facts.hpp"
 
@@ -62,9 +65,12 @@ class replica_wait final : public replica_listener, public request_holder, priva
     void expect(const request& write) noexcept {
         const int replicas = write.own().replicas();
         if (replicas != 0 && (lowest_ == 0 || replicas < lowest_)) need(replicas, write.deadline());
+        if (replicas != 0 && !routing::may_be_covered_by_wait(write.facts()) && !on_->history().lacks_offsets())
+            needs_offsets_ = true;
     }
     /// Takes over a write that has its reply. It stays with the caller if this throws.
-    void keep(request& write, reply_view reply);
+    /// @param is_covered  WAIT counts for it: see routing::is_covered_by_wait()
+    void keep(request& write, reply_view reply, bool is_covered);
     /// Removes a write that is kept.
     void remove(request& write) noexcept override;
     void give_up(engine& /*e*/, request& write, giving_up why) override { owner_.give_up(write, why); }
@@ -106,6 +112,7 @@ class replica_wait final : public replica_listener, public request_holder, priva
         std::unique_ptr<value> large;                  // nullptr: the reply is in `node` and `text`
         resp::node node{};
         std::array<char, 23> text{};
+        bool is_covered = false;
         bool is_script_at_replica = false;
 
         [[nodiscard]] io::time_point deadline() const noexcept { return std::min(until, write->deadline()); }
@@ -119,6 +126,7 @@ class replica_wait final : public replica_listener, public request_holder, priva
     [[nodiscard]] io::clock::duration slice(io::time_point now) const noexcept;
     void read_offsets(reply_view reply);
     void end_round();
+    void check_offsets() noexcept;
     void refused(const error& why);
     [[nodiscard]] bool is_confirmed(kept& k, io::time_point now) noexcept;
     void plan_next_round(io::time_point now) noexcept;
@@ -146,10 +154,12 @@ class replica_wait final : public replica_listener, public request_holder, priva
     bool is_lost_ = false;
     bool needs_offsets_ = false;  // a write does
 
-    // A round is WAIT, between two INFOs if `has_info_`.
-    int due_ = 0;     // its replies that have not arrived
-    int rounds_ = 0;  // in a row that have found too few replicas
-    int found_ = 0;   // by its WAIT
+    // A round is WAIT, after INFO if `has_offsets_`, and before INFO if `has_info_`.
+    int due_ = 0;             // its replies that have not arrived
+    int rounds_ = 0;          // in a row that have found too few replicas
+    int found_ = 0;           // by its WAIT
+    int contradictions_ = 0;  // rounds in a row for which routing::are_imitated() holds
+    bool has_offsets_ = false;
     bool has_info_ = false;
     bool prompts_ = false;  // WAIT would return at once: it has to ask for more replicas, so that they report
     std::string command_;

@@ -51,6 +51,22 @@ std::string_view last_id_by_xread(reply_view reply) noexcept {
     return has_both ? first_id(reply[0][1]) : std::string_view{};
 }
 
+// For the commands that have no twin for several keys: the last argument of LMPOP or ZMPOP. Otherwise empty.
+std::string_view end_popped_by(command_id id) noexcept {
+    switch (id) {
+        case command_id::blpop:
+            return "LEFT";
+        case command_id::brpop:
+            return "RIGHT";
+        case command_id::bzpopmin:
+            return "MIN";
+        case command_id::bzpopmax:
+            return "MAX";
+        default:
+            return {};
+    }
+}
+
 // Whether the server does not know the command, or the user may not run it.
 bool is_refusal(reply_view reply) noexcept {
     return reply.is_error() && (reply.text().starts_with("NOPERM") || reply.text().starts_with("ERR unknown command"));
@@ -60,7 +76,8 @@ bool is_refusal(reply_view reply) noexcept {
 
 blocking_call::blocking_call(const listed_command& command, std::string_view request, time_point begun,
                              milliseconds slice)
-    : words_{routing::words_of(request)},
+    : id_{command.id},
+      words_{routing::words_of(request)},
       time_at_{blocking_time_at(command, words_)},
       in_seconds_{command.id != command_id::xread && command.id != command_id::xreadgroup},
       whole_{blocking_time(command, words_).value_or(milliseconds::max())},
@@ -119,6 +136,7 @@ auto blocking_call::send(time_point now, const time_limit& limit) -> attempt {
     round_trip_ = std::min(round_trip_, limit.round_trip);
     if (from_ == start::unknown) return ask_for_ids();
     has_blocked_ = true;
+    has_polled_ = false;
     goes_on_from_.reset();
     milliseconds time = whole_;
     const auto passed = std::chrono::floor<milliseconds>(now - begun_);
@@ -144,6 +162,34 @@ auto blocking_call::send(time_point now, const time_limit& limit) -> attempt {
             .command = request_from(words),
             .blocks_for = time == milliseconds::max() ? std::nullopt : std::optional{time},
             .wake_at = is_urgent ? std::optional{now + time + margin(limit.deadline) / 2} : std::nullopt};
+}
+
+auto blocking_call::poll() -> attempt {
+    has_polled_ = true;
+    auto words = words_;
+    const auto time = std::next(words.begin(), static_cast<std::ptrdiff_t>(time_at_));
+    if (time_at_ != 0) words.erase(in_seconds_ ? time : std::prev(time), std::next(time));
+    const std::string keys = std::to_string(words.size() - 1);
+    if (const std::string_view end = end_popped_by(id_); !end.empty()) {
+        words.front() = id_ == command_id::blpop || id_ == command_id::brpop ? "LMPOP" : "ZMPOP";
+        words.insert(std::next(words.begin()), keys);
+        words.push_back(end);
+    } else if (in_seconds_) {
+        words.front().remove_prefix(1);  // the B
+    }
+    return {.questions = {}, .command = request_from(words), .blocks_for = milliseconds{0}};
+}
+
+// LMPOP and ZMPOP return their one element in further arrays.
+reply_view blocking_call::result_in(reply_view reply, std::vector<resp::node>& room) const {
+    if (!has_polled_ || end_popped_by(id_).empty() || !reply.is_aggregate()) return reply;
+    room = {*reply.node()};
+    for (const resp::node& each : std::span{reply.node(), reply.node()->span}) {
+        if (each.kind < value_kind::array) room.push_back(each);
+    }
+    room.front().span = static_cast<std::uint32_t>(room.size());
+    room.front().size = room.front().span - 1;
+    return {reply.bytes(), room.data()};
 }
 
 std::string blocking_call::time_text(milliseconds time) const {
@@ -173,10 +219,14 @@ void blocking_call::answered(reply_view reply) {
 }
 
 auto blocking_call::after_null(time_point now, time_point deadline) noexcept -> sequel {
+    const auto is_over_at = [this](time_point t) { return std::chrono::ceil<milliseconds>(t - begun_) > whole_; };
+    if (has_polled_) {
+        if (!is_over_at(now) && deadline - now > 2 * between_polls) return sequel::next_poll;
+        return is_over_at(now) || is_over_at(deadline) ? sequel::result : sequel::timed_out;
+    }
     if (!goes_on_from_ || now < *goes_on_from_) return sequel::result;
     if (!has_blocked_) return sequel::next_slice;
     if (now > reply_due_) round_trip_ = std::min(round_trip_, now - reply_due_);
-    const auto is_over_at = [this](time_point t) { return std::chrono::ceil<milliseconds>(t - begun_) > whole_; };
     if (is_over_at(now)) return sequel::result;
     if (time_until(deadline, now) > milliseconds{0} && from_ != start::now) return sequel::next_slice;
     return is_over_at(deadline) ? sequel::result : sequel::timed_out;

@@ -52,12 +52,23 @@ class blocking_call {
         time_point::duration round_trip;  ///< of the connection; may be too high
     };
     [[nodiscard]] attempt send(time_point now, const time_limit& limit);
+    /// In place of send(), for a write: an attempt with the command that does the same without blocking, such as LMOVE.
+    [[nodiscard]] attempt poll();
+    static constexpr milliseconds between_polls{50};
+    /// Whether the last attempt was one of poll().
+    [[nodiscard]] bool has_polled() const noexcept { return has_polled_; }
+    /// A reply that is not null, in the form that the user's command has.
+    /// @param room  for the result, if that differs from `reply`
+    [[nodiscard]] reply_view result_in(reply_view reply, std::vector<resp::node>& room) const;
+
+    void ask_without_xrevrange() noexcept { asks_ = question::xread; }
     /// The reply to the next question of the last attempt.
     void answered(reply_view reply);
     /// What a null reply means.
     enum class sequel : std::uint8_t {
         result,      ///< the command's own time is over, or somebody has ended it (CLIENT UNBLOCK)
         next_slice,  ///< only the last attempt is over
+        next_poll,   ///< the same, and the next one follows after `between_polls`
         timed_out,   ///< the deadline leaves no time for another one
     };
     [[nodiscard]] sequel after_null(time_point now, time_point deadline) noexcept;
@@ -87,6 +98,7 @@ class blocking_call {
     // The longest time to block after which the reply arrives before the deadline; may be negative.
     [[nodiscard]] milliseconds time_until(time_point deadline, time_point now) const noexcept;
 
+    command_id id_;
     std::vector<std::string_view> words_;
     std::size_t time_at_;  // position in words_; 0: unknown
     bool in_seconds_;
@@ -101,6 +113,7 @@ class blocking_call {
     start from_ = start::as_given;
     question asks_ = question::xrevrange;
     bool has_blocked_ = false;
+    bool has_polled_ = false;
 };
 
 }  // namespace valkeyxx::features

@@ -12,17 +12,16 @@ std::string_view first_word(std::string_view text) noexcept {
 
 }  // namespace
 
-once_dialogue::once_dialogue(once_request request, std::shared_ptr<const once_script> script,
-                             std::chrono::milliseconds kept_for, bool named) noexcept
-    : request_{std::move(request)}, script_{std::move(script)}, kept_for_{kept_for}, named_{named} {}
+once_dialogue::once_dialogue(once_request request, std::shared_ptr<const once_script> script, bool named) noexcept
+    : request_{std::move(request)}, script_{std::move(script)}, named_{named} {}
 
 void once_dialogue::may_have_run() noexcept {
     if (open_) earliest_ = std::min(*open_, earliest_.value_or(*open_));
 }
 
-// An attempt runs no earlier than half of `kept_for_` before its `latest`.
+// An attempt runs no earlier than half of once_record::kept_for before its `latest`.
 bool once_dialogue::may_have_expired(std::chrono::milliseconds at) const noexcept {
-    return earliest_ && at - *earliest_ > kept_for_ / 2;
+    return earliest_ && at - *earliest_ > request_.record().kept_for / 2;
 }
 
 void once_dialogue::begin_attempt(const attempt_terms& terms) noexcept {
@@ -30,10 +29,9 @@ void once_dialogue::begin_attempt(const attempt_terms& terms) noexcept {
     open_ = terms.latest;
     protocol_ = terms.protocol;
     const bool only_looks = expired_ || may_have_expired(terms.latest) ||
-                            std::find(answered_.begin(), answered_.end(), terms.node) != answered_.end();
-    once_request& sent = keyless_ ? *keyless_ : request_;
-    const bool may_miss_its_server = terms.may_be_proxy && !sent.follows_first_key();
-    sent.set_terms(terms.latest, may_miss_its_server ? 1 : only_looks ? 0 : terms.protocol, terms.in_order);
+                            std::ranges::count(answered_, std::pair{terms.node, terms.history}) != 0;
+    const bool may_miss_its_server = terms.may_be_proxy && !(passes_keys_ && request_.follows_first_key());
+    request_.set_terms(terms.latest, may_miss_its_server ? 1 : only_looks ? 0 : terms.protocol);
 }
 
 std::optional<std::string_view> once_dialogue::refusal_in(reply_view result) {
@@ -55,14 +53,14 @@ bool once_dialogue::refused(std::string_view error) {
     open_.reset();
     if (const auto now = read_clock_error(error)) expired_ = expired_ || may_have_expired(*now);
     const bool denies_key = first_word(error) == "NOPERM" && error.find(" key") != std::string_view::npos;
-    if (!denies_key || keyless_ || is_script(form())) return false;
-    keyless_ = request_.without_keys();
+    if (!denies_key || !passes_keys_ || is_script(form())) return false;
+    passes_keys_ = false;
     return true;
 }
 
-void once_dialogue::answered(routing::node_id node) {
+void once_dialogue::answered(routing::node_id node, std::size_t history) {
     may_have_run();
-    if (std::find(answered_.begin(), answered_.end(), node) == answered_.end()) answered_.push_back(node);
+    if (std::ranges::count(answered_, std::pair{node, history}) == 0) answered_.emplace_back(node, history);
 }
 
 }  // namespace valkeyxx::features

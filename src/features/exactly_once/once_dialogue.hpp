@@ -2,7 +2,7 @@
 //
 // A server that has no record runs the request. That is wrong if it had one, and has lost it. So an attempt may only
 // look for its record
-//   - at a node that has answered it before, and
+//   - at a node that has answered it before, in the same replication history, and
 //   - if an earlier attempt may have run, and the server's clock has gone on so far that its record may have expired.
 #pragma once
 
@@ -15,6 +15,8 @@
 #include "features/exactly_once/once_request.hpp"
 #include "routing/router.hpp"
 
+#include <cstddef>
+#include <utility>
 #include <valkeyxx/value.hpp>
 
 namespace valkeyxx::features {
@@ -22,10 +24,8 @@ namespace valkeyxx::features {
 class once_dialogue {
   public:
     /// @param script  which the request calls; nullptr: the_once_script()
-    once_dialogue(once_request request, std::shared_ptr<const once_script> script, std::chrono::milliseconds kept_for,
-                  bool named) noexcept;
+    once_dialogue(once_request request, std::shared_ptr<const once_script> script, bool named) noexcept;
 
-    [[nodiscard]] once_request& request() noexcept { return request_; }
     [[nodiscard]] const once_request& request() const noexcept { return request_; }
     [[nodiscard]] once_form form() const noexcept { return request_.form(); }
     [[nodiscard]] const once_script& script() const { return script_ ? *script_ : the_once_script(); }
@@ -34,13 +34,14 @@ class once_dialogue {
         routing::node_id node = routing::no_node;
         std::chrono::milliseconds latest{};  ///< until when it may run, by the node's clock
         int protocol = 2;
-        bool in_order = true;       ///< false: the request that it names has ended
         bool in_doubt = false;      ///< an earlier attempt was sent, and has no reply
         bool may_be_proxy = false;  ///< the node may divide the keys among servers by a rule of its own
+        std::size_t history = 0;    ///< see routing::offset_memory::history()
     };
-    /// Prepares bytes() for the next attempt.
+    /// Prepares the tail of the request for the next attempt.
     void begin_attempt(const attempt_terms& terms) noexcept;
-    [[nodiscard]] std::string_view bytes() const noexcept { return (keyless_ ? *keyless_ : request_).bytes(); }
+    /// For once_head.
+    [[nodiscard]] bool passes_keys() const noexcept { return passes_keys_; }
     /// Of the last attempt.
     [[nodiscard]] int protocol() const noexcept { return protocol_; }
 
@@ -51,22 +52,21 @@ class once_dialogue {
     /// The attempt was refused. True: it has another form now, which the server may accept.
     [[nodiscard]] bool refused(std::string_view error);
     /// The attempt has its reply, and the request will be sent again.
-    void answered(routing::node_id node);
+    void answered(routing::node_id node, std::size_t history = 0);
 
   private:
     void may_have_run() noexcept;
     [[nodiscard]] bool may_have_expired(std::chrono::milliseconds at) const noexcept;
 
     once_request request_;
-    std::optional<once_request> keyless_;
     std::shared_ptr<const once_script> script_;
-    std::chrono::milliseconds kept_for_;
     std::optional<std::chrono::milliseconds> open_;      // `latest` of the last attempt, unless that was refused
     std::optional<std::chrono::milliseconds> earliest_;  // the lowest `latest` of those that may have run
-    std::vector<routing::node_id> answered_;
+    std::vector<std::pair<routing::node_id, std::size_t>> answered_;  // with their histories
     value beside_refusal_;
     int protocol_ = 2;
     bool named_;
+    bool passes_keys_ = true;
     bool expired_ = false;  // a server has shown a time at which the record may have expired
 };
 

@@ -41,8 +41,17 @@ bool has_optional_record(const command_facts& command) noexcept {
            command.info->has(command_flags::blocking) || command.info->has(command_flags::of_pattern);
 }
 
-bool skips_record_after(const command_facts& command, std::string_view refusal) noexcept {
-    return command.info->has(command_flags::of_pattern) && refusal.starts_with("TRYAGAIN ");
+bool is_safe_write(const command_facts& command, std::string_view request) {
+    if (routing::harmful_twice(command) || command.info->has(command_flags::of_pattern)) return false;
+    if (command.how != handling::transaction) return routing::is_replicated(command);
+    return std::ranges::any_of(routing::queued_in(request), [](std::string_view each) {
+        return routing::is_replicated({.info = &entry_of(routing::words_of(each))});
+    });
+}
+
+bool skips_record_after(const command_facts& command, bool is_safe, std::string_view refusal) noexcept {
+    if (is_safe && (refusal.starts_with("CROSSSLOT ") || refusal.starts_with("ONCEPROXY "))) return true;
+    return (is_safe || command.info->has(command_flags::of_pattern)) && refusal.starts_with("TRYAGAIN ");
 }
 
 bool is_malformed(const once_member& command) noexcept {

@@ -37,8 +37,14 @@ bool has_effect_twice(const command_facts& command) noexcept;
 /// A pattern needs only the rights that its page lists.
 bool has_optional_record(const command_facts& command) noexcept;
 
-/// Whether the write runs without its record after this refusal, instead of waiting until its slot has moved.
-bool skips_record_after(const command_facts& command, std::string_view refusal) noexcept;
+/// Whether the command is a write that is safe to repeat, such as SET, or a transaction that is. Its second run can
+/// still undo the write of another client, so it gets a record if the caller wants that and the server allows it.
+bool is_safe_write(const command_facts& command, std::string_view request);
+
+/// Whether the write runs without its record after this refusal, instead of failing or waiting until its slot has
+/// moved.
+/// @param is_safe  is_safe_write() holds
+bool skips_record_after(const command_facts& command, bool is_safe, std::string_view refusal) noexcept;
 
 /// Why the command cannot be part of such a request; nullptr: it can.
 /// @param one_server  the server has no cluster mode

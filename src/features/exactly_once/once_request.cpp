@@ -12,6 +12,8 @@
 #include "resp/encoder.hpp"
 #include "routing/request_text.hpp"
 
+#include <valkeyxx/slot.hpp>
+
 namespace valkeyxx::features {
 namespace {
 
@@ -57,21 +59,20 @@ void append_bulk(std::string& out, std::string_view text) {
     resp::put_bulk(out.data() + before, text);
 }
 
-// The keys of the script, among the words of a request.
-std::span<const std::string_view> keys_in(std::span<const std::string_view> words) noexcept {
-    std::size_t count = 0;
-    std::from_chars(words[2].data(), words[2].data() + words[2].size(), count);
-    return words.subspan(3, count);
+void append_count(std::string& out, char kind, std::size_t count) {
+    const auto before = out.size();
+    out.resize(before + resp::count_size(count));
+    resp::put_count(out.data() + before, kind, count);
 }
 
 }  // namespace
 
-once_request::once_request(once_form how, const once_record& record, std::span<const once_member> commands,
+once_request::once_request(once_form how, once_record record, std::span<const once_member> commands,
                            std::uint64_t setting, const once_script& script)
-    : form_{how} {
+    : record_{std::move(record)}, form_{how} {
     const bool has_setting = how != once_form::one && how != once_form::named;
-    std::size_t most = 288 + record.name.size();  // bytes of the request: the 288 are for what precedes the commands
-    std::size_t words = has_setting ? 10 : 9;     // from EVALSHA to the setting, without the keys of the commands
+    std::size_t most = 288 + record_.name.size();  // bytes of the request: the 288 are for what precedes the commands
+    std::size_t words = has_setting ? 10 : 9;      // from EVALSHA to the setting, without the keys of the commands
     std::vector<std::string_view> keys;
     std::vector<std::string_view> all;  // the words of the last command
     std::vector<std::uint32_t> positions;
@@ -89,18 +90,22 @@ once_request::once_request(once_form how, const once_record& record, std::span<c
     follows_first_key_ =
         !keys.empty() && (is_script(how) || std::ranges::all_of(keys, [&](auto key) { return key == keys.front(); }));
 
+    other_words_ = words;
+    note_keys(keys, commands);
     bytes_.resize(most);
     char* out = resp::put_count(bytes_.data(), '*', words + keys.size());
     out = resp::put_bulk(out, "EVALSHA");
     out = resp::put_bulk(out, script.digest);
     out = put_number(out, keys.size() + 1);
+    keys_at_ = static_cast<std::size_t>(out - bytes_.data());
     for (const std::string_view key : keys) out = resp::put_bulk(out, key);
-    out = resp::put_bulk(out, record.name);
-    out = resp::put_bulk(out, text_of(padded(record.number)));
-    terms_at_ = static_cast<std::size_t>(out - bytes_.data()) + resp::count_size(time_digits);
+    record_at_ = static_cast<std::size_t>(out - bytes_.data());
+    out = resp::put_bulk(out, record_.name);
+    out = resp::put_bulk(out, text_of(padded(record_.number)));
+    tail_at_ = static_cast<std::size_t>(out - bytes_.data());
     out = resp::put_bulk(out, text_of(padded(0)));
     out = resp::put_bulk(out, "2");
-    out = put_number(out, static_cast<std::uint64_t>(record.kept_for.count()));
+    out = put_number(out, static_cast<std::uint64_t>(record_.kept_for.count()));
     const char form_name = static_cast<char>(form_);
     out = resp::put_bulk(out, {&form_name, 1});
     if (has_setting) out = put_number(out, setting);
@@ -117,91 +122,58 @@ once_request::once_request(once_form how, const once_record& record, std::span<c
     bytes_.resize(static_cast<std::size_t>(out - bytes_.data()));
 }
 
-std::string_view once_request::number() const noexcept {
-    const std::size_t end = terms_at_ - resp::count_size(time_digits) - 2;
-    return std::string_view{bytes_}.substr((after_at_ != 0 ? after_at_ : end) - time_digits, time_digits);
+void once_request::note_keys(std::span<const std::string_view> keys, std::span<const once_member> commands) {
+    key_words_ = keys.size();
+    const command_facts& first = *commands.front().facts;
+    const bool has_one_slot = commands.size() == 1 && first.route == key_route::slot;
+    keys_.reserve(keys.size());
+    for (const std::string_view key : keys)
+        keys_.push_back(routing::id_of_key(key, has_one_slot ? first.slot : key_slot(key)));
+    std::ranges::sort(keys_);
+    keys_.erase(std::unique(keys_.begin(), keys_.end()), keys_.end());
 }
 
-std::size_t once_request::arguments_at() const noexcept {
-    return static_cast<std::size_t>(number().data() - bytes_.data()) - resp::count_size(time_digits);
-}
-
-void once_request::run_after(const once_request& before) {
-    const auto words = routing::words_of(bytes_);
-    const auto keys = keys_in(words);
-    const std::string_view earlier = keys_in(routing::words_of(before.bytes_)).back();
-    const std::size_t terms = terms_at_ - resp::count_size(time_digits);
-
-    std::string whole(bytes_.size() + earlier.size() + time_digits + 16, '\0');
-    char* out = resp::put_count(whole.data(), '*', words.size() + 1);
-    out = resp::put_bulk(out, words[0]);
-    out = resp::put_bulk(out, words[1]);
-    out = put_number(out, keys.size() + 1);
-    for (const std::string_view key : keys.first(keys.size() - 1)) out = resp::put_bulk(out, key);
-    out = resp::put_bulk(out, earlier);
-    out = resp::put_bulk(out, keys.back());
-    out = resp::put_count(out, '$', 2 * time_digits);
-    out = std::copy(number().begin(), number().end(), out);
-    after_at_ = static_cast<std::size_t>(out - whole.data());
-    out = std::copy(before.number().begin(), before.number().end(), out);
-    out = resp::put_line_end(out);
-    const std::size_t moved = static_cast<std::size_t>(out - whole.data()) - terms;
-    out = std::copy(bytes_.data() + terms, bytes_.data() + bytes_.size(), out);
-    whole.resize(static_cast<std::size_t>(out - whole.data()));
-    terms_at_ += moved;
-    bytes_ = std::move(whole);
-}
-
-void once_request::set_terms(std::chrono::milliseconds latest, int protocol, bool in_order) noexcept {
-    if (after_at_ != 0 && !in_order)
-        std::fill_n(bytes_.begin() + static_cast<std::ptrdiff_t>(after_at_), time_digits, '0');
+void once_request::set_terms(std::chrono::milliseconds latest, int protocol) noexcept {
+    const std::size_t terms_at = tail_at_ + resp::count_size(time_digits);
     const auto digits = padded(static_cast<std::uint64_t>(std::max<std::int64_t>(latest.count(), 0)));
-    std::copy(digits.begin(), digits.end(), bytes_.begin() + static_cast<std::ptrdiff_t>(terms_at_));
+    std::copy(digits.begin(), digits.end(), bytes_.begin() + static_cast<std::ptrdiff_t>(terms_at));
     // "\r\n$1\r\n" stands between them.
-    bytes_[terms_at_ + time_digits + 6] = static_cast<char>('0' + protocol);
+    bytes_[terms_at + time_digits + 6] = static_cast<char>('0' + protocol);
 }
 
-once_request once_request::without_keys() const {
-    const auto words = routing::words_of(bytes_);
-    const std::size_t records = after_at_ != 0 ? 2 : 1;
-    const auto keys = keys_in(words);
-    once_request made;
-    made.form_ = form_;
-    made.bytes_ = '*' + std::to_string(words.size() - keys.size() + records) + "\r\n";
-    for (const std::string_view word : {words[0], words[1], std::string_view{records == 2 ? "2" : "1"}}) {
-        append_bulk(made.bytes_, word);
-    }
-    for (const std::string_view record : keys.last(records)) append_bulk(made.bytes_, record);
-    const std::size_t removed = arguments_at() - made.bytes_.size();
-    made.bytes_.append(bytes_, arguments_at());
-    made.terms_at_ = terms_at_ - removed;
-    made.after_at_ = after_at_ != 0 ? after_at_ - removed : 0;
-    return made;
+std::string_view once_request::head(const once_head& how, const once_script& script, std::string& room) const {
+    const std::size_t marks = how.mark != nullptr ? 1 : 0;
+    const std::size_t others = how.earlier.size() + marks;
+    if (others == 0 && how.has_keys && !how.is_whole) return bytes().substr(0, tail_at_);
+    const std::size_t keys = (how.has_keys ? key_words_ : 0) + others;
+    room.clear();
+    room.reserve(tail_at_ + others * (record_.name.size() + 2 * time_digits));
+    append_count(room, '*', other_words_ + keys);
+    append_bulk(room, how.is_whole ? "EVAL" : "EVALSHA");
+    append_bulk(room, how.is_whole ? script.text : script.digest);
+    append_bulk(room, std::to_string(keys + 1));
+    if (how.has_keys) room.append(bytes_, keys_at_, record_at_ - keys_at_);
+    for (const once_record* const other : how.earlier) append_bulk(room, other->name);
+    if (marks != 0) append_bulk(room, how.mark->name);
+    append_bulk(room, record_.name);
+    append_count(room, '$', (1 + others) * time_digits + marks);
+    room.append(text_of(padded(record_.number)));
+    for (const once_record* const other : how.earlier) room.append(text_of(padded(other->number)));
+    if (marks != 0) room.append(text_of(padded(how.mark->number))).append("+");
+    return room.append("\r\n");
 }
 
 std::string once_request::trimming(bool names_key) const {
-    const auto words = routing::words_of(bytes_);
-    const auto has_number = [this](std::string_view word) { return word.data() == number().data(); };
-    const std::string_view kept_for = std::find_if(words.begin(), words.end(), has_number)[3];
-    const auto keys = keys_in(words);
-    std::vector<std::string_view> call{"EVAL", the_trimming_script(), "1", keys.back(), number(), kept_for};
+    const auto number = padded(record_.number);
+    const std::string kept_for = std::to_string(record_.kept_for.count());
+    std::vector<std::string_view> call{"EVAL", the_trimming_script(), "1", record_.name, text_of(number), kept_for};
     if (names_key) {
         call[2] = "2";
-        call.insert(call.begin() + 3, keys.front());
+        call.insert(call.begin() + 3, routing::words_of(bytes_)[3]);
     }
     std::string made;
     resp::append_command(made, call);
     return made;
-}
-
-whole_once_request with_script(std::string_view once_request, const once_script& script) {
-    const std::size_t count_end = once_request.find('\n') + 1;
-    const std::size_t digest_end = count_end + resp::bulk_size(7) + resp::bulk_size(40);
-    whole_once_request whole{.head = std::string{once_request.substr(0, count_end)},
-                             .tail = once_request.substr(digest_end)};
-    append_bulk(whole.head, "EVAL");
-    append_bulk(whole.head, script.text);
-    return whole;
 }
 
 }  // namespace valkeyxx::features

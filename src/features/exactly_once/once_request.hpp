@@ -11,9 +11,11 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "features/exactly_once/once_member.hpp"
 #include "features/exactly_once/once_script.hpp"
+#include "routing/retry/order_key.hpp"
 
 namespace valkeyxx::features {
 
@@ -24,53 +26,62 @@ struct once_record {
     std::chrono::milliseconds kept_for{};  ///< at least twice the time that the request may take
 };
 
+/// How one attempt of a request begins.
+struct once_head {
+    /// The server runs the request only if these records have these numbers: see is_order_error().
+    std::span<const once_record* const> earlier = {};
+    /// The server gives this record its number if the request is in order, whether it runs or not. Later requests
+    /// cannot name a record with a user's name, since that may be there already.
+    const once_record* mark = nullptr;
+    bool has_keys = true;   ///< false: only the records are keys of the script
+    bool is_whole = false;  ///< with the text of the script instead of its digest
+};
+
 class once_request {
   public:
     /// The commands must have keys in the slot of the record, or the server has no cluster mode. They are copied.
     /// @param how      for a script of the user: once_form::script
     /// @param setting  for several commands: most_packed(); for a script: the database of the connection
     /// @param script   that of once_script_with() for a script, otherwise the_once_script()
-    once_request(once_form how, const once_record& record, std::span<const once_member> commands,
-                 std::uint64_t setting = 0, const once_script& script = the_once_script());
-
-    /// The server runs this request only after `before`, and refuses it otherwise: see is_order_error(). Both must be
-    /// for one slot.
-    void run_after(const once_request& before);
+    once_request(once_form how, once_record record, std::span<const once_member> commands, std::uint64_t setting = 0,
+                 const once_script& script = the_once_script());
 
     /// @param latest    after this time of the server's clock, the request does nothing; since 1970
     /// @param protocol  of the connection: 2 or 3; 0 or 1: the request must not run: see once_script.hpp
-    /// @param in_order  false: the request of run_after() has ended
-    void set_terms(std::chrono::milliseconds latest, int protocol, bool in_order = true) noexcept;
+    void set_terms(std::chrono::milliseconds latest, int protocol) noexcept;
 
-    /// The same request, with only the records as keys of the script.
-    [[nodiscard]] once_request without_keys() const;
+    /// The request with an empty once_head.
+    [[nodiscard]] std::string_view bytes() const noexcept { return bytes_; }
+    /// Any attempt consists of its head and tail().
+    /// @param room  may be used for the result
+    [[nodiscard]] std::string_view head(const once_head& how, const once_script& script, std::string& room) const;
+    [[nodiscard]] std::string_view tail() const noexcept { return bytes().substr(tail_at_); }
+
     /// The request that removes the reply from the record of this one.
     /// @param names_key  its first key is that of this request, for a proxy
     [[nodiscard]] std::string trimming(bool names_key) const;
+
     /// Whether the request is right at the server of its first key, wherever a proxy keeps other keys.
     [[nodiscard]] bool follows_first_key() const noexcept { return follows_first_key_; }
-
-    [[nodiscard]] std::string_view bytes() const noexcept { return bytes_; }
     [[nodiscard]] once_form form() const noexcept { return form_; }
+    [[nodiscard]] const once_record& record() const noexcept { return record_; }
+    /// Those of its commands, each once.
+    [[nodiscard]] std::span<const routing::key_id> keys() const noexcept { return keys_; }
 
   private:
-    once_request() = default;
-    [[nodiscard]] std::string_view number() const noexcept;
-    // Where the header of ARGV[1] begins.
-    [[nodiscard]] std::size_t arguments_at() const noexcept;
+    void note_keys(std::span<const std::string_view> keys, std::span<const once_member> commands);
 
+    once_record record_;
     std::string bytes_;
-    std::size_t terms_at_ = 0;
-    std::size_t after_at_ = 0;  // the number of the request before; 0: there is none
+    std::vector<routing::key_id> keys_;
+    // In `bytes_`: the keys of the commands, the record, and ARGV[2].
+    std::size_t keys_at_ = 0;
+    std::size_t record_at_ = 0;
+    std::size_t tail_at_ = 0;
+    std::size_t key_words_ = 0;
+    std::size_t other_words_ = 0;
     once_form form_ = once_form::one;
     bool follows_first_key_ = false;
 };
-
-/// The same request with the text of its script instead of the digest, in parts: for a server that does not know it.
-struct whole_once_request {
-    std::string head;
-    std::string_view tail;  ///< refers to the request
-};
-whole_once_request with_script(std::string_view once_request, const once_script& script);
 
 }  // namespace valkeyxx::features

@@ -52,6 +52,8 @@ if after == #record - 1 then redis.setresp(3) end
 //   Servers before version 7 cannot compare the times themselves (GT).
 // - probe() writes the record without its reply. It tells whether the server takes writes, has memory, and lets the
 //   user write the record. Servers before version 7 cannot be asked for that right.
+// - A request that is out of order gets the server's refusal, if there is one. Otherwise each of many requests for one
+//   key would only learn of it when all before it have failed.
 // - On a full server, keep() first makes a write that needs no memory. After that, the server accepts the record.
 // - A script of the user stands before this text and runs_users_script, and may end inside a long string. So "]]" must
 //   occur in neither.
@@ -68,8 +70,24 @@ if ARGV[3] == '1' then
     'There, an exactly-once write must have one key, which the user may read and write'}
 end
 local number, record_key, last_key, form = ARGV[1], KEYS[#KEYS], #KEYS - 1, ARGV[5]
-local after = #number > 16 and string.sub(number, 17)
-if after then number, last_key = string.sub(number, 1, 16), last_key - 1 end
+local in_order, mark = true
+if #number > 16 then
+  local others = math.floor(#number / 16) - 1
+  last_key = last_key - others
+  for i = 1, others do
+    local wanted = string.sub(number, 16 * i + 1, 16 * i + 16)
+    local found = string.sub(redis.call('GET', KEYS[last_key + i]) or '', 1, 16)
+    if i == others and #number % 16 == 1 then
+      mark = in_order and found < wanted and wanted
+    elseif found ~= wanted then
+      in_order = false
+    end
+  end
+  number = string.sub(number, 1, 16)
+end
+local function leave_mark()
+  if mark then redis.pcall('SET', KEYS[#KEYS - 1], mark, 'PX', ARGV[4]) end
+end
 local function error_in(reply, name)
   if type(reply) ~= 'table' or not reply.err then return nil end
   local text = string.gsub(reply.err, '^@user_script: %d+: %-?', '')
@@ -98,6 +116,7 @@ if last == number then
   end
   local why, code = error_in(renewed)
   if code == 'READONLY' then return {err = why} end
+  leave_mark()
   READ_REPLY
   return {why and 2 or 1, reply}
 end
@@ -108,14 +127,16 @@ if ARGV[3] == '0' then
   return {err = 'ONCEGONE it is not run again: it may have run, and a flush, a restart or a jump of the ' ..
     'server\'s clock has removed its record'}
 end
-if after and string.sub(redis.call('GET', KEYS[#KEYS - 1]) or '0000000000000000', 1, 16) < after then
-  return {err = 'ONCEORDER an earlier request of the caller has not run'}
-end
 local probed, refused, full
 local function probe()
   probed = true
   local why, code = error_in(redis.pcall('SET', record_key, last, 'PX', ARGV[4]))
   if code == 'OOM' then full = why else refused = why end
+end
+if not in_order then
+  probe()
+  local needs_memory = (form == '1' or form == 'k') and math.floor(math.abs(ARGV[6]) / 10000) == 2
+  return {err = refused or needs_memory and full or 'ONCEORDER an earlier request of the caller has not run'}
 end
 local function keep(value)
   local kept = redis.pcall('SET', record_key, value, 'PX', ARGV[4])
@@ -231,7 +252,11 @@ end
 if protocol ~= '2' then redis.setresp(2) end
 if not several then
   replies = replies[1]
-  if refused or form == 'k' and not written and error_in(replies) then return refused and {err = refused} or replies end
+  if refused then return {err = refused} end
+  if form == 'k' and not written and error_in(replies) then
+    leave_mark()
+    return replies
+  end
 end
 local packed = cmsgpack.pack(replies)
 if several and form ~= 't' and #packed > tonumber(ARGV[6]) then
@@ -241,7 +266,10 @@ if several and form ~= 't' and #packed > tonumber(ARGV[6]) then
   packed = cmsgpack.pack(replies)
 end
 refused = refused or keep(number .. packed)
-if not refused then return {0, replies} end
+if not refused then
+  leave_mark()
+  return {0, replies}
+end
 if not several or form == 't' or string.sub(refused, 1, 9) == 'READONLY ' then return {err = refused} end
 return {3, refused, replies}
 )";
@@ -274,6 +302,7 @@ local value = number .. cmsgpack.pack(reply)
 refused = keep(value)
 if refused then return {3, refused, reply} end
 if sets_protocol and redis.pcall('SET', record_key, '', 'NX') == nil then keep(value .. cmsgpack.pack(3)) end
+leave_mark()
 return {0, reply}
 )";
 
@@ -347,7 +376,14 @@ std::string_view the_trimming_script() noexcept {
 }
 
 bool is_refusal_of_script(std::string_view error) noexcept {
-    return error.starts_with("ONCE") || error.starts_with("NOPERM ");
+    return error.starts_with("ONCE") || error.starts_with("NOPERM ") ||
+           error.starts_with("ERR ACL failure in script") ||
+           error.find("The user executing the script") != std::string_view::npos;
+}
+
+bool is_without_scripts(std::string_view error) noexcept {
+    constexpr auto none = std::string_view::npos;
+    return error.find("unknown command") != none || error.find("Could not find scripting engine") != none;
 }
 
 bool is_too_old_for_transaction(const error& why) noexcept {

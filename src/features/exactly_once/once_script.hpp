@@ -7,13 +7,13 @@
 // late, and does nothing.
 //
 // Requests of one caller are sent without waiting for replies. If the server refuses one, it must refuse the next one,
-// too. So a request can name the record of the one before it, and the number there.
+// too. So a request can name the records of those before it, and the numbers there.
 //
 //   KEYS[1...]  the keys of the commands; none if the user has no right to pass them to a script. They come first,
 //               since a proxy sends a script to the server of its first key
-//   KEYS[...]   only if the request names another one: the record of that
+//   KEYS[...]   the records of the requests that it names; then its once_head::mark, if it has one
 //   KEYS[last]  the record
-//   ARGV[1]     the number of the request, with 16 digits; then that of the other one, if there is one
+//   ARGV[1]     the number of the request, with 16 digits; then those for these other records, and "+" after a mark
 //   ARGV[2]     until when it may run, in milliseconds of the server's clock
 //   ARGV[3]     the protocol of the connection: 2 or 3; 0: it must not run, only return the reply in its record;
 //               1: it must not run, since it may be at the wrong server
@@ -101,9 +101,12 @@ std::string_view the_trimming_script() noexcept;
 
 /// Whether this error concerns the record or the rights. Other errors may come from a command with a name.
 bool is_refusal_of_script(std::string_view error) noexcept;
+/// Whether this error says that the server runs no scripts at all.
+bool is_without_scripts(std::string_view error) noexcept;
+
 /// Whether the server is too old to run a transaction once.
 bool is_too_old_for_transaction(const error& why) noexcept;
-/// Whether this is the error for a request that names another one which has not run.
+/// Whether this is the error for a request that names another one that has not run.
 bool is_order_error(std::string_view error) noexcept;
 /// Whether this is the error for a request that must not run, and whose record the server does not have.
 bool is_gone_error(std::string_view error) noexcept;

@@ -39,9 +39,12 @@ topology::left_out_nodes unlisted_nodes(const topology::view& reported, reply_vi
     const auto all = decode<std::vector<commands::cluster_node>>(nodes);
     if (!all || all->empty()) return {.unnamed = count_unlisted(reported)};
     topology::left_out_nodes found;
+    const bool by_name = uses_host_names(*all, reported.map);
     for (const commands::cluster_node& node : *all) {
         if (node.port == 0 || flagged(node, "handshake") || reported.map.find_by_id(node.id) != nullptr) continue;
-        (flagged(node, "master") ? found.primaries : found.replicas).push_back({node.host, node.port});
+        const bool has_failed = flagged(node, "fail") || flagged(node, "fail?") || flagged(node, "noaddr");
+        auto& list = flagged(node, "master") ? found.primaries : has_failed ? found.replicas : found.new_replicas;
+        list.push_back({by_name && !node.hostname.empty() ? node.hostname : node.host, node.port});
     }
     return found;
 }

@@ -110,11 +110,13 @@ freshness freshness_of(const entry_fields& entry, std::chrono::system_clock::tim
     return is_before(entry[3]) ? freshness::stale : freshness::missing;
 }
 
+// Only a removal waits for replicas. If a failover loses one of the other scripts, a caller loads the value again.
 command<claim_reply> claim_load(const std::string& key, const std::string& loader, const cache_aside_options& options) {
     static const base::immortal<script> code{entry_script(claim_lua)};
     return for_pattern((*code).call<claim_reply>({key}, loader, options.load_lease.count(),
                                                  (options.load_lease + options.ttl).count()))
         .repeatable()
+        .confirmed_by(0)
         .within(options.timeout);
 }
 
@@ -125,17 +127,18 @@ command<bool> store_entry(const std::string& key, const std::string& epoch, cons
     return for_pattern(
                (*code).call<bool>({key}, epoch, fresh_for.count(), options.stale_for.count(), text ? 0 : 1, bytes))
         .repeatable()
+        .confirmed_by(0)
         .within(options.timeout);
 }
 
 command<void> release_load(const std::string& key, const std::string& loader, const cache_aside_options& options) {
     static const base::immortal<script> code{entry_script(release_lua)};
-    return for_pattern((*code).call<void>({key}, {loader})).repeatable().within(options.timeout);
+    return for_pattern((*code).call<void>({key}, {loader})).repeatable().confirmed_by(0).within(options.timeout);
 }
 
 command<void> discard_value(const std::string& key, const std::string& text, const cache_aside_options& options) {
     static const base::immortal<script> code{entry_script(discard_lua)};
-    return for_pattern((*code).call<void>({key}, {text})).repeatable().within(options.timeout);
+    return for_pattern((*code).call<void>({key}, {text})).repeatable().confirmed_by(0).within(options.timeout);
 }
 
 command<void> remove_entry(const std::string& key, int confirmed_by, std::chrono::milliseconds timeout) {

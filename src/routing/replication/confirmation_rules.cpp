@@ -1,5 +1,6 @@
 #include "routing/replication/confirmation_rules.hpp"
 
+#include <algorithm>
 #include <new>
 #include <string>
 
@@ -7,9 +8,66 @@
 #include "command_core/module_table.hpp"
 #include "routing/own_queries.hpp"
 #include "routing/replication/replication.hpp"
+#include "routing/request_text.hpp"
 #include "topology/node_facts.hpp"
 
 namespace valkeyxx::routing {
+
+namespace {
+
+// Which replies show that a command has changed something.
+enum class proof : std::uint8_t { none, any, not_null, above_zero, simple_string };
+
+proof proof_for(const command_facts& command) noexcept {
+    if (command.how == handling::blocks) return proof::none;
+    if (is_replicated_each_time(command)) return proof::any;
+    switch (command.info->id) {
+        case command_id::incr:
+        case command_id::incrby:
+        case command_id::incrbyfloat:
+        case command_id::decr:
+        case command_id::decrby:
+        case command_id::append:
+        case command_id::getset:
+        case command_id::hincrby:
+        case command_id::hincrbyfloat:
+        case command_id::hmset:
+        case command_id::hset:
+        case command_id::lpush:
+        case command_id::rpush:
+        case command_id::mset:
+        case command_id::setex:
+        case command_id::psetex:
+            return proof::any;
+        case command_id::lmove:
+        case command_id::rpoplpush:
+        case command_id::xadd:
+        case command_id::getdel:
+            return proof::not_null;
+        case command_id::del:
+        case command_id::unlink:
+        case command_id::setnx:
+        case command_id::hsetnx:
+        case command_id::hdel:
+        case command_id::sadd:
+        case command_id::srem:
+        case command_id::zadd:
+        case command_id::zrem:
+        case command_id::xack:
+        case command_id::xdel:
+        case command_id::lrem:
+        case command_id::expire:
+        case command_id::pexpire:
+        case command_id::persist:
+            return proof::above_zero;
+        case command_id::set:  // with a condition; with GET, the reply is a bulk string
+            return proof::simple_string;
+        default:
+            return proof::none;
+    }
+}
+
+}  // namespace
 
 bool is_pop_without_destination(const command_facts& command) noexcept {
     switch (command.info->id) {
@@ -33,52 +91,43 @@ bool is_pop_without_destination(const command_facts& command) noexcept {
 }
 
 bool is_confirmed_by_default(const command_facts& command) noexcept {
-    return may_be_replicated(command) && !is_pop_without_destination(command);
+    return can_be_confirmed(command) && !is_pop_without_destination(command);
 }
 
 int replicas_for(const command_facts& command, detail::call_options own, int of_client) noexcept {
-    if (own.replicas() != 0) return may_be_replicated(command) ? own.replicas() : 0;
+    if (own.replicas() != 0) return can_be_confirmed(command) ? own.replicas() : 0;
     return of_client != 0 && !own.unconfirmed() && is_confirmed_by_default(command) ? of_client : 0;
 }
 
 bool is_covered_by_wait(const command_facts& command, reply_view reply) noexcept {
-    if (command.how == handling::blocks) return false;
-    if (is_replicated_each_time(command)) return true;
-    switch (command.info->id) {
-        case command_id::incr:
-        case command_id::incrby:
-        case command_id::incrbyfloat:
-        case command_id::decr:
-        case command_id::decrby:
-        case command_id::append:
-        case command_id::getset:
-        case command_id::hincrby:
-        case command_id::hincrbyfloat:
-        case command_id::hmset:
-        case command_id::hset:
-        case command_id::lpush:
-        case command_id::rpush:
+    switch (proof_for(command)) {
+        case proof::none:
+            break;
+        case proof::any:
             return true;
-        case command_id::lmove:
-        case command_id::rpoplpush:
-        case command_id::xadd:
+        case proof::not_null:
             return !reply.is_null();
-        case command_id::del:
-        case command_id::unlink:
-        case command_id::setnx:
-        case command_id::hsetnx:
-        case command_id::hdel:
-        case command_id::sadd:
-        case command_id::srem:
-        case command_id::zadd:
-        case command_id::zrem:
-        case command_id::xack:
+        case proof::above_zero:
             return reply.kind() == value_kind::integer && reply.as_integer().value_or(0) > 0;
-        case command_id::set:  // with a condition; with GET, the reply is a bulk string
+        case proof::simple_string:
             return reply.kind() == value_kind::simple_string;
-        default:
-            return false;
     }
+    return false;
+}
+
+bool is_covered_by_wait(const command_facts& command, std::string_view request, reply_view reply) {
+    if (command.how != handling::transaction) return is_covered_by_wait(command, reply);
+    const auto queued = queued_in(request);
+    if (queued.size() != reply.size()) return false;
+    auto next = queued.begin();
+    return std::any_of(reply.begin(), reply.end(), [&next](reply_view each) {
+        const listed_command* const info = listed(words_of(*next++));
+        return info != nullptr && !each.is_error() && is_covered_by_wait({.info = info}, each);
+    });
+}
+
+bool may_be_covered_by_wait(const command_facts& command) noexcept {
+    return command.how == handling::transaction || proof_for(command) != proof::none;
 }
 
 order_key keys_behind(const command_facts& command, bool one_shard) noexcept {
@@ -87,22 +136,11 @@ order_key keys_behind(const command_facts& command, bool one_shard) noexcept {
 
 error needs_info(const error& refusal) noexcept try {
     return error{{.code = refusal.which(),
-                  .text = "WAIT may not count for this write, and the server refuses INFO (" + refusal.text() +
-                          "): give the user the right +info",
+                  .text = "WAIT may not count for this write, and the server's INFO does not tell its offsets (" +
+                          refusal.text() + "): give the user the right +info",
                   .server_code = std::string{refusal.server_code()}}};
 } catch (const std::bad_alloc&) {
     return refusal;
-}
-
-std::optional<error> why_no_offsets(const result<reply_view>& info) noexcept try {
-    if (!info) return is_declined(outcome_of(info)) ? std::optional{needs_info(info.error())} : std::nullopt;
-    const auto role = topology::read_replication_info(*info);
-    if (role && (!role->primary || role->offset)) return std::nullopt;
-    return error{errc::server_error,
-                 "WAIT may not count for this write, and the server's INFO has no replication offsets: send it without "
-                 "confirmed_by()"};
-} catch (const std::bad_alloc&) {
-    return base::no_memory(executed::no);
 }
 
 error too_few_replicas(int answered, int wanted) {

@@ -2,7 +2,9 @@
 #pragma once
 
 #include <optional>
+#include <string_view>
 
+#include "routing/replication/replication.hpp"
 #include "routing/retry/order_key.hpp"
 
 #include <valkeyxx/command.hpp>
@@ -14,6 +16,11 @@ namespace valkeyxx::routing {
 
 /// Whether the command removes an element and only returns it. If it failed after its run, the element would be gone.
 [[nodiscard]] bool is_pop_without_destination(const command_facts& command) noexcept;
+/// Whether the command is a write, or reports one as done, as find_outcome() does.
+[[nodiscard]] inline bool can_be_confirmed(const command_facts& command) noexcept {
+    return may_be_replicated(command) || command.how == handling::once_record;
+}
+
 /// Whether config::confirmed_by applies to the command, unless its options say something else.
 [[nodiscard]] bool is_confirmed_by_default(const command_facts& command) noexcept;
 
@@ -24,6 +31,10 @@ namespace valkeyxx::routing {
 /// Whether a run with this reply has certainly been passed on to the replicas. Since Redis 7.2, WAIT only waits for
 /// such runs of its own connection, and never for a command that had to block.
 [[nodiscard]] bool is_covered_by_wait(const command_facts& command, reply_view reply) noexcept;
+/// The same, and a transaction is covered if one of its commands is.
+[[nodiscard]] bool is_covered_by_wait(const command_facts& command, std::string_view request, reply_view reply);
+/// False: is_covered_by_wait() holds for no reply.
+[[nodiscard]] bool may_be_covered_by_wait(const command_facts& command) noexcept;
 
 /// The keys that the command may change, or depend on. One without keys, such as PUBLISH, may be about any write.
 /// @param one_shard  the server has no cluster mode
@@ -31,8 +42,6 @@ namespace valkeyxx::routing {
 
 /// The error of a write that cannot be confirmed without INFO. @param refusal  of INFO
 [[nodiscard]] error needs_info(const error& refusal) noexcept;
-/// The error for such a write, if this answer to INFO REPLICATION shows that the node never tells its offsets.
-[[nodiscard]] std::optional<error> why_no_offsets(const result<reply_view>& info) noexcept;
 /// The error of a write that has run, and that too few replicas have confirmed in time.
 [[nodiscard]] error too_few_replicas(int answered, int wanted);
 /// The error of a write that has run, and whose confirmation has failed for this reason.

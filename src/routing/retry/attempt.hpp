@@ -242,7 +242,8 @@ class attempt {
     /// The last attempt was refused because a migration had split the keys.
     [[nodiscard]] bool was_split() const noexcept { return so_far_.split; }
     /// This attempt sends the whole script. If the script is still missing, that is an error of the script itself.
-    void sends_script() noexcept { so_far_.whole = true; }
+    void sends_script(bool is_whole = true) noexcept { so_far_.whole = is_whole; }
+    [[nodiscard]] bool has_sent_script() const noexcept { return so_far_.whole; }
     /// Whether another node can get the command if its connection ends before the reply.
     [[nodiscard]] bool may_go_elsewhere(const router& routes, const retry_policy& policy) const noexcept;
     /// Whether it is a read that replicas may answer.

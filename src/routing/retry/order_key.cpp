@@ -24,17 +24,49 @@ bool spans_slots(const command_facts& command) noexcept {
            command.how == handling::transaction || runs_program(command);
 }
 
-std::vector<order_key> slots_of(order_key keys, const command_facts& command, std::string_view request) {
-    if (keys == no_slot) return {};
-    if (keys != every_slot || command.info->has(command_flags::module)) return {keys};
-    std::vector<order_key> slots;
+// FNV-1a.
+key_id id_of_key(std::string_view name, std::uint16_t slot) noexcept {
+    std::uint64_t hash = 0xCBF2'9CE4'8422'2325U;
+    for (const char c : name) hash = (hash ^ static_cast<unsigned char>(c)) * 0x100'0000'01B3U;
+    return (hash ^ hash >> 32U) << 17U | 1U << 16U | slot;
+}
+
+std::vector<key_id> keys_named_by(const command_facts& command, std::string_view request) {
+    if ((command.how == handling::ordinary || command.how == handling::cached) && command.route == key_route::slot) {
+        if (const auto key = only_key_of(*command.info, request)) return {id_of_key(*key, command.slot)};
+    }
+    std::vector<key_id> keys;
     std::vector<std::uint32_t> positions;
     for (const auto each : command.how == handling::transaction ? queued_in(request) : std::vector{request}) {
         const auto words = words_of(each);
         const listed_command* const info = listed(words);
-        if (info == nullptr || find_keys(*info, words, positions) != key_search::found) return {every_slot};
-        for (const auto at : positions) slots.push_back(key_slot(words[at]));
+        if (info == nullptr || find_keys(*info, words, positions) != key_search::found) return {};
+        for (const auto at : positions) keys.push_back(id_of_key(words[at], key_slot(words[at])));
     }
+    std::ranges::sort(keys);
+    keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
+    return keys;
+}
+
+std::vector<key_id> likely_keys_of(const command_facts& command, std::string_view request) {
+    std::vector<key_id> keys = keys_named_by(command, request);
+    if (!keys.empty()) return keys;
+    for (const auto each : command.how == handling::transaction ? queued_in(request) : std::vector{request}) {
+        const auto words = words_of(each);
+        const listed_command* const info = listed(words);
+        const auto own = info != nullptr ? keys_named_by({.info = info}, each) : std::vector<key_id>{};
+        keys.insert(keys.end(), own.begin(), own.end());
+        if (info == nullptr && words.size() > 1) keys.push_back(id_of_key(words[1], key_slot(words[1])));
+    }
+    return keys;
+}
+
+std::vector<order_key> slots_of(order_key keys, const command_facts& command, std::string_view request) {
+    if (keys == no_slot) return {};
+    if (keys != every_slot || command.info->has(command_flags::module)) return {keys};
+    std::vector<order_key> slots;
+    for (const key_id key : keys_named_by(command, request)) slots.push_back(slot_of(key));
+    if (slots.empty()) return {every_slot};
     std::ranges::sort(slots);
     slots.erase(std::unique(slots.begin(), slots.end()), slots.end());
     return slots;

@@ -35,8 +35,22 @@ inline constexpr order_key every_slot = slot_count + 1;
     return one_server && spans_slots(command) ? every_slot : command.slot;
 }
 
-/// The same in detail: for `every_slot`, the slots of the keys that the request names. It stays `every_slot` if one of
-/// its commands names none, or is not known. Empty for `no_slot`.
+/// Stands for a key: a hash of its name, with its slot in the lowest 16 bits. It never equals an order_key.
+using key_id = std::uint64_t;
+
+[[nodiscard]] key_id id_of_key(std::string_view name, std::uint16_t slot) noexcept;
+[[nodiscard]] constexpr std::uint16_t slot_of(key_id key) noexcept {
+    return static_cast<std::uint16_t>(key);
+}
+
+/// The keys of a command or transaction, each once. Empty if one of its commands names none, or is not known.
+[[nodiscard]] std::vector<key_id> keys_named_by(const command_facts& command, std::string_view request);
+
+/// The same, but the first argument of a command that is not known counts as its key.
+[[nodiscard]] std::vector<key_id> likely_keys_of(const command_facts& command, std::string_view request);
+
+/// The same as order_key_of(), in detail: for `every_slot`, the slots of the keys that the request names. It stays
+/// `every_slot` if one of its commands names none, or is not known. Empty for `no_slot`.
 [[nodiscard]] std::vector<order_key> slots_of(order_key keys, const command_facts& command, std::string_view request);
 
 }  // namespace valkeyxx::routing

@@ -29,6 +29,11 @@ bool harmful_twice(const command_facts& command) noexcept {
     return !command.repeatable && !command.info->has(command_flags::readonly);
 }
 
+bool may_leave_silent_node(const command_facts& command) noexcept {
+    return command.route == key_route::any && command.how == handling::ordinary &&
+           second_run_of(command) == second_run::reads;
+}
+
 second_run second_run_of(const command_facts& command) noexcept {
     if (command.how == handling::once_script) return second_run::skipped;
     if (!command.repeatable) return second_run::shows;

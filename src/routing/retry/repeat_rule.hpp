@@ -26,6 +26,9 @@ second_run second_run_of(const command_facts& command) noexcept;
 /// Whether a second run of the command would do harm.
 bool harmful_twice(const command_facts& command) noexcept;
 
+/// Whether any node can answer the command, and it does no harm if a silent node runs it later, too.
+bool may_leave_silent_node(const command_facts& command) noexcept;
+
 /// Whether the policy lets the command run a second time, whatever harm that does.
 inline bool is_repeated_by(repeat_policy policy, const command_facts& command) noexcept {
     return policy == repeat_policy::at_least_once && !command.info->has(command_flags::of_pattern);

@@ -171,8 +171,8 @@ TEST_F(group_commit, does_not_confirm_a_second_attempt_before_the_replica_has_th
     home_replica.resume();
     EXPECT_EQ(c.execute(join), 0);
     forget_counts(nodes());
-    EXPECT_EQ(c.execute(join), 0);
-    EXPECT_EQ(calls_of(home, "wait"), 1);  // the doubt is over
+    EXPECT_EQ(c.execute(sadd(key, "grace")), 1);
+    EXPECT_EQ(calls_of(home, "wait"), 1);  // a write that changes something needs no offsets
 }
 
 TEST_F(group_commit, does_not_confirm_a_write_that_changes_nothing_while_the_one_before_it_waits) {
@@ -258,16 +258,19 @@ TEST_F(group_commit, confirms_a_write_that_had_to_block_only_when_the_replica_ha
     expect_unconfirmed(take_when_blocked(2 * brief));
 }
 
-TEST_F(group_commit, refuses_a_blocking_write_before_it_is_sent_if_the_user_may_not_run_info) {
+TEST_F(group_commit, polls_for_a_blocking_write_if_the_user_may_not_run_info) {
     use_user_without_info();
     cluster c{settings};
     c.execute(rpush(beside("jobs"), "job"));
     const auto take = raw<std::string>("BLMOVE", beside("jobs"), beside("taken"), "LEFT", "RIGHT", 1);
-    const auto refused = c.try_execute(take);
-    ASSERT_FALSE(refused);
-    EXPECT_EQ(refused.error(), errc::access_denied);
-    EXPECT_EQ(refused.error().executed(), executed::no);
-    EXPECT_EQ(c.execute(take.confirmed_by(0)), "job");
+    forget_counts(nodes());
+    EXPECT_EQ(c.execute(take), "job");
+    EXPECT_EQ(calls_of(home, "blmove"), 0);
+    EXPECT_EQ(calls_of(home, "lmove"), 1);
+
+    c.execute(rpush(beside("jobs"), "job"));
+    const paused_node behind{home_replica};
+    expect_unconfirmed(c.try_execute(take.within(2 * brief)));
 }
 
 TEST_F(group_commit, does_not_repeat_a_set_after_a_later_write) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <atomic>
+#include <boost/asio/use_future.hpp>
 #include <chrono>
 #include <cstdint>
 #include <cstdlib>
@@ -117,10 +118,6 @@ class scaled_cluster {
     void run() {
         config settings = with_usual_timers(config_for(nodes_));
         settings.cluster = true;
-        // This avoids a known fault of the client, so the test does not show that no call fails in an atomic migration
-        // with the default options. The migration pauses writes, and they fail if their node is suspected when it loses
-        // its last slot.
-        if (is_atomic_) settings.suspect_after = 60s;
         client sync{settings};
         async_client async{settings};
         prepare(sync);
@@ -131,7 +128,18 @@ class scaled_cluster {
         worker of_sync{sync, "sync", used_slots_};
         worker of_async{async, "async", used_slots_};
 
+        std::vector<std::int64_t> counts(used_slots_.size());
+        std::size_t bursts = 0;
+        const auto count_without_waiting = [&] {
+            const std::size_t one = bursts++ % used_slots_.size();
+            const auto next = incr(key_in(used_slots_[one], "burst"));
+            std::array<std::future<std::int64_t>, 8> replies;
+            for (auto& each : replies) each = async.execute(next, boost::asio::use_future);
+            for (auto& each : replies) ASSERT_EQ(each.get(), ++counts[one]);
+        };
+
         const std::array running{repeat([&] { of_sync.pass_job(); }), repeat([&] { of_async.pass_job(); }),
+                                 repeat(count_without_waiting),
                                  repeat([&] { static_cast<void>(sync_feed.next(50ms)); })};
         const std::unique_ptr<std::atomic<bool>, void (*)(std::atomic<bool>*)> ending{
             &is_over_, [](std::atomic<bool>* flag) { *flag = true; }};

@@ -154,16 +154,33 @@ TEST_P(each_reaction, leaves_reads_with_named_replicas_working) {
     }
 }
 
-TEST_P(each_reaction, refuses_a_confirmed_blocking_write_before_it_runs) {
+TEST_P(each_reaction, leaves_a_confirmed_blocking_write_to_wait_alone) {
     sharding_proxy proxy{reacting("INFO", GetParam()), 1};
     client c{config_to(proxy.front().port())};
     c.execute(rpush("from", "x"));
     // A first end of the connection may be an outage, so the client has to have seen the question fail before.
     EXPECT_EQ(distinct(scan(c)), 1U);
-    const auto moved = c.try_execute(raw("BLMOVE", "from", "to", "LEFT", "LEFT", "1").confirmed_by(1));
-    ASSERT_FALSE(moved);
-    EXPECT_EQ(moved.error().executed(), executed::no) << moved.error().message();
-    EXPECT_EQ(c.execute(llen("from")), 1);
+    const auto take = raw("BLMOVE", "from", "to", "LEFT", "LEFT", "1").confirmed_by(1).within(stretched(1s));
+    const auto moved = c.try_execute(take);
+    ASSERT_FALSE(moved);  // The server has no replica.
+    EXPECT_NE(moved.error().text().find("0 of 1 replicas"), std::string::npos) << moved.error().message();
+    EXPECT_EQ(c.execute(llen("to")), 1);
+}
+
+TEST_P(each_reaction, leaves_a_blocking_read_of_new_entries_working) {
+    std::atomic<bool> has_blocked = false;
+    const auto usual = reacting("XREVRANGE", GetParam());
+    sharding_proxy proxy{[&](int connection, const request& r) -> std::optional<answer> {
+                             if (!is_command(r, "XREAD")) return usual(connection, r);
+                             if (r[1] != "BLOCK") return resp::nil();
+                             has_blocked = true;
+                             return resp::array({resp::array({resp::bulk("events"), resp::array({})})});
+                         },
+                         1};
+    client c{config_to(proxy.front().port())};
+    const auto read = c.try_execute(raw("XREAD", "BLOCK", "0", "STREAMS", "events", "$"));
+    ASSERT_TRUE(read) << read.error().message();
+    EXPECT_TRUE(has_blocked);
 }
 
 TEST_P(each_reaction, to_the_question_about_a_silent_connection_costs_no_call) {

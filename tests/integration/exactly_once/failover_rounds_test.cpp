@@ -1,100 +1,116 @@
-// The promise of the README: with its settings, no acknowledged write is lost or doubled when primaries die whose
-// replicas lag. VALKEYXX_FAILOVER_ROUNDS sets the number of failovers; `make failovers` runs 20.
+// The promise of the README on real servers: with its settings, the writes for each key are linearizable.
+// VALKEYXX_FAILOVER_ROUNDS sets the number of rounds, each with one fault; `make failovers` runs 20.
 #include <gtest/gtest.h>
 
+#include <array>
 #include <chrono>
-#include <cstddef>
 #include <cstdint>
-#include <iostream>
 #include <string>
 
-#include "integration/exactly_once/write_audit.hpp"
+#include "integration/exactly_once/store_load.hpp"
 #include "support/environment.hpp"
 
 #include <valkeyxx/testing/deployment.hpp>
-#include <valkeyxx/testing/poll.hpp>
 #include <valkeyxx/valkeyxx.hpp>
 
 namespace valkeyxx::testing::failover_rounds_test {
 namespace {
 
 using namespace std::chrono_literals;
-using namespace mixed_writes;
+using namespace store_load;
 
-constexpr auto with_confirmation = "repeat=exactly_once&confirmed_by=1&command_timeout=60s";
-constexpr auto without_confirmation = "repeat=exactly_once&command_timeout=60s";
-
-constexpr std::size_t callers = 64;
-
-template <class Load>
-void lose_primary(deployment& servers, const std::string& key, const Load& work, bool confirms) {
-    // The replica gets some writes whose replies are lost. The delay holds their next attempts back until the stall,
-    // so that only their records at the next primary keep them from running twice.
-    const endpoint victim = servers.primary_of(key);
-    const int lost = servers.lost_replies();
-    servers.delay(victim, 30ms);
-    servers.lose_next_reply(commands::incr(key + "counter"));
-    poll_until("a reply to be lost", [&] { return servers.lost_replies() > lost; });
+void stall_replica(deployment& servers, const std::string& key, const load& work) {
     servers.stall_replication(key);
-    servers.delay(victim, 0ms);
+    work.await_writes_without_replicas();
+}
 
-    const std::size_t enough = work.calls() + 8 * callers;
-    poll_until("writes that the replica does not get",
-               [&] { return work.calls() >= enough || (confirms && work.have_all_waited(150ms)); });
+// The replica gets some writes whose replies are lost, and misses later ones.
+void kill_primary(deployment& servers, const std::string& key, load& work) {
+    const endpoint victim = servers.primary_of(key);
+    servers.delay(victim, 30ms);
+    servers.cut_connections(victim);
+    stall_replica(servers, key, work);
+    servers.delay(victim, 0ms);
     servers.kill(victim);
     servers.fail_over(key);
     servers.revive(victim);
-    work.await_calls_of_each(3);
 }
 
-template <class Client, class AsyncClient>
-findings run_rounds(deployment& servers, const std::string& options) {
-    const std::uint64_t rounds = number_from_environment("VALKEYXX_FAILOVER_ROUNDS", 2);
-    const std::string url = servers.url(options);
-    load<Client, AsyncClient> work{url, callers};
-    work.await_calls_of_each(3);
+void hand_over(deployment& servers, const std::string& key, load& /*work*/) {
+    servers.fail_over(key);
+}
+
+// The primary reaches its replica no more, and the packets between it and the clients arrive after its replacement.
+void cut_off_primary(deployment& servers, const std::string& key, load& work) {
+    const endpoint victim = servers.primary_of(key);
+    stall_replica(servers, key, work);
+    servers.delay(victim, 1500ms);
+    servers.fail_over(key);
+    servers.delay(victim, 0ms);
+}
+
+void hang_primary(deployment& servers, const std::string& key, load& work) {
+    stall_replica(servers, key, work);
+    const endpoint victim = servers.hang_primary(key);
+    servers.fail_over(key);
+    servers.revive(victim);
+}
+
+// The stalled client has writes that the failover loses, and finds their server as the primary again.
+void fail_over_and_back(deployment& servers, const std::string& key, load& work) {
+    stall_replica(servers, key, work);
+    const auto stall = work.stall_a_client();
+    servers.fail_over(key);
+    servers.resume_replication(key);
+    servers.fail_over(key);
+}
+
+findings run_rounds(deployment& servers, bool confirms, std::uint64_t rounds) {
+    constexpr std::array faults{kill_primary, hand_over, cut_off_primary, fail_over_and_back, hang_primary};
+    const std::string options = confirms ? "&confirmed_by=1" : "";
+    const std::string url = servers.url("repeat=exactly_once&command_timeout=60s" + options);
+    load work{servers.shards() == 1 ? url : with_cluster(url),
+              {.keys = {},
+               .replicas = confirms ? 1 : 0,
+               .any_slots = servers.shards() == 1,
+               .hurried_percent = 20,
+               .little_time = 500ms}};
+    work.await_operations(100);
     for (std::uint64_t round = 0; round < rounds; ++round) {
-        lose_primary(servers, tags.at(round % tags.size()), work, parse_url(url).value().confirmed_by != 0);
+        const std::string& key = tags.at(round % tags.size());
+        faults.at(round % faults.size())(servers, key, work);
+        servers.resume_replication(key);
+        work.await_recovery();
     }
-    Client reader{url};
-    findings found = audit(reader, work.finish());
-    EXPECT_GT(work.found_done(), 0U);
-    std::cout << options << ", " << rounds << " failovers: " << found.acknowledged << " writes acknowledged, "
-              << found.missing << " missing, " << found.doubled << " doubled; " << found.failed << " failed, "
-              << work.found_done() << " answered from a record\n";
-    return found;
+    return work.finish();
 }
 
-findings run_in_cluster(const std::string& options) {
+// Writes in sessions and those with little time may fail.
+void expect_linearizable(deployment& servers) {
+    const std::uint64_t rounds = number_from_environment("VALKEYXX_FAILOVER_ROUNDS", 5);
+    const findings found = run_rounds(servers, true, rounds);
+    EXPECT_FALSE(found.violation) << found.violation.value_or("");
+    EXPECT_LE(found.failures.size(), found.operations / 20 + 4 * rounds) << ::testing::PrintToString(found.failures);
+}
+
+TEST(failover_rounds, writes_to_a_cluster_are_linearizable) {
     local_cluster servers{{.shards = 3, .replicas = 1, .automatic_failover = false}};
-    return run_rounds<cluster, async_cluster>(servers, options);
+    expect_linearizable(servers);
 }
 
-findings run_with_sentinel(const std::string& options) {
+TEST(failover_rounds, writes_to_a_sentinel_service_are_linearizable) {
     local_sentinel servers{{.replicas = 1, .automatic_failover = false}};
-    return run_rounds<client, async_client>(servers, options);
-}
-
-void expect_each_write_once(const findings& found) {
-    EXPECT_EQ(found.missing, 0U);
-    EXPECT_EQ(found.doubled, 0U);
-    for (const error& one : found.errors) ADD_FAILURE() << one.message();
-}
-
-TEST(failover_rounds, cluster_keeps_each_confirmed_write_once) {
-    expect_each_write_once(run_in_cluster(with_confirmation));
-}
-
-TEST(failover_rounds, sentinel_service_keeps_each_confirmed_write_once) {
-    expect_each_write_once(run_with_sentinel(with_confirmation));
+    expect_linearizable(servers);
 }
 
 TEST(failover_rounds, cluster_loses_writes_without_confirmation) {
-    EXPECT_GT(run_in_cluster(without_confirmation).missing, 0U);
+    local_cluster servers{{.shards = 3, .replicas = 1, .automatic_failover = false}};
+    EXPECT_TRUE(run_rounds(servers, false, 1).violation);
 }
 
 TEST(failover_rounds, sentinel_service_loses_writes_without_confirmation) {
-    EXPECT_GT(run_with_sentinel(without_confirmation).missing, 0U);
+    local_sentinel servers{{.replicas = 1, .automatic_failover = false}};
+    EXPECT_TRUE(run_rounds(servers, false, 1).violation);
 }
 
 }  // namespace

@@ -111,11 +111,17 @@ TEST_P(lost_script_of_two_slots, runs_in_spite_of_writes_for_other_slots) {
 
 TEST_P(lost_script_of_two_slots, never_runs_after_a_write_for_one_of_them) {
     const auto call = appends.call({"k", "second"}, {"x"});
-    for (const auto& later : {raw("SET", "second", 1), raw("MSET", "a", 1, "{k}b", 2), raw("FLUSHDB")}) {
+    for (const auto& later : {raw("SET", "second", 1), raw("MSET", "a", 1, "second", 2), raw("FLUSHDB")}) {
         const auto results = run_after_flush(call, {call, later});
         EXPECT_TRUE(!results[0] && results[1]);
         EXPECT_EQ(admin.execute(exists("k")), 0);
     }
+}
+
+TEST_P(lost_script_of_two_slots, runs_after_a_write_that_shares_only_a_slot) {
+    const auto call = appends.call({"k", "second"}, {"x"});
+    const auto results = run_after_flush(call, {call, raw("MSET", "a", 1, "{k}b", 2)});
+    EXPECT_TRUE(results[0] && results[1]);
 }
 
 TEST(script_after_multi, is_sent_whole_also_after_discard) {

@@ -42,23 +42,18 @@ enum class excuse : std::uint8_t {
 
 /// The client could do better. A fault leaves this list when it is mended.
 enum class known_fault : std::uint8_t {
-    closed_in_handover,
-    closed_at_new_node,
-    order_lost,
-    cached_read_passes,
     lost_script,
-    set_without_record,
     timeouts_in_other_slots,
     reading_transaction,
     left_after_read_only,
     lane_at_replica,
     reads_fail_together,
     redirects_without_pause,
-    false_successor,
     former_address_kept,
     asked_other_server,
     old_shared_connection,
     read_passes_held_writes,
+    mixed_writes_wait,
     publisher_at_replica,
     monitor_at_replica,
 };
@@ -96,23 +91,18 @@ static_assert(excuses.size() == static_cast<std::size_t>(excuse::changed_nothing
 
 /// In the order of `known_fault`.
 inline constexpr auto known_faults = std::to_array<allowance>({
-    {law::no_harm, "closed_in_handover", 15},
-    {law::no_harm, "closed_at_new_node", 1},
-    {law::no_harm, "order_lost", 10},
-    {law::no_harm, "cached_read_passes", 35},
     {law::no_harm, "lost_script", 40},
-    {law::no_harm, "set_without_record", 3},
     {law::no_harm, "timeouts_in_other_slots", 1},
     {law::no_harm, "reading_transaction", 1},
     {law::no_harm, "left_after_read_only", 1},
     {law::no_harm, "lane_at_replica", 3},
     {law::no_harm, "reads_fail_together", 1},
     {law::no_harm, "redirects_without_pause", 1},
-    {law::no_harm, "false_successor", 1},
     {law::no_harm, "former_address_kept", 1},
     {law::no_harm, "asked_other_server", 1},
     {law::no_harm, "old_shared_connection", 1},
     {law::no_harm, "read_passes_held_writes", 1},
+    {law::no_harm, "mixed_writes_wait", 1},
     {law::recovery, "publisher_at_replica", 5},
     {law::recovery, "monitor_at_replica", 5},
 });

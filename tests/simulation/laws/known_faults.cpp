@@ -10,12 +10,11 @@ namespace valkeyxx::simulation::laws {
 namespace {
 
 // One script may stand for several commands of a pipeline.
-bool is_slot_of_script(const failed_call& f, std::uint16_t slot) {
-    const auto& keys = f.run.servers.keys.keys();
+bool is_key_of_script(const failed_call& f, std::size_t key) {
     const sighting& refusal = f.call.seen.back();
     return std::ranges::any_of(f.run.calls.all(), [&](const call_record& r) {
         if (r.seen.empty() || r.seen.back().on != refusal.on || r.seen.back().replied != refusal.replied) return false;
-        return keys[r.key].slot == slot || (r.what == verb::read_many && keys[f.run.key_beside(r.key)].slot == slot);
+        return r.key == key || (r.what == verb::read_many && f.run.key_beside(r.key) == key);
     });
 }
 
@@ -25,65 +24,26 @@ bool counts_as_write(const call_record& r) {
            (r.failed_with(errc::timed_out) && !r.seen.empty() && r.seen.back().refusal.starts_with("NOSCRIPT"));
 }
 
-// The server had lost its script, and a later write for its slot was already on the same connection.
+// The server had lost its script or that of the call before it, and a later write for its key was already on the same
+// connection.
 bool was_overtaken_without_script(const failed_call& f) {
-    if (f.failure.server_code() != "NOSCRIPT" || f.call.seen.empty() || f.call.runs() != 0) return false;
+    const bool is_refused = f.failure.server_code() == "NOSCRIPT" || f.failure.server_code() == "ONCEORDER";
+    if (!is_refused || f.call.seen.empty() || f.call.runs() != 0) return false;
     const sighting& refusal = f.call.seen.back();
-    const auto& keys = f.run.servers.keys.keys();
     const auto follows = [&](const sighting& at) { return at.on == refusal.on && at.when >= refusal.when; };
     return std::ranges::any_of(f.run.calls.all(), [&](const call_record& r) {
         const bool may_share_keys =
-            is_slot_of_script(f, keys[r.key].slot) || (!f.run.plan.is_cluster() && r.module_command != nullptr);
+            is_key_of_script(f, r.key) ||
+            (r.module_command != nullptr && (!f.run.plan.is_cluster() || f.run.share_a_slot(r, f.call)));
         return (r.batch != f.call.batch || r.number > f.call.number) && counts_as_write(r) && may_share_keys &&
                r.started <= f.ended && std::ranges::any_of(r.seen, follows);
     });
-}
-
-node_set named_in_failure(const failed_call& f) {
-    const cluster& nodes = f.run.servers.nodes;
-    for (int i = 0; std::cmp_less(i, nodes.size()); ++i) {
-        const node& n = nodes.at(i);
-        if (f.failure.node() == n.at.text() || f.failure.node().starts_with(n.name() + ":")) return set_of(i);
-    }
-    return 0;
-}
-
-// A wrong MOVED has led it to the primary of another shard, which was then replaced.
-bool was_paused_in_other_shard(const failed_call& f) {
-    if (!f.was_redirected() || !f.says("did not answer and was replaced")) return false;
-    const node_set replaced = f.run.history.replaced(f.began, f.ended) & ~f.nodes & named_in_failure(f);
-    return replaced != 0 && (f.run.history.during(replaced, f.began, f.ended) & writes_paused) != 0;
-}
-
-// The node would have redirected the call at the end of its pause. It would have redirected a call on an exclusive
-// connection on hearing of the failover.
-bool was_closed_in_handover(const failed_call& f) {
-    if (!f.run.plan.is_cluster() || !f.call.failed_with(errc::connection_lost) || !f.failure.may_have_run())
-        return false;
-    const bool was_exclusive =
-        (f.call.blocks() || f.call.options.apart) && f.says("has left the cluster or was replaced");
-    return f.has_met_replaced_node(was_exclusive ? writes_paused | changing : writes_paused) ||
-           was_paused_in_other_shard(f);
-}
-
-// The node imports its first slot, so CLUSTER SLOTS does not list it.
-bool was_closed_at_new_node(const failed_call& f) {
-    return f.run.has_fault(fault::add_shard) && f.says("has left the cluster") &&
-           std::ranges::any_of(f.call.seen, [](const sighting& at) { return at.refusal.starts_with("ASK"); });
 }
 
 // Its first attempt could do no harm if it arrived late.
 bool is_reading_transaction(const failed_call& f) {
     return f.call.how == way::transaction && std::ranges::all_of(f.siblings, &call_record::reads) &&
            f.says("the first attempt may still reach");
-}
-
-// A SET gets no record despite exactly_once(), so it is not repeated together with other commands.
-bool has_set_without_record(const failed_call& f) {
-    const auto is_such = [](const call_record* r) { return r->what == verb::set && r->options.exactly_once; };
-    return f.call.failed_with(errc::connection_lost) && f.siblings.size() > 1 &&
-           std::ranges::any_of(f.siblings, is_such) &&
-           (f.has_met_broken_connection() || f.has_met_replaced_node(delays | down | changing));
 }
 
 // Once writes for two slots have timed out, a pipeline takes them for writes to every slot.
@@ -132,20 +92,6 @@ bool was_redirected_without_pause(const failed_call& f) {
            std::ranges::any_of(f.call.seen, is_at_replica) && std::ranges::any_of(f.run.calls.all(), is_other_in_loop);
 }
 
-// Its primary still has the key. A replica has left for a new shard, and says that it is a primary.
-bool has_false_successor(const failed_call& f) {
-    if (!f.says("did not answer and was replaced") ||
-        (f.run.history.owners_of(f.call.key, f.ended, f.ended) & set_of(f.call.primary)) == 0)
-        return false;
-    const cluster& nodes = f.run.servers.nodes;
-    const auto shards = static_cast<int>(f.run.plan.servers.shards);
-    // At the start, node i is in shard i % shards.
-    for (int i = f.call.primary % shards; std::cmp_less(i, nodes.size()); i += shards) {
-        if (i != f.call.primary && nodes.at(i).shard >= shards) return true;
-    }
-    return false;
-}
-
 // The client knows the address from a REDIRECT, and nothing removes it from the topology.
 bool was_sent_to_former_address(const failed_call& f) {
     const auto is_at_former_address = [&f](const error& e) {
@@ -191,23 +137,35 @@ bool is_in_lane_at_unusable_address(const failed_call& f) {
            std::ranges::any_of(f.run.calls.all(), was_sent_there);
 }
 
+// Writes with and without records for its key were in progress, and each of the latter has waited for the former.
+bool was_behind_mixed_writes(const failed_call& f) {
+    if (f.failure != errc::timed_out || !f.says("behind earlier commands")) return false;
+    const bool has_store = f.run.settings().repeat == repeat_policy::exactly_once;
+    bool is_held = false;
+    for (const call_record& r : f.run.calls.all()) {
+        if (r.number > f.call.number) break;
+        if (r.by != f.call.by || r.key != f.call.key || !r.writes() || r.done < f.call.started) continue;
+        const bool is_stored = has_store && !r.options.repeatable && f.run.most_confirmations_for(r) != 0;
+        if (is_held && !is_stored && !f.run.takes_effect_once(r)) return true;
+        is_held = is_held || is_stored || (r.what == verb::set && r.options.exactly_once);
+    }
+    return false;
+}
+
 }  // namespace
 
 std::optional<known_fault> known_cause_of(const failed_call& f, const plain_outcome& plain) {
     if (was_overtaken_without_script(f)) return known_fault::lost_script;
-    if (was_closed_in_handover(f)) return known_fault::closed_in_handover;
-    if (was_closed_at_new_node(f)) return known_fault::closed_at_new_node;
     if (is_reading_transaction(f)) return known_fault::reading_transaction;
-    if (has_set_without_record(f)) return known_fault::set_without_record;
     if (has_timeouts_in_other_slots(f)) return known_fault::timeouts_in_other_slots;
     if (has_left_after_read_only(f, plain)) return known_fault::left_after_read_only;
     if (is_in_lane_at_replica(f) || is_in_lane_at_unusable_address(f)) return known_fault::lane_at_replica;
     if (fails_with_earlier_read(f)) return known_fault::reads_fail_together;
     if (was_redirected_without_pause(f)) return known_fault::redirects_without_pause;
-    if (has_false_successor(f)) return known_fault::false_successor;
     if (was_sent_to_former_address(f)) return known_fault::former_address_kept;
     if (has_asked_other_server(f)) return known_fault::asked_other_server;
     if (has_old_shared_connection(f)) return known_fault::old_shared_connection;
+    if (was_behind_mixed_writes(f)) return known_fault::mixed_writes_wait;
     return std::nullopt;
 }
 

@@ -27,8 +27,9 @@ std::string options_text(const call_options& o) {
 }
 
 bool is_known_by_key(verb what, std::string_view command) {
-    return (what == verb::cached_read && command == "GET") || (what == verb::pop && command == "BLPOP") ||
-           (what == verb::move && command == "BLMOVE");
+    return (what == verb::cached_read && command == "GET") ||
+           (what == verb::pop && (command == "BLPOP" || command == "LMPOP")) ||
+           (what == verb::move && command.ends_with("LMOVE"));
 }
 
 // An element may have left its list, so the stream is asked, too.
@@ -179,7 +180,9 @@ void ledger::add_calls_in(const call& c, std::vector<call_number>& to) const {
     }
     if (c.s.given_up) return;  // it may be that of an earlier call
     for (const call_number n : without_number_) {
-        if (is_known_by_key(of(n).what, c.word(0)) && c.word(1) == world_.keys.keys()[of(n).key].name) add(n);
+        if (is_known_by_key(of(n).what, c.word(0)) &&
+            c.word(c.word(0) == "LMPOP" ? 2 : 1) == world_.keys.keys()[of(n).key].name)
+            add(n);
     }
 }
 

@@ -162,7 +162,8 @@ bool has_open_connection(const failed_call& f) {
 }
 
 bool plain_fails_too(const failed_call& f, const plain_outcome& plain) {
-    const bool is_single_read = f.call.reads() && f.call.how == way::alone;
+    const bool is_single_read =
+        f.call.reads() && f.call.how == way::alone && !f.run.is_cached_read_behind_write(f.call);
     const conditions refusals = is_single_read ? conditions{refusing_reads} : refusing;
     if ((plain.met & refusals) != 0 || plain.done > f.call.deadline) return true;
     // In Valkey 8.0.1, a blocking command that a pause has held up loses its time limit.
@@ -175,7 +176,9 @@ bool plain_fails_too(const failed_call& f, const plain_outcome& plain) {
 bool fails_fast(const failed_call& f, const plain_outcome& plain) {
     if (f.run.settings().when_down != down_policy::fail) return false;
     if (f.says("when_down is fail") && !f.call.failed_with(errc::no_topology)) return !has_answered_since_trouble(f);
-    return f.call.failed_with(errc::no_topology) &&
+    // Before a seed has said whether it is a node of a cluster, the error is that of its connection.
+    const bool lacks_layout = f.call.failed_with(errc::cannot_connect) && f.failure.node().empty();
+    return (f.call.failed_with(errc::no_topology) || lacks_layout) &&
            ((plain.met | f.run.history.during(all_nodes, f.call.started - 1500ms, f.ended)) != 0 ||
             (f.run.plan.has_sentinels() && f.run.has_fault(fault::forget)));
 }

@@ -135,9 +135,11 @@ class option_check {
             }
         }
         if (!r.options.no_retry || r.is_keyless() || r.what == verb::cached_read) return;
-        const auto refused = std::find_if(r.seen.begin(), r.seen.end(), [](const sighting& at) {
+        // A SET has one key. In a slot that moves, TRYAGAIN is about its record, and it is sent without one.
+        const bool skips_record = r.what == verb::set;
+        const auto refused = std::find_if(r.seen.begin(), r.seen.end(), [&](const sighting& at) {
             return at.refusal.starts_with("LOADING") || at.refusal.starts_with("CLUSTERDOWN") ||
-                   at.refusal.starts_with("NOREPLICAS") || at.refusal.starts_with("TRYAGAIN");
+                   at.refusal.starts_with("NOREPLICAS") || (at.refusal.starts_with("TRYAGAIN") && !skips_record);
         });
         if (refused != r.seen.end() && refused + 1 != r.seen.end() && refused->as_primary) {
             report(symptom::retried, r, "it was tried again after " + refused->refusal);

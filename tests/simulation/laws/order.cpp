@@ -35,22 +35,6 @@ bool has_changed_its_answer(const stage& s, const call_record& earlier, const si
     });
 }
 
-// The earlier command had to be sent again, or to another node.
-bool was_disturbed(const stage& s, const call_record& earlier) {
-    const node_set nodes = s.nodes_for(earlier);
-    return std::ranges::any_of(earlier.seen, is_refusal) ||
-           !s.history.broken_connections(nodes, earlier.started, *earlier.done).empty() ||
-           (s.history.during(nodes, earlier.started, *earlier.done) & (changing | down)) != 0;
-}
-
-// The write has waited in the client, and another read has filled the cache meanwhile.
-bool is_cached_while_write_waits(const stage& s, const call_record& write, const call_record& read) {
-    if (read.what != verb::cached_read || write.seen.front().when <= write.started + s.plan.servers.far) return false;
-    return std::ranges::any_of(s.calls.all(), [&](const call_record& r) {
-        return r.what == verb::cached_read && r.key == read.key && r.number < read.number && r.done >= write.started;
-    });
-}
-
 // Its node has refused a write, and has accepted none since. An earlier write is on its way to find out whether it
 // does.
 bool is_held_after_refusal(const stage& s, const call_record& write) {
@@ -72,6 +56,14 @@ bool is_held_after_refusal(const stage& s, const call_record& write) {
     return follows_a_write && refused > accepted;
 }
 
+// The write was refused, or had to wait for a connection or another node.
+bool was_held_after_trouble(const stage& s, const call_record& write) {
+    const node_set nodes = s.nodes_for(write);
+    return std::ranges::any_of(write.seen, is_refusal) ||
+           !s.history.broken_connections(nodes, write.started, *write.done).empty() ||
+           (s.history.during(nodes, write.started, *write.done) & (changing | down)) != 0;
+}
+
 void judge_reversal(stage& s, const call_record& earlier, const call_record& later) {
     const sighting* const run = later.last_run();
     if (run != nullptr && has_changed_its_answer(s, earlier, *run)) return s.found.except(excuse::overtaken);
@@ -81,13 +73,9 @@ void judge_reversal(stage& s, const call_record& earlier, const call_record& lat
         (s.history.during(s.nodes_for(earlier), earlier.started - pause_before_retry, *later.done) & refusing) != 0)
         return s.found.except(excuse::overtaken);
     std::optional<known_fault> cause;
-    if (is_cached_while_write_waits(s, earlier, later)) {
-        cause = known_fault::cached_read_passes;
-    } else if (was_disturbed(s, earlier)) {
-        cause = known_fault::order_lost;
-    } else if (later.reads() && is_held_after_refusal(s, earlier)) {
+    const bool is_plain_read = later.reads() && later.what != verb::cached_read;
+    if (is_plain_read && (is_held_after_refusal(s, earlier) || was_held_after_trouble(s, earlier)))
         cause = known_fault::read_passes_held_writes;
-    }
     s.violates(symptom::out_of_order, later, "it has run before @" + std::to_string(earlier.number), cause);
 }
 

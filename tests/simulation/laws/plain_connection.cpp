@@ -130,7 +130,7 @@ plain_outcome follow_plain_connection(const failed_call& f, time_point sent) {
 std::optional<time_point> held_until(const stage& s, const call_record& r) {
     const config& c = s.settings();
     if (!c.sentinel_events || c.protocol == 2 || c.when_down == down_policy::fail) return std::nullopt;
-    if (r.how == way::alone && !r.writes() && !r.publishes()) return std::nullopt;
+    if (r.how == way::alone && !r.writes() && !r.publishes() && !s.is_cached_read_behind_write(r)) return std::nullopt;
     std::optional<time_point> until;
     for (const election& e : s.servers.sentinels.elections()) {
         if (e.announced > *r.done) break;

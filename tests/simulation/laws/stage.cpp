@@ -73,6 +73,13 @@ bool stage::takes_effect_once(const call_record& r) const {
     return by_setting && (r.what == verb::append || r.what == verb::push);
 }
 
+bool stage::is_cached_read_behind_write(const call_record& r) const {
+    const auto& all = calls.all();
+    return r.what == verb::cached_read && std::any_of(all.begin(), all.begin() + r.number, [&](const call_record& w) {
+               return w.by == r.by && w.writes() && w.key == r.key && w.done >= r.started;
+           });
+}
+
 int stage::most_confirmations_for(const call_record& r) const {
     if (r.reads() && r.how != way::transaction && r.how != way::session) return 0;
     const bool may_be_recorded = r.options.exactly_once || settings().repeat == repeat_policy::exactly_once;

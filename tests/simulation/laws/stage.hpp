@@ -50,6 +50,8 @@ struct stage {
     [[nodiscard]] bool is_lost(const call_record& write) const;
     [[nodiscard]] bool replicas_may_answer(const call_record& r) const;
     [[nodiscard]] bool takes_effect_once(const call_record& r) const;
+    /// Such a read never passes the earlier write of its client for the same key.
+    [[nodiscard]] bool is_cached_read_behind_write(const call_record& r) const;
     /// How many replicas must have it before the call may succeed.
     [[nodiscard]] int confirmations_for(const call_record& r) const;
     /// The same if the client gives it a record that it need not have, or confirms its whole transaction.

@@ -8,82 +8,15 @@ namespace {
 
 struct known_faults {};
 
-// The client suspects the primary, learns that it is replaced, and closes the connection before MOVED arrives.
-SCENARIO(known_faults, write_that_a_planned_failover_pauses_runs_at_the_new_primary) {
-    deployment servers{three_shards};
-    async_cluster c{servers.settings()};
-    call(c, incr("b")).value();
-    servers.replica().begin_failover(1500ms, 200ms);
-    const auto paused = call(c, incr("b"));
-    KNOWN_FAULT("connection_lost, may have run", EXPECT_EQ(ending_of(paused), "ok"));
-    pass(1s);
-    EXPECT_EQ(servers.replica().value_of("b"), paused ? "2" : "1");
-}
-
-SCENARIO(known_faults, write_waits_at_a_node_that_imports_its_first_slot) {
-    deployment servers{three_shards};
-    async_cluster c{servers.settings()};
-    call(c, get("b")).value();
-    server& added = servers.replica(1);
-    servers.world().nodes.begin_shard(added.node());
-    for (const auto chunk : servers.primary().node().word().chunks)
-        ASSERT_TRUE(servers.world().nodes.migrate(chunk, added.node().index(), 1min, true));
-    added.pause_writes(3s);
-    const std::string ending = ending_of(call(c, incr("b")));
-    KNOWN_FAULT("connection_lost, may have run", EXPECT_EQ(ending, "ok"));
-}
-
-// The first read has to wait for its connection. Its reply is cached although the write has begun meanwhile.
-SCENARIO(known_faults, cached_read_sees_a_confirmed_write_that_began_before_it) {
-    deployment servers{one_server_with_replica};
-    servers.primary().run({"SET", "k", "old"});
-    async_client c{servers.settings("cache=yes&confirmed_by=1")};
-    const auto read = get("k").cached(30s);
-    const pending_text second;
-    c.execute(read, [&](const result<std::optional<std::string>>& /*first*/) { c.execute(read, second.callback()); });
-    EXPECT_EQ(ending_of(call(c, set("k", "new"))), "ok");
-    const auto found = second.get().value();
-    KNOWN_FAULT("old", EXPECT_EQ(found, "new"));
-}
-
-// The first write is still on its way to the old primary when the second one goes to the new one.
-SCENARIO(known_faults, writes_for_one_key_keep_their_order_in_a_failover) {
-    deployment servers{three_shards};
-    async_cluster c{servers.settings()};
-    call(c, set("b", "")).value();
-    servers.primary().set_round_trip(200ms);
-    servers.replica().begin_failover(1ms, 1ms);
-    const auto redirected = start(c, get("{b}other"));
-    pass(150ms);
-    const auto first = start(c, set("b", "created"));
-    redirected.get().value();
-    call(c, set("b", "paid")).value();
-    first.get().value();
-    KNOWN_FAULT("created", EXPECT_EQ(servers.replica().value_of("b"), "paid"));
-}
-
-SCENARIO(known_faults, lost_script_fails_no_call_for_the_sake_of_another_key) {
+SCENARIO(known_faults, lost_script_fails_no_call_that_a_plain_write_for_its_key_has_followed) {
     deployment servers{one_server};
     async_client c{servers.settings()};
-    call(c, incr("{user}hits").exactly_once()).value();
+    call(c, incr("hits").exactly_once()).value();
     servers.primary().node().scripts.clear();
-    const auto counted = start(c, incr("{user}hits").exactly_once());
-    call(c, set("{user}seen", "1")).value();
+    const auto counted = start(c, incr("hits").exactly_once());
+    call(c, set("hits", "0")).value();
     const std::string ending = ending_of(counted.get());
     KNOWN_FAULT("server_error, not run", EXPECT_EQ(ending, "ok"));
-}
-
-SCENARIO(known_faults, pipeline_of_exactly_once_sets_survives_a_lost_reply) {
-    deployment servers{one_server};
-    client c{servers.settings()};
-    c.connect();
-    pipeline both;
-    both.add(set("k", "1").exactly_once());
-    both.add(set("k", "2").exactly_once());
-    servers.primary().connections.reset_at_next_use();
-    const auto replies = c.execute(both);
-    const std::string ending = replies.failed(1) ? ending_of(replies.failure(1)) : "ok";
-    KNOWN_FAULT("connection_lost, may have run", EXPECT_EQ(ending, "ok"));
 }
 
 SCENARIO(known_faults, read_of_a_pipeline_is_repeated_although_writes_for_other_slots_time_out) {
@@ -112,6 +45,19 @@ SCENARIO(known_faults, transaction_that_only_reads_is_repeated_in_resp2) {
     c.disconnect();
     const std::string ending = ending_of(again.get());
     KNOWN_FAULT("connection_lost, may have run", EXPECT_EQ(ending, "ok"));
+}
+
+SCENARIO(known_faults, writes_with_and_without_records_for_one_key_share_a_round_trip) {
+    deployment servers{one_server_with_replica};
+    async_client c{servers.settings("repeat=exactly_once&confirmed_by=1")};
+    call(c, incr("n")).value();
+    servers.primary().set_round_trip(50ms);
+    for (int i = 0; i < 20; ++i) {
+        static_cast<void>(start(c, incr("n")));
+        static_cast<void>(start(c, set("n", "0").repeatable()));
+    }
+    const std::string ending = ending_of(call(c, incr("n").within(500ms)));
+    KNOWN_FAULT("timed_out, not run", EXPECT_EQ(ending, "ok"));
 }
 
 // The client closes its working connection before it has another one.
@@ -196,19 +142,6 @@ SCENARIO(known_faults, sessions_in_two_lanes_outlast_a_redirect_loop) {
     other.lies.clear();
     const std::string endings = ending_of(earlier.get()) + ";" + ending_of(later.get());
     KNOWN_FAULT("too_many_redirects", EXPECT_EQ(endings, "ok;ok"));
-}
-
-// The client asks the replica of a silent primary for its role, and not for its slots.
-SCENARIO(known_faults, paused_write_stays_when_a_replica_leaves_for_a_new_shard) {
-    deployment servers{three_shards};
-    async_cluster c{servers.settings()};
-    call(c, incr("b")).value();
-    servers.primary().pause_writes(3s);
-    const auto paused = start(c, incr("b"));
-    pass(2s);
-    servers.world().nodes.begin_shard(servers.replica().node());
-    const std::string ending = ending_of(paused.get());
-    KNOWN_FAULT("connection_lost, may have run", EXPECT_EQ(ending, "ok"));
 }
 
 SCENARIO(known_faults, call_for_all_nodes_leaves_out_the_former_address_of_a_single_server) {

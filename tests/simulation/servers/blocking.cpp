@@ -30,12 +30,12 @@ void append_element(call& c, std::size_t key, std::string_view element) {
     c.n.write(key, c.n.read(key) + std::string{element} + ";");
 }
 
-// Nullopt: the list is empty. The command then waits, except in a transaction.
+// Nullopt: the list is empty. The command then waits, except LMOVE, LMPOP, or in a transaction.
 std::optional<std::string> take_element(call& c) {
     const std::size_t key = c.keys[0];
     const std::string list = c.n.read(key);
     if (list.empty()) {
-        if (c.in_transaction) return std::nullopt;
+        if (c.in_transaction || !c.word(0).starts_with("B")) return std::nullopt;
         // Valkey 8.0.1 also keeps the end of the earlier wait if that was for a pause, which has none.
         const time_point until = c.s.was_blocked ? c.s.was_blocked->until : end_of<std::ratio<1>>(c.words.back());
         block(c, {.waits_for = reason::element, .until = until, .key = key});
@@ -98,7 +98,9 @@ void pop(call& c) {
     if (c.s.blocked) return;
     if (!element) return reply::null_array(c.out, c.s.protocol);
     reply::array(c.out, 2);
-    reply::bulk(c.out, c.word(1));
+    const bool is_lmpop = c.word(0) == "LMPOP";
+    reply::bulk(c.out, c.word(is_lmpop ? 2 : 1));
+    if (is_lmpop) reply::array(c.out, 1);
     reply::bulk(c.out, *element);
 }
 

@@ -11,9 +11,9 @@ namespace valkeyxx::simulation::blocking {
 
 /// RPUSH of one element. A list is kept as text, with a semicolon after each element.
 void push(call& c);
-/// BLPOP of one list.
+/// BLPOP or LMPOP of one list.
 void pop(call& c);
-/// BLMOVE from the left to the right.
+/// BLMOVE or LMOVE from the left to the right.
 void move(call& c);
 /// Of the replicas that are online.
 std::vector<std::int64_t> acknowledged_offsets(world& w, const node& primary);

@@ -44,6 +44,7 @@ class script_run {
     void go() {
         if (!in_time()) return;
         if (argument(3) == "1") return refuse("ONCEPROXY it has not run");
+        read_other_records();
         before_ = c_.n.read(record_);
         if (const auto why = refused_record("GET")) {
             refuse(*why + std::string{suffix});
@@ -61,9 +62,9 @@ class script_run {
     [[nodiscard]] std::string_view argument(std::size_t n) const { return c_.word(at_ + n - 1); }
     [[nodiscard]] features::once_form form() const { return static_cast<features::once_form>(argument(5).front()); }
     [[nodiscard]] std::string_view number() const { return argument(1).substr(0, number_size); }
-    // The number that the record of an earlier request must have; empty: there is none.
-    [[nodiscard]] std::string_view earlier() const { return argument(1).substr(number_size); }
-    [[nodiscard]] std::size_t end_of_keys() const { return at_ - (earlier().empty() ? 1 : 2); }  // of the commands
+    // How many records it has besides its own: those of earlier requests, and perhaps a mark.
+    [[nodiscard]] std::size_t other_records() const { return argument(1).size() / number_size - 1; }
+    [[nodiscard]] std::size_t end_of_keys() const { return at_ - 1 - other_records(); }  // of the commands
     [[nodiscard]] std::chrono::milliseconds kept_for() const { return std::chrono::milliseconds{integer(argument(4))}; }
 
     bool in_time() {
@@ -86,6 +87,7 @@ class script_run {
                 return true;
             }
             if (!why) write_record(before_);
+            leave_mark();
             c_.out += (why ? "*2\r\n:2\r\n" : "*2\r\n:1\r\n") + before_.substr(number_size);
         } else {
             // Whoever sent it waits for no reply any more. The history knows nothing of this error, so that a caller
@@ -102,10 +104,32 @@ class script_run {
         return false;
     }
 
+    void read_other_records() {
+        for (std::size_t i = 1; i <= other_records(); ++i) {
+            const std::string_view wanted = argument(1).substr(i * number_size, number_size);
+            const std::size_t key = c_.w.keys.record(c_.word(end_of_keys() + i - 1));
+            const std::string found = c_.n.read(key).substr(0, number_size);
+            if (i != other_records() || !argument(1).ends_with('+')) {
+                is_in_order_ = is_in_order_ && found == wanted;
+            } else if (is_in_order_ && found < wanted) {
+                mark_ = wanted;
+            }
+        }
+    }
+
+    void leave_mark() {
+        if (has_written_ && !mark_.empty()) c_.n.write_for(kept_for(), c_.w.keys.record(c_.word(at_ - 2)), mark_);
+    }
+
     bool in_order() {
-        if (earlier().empty()) return true;
-        const std::string record = c_.n.read(c_.w.keys.record(c_.word(at_ - 2)));
-        if (std::max(std::string_view{record}, no_request).substr(0, number_size) >= earlier()) return true;
+        if (is_in_order_) return true;
+        probe();
+        const bool is_alone = form() == features::once_form::one || form() == features::once_form::named;
+        const bool lacks_memory = is_alone && (find_command(c_.inner[0][0])->traits & needs_memory) != 0 && full_;
+        if (const auto why = refused_ ? refused_ : lacks_memory ? full_ : std::nullopt) {
+            refuse(*why);
+            return false;
+        }
         c_.for_each_number([this](command_number n) { c_.w.commands.asked_for_more(n); });
         reply::error(c_.out, "ONCEORDER an earlier request of the caller has not run");
         return false;
@@ -129,8 +153,10 @@ class script_run {
     std::optional<std::string> keep(const std::string& replies) {
         auto why = refused_record("SET");
         if (why && why->starts_with("OOM ")) why = refused_write(c_, writes);
-        if (!why) write_record(std::string{number()} + replies);
-        return why;
+        if (why) return why;
+        write_record(std::string{number()} + replies);
+        leave_mark();
+        return std::nullopt;
     }
 
     void write_record(std::string value) {
@@ -278,6 +304,8 @@ class script_run {
     std::string before_;                  // the record
     std::optional<std::string> refused_;  // why the server takes no writes
     std::optional<std::string> full_;     // why it takes none that need memory
+    std::string mark_;                    // the number to leave there; empty: none
+    bool is_in_order_ = true;
     bool probed_ = false;
     bool has_written_ = false;
     bool has_changed_ = false;  // a command of the request has written

@@ -3,6 +3,7 @@
 #include <map>
 
 #include "command_core/digest.hpp"
+#include "features/exactly_once/once_script.hpp"
 #include "servers/once.hpp"
 #include "servers/refusals.hpp"
 #include "servers/replies.hpp"
@@ -49,6 +50,8 @@ bool run_own(call& c, bool has_written) {
 
 void run(call& c) {
     if (c.words[0] == "EVAL_RO") return once::find_outcome(c);
+    // The record keeps its reply, as if it had been used again.
+    if (c.words[1] == features::the_trimming_script()) return reply::integer(c.out, 0);
     if (c.words[0] == "EVAL") {
         c.n.scripts.try_emplace(digest_of(c.words[1]), c.words[1]);
     } else if (!c.n.scripts.contains(c.words[1]) || c.w.random.percent(flushed_percent)) {

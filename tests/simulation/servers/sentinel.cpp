@@ -6,6 +6,7 @@
 #include "servers/notifications.hpp"
 #include "servers/replies.hpp"
 #include "servers/request_reader.hpp"
+#include "servers/server.hpp"
 #include "world.hpp"
 
 namespace valkeyxx::simulation {
@@ -131,10 +132,12 @@ void sentinel::heard(link& from) {
     server_session& s = from.state();
     std::string out;
     request_reader requests{s.unread};
-    while (const auto* const words = requests.next()) answer(s, *words, out);
+    while (const auto* const words = s.closes ? nullptr : requests.next()) {
+        if (!answer_oddly(world_, s, *words, out)) answer(s, *words, out);
+    }
     s.unread.erase(0, requests.consumed());
     from.reply(out);
-    if (from.ended_by_client()) from.close_by_server();
+    if (from.ended_by_client() || s.closes) from.close_by_server();
     std::erase_if(links_, [](const auto& l) { return !l->open_at_server(); });
 }
 

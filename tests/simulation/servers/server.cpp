@@ -163,7 +163,20 @@ command_number number_in(std::string_view word) noexcept {
     return n;
 }
 
+bool answer_oddly(world& w, server_session& s, const std::vector<std::string_view>& words, std::string& out) {
+    const auto& odd = w.settings.odd;
+    if (!odd || !odd->concerns(words)) return false;
+    ++w.odd_answers;
+    w.log([&] { return "an odd answer to " + std::string{words[0]}; });
+    if (odd->how == plan::oddity::answer::nonsense) reply::simple(out, "NONSENSE");
+    if (odd->how == plan::oddity::answer::error) reply::error(out, "ERR unknown command '" + odd->words.front() + "'");
+    s.closes = odd->how == plan::oddity::answer::hang_up;
+    if (s.closes) out.clear();  // Earlier replies are lost, too.
+    return true;
+}
+
 void answer(world& w, node& n, server_session& s, const std::vector<std::string_view>& words, std::string& out) {
+    if (answer_oddly(w, s, words, out)) return;
     const std::size_t before = out.size();
     call c{w, n, s, words, out, number_in(words.back())};
     if (w.settings.replica_reads) {

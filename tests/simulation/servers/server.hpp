@@ -17,6 +17,9 @@ struct call;
 /// Runs or refuses the command as a real node would that is in this one's place, and appends the reply.
 void answer(world& w, node& n, server_session& s, const std::vector<std::string_view>& words, std::string& out);
 
+/// Answers a command that plan::odd concerns. False: it is another one.
+bool answer_oddly(world& w, server_session& s, const std::vector<std::string_view>& words, std::string& out);
+
 /// Whether the node has the slot and the keys of the call, so that it does not send the client elsewhere.
 bool serves(call& c, unsigned traits);
 

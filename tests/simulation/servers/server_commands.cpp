@@ -311,6 +311,8 @@ constexpr auto known_commands = std::to_array<known_command>({
     {"RPUSH", blocking::push, first_key | writes | needs_memory},
     {"BLPOP", blocking::pop, first_key | writes},
     {"BLMOVE", blocking::move, two_keys | writes | needs_memory},
+    {"LMPOP", blocking::pop, second_key | writes},
+    {"LMOVE", blocking::move, two_keys | writes | needs_memory},
     {"WAIT", blocking::wait, none},
     {"WAITAOF", blocking::wait, none},
     {"WATCH", notifications::watch, all_keys | always | while_busy},
@@ -367,7 +369,8 @@ const known_command* find_command(std::string_view name) {
 void add_keys(call& c, const std::vector<std::string_view>& words, unsigned traits) {
     std::size_t first = 1;
     std::size_t end = (traits & (all_keys | pairs)) != 0 ? words.size() : (traits & first_key) != 0 ? 2 : 0;
-    if ((traits & two_keys) != 0) end = 3;
+    if ((traits & (two_keys | second_key)) != 0) end = 3;
+    if ((traits & second_key) != 0) first = 2;
     if ((traits & numbered_keys) != 0) {
         first = 3;
         std::size_t count = 0;

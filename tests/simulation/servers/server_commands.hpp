@@ -60,6 +60,7 @@ enum trait : unsigned {
     shard_channels = 8192,     // its keys are channels, which replicas serve, too
     while_subscribed = 16384,  // in RESP2
     admin = 32768,             // monitors do not see it
+    second_key = 65536,        // the second word after the name is a key
     always = while_loading | while_stale,
 };
 

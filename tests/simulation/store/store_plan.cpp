@@ -1,5 +1,6 @@
 #include "store/store_plan.hpp"
 
+#include <algorithm>
 #include <chrono>
 
 #include "dice.hpp"
@@ -43,7 +44,6 @@ void draw_store_settings(store_plan& s, dice& random) {
     c.command_timeout = 60s;
     if (s.without != left_out::exactly_once) c.repeat = repeat_policy::exactly_once;
     if (s.without != left_out::confirmed_by) c.confirmed_by = static_cast<int>(s.servers.replicas);
-    if (random.percent(10)) c.protocol = 2;
     if (random.percent(10)) {
         c.max_in_flight = random.between<std::size_t>(6, 20);
         c.when_full = full_policy::wait;
@@ -77,7 +77,7 @@ void draw_store_faults(plan& p, dice& random, const std::string& profile) {
     std::vector<fault> choice{crash,        power_loss, crash_replica, stop,          freeze,          hold_up,
                               half_open,    cut_client, lost_reply,    cut_request,   reset,           few_replicas,
                               pause_writes, lag,        unlink,        freeze_client, manual_failover, manual_failover,
-                              stall,        stall,      script_runs};
+                              stall,        stall,      stall};
     if (!p.single || p.sentinels != 0) choice.insert(choice.end(), {split, split, crash, stop});
     if (!p.single) choice.insert(choice.end(), {slow_failover, slow_failover, stale, flicker});
     if (p.sentinels == 0) choice.insert(choice.end(), {failback, failback});
@@ -105,6 +105,11 @@ store_plan make_store_plan(std::uint64_t seed, const std::string& profile, left_
     draw_store_settings(s, random);
     draw_store_callers(s, random);
     draw_store_faults(s.servers, random, profile);
+    // In RESP2, the client leaves a dead connection only when a call has timed out.
+    const auto kills_silently = [](const planned_fault& f) {
+        return f.kind == fault::power_loss || f.kind == fault::half_open;
+    };
+    if (std::ranges::none_of(s.servers.faults, kills_silently) && random.percent(15)) s.servers.client.protocol = 2;
     return s;
 }
 

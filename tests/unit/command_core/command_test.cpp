@@ -305,7 +305,7 @@ TEST(typed_command, that_takes_effect_once_is_not_repeatable) {
     const auto repeatable = [](const auto& c) { return c.encoded().options().repeatable(); };
     EXPECT_FALSE(repeatable(raw("INCR", "k").repeatable().exactly_once()));
     EXPECT_TRUE(repeatable(raw("INCR", "k").exactly_once().repeatable()));
-    // It is sent like any other, so the mark still matters.
+    // It may be sent without a record, so the mark still matters.
     EXPECT_TRUE(repeatable(raw("SET", "k", "v").repeatable().exactly_once()));
 }
 

@@ -49,6 +49,37 @@ TEST(blocking_call, that_is_short_is_sent_as_it_was_written) {
     EXPECT_FALSE(pop.goes_on(start + 2s));
 }
 
+TEST(blocking_call, polls_with_the_command_that_does_not_block) {
+    const auto polled = [](std::initializer_list<std::string_view> words) { return sliced{words}.call.poll().command; };
+    EXPECT_EQ(polled({"BLMOVE", "a", "b", "LEFT", "RIGHT", "5"}), request({"LMOVE", "a", "b", "LEFT", "RIGHT"}));
+    EXPECT_EQ(polled({"BRPOPLPUSH", "a", "b", "5"}), request({"RPOPLPUSH", "a", "b"}));
+    EXPECT_EQ(polled({"BRPOP", "a", "b", "5"}), request({"LMPOP", "2", "a", "b", "RIGHT"}));
+    EXPECT_EQ(polled({"BZPOPMIN", "a", "5"}), request({"ZMPOP", "1", "a", "MIN"}));
+    EXPECT_EQ(polled({"BLMPOP", "5", "1", "a", "LEFT"}), request({"LMPOP", "1", "a", "LEFT"}));
+    EXPECT_EQ(polled({"XREADGROUP", "GROUP", "g", "c", "BLOCK", "5", "STREAMS", "s", ">"}),
+              request({"XREADGROUP", "GROUP", "g", "c", "STREAMS", "s", ">"}));
+}
+
+TEST(blocking_call, polls_until_its_time_is_over) {
+    sliced pop{{"BLPOP", "k", "1"}};
+    static_cast<void>(pop.call.poll());
+    EXPECT_EQ(pop.after_null(start + 900ms), sequel::next_poll);
+    EXPECT_EQ(pop.after_null(start + 1001ms), sequel::result);
+    pop.limit.deadline = start + 500ms;
+    EXPECT_EQ(pop.after_null(start + 450ms), sequel::timed_out);
+}
+
+TEST(blocking_call, gives_the_reply_to_a_poll_the_form_of_its_own) {
+    sliced pop{{"BLPOP", "k", "1"}};
+    static_cast<void>(pop.call.poll());
+    const value popped = reply_from(array({bulk("k"), array({bulk("x")})}));
+    std::vector<resp::node> room;
+    const reply_view result = pop.call.result_in(popped, room);
+    ASSERT_EQ(result.size(), 2U);
+    EXPECT_EQ(result[0].text(), "k");
+    EXPECT_EQ(result[1].text(), "x");
+}
+
 TEST(blocking_call, of_one_millisecond_is_not_left_for_the_server_to_round_to_zero) {
     EXPECT_EQ((sliced{{"BLPOP", "k", "0.001"}}.send(start).command), request({"BLPOP", "k", "0.0011"}));
 }

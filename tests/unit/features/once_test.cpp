@@ -14,6 +14,7 @@
 
 #include "routing/request_text.hpp"
 
+#include <array>
 #include <valkeyxx/slot.hpp>
 #include <valkeyxx/valkeyxx.hpp>
 
@@ -26,6 +27,11 @@ using words = std::vector<std::string_view>;
 
 once_member member(const encoded_command& c) {
     return member_of_pipeline(c.bytes(), c.facts(), c.options(), false);
+}
+
+std::string attempt_of(const once_request& r, const once_head& how) {
+    std::string room;
+    return std::string{r.head(how, the_once_script(), room)}.append(r.tail());
 }
 
 TEST(once_request, contains_the_keys_and_the_commands) {
@@ -61,8 +67,7 @@ TEST(once_request, contains_the_keys_and_the_commands) {
     EXPECT_EQ(routing::words_of(r.bytes())[8], "0000000000000005");
     EXPECT_EQ(routing::words_of(r.bytes())[9], "2");
 
-    const auto whole = with_script(r.bytes(), the_once_script());
-    const std::string all = whole.head + std::string{whole.tail};
+    const std::string all = attempt_of(r, {.is_whole = true});
     EXPECT_EQ(routing::request_size(all), all.size());
     auto changed = expected;
     changed[0] = "EVAL";
@@ -72,23 +77,26 @@ TEST(once_request, contains_the_keys_and_the_commands) {
     EXPECT_EQ(routing::words_of(all), changed);
 }
 
-TEST(once_request, names_the_request_before_it) {
+TEST(once_request, names_the_requests_before_it_and_its_mark) {
     const auto command = incr("{a}1").encoded();
     const std::vector<once_member> one{member(command)};
-    once_request first{once_form::one, {.name = "record 1", .number = 12, .kept_for = 1min}, one};
-    once_request second{once_form::one, {.name = "r2", .number = 3, .kept_for = 1min}, one};
+    const once_record first{.name = "record 1", .number = 12};
+    const once_record second{.name = "r2", .number = 3};
+    const once_record mark{.name = "mark", .number = 7};
     once_request third{once_form::one, {.name = "third", .number = 45, .kept_for = 1min}, one};
-    second.run_after(first);
-    third.run_after(second);
-    second.set_terms(1700000000123ms, 3);
-    const auto found = routing::words_of(second.bytes());
+    third.set_terms(1700000000123ms, 3);
+    EXPECT_EQ(attempt_of(third, {}), third.bytes());
+    const std::array earlier{&first, &second};
+    const std::string found = attempt_of(third, {.earlier = earlier, .mark = &mark});
     const words expected{"EVALSHA",
                          the_once_script().digest,
-                         "3",
+                         "5",
                          "{a}1",
                          "record 1",
                          "r2",
-                         "00000000000000030000000000000012",
+                         "mark",
+                         "third",
+                         "0000000000000045000000000000001200000000000000030000000000000007+",
                          "0001700000000123",
                          "3",
                          "60000",
@@ -96,15 +104,8 @@ TEST(once_request, names_the_request_before_it) {
                          "20002",
                          "INCR",
                          "{a}1"};
-    EXPECT_EQ(found, expected);
-    EXPECT_EQ(routing::request_size(second.bytes()), second.bytes().size());
-    EXPECT_EQ(routing::words_of(third.bytes())[4], "r2");
-    EXPECT_EQ(routing::words_of(third.bytes())[6], "00000000000000450000000000000003");
-
-    const std::size_t size = second.bytes().size();
-    second.set_terms(1ms, 2, false);  // the first request has ended
-    EXPECT_EQ(routing::words_of(second.bytes())[6], "00000000000000030000000000000000");
-    EXPECT_EQ(second.bytes().size(), size);
+    EXPECT_EQ(routing::words_of(found), expected);
+    EXPECT_EQ(routing::request_size(found), found.size());
 }
 
 TEST(once_request, name_of_the_user_follows_the_command) {
@@ -160,17 +161,16 @@ TEST(once_request, obstacles) {
 TEST(once_request, without_keys_has_only_the_records) {
     const auto command = raw("RPOPLPUSH", "{a}1", "{a}2").encoded();
     const std::vector<once_member> one{member(command)};
-    const once_request first{once_form::one, {.name = "r1", .number = 12, .kept_for = 1min}, one};
-    once_request second{once_form::one, {.name = "r2", .number = 3, .kept_for = 1min}, one};
-    second.run_after(first);
-    once_request keyless = second.without_keys();
-    keyless.set_terms(5ms, 3, false);
-    second.set_terms(5ms, 3, false);
-    words expected = routing::words_of(second.bytes());
+    const once_record first{.name = "r1", .number = 12};
+    const std::array earlier{&first};
+    const once_request second{once_form::one, {.name = "r2", .number = 3, .kept_for = 1min}, one};
+    const std::string whole = attempt_of(second, {.earlier = earlier});
+    const std::string keyless = attempt_of(second, {.earlier = earlier, .has_keys = false});
+    words expected = routing::words_of(whole);
     expected[2] = "2";
     expected.erase(expected.begin() + 3, expected.begin() + 5);
-    EXPECT_EQ(routing::words_of(keyless.bytes()), expected);
-    EXPECT_EQ(routing::request_size(keyless.bytes()), keyless.bytes().size());
+    EXPECT_EQ(routing::words_of(keyless), expected);
+    EXPECT_EQ(routing::request_size(keyless), keyless.size());
 
     const std::string trimming = second.trimming(false);
     EXPECT_EQ(routing::words_of(trimming),
@@ -189,7 +189,6 @@ TEST(once_request, follows_its_first_key_only_if_it_has_no_other) {
     };
     const once_request one_key = made({incr("a").encoded(), del("a", "a").encoded()});
     EXPECT_TRUE(one_key.follows_first_key());
-    EXPECT_FALSE(one_key.without_keys().follows_first_key());
     EXPECT_FALSE(made({incr("{a}1").encoded(), incr("{a}2").encoded()}).follows_first_key());
     EXPECT_FALSE(made({del("{a}1", "{a}2").encoded()}).follows_first_key());
 }
@@ -198,16 +197,13 @@ struct once_attempts : ::testing::Test {
     // Whether the server may run this attempt if it has no record.
     bool may_run(routing::node_id node, std::chrono::milliseconds latest, bool in_doubt) {
         dialogue.begin_attempt({.node = node, .latest = latest, .protocol = 3, .in_doubt = in_doubt});
-        const words all = routing::words_of(dialogue.bytes());
+        const words all = routing::words_of(dialogue.request().bytes());
         return all[all.size() - 6] == "3";
     }
 
     const encoded_command command = incr("k").encoded();
     once_dialogue dialogue{
-        {once_form::one, {.name = "r", .number = 1, .kept_for = 10min}, std::vector{member(command)}},
-        nullptr,
-        10min,
-        false};
+        {once_form::one, {.name = "r", .number = 1, .kept_for = 10min}, std::vector{member(command)}}, nullptr, false};
 };
 
 TEST_F(once_attempts, node_that_has_answered_does_not_run_it_again) {
@@ -235,7 +231,7 @@ TEST_F(once_attempts, clock_may_differ_by_any_time_while_it_has_not_run) {
 TEST_F(once_attempts, denied_key_is_left_out_once) {
     EXPECT_FALSE(dialogue.refused("NOPERM User app has no permissions to run the 'evalsha' command"));
     EXPECT_TRUE(dialogue.refused("NOPERM No permissions to access a key"));
-    EXPECT_EQ(routing::words_of(dialogue.bytes())[2], "1");
+    EXPECT_FALSE(dialogue.passes_keys());
     EXPECT_FALSE(dialogue.refused("NOPERM No permissions to access a key"));
 }
 

@@ -127,9 +127,10 @@ TEST(metrics, are_there_with_0_before_the_first_event) {
         EXPECT_EQ(text.count(name, {{"node", node}, {"kind", kind}}), 1U) << kind;
         EXPECT_EQ(text.sum(name, {{"node", node}, {"kind", kind}}), 0) << kind;
     };
-    for (const char* name : {"messages_dropped", "late_write_possible", "once_records_evictable", "found_done",
-                             "exclusive_connections_full", "node_slow", "node_refusing", "node_unreachable",
-                             "node_healthy", "wrong_node", "deployment_replaced"}) {
+    for (const char* name :
+         {"messages_dropped", "late_write_possible", "once_records_evictable", "confirmation_limited", "found_done",
+          "exclusive_connections_full", "node_slow", "node_refusing", "node_unreachable", "node_healthy", "wrong_node",
+          "deployment_replaced"}) {
         expect_0("valkeyxx_events_total", "10.0.0.2:6379", name);
     }
     expect_0("valkeyxx_events_total", "none", "cache_not_shared");

@@ -54,6 +54,13 @@ TEST(cluster_identity, no_longer_accepts_the_id_of_a_node_that_has_left) {
     EXPECT_TRUE(known.has("b"));
 }
 
+TEST(cluster_identity, is_the_same_for_a_new_member_that_lists_a_known_primary) {
+    const cluster_identity known{map_of({"a", "b", "c"})};
+    EXPECT_EQ(known.relation_to(cluster_identity{map_of({"a", "x"}), "x"}), relation::same);
+    EXPECT_EQ(known.relation_to(cluster_identity{map_of({"y", "b"}), "x"}), relation::unclear);
+    EXPECT_EQ(known.relation_to(cluster_identity{map_of({"y", "a", "x"}), "x"}), relation::unclear);
+}
+
 TEST(cluster_identity, stays_the_same_when_addresses_roles_and_some_nodes_change) {
     EXPECT_EQ(between(map_of({"a", "b", "c"}), map_of({"c", "a", "b"}, 100)), relation::same);
     EXPECT_EQ(between(map_of({"a", "b", "c", "d"}), map_of({"x", "y", "c", "d", "z"})), relation::same);

@@ -83,7 +83,9 @@ TEST_F(outdated, primary_is_left_although_its_successor_cannot_be_used) {
 
     known.begin(now);
     known.answered(baz, says(baz, a, 1), now);
-    EXPECT_EQ(known.next(now + 1s).what, what::give_up) << "a sentinel that is behind does not lead back";
+    EXPECT_EQ(known.next(now + 1s).what, what::wait) << "the others are asked on new connections first";
+    for (const endpoint& silent : {foo, bar}) EXPECT_TRUE(known.takes_second_try(silent, now + 1s));
+    EXPECT_EQ(known.next(now + 2s).what, what::give_up) << "a sentinel that is behind does not lead back";
 }
 
 TEST_F(outdated, primary_is_left_although_its_successor_is_down) {

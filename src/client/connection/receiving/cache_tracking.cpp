@@ -100,10 +100,11 @@ void cache_tracking::probe_behind_write() noexcept try {
 }
 
 void cache_tracking::caching_reply(reply_view reply) {
-    if (!reply.is_error() || !active()) return;
+    if (reply.text() == "OK" || !active()) return;
     // The server may not send invalidations for keys that it has tracked so far, either.
     context_.cache()->lost(owner_.node());
-    end(resp::read_server_error(reply.text()));
+    end(reply.is_error() ? resp::read_server_error(reply.text())
+                         : error{errc::unexpected_reply, "CLIENT CACHING was not answered with OK"});
 }
 
 void cache_tracking::cached_reply(reply_view reply) noexcept {

@@ -13,7 +13,11 @@ void blocking_writer::write(request& r, bool asking) {
         life_.begin_block({.position = r.position, .until = std::nullopt, .wake_at = std::nullopt}, now);
         return;
     }
-    const auto next = r.wire.blocking->send(now, {.deadline = r.deadline(), .round_trip = owner_.round_trip()});
+    if (owner_.withholds(command_id::xrevrange)) r.wire.blocking->ask_without_xrevrange();
+    // WAIT does not count for a write that had to block.
+    const bool polls = r.is_confirmed() && !owner_.history().can_confirm_by_offsets();
+    const auto next = polls ? r.wire.blocking->poll()
+                            : r.wire.blocking->send(now, {.deadline = r.deadline(), .round_trip = owner_.round_trip()});
     for (const std::string& question : next.questions) {
         out_.add_own(question, protocol::entry_kind::last_id);
         if (asking) out_.add_own(request_writer::asking_bytes, protocol::entry_kind::asking);

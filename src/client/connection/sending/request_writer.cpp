@@ -64,6 +64,7 @@ void request_writer::write_script(request& r) {
         out_.append(script.head());
         out_.append(script.digest());
         out_.append(script.tail());
+        r.route.attempt.sends_script(false);
     } else {
         out_.append(script.whole());
         scripts_.add(script.digest(), mux_.next());
@@ -75,17 +76,12 @@ void request_writer::write_script(request& r) {
 // The same for a wrapped_command.
 void request_writer::write_wrapped(request& r) {
     wrapped_command& command = *r.wrapped();
-    const auto call = command.begin_attempt(owner_.node(), owner_.protocol());
+    const bool is_whole = !scripts_.contains(command.digest());
     const auto before = out_.size();
-    if (scripts_.contains(call.digest)) {
-        out_.append(call.bytes);
-    } else {
-        const auto [head, tail] = command.with_script();
-        out_.append(head);
-        out_.append(tail);
-        scripts_.add(call.digest, mux_.next());
-        r.route.attempt.sends_script();
-    }
+    for (const std::string_view piece : command.begin_attempt(owner_.node(), owner_.protocol(), is_whole))
+        out_.append(piece);
+    if (is_whole) scripts_.add(command.digest(), mux_.next());
+    r.route.attempt.sends_script(is_whole);
     r.position = mux_.add(&r, out_.size() - before);
 }
 
@@ -110,7 +106,7 @@ bool request_writer::withdraw(request& r) noexcept {
     // Later requests rely on the script being known to the server.
     const auto whole_script = r.bytes().size() - script_request::digest_size;
     if (r.facts().how == handling::script && mux_.unsent(position) >= whole_script) return false;
-    if (r.is_wrapped() && mux_.unsent(position) > r.bytes().size()) return false;
+    if (r.is_wrapped() && r.route.attempt.has_sent_script()) return false;
     // Other requests wait until the transaction has ended.
     if (transactions_.is_in_first() && r.facts().how == handling::transaction) return false;
     auto first = position - (r.wire.transaction ? r.wire.transaction->before : 0);

@@ -73,6 +73,17 @@ void node_connections::try_other_addresses(connection& c) {
     if (!io::stream::address_of(c.at()) || topology::has_expired(c.ready_at(), io::clock::now())) c.renew();
 }
 
+connection_mark node_connections::mark_of(routing::node_id node) const noexcept {
+    return connected(node, false) ? connection_mark{*shared_connection(node)} : connection_mark{};
+}
+
+bool node_connections::close_if_silent(const connection_mark& old) noexcept {
+    const auto c = old.open();
+    if (!c || c->backlog() != 0) return false;
+    c->fail(base::brief_error(errc::client_closed, "a query of the client had no reply on it"));
+    return true;
+}
+
 void node_connections::hold(routing::node_id primary) {
     connection_to(primary).park();
     engine_.exclusive().hold(primary);
@@ -92,6 +103,17 @@ void node_connections::look_at_tracked() {
         const auto c = connections_[i];
         if (c && c->tracks()) c->look();
     }
+}
+
+// CLUSTER SLOTS also omits a node that has only failed.
+bool node_connections::is_forgotten(const connection& c) {
+    const routing::router& router = engine_.router();
+    if (engine_.layout() != detail::layout::cluster || c.backlog() == 0) return false;
+    if (router.is_member(c.node()) || router.is_new_node(c.node())) return false;
+    const topology::left_out_nodes known = engine_.updater().left_out();
+    const bool is_left_out =
+        known.unnamed != 0 || known.has([&](const endpoint& at) { return engine_.router().named(at) == c.node(); });
+    return !is_left_out;
 }
 
 void node_connections::close_unneeded() {
@@ -116,7 +138,7 @@ void node_connections::close_unneeded() {
         } else if (engine_.of_service() && !needed(*c) && !c->reading()) {
             // The old primary still accepts writes. They are lost when a sentinel turns it into a replica.
             c->fail(error{errc::connection_lost, "another node has taken over as the primary"});
-        } else if (c->waits_in_vain()) {
+        } else if (c->waits_in_vain(c->suspected() && is_forgotten(*c)) && engine_.health().gives_up(*c)) {
             c->fail(error{errc::connection_lost, "the node did not answer and was replaced"});
         }
     }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "client/connection/connection.hpp"
+#include "client/connection/connection_mark.hpp"
 #include "client/engine/nodes/side_channel.hpp"
 
 #include <valkeyxx/stats.hpp>
@@ -97,7 +98,15 @@ class node_connections {
     void fail_all(const error& why) noexcept;
     void clear() noexcept { connections_.clear(); }
 
+    /// The shared connection, if it is ready: for close_if_silent().
+    [[nodiscard]] connection_mark mark_of(routing::node_id node) const noexcept;
+    /// For a query that has timed out on a connection that was open before. True: the connection is closed now, and
+    /// another query can show whether the node or only the connection was silent.
+    static bool close_if_silent(const connection_mark& old) noexcept;
+
   private:
+    [[nodiscard]] bool is_forgotten(const connection& c);
+
     connection& new_connection(routing::node_id node, bool reading);
 
     engine& engine_;

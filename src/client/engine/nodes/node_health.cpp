@@ -4,6 +4,7 @@
 
 #include "client/engine/engine.hpp"
 #include "routing/reads/reader_ranking.hpp"
+#include "routing/retry/repeat_rule.hpp"
 
 #include <valkeyxx/observer.hpp>
 
@@ -115,7 +116,29 @@ void node_health::suspected(const connection& c) {
     if (shared == &c && engine_.topology().reads_replicas()) engine_.reads().leave(*shared);
     if (c.reading()) return;
     engine_.router().replace_default_node(c.node());
+    leave_for_other_node(c);
     seek_successor(c.node());
+}
+
+// Commands that any node can answer leave a silent one. If their replies still arrive, they are discarded.
+void node_health::leave_for_other_node(const connection& c) {
+    routing::router& router = engine_.router();
+    connection* const shared = engine_.nodes().shared_connection(c.node());
+    if (shared != &c || !c.ready() || !c.suspected() || engine_.layout() != detail::layout::cluster) return;
+    const error why{errc::timed_out, "the node does not answer, so the command goes to another one"};
+    for (request* const r : shared->tracked_in_flight()) {
+        if (r->route.shard != routing::no_node || !routing::may_leave_silent_node(r->facts()) ||
+            !engine_.recovery().may_go_elsewhere(*r))
+            continue;
+        router.replace_default_node(c.node());
+        if (router.default_node() == c.node()) return;
+        engine_.report().retried(*r, why);
+        ++engine_.counters().retries;
+        r->route.attempt.leaves_silent_node(shared->abandon(*r));
+        r->move_to(request::place::nowhere);
+        // Not sent from here, which could end the others in this list.
+        engine_.proceed(*r, [&] { engine_.order().wait_until(*r, io::clock::now(), true); });
+    }
 }
 
 void node_health::recovered(const connection& c) {
@@ -137,6 +160,12 @@ void node_health::at_replica(const connection& c) noexcept {
     }
 }
 
+// The former primary of a service or of a single server accepts writes, and loses them.
+bool node_health::gives_up(connection& c) {
+    return engine_.one_shard() || !c.ready() || c.backlog() == 0 ||
+           stalled_.is_dead_former_primary(c, io::clock::now());
+}
+
 void node_health::node_down(routing::node_id node) {
     engine_.router().status(node).used(io::clock::now());
     seek_successor(node);
@@ -153,6 +182,12 @@ void node_health::seek_successor(routing::node_id node) {
 }
 
 void node_health::may_be_replaced(const connection& c) {
+    // Only the list of all nodes shows whether the cluster has forgotten it.
+    if (c.suspected() && engine_.layout() == detail::layout::cluster && !engine_.router().is_member(c.node())) {
+        const auto now = io::clock::now();
+        engine_.updater().need(now - topology::age::most_for_all_nodes, now);
+    }
+    leave_for_other_node(c);
     if (c.suspected() && !c.reading()) {
         node_down(c.node());
     } else {

@@ -43,7 +43,11 @@ class node_health final : public node_events {
     void large_reply(const connection& c) noexcept override;
     void pushed(const connection& c, reply_view push) override;
 
+    /// Whether to give up the commands on this connection, whose node has been replaced or has left.
+    [[nodiscard]] bool gives_up(connection& c);
+
   private:
+    void leave_for_other_node(const connection& c);
     void seek_successor(routing::node_id node);
     // Its slots may be at another address now.
     void primary_unreachable(const connection& c);

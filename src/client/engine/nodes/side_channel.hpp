@@ -6,10 +6,13 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 
 #include "client/connection/reply_source.hpp"
 
 namespace valkeyxx::clients {
+
+class request;
 
 class side_channel : public reply_source {
   public:
@@ -26,6 +29,9 @@ class side_channel : public reply_source {
     [[nodiscard]] virtual bool is_stalled() const noexcept = 0;
     /// Whether one of its connections is suspected.
     [[nodiscard]] virtual bool is_silent() const noexcept = 0;
+
+    /// Calls `use` with each of its requests that has no reply.
+    virtual void for_each_unanswered(const std::function<void(const request&)>& use) const = 0;
 
   protected:
     ~side_channel() = default;

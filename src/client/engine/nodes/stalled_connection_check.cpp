@@ -9,26 +9,39 @@
 #include "client/connection/connection_mark.hpp"
 #include "client/engine/engine.hpp"
 #include "client/engine/requests/internal_query.hpp"
+#include "routing/nodes/former_primary.hpp"
 #include "topology/node_facts.hpp"
 
 namespace valkeyxx::clients {
 
 // Asks one node: about its connections for reads from replicas, or about the others.
-class stalled_connection_check::question final {
+class stalled_connection_check::question final : private timed {
   public:
     question(engine& e, const connection& about)
-        : settings_{e.settings()},
+        : engine_{e},
+          settings_{e.settings()},
           query_{e, about.node(), {}, [this](const auto& reply) { told(reply); }, about.reading()} {}
 
     void add(connection& c) {
-        std::erase_if(subjects_, [](const subject& s) { return !s.still_silent(); });
+        forget_recovered();
+        if (!c.suspected()) return;
         const bool is_known =
             std::any_of(subjects_.begin(), subjects_.end(), [&c](const subject& s) { return s.on.is(c); });
         if (!is_known) subjects_.push_back({.on = connection_mark{c}, .oldest = c.oldest()});
     }
 
-    void ask(io::time_point now) {
-        if (query_.under_way() || now - asked_at_ < settings_.suspect_after * 3 / 4) return;
+    [[nodiscard]] bool finds_dead(const connection& c, io::time_point now) {
+        if (const auto from = primary_.dead_from(c.round_trip()); from && now >= *from) return true;
+        ask(now, routing::former_primary::patience / 4);
+        const io::time_point next =
+            primary_.dead_from(c.round_trip()).value_or(now + routing::former_primary::patience / 4);
+        if (!scheduled() || next < due()) engine_.timers().add(*this, next);
+        return false;
+    }
+
+    void ask(io::time_point now, io::clock::duration pause) {
+        if (query_.under_way() || now - asked_at_ < pause) return;
+        primary_.asked(now);
         std::vector<std::int64_t> clients;
         for (subject& s : subjects_) {
             const auto c = s.on.open();
@@ -66,10 +79,26 @@ class stalled_connection_check::question final {
         }
     };
 
+    void forget_recovered() noexcept {
+        std::erase_if(subjects_, [](const subject& s) { return !s.still_silent(); });
+        if (subjects_.empty() && !scheduled() && !is_reviewing_) primary_.answered();
+    }
+
+    // While the process did not run, a question could make no progress.
+    void on_due(io::time_point now) override {
+        if (engine_.closed()) return;
+        if (now - due() > routing::former_primary::patience / 2) primary_.answered();
+        is_reviewing_ = true;
+        engine_.nodes().close_unneeded();
+        engine_.exclusive().close_unneeded();
+        is_reviewing_ = false;
+    }
+
     void told(const result<reply_view>& reply) {
         // A refused handshake is no answer: while no other connection can be made, closing one does not help.
         const routing::query_outcome outcome = routing::outcome_of(reply);
         is_answered_ = routing::has_reply(outcome);
+        if (is_answered_) primary_.answered();
         const bool is_busy = outcome == routing::query_outcome::busy;
         if (routing::is_declined(outcome) && asks_for_list_) refused_until_ = io::clock::now() + refusal_lasts;
         for (subject& s : subjects_) {
@@ -97,23 +126,37 @@ class stalled_connection_check::question final {
         return answer::does_not_tell;
     }
 
+    engine& engine_;
     const config& settings_;
+    routing::former_primary primary_;
     internal_query query_;
     std::vector<subject> subjects_;
     io::time_point asked_at_{};
     io::time_point refused_until_{};
     bool asks_for_list_ = false;
     bool is_answered_ = true;
+    bool is_reviewing_ = false;
 };
 
 stalled_connection_check::stalled_connection_check(engine& e) noexcept : engine_{e} {}
 stalled_connection_check::~stalled_connection_check() = default;
 
-void stalled_connection_check::ask_about(connection& c, io::time_point now) {
+auto stalled_connection_check::question_for(const connection& c) -> question& {
     auto& asking = questions_[{c.node(), c.reading()}];
     if (!asking) asking = std::make_unique<question>(engine_, c);
-    asking->add(c);
-    asking->ask(now);
+    return *asking;
+}
+
+void stalled_connection_check::ask_about(connection& c, io::time_point now) {
+    question& asking = question_for(c);
+    asking.add(c);
+    asking.ask(now, engine_.settings().suspect_after * 3 / 4);
+}
+
+bool stalled_connection_check::is_dead_former_primary(connection& c, io::time_point now) {
+    question& asking = question_for(c);
+    asking.add(c);
+    return asking.finds_dead(c, now);
 }
 
 bool stalled_connection_check::has_no_answer_from(routing::node_id node, io::time_point now) const noexcept {

@@ -25,11 +25,17 @@ class stalled_connection_check {
     /// From now on, the questions to its node include `c`, until its silence ends. Asks now, unless a question is in
     /// progress or has just been asked. Requires c.suspected().
     void ask_about(connection& c, io::time_point now);
+    /// For a connection with commands at a cluster node that has lost its slots. False: the node may still answer them.
+    /// It is asked then, and unneeded connections are closed again when its time is over.
+    [[nodiscard]] bool is_dead_former_primary(connection& c, io::time_point now);
+
     /// Whether the node has left a recent question unanswered.
     [[nodiscard]] bool has_no_answer_from(routing::node_id node, io::time_point now) const noexcept;
 
   private:
     class question;
+
+    [[nodiscard]] question& question_for(const connection& c);
 
     engine& engine_;
     std::map<std::pair<routing::node_id, bool>, std::unique_ptr<question>> questions_;  // by node and reading()

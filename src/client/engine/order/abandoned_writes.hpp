@@ -6,6 +6,7 @@
 #include <list>
 
 #include "client/connection/connection_mark.hpp"
+#include "client/engine/order/requests_by_slot.hpp"
 #include "routing/apart/apart_rule.hpp"
 
 namespace valkeyxx::clients {
@@ -14,6 +15,12 @@ namespace valkeyxx::clients {
 struct doubtful_connection {
     connection_mark on;
     routing::given_up_writes writes{};
+    routing::key_marks named{};    ///< the keys that they name, by mark_of()
+    routing::key_marks unnamed{};  ///< the slots of those that name none
+
+    [[nodiscard]] static routing::order_key mark_of(routing::key_id key) noexcept {
+        return static_cast<routing::order_key>((key >> 17U) % slot_count);
+    }
 
     [[nodiscard]] bool is_answered() const noexcept {
         const auto c = on.open();
@@ -30,6 +37,9 @@ class abandoned_writes {
         auto known = std::ranges::find_if(all_, [&](const auto& d) { return d.on.is(*write.wire.on); });
         if (known == all_.end()) known = all_.insert(known, {.on = connection_mark{*write.wire.on}});
         known->writes.add(routing::keys_reached_by(write.facts()), write.position);
+        const auto keys = named_keys_of(write);
+        for (const routing::key_id key : keys) known->named.add(doubtful_connection::mark_of(key));
+        if (keys.empty()) known->unnamed.add(routing::keys_reached_by(write.facts()));
     }
     /// There was no memory to record a write. From now on, every command may follow one.
     void note_gap() noexcept { has_gap_ = true; }
@@ -43,6 +53,15 @@ class abandoned_writes {
     /// The same for one connection.
     [[nodiscard]] bool precede_on(const connection& c, routing::order_key keys) const noexcept {
         return std::ranges::any_of(all_, [&](const auto& d) { return d.is_open_on(c) && d.writes.precede(keys); });
+    }
+
+    /// The same for one key. Two keys may be taken for the same.
+    [[nodiscard]] bool have_key_on(const connection& c, routing::key_id key) const noexcept {
+        return std::ranges::any_of(all_, [&](const doubtful_connection& d) {
+            const routing::order_key slot = routing::slot_of(key);
+            return d.is_open_on(c) && d.writes.precede(slot) &&
+                   (d.named.meets(doubtful_connection::mark_of(key)) || d.unnamed.meets(slot));
+        });
     }
 
   private:

@@ -55,6 +55,11 @@ class late_writes::connection_killer final : public std::enable_shared_from_this
     }
     void told(command_id what, const result<reply_view>& answer) {
         if (!answer) return refused(answer.error(), routing::outcome_of(answer));
+        const bool is_list = answer->kind() == value_kind::bulk_string || answer->kind() == value_kind::verbatim_string;
+        if (what == command_id::client_list ? !is_list : answer->kind() != value_kind::integer) {
+            return refused(error{errc::unexpected_reply, "the answer does not show whether the connection is closed"},
+                           routing::query_outcome::unsupported);
+        }
         // Not the time of the answer, which the client may read much later than the server has written it.
         const auto connected_for = std::chrono::floor<std::chrono::seconds>(asked_ - since_);
         if (what == command_id::client_list && topology::is_same_client(*answer, client_, connected_for))

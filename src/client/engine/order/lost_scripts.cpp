@@ -13,36 +13,40 @@
 namespace valkeyxx::clients {
 namespace {
 
-bool keeps_order_with_calls(const request& r) noexcept {
-    return r.route.attempt.is_ordered() && !r.facts().info->has(command_flags::of_pattern);
-}
-
-// The server runs such requests of one pipeline only in their order: see once_order.
-bool is_ordered_by_server(const request& r) noexcept {
-    return r.is_wrapped() && r.has_caller();
+// See once_order. In a client with `repeat_policy::exactly_once`, the calls that it overtakes are wrapped, too.
+bool is_ordered_by_server(const engine& e, const request& r) noexcept {
+    return r.is_wrapped() && (e.runs_once() || r.has_waiting_siblings());
 }
 
 bool was_refused(const request& r, reply_view reply) {
-    if (!reply.is_error()) return false;
+    if (!reply.is_error()) return r.is_wrapped() && r.wrapped()->refusal_in(reply);
     return (r.is_wrapped() && r.wrapped()->is_refusal(reply.text())) ||
            routing::read_error_of(r.facts(), reply.text(), retry_on::everything).kind != routing::rejection::none;
 }
 
 bool has_given_up_write_for(engine& e, const request& r) {
-    return std::ranges::any_of(
-        routing::slots_of(r.route.attempt.ordered_by(), r.facts(), r.bytes()),
-        [&](routing::order_key slot) { return e.recovery().abandoned().precede_on(*r.wire.on, slot); });
+    const abandoned_writes& given_up = e.recovery().abandoned();
+    if (const auto keys = named_keys_of(r); !keys.empty())
+        return std::ranges::any_of(keys, [&](routing::key_id key) { return given_up.have_key_on(*r.wire.on, key); });
+    return given_up.precede_on(*r.wire.on, r.route.attempt.ordered_by());
 }
 
 }  // namespace
+
+bool must_not_run_late(const engine& e, const request& r) noexcept {
+    return e.runs_once() && r.is_confirmed() && !r.is_wrapped() && routing::harmful_twice(r.facts()) &&
+           !r.own().repeatable();
+}
 
 bool wait_for_later_calls(engine& e, request& refused) {
     connection& on = *refused.wire.on;
     if (e.has_waiters() || on.has_one_user() || !refused.route.attempt.is_ordered()) return true;
     // If an earlier attempt has run, that was in its order.
-    refused.order.lacks_script = keeps_order_with_calls(refused) && !refused.may_have_run_before();
-    const bool sibling_timed_out = is_ordered_by_server(refused) && refused.order.caller->timed_out != 0;
-    if (refused.order.lacks_script && !sibling_timed_out && has_given_up_write_for(e, refused)) {
+    refused.order.lacks_script = refused.keeps_order_with_calls() && !refused.may_have_run_before();
+    // These writes have named it, or have waited for its reply.
+    const bool is_first = refused.is_wrapped() && ((e.runs_once() && refused.is_confirmed()) ||
+                                                   (refused.has_caller() && refused.order.caller->timed_out != 0));
+    if (refused.order.lacks_script && !is_first && has_given_up_write_for(e, refused)) {
         e.order().end_overtaken(refused);
         return false;
     }
@@ -66,16 +70,16 @@ bool wait_for_later_calls(engine& e, request& refused) {
 }
 
 void may_have_passed_lost_script(engine& e, const request& later) noexcept {
-    if (is_ordered_by_server(later) && later.has_waiting_siblings()) return;
+    if (is_ordered_by_server(e, later)) return;
     const bool is_read = routing::second_run_of(later.facts()) == routing::second_run::reads;
-    if (later.order.behind_lost_script && !is_read && keeps_order_with_calls(later))
+    if (later.order.behind_lost_script && !is_read && later.keeps_order_with_calls())
         e.order().fail_lost_scripts_before(later);
 }
 
 bool runs_after_lost_script(engine& e, request& later, reply_view reply) noexcept try {
     if (was_refused(later, reply)) return false;
     later.order.behind_lost_script = false;
-    if (!keeps_order_with_calls(later) || !e.order().follows_lost_script(later)) return false;
+    if (!later.keeps_order_with_calls() || !e.order().follows_lost_script(later)) return false;
     const bool is_read = routing::second_run_of(later.facts()) == routing::second_run::reads;
     if (!is_read || reply.is_error()) {
         e.order().fail_lost_scripts_before(later);

@@ -49,9 +49,9 @@ void reply_barriers::add(source c, const routing::slot_set& slots, std::uint64_t
     make(std::move(c), last).slots = std::make_unique<routing::slot_set>(slots);
 }
 
-void reply_barriers::add(source c, const routing::key_marks& keys) {
+void reply_barriers::add(source c, const routing::key_marks& keys, std::uint64_t last) {
     auto marks = std::make_unique<routing::key_marks>(keys);
-    make(std::move(c), 0).keys = std::move(marks);
+    make(std::move(c), last).keys = std::move(marks);
 }
 
 std::uint32_t reply_barriers::for_all_with(routing::order_key keys) const noexcept {

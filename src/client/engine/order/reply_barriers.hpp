@@ -37,7 +37,7 @@ class reply_barriers {
     void add(source c, const routing::slot_set& slots, std::uint64_t last);
 
     /// A barrier for everything that `c` has received by now, for which all commands with these keys wait.
-    void add(source c, const routing::key_marks& keys);
+    void add(source c, const routing::key_marks& keys, std::uint64_t last);
     /// The number of such a barrier; 0: none. It counts until take_passed().
     [[nodiscard]] std::uint32_t for_all_with(routing::order_key keys) const noexcept;
 

@@ -39,6 +39,7 @@ bool retry_queue::blocks(const request& r) const noexcept {
     return any_for(queues_, r.route.attempt.ordered_by(), [&](const queue& q) {
         // The first request of a held queue has left it alone.
         if (q.is_held() && q.first >= r.number()) return false;
+        if (r.order.follows_write && q.waiting.front().number() < r.number()) return true;
         if (!q.own_reason && !(q.reads_pass && r.facts().info->has(command_flags::readonly))) return true;
         if (!has_siblings) return false;
         // In the common queue, a caller's commands continue together, whatever their keys: this needs no long search.
@@ -111,7 +112,9 @@ auto retry_queue::place(request& r, std::uint16_t in, routing::node_id shard) ->
     queue& together = entry->second;
     try {
         if (r.order.lacks_script) lost_scripts_.add(r);
+        if (r.order.holds_keys) key_holders_.add(r);
     } catch (const std::bad_alloc&) {
+        lost_scripts_.remove(r);
         if (added) queues_.erase(entry);
         throw;
     }
@@ -210,6 +213,7 @@ void retry_queue::count_retries(request& r) noexcept {
 void retry_queue::leave(request& r) noexcept {
     count_retries(r);
     if (r.order.lacks_script) lost_scripts_.remove(r);
+    if (r.order.holds_keys) key_holders_.remove(r);
     if (r.order.caller != nullptr) --r.order.caller->waiting;
     if (r.order.waits_for >= loads_.size()) return;
     --loads_[r.order.waits_for].count;
@@ -255,7 +259,41 @@ void retry_queue::release(std::uint16_t slot) noexcept {
     if (found != queues_.end()) release_queue(found->second);
 }
 
+// If each of many writes for one key waits for the one before it, most would come back at each release. So the release
+// ends when some have. The rest continue with these, which have a reason to be released again.
+void retry_queue::release_in_steps(queue_key key) noexcept {
+    constexpr int step = 8;
+    std::optional<std::uint64_t> last;
+    for (auto found = queues_.find(key); found != queues_.end(); found = queues_.find(key)) {
+        queue& q = found->second;
+        auto next = q.waiting.begin();
+        for (int back = 0; last && next != q.waiting.end() && next->number() <= *last; ++next) {
+            if (next->order.holds_keys && ++back == step) return;
+        }
+        group ready;
+        bool takes_all = false;  // The owner must see a command that was split together with the later ones.
+        for (int taken = 0; next != q.waiting.end() && (taken < step || takes_all || next->number() == last); ++taken) {
+            request& r = *next;
+            next = q.waiting.erase(next);
+            last = r.number();
+            takes_all = takes_all || r.route.attempt.was_split();
+            leave(r);
+            ready.push_back(r);
+        }
+        if (ready.empty()) return;
+        q.newest = nullptr;
+        if (q.waiting.empty()) queues_.erase(found);
+        owner_.resume(ready);
+    }
+}
+
 void retry_queue::release_queue(queue& q) noexcept {
+    if (q.own_reason && q.key < no_slot && q.waiting.front().order.holds_keys && !queues_.contains(every_slot)) {
+        timer_queue::remove(q);
+        q.timed = false;
+        q.in_release.unlink();
+        return release_in_steps(q.key);
+    }
     group ready;
     ready.swap(q.waiting);
     queues_.erase(queues_.find(q.key));  // this may be the queue that has called this function

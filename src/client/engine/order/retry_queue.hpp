@@ -74,8 +74,15 @@ class retry_queue final : public request_holder {
     [[nodiscard]] std::vector<request*> earlier_of_caller(const request& r);
     /// The first of them whose number is higher than `after`; nullptr if there is none.
     [[nodiscard]] request* earlier_of_caller(const request& r, std::uint64_t after) noexcept;
-    /// The first request with `lacks_script` that was submitted before `r` and may share keys with it; or nullptr.
-    [[nodiscard]] request* lost_script_before(const request& r) const noexcept { return lost_scripts_.first_before(r); }
+    /// The first request with `lacks_script` that was submitted before `r` and may share this with it; or nullptr.
+    [[nodiscard]] request* lost_script_before(const request& r, requests_by_slot::sharing what) const noexcept {
+        return lost_scripts_.first_before(r, what);
+    }
+    /// The same for a request with `holds_keys` that may share a key with it.
+    [[nodiscard]] bool holds_key_of(const request& r) const noexcept {
+        return key_holders_.first_before(r, requests_by_slot::sharing::key) != nullptr;
+    }
+
     /// How many requests wait for a primary.
     [[nodiscard]] std::size_t count_for(routing::node_id shard) const noexcept {
         return shard < loads_.size() ? loads_[shard].count : 0;
@@ -168,6 +175,7 @@ class retry_queue final : public request_holder {
     // Puts the queue at its place in the line, which must exist.
     void line_up(queue& q, routing::node_id node) noexcept;
     void release_queue(queue& q) noexcept;
+    void release_in_steps(queue_key key) noexcept;
     void count_retries(request& r) noexcept;
     queue& place_for_slot(request& r, bool own_reason, routing::node_id shard, bool any);
     [[nodiscard]] static queue_key key_of(std::uint16_t in, routing::node_id node) noexcept {
@@ -193,6 +201,7 @@ class retry_queue final : public request_holder {
         to_release_;
     std::unordered_map<queue_key, queue> queues_;
     requests_by_slot lost_scripts_;
+    requests_by_slot key_holders_;
     struct crowd {
         std::size_t count = 0;
         std::size_t bytes = 0;

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "client/connection/wrapped_command.hpp"
 #include "command_core/table.hpp"
 #include "routing/retry/repeat_rule.hpp"
 
@@ -86,7 +87,8 @@ bool slot_order::passes(request& r, origin from, const routing::step& next) {
         return false;
     }
     if (check.retries && is_kept_by_retries(r)) return false;
-    if (check.siblings && is_kept_by_siblings(r)) return false;
+    // First, since a write that waits for its siblings must not be passed by later calls for its keys either.
+    if (check.siblings && (is_kept_by_once_calls(r) || is_kept_by_siblings(r))) return false;
     if (from == origin::resumed && owner_.is_kept_by_limits(r, from)) return false;
     return from != origin::routed || !is_kept_by_own_connections(r, next);
 }
@@ -116,7 +118,10 @@ bool slot_order::is_kept_by_retries(request& r) {
         wait(r, barriers_.hold(barriers_.for_all_with(keys), keys));
         return true;
     }
-    if (retries_.empty() || !retries_.blocks(r)) return false;
+    if (retries_.empty()) return false;
+    const bool follows_key_holder = r.keeps_order_with_calls() && retries_.holds_key_of(r);
+    if (!follows_key_holder && !retries_.blocks(r)) return false;
+    r.order.holds_keys = r.order.holds_keys || follows_key_holder;
     wait(r, true);  // the request that waits already determines whether others have to
     return true;
 }
@@ -130,6 +135,51 @@ bool slot_order::is_kept_by_siblings(request& r) {
     r.order.barrier = barriers_.before(r, primary_for(r));
     if (r.order.barrier == 0) return false;
     wait(r, barriers_.hold(r.order.barrier, r.route.attempt.ordered_by()));
+    return true;
+}
+
+bool slot_order::needs_replies(const request& r) const noexcept {
+    // A write that has lost a connection may be repeated on one of its own, where a cached read would pass it.
+    if (r.order.follows_write) return r.route.last_error.has_value();
+    return (r.order.without_record || once_.holds_writes()) && routing::may_be_replicated(r.facts());
+}
+
+// A wrapped request may be sent right behind the call, since the server keeps their order. A write that is not wrapped
+// must wait until the call cannot run again, unless that would make it wait for replicas that it does not need.
+bool slot_order::may_follow(const request& r, const request& once_call) const noexcept {
+    if (r.is_wrapped()) {
+        const routing::node_id at = once_call.route.attempt.at();
+        return !once_call.is_held_by(retries_) && (at == routing::no_node || at == primary_for(r));
+    }
+    if (needs_replies(r) && !once_call.is_held(send_progress::answered)) return false;
+    const bool must_not_be_undone = r.is_confirmed() && routing::harmful_twice(r.facts()) && !r.own().repeatable();
+    return !once_call.is_confirmed() || (!must_not_be_undone && once_call.is_held(send_progress::answered));
+}
+
+bool slot_order::is_kept_by_once_calls(request& r) {
+    if (once_.empty() || !r.keeps_order_with_calls()) return false;
+    const request* first = nullptr;
+    const auto look_at = [&](const request* once_call) {
+        if (once_call != nullptr && !may_follow(r, *once_call)) first = once_call;
+    };
+    if (r.is_wrapped()) {
+        for (const request* const earlier : r.wrapped()->earlier()) look_at(earlier);
+    } else if (needs_replies(r) || (settings_.writes_follow_once_calls && routing::may_be_replicated(r.facts()))) {
+        for (const routing::key_id key : routing::likely_keys_of(r.facts(), r.bytes())) look_at(once_.before(r, key));
+    }
+    if (first == nullptr) return false;
+    // If the call waits for a retry, its own reason decides whether reads pass.
+    const bool has_same_queue =
+        first->is_held_by(retries_) && first->route.attempt.ordered_by() == r.route.attempt.ordered_by();
+    r.order.holds_keys = r.order.holds_keys || !has_same_queue || !r.is_wrapped();
+    if (has_same_queue) {
+        wait(r, true);
+    } else if (first->has_left()) {
+        wait(r, barriers_.hold(barriers_.add(owner_.connection_of(*first), true), r.route.attempt.ordered_by()));
+    } else {
+        wait_until(r, io::clock::now() + pause_after_return, true);
+        r.waited.reason = reason_at(primary_for(r), wait_reason::earlier);
+    }
     return true;
 }
 
@@ -230,7 +280,7 @@ void slot_order::resume(retry_queue::group& ready) noexcept {
             }
             if (!gate(r, origin::resumed)) continue;
             r.order.early_reply.reset();
-            r.order.lacks_script = false;
+            r.order.lacks_script = r.order.holds_keys = false;
             if (whose == nullptr || !r.route.attempt.was_split()) {
                 owner_.route(r);
             } else if (source on = owner_.route_and_follow(r)) {
@@ -400,7 +450,7 @@ void slot_order::read_again_after_script(request& read, std::unique_ptr<value> r
 }
 
 void slot_order::fail_lost_scripts_before(const request& r) noexcept {
-    while (request* const earlier = retries_.lost_script_before(r)) {
+    while (request* const earlier = retries_.lost_script_before(r, requests_by_slot::sharing::key)) {
         retries_.remove(*earlier);
         earlier->order.lacks_script = false;
         if (earlier->order.early_reply) fail_lost_scripts_before(*earlier);  // It may have more keys than `r`.

@@ -77,6 +77,8 @@ class slot_order final : private retry_queue::owner, private topology_queue::own
 
     struct settings {
         bool one_shard = false;
+        /// Writes that are not wrapped wait for earlier confirmed calls with the same key that take effect once.
+        bool writes_follow_once_calls = false;
         bool at_least_once = false;   ///< writes are repeated, whatever may have run after them
         routing::duration recheck{};  ///< how long to wait for something whose end is not reported
     };
@@ -93,7 +95,7 @@ class slot_order final : private retry_queue::owner, private topology_queue::own
     }
     /// Whether nothing waits and nothing has to be waited for, except calls that take effect once.
     [[nodiscard]] bool idle() const noexcept {
-        return retries_.empty() && barriers_.empty() && !topology_.holds_others();
+        return retries_.empty() && barriers_.empty() && !topology_.holds_others() && !once_.holds_writes();
     }
 
     // --- waiting ---
@@ -184,15 +186,19 @@ class slot_order final : private retry_queue::owner, private topology_queue::own
     // --- for lost_scripts.hpp ---
 
     /// Commands with these keys wait until `on` has answered what it has now.
-    void hold_until_answered(source on, const routing::key_marks& keys) { barriers_.add(std::move(on), keys); }
+    /// @param last  and until the commands up to this number have left that wait for room there
+    void hold_until_answered(source on, const routing::key_marks& keys, std::uint64_t last = 0) {
+        barriers_.add(std::move(on), keys, last);
+    }
     [[nodiscard]] bool is_held(const request& r) const noexcept {
         return barriers_.for_all_with(r.route.attempt.ordered_by()) != 0;
     }
     [[nodiscard]] bool follows_lost_script(const request& r) noexcept {
-        return retries_.lost_script_before(r) != nullptr;
+        return retries_.lost_script_before(r, requests_by_slot::sharing::slot) != nullptr;
     }
     /// @param reply  counts if the script never runs
     void read_again_after_script(request& read, std::unique_ptr<value> reply);
+    /// Only those that may have a key in common with the request.
     void fail_lost_scripts_before(const request& r) noexcept;
     /// For a request in no queue. A read that has an early reply gets that reply, and a refused request fails.
     void end_overtaken(request& r) noexcept;
@@ -203,7 +209,11 @@ class slot_order final : private retry_queue::owner, private topology_queue::own
     [[nodiscard]] bool is_kept_by_first_attempt(request& r, routing::node_id next);
     [[nodiscard]] bool is_kept_by_retries(request& r);
     [[nodiscard]] bool is_kept_by_siblings(request& r);
+    [[nodiscard]] bool is_kept_by_once_calls(request& r);
     [[nodiscard]] bool is_kept_by_own_connections(request& r, const routing::step& next);
+    // Whether a request that is not wrapped waits for the replies to all earlier wrapped ones for its keys.
+    [[nodiscard]] bool needs_replies(const request& r) const noexcept;
+    [[nodiscard]] bool may_follow(const request& r, const request& once_call) const noexcept;
     // The request waits for an event, not for a time.
     void wait(request& r, bool own_reason);
     [[nodiscard]] wait_reason reason_at(routing::node_id node, wait_reason otherwise) const noexcept;

@@ -26,10 +26,6 @@ class node_queries {
         all_.back()->ask(deadline);
     }
 
-    /// Whether this question is not sent to the node, since the node would close the connection. It may belong to a
-    /// call, such as a scan.
-    [[nodiscard]] bool withholds(const request& question, routing::node_id node) const;
-
   private:
     engine& engine_;
     std::vector<std::unique_ptr<internal_query>> all_;

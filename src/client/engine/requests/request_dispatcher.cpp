@@ -130,7 +130,8 @@ void request_dispatcher::send(request& r, const routing::step& s) {
         r.set_lease_reason(routing::lease_reason::probe);
         return engine_.exclusive().send(r, s.node, s.reading, false);
     }
-    if (r.is_question() && engine_.queries().withholds(r, s.node)) [[unlikely]] {
+    if (r.is_question() && engine_.connect_state_of(s.node).withholds(r.facts().info->id, io::clock::now()))
+        [[unlikely]] {
         r.wire.on = nullptr;
         return engine_.fail(r, routing::not_asked(), executed::no);
     }

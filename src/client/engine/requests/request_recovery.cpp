@@ -80,10 +80,11 @@ void request_recovery::track_with_features(request& r, const connection& on, rou
 void request_recovery::rejected(request& r, std::string_view text) noexcept try {
     r.move_to(request::place::nowhere);
     if (routing::is_lost_by_proxy(text, r.wire.on->greeting().may_be_proxy())) return lost_by_proxy(r, text);
-    if (r.is_question()) engine_.connect_state_of(r.wire.on->node()).questions.replied(r.facts().info->id);
+    if (r.is_question()) engine_.note_reply(r.facts().info->id, r.wire.on->node());
     if (r.is_wrapped()) {
         const auto next = r.wrapped()->refused(text);
-        if (next == wrapped_command::next_step::start_over) return start_over(r, text);
+        const bool in_order = next == wrapped_command::next_step::in_order;
+        if (in_order || next == wrapped_command::next_step::start_over) return start_over(r, text, in_order);
         if (next == wrapped_command::next_step::not_run)
             return engine_.fail(r, resp::read_server_error(text), executed::no);
     }
@@ -158,7 +159,8 @@ void request_recovery::go_on_after(request& r, const routing::redirect& said, ro
     if (s.lost_script) r.wire.on->forget_scripts_before(r);
     if ((s.act == routing::action::wait || s.lost_script) && engine_.order().is_overtaken(r)) return;
     r.order.lacks_script = false;
-    if (s.lost_script && !wait_for_later_calls(engine_, r)) return;
+    const bool starts_again = s.act != routing::action::finish && !s.asking;
+    if ((s.lost_script || (starts_again && must_not_run_late(engine_, r))) && !wait_for_later_calls(engine_, r)) return;
     r.order.behind_lost_script = false;
     const bool same_node = s.lost_script || (s.node == from && !s.asking);
     // If the server does not send it on, a replica could not answer a read, which goes to the next node.
@@ -191,12 +193,16 @@ bool request_recovery::is_at_wrong_server(const connection& on, const routing::r
     return said.target && router.named(*said.target, on.node()) == on.node();
 }
 
-void request_recovery::start_over(request& r, std::string_view text) {
+void request_recovery::start_over(request& r, std::string_view text, bool in_order) {
     if (r.order.caller != nullptr) engine_.order().refused(r);
     const routing::node_id from = r.route.attempt.at();
     const routing::step s = r.route.attempt.start_over(engine_.router(), engine_.policy());
     hooks::sent_again(engine_, r, from, s);
-    if (s.act != routing::action::send) r.route.last_error = resp::read_server_error(text);
+    if (s.act != routing::action::send || (in_order && !engine_.has_waiters()))
+        r.route.last_error = resp::read_server_error(text);
+    r.order.lacks_script = false;
+    if (in_order && s.act != routing::action::finish && !wait_for_later_calls(engine_, r)) return;
+    r.order.behind_lost_script = false;
     engine_.dispatcher().perform(r, s);
 }
 
@@ -222,7 +228,12 @@ void request_recovery::blocked_in_vain(request& r, reply_view reply) noexcept {
     // Requests that wait for a connection get this one first.
     if (r.wire.on->unused()) engine_.exclusive().idle(*r.wire.on);
     engine_.proceed(r, [&] {
-        engine_.dispatcher().perform(r, r.route.attempt.next_slice(engine_.router(), engine_.policy_for(r)));
+        routing::step s = r.route.attempt.next_slice(engine_.router(), engine_.policy_for(r));
+        if (next == sequel::next_poll && s.act == routing::action::send) {
+            r.route.attempt.not_sent();
+            s = {.act = routing::action::wait, .own_reason = true, .delay = features::blocking_call::between_polls};
+        }
+        engine_.dispatcher().perform(r, s);
     });
 }
 

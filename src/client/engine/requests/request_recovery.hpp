@@ -56,7 +56,7 @@ class request_recovery final : public request_events {
     void note_move(const routing::redirect& said);
     void go_on_after(request& r, const routing::redirect& said, routing::node_id from, const routing::step& s);
     // Sends a wrapped command again, without counting a retry.
-    void start_over(request& r, std::string_view text);
+    void start_over(request& r, std::string_view text, bool in_order);
     void lost_by_proxy(request& r, std::string_view text);
     // One entry for each request that was sent.
     [[nodiscard]] std::vector<routing::unanswered> which_may_repeat(std::span<const casualty> all) const;

@@ -69,6 +69,7 @@ class known_topology {
   private:
     [[nodiscard]] shard_map map_of_seeds() const;
     void leave_former_nodes();
+    void hold_later_calls(routing::node_id from, const routing::slot_set& slots);
 
     engine& engine_;
     bool replicas_wanted_;

@@ -1,0 +1,116 @@
+// Planned failovers of a cluster, and other cases in which silence or a missing entry proves nothing.
+#include "scenarios/support/scenario.hpp"
+
+namespace valkeyxx::scenarios::handover_test {
+namespace {
+
+struct handover {};
+
+SCENARIO(handover, write_that_a_planned_failover_pauses_runs_at_the_new_primary) {
+    deployment servers{three_shards};
+    async_cluster c{servers.settings()};
+    call(c, incr("b")).value();
+    servers.replica().begin_failover(1500ms, 200ms);
+    const auto paused = call(c, incr("b"));
+    EXPECT_EQ(ending_of(paused), "ok");
+    pass(1s);
+    EXPECT_EQ(servers.replica().value_of("b"), "2");
+}
+
+SCENARIO(handover, write_waits_at_a_node_that_imports_its_first_slot) {
+    deployment servers{three_shards};
+    async_cluster c{servers.settings()};
+    call(c, get("b")).value();
+    server& added = servers.replica(1);
+    servers.world().nodes.begin_shard(added.node());
+    for (const auto chunk : servers.primary().node().word().chunks)
+        ASSERT_TRUE(servers.world().nodes.migrate(chunk, added.node().index(), 1min, true));
+    added.pause_writes(3s);
+    const std::string ending = ending_of(call(c, incr("b")));
+    EXPECT_EQ(ending, "ok");
+}
+
+SCENARIO(handover, writes_for_one_key_keep_their_order_in_a_failover) {
+    deployment servers{three_shards};
+    async_cluster c{servers.settings()};
+    call(c, set("b", "")).value();
+    servers.primary().set_round_trip(200ms);
+    servers.replica().begin_failover(1ms, 1ms);
+    const auto redirected = start(c, get("{b}other"));
+    pass(150ms);
+    const auto first = start(c, set("b", "created"));
+    redirected.get().value();
+    call(c, set("b", "paid")).value();
+    first.get().value();
+    EXPECT_EQ(servers.replica().value_of("b"), "paid");
+}
+
+SCENARIO(handover, paused_write_stays_when_a_replica_leaves_for_a_new_shard) {
+    deployment servers{three_shards};
+    async_cluster c{servers.settings()};
+    call(c, incr("b")).value();
+    servers.primary().pause_writes(3s);
+    const auto paused = start(c, incr("b"));
+    pass(2s);
+    servers.world().nodes.begin_shard(servers.replica().node());
+    const std::string ending = ending_of(paused.get());
+    EXPECT_EQ(ending, "ok");
+}
+
+SCENARIO_FOR(handover, calls_on_exclusive_connections_are_redirected_too, const char* options, "", "protocol=2",
+             "confirmed_by=1") {
+    deployment servers{three_shards};
+    async_cluster c{servers.settings(options)};
+    call(c, incr("b").apart()).value();
+    servers.replica().begin_failover(2500ms, 600ms);
+    const auto apart = start(c, incr("b").apart());
+    const auto usual = start(c, incr("b"));
+    EXPECT_EQ(ending_of(apart.get()), "ok");
+    EXPECT_EQ(ending_of(usual.get()), "ok");
+    EXPECT_EQ(servers.replica().value_of("b"), "3");
+}
+
+SCENARIO(handover, write_leaves_a_primary_that_dies_in_its_pause) {
+    deployment servers{three_shards};
+    async_cluster c{servers.settings("repeat=exactly_once&command_timeout=30s")};
+    call(c, incr("b")).value();
+    servers.primary().pause_writes(1min);
+    const auto paused = start(c, incr("b"));
+    pass(8s);
+    servers.primary().stop();
+    servers.replica().take_over();
+    EXPECT_EQ(ending_of(paused.get()), "ok");
+    EXPECT_LT(paused.took(), 8s + 1s);
+}
+
+SCENARIO_FOR(handover, readiness_probe_needs_only_one_node, client_kind kind, synchronous, asynchronous) {
+    deployment servers{three_shards};
+    either_client c{kind, servers.settings()};
+    for (const char* const key : {"a", "b", "c"}) call(c, incr(key)).value();
+    call(c, echo("")).value();
+    bool has_spared_one = false;
+    for (std::size_t shard = 0; shard < 3; ++shard) {
+        if (servers.primary(shard).count_of("ECHO") != 0 || std::exchange(has_spared_one, true))
+            servers.primary(shard).stop();
+    }
+    EXPECT_EQ(ending_of(call(c, echo(""))), "ok");
+}
+
+SCENARIO_FOR(handover, sentinels_are_asked_again_on_new_connections, std::size_t dead, 2U, 3U) {
+    deployment servers{three_sentinels};
+    client c{servers.settings("command_timeout=10s")};
+    c.execute(set("k", "before"));
+    pass(1s);
+    c.execute(get("k"));
+    for (std::size_t i = 0; i < dead; ++i) {
+        servers.sentinel(i).connections.drop_packets();
+        servers.sentinel(i).name(servers.replica());
+    }
+    servers.promote_unnoticed(servers.replica());
+    pass(1min);
+    c.execute(set("k", "after"));
+    EXPECT_EQ(servers.replica().value_of("k"), "after");
+}
+
+}  // namespace
+}  // namespace valkeyxx::scenarios::handover_test

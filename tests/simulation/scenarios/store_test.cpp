@@ -1,0 +1,217 @@
+// Corners of the promise that the writes for a key are linearizable. `valkeyxx_simulation --store` has the random runs.
+#include "scenarios/support/scenario.hpp"
+
+#include <valkeyxx/outcome.hpp>
+
+namespace valkeyxx::scenarios::store_test {
+namespace {
+
+struct store {
+    static constexpr auto both = "repeat=exactly_once&confirmed_by=1&command_timeout=30s";
+};
+
+SCENARIO(store, cached_read_sees_a_confirmed_write_that_began_before_it) {
+    deployment servers{one_server_with_replica};
+    servers.primary().run({"SET", "k", "old"});
+    async_client c{servers.settings("cache=yes&confirmed_by=1")};
+    const auto read = get("k").cached(30s);
+    const pending_text second;
+    c.execute(read, [&](const result<std::optional<std::string>>& /*first*/) { c.execute(read, second.callback()); });
+    EXPECT_EQ(ending_of(call(c, set("k", "new"))), "ok");
+    const auto found = second.get().value();
+    EXPECT_EQ(found, "new");
+}
+
+SCENARIO(store, lost_script_fails_no_call_for_the_sake_of_another_key) {
+    deployment servers{one_server};
+    async_client c{servers.settings()};
+    call(c, incr("{user}hits").exactly_once()).value();
+    servers.primary().node().scripts.clear();
+    const auto counted = start(c, incr("{user}hits").exactly_once());
+    call(c, set("{user}seen", "1")).value();
+    const std::string ending = ending_of(counted.get());
+    EXPECT_EQ(ending, "ok");
+}
+
+SCENARIO(store, exactly_once_set_is_not_overtaken_while_its_script_is_lost) {
+    deployment servers{one_server};
+    async_client c{servers.settings()};
+    call(c, set("k", "0").exactly_once()).value();
+    servers.primary().node().scripts.clear();
+    const auto first = start(c, set("k", "1").exactly_once());
+    call(c, set("k", "2")).value();
+    EXPECT_EQ(ending_of(first.get()), "ok");
+    EXPECT_EQ(servers.primary().value_of("k"), "2");
+}
+
+// They continue in steps: see retry_queue::release_in_steps().
+SCENARIO(store, many_writes_with_and_without_records_keep_their_order) {
+    deployment servers{one_server_with_replica};
+    async_client c{servers.settings(both)};
+    std::string expected;
+    int failures = 0;
+    for (int i = 0; i < 600; ++i) {
+        const std::string text = std::to_string(i) + ';';
+        const auto write = append(i % 7 == 0 ? "{k}other" : "k", text);
+        if (i % 7 != 0) expected += text;
+        c.execute(i % 2 == 0 ? write : write.repeatable(),
+                  [&](const result<std::int64_t>& done) { failures += done ? 0 : 1; });
+    }
+    for (const char* const key : {"k", "{k}other"}) call(c, append(key, "")).value();
+    EXPECT_EQ(failures, 0);
+    EXPECT_EQ(servers.primary().value_of("k"), expected);
+}
+
+SCENARIO(store, pipeline_of_exactly_once_sets_survives_a_lost_reply) {
+    deployment servers{one_server};
+    client c{servers.settings()};
+    c.connect();
+    pipeline both;
+    both.add(set("k", "1").exactly_once());
+    both.add(set("k", "2").exactly_once());
+    servers.primary().connections.reset_at_next_use();
+    const auto replies = c.execute(both);
+    const std::string ending = replies.failed(1) ? ending_of(replies.failure(1)) : "ok";
+    EXPECT_EQ(ending, "ok");
+}
+
+SCENARIO(store, write_that_a_failover_has_lost_runs_again_before_a_later_one) {
+    deployment servers{three_shards};
+    async_cluster c{servers.settings(both)};
+    call(c, raw("HSET", "b", "state", "new")).value();
+    servers.replica().stall_replication();
+    const auto created = start(c, raw("HSET", "b", "state", "created"));
+    pass(400ms);
+    servers.primary().pause_writes(1500ms);
+    const auto paid = start(c, raw("HSET", "b", "state", "paid"));
+    pass(100ms);
+    servers.replica().take_over();
+    EXPECT_EQ(ending_of(created.get()), "ok");
+    EXPECT_EQ(ending_of(paid.get()), "ok");
+    EXPECT_EQ(servers.replica().value_of("b"), "state=paid;");
+}
+
+// The record with the name exists already, so it says nothing about the write before it.
+SCENARIO(store, write_follows_the_one_before_a_named_write_that_was_done_earlier) {
+    deployment servers{one_server};
+    async_client c{servers.settings("repeat=exactly_once")};
+    const auto named = append("k", "n").exactly_once("order 1", 1h);
+    call(c, named).value();
+    for (int round = 0; round < 40; ++round) {  // Some of these meet a lost script.
+        const auto first = start(c, append("k", "a"));
+        const auto again = start(c, named);
+        call(c, append("k", "b")).value();
+        first.get().value();
+        again.get().value();
+        ASSERT_TRUE(servers.primary().value_of("k").ends_with("ab"));
+    }
+}
+
+SCENARIO(store, set_does_not_run_again_after_the_write_of_another_client) {
+    deployment servers{{.shards = 3, .replicas = 2}};
+    const config settings = servers.settings("repeat=exactly_once&confirmed_by=2&command_timeout=30s");
+    async_cluster one{settings};
+    async_cluster other{settings};
+    call(one, set("b", "0")).value();
+    servers.replica(0, 1).stall_replication();
+    const auto first = start(one, set("b", "100"));
+    pass(300ms);
+    const auto second = start(other, incrby("b", 5));
+    pass(300ms);
+    servers.replica().take_over();
+    servers.replica(0, 1).resume_replication();
+    EXPECT_EQ(ending_of(first.get()), "ok");
+    EXPECT_EQ(second.get().value(), 105);
+    EXPECT_EQ(servers.replica().value_of("b"), "105");
+}
+
+SCENARIO_FOR(store, write_that_was_lost_before_a_failback_runs_again_or_fails, const char* options, store::both,
+             "confirmed_by=1&command_timeout=30s") {
+    deployment servers{three_shards};
+    async_cluster c{servers.settings(options)};
+    call(c, incr("{b}other")).value();
+    servers.replica().stall_replication();
+    const auto counted = start(c, incr("b"));
+    pass(100ms);
+    servers.primary().connections.hold_packets();
+    pass(200ms);
+    servers.world().computer.freeze(6s);
+    servers.world().time.after(100ms, [&] { servers.replica().take_over(); });
+    servers.world().time.after(2s, [&] {
+        for (int i = 0; i < 20; ++i) servers.replica().run({"INCR", "{b}other"});
+    });
+    servers.world().time.after(4s, [&] { servers.world().nodes.promote(servers.primary().node(), true); });
+    servers.world().time.after(5s, [&] {
+        servers.replica().resume_replication();
+        servers.primary().connections.release_packets();
+    });
+    // With a record, it runs again.
+    const bool has_record = std::string_view{options} == both;
+    const auto ended = counted.get();
+    EXPECT_EQ(ended.has_value(), has_record);
+    EXPECT_TRUE(ended || ended.error().may_have_run());
+    EXPECT_EQ(servers.primary().value_of("b"), has_record ? "1" : "");
+}
+
+SCENARIO(store, reply_that_rests_on_the_write_of_another_client_waits_for_the_replica) {
+    deployment servers{one_server_with_replica};
+    client c{servers.settings("confirmed_by=1&command_timeout=2s")};
+    client other{servers.settings()};
+    c.execute(set("ready", "1"));
+    servers.replica().stall_replication();
+    other.execute(raw("SADD", "k", "a").exactly_once("order 1", 1h));
+    transaction again;
+    again.add(raw("SADD", "k", "a"));
+    session own = c.new_session();
+    const auto outcome = find_outcome<std::int64_t>("order 1", "k");
+    EXPECT_EQ(ending_of(c.try_execute(raw("SADD", "k", "a"))), "timed_out, has run");
+    EXPECT_EQ(ending_of(own.try_execute(again)), "timed_out, has run");
+    EXPECT_EQ(ending_of(c.try_execute(outcome)), "timed_out, has run");
+    EXPECT_EQ(c.execute(find_outcome<std::int64_t>("order 2", "k")).has_value(), false);
+    servers.replica().resume_replication();
+    EXPECT_EQ(ending_of(c.try_execute(raw("SADD", "k", "a"))), "ok");
+    EXPECT_TRUE(c.execute(outcome).has_value());
+}
+
+SCENARIO_FOR(store, sets_keep_their_order_with_reads_where_no_record_is_possible, bool is_moving, false, true) {
+    deployment servers{three_shards};
+    async_cluster c{servers.settings(both)};
+    servers.primary().run({"SET", "b", "old"});
+    call(c, get("b")).value();
+    if (is_moving) {
+        for (const auto chunk : servers.primary().node().word().chunks)
+            ASSERT_TRUE(servers.world().nodes.migrate(chunk, servers.primary(1).node().index(), 1min, true));
+    } else {
+        servers.primary().node().forbidden = {"EVAL", "EVALSHA"};
+    }
+    const auto first = start(c, set("b", "created"));
+    const auto between = start(c, get("b"));
+    const auto second = start(c, set("b", "paid"));
+    EXPECT_EQ(call(c, get("b")).value(), "paid");
+    EXPECT_EQ(ending_of(first.get()), "ok");
+    EXPECT_EQ(between.get().value(), "created");
+    EXPECT_EQ(ending_of(second.get()), "ok");
+}
+
+SCENARIO(store, blocking_write_without_info_takes_an_element_only_if_wait_counts_for_that) {
+    deployment servers{one_server_with_replica};
+    servers.primary().node().forbidden = {"INFO"};
+    async_client c{servers.settings("confirmed_by=1&command_timeout=2s")};
+    const auto take = raw<std::optional<std::string>>("BLMOVE", "{q}jobs", "{q}taken", "LEFT", "RIGHT", 1);
+    EXPECT_EQ(call(c, take).value(), std::nullopt);
+    const auto waiting = start(c, take);
+    pass(300ms);
+    servers.primary().run({"RPUSH", "{q}jobs", "one"});
+    EXPECT_EQ(waiting.get().value(), "one");
+    const auto popped = start(c, raw<std::vector<std::string>>("BLPOP", "{q}taken", 1).confirmed_by(1));
+    EXPECT_EQ(popped.get().value(), (std::vector<std::string>{"{q}taken", "one"}));
+
+    servers.replica().stall_replication();
+    const auto unconfirmed = start(c, take);
+    pass(300ms);
+    servers.primary().run({"RPUSH", "{q}jobs", "two"});
+    EXPECT_EQ(ending_of(unconfirmed.get()), "timed_out, has run");
+}
+
+}  // namespace
+}  // namespace valkeyxx::scenarios::store_test
