@@ -107,7 +107,11 @@ void check_order(world& w, bool prompt) {
     for (command_number n = 1; n <= w.commands.all().size(); ++n) {
         const record& r = w.commands.of(n);
         if (!has_its_place(r)) continue;
-        if (r.behind != 0 && overtook(r, w.commands.of(r.behind))) fail(r.behind, n);
+        // A call with a record waits for the calls with its keys, and holds up only those with its keys.
+        const bool by_key = w.settings.client.repeat == repeat_policy::exactly_once;
+        if (r.behind != 0 && overtook(r, w.commands.of(r.behind)) &&
+            (!by_key || share_a_key(r, w.commands.of(r.behind))))
+            fail(r.behind, n);
         if (r.batch != 0) {
             batches[{r.batch, w.keys.keys()[r.key].slot}].push_back(n);
             continue;

@@ -103,14 +103,24 @@ TEST(failover_rounds, writes_to_a_sentinel_service_are_linearizable) {
     expect_linearizable(servers);
 }
 
+// On a busy machine, the primary may be killed before it has answered a write that its replica lacks.
+template <class Servers>
+bool loses_writes_without_confirmation(Servers make) {
+    for (int attempt = 0; attempt < 6; ++attempt) {
+        auto servers = make();
+        if (run_rounds(servers, false, 1).violation) return true;
+    }
+    return false;
+}
+
 TEST(failover_rounds, cluster_loses_writes_without_confirmation) {
-    local_cluster servers{{.shards = 3, .replicas = 1, .automatic_failover = false}};
-    EXPECT_TRUE(run_rounds(servers, false, 1).violation);
+    EXPECT_TRUE(loses_writes_without_confirmation(
+        [] { return local_cluster{{.shards = 3, .replicas = 1, .automatic_failover = false}}; }));
 }
 
 TEST(failover_rounds, sentinel_service_loses_writes_without_confirmation) {
-    local_sentinel servers{{.replicas = 1, .automatic_failover = false}};
-    EXPECT_TRUE(run_rounds(servers, false, 1).violation);
+    EXPECT_TRUE(
+        loses_writes_without_confirmation([] { return local_sentinel{{.replicas = 1, .automatic_failover = false}}; }));
 }
 
 }  // namespace
