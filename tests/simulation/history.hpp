@@ -3,11 +3,13 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "pasts.hpp"
@@ -161,6 +163,7 @@ class history {
     std::vector<execution> executions_;
     past_store pasts_;
     std::uint64_t arrivals_ = 0;
+    std::map<std::pair<std::size_t, int>, time_point> last_moved_;  // by key and target
     bool together_ = false;
     std::set<std::string> told_to_nobody_;  // refusals of what carries no number: MULTI
 };
