@@ -60,9 +60,9 @@ class scan_operation;
 /// io_context::run(), as usual with Asio; on the client's own thread, or in the destructor, it terminates the program.
 ///
 /// Commands that are started in the same turn of the event loop are sent with one write to each node; for a busy node,
-/// see `config::delay_writes`. The commands of a pipeline keep their order. Commands that are started separately can
-/// overtake each other while their slot moves: if their order matters, start each one when the previous one has
-/// completed.
+/// see `config::delay_writes`. The commands of a pipeline keep their order. So do separate commands for one key, also
+/// in a failover. Unless they take effect exactly once, they can overtake each other while their slot moves, or if a
+/// server refuses one: see docs/reference/guarantees.md.
 ///
 /// Calls with an Asio token support cancellation: they then fail with `errc::cancelled`. See
 /// docs/guide/failures.md. For the executor and allocator of a handler, see docs/reference/asio.md.

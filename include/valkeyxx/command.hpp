@@ -337,8 +337,8 @@ class [[nodiscard]] command {
 
     /// The same command, but it takes effect exactly once, even if its reply is lost: the client repeats it until its
     /// deadline, and the server ignores repeated attempts. It needs a key, and a server with Lua scripts. Commands that
-    /// cannot have this fail with `invalid_argument`. See docs/reference/exactly-once.md. Example:
-    /// `incr("orders").exactly_once()`
+    /// cannot have this fail with `invalid_argument`; those that are safe to repeat, such as SET, then run as usual.
+    /// See docs/reference/exactly-once.md. Example: `incr("orders").exactly_once()`
     [[nodiscard]] command exactly_once() const& { return command{*this}.effective_once(); }
     [[nodiscard]] command exactly_once() && { return std::move(effective_once()); }
 
@@ -357,7 +357,7 @@ class [[nodiscard]] command {
     ///
     /// It replaces `config::confirmed_by`; 0 does not wait. If too few confirm it within the deadline, it fails with
     /// `timed_out`; `executed()` is `yes`, and `may_have_run()` is true. A run that changes nothing (SADD of a member
-    /// that exists) confirms earlier writes only if they are confirmed writes of this client. Has no effect on reads.
+    /// that exists) waits until the replicas have what it has found. Has no effect on reads, except find_outcome().
     /// Other commands that replicas do not get (PUBLISH, CONFIG SET), and commands after MULTI in a session, fail with
     /// `invalid_argument`.
     [[nodiscard]] command confirmed_by(int replicas) const& { return command{*this}.replicated_to(replicas); }

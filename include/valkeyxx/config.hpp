@@ -35,9 +35,9 @@ enum class repeat_policy : std::uint8_t {
     at_most_once,
     /// Always: a counter may count twice.
     at_least_once,
-    /// Until it has a reply, and the server ignores repeated attempts. Commands that cannot have this, such as those
-    /// that
-    /// block, run at most once. See docs/reference/exactly-once.md.
+    /// Until it has a reply, and the server ignores repeated attempts. SET and similar writes have this only if they
+    /// are confirmed. Commands that cannot have it, such as those that block, run at most once. See
+    /// docs/reference/exactly-once.md.
     exactly_once,
 };
 

@@ -18,7 +18,7 @@ namespace valkeyxx {
 ///
 /// The first call on each connection sends the script (EVAL), later ones only its digest (EVALSHA). If the server does
 /// not know the digest (NOSCRIPT, after a restart or SCRIPT FLUSH), the client repeats the call with the script. The
-/// script does not run twice because of that, nor after a later write for its slot: then the call fails instead.
+/// script does not run twice because of that, nor after a later write for one of its keys: then the call fails.
 /// Thread-safe to read.
 class script {
   public:
