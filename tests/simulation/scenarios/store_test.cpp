@@ -147,7 +147,7 @@ SCENARIO_FOR(store, write_that_was_lost_before_a_failback_runs_again_or_fails, c
     });
     // With a record, it runs again.
     const bool has_record = std::string_view{options} == both;
-    const auto ended = counted.get();
+    const auto& ended = counted.get();
     EXPECT_EQ(ended.has_value(), has_record);
     EXPECT_TRUE(ended || ended.error().may_have_run());
     EXPECT_EQ(servers.primary().value_of("b"), has_record ? "1" : "");
