@@ -103,7 +103,7 @@ TEST(failover_rounds, writes_to_a_sentinel_service_are_linearizable) {
     expect_linearizable(servers);
 }
 
-// On a busy machine, the primary may be killed before it has answered a write that its replica lacks.
+// Later writes can hide the loss, so one round may not show it.
 template <class Servers>
 bool loses_writes_without_confirmation(Servers make) {
     for (int attempt = 0; attempt < 6; ++attempt) {

@@ -79,7 +79,7 @@ class load {
         poll_until("writes that the replica does not get", [&] {
             const std::size_t before = std::exchange(seen, calls_.ended());
             if (before != seen) since = std::chrono::steady_clock::now();
-            return seen >= enough || std::chrono::steady_clock::now() - since > 60ms;
+            return seen >= enough || (plan_.replicas != 0 && std::chrono::steady_clock::now() - since > 60ms);
         });
     }
 
