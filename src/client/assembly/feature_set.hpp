@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "client/cache/cache_front.hpp"
+#include "client/exactly_once/gathered_writes.hpp"
 #include "client/exactly_once/once_calls.hpp"
 #include "client/replication/confirmed_writes.hpp"
 #include "client/replication/write_tracker.hpp"
@@ -12,11 +13,12 @@ namespace valkeyxx::clients {
 
 class feature_set {
   public:
-    explicit feature_set(engine& e) noexcept : cache{e}, commits{e}, writes{e} {}
+    explicit feature_set(engine& e) noexcept : cache{e}, commits{e}, writes{e}, gathered{e} {}
 
     cache_front cache;
     confirmed_writes commits;
     write_tracker writes;
+    gathered_writes gathered;
     std::unique_ptr<once_calls> once;  ///< created by the first call of once_of()
 };
 

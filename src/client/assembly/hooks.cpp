@@ -20,6 +20,10 @@ write_tracker& writes_of(engine& e) noexcept {
     return e.features().writes;
 }
 
+gathered_writes& gathered_of(engine& e) noexcept {
+    return e.features().gathered;
+}
+
 once_calls& once_of(engine& e) {
     auto& once = e.features().once;
     if (!once) once = std::make_unique<once_calls>(e, e.router().random().next());
@@ -40,14 +44,17 @@ bool answers_at_once(engine& e, request& r) {
 bool prepare(engine& e, request& r) {
     if (r.is_confirmed() || e.settings().confirmed_by != 0) commits_of(e).choose_replicas(r);
     if (e.plain().has_confirmed_writes() && !r.facts().info->has(command_flags::readonly)) commits_of(e).begin_write(r);
-    return take_effect_once(e, r) && (r.route.substitute || r.is_part() || choose_nodes(e, r));
+    const bool follows_gathered = gathered_of(e).precede(r.facts());
+    if (!take_effect_once(e, r)) return false;
+    if (follows_gathered && !r.order.shares_request) gathered_of(e).send();
+    return (r.route.substitute || r.is_part() || choose_nodes(e, r));
 }
 
 bool prepared(engine& e, request& r) {
     if (r.is_wrapped()) {
         once_of(e).note_script();
         if (r.is_confirmed()) e.plain().note_confirmed_write();
-        if (r.wants(demand::for_group)) commits_of(e).begin_write(r);
+        if (r.wants(demand::for_group) && r.has_caller()) commits_of(e).begin_write(r);  // of a pipeline
     }
     writes_of(e).watch(r);
     return r.facts().how != handling::cached || !cache_of(e).waits_for_same(r);
@@ -68,7 +75,8 @@ void submit_cached(engine& e, request& r, io::time_point now) noexcept {
 }
 
 bool allows_plain(engine& e, const command_facts& command) noexcept {
-    if (e.plain().has_confirmed_writes() && commits_of(e).needs_tracking(command)) return false;
+    if (e.plain().has_confirmed_writes() && (commits_of(e).needs_tracking(command) || gathered_of(e).precede(command)))
+        return false;
     return command.info->has(command_flags::readonly) || e.cache() == nullptr || !cache_of(e).needs_tracking(command);
 }
 
@@ -92,6 +100,10 @@ void in_doubt(engine& e, request& write, connection* on) noexcept {
     commits_of(e).in_doubt(write, on);
 }
 
+error not_confirmed_in_time(engine& e, const request& write) {
+    return commits_of(e).timeout_of(write);
+}
+
 void ended(engine& e, request& r, const error* why) noexcept {
     if (r.at_end.take(on_end::tell_cache)) cache_of(e).ended(r, why);
     // WAIT need not count for a write that has failed, since its caller expects nothing of it.
@@ -100,12 +112,12 @@ void ended(engine& e, request& r, const error* why) noexcept {
 }
 
 bool has_waiting(engine& e) noexcept {
-    return cache_of(e).joined().has_ended() || commits_of(e).is_active();
+    return cache_of(e).joined().has_ended() || commits_of(e).is_active() || !gathered_of(e).empty();
 }
 
 bool can_resume(engine& e) noexcept {
     return (cache_of(e).joined().has_ended() && cache_of(e).joined().can_resume()) ||
-           (commits_of(e).is_active() && commits_of(e).can_step());
+           (commits_of(e).is_active() && commits_of(e).can_step()) || !gathered_of(e).empty();
 }
 
 void resume(engine& e) noexcept {
@@ -113,13 +125,14 @@ void resume(engine& e) noexcept {
 }
 
 void before_writing(engine& e) noexcept {
+    if (!gathered_of(e).empty()) gathered_of(e).send();
     if (commits_of(e).is_active()) commits_of(e).step();
 }
 
 bool send_ahead(engine& e) noexcept {
-    if (!commits_of(e).has_enough()) [[likely]]
+    if (!commits_of(e).has_enough() && !gathered_of(e).was_full()) [[likely]]
         return false;
-    commits_of(e).send_ahead();
+    commits_of(e).send_ahead(gathered_of(e).take_was_full());
     return true;
 }
 
@@ -158,6 +171,7 @@ bool awaits_write(engine& e) noexcept {
 
 void close(engine& e, const error& why) noexcept {
     cache_of(e).close(why);
+    gathered_of(e).close(why);
     commits_of(e).close(why);
 }
 

@@ -108,7 +108,7 @@ enum class demand : std::uint8_t {
     no_redirects = 8,   ///< MOVED and ASK are returned as errors
     own_options = 16,   ///< request::own() is set
     exactly_once = 32,  ///< it takes effect exactly once
-    for_group = 64,     ///< it is sent for commands of a pipeline, which tells the observer of them itself
+    for_group = 64,     ///< it is sent for several commands, whose owners tell the observer of them
     leased = 128,       ///< request::leases() is set
 };
 
@@ -189,10 +189,11 @@ class request : public timed,
         bool holds_keys : 1 = false;  ///< while it waits in the retry_queue, later requests for its keys wait, too
         /// It waits after a refusal as in lost_scripts.hpp, or is a read that has run before such a request.
         bool lacks_script : 1 = false;
-        bool behind_lost_script : 1 = false;             ///< it was in flight when an earlier request got NOSCRIPT
-        bool after_multi : 1 = false;                    ///< of its session: the server only queues it
-        bool without_record : 1 = false;                 ///< it is sent as it is, after its record was refused
-        routing::detour detour = routing::detour::none;  ///< whether it passes a large transfer
+        bool behind_lost_script : 1 = false;  ///< it was in flight when an earlier request got NOSCRIPT
+        bool after_multi : 1 = false;         ///< of its session: the server only queues it
+        bool without_record : 1 = false;      ///< it is sent as it is, after its record was refused
+        bool shares_request : 1 = false;      ///< it may be sent together with other calls: see gathered_writes
+        routing::detour detour = routing::detour::none;           ///< whether it passes a large transfer
         routing::key_reach writes = routing::key_reach::nothing;  ///< with on_end::tell_own_write
     };
     /// How it has waited in the client.
@@ -452,7 +453,7 @@ class request : public timed,
         order.early_reply.reset();
         order.barrier = order.late_write = 0;
         order.named = order.lacks_script = order.behind_lost_script = order.after_multi = false;
-        order.follows_write = order.holds_keys = false;
+        order.follows_write = order.holds_keys = order.shares_request = false;
         waited = {};
         at_end.remove(on_end::tell_node);
         room.counted = false;

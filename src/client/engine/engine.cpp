@@ -95,12 +95,16 @@ bool engine::refuse_started(request& r, const error& why) noexcept {
     return false;
 }
 
-void engine::fail(request& r, const error& why, executed ran) noexcept {
-    assert(!r.is_linked());
+error engine::failure_of(const request& r, const error& why, executed ran) const noexcept {
     if (ran == executed::no && r.route.attempt.may_have_run()) ran = executed::unknown;
     const bool is_unconfirmed = r.waited.has_run && !(r.is_wrapped() && r.wrapped()->is_loss(why.text()));
     if (r.waited.has_run) ran = is_unconfirmed ? executed::yes : executed::unknown;
-    error whole = with_circumstances(r, is_unconfirmed ? routing::unconfirmed(why) : why, ran);
+    return with_circumstances(r, is_unconfirmed ? routing::unconfirmed(why) : why, ran);
+}
+
+void engine::fail(request& r, const error& why, executed ran) noexcept {
+    assert(!r.is_linked());
+    error whole = failure_of(r, why, ran);
     if (r.is_confirmed() && whole.may_have_run()) hooks::in_doubt(*this, r, nullptr);
     retire_substitute(r);
     finished(r, &whole);

@@ -149,7 +149,9 @@ class engine final : public connection_context {
     void refuse_as_is(request& r, error why) noexcept;
     /// Fails a request that has started, and is in no queue.
     void fail(request& r, const error& why, executed ran) noexcept;
-    /// The same while the request is prepared. Both return false.
+    /// The error that fail() gives it, which also says what its earlier attempts have done.
+    [[nodiscard]] error failure_of(const request& r, const error& why, executed ran) const noexcept;
+    /// As fail(), while the request is prepared. Both return false.
     bool refuse_started(request& r, const error& why) noexcept;
     bool refuse_argument(request& r, std::string why) {
         return refuse_started(r, {errc::invalid_argument, std::move(why)});

@@ -44,6 +44,8 @@ void sent_again(engine& e, const request& r, routing::node_id from, const routin
 void keep_reply(engine& e, request& write, reply_view reply) noexcept;
 /// A confirmed write is about to fail, and may have run. @param on  its connection, if that is still open
 void in_doubt(engine& e, request& write, connection* on) noexcept;
+/// Why a confirmed write that has its reply fails at its deadline.
+[[nodiscard]] error not_confirmed_in_time(engine& e, const request& write);
 /// A request with on_end::tell_cache or on_end::tell_write has ended. @param why  nullptr: it has a reply
 void ended(engine& e, request& r, const error* why) noexcept;
 

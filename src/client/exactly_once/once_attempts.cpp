@@ -55,7 +55,7 @@ std::optional<std::string_view> once_attempts::refusal_in(reply_view reply) noex
 
 bool once_attempts::is_refusal(std::string_view error) const noexcept {
     return features::is_refusal_of_script(error) || features::is_without_scripts(error) ||
-           error.starts_with("CROSSSLOT ");
+           features::is_slot_refusal(error);
 }
 
 // Another attempt helps if the clocks differ, if the server has another history than when it answered the call, if the
@@ -68,8 +68,13 @@ auto once_attempts::refused(std::string_view error) -> next_step {
     if (clock) once_of(engine_).learn_clock(call.route.attempt.at(), *clock - io::unix_time());
     const bool has_lost_it = features::is_gone_error(error) && history_of(call.route.attempt.at()) != history_;
     if (clock || has_lost_it) return next_step::start_over;
+    if (is_due_to_sharing(error) && !call.may_have_run_before()) {
+        if (features::is_slot_refusal(error)) once_of(engine_).note_slot_refusal();
+        refused_on_.emplace(*call.wire.on);
+        return next_step::not_run;
+    }
     // An earlier call for several slots may have its record where a proxy does not let this one look.
-    if (has_changed || features::is_order_error(error) || (names_others_ && error.starts_with("CROSSSLOT ")))
+    if (has_changed || features::is_order_error(error) || (names_others_ && features::is_slot_refusal(error)))
         return next_step::in_order;
     refused_on_.emplace(*call.wire.on);
     // If it skips its record, the once_call then sends the command without one.

@@ -11,6 +11,7 @@
 #include "client/connection/wrapped_command.hpp"
 #include "client/engine/order/once_order.hpp"
 #include "features/exactly_once/once_dialogue.hpp"
+#include "features/exactly_once/once_sharing.hpp"
 
 namespace valkeyxx::clients {
 
@@ -32,6 +33,14 @@ class once_attempts final : public wrapped_command {
     /// The write is safe to repeat: see features::skips_record_after().
     void allow_repeats() noexcept { is_safe_ = true; }
     [[nodiscard]] bool is_safe_to_repeat() const noexcept { return is_safe_; }
+    /// The request is sent for several calls, or has its record in another slot. If the server refuses that, it fails.
+    void note_sharing(bool of_calls) noexcept { (of_calls ? is_for_several_ : has_record_elsewhere_) = true; }
+    [[nodiscard]] bool is_for_several() const noexcept { return is_for_several_; }
+    /// Whether that is the reason for this error.
+    [[nodiscard]] bool is_due_to_sharing(std::string_view error) const noexcept {
+        return is_for_several_ ? features::ends_sharing(error)
+                               : has_record_elsewhere_ && features::is_slot_refusal(error);
+    }
     /// The last refusal was one that another attempt in this form cannot avoid.
     [[nodiscard]] bool is_refused() const noexcept { return refused_on_.has_value(); }
     /// The connection of that refusal; nullptr: it has ended.
@@ -64,6 +73,8 @@ class once_attempts final : public wrapped_command {
     std::size_t history_ = 0;    // of the node, at the last attempt or reply: see offset_memory::history()
     bool names_others_ = false;  // the last attempt does
     bool is_safe_ = false;
+    bool is_for_several_ = false;
+    bool has_record_elsewhere_ = false;
 };
 
 /// The time until the deadline, but at most a day.

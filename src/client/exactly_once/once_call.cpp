@@ -30,14 +30,14 @@ constexpr std::size_t least_trimmed = 4096;
 
 once_call::once_call(engine& e, request& whole, features::once_form how,
                      std::span<const features::once_member> commands, std::vector<request*> observed,
-                     const features::once_name* name)
+                     record_choice record)
     : engine_{e},
       whole_{whole},
       route_{whole.facts().route},
-      has_record_{name == nullptr},
-      reserved_{has_record_ ? once_of(e).records.take(whole.facts().slot)
+      has_record_{record.name == nullptr},
+      reserved_{has_record_ ? once_of(e).records.take(record.is_for_any_slot ? 0 : whole.facts().slot)
                             : features::once_records::reservation{.number = 1}},
-      attempts_{e, place_, dialogue_for(how, commands, name)},
+      attempts_{e, place_, dialogue_for(how, commands, record.name)},
       observed_{std::move(observed)} {
     commands_.reserve(commands.size());
     for (const features::once_member& member : commands) commands_.push_back(member.facts->info->id);
@@ -45,7 +45,8 @@ once_call::once_call(engine& e, request& whole, features::once_form how,
     call_.facts().how = handling::once_script;
     call_.facts().route = route_ == key_route::slot ? key_route::slot : key_route::cross_slot;
     call_.facts().repeatable = true;
-    call_.order.named = name != nullptr;
+    call_.order.named = record.name != nullptr;
+    if (record.is_for_any_slot) attempts_.note_sharing(false);
     place_.call = &call_;
     place_.whole = &whole;
 }
@@ -75,15 +76,52 @@ once_call::~once_call() {
     once_of(engine_).trial.end(call_);  // it has failed before its start
 }
 
-void once_call::start() {
+void once_call::prepare_call() {
     engine_.limits().count_substitute_of(whole_);
     call_.inherit(whole_);
     once_of(engine_).need_least_replicas(call_);
     call_.insist_on_primary();  // a group may begin with a read, and the record is written in any case
     enter_order();
     call_.set_command(dialogue_.request().bytes(), call_.facts());
-    if (features::is_group(dialogue_.form())) engine_.count_commands(std::ssize(commands_) - 1);
+    if (features::is_group(dialogue_.form()) && !attempts_.is_for_several())
+        engine_.count_commands(std::ssize(commands_) - 1);
+}
+
+void once_call::start() {
+    prepare_call();
     engine_.submit(call_);
+}
+
+void once_call::start_after(const once_call& refused, const error& why) noexcept {
+    engine_.proceed(call_, [&] {
+        prepare_call();
+        call_.room.waits = true;  // It takes the room of the refused request.
+        if (refused.keep_order(call_, why)) engine_.submit(call_);
+    });
+}
+
+void once_call::leave_out(std::size_t nth, const request& of) {
+    dialogue_.leave_out(nth);
+    std::erase(observed_, &of);
+}
+
+bool once_call::is_worth_splitting(const error& why) const noexcept try {
+    if (!attempts_.is_refused() || why.may_have_run() || engine_.closed()) return false;
+    return attempts_.is_due_to_sharing(why.text()) ||
+           (features::is_group(dialogue_.form()) && features::is_record_refused(why));
+} catch (const std::bad_alloc&) {
+    return false;
+}
+
+void once_call::start_with_own_record(const error& why) noexcept {
+    once_call* next = nullptr;
+    try {
+        next = &substitute_alone(engine_, whole_, attempts_.is_safe_to_repeat());
+    } catch (const std::bad_alloc&) {
+        return fail(why);
+    }
+    release();
+    next->start_after(*this, why);
 }
 
 void once_call::enter_order() {
@@ -137,7 +175,7 @@ void once_call::replied(child_request& child, reply_view result) noexcept {
     answered_by_ = call_.answered_by();
     once_of(engine_).note_record();
     if (status == features::once_status::found || status == features::once_status::not_renewed) {
-        ++engine_.counters().found_done;
+        engine_.counters().found_done += attempts_.is_for_several() ? commands_.size() : 1;
         engine_.report().tell(
             &observer::happened,
             {.name = "found_done", .level = log_level::debug, .node = &engine_.router().at(answered_by_)});
@@ -206,7 +244,7 @@ bool once_call::does_without_record(const error& why) noexcept {
 }
 
 // Later commands may be on the connection already. They are treated as after a lost script.
-bool once_call::keep_order(child_request& again, const error& why) {
+bool once_call::keep_order(child_request& again, const error& why) const {
     again.route.attempt = call_.route.attempt;
     again.route.last_error = why;
     const std::shared_ptr<connection> on = attempts_.refused_on();
@@ -222,6 +260,7 @@ bool once_call::keep_order(child_request& again, const error& why) {
 
 void once_call::failed(child_request& child, error why) noexcept {
     if (&child != &call_) return fail(std::move(why));
+    if (attempts_.is_single() && is_worth_splitting(why)) return start_with_own_record(why);
     if (does_without_record(why)) return;
     const value& beside = dialogue_.beside_refusal();
     const bool by_server = !why.server_code().empty();
@@ -271,14 +310,37 @@ void once_call::fail(error why) noexcept {
     whole_.on_error(std::move(why));
 }
 
-void once_call::end(const error* why) noexcept {
+void once_call::release() noexcept {
     leave_order();
     once_of(engine_).trial.end(call_);
     if (std::exchange(has_record_, false)) once_of(engine_).records.give_back(reserved_);
+}
+
+void once_call::end(const error* why) noexcept {
+    release();
     whole_.route.attempt = sent_->route.attempt;
     whole_.facts().route = route_;  // again: the cache drops what the commands have changed
     whole_.move_to(request::place::nowhere);
     engine_.end_substitute(whole_, why);
+}
+
+once_call& substitute_alone(engine& e, request& write, bool is_safe, record_choice record) {
+    write.facts().route = key_route::slot;  // as before it had a substitute
+    const features::once_member command{write.bytes(), &write.facts()};
+    auto observed = e.report().follows(write) ? std::vector{&write} : std::vector<request*>{};
+    auto call = std::make_unique<once_call>(e, write, features::once_form::one, std::span{&command, 1},
+                                            std::move(observed), record);
+    once_call& made = *call;
+    if (is_safe) made.make_record_optional(true);
+    e.turns().retire(std::move(write.route.substitute));
+    write.substitute_by(std::move(call));
+    return made;
+}
+
+// With once_form::with_memory, the group can be sent again after OOM.
+features::once_form form_of_group(const engine& e, const request& r) noexcept {
+    const bool waits_for_memory = (e.policy_for(r).retries & retry_on::resources) != retry_on::nothing;
+    return waits_for_memory ? features::once_form::with_memory : features::once_form::several;
 }
 
 }  // namespace valkeyxx::clients

@@ -12,14 +12,20 @@
 
 namespace valkeyxx::clients {
 
+/// Which record a once_call has. By default, the client chooses one in the slot of the commands.
+struct record_choice {
+    const features::once_name* name = nullptr;  ///< that the user has chosen
+    /// The server takes any keys in one script. The calls for all slots then use the same few records.
+    bool is_for_any_slot = false;
+};
+
 class once_call final : public substitute, public child_request::parent {
   public:
     /// @param whole     gets the reply; for several commands, the array of replies.
     /// @param commands  in the slot of `whole`, unless its route is not key_route::slot; copied
     /// @param observed  the requests whose attempts the observer is told of
-    /// @param name      of the record, as the user has chosen it; nullptr: the client chooses one
     once_call(engine& e, request& whole, features::once_form how, std::span<const features::once_member> commands,
-              std::vector<request*> observed, const features::once_name* name = nullptr);
+              std::vector<request*> observed, record_choice record = {});
     ~once_call() override;
 
     /// If the user has no right to the record, the command or transaction is sent as it is.
@@ -28,6 +34,18 @@ class once_call final : public substitute, public child_request::parent {
     /// If the writes of a group are refused or not confirmed, `into` gets the replies before the request gets the
     /// error.
     void keep_replies_in(std::optional<value>& into) noexcept { replies_ = &into; }
+
+    // --- for separate calls that share it: see shared_call ---
+
+    void note_sharing() noexcept { attempts_.note_sharing(true); }
+    /// Later attempts do not run this command, and the observer hears no more of `of`. Changes nothing if it throws.
+    void leave_out(std::size_t nth, const request& of);
+    /// The request that is sent.
+    [[nodiscard]] request& sent() const noexcept { return *sent_; }
+    /// For its error: whether the commands have not run, and should each try with a request of their own.
+    [[nodiscard]] bool is_worth_splitting(const error& why) const noexcept;
+    /// In place of start(), for a command of the request that has got this error. Later calls do not overtake it.
+    void start_after(const once_call& refused, const error& why) noexcept;
 
     void start() override;
     void give_up(giving_up why) noexcept override;
@@ -49,11 +67,15 @@ class once_call final : public substitute, public child_request::parent {
     // True: the whole request has been sent without a record.
     [[nodiscard]] bool does_without_record(const error& why) noexcept;
     // False: it has failed, since a later write may have run.
-    [[nodiscard]] bool keep_order(child_request& again, const error& why);
+    [[nodiscard]] bool keep_order(child_request& again, const error& why) const;
+    void start_with_own_record(const error& why) noexcept;
+    void prepare_call();
     void enter_order();
     void fail(error why) noexcept;
     void trim_record() noexcept;
     void leave_order() noexcept;
+    // Leaves the order, and gives its record back.
+    void release() noexcept;
     // The whole request has ended. Its observer learns where its substitute ran.
     void end(const error* why) noexcept;
 
@@ -74,5 +96,13 @@ class once_call final : public substitute, public child_request::parent {
     std::optional<value>* replies_ = nullptr;
     routing::node_id answered_by_ = routing::no_node;
 };
+
+/// Replaces the substitute of a write for one slot that has not run by a once_call for that write alone, which the
+/// caller starts. The write keeps its substitute if this throws.
+/// @param is_safe  see features::is_safe_write()
+[[nodiscard]] once_call& substitute_alone(engine& e, request& write, bool is_safe, record_choice record = {});
+
+/// For commands that fail independently of each other, and have the policy of this request.
+[[nodiscard]] features::once_form form_of_group(const engine& e, const request& r) noexcept;
 
 }  // namespace valkeyxx::clients

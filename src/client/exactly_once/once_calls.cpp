@@ -27,6 +27,16 @@ features::key_places once_calls::key_places() const {
     return !may_be_proxy ? unknown : *may_be_proxy ? by_proxy : by_slot;
 }
 
+features::sharing_scope once_calls::sharing_scope() const {
+    if (!engine_.one_shard()) return {.is_cluster = true};
+    const features::key_places places = key_places();
+    if (places != features::key_places::by_slot) return {.places = places};
+    const routing::node_id server = engine_.router().primary(0);
+    const bool is_in_cluster = server != routing::no_node && engine_.connect_state_of(server).in_cluster == true;
+    if (is_in_cluster || keeps_slots_apart_) return {.places = features::key_places::unknown};
+    return {.spans_slots = true};
+}
+
 void once_calls::check_eviction(routing::node_id node) {
     if (!engine_.report().active() || (node < is_checked_.size() && is_checked_[node])) return;
     if (node >= is_checked_.size()) is_checked_.resize(node + std::size_t{1});

@@ -15,6 +15,7 @@
 #include "features/exactly_once/once_records.hpp"
 #include "features/exactly_once/once_request.hpp"
 #include "features/exactly_once/once_script.hpp"
+#include "features/exactly_once/once_sharing.hpp"
 
 namespace valkeyxx::clients {
 
@@ -29,6 +30,10 @@ class once_calls {
     void learn_clock(routing::node_id node, std::chrono::milliseconds ahead);
 
     [[nodiscard]] features::key_places key_places() const;
+    /// For separate calls that share a request. Requires a topology.
+    [[nodiscard]] features::sharing_scope sharing_scope() const;
+    /// The server has refused keys of several slots in one script.
+    void note_slot_refusal() noexcept { keeps_slots_apart_ = true; }
 
     /// The first time for each node: warns the observer if the node may evict records.
     void check_eviction(routing::node_id node);
@@ -84,6 +89,7 @@ class once_calls {
     std::uint64_t scripts_started_ = 0;
     bool is_refused_ = false;
     bool has_met_old_server_ = false;
+    bool keeps_slots_apart_ = false;
 };
 
 /// Creates the object on first use.

@@ -9,6 +9,7 @@
 #include "client/engine/engine.hpp"
 #include "client/exactly_once/once_call.hpp"
 #include "client/exactly_once/once_calls.hpp"
+#include "client/exactly_once/shared_call.hpp"
 #include "features/exactly_once/once_plan.hpp"
 #include "features/exactly_once/outcome_request.hpp"
 
@@ -20,10 +21,18 @@ using features::once_member;
 
 once_call& substitute_once(engine& e, request& r, once_form how, std::span<const once_member> commands,
                            std::vector<request*> observed, const features::once_name* name = nullptr) {
-    auto call = std::make_unique<once_call>(e, r, how, commands, std::move(observed), name);
+    auto call = std::make_unique<once_call>(e, r, how, commands, std::move(observed), record_choice{.name = name});
     once_call& made = *call;
     r.substitute_by(std::move(call));
     return made;
+}
+
+// For a command with once_form::one. Only a write that waits for replicas shares its request, and only in a client
+// whose other writes cannot overtake it. Otherwise a write for one key could make those for other keys fail.
+bool may_share_request(engine& e, const request& r) {
+    if (!e.runs_once() || r.has_caller() || r.is_part() || r.memory() != nullptr || r.leases() != nullptr) return false;
+    return (r.is_confirmed() || once_of(e).least_replicas_for(r.facts()) != 0) && !r.wants(demand::no_redirects) &&
+           features::may_share_call({r.bytes(), &r.facts()}, r.own());
 }
 
 // Returns why the request cannot take effect once; nullptr: it has its substitute.
@@ -42,6 +51,11 @@ const char* try_to_substitute(engine& e, request& r, bool named, bool asked_for,
             if (!is_safe) once_of(e).need_least_replicas(r);
             return why;
         }
+    }
+    if (plan.form() == once_form::one && may_share_request(e, r)) {
+        r.substitute_by(std::make_unique<sharing_write>(e, r, is_safe));
+        r.order.shares_request = true;
+        return nullptr;
     }
     auto observed = e.report().follows(r) ? std::vector{&r} : std::vector<request*>{};
     once_call& call = substitute_once(e, r, plan.form(), plan.commands(), std::move(observed), plan.name());
@@ -91,11 +105,7 @@ bool take_effect_once(engine& e, request& r) {
 void submit_together(engine& e, request& r, std::span<const once_member> commands, std::vector<request*> observed,
                      std::optional<value>& replies) noexcept {
     try {
-        // Then the group can be sent again.
-        const bool waits_for_memory = (e.policy_for(r).retries & retry_on::resources) != retry_on::nothing;
-        substitute_once(e, r, waits_for_memory ? once_form::with_memory : once_form::several, commands,
-                        std::move(observed))
-            .keep_replies_in(replies);
+        substitute_once(e, r, form_of_group(e, r), commands, std::move(observed)).keep_replies_in(replies);
     } catch (const std::bad_alloc&) {
         e.no_memory(r, executed::no);
         return;

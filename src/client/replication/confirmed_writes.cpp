@@ -118,19 +118,23 @@ void confirmed_writes::enter(request& r, const routing::step& s) {
     const bool was_idle = group.is_idle();
     r.route.asking = s.asking;
     group.enter(r, ++turns_, after_shared);
-    entered_.note(r.is_confirmed() ? routing::keys_behind(r.facts(), true) : routing::keys_reached_by(r.facts()),
-                  turns_);
+    if (r.is_wrapped() && r.wants(demand::for_group) && r.facts().route == key_route::cross_slot) {
+        for (const routing::key_id key : r.wrapped()->keys()) entered_.note(routing::slot_of(key), turns_);
+    } else {
+        entered_.note(r.is_confirmed() ? routing::keys_behind(r.facts(), true) : routing::keys_reached_by(r.facts()),
+                      turns_);
+    }
     if (r.is_confirmed()) r.at_end.remove(on_end::tell_write);  // the group reports its connections instead
     if (was_idle && std::ranges::find(active_, &group) == active_.end()) active_.push_back(&group);
     is_active_ = true;
     has_enough_ = has_enough_ || group.queued() == enough_to_send;
 }
 
-void confirmed_writes::send_ahead() noexcept {
+void confirmed_writes::send_ahead(bool of_all) noexcept {
     has_enough_ = false;
     // NOLINTNEXTLINE(modernize-loop-convert): as in step()
     for (std::size_t i = 0; i < active_.size(); ++i) {
-        if (active_[i]->queued() >= enough_to_send) active_[i]->send_due();
+        if (of_all || active_[i]->queued() >= enough_to_send) active_[i]->send_due();
     }
 }
 
@@ -260,20 +264,20 @@ void confirmed_writes::not_confirmed(request& write, const error& why, bool may_
 // --- requests that are given up ---
 
 // The WAIT for it may not have been sent, since another connection waits for the same replicas.
-int confirmed_writes::count_for(const request& write) const noexcept {
+error confirmed_writes::timeout_of(const request& write) const {
     const connection& on = *write.wire.on;
     int count = replica_wait::of(on)->last_count();
     if (on.is_in_side_channel()) {
         for (const auto& link : groups_[on.node()]->links()) count = std::max(count, link->last_count());
     }
-    return std::min(count, write.own().replicas() - 1);
+    return routing::too_few_replicas(std::min(count, write.own().replicas() - 1), write.own().replicas());
 }
 
 void confirmed_writes::give_up(request& write, giving_up why) noexcept {
     const auto on = write.wire.on->shared_from_this();
     error reason = base::brief_error(why == giving_up::cancelled ? errc::cancelled : errc::timed_out, "cancelled");
     try {
-        if (why == giving_up::expired) reason = routing::too_few_replicas(count_for(write), write.own().replicas());
+        if (why == giving_up::expired) reason = timeout_of(write);
     } catch (const std::bad_alloc&) {
         reason = error{{.code = errc::timed_out}};
     }

@@ -47,6 +47,9 @@ class confirmed_writes final : private replica_wait::owner, private commit_group
     /// @param on  the connection that it has been sent on, if that is still open
     void in_doubt(request& write, connection* on) noexcept;
 
+    /// The error of a write that has its reply, if its deadline passes now.
+    [[nodiscard]] error timeout_of(const request& write) const;
+
     /// Whether step() would do something.
     [[nodiscard]] bool can_step() const noexcept;
     /// Sends what may be sent. Called before output buffers are written, so that commands and their WAIT leave
@@ -54,8 +57,8 @@ class confirmed_writes final : private replica_wait::owner, private commit_group
     void step() noexcept;
     /// Whether a group has so many requests that its primary should begin with them while callbacks start more.
     [[nodiscard]] bool has_enough() const noexcept { return has_enough_; }
-    /// Sends them without a WAIT.
-    void send_ahead() noexcept;
+    /// Sends them without a WAIT. @param of_all  also the requests of the other groups
+    void send_ahead(bool of_all) noexcept;
     void topology_changed() noexcept;
     /// Fails all requests that are not in flight.
     void close(const error& why) noexcept;
@@ -76,7 +79,6 @@ class confirmed_writes final : private replica_wait::owner, private commit_group
     // Sends a wrapped write again after a pause.
     void put_off(request& write);
     [[nodiscard]] bool may_repeat(const request& write) const noexcept;
-    [[nodiscard]] int count_for(const request& write) const noexcept;
 
     void confirmed(request& write, reply_view reply) noexcept override;
     void not_confirmed(request& write, const error& why, bool may_pass) noexcept override;

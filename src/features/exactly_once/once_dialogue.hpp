@@ -40,6 +40,8 @@ class once_dialogue {
     };
     /// Prepares the tail of the request for the next attempt.
     void begin_attempt(const attempt_terms& terms) noexcept;
+    /// See once_request::leave_out().
+    void leave_out(std::size_t nth) { request_.leave_out(nth); }
     /// For once_head.
     [[nodiscard]] bool passes_keys() const noexcept { return passes_keys_; }
     /// Of the last attempt.

@@ -62,19 +62,6 @@ bool can_join(const once_member& c, bool one_server) {
            c.shares != once_member::sharing::never && !has_program(*c.facts) && once_obstacle(c, one_server) == nullptr;
 }
 
-bool have_same_retries(const command_facts& a, const command_facts& b) noexcept {
-    return a.own_retries == b.own_retries && a.retries == b.retries;
-}
-
-// For two commands of one slot.
-bool may_be_apart(const once_member& a, const once_member& b, key_places places) {
-    if (places == key_places::by_slot) return false;
-    const auto one = only_key_of(a);
-    const auto other = only_key_of(b);
-    if (places == key_places::by_proxy) return one != other;
-    return one && other && hash_tag(*one) != hash_tag(*other);
-}
-
 void add(once_group& group, std::uint32_t index, std::span<const once_member> all) {
     const command_facts& added = *all[index].facts;
     const command_facts& so_far = *all[group.harmful].facts;
@@ -84,6 +71,18 @@ void add(once_group& group, std::uint32_t index, std::span<const once_member> al
 }
 
 }  // namespace
+
+bool have_same_retries(const command_facts& a, const command_facts& b) noexcept {
+    return a.own_retries == b.own_retries && a.retries == b.retries;
+}
+
+bool may_be_apart(const once_member& a, const once_member& b, key_places places) {
+    if (places == key_places::by_slot) return false;
+    const auto one = only_key_of(a);
+    const auto other = only_key_of(b);
+    if (places == key_places::by_proxy) return one != other;
+    return one && other && hash_tag(*one) != hash_tag(*other);
+}
 
 once_member member_of_pipeline(std::string_view bytes, const command_facts& facts, detail::call_options options,
                                bool has_target) noexcept {

@@ -47,6 +47,10 @@ enum class key_places : std::uint8_t {
     by_proxy,  ///< none: a proxy may divide them by a rule of its own
 };
 
+[[nodiscard]] bool have_same_retries(const command_facts& a, const command_facts& b) noexcept;
+/// Whether two commands of one slot may be for different servers.
+[[nodiscard]] bool may_be_apart(const once_member& a, const once_member& b, key_places places);
+
 /// Groups the commands for each slot. Commands that cannot be in a group, and those for other slots, are left out.
 /// @param one_server  the server has no cluster mode. If a command has keys of several slots, all count as one slot
 std::vector<once_group> group_once(std::span<const once_member> all, once_scope which, bool one_server,

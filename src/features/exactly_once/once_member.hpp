@@ -51,6 +51,11 @@ bool skips_record_after(const command_facts& command, bool is_safe, std::string_
 const char* once_obstacle(const once_member& command, bool one_server);
 /// The key of a command that has only one, however often it names it.
 std::optional<std::string_view> only_key_of(const once_member& command);
+/// Whether a server that is out of memory refuses the command.
+inline bool needs_memory(const listed_command& command) noexcept {
+    return command.has(command_flags::denyoom) || command.has(command_flags::hash_script);
+}
+
 /// Whether the server refuses the command for the number of its words.
 bool is_malformed(const once_member& command) noexcept;
 

@@ -10,6 +10,7 @@
 #include "command_core/table.hpp"
 #include "features/exactly_once/once_replies.hpp"
 #include "resp/encoder.hpp"
+#include "resp/request_words.hpp"
 #include "routing/request_text.hpp"
 
 #include <valkeyxx/slot.hpp>
@@ -21,9 +22,15 @@ constexpr std::size_t time_digits = 16;
 
 once_effect effect_of(const listed_command& command) noexcept {
     if (command.has(command_flags::readonly)) return once_effect::reads;
-    if (command.has(command_flags::hash_script)) return once_effect::needs_memory;
-    if (!command.has(command_flags::write)) return once_effect::publishes;
-    return command.has(command_flags::denyoom) ? once_effect::needs_memory : once_effect::writes;
+    if (!command.has(command_flags::write) && !command.has(command_flags::hash_script)) return once_effect::publishes;
+    return needs_memory(command) ? once_effect::needs_memory : once_effect::writes;
+}
+
+std::size_t words_in_code(std::string_view code) noexcept {
+    if (code.starts_with('-')) code.remove_prefix(1);
+    std::size_t number = 0;
+    std::from_chars(code.data(), code.data() + code.size(), number);
+    return number % static_cast<std::size_t>(once_effect::reads);
 }
 
 // The script may also get the name of the command as an argument.
@@ -76,12 +83,24 @@ once_request::once_request(once_form how, once_record record, std::span<const on
     std::vector<std::string_view> keys;
     std::vector<std::string_view> all;  // the words of the last command
     std::vector<std::uint32_t> positions;
+    keys.reserve(commands.size());
+    keys_.reserve(commands.size());
     for (const once_member& c : commands) {
-        all = routing::words_of(c.bytes);
-        if (find_keys(*c.facts->info, all, positions) == key_search::found) {
-            for (const auto at : positions) keys.push_back(all[at]);
+        // The commands of a transaction have the slot of its first key.
+        const bool has_own_slot = c.facts->route == key_route::slot && how != once_form::transaction;
+        const auto add = [&](std::string_view key) {
+            keys.push_back(key);
+            keys_.push_back(routing::id_of_key(key, has_own_slot ? c.facts->slot : key_slot(key)));
+        };
+        if (const auto only = routing::only_key_of(*c.facts->info, c.bytes)) {
+            add(*only);
+        } else {
+            all = routing::words_of(c.bytes);
+            if (find_keys(*c.facts->info, all, positions) == key_search::found) {
+                for (const auto at : positions) add(all[at]);
+            }
         }
-        words += is_script(how) ? all.size() - 3 - keys.size() : 1 + all.size();
+        words += is_script(how) ? all.size() - 3 - keys.size() : 1 + count_words(c.bytes).count;
         most += c.bytes.size() + 16;
     }
     for (const std::string_view key : keys) most += resp::bulk_size(key.size());
@@ -91,7 +110,9 @@ once_request::once_request(once_form how, once_record record, std::span<const on
         !keys.empty() && (is_script(how) || std::ranges::all_of(keys, [&](auto key) { return key == keys.front(); }));
 
     other_words_ = words;
-    note_keys(keys, commands);
+    key_words_ = keys.size();
+    std::ranges::sort(keys_);
+    keys_.erase(std::unique(keys_.begin(), keys_.end()), keys_.end());
     bytes_.resize(most);
     char* out = resp::put_count(bytes_.data(), '*', words + keys.size());
     out = resp::put_bulk(out, "EVALSHA");
@@ -122,29 +143,38 @@ once_request::once_request(once_form how, once_record record, std::span<const on
     bytes_.resize(static_cast<std::size_t>(out - bytes_.data()));
 }
 
-void once_request::note_keys(std::span<const std::string_view> keys, std::span<const once_member> commands) {
-    key_words_ = keys.size();
-    const command_facts& first = *commands.front().facts;
-    const bool has_one_slot = commands.size() == 1 && first.route == key_route::slot;
-    keys_.reserve(keys.size());
-    for (const std::string_view key : keys)
-        keys_.push_back(routing::id_of_key(key, has_one_slot ? first.slot : key_slot(key)));
-    std::ranges::sort(keys_);
-    keys_.erase(std::unique(keys_.begin(), keys_.end()), keys_.end());
+// bytes() stay as they are, since the engine has counted them.
+void once_request::leave_out(std::size_t nth) {
+    constexpr int words_before_commands = 5;
+    const std::string_view before = tail();
+    std::size_t at = 0;
+    for (int i = 0; i < words_before_commands; ++i) resp::read_word(before, at);
+    std::size_t begin = at;
+    std::size_t words = 0;
+    for (std::size_t i = 0; i <= nth; ++i) {
+        begin = at;
+        words = words_in_code(resp::read_word(before, at));
+        for (std::size_t word = 0; word < words; ++word) resp::read_word(before, at);
+    }
+    std::string after{before.substr(0, begin)};
+    append_bulk(after, "0");
+    shorter_tail_ = std::move(after.append(before.substr(at)));
+    other_words_ -= words;
 }
 
 void once_request::set_terms(std::chrono::milliseconds latest, int protocol) noexcept {
-    const std::size_t terms_at = tail_at_ + resp::count_size(time_digits);
+    const std::size_t terms_at = resp::count_size(time_digits);
     const auto digits = padded(static_cast<std::uint64_t>(std::max<std::int64_t>(latest.count(), 0)));
-    std::copy(digits.begin(), digits.end(), bytes_.begin() + static_cast<std::ptrdiff_t>(terms_at));
+    char* const terms = (shorter_tail_.empty() ? bytes_.data() + tail_at_ : shorter_tail_.data()) + terms_at;
+    std::copy(digits.begin(), digits.end(), terms);
     // "\r\n$1\r\n" stands between them.
-    bytes_[terms_at + time_digits + 6] = static_cast<char>('0' + protocol);
+    terms[time_digits + 6] = static_cast<char>('0' + protocol);
 }
 
 std::string_view once_request::head(const once_head& how, const once_script& script, std::string& room) const {
     const std::size_t marks = how.mark != nullptr ? 1 : 0;
     const std::size_t others = how.earlier.size() + marks;
-    if (others == 0 && how.has_keys && !how.is_whole) return bytes().substr(0, tail_at_);
+    if (others == 0 && how.has_keys && !how.is_whole && shorter_tail_.empty()) return bytes().substr(0, tail_at_);
     const std::size_t keys = (how.has_keys ? key_words_ : 0) + others;
     room.clear();
     room.reserve(tail_at_ + others * (record_.name.size() + 2 * time_digits));

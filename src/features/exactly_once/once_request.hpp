@@ -50,12 +50,18 @@ class once_request {
     /// @param protocol  of the connection: 2 or 3; 0 or 1: the request must not run: see once_script.hpp
     void set_terms(std::chrono::milliseconds latest, int protocol) noexcept;
 
-    /// The request with an empty once_head.
+    /// Later attempts do not run this command of a group. The replies to the others keep their places, so that the
+    /// record of any attempt fits. Changes nothing if it throws.
+    void leave_out(std::size_t nth);
+
+    /// The request as it was made, with an empty once_head.
     [[nodiscard]] std::string_view bytes() const noexcept { return bytes_; }
     /// Any attempt consists of its head and tail().
     /// @param room  may be used for the result
     [[nodiscard]] std::string_view head(const once_head& how, const once_script& script, std::string& room) const;
-    [[nodiscard]] std::string_view tail() const noexcept { return bytes().substr(tail_at_); }
+    [[nodiscard]] std::string_view tail() const noexcept {
+        return shorter_tail_.empty() ? bytes().substr(tail_at_) : shorter_tail_;
+    }
 
     /// The request that removes the reply from the record of this one.
     /// @param names_key  its first key is that of this request, for a proxy
@@ -69,10 +75,9 @@ class once_request {
     [[nodiscard]] std::span<const routing::key_id> keys() const noexcept { return keys_; }
 
   private:
-    void note_keys(std::span<const std::string_view> keys, std::span<const once_member> commands);
-
     once_record record_;
     std::string bytes_;
+    std::string shorter_tail_;  // after leave_out()
     std::vector<routing::key_id> keys_;
     // In `bytes_`: the keys of the commands, the record, and ARGV[2].
     std::size_t keys_at_ = 0;

@@ -217,8 +217,10 @@ while at <= all do
   if not probed and (effect == 30000 or effect == 0 and at + count < all) then probe() end
   local why = effect ~= 10000 and refused or effect == 20000 and full
   local reply
-  if not why then
-    if wanted ~= protocol then
+  if count == 0 then
+        why, reply = nil, false
+    elseif not why then
+        if wanted ~= protocol then
       redis.setresp(tonumber(wanted))
       protocol = wanted
     end
@@ -242,7 +244,7 @@ while at <= all do
   if why then
     reply = {err = why}
     if why == full and form ~= 'n' and not written then refused = why end
-  elseif effect ~= 10000 then
+  elseif effect ~= 10000 and count > 0 then
     written = true
   end
   size = size + 1

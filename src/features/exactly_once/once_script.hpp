@@ -24,6 +24,7 @@
 //               a script:     the database of the connection, and the arguments
 //
 // The code of a command is the number of its words plus its once_effect. It is negative if it runs with RESP2.
+// 0 stands for a command of a group that is left out.
 //
 // The result is an error if nothing has run, and otherwise an array: a once_status, and the reply or array of replies.
 #pragma once

@@ -202,6 +202,7 @@ class script_run {
     }
 
     void run_command(const std::vector<std::string_view>& words, bool is_last, std::string& replies) {
+        if (words.empty()) return reply::null(replies, c_.s.protocol);  // it is left out
         call part = part_with(words, replies);
         const known_command& k = *find_command(words[0]);
         if (!probed_ && !is_last && (k.traits & (writes | needs_memory)) == writes) probe();
@@ -331,7 +332,7 @@ void read_commands(call& c) {
         const auto count = static_cast<std::size_t>(std::abs(integer(c.words[at])) % 10'000);
         const auto first = c.words.begin() + static_cast<std::ptrdiff_t>(at) + 1;
         c.inner.emplace_back(first, first + static_cast<std::ptrdiff_t>(count));
-        c.inner_numbers.push_back(number_in(c.inner.back().back()));
+        if (count != 0) c.inner_numbers.push_back(number_in(c.inner.back().back()));
         at += 1 + count;
     }
 }

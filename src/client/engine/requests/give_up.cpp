@@ -191,6 +191,25 @@ void give_up_request(engine& e, request& r, giving_up why) noexcept {
     }
 }
 
+error give_up_share(engine& e, const request& r, giving_up why) noexcept {
+    using routing::last_stage;
+    const bool is_sent = r.where() == request::place::in_flight;
+    const executed ran = is_sent ? executed::unknown : executed::no;
+    if (is_sent && !r.wire.on->has_one_user()) static_cast<void>(e.apart().given_up(r, why));
+    if (why == giving_up::cancelled) return e.failure_of(r, base::brief_error(errc::cancelled, "cancelled"), ran);
+    try {
+        if (r.is_held(send_progress::answered)) return e.failure_of(r, hooks::not_confirmed_in_time(e, r), ran);
+        const bool is_queued = r.where() == request::place::queued;
+        const last_stage stage = is_sent     ? last_stage::at_server
+                                 : is_queued ? last_stage::queued
+                                             : last_stage::in_client;
+        const routing::node_id awaited = r.is_held_by(e.order().retries()) ? r.order.waits_for : routing::no_node;
+        return e.failure_of(r, timeout_of(e, r, {.stage = stage, .may_have_run = is_sent}, awaited), ran);
+    } catch (const std::bad_alloc&) {
+        return e.failure_of(r, error{{.code = errc::timed_out}}, ran);
+    }
+}
+
 bool is_unnoticed(const request& r) noexcept {
     const bool reads = r.facts().info->has(command_flags::readonly);
     switch (r.where()) {

@@ -10,6 +10,9 @@ namespace valkeyxx::clients {
 /// Ends a request in progress with `timed_out` or `cancelled`. If its reply still arrives, it is discarded.
 void give_up_request(engine& e, request& r, giving_up why) noexcept;
 
+/// For a request that is sent for several calls, and goes on for the others: the error of one that is given up.
+[[nodiscard]] error give_up_share(engine& e, const request& r, giving_up why) noexcept;
+
 /// Removes the request from the place where it is. True: the server may still run it.
 [[nodiscard]] bool detach(request& r) noexcept;
 

@@ -135,6 +135,7 @@ auto request_limits::held_by(routing::node_id node) const noexcept -> amount {
     const retry_queue& waiting = engine_.order().retries();
     amount all{.commands = (c != nullptr ? c->backlog() : 0) + waiting.count_for(node),
                .bytes = (c != nullptr ? c->limit().bytes() : 0) + waiting.bytes_for(node)};
+    if (node < sharing_.size()) all.commands += sharing_[node];
     if (const side_channel* const side = engine_.nodes().side_channel_to(node)) {
         const side_channel::amount more = side->load();
         all.commands += more.commands;

@@ -41,6 +41,13 @@ class request_limits {
     /// The requests of its substitute count instead of this one.
     void count_substitute_of(request& whole) noexcept;
 
+    /// So many more calls count for the shard of this primary, or fewer: they share a request with another one.
+    /// Only a positive change can throw.
+    void count_sharing(routing::node_id node, std::ptrdiff_t change) {
+        if (node >= sharing_.size()) sharing_.resize(node + std::size_t{1});
+        sharing_[node] += static_cast<std::size_t>(change);
+    }
+
     /// For a request for which the shard of `c` may have no room. False: it has failed, or waits.
     [[nodiscard]] bool shard_admits(request& r, connection& c);
     /// For a new request. True: it has failed, or waits, since too many requests of its shard wait for a retry.
@@ -115,8 +122,9 @@ class request_limits {
     admission& admission_;
     client_queue for_client_{admission_};
     shard_queues for_shards_;
-    std::vector<connection*> full_;  // connections whose shard has requests that wait for room
-    admission::queue of_parent_;     // in a forked child; neither used nor destroyed
+    std::vector<std::size_t> sharing_;  // by node: see count_sharing()
+    std::vector<connection*> full_;     // connections whose shard has requests that wait for room
+    admission::queue of_parent_;        // in a forked child; neither used nor destroyed
 };
 
 }  // namespace valkeyxx::clients

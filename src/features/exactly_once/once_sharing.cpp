@@ -1,0 +1,62 @@
+#include "features/exactly_once/once_sharing.hpp"
+
+#include <bit>
+#include <cstdint>
+
+#include "features/exactly_once/once_script.hpp"
+#include "routing/retry/order_key.hpp"
+#include "routing/retry/repeat_rule.hpp"
+
+namespace valkeyxx::features {
+namespace {
+
+constexpr std::size_t most_bytes_of_one = 4096;
+
+bool have_same_options(const sharing_call& a, const sharing_call& b) noexcept {
+    return std::bit_cast<std::uint32_t>(a.options) == std::bit_cast<std::uint32_t>(b.options) &&
+           have_same_retries(*a.command.facts, *b.command.facts);
+}
+
+// A request is retried after OOM only if none of its writes has run, and all of them wait for that retry.
+bool fare_alike_without_memory(const sharing_call& a, const sharing_call& b) noexcept {
+    return !a.waits_for_memory || needs_memory(*a.command.facts->info) == needs_memory(*b.command.facts->info);
+}
+
+bool may_share(const sharing_call& a, const sharing_call& b, const sharing_scope& scope) {
+    if (!have_same_options(a, b) || !fare_alike_without_memory(a, b)) return false;
+    if (scope.spans_slots) return true;
+    return a.command.facts->slot == b.command.facts->slot && !may_be_apart(a.command, b.command, scope.places);
+}
+
+}  // namespace
+
+bool may_share_call(const once_member& command, detail::call_options options) noexcept {
+    const command_facts& facts = *command.facts;
+    return facts.how == handling::ordinary && facts.route == key_route::slot && !routing::spans_slots(facts) &&
+           routing::is_replicated(facts) && !has_program(facts) && !has_optional_record(facts) && !options.apart() &&
+           command.bytes.size() <= most_bytes_of_one;
+}
+
+void take_group(std::span<const sharing_call> all, std::size_t first, const sharing_scope& scope,
+                std::span<bool> is_taken, std::vector<std::size_t>& group) {
+    group.assign(1, first);
+    is_taken[first] = true;
+    const std::uint16_t slot = all[first].command.facts->slot;
+    for (std::size_t next = first + 1; next < all.size(); ++next) {
+        if (scope.is_cluster && all[next].command.facts->slot != slot) continue;
+        if (!may_share(all[first], all[next], scope)) return;
+        group.push_back(next);
+        is_taken[next] = true;
+    }
+}
+
+bool is_slot_refusal(std::string_view error) noexcept {
+    return error.starts_with("CROSSSLOT ");
+}
+
+// While a slot moves, some writes run without a record: see skips_record_after().
+bool ends_sharing(std::string_view error) noexcept {
+    return is_slot_refusal(error) || is_proxy_error(error) || error.starts_with("TRYAGAIN ");
+}
+
+}  // namespace valkeyxx::features

@@ -1,0 +1,120 @@
+// Separate calls that share a script call and a record, while time passes and servers fail.
+#include <deque>
+#include <string>
+
+#include "scenarios/support/scenario.hpp"
+
+namespace valkeyxx::scenarios::shared_call_test {
+namespace {
+
+struct shared_call {
+    static constexpr auto store = "repeat=exactly_once&confirmed_by=1&command_timeout=2s";
+
+    // Starts two INCRs in one turn. The second one is called a second later, so it has a later deadline.
+    static void start_apart_in_time(async_client& c, const pending_number& early, const pending_number& late) {
+        const pending_text started;
+        c.execute(get("{b}"), [&](const result<std::optional<std::string>>& reply) {
+            c.execute(incr("{b}early"), early.callback());
+            pass(1s);
+            c.execute(incr("{b}late"), late.callback());
+            started.callback()(reply);
+        });
+        started.get().value();
+    }
+};
+
+SCENARIO_FOR(shared_call, late_attempt_runs_only_the_write_whose_deadline_has_not_passed, const layout& kind,
+             one_server_with_replica, three_shards) {
+    deployment servers{kind};
+    async_client c{servers.settings(store)};
+    call(c, incr("{b}")).value();
+    servers.primary().pause_writes(2500ms);
+    const pending_number early;
+    const pending_number late;
+    start_apart_in_time(c, early, late);
+
+    EXPECT_EQ(ending_of(early.get()), "timed_out, may have run");
+    EXPECT_EQ(late.get().value(), 1);
+    EXPECT_EQ(servers.primary().value_of("{b}early"), "");
+}
+
+SCENARIO(shared_call, each_write_waits_for_the_replica_until_its_own_deadline) {
+    deployment servers{one_server_with_replica};
+    async_client c{servers.settings(store)};
+    call(c, incr("{b}")).value();
+    servers.primary().forget_commands();
+    servers.replica().stall_replication();
+    const pending_number early;
+    const pending_number late;
+    start_apart_in_time(c, early, late);
+
+    EXPECT_EQ(ending_of(early.get()), "timed_out, has run");
+    EXPECT_NE(early.get().error().text().find("0 of 1 replicas"), std::string::npos);
+    pass(500ms);
+    EXPECT_FALSE(late.has_ended());
+    servers.replica().resume_replication();
+    EXPECT_EQ(late.get().value(), 1);
+    EXPECT_EQ(servers.count_of("EVALSHA"), 1);
+}
+
+SCENARIO(shared_call, write_that_has_timed_out_is_not_run_at_the_next_primary) {
+    deployment servers{three_shards};
+    async_client c{servers.settings(store)};
+    call(c, incr("{b}")).value();
+    servers.replica().stall_replication();
+    const pending_number early;
+    const pending_number late;
+    start_apart_in_time(c, early, late);
+
+    EXPECT_EQ(ending_of(early.get()), "timed_out, has run");
+    servers.replica().take_over();
+    EXPECT_EQ(late.get().value(), 1);
+    EXPECT_EQ(servers.replica().value_of("{b}early"), "");
+    EXPECT_EQ(servers.replica().value_of("{b}late"), "1");
+}
+
+SCENARIO_FOR(shared_call, writes_and_reads_keep_their_order_after_a_refusal, int refusal, 0, 1, 2) {
+    deployment servers{three_shards};
+    async_client c{servers.settings("repeat=exactly_once&confirmed_by=1&command_timeout=30s")};
+    call(c, set("b", "old")).value();
+    if (refusal == 0) servers.primary().node().scripts.clear();
+    if (refusal == 1) servers.primary().node().forbidden = {"EVAL", "EVALSHA"};
+    for (const auto chunk : servers.primary().node().word().chunks)
+        ASSERT_TRUE(refusal != 2 ||
+                    servers.world().nodes.migrate(chunk, servers.primary(1).node().index(), 1min, true));
+
+    std::deque<pending<result<bool>>> writes;
+    std::deque<pending_text> reads;
+    for (int i = 0; i < 9; ++i) {
+        writes.push_back(start(c, set("b", std::to_string(i))));
+        if (i % 3 == 2) reads.push_back(start(c, get("b")));
+    }
+    for (const auto& write : writes) EXPECT_EQ(ending_of(write.get()), "ok");
+    for (std::size_t i = 0; i < reads.size(); ++i) EXPECT_EQ(reads[i].get().value(), std::to_string(3 * i + 2));
+}
+
+SCENARIO(shared_call, each_write_counts_towards_the_limit_of_its_shard) {
+    deployment servers{three_shards};
+    async_client c{servers.settings(std::string{store} + "&max_in_flight_per_shard=100")};
+    call(c, incr("b")).value();
+    servers.primary().stop();
+    std::deque<pending_number> all;
+    for (int i = 0; i < 150; ++i) all.push_back(start(c, incr("b")));
+    const auto is_refused = [](const pending_number& p) { return p.get().error() == errc::queue_full; };
+    EXPECT_EQ(std::ranges::count_if(all, is_refused), 50);
+}
+
+SCENARIO(shared_call, close_ends_writes_that_were_not_sent) {
+    deployment servers{one_server_with_replica};
+    async_client c{servers.settings(store)};
+    call(c, incr("b")).value();
+    const auto first = start(c, incr("b"));
+    const auto second = start(c, incr("b"));
+    c.close();
+    EXPECT_EQ(ending_of(first.get()), "client_closed, not run");
+    EXPECT_EQ(ending_of(second.get()), "client_closed, not run");
+    EXPECT_EQ(c.statistics().under_way, 0U);
+}
+
+}  // namespace
+}  // namespace valkeyxx::scenarios::shared_call_test
