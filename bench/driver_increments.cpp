@@ -1,13 +1,16 @@
-// Our clients in the scenarios incr*: writes that a replica confirms, that take effect exactly once, or both.
+// Our clients in the scenarios of increments.hpp: writes that a replica confirms, that take effect exactly once, or
+// both.
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include <boost/asio/io_context.hpp>
 
 #include <valkeyxx/asio.hpp>
 #include <valkeyxx/cluster.hpp>
+#include <valkeyxx/commands/hashes.hpp>
 #include <valkeyxx/commands/strings.hpp>
 
 #include "async_load.hpp"
@@ -19,10 +22,16 @@ namespace valkeyxx::bench {
 namespace {
 
 // Run before the measurement, they open the connections for writes, and let the replicas catch up.
-pipeline first_increments(const increments& load) {
+pipeline first_increments(const job& j, const increments& load) {
     pipeline writes;
     for (std::uint32_t key = 0; key < 32; ++key) {
-        if (!load.is_read(key)) writes.add(commands::incr(load.key(key)));
+        if (j.what.write == small_write::hset) {
+            writes.add(commands::hset(load.key(key), increments::field, j.keys.value(key)));
+        } else if (j.what.write == small_write::set) {
+            writes.add(commands::set(load.key(key), j.keys.value(key)));
+        } else if (!load.is_read(key)) {
+            writes.add(commands::incr(load.key(key)));
+        }
     }
     return writes;
 }
@@ -32,13 +41,14 @@ void check_count(const job& j, std::uint32_t key, const result<std::int64_t>& co
     if (*count < 1) j.wrong_reply(key);
 }
 
+template <class Client>
 class async_increments {
   public:
     explicit async_increments(job& j) : job_{j}, commands_{j}, load_{j}, client_{loop_, settings(j)} {}
 
     void run() {
         bool is_warm = false;
-        client_.execute(first_increments(commands_), [&is_warm](const pipeline_result& all) {
+        client_.execute(first_increments(job_, commands_), [&is_warm](const pipeline_result& all) {
             if (!all.ok()) die("a write failed before the measurement");
             is_warm = true;
         });
@@ -60,12 +70,24 @@ class async_increments {
                 if (*value != job_.keys.value(r.key)) job_.wrong_reply(r.key);
                 finished(r);
             });
+        } else if (job_.what.write == small_write::hset) {
+            write(commands::hset(key, increments::field, job_.keys.value(r.key)), r);
+        } else if (job_.what.write == small_write::set) {
+            write(commands::set(key, job_.keys.value(r.key)), r);
         } else {
             client_.execute(commands::incr(key), [this, r](const result<std::int64_t>& count) {
                 check_count(job_, r.key, count);
                 finished(r);
             });
         }
+    }
+
+    template <class Reply>
+    void write(command<Reply> what, const async_load::request& r) {
+        client_.execute(std::move(what), [this, r](const result<Reply>& reply) {
+            if (!reply) die_of(reply.error());
+            finished(r);
+        });
     }
 
     void finished(const async_load::request& r) {
@@ -77,13 +99,14 @@ class async_increments {
     increments commands_;
     async_load load_;
     boost::asio::io_context loop_{1};
-    async_cluster client_;
+    Client client_;
 };
 
+template <class Client>
 void increment_in_threads(job& j) {
     const increments load{j};
-    cluster client{settings(j)};
-    client.execute(first_increments(load)).throw_first_error();
+    Client client{settings(j)};
+    client.execute(first_increments(j, load)).throw_first_error();
     in_threads(j, [&](job& part) {
         part.clock.start();
         while (part.clock.running()) {
@@ -97,9 +120,9 @@ void increment_in_threads(job& j) {
 
 void increment(job& j) {
     if (j.what.shape == shape::threads) {
-        increment_in_threads(j);
+        j.what.single ? increment_in_threads<client>(j) : increment_in_threads<cluster>(j);
     } else {
-        async_increments{j}.run();
+        j.what.single ? async_increments<async_client>{j}.run() : async_increments<async_cluster>{j}.run();
     }
 }
 

@@ -107,11 +107,20 @@ void run_batches_with_wait(job& j, const increments& load, std::size_t size) {
         if (!r) die(contexts[at]->errstr);
         return r;
     };
+    const auto is_written = [&](const redisReply& r) {
+        return j.what.write == small_write::incr ? r.integer > 0 : r.type != REDIS_REPLY_ERROR;
+    };
     const auto batch = [&] {
         for (std::size_t i = 0; i < size; ++i) {
             const std::uint32_t key = j.pick();
             const std::size_t at = j.what.cluster ? owner_of(slot_of(load.key(key))) : 0;
-            append(at, std::string_view{load.is_read(key) ? "GET" : "INCR"}, load.key(key));
+            if (j.what.write == small_write::hset) {
+                append(at, "HSET", load.key(key), increments::field, j.keys.value(key));
+            } else if (j.what.write == small_write::set) {
+                append(at, "SET", load.key(key), j.keys.value(key));
+            } else {
+                append(at, std::string_view{load.is_read(key) ? "GET" : "INCR"}, load.key(key));
+            }
             keys[at].push_back(key);
         }
         for (std::size_t at = 0; at < keys.size(); ++at) {
@@ -123,7 +132,7 @@ void run_batches_with_wait(job& j, const increments& load, std::size_t size) {
             if (keys[at].empty()) continue;
             for (const std::uint32_t key : keys[at]) {
                 const auto r = next(at);
-                const bool right = load.is_read(key) ? c_gets<hiredis_api>::is_right(j, key, *r) : r->integer > 0;
+                const bool right = load.is_read(key) ? c_gets<hiredis_api>::is_right(j, key, *r) : is_written(*r);
                 if (!right) j.wrong_reply(key);
             }
             if (next(at)->integer < 1) die("no replica has confirmed a batch");

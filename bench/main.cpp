@@ -19,7 +19,7 @@ constexpr const char* usage =
     "usage: valkeyxx_bench --client NAME --scenario S --standalone PORT --cluster P1,P2,P3 [--seconds X | --ops N]\n"
     "       valkeyxx_bench --preload --standalone PORT --cluster P1,P2,P3\n"
     "       valkeyxx_bench --list\n"
-    "Some scenarios need --replicated PRIMARY,REPLICA, --shards P1,P2,P3, --distant PORT,\n"
+    "Some scenarios need --replicated PRIMARY,REPLICA, --shards P1,P2,P3, --single PORT, --distant PORT,\n"
     "or --tls PORT,P1,P2,P3 and --authority FILE.";
 
 struct arguments {
@@ -68,6 +68,8 @@ arguments parse_arguments(int argc, char** argv) {
             parse_ports(value(), a.servers.replicated);
         else if (option == "--shards")
             parse_ports(value(), a.servers.shards);
+        else if (option == "--single")
+            a.servers.single = parse<std::uint16_t>(value());
         else if (option == "--distant")
             a.servers.distant = parse<std::uint16_t>(value());
         else if (option == "--tls")

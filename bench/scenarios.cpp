@@ -41,6 +41,28 @@ constexpr scenario distant(scenario s) {
     return s;
 }
 
+constexpr scenario single(scenario s) {
+    s.single = true;
+    return s;
+}
+
+constexpr scenario with_one_tag(scenario s) {
+    s.one_tag = true;
+    return s;
+}
+
+constexpr scenario as_hset(scenario s) {
+    s.write = small_write::hset;
+    s.command = "HSET";
+    return s;
+}
+
+constexpr scenario as_set(scenario s) {
+    s.write = small_write::set;
+    s.command = "SET";
+    return s;
+}
+
 constexpr scenario large(std::string_view name, bool writes, std::size_t kibibytes, std::string_view command) {
     scenario s{name, shape::sync, 1, false, writes, 16, false, 0, command};
     s.large_size = 1024 * kibibytes;
@@ -100,6 +122,19 @@ constexpr std::array table{
     in_shards(increments("incr256_shards", 256)),
     with_half_gets(increments("incr32_gets", 32)),
     with_half_gets(increments("incr256_gets", 256)),
+    single(increments("incr1_single", 1)),
+    single(increments("incr32_single", 32)),
+    single(increments("incr256_single", 256)),
+    single(increments("incr_threads32_single", 32, shape::threads)),
+    with_one_tag(increments("incr32_tag", 32)),
+    with_one_tag(increments("incr256_tag", 256)),
+    as_hset(single(increments("hset1_single", 1))),
+    as_hset(single(increments("hset32_single", 32))),
+    as_hset(single(increments("hset256_single", 256))),
+    as_set(single(increments("set1_single", 1))),
+    as_set(single(increments("set32_single", 32))),
+    as_set(single(increments("set256_single", 256))),
+    as_set(increments("set256_scattered", 256)),
     distant(increments("incr1_1ms", 1)),
     distant(increments("incr32_1ms", 32)),
     distant(increments("incr256_1ms", 256)),
@@ -137,6 +172,7 @@ std::string_view name_of(shape s) {
 
 std::string_view servers_of(const scenario& s) {
     if (s.distant) return "distant";
+    if (s.single) return "single";
     if (s.replica) return s.cluster ? "shards" : "replicated";
     return s.cluster ? "cluster" : "standalone";
 }
@@ -168,6 +204,8 @@ std::string title_of(const scenario& s) {
     if (s.value_size >= 1024) title += ", " + std::to_string(s.value_size / 1024) + " KiB values";
     if (s.cluster) title += ", " + std::to_string(cluster_nodes) + " nodes";
     if (s.replica) title += s.cluster ? ", a replica each" : ", a replica";
+    if (s.single) title += ", no cluster mode";
+    if (s.one_tag) title += ", one hash tag";
     if (s.distant) title += ", round trips of 1 ms";
     if (s.tls) title += ", TLS";
     return title;

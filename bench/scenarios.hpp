@@ -17,6 +17,9 @@ enum class shape {
     connect,   // as sync, but each command needs a new connection
 };
 
+/// What a scenario of increments.hpp writes.
+enum class small_write { incr, hset, set };
+
 struct scenario {
     std::string_view name;
     bench::shape shape;
@@ -28,9 +31,12 @@ struct scenario {
     std::size_t lanes = 0;
     std::string_view command = {};  // for the title, if it is not a plain GET or SET
     bool tls = false;
-    bool replica = false;        // each primary has a replica
-    bool half_gets = false;      // in a scenario of INCRs: every other key gets a GET instead
-    bool distant = false;        // client and replica reach the primary with a round trip of 1 ms
+    bool replica = false;    // each primary has a replica
+    bool half_gets = false;  // in a scenario of INCRs: every other key gets a GET instead
+    bool distant = false;    // client and replica reach the primary with a round trip of 1 ms
+    bool single = false;     // the primary and its replica have no cluster mode
+    bool one_tag = false;    // all keys have the same hash tag
+    small_write write = small_write::incr;
     std::size_t large_size = 0;  // bytes of its only value; 0: it uses the keyspace
 };
 

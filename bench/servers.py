@@ -88,7 +88,7 @@ class Servers:
     def __init__(self, cpu):
         self.cpu = cpu  # all servers run on this one; None leaves them to the kernel
         self.processes = []
-        self.shards, self.distant = [], []  # see provide()
+        self.shards, self.single, self.distant = [], [], []  # see provide()
 
     def __enter__(self):
         self.folder = tempfile.mkdtemp(prefix="valkeyxx-bench-")
@@ -130,7 +130,7 @@ class Servers:
         until(lambda: call(replica, "DBSIZE") == call(primary, "DBSIZE"), "the replica has all keys")
 
     def provide(self, name: str) -> None:
-        """Starts `shards` or `distant`, unless they run. All other servers run from the beginning."""
+        """Starts `shards`, `single` or `distant`, unless they run. All other servers run from the beginning."""
         if name == "shards" and not self.shards:
             ports = free_ports(18)
             nodes = self._start_all(ports)
@@ -140,6 +140,10 @@ class Servers:
             for (primary, _), (replica, _) in zip(nodes[:3], nodes[3:]):
                 call(replica, "CLUSTER", "REPLICATE", call(primary, "CLUSTER", "MYID"))
             self.shards = ports[:3]
+        elif name == "single" and not self.single:
+            (primary, _), (replica, _) = self._start_all(free_ports(6), in_cluster=False)
+            call(replica, "REPLICAOF", "127.0.0.1", primary)
+            self.single = [primary]
         elif name == "distant" and not self.distant:
             proxy, *ports = free_ports(7)
             primary, replica = self._start_all(ports)
@@ -155,12 +159,12 @@ class Servers:
         for port in getattr(self, name):
             until(lambda: "state=online" in call(port, "INFO", "replication"), f"node {port} has its replica")
 
-    def _start_all(self, ports: list[int]) -> list[tuple[int, int]]:
+    def _start_all(self, ports: list[int], in_cluster: bool = True) -> list[tuple[int, int]]:
         """Starts a server for every three ports. Returns the port of each, and that of its cluster bus."""
         count = len(ports) // 3
         nodes = list(zip(ports[:count], ports[count:2 * count]))
         for (port, bus), tls in zip(nodes, ports[2 * count:]):
-            self._start(port, bus, tls)
+            self._start(port, bus, tls, in_cluster)
         for port, _ in nodes:
             until(lambda: self._answers(port), f"the server on port {port} answers")
         return nodes
@@ -180,13 +184,14 @@ class Servers:
         until(lambda: all(self._is_whole(port, 2) for port, _ in (primary, replica)), "the replica knows its primary")
         call(replica[0], "CLUSTER", "REPLICATE", call(primary[0], "CLUSTER", "MYID"))
 
-    def _start(self, port, bus, tls):
+    def _start(self, port, bus, tls, in_cluster):
         folder = os.path.join(self.folder, str(port))
         os.mkdir(folder)
         self._spawn(
             [self.binary, "--port", str(port), "--bind", "127.0.0.1", "--dir", folder, "--save", "",
              "--appendonly", "no", "--daemonize", "no", "--logfile", os.path.join(folder, "log"),
-             "--cluster-enabled", "yes", "--cluster-port", str(bus), "--repl-diskless-sync-delay", "0",
+             "--cluster-enabled", "yes" if in_cluster else "no", "--cluster-port", str(bus),
+             "--repl-diskless-sync-delay", "0",
              "--repl-ping-replica-period", "1", "--tls-port", str(tls), "--tls-cert-file", self.authority,
              "--tls-key-file", self.key, "--tls-auth-clients", "no"])
 
