@@ -90,6 +90,8 @@ auto once_attempts::effect_of(reply_view reply) noexcept -> effect {
     const bool is_refused = status == features::once_status::refused;
     if (features::has_not_renewed(reply) || (is_refused && place_.call->waited.has_run)) return effect::not_replicated;
     if (is_refused) return effect::perhaps_none;  // a script that has got by without writes
+    if (status && shared_by_ != nullptr && !shared_by_->end_failed_calls(features::reply_in(reply)))
+        return effect::none;
     const bool has_not_run = !status || (is_single() && features::reply_in(reply).is_error());
     return has_not_run ? effect::none : effect::replicated;
 }

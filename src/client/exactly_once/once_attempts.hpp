@@ -15,6 +15,19 @@
 
 namespace valkeyxx::clients {
 
+/// Separate calls that share a request: see shared_call.
+class sharing_calls {
+  public:
+    /// How many have no result yet.
+    [[nodiscard]] virtual std::size_t open_calls() const noexcept = 0;
+    /// The request has its replies. The calls that have failed end now, since replicas have nothing to confirm for
+    /// them. False: all have failed, and none has ended.
+    [[nodiscard]] virtual bool end_failed_calls(reply_view replies) noexcept = 0;
+
+  protected:
+    ~sharing_calls() = default;
+};
+
 class once_attempts final : public wrapped_command {
   public:
     /// @param place  names the request that is sent, and the one that it stands for
@@ -33,13 +46,16 @@ class once_attempts final : public wrapped_command {
     /// The write is safe to repeat: see features::skips_record_after().
     void allow_repeats() noexcept { is_safe_ = true; }
     [[nodiscard]] bool is_safe_to_repeat() const noexcept { return is_safe_; }
-    /// The request is sent for several calls, or has its record in another slot. If the server refuses that, it fails.
-    void note_sharing(bool of_calls) noexcept { (of_calls ? is_for_several_ : has_record_elsewhere_) = true; }
-    [[nodiscard]] bool is_for_several() const noexcept { return is_for_several_; }
-    /// Whether that is the reason for this error.
+    /// The request is sent for these.
+    void share_among(sharing_calls& calls) noexcept { shared_by_ = &calls; }
+    /// nullptr: it is sent for one call.
+    [[nodiscard]] const sharing_calls* shared_by() const noexcept { return shared_by_; }
+    /// Its record may be in another slot than its keys.
+    void note_record_elsewhere() noexcept { has_record_elsewhere_ = true; }
+    /// Whether one of these two is the reason for the error. The request then fails without having run.
     [[nodiscard]] bool is_due_to_sharing(std::string_view error) const noexcept {
-        return is_for_several_ ? features::ends_sharing(error)
-                               : has_record_elsewhere_ && features::is_slot_refusal(error);
+        return shared_by_ != nullptr ? features::ends_sharing(error)
+                                     : has_record_elsewhere_ && features::is_slot_refusal(error);
     }
     /// The last refusal was one that another attempt in this form cannot avoid.
     [[nodiscard]] bool is_refused() const noexcept { return refused_on_.has_value(); }
@@ -67,13 +83,13 @@ class once_attempts final : public wrapped_command {
     engine& engine_;
     const once_order::place& place_;
     features::once_dialogue dialogue_;
+    sharing_calls* shared_by_ = nullptr;
     std::unique_ptr<value> unconfirmed_;
     std::unique_ptr<features::once_record> mark_;
     std::optional<connection_mark> refused_on_;
     std::size_t history_ = 0;    // of the node, at the last attempt or reply: see offset_memory::history()
     bool names_others_ = false;  // the last attempt does
     bool is_safe_ = false;
-    bool is_for_several_ = false;
     bool has_record_elsewhere_ = false;
 };
 

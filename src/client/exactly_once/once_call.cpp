@@ -46,7 +46,7 @@ once_call::once_call(engine& e, request& whole, features::once_form how,
     call_.facts().route = route_ == key_route::slot ? key_route::slot : key_route::cross_slot;
     call_.facts().repeatable = true;
     call_.order.named = record.name != nullptr;
-    if (record.is_for_any_slot) attempts_.note_sharing(false);
+    if (record.is_for_any_slot) attempts_.note_record_elsewhere();
     place_.call = &call_;
     place_.whole = &whole;
 }
@@ -83,7 +83,7 @@ void once_call::prepare_call() {
     call_.insist_on_primary();  // a group may begin with a read, and the record is written in any case
     enter_order();
     call_.set_command(dialogue_.request().bytes(), call_.facts());
-    if (features::is_group(dialogue_.form()) && !attempts_.is_for_several())
+    if (features::is_group(dialogue_.form()) && attempts_.shared_by() == nullptr)
         engine_.count_commands(std::ssize(commands_) - 1);
 }
 
@@ -175,7 +175,7 @@ void once_call::replied(child_request& child, reply_view result) noexcept {
     answered_by_ = call_.answered_by();
     once_of(engine_).note_record();
     if (status == features::once_status::found || status == features::once_status::not_renewed) {
-        engine_.counters().found_done += attempts_.is_for_several() ? commands_.size() : 1;
+        engine_.counters().found_done += attempts_.shared_by() != nullptr ? attempts_.shared_by()->open_calls() : 1;
         engine_.report().tell(
             &observer::happened,
             {.name = "found_done", .level = log_level::debug, .node = &engine_.router().at(answered_by_)});

@@ -37,7 +37,7 @@ class once_call final : public substitute, public child_request::parent {
 
     // --- for separate calls that share it: see shared_call ---
 
-    void note_sharing() noexcept { attempts_.note_sharing(true); }
+    void share_among(sharing_calls& calls) noexcept { attempts_.share_among(calls); }
     /// Later attempts do not run this command, and the observer hears no more of `of`. Changes nothing if it throws.
     void leave_out(std::size_t nth, const request& of);
     /// The request that is sent.

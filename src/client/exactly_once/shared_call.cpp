@@ -108,10 +108,9 @@ shared_call::shared_call(engine& e, std::span<sharing_write* const> members, boo
     auto call = std::make_unique<once_call>(e, *this, form_of_group(e, *this), commands, std::move(observed),
                                             record_choice{.is_for_any_slot = is_for_any_slot});
     call_ = call.get();
-    call_->note_sharing();
-    call_->keep_replies_in(replies_);
+    call_->share_among(*this);
     substitute_by(std::move(call));
-    if (shard_ != routing::no_node) e.limits().count_sharing(shard_, 0);  // makes room for the count
+    e.limits().reserve_sharing();
 }
 
 void shared_call::start(engine& e, std::span<sharing_write* const> members, bool is_for_any_slot) noexcept {
@@ -133,7 +132,7 @@ void shared_call::start(engine& e, std::span<sharing_write* const> members, bool
     if (made->left_ != 0) made->review_deadlines();
 }
 
-// The request that is sent counts for one member.
+// The request that is sent counts for the first member that is left.
 void shared_call::count_for_shard(std::size_t members) noexcept {
     if (shard_ == routing::no_node) return;
     const std::size_t before = std::exchange(counted_, std::max<std::size_t>(members, 1) - 1);
@@ -152,19 +151,39 @@ void shared_call::review_deadlines() noexcept {
     call_->postpone(latest);
 }
 
-void shared_call::give_up(std::size_t nth, giving_up why) noexcept {
-    sharing_write& member = *members_[nth];
-    if (left_ == 1) return call_->give_up(why);
-    try {
-        call_->leave_out(nth, member.whole());
-    } catch (const std::bad_alloc&) {
-        return owner().no_memory(call_->sent(), executed::no);
-    }
-    const error reason = give_up_share(owner(), call_->sent(), why);
-    members_[nth] = nullptr;
+sharing_write& shared_call::take_out(std::size_t nth) {
+    call_->leave_out(nth, members_[nth]->whole());
+    sharing_write& member = *std::exchange(members_[nth], nullptr);
     count_for_shard(--left_);
+    const auto first = std::ranges::find_if(members_, [](const sharing_write* m) { return m != nullptr; });
+    owner().limits().count_substitute_of((*first)->whole());
     review_deadlines();
-    member.fail(call_->sent(), reason, reason.executed());
+    return member;
+}
+
+void shared_call::give_up(std::size_t nth, giving_up why) noexcept {
+    if (left_ == 1) return call_->give_up(why);
+    const error reason = give_up_share(owner(), call_->sent(), why);
+    try {
+        take_out(nth).fail(call_->sent(), reason, reason.executed());
+    } catch (const std::bad_alloc&) {
+        owner().no_memory(call_->sent(), executed::no);
+    }
+}
+
+// If the others have been given up, the last member waits for the replicas in their place.
+bool shared_call::end_failed_calls(reply_view replies) noexcept try {
+    const auto has_failed = [](reply_view own) { return own.is_error() && !features::is_size_error(own.text()); };
+    if (replies.size() != members_.size()) return true;
+    if (std::all_of(replies.begin(), replies.end(), has_failed)) return false;
+    std::size_t nth = 0;
+    for (const reply_view own : replies) {
+        if (has_failed(own) && members_[nth] != nullptr && left_ > 1) take_out(nth).deliver(call_->sent(), own);
+        ++nth;
+    }
+    return true;
+} catch (const std::bad_alloc&) {
+    return true;  // They end together with the others.
 }
 
 template <class Use>
@@ -183,15 +202,10 @@ void shared_call::on_reply(reply_view replies) noexcept {
     });
 }
 
-// If the writes have run without confirmation, one that has failed at the server keeps its own error.
 void shared_call::on_error(error why) noexcept {
     if (call_->is_worth_splitting(why)) return split(why);
-    const bool has_replies = replies_ && why.may_have_run();
-    auto next = has_replies ? replies_->view().begin() : reply_view::iterator{};
     end_each([&](sharing_write* member) {
-        const reply_view own = has_replies ? *next++ : reply_view{};
-        if (member == nullptr) return;
-        own.is_error() ? member->deliver(*this, own) : member->fail(*this, why, why.executed());
+        if (member != nullptr) member->fail(*this, why, why.executed());
     });
 }
 

@@ -4,7 +4,6 @@
 #pragma once
 
 #include <memory>
-#include <optional>
 #include <span>
 #include <vector>
 
@@ -53,9 +52,9 @@ class sharing_write final : public substitute {
 /// Stands for its members as the whole request of the once_call. It never enters the engine itself.
 ///
 /// The members are fixed, since an attempt may find the record of an earlier one. A member that is given up is left out
-/// of later attempts. The deadline of this request is the earliest of the others, and the server runs no attempt after
-/// it. The once_call goes on until the latest.
-class shared_call final : public request {
+/// of later attempts. The deadline of this request is the earliest of the remaining members, and the server runs no
+/// attempt after it. The once_call goes on until the latest.
+class shared_call final : public request, private sharing_calls {
   public:
     /// @param members         at least two, in the order of their calls
     /// @param is_for_any_slot  see record_choice
@@ -72,6 +71,11 @@ class shared_call final : public request {
     void on_reply(reply_view replies) noexcept override;
     void on_error(error why) noexcept override;
 
+    [[nodiscard]] std::size_t open_calls() const noexcept override { return left_; }
+    [[nodiscard]] bool end_failed_calls(reply_view replies) noexcept override;
+
+    // Returns the member, which the caller ends. Requires that it is not the last. Changes nothing if it throws.
+    sharing_write& take_out(std::size_t nth);
     void split(const error& why) noexcept;
     // Calls `use` with each element of `members_`. None is left afterwards.
     template <class Use>
@@ -80,9 +84,8 @@ class shared_call final : public request {
 
     std::vector<sharing_write*> members_;  // nullptr: it has left
     std::size_t left_;
-    once_call* call_;               // its substitute, which outlives the result
-    std::optional<value> replies_;  // see once_call::keep_replies_in()
-    routing::node_id shard_;        // for which the members count
+    once_call* call_;         // its substitute, which outlives the result
+    routing::node_id shard_;  // for which the members count
     std::size_t counted_ = 0;
 };
 

@@ -218,9 +218,9 @@ while at <= all do
   local why = effect ~= 10000 and refused or effect == 20000 and full
   local reply
   if count == 0 then
-        why, reply = nil, false
-    elseif not why then
-        if wanted ~= protocol then
+    why, reply = nil, false
+  elseif not why then
+    if wanted ~= protocol then
       redis.setresp(tonumber(wanted))
       protocol = wanted
     end

@@ -54,9 +54,11 @@ bool is_slot_refusal(std::string_view error) noexcept {
     return error.starts_with("CROSSSLOT ");
 }
 
-// While a slot moves, some writes run without a record: see skips_record_after().
+// While a slot moves, some writes run without a record: see skips_record_after(). A request that waited for memory
+// would hold up the writes for all slots, also the one that makes room.
 bool ends_sharing(std::string_view error) noexcept {
-    return is_slot_refusal(error) || is_proxy_error(error) || error.starts_with("TRYAGAIN ");
+    return is_slot_refusal(error) || is_proxy_error(error) || error.starts_with("TRYAGAIN ") ||
+           error.starts_with("OOM ");
 }
 
 }  // namespace valkeyxx::features

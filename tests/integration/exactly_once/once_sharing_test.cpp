@@ -215,6 +215,41 @@ TEST_F(once_sharing, full_server_refuses_only_the_writes_that_need_memory) {
               (texts{"OOM for INCR", "1", "OOM for INCR"}));
 }
 
+TEST_F(once_sharing, writes_that_wait_for_memory_do_not_hold_up_the_one_that_makes_room) {
+    settings.retries = retry_on::everything;
+    settings.max_retries = 1000;
+    const auto c = connected();
+    ask({"CONFIG", "SET", "maxmemory", "1"});
+    c->start(raw("INCR", "a"));
+    c->start(raw("INCR", "b"));
+    c->run_until([&] { return c->statistics().retries != 0; });
+    c->start(raw("DEL", "k:ready"));
+    c->run_until([&] { return ask({"EXISTS", "k:ready"}) == "0"; });
+    ask({"CONFIG", "SET", "maxmemory", "0"});
+    EXPECT_EQ(c->finish(), (texts{"1", "1", "1"}));
+}
+
+TEST_F(once_sharing, write_that_fails_at_the_server_does_not_wait_for_replicas) {
+    settings.confirmed_by = 2;
+    settings.command_timeout = stretched(30s);
+    const auto c = connected();
+    ask({"SET", "text", "x"});
+    c->start(raw("INCR", "text"));
+    auto& unconfirmed = c->start(raw("INCR", "a"));
+    c->start(raw("INCR", "text"));
+    c->run_until([&] { return ask({"GET", "a"}) == "1" && c->statistics().under_way == 1; });
+    unconfirmed.emit(boost::asio::cancellation_type::terminal);
+    EXPECT_EQ(c->finish(), (texts{"ERR for INCR", "cancelled, may have run", "ERR for INCR"}));
+    EXPECT_EQ(c->run({raw("INCR", "text"), raw("INCR", "text")}), texts(2, "ERR for INCR"));
+}
+
+TEST_F(once_sharing, request_that_is_larger_than_the_limit_runs_when_nothing_else_does) {
+    settings.max_bytes_in_flight = 600;
+    settings.when_full = full_policy::wait;
+    const std::vector writes(12, raw("SADD", "k", "x"));
+    EXPECT_EQ(connected()->run(writes).back(), "0");
+}
+
 TEST_F(once_sharing, threads_count_each_write_once) {
     connected();
     client c{settings};

@@ -86,6 +86,10 @@ void request_limits::count_substitute_of(request& whole) noexcept {
     if (std::exchange(whole.room.counted, false)) admission_.leave(whole.wire_size());
 }
 
+void request_limits::reserve_sharing() {
+    sharing_.resize(engine_.router().known_nodes());
+}
+
 bool request_limits::shard_admits(request& r, connection& c) {
     if (c.limit().waiting().empty() && shard_takes(c, r)) return true;
     // A shard that answers will soon have room again.
@@ -135,7 +139,7 @@ auto request_limits::held_by(routing::node_id node) const noexcept -> amount {
     const retry_queue& waiting = engine_.order().retries();
     amount all{.commands = (c != nullptr ? c->backlog() : 0) + waiting.count_for(node),
                .bytes = (c != nullptr ? c->limit().bytes() : 0) + waiting.bytes_for(node)};
-    if (node < sharing_.size()) all.commands += sharing_[node];
+    if (node < sharing_.size()) all.sharing = sharing_[node];
     if (const side_channel* const side = engine_.nodes().side_channel_to(node)) {
         const side_channel::amount more = side->load();
         all.commands += more.commands;
@@ -162,8 +166,9 @@ bool request_limits::shard_takes(const connection& c, const request& r) const no
         own.commands += routing::shard_reserve::of(engine_.settings().max_in_flight_per_shard);
         own.bytes += routing::shard_reserve::of(engine_.settings().max_bytes_in_flight_per_shard);
     }
-    return c.limit().takes(own.commands, r.wire_size(), own.bytes - c.limit().bytes()) &&
-           (own.commands == 0 || leaves_room_for_others(c, r));
+    return own.commands == 0 ||
+           (c.limit().takes(own.commands + own.sharing, r.wire_size(), own.bytes - c.limit().bytes()) &&
+            leaves_room_for_others(c, r));
 }
 
 bool request_limits::leaves_room_for_others(const connection& c, const request& r) const noexcept {
@@ -220,7 +225,7 @@ std::size_t request_limits::waiting() const noexcept {
 
 std::string request_limits::load_of(const connection& c) const {
     const amount own = held_by(c.node());
-    return std::to_string(own.commands) + " commands of " + std::to_string(own.bytes) +
+    return std::to_string(own.commands + own.sharing) + " commands of " + std::to_string(own.bytes) +
            " bytes are in progress for the shard of " + c.at().text() +
            " (see config::max_in_flight_per_shard and max_bytes_in_flight_per_shard)" +
            (admission_.needs_reserve(1, 0) ? ", and the rest of config::max_in_flight is kept for other shards" : "");

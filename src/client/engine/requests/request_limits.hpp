@@ -41,10 +41,10 @@ class request_limits {
     /// The requests of its substitute count instead of this one.
     void count_substitute_of(request& whole) noexcept;
 
+    /// Makes room for count_sharing() with the nodes that are known now.
+    void reserve_sharing();
     /// So many more calls count for the shard of this primary, or fewer: they share a request with another one.
-    /// Only a positive change can throw.
-    void count_sharing(routing::node_id node, std::ptrdiff_t change) {
-        if (node >= sharing_.size()) sharing_.resize(node + std::size_t{1});
+    void count_sharing(routing::node_id node, std::ptrdiff_t change) noexcept {
         sharing_[node] += static_cast<std::size_t>(change);
     }
 
@@ -109,6 +109,7 @@ class request_limits {
     struct amount {
         std::size_t commands;
         std::size_t bytes;
+        std::size_t sharing = 0;  // further calls that share these commands
     };
     // What is in progress for the shard of this primary.
     [[nodiscard]] amount held_by(routing::node_id node) const noexcept;
