@@ -111,6 +111,10 @@ class connection final : public std::enable_shared_from_this<connection>,
     }
     /// Bytes that have not been passed to the socket yet.
     [[nodiscard]] std::size_t queued_bytes() const noexcept { return out_.size(); }
+    /// How many bytes have arrived of the next reply, if it is the answer to a question of the client; otherwise 0.
+    [[nodiscard]] std::size_t arrived_of_answer() const noexcept {
+        return !mux_.empty() && mux_.front_kind() == protocol::entry_kind::question ? in_.unread().size() : 0;
+    }
     [[nodiscard]] bool receives_large_reply() const noexcept { return in_.has_begun(routing::least_large_transfer); }
     /// Requests that were written and are not in the node's tally yet.
     [[nodiscard]] std::uint64_t untold_requests() const noexcept { return record_.untold_requests(); }

@@ -470,7 +470,7 @@ class request : public timed,
   private:
     enum class author : std::uint8_t { user, client_for_call, client };
 
-    void on_due(io::time_point now) noexcept final;
+    void on_due(io::time_point now) noexcept override;
 
     engine* engine_ = nullptr;
     std::string_view bytes_;

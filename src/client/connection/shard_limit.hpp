@@ -42,6 +42,7 @@ class shard_limit {
     /// The waiting requests, in the order of their submission.
     [[nodiscard]] const queue& waiting() const noexcept { return waiting_; }
     [[nodiscard]] request& next() noexcept { return waiting_.front(); }
+    [[nodiscard]] std::size_t waiting_bytes() const noexcept { return waiting_bytes_; }
     void enqueue(request& r) noexcept;
     void dequeue(request& r) noexcept;
 
@@ -51,6 +52,7 @@ class shard_limit {
     std::size_t open_to_;  // commands; 0 while requests wait, or while it is restricted
     std::size_t bytes_ = 0;
     queue waiting_;
+    std::size_t waiting_bytes_ = 0;
     bool restricted_ = false;
 };
 

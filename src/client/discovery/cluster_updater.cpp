@@ -14,13 +14,17 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr auto second_node_after = 100ms;  // if a node takes longer, the next one is asked, too
 constexpr auto shortest_pause = 20ms;      // minimum pause between failed refreshes, whatever the configuration says
 constexpr int most_doublings = 5;          // the pause between failed refreshes doubles at most this often
 constexpr std::size_t most_connects = 8;   // nodes without a working connection that one refresh asks
 constexpr std::size_t between_seeds = 16;  // after so many other nodes in a row, the seeds are asked again
 // A node that has changed clusters may answer all commands on an open connection without an error.
 constexpr auto topology_lifetime = 60s;
+
+std::size_t arrived_from(engine& e, routing::node_id node) noexcept {
+    const connection* const c = e.nodes().shared_connection(node);
+    return c != nullptr ? c->arrived_of_answer() : 0;
+}
 
 }  // namespace
 
@@ -87,8 +91,10 @@ void cluster_updater::start(io::time_point now) {
     server_code_.clear();
     unreadable_ = false;
     open_ = 0;
+    std::erase_if(asked_, [this](routing::node_id node) { return arrived_from(engine_, node) == 0; });
     candidates_ = by_preference();
     if (!tries_all) limit_connects(candidates_);
+    pace_.begin(now);
     ask_next(now);
 }
 
@@ -158,7 +164,8 @@ void cluster_updater::ask_next(io::time_point now) {
     ++open_;
     const auto limit = std::min<io::clock::duration>(engine_.settings().connect_timeout, longest_question);
     const auto p = std::make_shared<probe>(probe{.node = last_asked_, .refresh = refresh_});
-    engine_.timers().add(*this, now + second_node_after);
+    if (std::ranges::count(asked_, p->node) == 0) asked_.push_back(p->node);
+    engine_.timers().add(*this, now + topology::question_pace::between_looks);
     // Both queries use one connection, so the facts are known when the slots arrive. If the user has no right to
     // CLUSTER INFO, the slots suffice.
     engine_.queries().ask(p->node, routing::query_of(routing::question::cluster_info), now + limit,
@@ -357,8 +364,16 @@ void cluster_updater::on_due(io::time_point now) noexcept {
     if (!policy_.running()) {
         want(now, routing::no_node, reason::due);
     } else if (!candidates_.empty()) {
+        if (!pace_.asks_another(now, open_, arrived_bytes()))
+            return engine_.timers().add(*this, now + topology::question_pace::between_looks);
         carry_out([&] { ask_next(now); });
     }
+}
+
+std::size_t cluster_updater::arrived_bytes() const noexcept {
+    std::size_t bytes = 0;
+    for (const routing::node_id node : asked_) bytes += arrived_from(engine_, node);
+    return bytes;
 }
 
 void cluster_updater::stop() noexcept {

@@ -13,6 +13,7 @@
 #include "client/discovery/node_watching_updater.hpp"
 #include "client/discovery/seed_check.hpp"
 #include "topology/ballot.hpp"
+#include "topology/question_pace.hpp"
 #include "topology/refresh_policy.hpp"
 
 #include <valkeyxx/shard_map.hpp>
@@ -76,6 +77,7 @@ class cluster_updater final : public node_watching_updater, private timed {
     void mix_in_seeds(std::vector<routing::node_id>& all) const;
     void limit_connects(std::vector<routing::node_id>& all) const;
     void ask_next(io::time_point now);
+    [[nodiscard]] std::size_t arrived_bytes() const noexcept;
     void answered(const probe& p, reply_view slots);
     void failed(const probe& p, const error& why);
     void note_refusal(const error& why);
@@ -91,6 +93,8 @@ class cluster_updater final : public node_watching_updater, private timed {
     std::shared_ptr<topology_exchange> lanes_;  // nullptr: the client has one lane
     topology::refresh_policy policy_;
     topology::ballot ballot_;
+    topology::question_pace pace_;
+    std::vector<routing::node_id> asked_;       // by this refresh, or by an earlier one whose reply is still arriving
     std::vector<routing::node_id> candidates_;  // nodes that may still be asked; the last one is next
     seed_check url_;
     cut_off_check cut_off_;

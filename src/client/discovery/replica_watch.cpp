@@ -14,7 +14,8 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr auto watch_period = 1000ms;
-constexpr auto watched_for = 60s;  // after the last read
+constexpr std::size_t most_checked_regularly = 8;  // shards
+constexpr auto watched_for = 60s;                  // after the last read
 // A name in config::replicas that leads to a primary is looked up again after so many checks.
 constexpr std::uint32_t checks_until_renewal = 5;
 
@@ -43,6 +44,16 @@ bool replica_watch::checks_always() const noexcept {
     return engine_.one_shard() && engine_.settings().replicas.empty();
 }
 
+bool replica_watch::checks_on_reads() const noexcept {
+    return shards_.size() > most_checked_regularly;
+}
+
+void replica_watch::begin_round(routing::node_id primary, io::time_point now) {
+    if (const auto shard = shards_.find(primary); shard != shards_.end()) shard->second.round_at = now;
+    routing::begin_round_of_readers(engine_.router(), primary);
+    look_at_shard(primary, now);
+}
+
 void replica_watch::on_due(io::time_point now) {
     routing::router& router = engine_.router();
     forget_unused_shards(now);
@@ -50,14 +61,12 @@ void replica_watch::on_due(io::time_point now) {
     if (checks_always() && (engine_.of_service() || !router.replicas().empty())) {
         for (const routing::node_id primary : router.primaries()) use_shard(primary, now);
     }
+    if (checks_on_reads()) return engine_.timers().add(*this, now + watch_period);
     // A copy: a question that fails at once may let reads go on, which add shards.
     std::vector<routing::node_id> primaries;
     primaries.reserve(shards_.size());
     for (const auto& [primary, use] : shards_) primaries.push_back(primary);
-    for (const routing::node_id primary : primaries) {
-        routing::begin_round_of_readers(router, primary);
-        look_at_shard(primary, now);
-    }
+    for (const routing::node_id primary : primaries) begin_round(primary, now);
     engine_.timers().add(*this, now + watch_period);
 }
 
@@ -67,7 +76,7 @@ auto replica_watch::use_shard(routing::node_id primary, io::time_point now) -> s
         routing::set_readers_watched(engine_.router(), primary, true);
         const bool has_replicas = !engine_.router().replicas_of(primary).empty();
         shard->second.checked_by = has_replicas ? now + engine_.settings().suspect_after : now;
-        shard->second.looked_at = now;
+        shard->second.looked_at = shard->second.round_at = now;
     }
     shard->second.read_at = now;
     return shard->second;
@@ -88,7 +97,11 @@ io::time_point replica_watch::reads_from(routing::node_id primary, io::time_poin
     if (const auto known = shards_.find(primary); known != shards_.end()) {
         shard_in_use& shard = known->second;
         shard.read_at = now;
-        if (is_outdated(shard, now)) look_at_shard(primary, now);
+        if (checks_on_reads() && now - shard.round_at >= watch_period) {
+            begin_round(primary, now);
+        } else if (is_outdated(shard, now)) {
+            look_at_shard(primary, now);
+        }
         const auto checked_by = shard.checked_by;
         if (engine_.router().reads_of(primary).pace.is_due(now, replicas + 1)) sample(primary, now);
         return checked_by;
@@ -116,9 +129,10 @@ void replica_watch::sample(routing::node_id primary, io::time_point now) {
 }
 
 // A synchronous client checks nothing between its calls. Without a cluster, a replica may have got another primary
-// meanwhile.
+// meanwhile. Among many shards, nothing has checked those that were not read.
 bool replica_watch::is_outdated(const shard_in_use& shard, io::time_point now) const noexcept {
-    return engine_.one_shard() && now - shard.looked_at > routing::replica_progress::report_lasts;
+    return (engine_.one_shard() || checks_on_reads()) &&
+           now - shard.looked_at > routing::replica_progress::report_lasts;
 }
 
 void replica_watch::look_at_shard(routing::node_id primary, io::time_point now) {

@@ -2,7 +2,7 @@
 // have. Asks each node of a shard for its role, its link and its replication offset: once a second, and more often
 // while reads need it (routing::sample_pace). Asks replicas without a link whether they have data. Measures the
 // response time. Unless sentinels or a REDIRECT have named the replicas, it does so only for the shards that the client
-// has read from within the last minute.
+// has read from within the last minute. If these are many, each is checked only when it is read.
 #pragma once
 
 #include <cstdint>
@@ -48,13 +48,17 @@ class replica_watch final : private timed, private role_probe::owner {
         io::time_point read_at;
         io::time_point checked_by;  // when reads stop waiting for the first check, or for that after a pause
         io::time_point looked_at;
+        io::time_point round_at;   // of its last regular check
         bool was_checked = false;  // before that pause, so reads do not wait for replicas that were left out
         routing::offset_samples samples = {};
     };
 
     // Whether the only shard is checked all the time, so that its first check begins before the first read.
     [[nodiscard]] bool checks_always() const noexcept;
+    // Whether there are so many shards in use that each check has to be caused by a read.
+    [[nodiscard]] bool checks_on_reads() const noexcept;
     void on_due(io::time_point now) override;
+    void begin_round(routing::node_id primary, io::time_point now);
     shard_in_use& use_shard(routing::node_id primary, io::time_point now);
     void forget_unused_shards(io::time_point now) noexcept;
     [[nodiscard]] bool is_outdated(const shard_in_use& shard, io::time_point now) const noexcept;

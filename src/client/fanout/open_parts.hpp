@@ -16,6 +16,8 @@ class open_parts {
     [[nodiscard]] bool one_done() noexcept { return --open_ == 0; }
     /// The same for several parts.
     [[nodiscard]] bool some_done(std::size_t parts) noexcept { return (open_ -= parts) == 0; }
+    /// With the held state as one of them.
+    [[nodiscard]] std::size_t count() const noexcept { return open_; }
     [[nodiscard]] bool over() const noexcept { return open_ == 0; }
     /// Requires the held state: whether all parts have their results.
     [[nodiscard]] bool all_done() const noexcept { return open_ == 1; }

@@ -154,7 +154,10 @@ void batch::start(clients::engine& e, const pipeline& commands, io::time_point d
     open_.begin(size_);
     // If there is room for the first command, the others wait for room instead of failing, however many they are.
     let_in_ = continues || size_ == 0 || e.limits().has_room(1, commands.wire_size(0)) ||
-              e.limits().has_room_after_pause(commands.wire_size(0));
+              e.limits().has_room_after_pause(commands.wire_size(0)) ||
+              e.limits().may_wait_behind_large(commands.entries_.front().facts, {size_, commands.bytes()});
+    if (let_in_ && e.limits().large().is_large({size_, commands.bytes()})) [[unlikely]]
+        e.limits().large().add(*this);
     leases_.reset();
     shares_.clear();
     stage_ = stage::last;
@@ -257,9 +260,7 @@ void batch::store(std::size_t index, error why) noexcept {
 }
 
 clients::connection* batch::awaited() noexcept {
-    for (const plain_share& s : shares_) {
-        if (s.due != 0) return s.on;
-    }
+    if (clients::connection* const on = shares_.first_awaited()) return on;
     while (first_open_ < size_ && !parts_[first_open_].under_way()) ++first_open_;
     return first_open_ < size_ ? parts_[first_open_].in_flight_on() : nullptr;
 }
@@ -309,6 +310,12 @@ bool batch::unnoticed() noexcept {
         if (parts_[i].under_way() ? !clients::is_unnoticed(parts_[i]) : !reads) return false;
     }
     return true;
+}
+
+// Its commands count as if they had the same size.
+clients::call_size batch::unfinished() const noexcept {
+    const std::size_t left = std::min(open_.count(), size_);
+    return {.commands = left, .bytes = commands_->bytes() / size_ * left};
 }
 
 void batch::on_due(io::time_point now) noexcept {

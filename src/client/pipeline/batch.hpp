@@ -9,7 +9,9 @@
 
 #include "client/engine/engine.hpp"
 #include "client/engine/exclusive/call_leases.hpp"
+#include "client/engine/requests/large_calls.hpp"
 #include "client/fanout/open_parts.hpp"
+#include "client/pipeline/plain_shares.hpp"
 #include "features/exactly_once/once_groups.hpp"
 #include "routing/results/result_writer.hpp"
 
@@ -18,7 +20,7 @@
 namespace valkeyxx::detail {
 
 /// The pipeline_result keeps it between executions, so that its requests are not allocated again.
-class batch final : private clients::timed, private clients::plain_writer::listener {
+class batch final : private clients::timed, private clients::plain_writer::listener, private clients::large_call {
   public:
     /// Called once, under the engine's lock, when every command has its result.
     class owner {
@@ -61,13 +63,6 @@ class batch final : private clients::timed, private clients::plain_writer::liste
     class cursor;
     class group_request;
 
-    // The plain requests on one connection.
-    struct plain_share {
-        clients::connection* on;  // may be gone, unless replies are due
-        std::size_t place;        // see node_connections::place_of()
-        std::size_t due;          // replies
-    };
-
     // Sets the state of a request.
     void prepare(std::size_t index) noexcept;
     void submit(std::size_t index) noexcept;
@@ -96,7 +91,6 @@ class batch final : private clients::timed, private clients::plain_writer::liste
     // Returns the index of the first command that must be tracked.
     [[nodiscard]] std::size_t write_plain(std::size_t first) noexcept;
     void written(clients::connection& on, std::size_t requests) noexcept override;
-    [[nodiscard]] plain_share* share_of(const clients::connection& on) noexcept;
     void track_all() noexcept;
     // Tells the observer of the first `count` replies.
     void report_answered(const clients::unread_replies& offered, std::size_t count) const noexcept;
@@ -110,6 +104,7 @@ class batch final : private clients::timed, private clients::plain_writer::liste
     void store_in_buffer(std::size_t index, reply_view reply) noexcept;
     void one_done() noexcept;
     void on_due(io::time_point now) noexcept override;
+    [[nodiscard]] clients::call_size unfinished() const noexcept override;
     // The observer's value for this pipeline. Called when one of its commands starts.
     void* started() noexcept;
 
@@ -136,7 +131,7 @@ class batch final : private clients::timed, private clients::plain_writer::liste
     std::size_t first_leased_ = 0;  // for stage::with_blocking: no command before this one needs them any more
     enum class stage : std::uint8_t { last, with_leases, with_blocking, before_resending };
     stage stage_ = stage::last;
-    std::vector<plain_share> shares_;  // only for nodes that have got plain requests
+    clients::plain_shares shares_;
 };
 
 }  // namespace valkeyxx::detail

@@ -21,6 +21,7 @@ inline void batch::ended(std::size_t requests) noexcept {
         return stage_ == stage::with_leases ? return_connections() : resend_refused();
     engine_->order().end_caller();
     clients::timer_queue::remove(*this);
+    large_call::unlink();
     owner_->batch_done();
 }
 

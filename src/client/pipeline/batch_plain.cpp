@@ -19,10 +19,6 @@ std::size_t index_in(std::span<const Part> parts, const Part* one) noexcept {
     return static_cast<std::size_t>(one - parts.data());
 }
 
-std::size_t place_of(const clients::connection& on) noexcept {
-    return clients::node_connections::place_of(on.node(), on.reading());
-}
-
 }  // namespace
 
 // For plain_writer::write().
@@ -71,7 +67,7 @@ void batch::start_each() noexcept {
 std::size_t batch::write_plain(std::size_t first) noexcept {
     if (!commands_->follows_ || caller_->once != 0 || leases_ || commands_->options_.replicas() != 0) return first;
     try {
-        shares_.reserve(2 * engine_->router().known_nodes());  // see node_connections::place_of()
+        shares_.reserve(std::min(size_, 2 * engine_->router().known_nodes()));  // see node_connections::place_of()
     } catch (const std::bad_alloc&) {
         return first;
     }
@@ -83,19 +79,7 @@ std::size_t batch::write_plain(std::size_t first) noexcept {
 }
 
 void batch::written(clients::connection& on, std::size_t requests) noexcept {
-    if (plain_share* const known = share_of(on)) {
-        known->on = &on;
-        known->due += requests;
-    } else {
-        assert(shares_.size() < shares_.capacity());
-        shares_.push_back({.on = &on, .place = place_of(on), .due = requests});
-    }
-}
-
-auto batch::share_of(const clients::connection& on) noexcept -> plain_share* {
-    const std::size_t place = place_of(on);
-    const auto found = std::find_if(shares_.begin(), shares_.end(), [=](const auto& s) { return s.place == place; });
-    return found != shares_.end() ? &*found : nullptr;
+    shares_.add(on, requests);
 }
 
 std::size_t batch::index_of(const clients::request* r) const noexcept {
@@ -134,7 +118,7 @@ clients::request::taken batch::take_replies(const clients::unread_replies& offer
     }
     if (engine_->report().wants_commands()) report_answered(offered, replies);
     engine_->plain().answered(offered, replies);
-    share_of(offered.on)->due -= replies;
+    shares_.remove(offered.on, replies);
     ended(replies);  // this object may be gone afterwards
     return done;
 }
@@ -157,7 +141,7 @@ void batch::report_answered(const clients::unread_replies& offered, std::size_t 
 
 // @param on  nullptr: not known any more
 void batch::before_tracking(std::size_t index, const clients::connection* on) noexcept {
-    if (on != nullptr) --share_of(*on)->due;
+    if (on != nullptr) shares_.remove(*on, 1);
     first_open_ = std::min(first_open_, index);
     prepare(index);
     parts_[index].set_number(out_.take_number(index));
@@ -174,7 +158,7 @@ void batch::track_all() noexcept {
         shares_.clear();
         return;
     }
-    for (const plain_share& s : shares_) {
+    for (const auto& s : shares_.all()) {
         if (s.due != 0) s.on->track_plain();
     }
 }

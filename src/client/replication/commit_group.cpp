@@ -182,6 +182,12 @@ bool commit_group::can_step() const noexcept {
            std::ranges::any_of(links_, [this](const auto& link) { return may_ask(*link) || link->is_idle(); });
 }
 
+bool commit_group::only_awaits_replicas() const noexcept {
+    const auto awaits = [this](const auto& link) { return link->has_asked() || (link->can_ask() && !may_ask(*link)); };
+    return queued_ == 0 && !has_unknown_ends_ && std::ranges::all_of(links_, awaits) &&
+           std::ranges::any_of(links_, [](const auto& link) { return link->has_asked(); });
+}
+
 void commit_group::step() noexcept {
     if (can_fix_ends()) {
         const std::uint64_t end = engine_.nodes().shared_connection(node_)->next();

@@ -40,6 +40,8 @@ class commit_group final : public side_channel, private request_holder {
 
     /// Whether step() would do something.
     [[nodiscard]] bool can_step() const noexcept;
+    /// Whether can_step() is false until a request enters or has its reply, or a WAIT or connection ends.
+    [[nodiscard]] bool only_awaits_replicas() const noexcept;
     /// Sends requests and WAITs, and returns the connections that are idle.
     void step() noexcept;
     /// Sends requests, but no WAIT behind them.
@@ -56,6 +58,7 @@ class commit_group final : public side_channel, private request_holder {
     [[nodiscard]] bool is_silent() const noexcept override;
     [[nodiscard]] amount load() const noexcept override;
     void for_each_unanswered(const std::function<void(const request&)>& use) const override;
+    [[nodiscard]] routing::node_id node() const noexcept { return node_; }
     [[nodiscard]] std::size_t queued() const noexcept { return queued_; }
     /// One for each connection.
     [[nodiscard]] const std::vector<std::unique_ptr<replica_wait>>& links() const noexcept { return links_; }

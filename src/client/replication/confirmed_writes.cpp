@@ -105,7 +105,8 @@ bool confirmed_writes::divert(request& r, const routing::step& s) {
 void confirmed_writes::enter(request& r, const routing::step& s) {
     if (s.node >= groups_.size() || !groups_[s.node]) {
         entered_.reserve();
-        groups_.resize(std::max(groups_.size(), engine_.router().known_nodes()));
+        activity_.resize(engine_.router().known_nodes());
+        groups_.resize(activity_.size());
         active_.reserve(groups_.size());
         auto made = std::make_shared<commit_group>(engine_, static_cast<commit_group::owner&>(*this), s.node);
         engine_.nodes().add_side_channel(s.node, made);
@@ -115,7 +116,6 @@ void confirmed_writes::enter(request& r, const routing::step& s) {
     // The call of a thread has no order with those of other threads.
     const bool after_shared =
         !engine_.has_waiters() || r.has_caller() || engine_.recovery().abandoned().precede(r.facts());
-    const bool was_idle = group.is_idle();
     r.route.asking = s.asking;
     group.enter(r, ++turns_, after_shared);
     if (r.is_wrapped() && r.wants(demand::for_group) && r.facts().route == key_route::cross_slot) {
@@ -125,9 +125,19 @@ void confirmed_writes::enter(request& r, const routing::step& s) {
                       turns_);
     }
     if (r.is_confirmed()) r.at_end.remove(on_end::tell_write);  // the group reports its connections instead
-    if (was_idle && std::ranges::find(active_, &group) == active_.end()) active_.push_back(&group);
+    activate(s.node);
     is_active_ = true;
     has_enough_ = has_enough_ || group.queued() == enough_to_send;
+}
+
+void confirmed_writes::activate(routing::node_id node) noexcept {
+    const activity before = std::exchange(activity_[node], activity::active);
+    if (before == activity::awaits_replicas) --awaiting_;
+    if (before != activity::active) active_.push_back(groups_[node].get());
+}
+
+void confirmed_writes::wait_has_ended(const connection& on) noexcept {
+    if (on.is_in_side_channel()) activate(on.node());
 }
 
 void confirmed_writes::send_ahead(bool of_all) noexcept {
@@ -155,7 +165,12 @@ bool confirmed_writes::can_step() const noexcept {
 void confirmed_writes::step() noexcept {
     // NOLINTNEXTLINE(modernize-loop-convert): a request may go on to another group
     for (std::size_t i = 0; i < active_.size(); ++i) active_[i]->step();
-    std::erase_if(active_, [](const commit_group* group) { return group->is_idle(); });
+    std::erase_if(active_, [this](const commit_group* group) {
+        if (!group->is_idle() && !group->only_awaits_replicas()) return false;
+        activity_[group->node()] = group->is_idle() ? activity::idle : activity::awaits_replicas;
+        awaiting_ += group->is_idle() ? 0 : 1;
+        return true;
+    });
     for (std::size_t i = own_waits_.size(); i-- != 0;) {
         if (can_ask(own_waits_[i])) own_waits_[i].wait->ask();
         if (!is_over(own_waits_[i])) continue;
@@ -164,7 +179,7 @@ void confirmed_writes::step() noexcept {
         own_waits_.erase(own_waits_.begin() + static_cast<std::ptrdiff_t>(i));
         if (holds && !engine_.closed()) engine_.exclusive().give_back(lease);
     }
-    is_active_ = !active_.empty() || !own_waits_.empty();
+    is_active_ = !active_.empty() || awaiting_ != 0 || !own_waits_.empty();
 }
 
 void confirmed_writes::topology_changed() noexcept {
@@ -173,7 +188,9 @@ void confirmed_writes::topology_changed() noexcept {
 }
 
 void confirmed_writes::close(const error& why) noexcept {
-    for (commit_group* const group : active_) group->close(why);
+    for (const auto& group : groups_) {
+        if (group && !group->is_idle()) group->close(why);
+    }
     for (const own_wait& own : own_waits_) own.wait->lost(why);
     step();
 }
@@ -196,6 +213,7 @@ replica_wait& confirmed_writes::wait_on(connection& c) {
 
 void confirmed_writes::replied(request& write, reply_view reply) noexcept try {
     connection& on = *write.wire.on;
+    if (on.is_in_side_channel()) activate(on.node());
     const wrapped_command::effect effect = effect_of(write, reply);
     if (effect == wrapped_command::effect::not_replicated) return put_off(write);
     if (effect == wrapped_command::effect::none) return confirmed(write, reply);

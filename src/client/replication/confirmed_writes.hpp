@@ -73,6 +73,8 @@ class confirmed_writes final : private replica_wait::owner, private commit_group
     // Whether a command for the node would overtake one in its group that may have the same keys.
     [[nodiscard]] bool is_before(const command_facts& command, routing::node_id node) const noexcept;
     void enter(request& r, const routing::step& s);
+    // From now on, step() looks at the group of the node.
+    void activate(routing::node_id node) noexcept;
     [[nodiscard]] replica_wait& wait_on(connection& c);
     [[nodiscard]] static bool can_ask(const own_wait& own) noexcept;
     [[nodiscard]] static bool is_over(const own_wait& own) noexcept;
@@ -83,13 +85,18 @@ class confirmed_writes final : private replica_wait::owner, private commit_group
     void confirmed(request& write, reply_view reply) noexcept override;
     void not_confirmed(request& write, const error& why, bool may_pass) noexcept override;
     [[nodiscard]] bool has_other_write(const replica_wait& asking, routing::order_key keys) const noexcept override;
+    void wait_has_ended(const connection& on) noexcept override;
     void give_up(request& write, giving_up why) noexcept override;
     [[nodiscard]] std::unique_ptr<replica_wait> make_wait() override;
 
     engine& engine_;
     routing::doubtful_writes doubts_;
     std::vector<std::shared_ptr<commit_group>> groups_;  // by node
-    std::vector<commit_group*> active_;                  // has room for all
+    // The groups that step() looks at; has room for all. Among a thousand, most only await their replicas.
+    std::vector<commit_group*> active_;
+    enum class activity : std::uint8_t { idle, active, awaits_replicas };
+    std::vector<activity> activity_;  // by node
+    std::size_t awaiting_ = 0;        // how many have the last one
     std::vector<own_wait> own_waits_;
     routing::slot_turns entered_;  // the turns of commands in the groups
     routing::later_writes written_;

@@ -150,6 +150,7 @@ void replica_wait::fail_all(const error& why, bool may_pass) noexcept {
 void replica_wait::lost(const error& why) noexcept {
     is_lost_ = true;
     due_ = 0;
+    owner_.wait_has_ended(*on_);
     const bool by_itself = why == errc::connection_lost || context_.closed();
     fail_all(by_itself ? why : base::brief_error(errc::connection_lost, "the connection was closed after its reply"),
              true);
@@ -204,7 +205,7 @@ void replica_wait::send(io::time_point now) {
 
 void replica_wait::answered(reply_view reply) {
     assert(due_ != 0);
-    --due_;
+    if (--due_ == 0) owner_.wait_has_ended(*on_);
     if (has_info_ && due_ != 1) {
         read_offsets(reply);
     } else if (reply.is_error()) {

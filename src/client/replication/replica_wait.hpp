@@ -38,6 +38,8 @@ class replica_wait final : public replica_listener, public request_holder, priva
         /// Whether a write for these keys waits at the same node, and the WAIT of `asking` says nothing about it.
         [[nodiscard]] virtual bool has_other_write(const replica_wait& asking,
                                                    routing::order_key keys) const noexcept = 0;
+        /// The WAIT on this connection has its reply, or the connection is lost.
+        virtual void wait_has_ended(const connection& on) noexcept = 0;
         /// Removes a write that is still kept, and ends it.
         virtual void give_up(request& write, giving_up why) noexcept = 0;
 

@@ -55,36 +55,34 @@ void write_tracker::written_apart(const request& r, connection& on) noexcept {
 
 void write_tracker::carried_by(connection& on) noexcept {
     const std::uint64_t last_started = engine_.counters().commands;
-    forget_ended_carriers();
-    std::erase_if(carriers_, [&on](const carrier& c) { return c.on.is(on); });
+    forget_ended_carriers(on.node());
+    std::erase_if(carriers_[on.node()], [&on](const carrier& c) { return c.on.is(on); });
     ledger_.wrote_apart(on.node(), last_started);
     if (!on.ready()) return ledger_.apart_connection_ended(on.node());
     try {
-        carriers_.push_back({.on = connection_mark{on}, .node = on.node(), .until = last_started});
+        carriers_[on.node()].push_back({.on = connection_mark{on}, .until = last_started});
     } catch (const std::bad_alloc&) {
         ledger_.apart_connection_ended(on.node());
     }
 }
 
 void write_tracker::forget_carriers_before(const request& r, routing::node_id node) noexcept {
-    if (carriers_.empty() || !routing::is_replicated_each_time(r.facts())) return;
-    std::erase_if(carriers_, [&](const carrier& c) { return c.node == node && c.until < r.number(); });
+    if (carriers_[node].empty() || !routing::is_replicated_each_time(r.facts())) return;
+    std::erase_if(carriers_[node], [&](const carrier& c) { return c.until < r.number(); });
 }
 
-void write_tracker::forget_ended_carriers() noexcept {
-    for (const carrier& c : carriers_) {
-        if (!c.on.open()) ledger_.apart_connection_ended(c.node);
-    }
-    std::erase_if(carriers_, [](const carrier& c) { return !c.on.open(); });
+void write_tracker::forget_ended_carriers(routing::node_id node) noexcept {
+    if (std::erase_if(carriers_[node], [](const carrier& c) { return !c.on.open(); }) != 0)
+        ledger_.apart_connection_ended(node);
 }
 
 // A later write on the shared connection may have changed nothing. So each connection that is free is asked.
 bool write_tracker::connections_apart(routing::node_id node, std::vector<std::shared_ptr<connection>>& into) {
-    forget_ended_carriers();
+    reserve(engine_.router().known_nodes());
+    forget_ended_carriers(node);
     const bool is_needed = ledger_.has_writes_apart(node);
     bool has_all = ledger_.can_ask_apart(node);
-    for (const carrier& c : carriers_) {
-        if (c.node != node) continue;
+    for (const carrier& c : carriers_[node]) {
         if (auto on = c.on.open(); on->is_in_side_channel() || engine_.exclusive().is_free(*on)) {
             into.push_back(std::move(on));
         } else if (is_needed) {

@@ -31,7 +31,10 @@ class write_tracker {
     explicit write_tracker(engine& e) noexcept : engine_{e} {}
 
     /// Called before a connection is created.
-    void reserve(std::size_t nodes) { ledger_.reserve(nodes); }
+    void reserve(std::size_t nodes) {
+        ledger_.reserve(nodes);
+        if (carriers_.size() < nodes) carriers_.resize(nodes);
+    }
     /// Whether written() must be called for writes on shared connections, as with tracking::wait. That is so for a
     /// while after a write that ran apart: WAIT counts for it only after a write on the shared connection.
     [[nodiscard]] bool awaits_write() const noexcept;
@@ -65,19 +68,18 @@ class write_tracker {
     // An exclusive connection with writes that ran apart.
     struct carrier {
         connection_mark on;
-        routing::node_id node;
         std::uint64_t until;  // commands up to this number may have run before its last write
     };
 
     void written_apart(const request& r, connection& on) noexcept;
     // A replica that has this write has those that were answered before its start.
     void forget_carriers_before(const request& r, routing::node_id node) noexcept;
-    void forget_ended_carriers() noexcept;
+    void forget_ended_carriers(routing::node_id node) noexcept;
     void assume_writes(const connection& shared) noexcept;
 
     engine& engine_;
     routing::wait_ledger ledger_;
-    std::vector<carrier> carriers_;
+    std::vector<std::vector<carrier>> carriers_;  // by node
     // The thread of a synchronous client that has started the last write on an exclusive connection, if that is known.
     io::thread_id exclusive_writer_{};
     std::uint64_t awaits_until_ = 0;  // the number of a command

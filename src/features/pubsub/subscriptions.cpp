@@ -143,6 +143,12 @@ void subscriptions::begin_anew() noexcept {
     look_at_all_ = true;
 }
 
+auto subscriptions::unsettled_link(routing::node_id node) -> link& {
+    link& l = links_[node];
+    unsettled_.insert(node);
+    return l;
+}
+
 void subscriptions::mark_waiting(link& l) {
     for (const item_id id : std::exchange(l.waiting, {})) mark(id);
 }
@@ -150,7 +156,7 @@ void subscriptions::mark_waiting(link& l) {
 // --- events ----------------------------------------------------------------------------------------------------------
 
 void subscriptions::drop_place(item_id id, routing::node_id node) {
-    links_[node].places -= std::erase_if(items_[id].places, [=](const place& p) { return p.node == node; });
+    unsettled_link(node).places -= std::erase_if(items_[id].places, [=](const place& p) { return p.node == node; });
     mark(id);
 }
 
@@ -166,15 +172,16 @@ void subscriptions::lose(item_id id, time_point sure) {
 }
 
 void subscriptions::link_ready(routing::node_id node, time_point now) {
-    link& l = links_[node];
+    link& l = unsettled_link(node);
     l.is = link::state::ready;
     l.bad = l.is_reported = false;
-    l.sure = l.ready_at = l.unused_since = now;
+    l.sure = l.ready_at = now;
+    l.unused_since.reset();
     mark_waiting(l);
 }
 
 void subscriptions::link_lost(routing::node_id node, bool alive, time_point now) {
-    link& l = links_[node];
+    link& l = unsettled_link(node);
     l.is = link::state::closed;
     l.said.clear();
     ++l.failures;
@@ -319,7 +326,8 @@ void subscriptions::settle(routing::router& routes, time_point now) {
         mark(retries_.begin()->second);
         retries_.erase(retries_.begin());
     }
-    for (auto& [node, l] : links_) {
+    for (const routing::node_id node : unsettled_) {
+        link& l = links_.at(node);
         if (std::exchange(l.lost, false)) pace(l, routes.random(), now);
         if (l.is == link::state::closed && l.retry_at <= now) mark_waiting(l);
     }
@@ -496,7 +504,7 @@ void subscriptions::ask(item_id id, routing::node_id node, time_point now) {
         say(id, node, true);
         return;
     }
-    l.waiting.insert(id);
+    unsettled_link(node).waiting.insert(id);
 }
 
 // Opens it if that is due. True: it is ready.
@@ -586,18 +594,24 @@ void subscriptions::forget(item_id id) {
     free_.push_back(id);
 }
 
+// A link that is being opened becomes unsettled again when that ends.
 void subscriptions::close_unused(time_point now) {
-    for (auto& [node, l] : links_) {
-        if (l.is != link::state::ready) continue;
-        if (l.places != 0 || !l.said.empty()) {
+    for (auto next = unsettled_.begin(); next != unsettled_.end();) {
+        link& l = links_.at(*next);
+        if (l.is != link::state::ready || l.places != 0 || !l.said.empty()) {
+            l.unused_since.reset();
+        } else if (!l.unused_since) {
             l.unused_since = now;
-        } else if (now - l.unused_since >= linger) {
+        } else if (now - *l.unused_since >= linger) {
             l.is = link::state::closed;
             l.failures = 0;
             l.delay = {};
             l.retry_at = {};
-            steps_.push_back({.what = step::act::close, .node = node});
+            steps_.push_back({.what = step::act::close, .node = *next});
         }
+        const bool stays =
+            l.is == link::state::ready ? l.places == 0 : l.is == link::state::closed && !l.waiting.empty();
+        next = stays ? std::next(next) : unsettled_.erase(next);
     }
 }
 
@@ -607,9 +621,11 @@ auto subscriptions::due() const -> std::optional<time_point> {
     if (look_at_all_ || has_new_topology_ || is_behind_) note({});
     if (!retries_.empty()) note(retries_.begin()->first);
     if (watches_topology()) note(check_at_);
-    for (const auto& [node, l] : links_) {
+    for (const routing::node_id node : unsettled_) {
+        const link& l = links_.at(node);
         if (l.is == link::state::closed && !l.waiting.empty()) note(l.retry_at);
-        if (l.is == link::state::ready && l.places == 0 && l.said.empty()) note(l.unused_since + linger);
+        if (l.is == link::state::ready && l.places == 0 && l.said.empty())
+            note(l.unused_since.value_or(time_point{}) + linger);
     }
     return soonest;
 }
@@ -630,8 +646,8 @@ bool subscriptions::needs(routing::node_id node) const noexcept {
 }
 
 bool subscriptions::waits_for_link() const noexcept {
-    return std::any_of(links_.begin(), links_.end(), [this](const auto& known) {
-        const link& l = known.second;
+    return std::ranges::any_of(unsettled_, [this](routing::node_id node) {
+        const link& l = links_.at(node);
         return l.is == link::state::closed &&
                std::any_of(l.waiting.begin(), l.waiting.end(), [this](item_id id) { return items_[id].wanted(); });
     });

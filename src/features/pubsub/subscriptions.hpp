@@ -229,7 +229,7 @@ class subscriptions {
         time_point sure{};
         time_point ready_at{};
         time_point retry_at{};
-        time_point unused_since{};
+        std::optional<time_point> unused_since = {};
         std::size_t places = 0;
         std::set<item_id> waiting = {};  // for the link to become ready
         subscription_dialogue said = {};
@@ -269,6 +269,8 @@ class subscriptions {
     [[nodiscard]] bool needs_all_primaries(channel_kind kind, std::string_view name) const noexcept;
     void mark(item_id id) noexcept;
     void mark_waiting(link& l);
+    // For a change after which the link may have to be opened or closed.
+    link& unsettled_link(routing::node_id node);
     void pace(link& l, base::random& dice, time_point now) noexcept;
     [[nodiscard]] bool watches_topology() const noexcept { return wishes_ != 0 && adoptions_ != 0; }
     void watch_topology(routing::router& routes, time_point now);
@@ -311,6 +313,7 @@ class subscriptions {
     std::vector<item_id> free_;
     names ids_[3];  // by kind
     std::map<routing::node_id, link> links_;
+    std::set<routing::node_id> unsettled_;  // the links that settle() looks at; the others are in use, or not wanted
     channels_of_slots by_slots_;
     std::set<item_id> at_all_primaries_;  // items that are or were wanted from them
     std::deque<item_id> marked_;

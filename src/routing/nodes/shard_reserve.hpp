@@ -2,8 +2,8 @@
 // of shards that hang leave room for the others, and shards that are equally busy can still use the whole limit.
 //
 //   shard_reserve reserve{limit, shards};
-//   for (each other shard) reserve.keep_for(what it has);
-//   if (reserve.takes(of_client + 1, of_shard + 1)) ...
+//   for (each other shard) kept += reserve.kept_for(what it has);
+//   if (reserve.takes(of_client + 1, of_shard + 1, kept)) ...
 #pragma once
 
 #include <algorithm>
@@ -21,16 +21,17 @@ class shard_reserve {
         : limit_{limit}, share_{std::max<std::size_t>(of(limit) / shards, 1)} {}
 
     /// @param held  what another shard has in progress
-    constexpr void keep_for(std::size_t held) noexcept { kept_ += share_ - std::min(held, share_); }
+    [[nodiscard]] constexpr std::size_t kept_for(std::size_t held) const noexcept {
+        return share_ - std::min(held, share_);
+    }
     /// Whether a shard may have so much, and the client with it.
-    [[nodiscard]] constexpr bool takes(std::size_t of_client, std::size_t of_shard) const noexcept {
-        return of_shard <= share_ || of_client <= limit_ - std::min(kept_, of(limit_));
+    [[nodiscard]] constexpr bool takes(std::size_t of_client, std::size_t of_shard, std::size_t kept) const noexcept {
+        return of_shard <= share_ || of_client <= limit_ - std::min(kept, of(limit_));
     }
 
   private:
     std::size_t limit_;
     std::size_t share_;
-    std::size_t kept_ = 0;
 };
 
 }  // namespace valkeyxx::routing

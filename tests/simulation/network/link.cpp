@@ -158,6 +158,11 @@ void link::send(pipe& p, std::string_view bytes) {
     if (bytes.empty()) return;
     p.wire.append(bytes);
     std::size_t left = bytes.size();
+    for (; &p == &down_ && net_.time_per_packet != duration{} && left > network::packet_size;
+         left -= network::packet_size) {
+        p.last = std::max(p.last, net_.next_packet());
+        segment(p, network::packet_size);
+    }
     dice& random = net_.random();
     switch (net_.how().split) {
         case segments::whole:

@@ -68,6 +68,14 @@ class network {
     /// Ends connections that are dead without the client's knowledge.
     void tell_of_dead_links();
 
+    /// If not 0, long replies share one way to the clients, and each of their packets takes so long on it.
+    duration time_per_packet{};
+    /// When the next packet of such a reply has passed.
+    time_point next_packet() noexcept {
+        return busy_until_ = std::max(busy_until_, scheduler::now()) + time_per_packet;
+    }
+    static constexpr std::size_t packet_size = 1500;
+
     /// If set, it is told of each attempt to connect to a listener, whatever becomes of it.
     std::function<void(const listener&)> on_dial;
     /// If set, it is called for each connection that is made.
@@ -85,6 +93,7 @@ class network {
     std::vector<std::weak_ptr<link>> links_;
     std::size_t prune_above_ = 64;  // the size of links_ at which those that are gone are removed
     std::uint64_t links_made_ = 0;
+    time_point busy_until_{};
     fingerprint observed_;
 };
 

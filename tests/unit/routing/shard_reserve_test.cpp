@@ -18,11 +18,12 @@ struct hung_shards {
 
     [[nodiscard]] std::size_t total() const { return std::accumulate(held.begin(), held.end(), std::size_t{0}); }
     bool offer(std::size_t to) {
-        shard_reserve reserve{limit, held.size()};
+        const shard_reserve reserve{limit, held.size()};
+        std::size_t kept = 0;
         for (std::size_t other = 0; other < held.size(); ++other) {
-            if (other != to) reserve.keep_for(held[other]);
+            if (other != to) kept += reserve.kept_for(held[other]);
         }
-        const bool takes = total() < limit && reserve.takes(total() + 1, held[to] + 1);
+        const bool takes = total() < limit && reserve.takes(total() + 1, held[to] + 1, kept);
         held[to] += takes ? 1 : 0;
         return takes;
     }

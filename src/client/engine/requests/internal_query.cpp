@@ -28,8 +28,19 @@ void internal_query::tell(const result<reply_view>& answer) noexcept {
     telling_ = false;
 }
 
+// The reply would arrive in any case, and the same question to another node would only slow it down.
+void internal_query::on_due(io::time_point now) noexcept {
+    constexpr std::chrono::seconds more_time{1};
+    const bool is_next = where() == place::in_flight && wire.on->oldest() == position;
+    const std::size_t before = std::exchange(arrived_, is_next ? wire.on->arrived_of_answer() : 0);
+    if (arrived_ < before + protocol::liveness::least_part_in_doubt) return owner().expire(*this);
+    set_deadline(now + more_time);
+    owner().timers().add(*this, deadline());
+}
+
 void internal_query::ask(io::time_point deadline) noexcept {
     under_way_ = true;
+    arrived_ = 0;
     prepare(owner());
     set_command(what_.bytes, {.info = what_.info});
     if (what_.has_own_connection) set_lease_reason(routing::lease_reason::probe);

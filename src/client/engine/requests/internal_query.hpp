@@ -27,7 +27,7 @@ class internal_query final : public request {
         pin(whom, reading);
     }
 
-    /// Requires !under_way().
+    /// The deadline is postponed as long as the reply is arriving. Requires !under_way().
     void ask(io::time_point deadline) noexcept;
     /// The same with another command.
     void ask(routing::query what, io::time_point deadline) noexcept {
@@ -45,10 +45,12 @@ class internal_query final : public request {
 
   private:
     void tell(const result<reply_view>& answer) noexcept;
+    void on_due(io::time_point now) noexcept override;
 
     routing::query what_;
     handler tell_;
     routing::node_id node_;
+    std::size_t arrived_ = 0;  // of its reply, at the last deadline
     bool under_way_ = false;
     bool telling_ = false;
     bool awaited_ = false;  // see request_dispatcher::expect_answer()

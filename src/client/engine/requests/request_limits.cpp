@@ -10,6 +10,35 @@
 
 namespace valkeyxx::clients {
 
+request_limits::request_limits(engine& e, admission& of_client) noexcept
+    : engine_{e}, admission_{of_client}, large_{e.settings()} {}
+
+bool request_limits::is_answering(routing::node_id node) const noexcept {
+    if (node == routing::no_node) return !engine_.router().ready();
+    const connection* const c = engine_.nodes().shared_connection(node);
+    const side_channel* const side = engine_.nodes().side_channel_to(node);
+    return !engine_.router().status(node).is_probed() && (c == nullptr || !c->suspected()) &&
+           (side == nullptr || (!side->is_silent() && !side->is_stalled()));
+}
+
+bool request_limits::may_wait_behind_large(const command_facts& first, call_size call) const noexcept {
+    const config& limits = engine_.settings();
+    const call_size used{admission_.commands() + waiting(), admission_.bytes() + admission_.waiting_bytes()};
+    const bool has_shard = first.route == key_route::slot || engine_.one_shard();
+    return large_.leave_room_for(call, used, {limits.max_in_flight, limits.max_bytes_in_flight}) &&
+           (!has_shard || is_answering(engine_.router().primary(first.slot)));
+}
+
+bool request_limits::may_wait_behind_large(const request& r, const connection& c) const noexcept {
+    const config& limits = engine_.settings();
+    const amount own = held_by(c.node());
+    const call_size used{own.commands + own.sharing + c.limit().waiting().size(),
+                         own.bytes + c.limit().waiting_bytes()};
+    return !r.has_caller() && is_answering(c.node()) &&
+           large_.leave_room_for({1, r.wire_size()}, used,
+                                 {limits.max_in_flight_per_shard, limits.max_bytes_in_flight_per_shard});
+}
+
 bool request_limits::admits(request& r) {
     const bool is_paused = admission_.is_paused();
     const bool may_wait = engine_.settings().when_full == full_policy::wait || r.room.waits ||
@@ -18,7 +47,8 @@ bool request_limits::admits(request& r) {
     if (waits && r.is_part()) return true;  // the whole command is admitted and waits for its parts
     if (!engine_.closed() && !is_paused && admission_.waiting().empty() && admission_.takes(r.wire_size())) return true;
     r.room.counted = false;
-    if (!waits) {
+    // A pipeline is accepted or refused as a whole.
+    if (!waits && (engine_.closed() || r.has_caller() || !may_wait_behind_large(r.facts(), {1, r.wire_size()}))) {
         const bool is_full = !engine_.closed();
         engine_.refuse_as_is(
             r, is_full ? error{{.code = errc::queue_full, .text = load(), .command = r.name()}} : engine_.end_reason());
@@ -93,8 +123,8 @@ void request_limits::reserve_sharing() {
 bool request_limits::shard_admits(request& r, connection& c) {
     if (c.limit().waiting().empty() && shard_takes(c, r)) return true;
     // A shard that answers will soon have room again.
-    const bool waits =
-        engine_.settings().when_full == full_policy::wait || (r.room.waits && !c.suspected() && !is_stalled(r, c));
+    const bool waits = engine_.settings().when_full == full_policy::wait ||
+                       (r.room.waits ? !c.suspected() && !is_stalled(r, c) : may_wait_behind_large(r, c));
     if (waits && !engine_.closed()) {
         wait_for_room(r, c);
     } else {
@@ -120,7 +150,7 @@ void request_limits::wait_for_room(request& r, connection& c) {
     r.move_to(for_shards_);
     r.waited.reason = wait_reason::room;
     c.limit().enqueue(r);
-    if (std::find(full_.begin(), full_.end(), &c) == full_.end()) full_.push_back(&c);
+    if (c.limit().waiting().size() == 1 && std::ranges::count(full_, &c) == 0) full_.push_back(&c);
 }
 
 bool request_limits::waits_behind_others(request& r) {
@@ -171,24 +201,29 @@ bool request_limits::shard_takes(const connection& c, const request& r) const no
             leaves_room_for_others(c, r));
 }
 
+// The sum over all shards is exact for up to 16 of them. In a larger cluster it serves for several decisions, so that
+// a decision takes the same time on average.
 bool request_limits::leaves_room_for_others(const connection& c, const request& r) const noexcept {
     const amount more = r.room.counted ? amount{0, 0} : amount{1, r.wire_size()};
     if (!admission_.needs_reserve(more.commands, more.bytes)) return true;
-    const routing::router& router = engine_.router();
-    std::size_t shards = 1;
-    for (routing::node_id node = 0; node < router.known_nodes(); ++node)
-        shards += node != c.node() && router.is_primary(node) ? 1 : 0;
-    routing::shard_reserve commands{engine_.settings().max_in_flight, shards};
-    routing::shard_reserve bytes{engine_.settings().max_bytes_in_flight, shards};
-    for (routing::node_id node = 0; node < router.known_nodes(); ++node) {
-        if (node == c.node() || !router.is_primary(node)) continue;
-        const amount other = held_by(node);
-        commands.keep_for(other.commands);
-        bytes.keep_for(other.bytes);
+    const auto primaries = engine_.router().heads();
+    const std::size_t shards = primaries.size() + (engine_.router().is_primary(c.node()) ? 0 : 1);
+    const routing::shard_reserve commands{engine_.settings().max_in_flight, shards};
+    const routing::shard_reserve bytes{engine_.settings().max_bytes_in_flight, shards};
+    if (kept_lasts_ == 0) {
+        kept_ = {};
+        kept_lasts_ = (shards + 15) / 16;
+        for (const routing::node_id node : primaries) {
+            const amount other = held_by(node);
+            kept_.commands += commands.kept_for(other.commands);
+            kept_.bytes += bytes.kept_for(other.bytes);
+        }
     }
+    --kept_lasts_;
     const amount own = held_by(c.node());
-    return commands.takes(admission_.commands() + more.commands, own.commands + 1) &&
-           bytes.takes(admission_.bytes() + more.bytes, own.bytes + r.wire_size());
+    return commands.takes(admission_.commands() + more.commands, own.commands + 1, kept_.commands) &&
+           bytes.takes(admission_.bytes() + more.bytes, own.bytes + r.wire_size(),
+                       kept_.bytes - std::min(kept_.bytes, bytes.kept_for(own.bytes)));
 }
 
 bool request_limits::shard_queue_moves(connection& c) const noexcept {

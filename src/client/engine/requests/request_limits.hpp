@@ -10,12 +10,13 @@
 
 #include "client/connection/admission.hpp"
 #include "client/connection/request.hpp"
+#include "client/engine/requests/large_calls.hpp"
 
 namespace valkeyxx::clients {
 
 class request_limits {
   public:
-    request_limits(engine& e, admission& of_client) noexcept : engine_{e}, admission_{of_client} {}
+    request_limits(engine& e, admission& of_client) noexcept;
 
     /// Whether so many commands, of `bytes` bytes together, may start at once.
     [[nodiscard]] bool has_room(std::size_t commands, std::size_t bytes) const noexcept {
@@ -29,6 +30,11 @@ class request_limits {
     [[nodiscard]] bool is_nearly_full() const noexcept { return admission_.needs_reserve(0, 0); }
     /// Whether the client has so much in progress that one shard may be near its limits.
     [[nodiscard]] bool may_fill_a_shard() const noexcept;
+    [[nodiscard]] large_calls& large() noexcept { return large_; }
+    /// For a call for which the client has no room: whether it waits, since only large calls have taken that room.
+    /// @param first  its first command
+    [[nodiscard]] bool may_wait_behind_large(const command_facts& first, call_size call) const noexcept;
+
     /// For a request for which the client may have no room. False: it has failed, or waits.
     [[nodiscard]] bool admits(request& r);
     /// From now on the request counts towards the limits of the client.
@@ -105,6 +111,8 @@ class request_limits {
     [[nodiscard]] std::string load_of(const connection& c) const;
     // Whether it is a confirmed write, and others wait for the replicas of that node in vain.
     [[nodiscard]] bool is_stalled(const request& r, const connection& c) const noexcept;
+    [[nodiscard]] bool is_answering(routing::node_id node) const noexcept;
+    [[nodiscard]] bool may_wait_behind_large(const request& r, const connection& c) const noexcept;
     void wait_for_room(request& r, connection& c);
     struct amount {
         std::size_t commands;
@@ -121,11 +129,15 @@ class request_limits {
 
     engine& engine_;
     admission& admission_;
+    large_calls large_;
     client_queue for_client_{admission_};
     shard_queues for_shards_;
     std::vector<std::size_t> sharing_;  // by node: see count_sharing()
-    std::vector<connection*> full_;     // connections whose shard has requests that wait for room
-    admission::queue of_parent_;        // in a forked child; neither used nor destroyed
+    // What the reserve keeps for all shards, and for how many more decisions that counts: see leaves_room_for_others().
+    mutable call_size kept_;
+    mutable std::size_t kept_lasts_ = 0;
+    std::vector<connection*> full_;  // connections whose shard has requests that wait for room
+    admission::queue of_parent_;     // in a forked child; neither used nor destroyed
 };
 
 }  // namespace valkeyxx::clients

@@ -154,11 +154,27 @@ void known_topology::hold_later_calls(routing::node_id from, const routing::slot
     }
 }
 
-void known_topology::changed() {
+void known_topology::report() {
+    timer_queue::remove(*this);
+    if (engine_.closed()) return;
+    engine_.report().topology_changed(current());
+    reported_at_ = io::clock::now();
+}
+
+// A report takes about 5 microseconds for each node. When a zone fails, a third of all shards have a promotion.
+void known_topology::report_soon() {
+    constexpr std::size_t few_shards = 32;
+    constexpr std::chrono::milliseconds between_reports{100};
+    if (engine_.router().heads().size() <= few_shards || io::clock::now() >= reported_at_ + between_reports)
+        return report();
+    if (!scheduled()) engine_.timers().add(*this, reported_at_ + between_reports);
+}
+
+void known_topology::follow_change(bool reports_now) {
     edited(true);
     note_departures();
     why_no_map_.reset();
-    if (engine_.report().active() && updater_->reports_topology()) engine_.report().topology_changed(current());
+    if (engine_.report().active() && updater_->reports_topology()) reports_now ? report() : report_soon();
     leave_former_nodes();
     engine_.nodes().close_unneeded();
     engine_.exclusive().close_unneeded();
@@ -194,7 +210,7 @@ void known_topology::promoted(routing::node_id replica) {
     }
     if (!engine_.router().promoted(replica)) return;
     updater_->patched(io::clock::now(), replica);
-    changed();
+    follow_change(false);
     for (std::uint16_t slot = 0; slot < slot_count; ++slot) {
         if (engine_.router().primary(slot) != replica) continue;
         updater_->slot_moved(slot);
@@ -209,7 +225,7 @@ void known_topology::heard_of_move(std::uint16_t slot, const endpoint& to) {
     const bool failover = engine_.router().is_replica(node);
     engine_.router().moved(slot, node);
     if (failover) {
-        changed();
+        follow_change(false);
     } else {
         edited();
         note_departures();

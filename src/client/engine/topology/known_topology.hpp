@@ -14,7 +14,7 @@
 
 namespace valkeyxx::clients {
 
-class known_topology {
+class known_topology final : private timed {
   public:
     known_topology(engine& e, const detail::server_kind& servers);
 
@@ -51,7 +51,7 @@ class known_topology {
     /// Such a refresh has had no result. @param may_pass  a later one may succeed
     void refresh_failed(io::time_point asked, const error& why, bool may_pass) noexcept;
     /// The router has a new topology.
-    void changed();
+    void changed() { follow_change(true); }
     /// Something in the router's topology was edited: discards the copy for users, and tells the features.
     void edited(bool is_new = false);
     /// Slots may have left their nodes with that edit.
@@ -68,6 +68,12 @@ class known_topology {
 
   private:
     [[nodiscard]] shard_map map_of_seeds() const;
+    // @param reports_now  otherwise the observer may hear of it together with the next changes
+    void follow_change(bool reports_now);
+    void report();
+    // The same, unless the last report was a moment ago.
+    void report_soon();
+    void on_due(io::time_point /*now*/) override { report(); }
     void leave_former_nodes();
     void hold_later_calls(routing::node_id from, const routing::slot_set& slots);
 
@@ -79,6 +85,7 @@ class known_topology {
     std::optional<error> why_no_map_;
     std::optional<error> failure_;  // of the last refresh
     bool failure_may_pass_ = false;
+    io::time_point reported_at_{};
 };
 
 }  // namespace valkeyxx::clients
