@@ -48,6 +48,7 @@ config with_sentinel_access(config settings) {
     if (settings.sentinel_tls) settings.tls = *settings.sentinel_tls;
     if (settings.sentinel_connect_timeout.count() != 0) settings.connect_timeout = settings.sentinel_connect_timeout;
     settings.database = 0;
+    settings.confirmed_by = 0;  // sentinels have no WAIT
     settings.on_connect.clear();
     return settings;
 }

@@ -18,6 +18,7 @@ namespace {
 config of_sentinels(config settings) {
     settings.reads = read_from::primary;
     settings.read_own_writes = false;
+    settings.confirmed_by = 0;
     settings.service.clear();
     settings.shared_sentinels.reset();
     settings.cache = {};  // a shared one belongs to the clients of the service

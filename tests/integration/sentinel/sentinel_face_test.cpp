@@ -88,6 +88,12 @@ TEST(sentinel_face, finds_nodes_for_asynchronous_callers) {
     loop.stop();
 }
 
+TEST(sentinel_face, waits_for_replicas_only_at_the_servers) {
+    sentinel watch{three().url() + "?confirmed_by=2"};
+    EXPECT_EQ(watch.find_replicas().size(), 2U);
+    EXPECT_EQ(watch.primary().confirmed_by(), 2);
+}
+
 TEST(sentinel_face, has_time_limits_of_its_own) {
     fake_server silent{fake_server::script{{}}};
     config c{.seeds = {{"127.0.0.1", silent.port()}}, .service = "mymaster"};
