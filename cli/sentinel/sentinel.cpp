@@ -21,6 +21,7 @@
 #include "cli/observation/observation.hpp"
 #include "cli/output/show.hpp"
 #include "cli/output/text.hpp"
+#include "cli/sentinel/heir_check.hpp"
 
 namespace valkeyxx::cli {
 
@@ -30,6 +31,7 @@ using namespace std::chrono_literals;
 using clock = std::chrono::steady_clock;
 
 constexpr auto longest_failover = 60s;
+constexpr std::chrono::milliseconds longest_heir_check = 5s;
 
 // One line: "primary 10.0.0.1:6379, replicas 10.0.0.2:6379 10.0.0.3:6379".
 std::string line_of(const shard_map& map, bool json) {
@@ -124,6 +126,7 @@ sentinel::sentinel(CLI::App& program)
     failover_ = app_.add_subcommand("failover", "Start a failover, and print the address of the new primary");
     failover_->add_flag("--coordinated", coordinated_,
                         "Let the primary pause writes until a replica has them all (Valkey 9)");
+    failover_->add_flag("--force", force_, "Start it even if a replica that has never synchronized may be promoted");
     for (auto* one : {primary_, replicas_, watch_, failover_}) {
         connection_.add_host(*one);
         one->fallthrough();
@@ -191,9 +194,11 @@ int sentinel::failover() const {
     valkeyxx::sentinel sentinels{how};
     const auto old = sentinels.find_primary().text();
     const auto heir = std::make_shared<heir_watch>(old);
-    how.watcher = both(how.watcher, heir);
-    async_client follower{how};  // learns of the new primary on a thread of its own
+    auto watched = how;
+    watched.watcher = both(how.watcher, heir);
+    async_client follower{watched};  // learns of the new primary on a thread of its own
     follower.try_execute(raw("ECHO", "there"), [](const result<value>& /*whatever it says*/) {});
+    if (!force_) heirs::require_synced_heir(sentinels, how, std::min(longest_heir_check, limit.left() / 4));
     auto start =
         coordinated_ ? commands::sentinel_failover_coordinated(how.service) : commands::sentinel_failover(how.service);
     if (connection_.has_deadline()) start = std::move(start).within(limit.left());

@@ -37,6 +37,7 @@ class sentinel {
     CLI::App* failover_ = nullptr;
     bool json_ = false;
     bool coordinated_ = false;
+    bool force_ = false;
 };
 
 }  // namespace valkeyxx::cli

@@ -1,0 +1,46 @@
+#include "cli/sentinel/heir_check.hpp"
+
+#include <future>
+#include <stdexcept>
+#include <vector>
+
+#include "cli/connection/node_link.hpp"
+#include "cli/connection/time_limit.hpp"
+#include "cli/sentinel/unsynced_heir.hpp"
+
+namespace valkeyxx::cli::heirs {
+
+namespace {
+
+void ask_replicas(std::vector<candidate>& candidates, config settings, const time_limit& limit) {
+    settings.database = 0;
+    std::vector<std::future<void>> asked;
+    asked.reserve(candidates.size());
+    for (candidate& one : candidates) {
+        asked.push_back(std::async(std::launch::async, [&settings, &limit, &one] {
+            const auto info = node_link{settings, one.address}.run(raw("INFO", "replication").within(limit.left()));
+            if (info) read_own_standing(info->text(), one);
+        }));
+    }
+    for (auto& one : asked) one.get();
+}
+
+}  // namespace
+
+void require_synced_heir(valkeyxx::sentinel& sentinels, const config& settings, std::chrono::milliseconds limit) {
+    const time_limit time{limit};
+    const auto service = sentinels.try_execute(raw("SENTINEL", "MASTER", settings.service).within(time.left()));
+    const auto replicas = sentinels.try_execute(raw("SENTINEL", "REPLICAS", settings.service).within(time.left()));
+    if (!replicas) return;
+    auto candidates =
+        read_candidates(service ? service->view() : reply_view{}, replicas->view(), settings.seeds.front());
+    ask_replicas(candidates, settings, time);
+    if (const candidate* heir = unsynced_heir(candidates)) {
+        throw std::runtime_error{
+            "no failover was started: the sentinel may promote " + heir->address.text() +
+            ", which has never synchronized with the primary, so all data that it lacks would be deleted. Wait until "
+            "its INFO has master_link_status:up (valkeyxx doctor says what prevents that), or use --force"};
+    }
+}
+
+}  // namespace valkeyxx::cli::heirs

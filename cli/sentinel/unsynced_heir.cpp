@@ -1,0 +1,72 @@
+#include "cli/sentinel/unsynced_heir.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+
+#include "cli/connection/server_replies.hpp"
+
+namespace valkeyxx::cli::heirs {
+
+namespace {
+
+std::int64_t number_in(reply_view map, std::string_view name) {
+    const auto text = map_field(map, name).text();
+    std::int64_t number = 0;
+    std::from_chars(text.data(), text.data() + text.size(), number);
+    return number;
+}
+
+standing newest(const candidate& one) {
+    return one.own.value_or(one.listed);
+}
+
+bool beats(const standing& one, const standing& other) {
+    if (one.priority == 0 || other.priority == 0) return other.priority == 0;
+    return one.priority == other.priority ? one.offset > other.offset : one.priority < other.priority;
+}
+
+bool surely_beats(const candidate& one, const candidate& other) {
+    return std::ranges::all_of(std::vector{one.listed, newest(one)}, [&other](const standing& its) {
+        return beats(its, other.listed) && beats(its, newest(other));
+    });
+}
+
+}  // namespace
+
+std::vector<candidate> read_candidates(reply_view service, reply_view replicas, const endpoint& by) {
+    std::vector<candidate> all;
+    if (read_sentinel_entry(service, node_role::primary, by).has_flag("failover_in_progress")) return all;
+    const std::int64_t down_after = number_in(service, "down-after-milliseconds");
+    for (const reply_view entry : replicas) {
+        const listed_node line = read_sentinel_entry(entry, node_role::replica, by);
+        const std::int64_t unlinked_for = number_in(entry, "master-link-down-time");
+        if (line.has_flag("s_down") || line.has_flag("disconnected") || line.address.host.empty()) continue;
+        if (down_after > 0 && unlinked_for / 10 > down_after) continue;
+        all.push_back({.address = line.address,
+                       .listed = {.priority = number_in(entry, "slave-priority"),
+                                  .offset = number_in(entry, "slave-repl-offset"),
+                                  .is_unsynced = unlinked_for < 0}});
+    }
+    return all;
+}
+
+void read_own_standing(std::string_view info, candidate& replica) {
+    const auto role = info_field(info, "role");
+    if (role.empty()) return;
+    // A server that has started as a primary tells neither number, and the sentinel keeps those that it had.
+    replica.own = {.priority = info_number(info, "slave_priority").value_or(replica.listed.priority),
+                   .offset = info_number(info, "slave_repl_offset").value_or(replica.listed.offset),
+                   .is_unsynced = role == "master" || info_number(info, "master_link_down_since_seconds") == -1};
+}
+
+const candidate* unsynced_heir(std::span<const candidate> candidates) {
+    const auto found = std::ranges::find_if(candidates, [candidates](const candidate& one) {
+        const bool is_barred = one.listed.priority == 0 && newest(one).priority == 0;
+        return newest(one).is_unsynced && !is_barred &&
+               std::ranges::none_of(candidates, [&one](const candidate& other) { return surely_beats(other, one); });
+    });
+    return found == candidates.end() ? nullptr : &*found;
+}
+
+}  // namespace valkeyxx::cli::heirs

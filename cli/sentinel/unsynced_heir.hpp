@@ -1,0 +1,40 @@
+// Whether a sentinel would promote a replica that has never synchronized with its primary. No I/O.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <valkeyxx/config.hpp>
+#include <valkeyxx/value.hpp>
+
+namespace valkeyxx::cli::heirs {
+
+/// What a sentinel compares. It takes the lowest priority, and then the highest offset.
+struct standing {
+    std::int64_t priority = 0;  ///< 0: it is never promoted
+    std::int64_t offset = 0;
+    bool is_unsynced = false;  ///< since its start, or since it was a primary
+};
+
+struct candidate {
+    endpoint address{};
+    standing listed{};              ///< by the sentinel, whose news can be ten seconds old
+    std::optional<standing> own{};  ///< nullopt: it has not told
+};
+
+/// The replicas that the sentinel can reach, and whose data is not too old for it. None during a failover.
+/// @param service, replicas  the replies to SENTINEL MASTER and SENTINEL REPLICAS
+/// @param by                 the address of a sentinel
+std::vector<candidate> read_candidates(reply_view service, reply_view replicas, const endpoint& by);
+/// Adds the reply to INFO REPLICATION.
+void read_own_standing(std::string_view info, candidate& replica);
+
+/// The sentinel may get newer news before it chooses. So this is a replica that has never synchronized, and that no
+/// other one beats by both the old and the new news; nullptr if there is none.
+const candidate* unsynced_heir(std::span<const candidate> candidates);
+
+}  // namespace valkeyxx::cli::heirs

@@ -1,0 +1,106 @@
+// valkeyxx sentinel failover while a replica has never synchronized.
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <filesystem>
+#include <string>
+
+#include "integration/fixtures/processes/cli_program.hpp"
+#include "support/features.hpp"
+#include "testing/servers/sentinel_set.hpp"
+
+#include <valkeyxx/testing/poll.hpp>
+
+namespace valkeyxx::testing::cli_sentinel_heir_test {
+
+namespace {
+
+// Server 1 has restarted without data, and its primary does not let it synchronize.
+struct service : sentinel_set {
+    std::string login;  ///< for the servers, as in a URL
+
+    explicit service(int replicas)
+        : sentinel_set{{.sentinels = 1, .replicas = replicas, .down_after = std::chrono::minutes{3}}} {
+        wait();
+        auto primary = server(0).admin();
+        primary({"SET", "key", "value"});
+        poll_until("the copies", [&] {
+            return primary({"WAIT", std::to_string(replicas), "100"}) == std::to_string(replicas);
+        });
+        primary({"ACL", "SETUSER", "default", "-psync", "-sync"});
+        server(1).kill9();
+        std::filesystem::remove(server(1).folder() + "/dump.rdb");
+        server(1).restart();
+    }
+
+    void await_news() {
+        poll_until("the sentinel to see the restart", [this] {
+            const auto news = sentinel(0).admin()({"SENTINEL", "REPLICAS", name()});
+            return news.find("master-link-down-time -") != std::string::npos &&
+                   news.find("disconnected") == std::string::npos;
+        });
+    }
+    program_result fail_over(const arguments& options = {}) {
+        const auto url = "valkey+sentinel://" + login + sentinel(0).address() + "/" + name() + "?confirmed_by=1";
+        arguments words{"sentinel", "failover"};
+        words.insert(words.end(), options.begin(), options.end());
+        program_result done;
+        poll_until("a failover that is not refused for want of recent news", [&] {
+            done = cli(words, stdout_is::pipe, {"VALKEY_URL=" + url});
+            return done.err.find("NOGOODSLAVE") == std::string::npos;
+        });
+        return done;
+    }
+    void expect_refusal() {
+        expect_failure(fail_over(), "no failover was started: the sentinel may promote " + server(1).address(),
+                       "or use --force");
+        EXPECT_EQ(server(1).role(), "replica");
+    }
+};
+
+TEST(cli_sentinel_heir, is_refused_until_it_has_synchronized) {
+    service set{1};
+    set.await_news();
+    set.expect_refusal();
+    set.server(0).admin()({"ACL", "SETUSER", "default", "+psync"});  // after SYNC, it would never confirm
+    set.wait();
+    EXPECT_EQ(set.fail_over(), success(set.server(1).address() + "\n"));
+    EXPECT_EQ(set.server(1).admin()({"GET", "key"}), "value");
+}
+
+TEST(cli_sentinel_heir, is_promoted_with_force) {
+    service set{1};
+    set.await_news();
+    EXPECT_EQ(set.fail_over({"--force"}), success(set.server(1).address() + "\n"));
+    EXPECT_EQ(set.server(1).admin()({"DBSIZE"}), "0");
+}
+
+TEST(cli_sentinel_heir, matters_only_if_no_other_replica_comes_first) {
+    service set{2};
+    set.await_news();
+    set.server(1).admin()({"CONFIG", "SET", "replica-priority", "1"});
+    set.expect_refusal();
+    set.server(1).admin()({"CONFIG", "SET", "replica-priority", "100"});
+    program_result done;
+    poll_until("the sentinel to know the priority and the offsets", [&] {
+        done = set.fail_over();
+        return done.err.find("no failover was started") == std::string::npos;
+    });
+    EXPECT_EQ(done, success(set.server(2).address() + "\n"));
+}
+
+TEST(cli_sentinel_heir, is_known_from_the_sentinel_alone_and_promoted_if_that_does_not_tell_either) {
+    SKIP_WITHOUT("ACL rules that deny a subcommand");
+    service set{1};
+    set.await_news();
+    // The program's user exists only at the primary.
+    set.server(0).admin()({"ACL", "SETUSER", "op", "on", ">secret", "~*", "&*", "+@all"});
+    set.login = "op:secret@";
+    set.expect_refusal();
+    set.sentinel(0).admin()({"ACL", "SETUSER", "default", "-sentinel|replicas"});
+    EXPECT_EQ(set.fail_over(), success(set.server(1).address() + "\n"));
+}
+
+}  // namespace
+
+}  // namespace valkeyxx::testing::cli_sentinel_heir_test
