@@ -8,9 +8,12 @@
 
 #include "cli/doctor/examine.hpp"
 #include "cli/doctor/report.hpp"
+#include "cli/doctor/rights_probe.hpp"
+#include "cli/doctor/rules/promise_rules.hpp"
 #include "cli/doctor/rules/rules.hpp"
 #include "cli/doctor/step_login.hpp"
 #include "cli/output/show.hpp"
+#include "cli/output/text.hpp"
 #include "cli/sample/sampler.hpp"
 
 namespace valkeyxx::cli {
@@ -76,30 +79,65 @@ doctor::doctor(CLI::App& program)
     : app_{*program.add_subcommand("doctor", "Find what is wrong with the servers, and say what to do")} {
     app_.footer(
         "It only reads. Exit code: 0 no findings, 2 warnings, 3 critical findings, 1 it could not examine the "
-        "servers.\n"
+        "servers, 4 --require is not met.\n"
+        "If the URL has confirmed_by, min_replicas_acknowledging or repeat=exactly_once, it also says what happens to "
+        "writes if a server fails.\n"
         "Example: valkeyxx doctor --url valkey://127.0.0.1:7000,127.0.0.1:7001");
     connection_.add_cluster(app_, "Time limit for each round of questions, such as 500ms or 5s (default: 2s)");
     app_.add_flag("--json", json_, "Print one line of JSON");
+    app_.add_option("--require", required_,
+                    "Exit with 4 unless the servers keep the promise of the URL, and lose no confirmed write even in a "
+                    "partition (no-loss) or keep writing if one of them dies (no-stop)")
+        ->check(CLI::IsMember({"no-loss", "no-stop"}))
+        ->type_name("WHAT");
+    app_.add_option("--writer", writer_,
+                    "For the promise, check the rights of this user instead of the one who logs in")
+        ->type_name("NAME");
+    app_.add_flag("--late-restart", restarts_late_,
+                  "For the promise, assume that a failed primary starts again only after it has been replaced");
     keys_.time = std::chrono::seconds{5};
     sampling::add_options(app_, keys_, "5s");
 }
 
+std::optional<health::promise> doctor::promise_to_check(const config& settings) const {
+    auto made = health::promise_of(settings);
+    if (made) {
+        if (!writer_.empty()) made->user = writer_;
+        made->restarts_late = restarts_late_;
+    } else if (!required_.empty() || !writer_.empty() || restarts_late_) {
+        throw CLI::ValidationError{
+            "--require, --writer and --late-restart need a URL with confirmed_by, min_replicas_acknowledging or "
+            "repeat=exactly_once: use the URL of your program"};
+    }
+    return made;
+}
+
 int doctor::run() const {
     auto settings = connection_.settings();
+    const auto made = promise_to_check(settings);
+    settings.confirmed_by = 0;  // or a question that the client does not know would wait for replicas
     if (!connection_.has_deadline()) settings.command_timeout = std::chrono::seconds{2};
     settings.connect_timeout = settings.command_timeout;
     auto exam = health::examine(settings, settings.command_timeout);
     health::require_access(exam);
+    if (made) health::probe_rights(exam, *made, settings, settings.command_timeout);
     for (auto& node : exam.nodes) health::set_logins(node, settings, connection_.passwords());
     const auto plan = health::layout_of(exam);
     auto found = health::diagnose(exam, plan);
     if (keys_.big || keys_.hot) health::sample_primaries(settings, plan, keys_, found);
-    write_result(json_ ? health::report_json(plan, found) : health::report_text(plan, found));
+    std::optional<health::promise_verdict> promised;
+    if (made) promised = health::judge_promise(*made, plan);
+    write_result(json_ ? health::report_json(plan, found, promised) : health::report_text(plan, found, promised));
     if (found.worst() == health::severity::ok) {
         health::require_info(exam);
         health::require_view(exam);
-        return 0;
     }
+    const auto wanted = required_ == "no-loss" ? health::requirement::no_loss : health::requirement::no_stop;
+    if (promised && !required_.empty() && !promised->meets(wanted)) {
+        complain("--require " + required_ + " is not met: see the promise of the URL in the report");
+        return 4;
+    }
+    if (found.worst() == health::severity::ok) return 0;
     return found.worst() == health::severity::warning ? 2 : 3;
 }
 

@@ -4,9 +4,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include <valkeyxx/print.hpp>
-
-#include "cli/common/split.hpp"
+#include "cli/doctor/promise_report.hpp"
+#include "cli/doctor/report_lines.hpp"
 #include "cli/output/text.hpp"
 
 namespace valkeyxx::cli::health {
@@ -31,27 +30,6 @@ std::size_t answering_nodes(const layout& plan) {
     return static_cast<std::size_t>(std::ranges::count(plan.nodes, contact::answers, &examined_node::state));
 }
 
-std::string wrapped(std::string_view text) {
-    constexpr std::size_t width = 100;
-    std::string all;
-    std::string line = " ";
-    for (const auto word : parts_of(text, " ")) {
-        if (line.size() + word.size() >= width) all += std::exchange(line, "   ") + "\n";
-        line += " " + std::string{word};
-    }
-    return all + line + "\n";
-}
-
-std::string fact_lines(const std::string& start, const std::vector<evidence>& facts, std::size_t most) {
-    std::string text;
-    for (const evidence& fact : std::span{facts}.first(std::min(most, facts.size()))) {
-        text += start + to_line((fact.nodes.empty() ? "" : some_of(fact.nodes) + ": ") + fact.text) + "\n";
-    }
-    return facts.size() <= most
-               ? text
-               : text + start + "and " + std::to_string(facts.size() - most) + " more; --json has all\n";
-}
-
 std::string advice_of(finding_kind what, const finding& one) {
     std::string all;
     for (const std::string& sentences : one.advice) all += (all.empty() ? "" : " ") + sentences;
@@ -66,52 +44,45 @@ std::string summary(const layout& plan, const diagnosis& found) {
     return std::to_string(answering_nodes(plan)) + " of " + counted(known_nodes(plan), "node") + " answered. " +
            (all.empty() ? "No findings."
                         : counted(all.size(), "finding") + ", " + std::to_string(critical) + " critical.") +
-           (is_partial ? " The check is incomplete: see \"Not checked\"." : "") + "\n";
+           (is_partial ? " The check is incomplete: see \"Not checked\"." : "");
 }
 
 }  // namespace
 
-std::string report_text(const layout& plan, const diagnosis& found) {
-    std::string text = summary(plan, found);
+std::string report_text(const layout& plan, const diagnosis& found, const std::optional<promise_verdict>& promised) {
+    std::string text = summary(plan, found) + (promised ? promise_summary(*promised) : "") + "\n";
     for (const auto& [what, one] : found.findings()) {
         const description about = describe(what);
         text += (one.level == severity::critical ? "\nCRITICAL " : "\nWARNING ") + std::string{about.title} + " [" +
                 std::string{about.name} + "]\n";
-        text += fact_lines("  ", one.facts, 6) + wrapped("What to do: " + to_line(advice_of(what, one)));
-        for (const std::string& step : one.steps) text += "      " + step + "\n";
+        text += finding_lines(one, advice_of(what, one));
     }
     if (!found.findings().empty())
         text += "\nTo send a command to one node: valkeyxx exec --url URL --node HOST:PORT COMMAND\n";
     if (!found.unchecked().empty()) text += "\nNot checked\n";
     for (const auto& [subject, reasons] : found.unchecked()) text += fact_lines("  " + subject + ": ", reasons, 2);
-    return text;
+    return promised ? text + promise_text(*promised) : text;
 }
 
-std::string report_json(const layout& plan, const diagnosis& found) {
+std::string report_json(const layout& plan, const diagnosis& found, const std::optional<promise_verdict>& promised) {
     using json = nlohmann::ordered_json;
     json findings = json::array();
     for (const auto& [what, one] : found.findings()) {
-        json facts = json::array();
-        for (const evidence& fact : one.facts) facts.push_back({{"nodes", fact.nodes}, {"text", fact.text}});
         const description about = describe(what);
         findings.push_back({{"name", about.name},
                             {"severity", level_name(one.level)},
                             {"title", about.title},
-                            {"evidence", facts},
+                            {"evidence", evidence_json(one.facts)},
                             {"advice", advice_of(what, one)},
                             {"steps", one.steps}});
-    }
-    json unchecked = json::array();
-    for (const auto& [subject, reasons] : found.unchecked()) {
-        for (const evidence& reason : reasons)
-            unchecked.push_back({{"subject", subject}, {"nodes", reason.nodes}, {"reason", reason.text}});
     }
     return json_line({{"severity", level_name(found.worst())},
                       {"kind", kind_name(plan)},
                       {"nodes", known_nodes(plan)},
                       {"answered", answering_nodes(plan)},
                       {"findings", findings},
-                      {"not_checked", unchecked}});
+                      {"not_checked", unchecked_json(found.unchecked())},
+                      {"promise", promised ? promise_json(*promised) : json{}}});
 }
 
 }  // namespace valkeyxx::cli::health

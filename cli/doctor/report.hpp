@@ -1,16 +1,20 @@
 // A diagnosis as text for people, and as JSON.
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "cli/doctor/rules/diagnosis.hpp"
 #include "cli/doctor/rules/layout.hpp"
+#include "cli/doctor/rules/promise.hpp"
 
 namespace valkeyxx::cli::health {
 
 /// Shortens long lists of nodes and facts.
-std::string report_text(const layout& plan, const diagnosis& found);
+std::string report_text(const layout& plan, const diagnosis& found,
+                        const std::optional<promise_verdict>& promised = {});
 /// One line, with everything.
-std::string report_json(const layout& plan, const diagnosis& found);
+std::string report_json(const layout& plan, const diagnosis& found,
+                        const std::optional<promise_verdict>& promised = {});
 
 }  // namespace valkeyxx::cli::health

@@ -4,16 +4,12 @@
 
 namespace valkeyxx::cli::health {
 
-namespace {
-
 void merge_fact(std::vector<evidence>& facts, severity level, const std::string& node, const std::string& text) {
     auto at = std::ranges::find_if(
         facts, [&](const evidence& e) { return e.level < level || (e.level == level && e.text == text); });
     if (at == facts.end() || at->level != level) at = facts.insert(at, {.text = text, .level = level});
     if (!node.empty() && std::ranges::count(at->nodes, node) == 0) at->nodes.push_back(node);
 }
-
-}  // namespace
 
 void diagnosis::add(finding_kind what, severity level, const std::string& node, const std::string& fact) {
     finding& found = findings_[what];

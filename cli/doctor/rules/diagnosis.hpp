@@ -23,6 +23,9 @@ struct evidence {
     severity level = severity::ok;
 };
 
+/// Adds the node to the fact with this text and level, which it creates if needed.
+void merge_fact(std::vector<evidence>& facts, severity level, const std::string& node, const std::string& text);
+
 struct finding {
     severity level = severity::ok;
     std::vector<evidence> facts{};      ///< the most severe first

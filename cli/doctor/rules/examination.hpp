@@ -58,6 +58,14 @@ struct refused_command {
     std::string user{};  ///< who lacks the right; empty: the command is renamed
 };
 
+/// What keeps the user who writes from running the commands that confirmations and records need.
+struct writer_rights {
+    bool lacks_user = false;          ///< or it is off
+    std::set<std::string> missing{};  ///< as ACL rules
+    std::set<std::string> renamed{};  ///< commands that the server does not know
+    std::string why_unknown{};        ///< empty if it has told
+};
+
 /// What a line for a shell needs to log in at a node. Never contains a password.
 struct shell_login {
     std::string variables{};  ///< before the program, each followed by a space
@@ -95,6 +103,7 @@ struct examined_node {
     std::map<std::uint16_t, std::uint64_t> stranded_keys{};  ///< how many it has in slots of other nodes
     sentinel_report watched{};
     std::vector<refused_command> refused_to_sentinels{};
+    writer_rights rights{.why_unknown = "it does not answer"};  ///< asked only if the URL makes a promise
 
     fields info{};
     fields earlier{};     ///< INFO at the first look, which ended for all nodes a second before the next began

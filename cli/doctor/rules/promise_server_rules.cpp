@@ -1,0 +1,143 @@
+// Whether a server, as a primary, keeps confirmed writes and their records, and accepts them.
+#include <algorithm>
+
+#include "cli/doctor/rules/promise_rules.hpp"
+#include "cli/output/text.hpp"
+
+namespace valkeyxx::cli::health {
+
+namespace {
+
+// If it has not, the outcome is unknown.
+bool has_told(const shard_case& at, const examined_node& node, const std::string& setting, outcome& hidden) {
+    if (node.settings.has(setting)) return true;
+    const auto refusal = node.unanswered.find("settings");
+    at.not_checked(setting, node.name(),
+                   refusal == node.unanswered.end() ? "CONFIG GET does not list it" : refusal->second, hidden);
+    return false;
+}
+
+// With everysec, even the death of the process loses writes: it keeps them in memory while an fsync is running.
+void judge_persistence(const shard_case& at, const examined_node& node) {
+    constexpr auto what = promise_problem::not_persistent;
+    const auto mend = [&](const std::string& setting, const std::string& now, const std::string& wanted) {
+        if (now == wanted) return;
+        at.add(what, node.name(), "has " + setting + " " + now);
+        at.add_step(what, node, {"CONFIG", "SET", setting, wanted});
+        at.outlook.loss.raise(possible::yes, "a primary that restarts before a failover can lack them");
+    };
+    if (node.info.has("aof_enabled")) {
+        mend("appendonly", node.info.number("aof_enabled") > 0 ? "yes" : "no", "yes");
+    } else if (has_told(at, node, "appendonly", at.outlook.loss)) {
+        mend("appendonly", node.settings.text("appendonly"), "yes");
+    }
+    if (has_told(at, node, "appendfsync", at.outlook.loss))
+        mend("appendfsync", node.settings.text("appendfsync"), "always");
+}
+
+void judge_eviction(const shard_case& at, const examined_node& node) {
+    if (!node.info.has("maxmemory_policy")) {
+        at.not_checked("maxmemory-policy", node.name(), "INFO does not list it", at.outlook.loss);
+        return;
+    }
+    const std::string policy = node.info.text("maxmemory_policy");
+    if (policy == "noeviction" || node.info.text("maxmemory") == "0") return;
+    at.add(promise_problem::keys_evictable, node.name(), "has maxmemory, and maxmemory-policy " + policy);
+    at.add_step(promise_problem::keys_evictable, node, {"CONFIG", "SET", "maxmemory-policy", "noeviction"});
+    at.outlook.loss.raise(possible::yes, "a full server evicts keys, also without a failure");
+}
+
+void judge_required_replicas(const shard_case& at, const examined_node& node) {
+    // INFO has this field only if the setting is in effect.
+    if (!node.info.has("min_slaves_good_slaves") || !has_told(at, node, "min-replicas-to-write", at.outlook.stop))
+        return;
+    const double required = node.settings.number("min-replicas-to-write");
+    const std::size_t needed = at.made.most_confirmations();
+    const auto working = std::ranges::count_if(at.followers, &follower::confirms);
+    if (required <= static_cast<double>(needed) || required < static_cast<double>(working)) return;
+    constexpr auto what = promise_problem::more_replicas_required;
+    at.add(what, node.name(), "has min-replicas-to-write " + whole(required));
+    at.add_step(what, node, {"CONFIG", "SET", "min-replicas-to-write", std::to_string(needed)});
+    at.outlook.stop.raise(possible::yes, "min-replicas-to-write is " + whole(required));
+}
+
+// A replica leaves only if its primary keeps cluster-migration-barrier others.
+void judge_migration(const shard_case& at, const examined_node& node) {
+    constexpr const char* setting = "cluster-allow-replica-migration";
+    if (!has_told(at, node, setting, at.outlook.stop) || node.settings.text(setting) == "no") return;
+    if (static_cast<double>(at.one.replicas.size()) <= node.settings.number("cluster-migration-barrier")) return;
+    at.add(promise_problem::replica_migration, node.name(), std::string{"has "} + setting + " yes");
+    at.add_step(promise_problem::replica_migration, node, {"CONFIG", "SET", setting, "no"});
+}
+
+std::string joined_words(const std::set<std::string>& words) {
+    std::string all;
+    for (const std::string& word : words) all += (all.empty() ? "" : " ") + word;
+    return all;
+}
+
+void judge_rights(const shard_case& at, const examined_node& node) {
+    constexpr auto what = promise_problem::rights_missing;
+    const std::string user = "the user " + quoted_text(at.made.user);
+    const writer_rights& rights = node.rights;
+    if (!rights.why_unknown.empty()) {
+        for (outcome* hidden : {&at.outlook.loss, &at.outlook.stop})
+            at.not_checked("the rights of " + user, node.name(), rights.why_unknown, *hidden);
+    }
+    if (rights.lacks_user) {
+        at.add(what, node.name(), user + " is missing or off");
+        at.advise(what, "Create the user, or turn it on, with ACL SETUSER.");
+    }
+    if (!rights.renamed.empty()) {
+        at.add(what, node.name(), "has renamed or disabled " + joined_words(rights.renamed));
+        at.advise(what, "Remove the rename-command of these commands, and restart the server.");
+    }
+    if (!rights.missing.empty()) {
+        at.add(what, node.name(), user + " lacks " + joined_words(rights.missing));
+        std::vector<std::string> grant{"ACL", "SETUSER", at.made.user};
+        grant.insert(grant.end(), rights.missing.begin(), rights.missing.end());
+        at.add_step(what, node, grant);
+    }
+    const std::size_t about_info = rights.missing.count("+info") + rights.renamed.count("info");
+    if (about_info > 0) at.outlook.loss.raise(possible::yes, "without INFO, a lost write can count as confirmed");
+    if (rights.lacks_user || rights.missing.size() + rights.renamed.size() > about_info)
+        at.outlook.stop.raise(possible::yes, "they fail at a primary where the user lacks rights");
+}
+
+void judge_open_slots(const shard_case& at) {
+    const examined_node& primary = *at.one.primary.node;
+    const listed_node* own = line_of(primary, primary.id);
+    if (own == nullptr || !own->has_flag("myself")) {
+        at.not_checked("the slots", primary.name(), "it has not answered CLUSTER NODES", at.outlook.loss);
+        return;
+    }
+    slot_set open;
+    for (const open_slot& one : own->open_slots) open.set(one.slot);
+    if (open.none()) return;
+    at.add(promise_problem::slot_moving, primary.name(), "is migrating or importing " + slots_phrase(open));
+    at.outlook.loss.raise(possible::yes, "a slot is moving");
+}
+
+}  // namespace
+
+void judge_servers(const shard_case& at) {
+    const bool in_cluster = at.plan.kind == deployment_kind::cluster;
+    const bool confirms = at.made.most_confirmations() > 0;
+    const auto judge_as_primary = [&](const examined_node& node) {
+        if (confirms && !at.made.restarts_late) judge_persistence(at, node);
+        judge_eviction(at, node);
+        judge_required_replicas(at, node);
+        judge_rights(at, node);
+    };
+    judge_as_primary(*at.one.primary.node);
+    if (in_cluster) judge_open_slots(at);
+    if (in_cluster && confirms) judge_migration(at, *at.one.primary.node);
+    if (at.plan.kind == deployment_kind::single_server) return;
+    for (const follower& one : at.followers) {
+        if (!one.is_examined()) continue;
+        if (one.bar.empty()) judge_as_primary(*one.who->node);
+        if (in_cluster && confirms) judge_migration(at, *one.who->node);
+    }
+}
+
+}  // namespace valkeyxx::cli::health

@@ -1,0 +1,17 @@
+// The rights that a promise needs, the questions that test them without running anything, and what the replies mean.
+#pragma once
+
+#include <span>
+#include <vector>
+
+#include "cli/doctor/rules/examination.hpp"
+#include "cli/doctor/rules/promise.hpp"
+
+namespace valkeyxx::cli::health {
+
+std::vector<question> rights_questions(const promise& made);
+/// @param replies  one for each of these questions
+/// @param node     its ACL LIST counts if it does not answer them
+writer_rights read_rights(const promise& made, std::span<const result<value>> replies, const examined_node& node);
+
+}  // namespace valkeyxx::cli::health

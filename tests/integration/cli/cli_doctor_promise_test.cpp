@@ -1,0 +1,237 @@
+// Breaks each condition of a URL's promise, sees the problem in the report of doctor, follows its advice, and sees it
+// gone. Each run of doctor takes a second, so conditions that do not affect each other are broken together.
+#include <gtest/gtest.h>
+
+#include <optional>
+#include <regex>
+#include <string>
+
+#include "integration/cli/advice_trial.hpp"
+#include "integration/fixtures/processes/cli_promise_program.hpp"
+#include "support/features.hpp"
+
+#include <valkeyxx/valkeyxx.hpp>
+
+namespace valkeyxx::testing::cli_doctor_promise_test {
+
+namespace {
+
+using namespace doctoring;
+
+constexpr const char* store = "?repeat=exactly_once&confirmed_by=1";
+constexpr const char* keeps_writing = "no yes no";
+constexpr const char* loses_nothing = "no no yes";
+
+arguments durable(arguments more = {}) {
+    more.insert(more.begin(), {"--appendonly", "yes", "--appendfsync", "always"});
+    return calm(more);
+}
+
+arguments following(const valkey_server& primary, arguments more = {}) {
+    more.insert(more.begin(), {"--replicaof", "127.0.0.1", std::to_string(primary.port())});
+    return durable(more);
+}
+
+// In the shell in which doctor has run.
+void run_steps(const promise_section& got, const nlohmann::json& problems) {
+    for (const auto& problem : problems) {
+        for (const std::string step : problem.at("steps")) {
+            // A busy disk can hold a server for longer than the default deadline, and no step minds a second run.
+            poll_until(step, [&] {
+                const auto done = paste(step, {"VALKEY_URL=" + got.url});
+                if (done.exit_code != 0) throw std::runtime_error{done.err};
+                return true;
+            });
+        }
+    }
+}
+
+void run_steps(const promise_section& got) {
+    run_steps(got, got.all.at("problems"));
+}
+
+::testing::AssertionResult says(const promise_section& got, const std::string& problem, const std::string& part) {
+    return mentions(got.problem(problem).dump(), part);
+}
+
+// The option that the advice says to set in the URL.
+std::string advised_option(const promise_section& got, const std::string& problem) {
+    const std::string advice = got.problem(problem).at("advice");
+    std::smatch found;
+    if (!std::regex_search(advice, found, std::regex{R"([Ss]et (\S+) in the URL)"})) throw std::runtime_error{advice};
+    return found[1];
+}
+
+struct replicated_server {
+    valkey_server primary{{.extra = durable()}};
+    valkey_server replica{{.extra = following(primary)}};
+
+    replicated_server() {
+        primary.wait();
+        replica.wait();
+        await_copy(primary, replica);
+    }
+};
+
+TEST(cli_doctor_promise, changes_the_exit_code_only_with_require) {
+    const replicated_server servers;
+    const std::string plain = url_at(servers.primary);
+    EXPECT_TRUE(parsed(await_findings(plain, "").run.out).at("promise").is_null());
+    expect_failure(cli({"doctor", "--url", plain, "--require", "no-loss"}),
+                   "--require, --writer and --late-restart need", "(see valkeyxx doctor --help)");
+
+    configure(servers.primary, "appendfsync", "everysec");
+    EXPECT_TRUE(mentions(await_findings(plain + store, "").run.out, "not_persistent"));
+    const auto refused = cli({"doctor", "--deadline", "20s", "--url", plain + store, "--require", "no-loss"});
+    EXPECT_EQ(refused.exit_code, 4) << refused;
+    EXPECT_TRUE(mentions(refused.out, "The promise of the URL has 1 problem."));
+    EXPECT_TRUE(mentions(refused.out, "Writes can be lost if one server dies: yes"));
+    EXPECT_TRUE(mentions(refused.out, " CONFIG SET appendfsync always\n"));
+    EXPECT_THAT(await_promise(plain + store, loses_nothing, {"--late-restart", "--require", "no-loss"}).run.exit_code,
+                ::testing::AnyOf(0, 2));
+}
+
+TEST(cli_doctor_promise, mends_the_settings_and_the_url_of_a_single_server) {
+    const replicated_server servers;
+    const std::string plain = url_at(servers.primary);
+    configure(servers.primary, "appendonly", "no");
+    configure(servers.primary, "appendfsync", "everysec");
+    configure(servers.primary, "maxmemory", "1gb");
+    configure(servers.primary, "maxmemory-policy", "volatile-lru");
+    auto got = await_promise(plain + "?repeat=exactly_once", "yes yes yes: not_confirmed keys_evictable");
+    EXPECT_EQ(advised_option(got, "not_confirmed"), "confirmed_by=1");
+
+    got = await_promise(plain + "?min_replicas_acknowledging=3",
+                        "yes yes yes: cannot_confirm not_persistent keys_evictable");
+    EXPECT_TRUE(says(got, "cannot_confirm", "has 1 working replica, and writes wait for 3 replicas"));
+    run_steps(got);
+    await_promise(plain + "?" + advised_option(got, "cannot_confirm"), loses_nothing);
+    await_promise(plain + store, loses_nothing);
+}
+
+TEST(cli_doctor_promise, mends_the_rights_of_the_writer_and_says_what_it_may_not_ask) {
+    SKIP_WITHOUT("ACL DRYRUN");
+    const replicated_server servers;
+    const std::string url = url_at(servers.primary) + store + "&once_prefix=a*b:";
+    const arguments as_app{"--writer", "app"};
+    EXPECT_TRUE(says(await_promise(url, "no no yes: rights_missing", as_app), "rights_missing", "is missing or off"));
+    for (const valkey_server* one : {&servers.primary, &servers.replica})
+        one->admin()({"ACL", "SETUSER", "app", "on", ">secret", "~count", "+incr", "+get", "+ping"});
+    const auto got = await_promise(url, "yes yes yes: rights_missing", as_app);
+    EXPECT_TRUE(says(got, "rights_missing", "lacks +eval +evalsha +exists +info +pexpire +set +time +wait ~a"));
+    run_steps(got);
+    await_promise(url, loses_nothing, as_app);
+
+    // These rights are enough to write, but not to examine.
+    const std::string own = url_at(servers.primary, "app:secret@") + store + "&once_prefix=a*b:&command_timeout=60s";
+    EXPECT_EQ(valkeyxx::client{own}.execute(commands::incr("count")), 1);
+    const auto blind = await_promise(own, "unknown unknown yes ?", {"--require", "no-loss"});
+    EXPECT_EQ(blind.run.exit_code, 4);
+    EXPECT_TRUE(mentions(blind.all.at("not_checked").dump(), "appendfsync"));
+    EXPECT_TRUE(mentions(blind.all.at("not_checked").dump(), "the rights of the user"));
+}
+
+TEST(cli_doctor_promise, names_renamed_commands) {
+    SKIP_WITHOUT("ACL DRYRUN");
+    const reserved_port port;
+    std::optional<valkey_server> primary;
+    primary.emplace(
+        server_options{.extra = durable({"--rename-command", "CONFIG", "HIDDEN", "--rename-command", "WAIT", ""}),
+                       .port = port.number()});
+    valkey_server replica{{.extra = following(*primary)}};
+    primary->wait();
+    const std::string url = url_at(*primary) + store;
+    await_copy(*primary, replica);
+    const auto got = await_promise(url, "unknown unknown yes: rights_missing ?");
+    EXPECT_TRUE(says(got, "rights_missing", "has renamed or disabled wait"));
+    primary.emplace(server_options{.extra = durable(), .port = port.number()});
+    primary->wait();
+    await_promise(url, loses_nothing);
+}
+
+// Nodes 0 to 2 are the primaries. The replicas of node 0 are 3 and 6.
+TEST(cli_doctor_promise, mends_a_cluster) {
+    valkey_cluster nodes{{.replicas = 2, .node_timeout = std::chrono::minutes{2}, .extra = durable()}};
+    nodes.wait();
+    const std::string url = url_at(nodes.node(0)) + store;
+    configure(nodes.node(3), "cluster-replica-no-failover", "yes");
+    for (const int i : {4, 7}) configure(nodes.node(i), "cluster-replica-no-failover", "yes");
+    configure(nodes.node(5), "cluster-allow-replica-migration", "yes");
+    configure(nodes.node(8), "min-replicas-to-write", "2");
+    auto got = await_promise(
+        url, "no yes yes; yes yes no: follower_barred no_failover more_replicas_required replica_migration");
+    EXPECT_TRUE(says(got, "follower_barred", nodes.node(3).address()));
+    EXPECT_TRUE(says(got, "no_failover", nodes.node(1).address()));
+    EXPECT_EQ(advised_option(got, "follower_barred"), "confirmed_by=2");
+    run_steps(got);
+    EXPECT_TRUE(await_promise(url, keeps_writing).all.at("no_stop"));
+
+    valkey_server outsider{{.extra = following(nodes.node(0))}};
+    outsider.wait();
+    nodes.begin_migration(16'000, nodes.node(1));
+    got = await_promise(url, "yes yes no: follower_barred slot_moving");
+    EXPECT_TRUE(says(got, "follower_barred", outsider.address()));
+    outsider.kill9();
+    nodes.finish_migration(16'000, nodes.node(1));
+    await_promise(url, keeps_writing);
+}
+
+TEST(cli_doctor_promise, mends_a_cluster_of_two_shards) {
+    valkey_cluster nodes{{.shards = 2, .node_timeout = std::chrono::minutes{2}, .extra = durable()}};
+    nodes.wait();
+    const std::string url = url_at(nodes.node(0)) + store;
+    EXPECT_TRUE(says(await_promise(url, "no no yes: no_failover"), "no_failover", "at least three primaries"));
+    nodes.move_slot(0, nodes.add_shard());
+    await_promise(url, loses_nothing);
+}
+
+TEST(cli_doctor_promise, mends_a_sentinel_service) {
+    sentinel_set set{{.replicas = 3, .down_after = std::chrono::minutes{3}, .extra = durable()}};
+    set.wait();
+    const std::string url = set.url() + store;
+    configure(set.server(1), "replica-priority", "0");
+    configure(set.server(2), "replica-priority", "10");
+    for (const int i : {0, 1}) set.sentinel(i).kill9();
+    const auto got = await_promise(url, "yes yes yes: follower_barred priorities_differ no_failover");
+    EXPECT_TRUE(says(got, "follower_barred", set.server(1).address()));
+    EXPECT_TRUE(says(got, "priorities_differ", set.server(3).address()));
+    EXPECT_TRUE(says(got, "no_failover", "Start the sentinels that are down"));
+    set.heal();
+    run_steps(got);
+    await_promise(url, keeps_writing);
+
+    const reserved_port unused;
+    const valkey_server hidden{
+        {.extra = following(set.server(0), {"--replica-announce-port", std::to_string(unused.number())})}};
+    const auto barred = await_promise(url, "yes yes no: follower_barred");
+    EXPECT_TRUE(says(barred, "follower_barred", "cannot be reached by the sentinels"));
+    await_promise(set.url() + "?" + advised_option(barred, "follower_barred"), keeps_writing);
+}
+
+TEST(cli_doctor_promise, mends_the_rights_of_sentinels) {
+    SKIP_WITHOUT("ACL DRYRUN");
+    sentinel_set set{{.sentinels = 1, .down_after = std::chrono::minutes{3}, .extra = durable()}};
+    set.wait();
+    set.server(1).admin()({"ACL", "SETUSER", "default", "-slaveof"});
+    const auto got = await_promise(set.url() + store, "no yes yes: no_failover");
+    EXPECT_TRUE(says(got, "no_failover", "Run the steps of the findings promotion_refused"));
+    run_steps(got, parsed(got.run.out).at("findings"));
+    await_promise(got.url, keeps_writing);
+}
+
+TEST(cli_doctor_promise, sees_a_replica_that_is_down_and_then_has_never_synchronized) {
+    sentinel_set set{{.replicas = 1, .down_after = std::chrono::minutes{3}, .extra = durable()}};
+    set.wait();
+    const std::string url = set.url() + store;
+    set.server(1).kill9();
+    EXPECT_TRUE(says(await_promise(url, "unknown unknown yes: cannot_confirm ?"), "cannot_confirm", "Bring back"));
+    set.server(0).admin()({"ACL", "SETUSER", "default", "-psync", "-sync"});
+    set.server(1).restart();
+    await_promise(url, "yes yes yes: cannot_confirm replica_unsynced");
+    set.server(0).admin()({"ACL", "SETUSER", "default", "+psync"});  // after SYNC, it would never confirm
+    await_promise(url, loses_nothing);
+}
+
+}  // namespace
+
+}  // namespace valkeyxx::testing::cli_doctor_promise_test

@@ -1,0 +1,186 @@
+// What valkeyxx doctor says about the promise of a URL, for more states than tests with real servers have time for.
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <bit>
+#include <random>
+#include <string>
+#include <vector>
+
+#include "cli/doctor/promise_report.hpp"
+#include "cli/doctor/rules/promise_rules.hpp"
+#include "cli/doctor/rules/writer_rights.hpp"
+
+namespace valkeyxx::cli::health::doctor_promise_test {
+
+namespace {
+
+constexpr const char* sound = "aof_enabled:1\nmaxmemory:0\nmaxmemory_policy:noeviction\nmaster_replid:a\n";
+constexpr const char* linked = "role:slave\nmaster_link_status:up\n";
+
+// Of two lines with one name, the first counts.
+examined_node server(const std::string& host, const std::string& info) {
+    return {.address = {.host = host},
+            .rights = {},
+            .info = fields::of_info(info + "\n" + sound),
+            .settings = fields::of_list("appendfsync=always")};
+}
+
+std::string line_for(std::size_t number, const std::string& host) {
+    return "slave" + std::to_string(number) + ":ip=" + host + ",port=6379,state=online,offset=7,lag=0\n";
+}
+
+// The primary "p", replicas "r0", "r1" ... with these priorities, and three sentinels.
+examination service_of(const std::vector<int>& priorities, const std::string& more_of_primary = "") {
+    examination exam{.kind = deployment_kind::service, .nodes = {{}}};
+    std::vector<listed_node> view{{.address = {.host = "p"}}};
+    std::string lines = more_of_primary;
+    for (std::size_t i = 0; i < priorities.size(); ++i) {
+        const auto host = "r" + std::to_string(i);
+        exam.nodes.push_back(server(host, linked + ("slave_priority:" + std::to_string(priorities[i]))));
+        view.push_back({.address = {.host = host}, .role = node_role::replica});
+        lines += line_for(i, host);
+    }
+    exam.nodes.front() = server("p", "role:master\n" + lines);
+    for (const char* host : {"s0", "s1", "s2"})
+        exam.nodes.push_back({.address = {.host = host}, .is_sentinel = true, .view = view});
+    return exam;
+}
+
+promise_verdict judged(const examination& exam, std::size_t confirmed_by = 1) {
+    return judge_promise({.confirmed_by = confirmed_by}, layout_of(exam));
+}
+
+// Tries each set of replicas that could be the only ones with a write.
+bool can_promote_one_without_the_write(const std::vector<int>& priorities, int confirmations) {
+    int best = 0;
+    for (const int one : priorities) best = one > 0 && (best == 0 || one < best) ? one : best;
+    for (unsigned holders = 0; best > 0 && holders < 1U << priorities.size(); ++holders) {
+        bool heir_has_it = false;
+        for (std::size_t i = 0; i < priorities.size(); ++i)
+            heir_has_it = heir_has_it || (priorities[i] == best && ((holders >> i) & 1U) != 0);
+        if (std::popcount(holders) == confirmations && !heir_has_it) return true;
+    }
+    return false;
+}
+
+TEST(doctor_promise, agrees_with_a_trial_of_all_priorities_and_confirmations) {
+    for (int choice = 0; choice < 81; ++choice) {
+        const std::vector priorities{choice % 3, choice / 3 % 3, choice / 9 % 3, choice / 27};
+        for (int confirmations = 1; confirmations <= 4; ++confirmations) {
+            SCOPED_TRACE(::testing::PrintToString(priorities) + " confirmed by " + std::to_string(confirmations));
+            const auto verdict = judged(service_of(priorities), static_cast<std::size_t>(confirmations));
+            const shard_outlook& only = verdict.shards.at(0);
+            const bool loses = can_promote_one_without_the_write(priorities, confirmations);
+            EXPECT_EQ(only.loss.answer, loses ? possible::yes : possible::no);
+            EXPECT_EQ(verdict.meets(requirement::no_stop), !loses && confirmations < 4 && choice > 0);
+            EXPECT_EQ(verdict.meets(requirement::no_loss), confirmations == 4 && choice > 0);
+        }
+    }
+}
+
+TEST(doctor_promise, the_lower_number_decides_on_losses_and_the_higher_one_on_stops) {
+    const auto exam = service_of({0, 100});
+    const auto verdict = judge_promise({.confirmed_by = 1, .min_replicas_acknowledging = 2}, layout_of(exam));
+    EXPECT_EQ(verdict.shards.at(0).loss.answer, possible::yes);
+    EXPECT_EQ(verdict.shards.at(0).stop.answer, possible::yes);
+    EXPECT_EQ(verdict.of.options_for(2), "confirmed_by=2&min_replicas_acknowledging=2");
+}
+
+TEST(doctor_promise, what_is_not_known_is_not_safe) {
+    const auto is_unknown = [](const examination& exam) {
+        const auto verdict = judged(exam);
+        return verdict.shards.at(0).loss.answer == possible::unknown && verdict.problems.empty() &&
+               !verdict.meets(requirement::no_stop);
+    };
+    for (const std::size_t at : {0U, 1U}) {
+        auto exam = service_of({100, 100});
+        EXPECT_FALSE(is_unknown(exam));
+        exam.nodes[at].settings = {};
+        EXPECT_TRUE(is_unknown(exam));
+        exam = service_of({100, 100});
+        exam.nodes[at].rights.why_unknown = "NOPERM";
+        EXPECT_TRUE(is_unknown(exam));
+        exam.nodes[at] = {.address = exam.nodes[at].address, .state = contact::login_refused};
+        EXPECT_TRUE(is_unknown(exam));
+    }
+    EXPECT_TRUE(is_unknown(service_of({100, 100}, line_for(2, "not-announced"))));
+    EXPECT_FALSE(judged({}).meets(requirement::no_loss));
+}
+
+TEST(doctor_promise, counts_a_replica_once_that_its_primary_knows_by_another_address) {
+    const auto verdict = judged(service_of({100}, line_for(0, "behind-nat")));
+    EXPECT_EQ(verdict.shards.at(0).replicas, 1U);
+    EXPECT_TRUE(verdict.meets(requirement::no_loss));
+}
+
+TEST(doctor_promise, does_not_count_who_never_confirms) {
+    EXPECT_TRUE(
+        judged(service_of({100}, "slave1:ip=tap,port=0,state=online,offset=0,lag=9\n")).meets(requirement::no_loss));
+    const examination chain{.nodes = {server("p", "role:master\n" + line_for(0, "r")),
+                                      server("r", linked + line_for(0, "rr")), server("rr", linked)}};
+    EXPECT_TRUE(judged(chain).meets(requirement::no_loss));
+    EXPECT_TRUE(judged(chain, 2).problems.contains(promise_problem::cannot_confirm));
+}
+
+TEST(doctor_promise, a_follower_that_the_sentinels_cannot_reach_is_never_promoted) {
+    auto exam = service_of({100, 100});
+    exam.nodes[2] = {.address = exam.nodes[2].address, .state = contact::unreachable};
+    for (examined_node& node : exam.nodes) {
+        if (node.is_sentinel) node.view.back().flags = {"s_down"};
+    }
+    EXPECT_TRUE(judged(exam).problems.contains(promise_problem::follower_barred));
+    EXPECT_TRUE(judged(exam, 2).meets(requirement::no_loss));
+}
+
+TEST(doctor_promise, an_unsynced_replica_matters_only_if_it_comes_first) {
+    const auto with_priority = [](const std::string& priority) {
+        auto exam = service_of({100, 100, 100}, "slave0:state=wait_bgsave\n");
+        exam.nodes[1] = server("r0", "role:slave\nmaster_link_down_since_seconds:-1\nslave_priority:" + priority);
+        return judged(exam);
+    };
+    EXPECT_TRUE(with_priority("100").meets(requirement::no_stop));
+    EXPECT_TRUE(with_priority("1").problems.contains(promise_problem::replica_unsynced));
+}
+
+TEST(doctor_promise, sentinels_without_rights_replace_no_primary) {
+    auto exam = service_of({100, 100});
+    exam.nodes[1].refused_to_sentinels = {{.name = "slaveof", .user = "sentinel"}};
+    EXPECT_TRUE(judged(exam).problems.contains(promise_problem::no_failover));
+    exam.nodes[1].refused_to_sentinels = {{.name = "config"}};  // renamed, which they may know
+    EXPECT_EQ(judged(exam).shards.at(0).stop.answer, possible::unknown);
+}
+
+TEST(doctor_promise, without_dryrun_only_a_user_with_all_rights_is_known) {
+    const promise made{.confirmed_by = 1, .user = "app"};
+    const std::vector<result<value>> refusals(rights_questions(made).size(), error{errc::server_error, "ERR unknown"});
+    const auto with_rules = [&](std::set<std::string> rules) {
+        return read_rights(made, refusals, {.users = {{"app", std::move(rules)}}});
+    };
+    EXPECT_EQ(with_rules({"on", "~*", "+@all"}).why_unknown, "");
+    EXPECT_EQ(with_rules({"on", "~*", "+@all", "-wait"}).why_unknown, "ERR unknown");
+    EXPECT_TRUE(with_rules({"off", "~*", "+@all"}).lacks_user);
+}
+
+TEST(doctor_promise, odd_replies_reach_the_terminal_only_as_text) {
+    const std::vector<std::string> infos{"", "role:master\nslave0:ip=\x1b,port=1e9,state=online", linked,
+                                         "role:slave\nmaxmemory:1\nmaxmemory_policy:\x1b\nmin_slaves_good_slaves:0"};
+    for (unsigned seed = 0; seed < 300; ++seed) {
+        std::mt19937 random{seed};
+        auto exam = service_of({0, 1, 2});
+        exam.kind = static_cast<deployment_kind>(seed % 3);
+        for (examined_node& node : exam.nodes) {
+            if (random() % 2 == 0) node.info = fields::of_info(infos[random() % infos.size()]);
+            if (random() % 4 == 0) node.state = contact::unreachable;
+            node.problem = node.rights.why_unknown = "\x1b";
+            node.rights.missing = {"\x1b"};
+            node.settings = fields::of_list("appendfsync=\x1b,min-replicas-to-write=nan");
+        }
+        const auto verdict = judge_promise({.confirmed_by = seed % 4, .user = "\x1b"}, layout_of(exam));
+        EXPECT_EQ(promise_text(verdict).find('\x1b'), std::string::npos) << "seed " << seed;
+    }
+}
+
+}  // namespace
+
+}  // namespace valkeyxx::cli::health::doctor_promise_test
