@@ -102,7 +102,7 @@ CONCERNS = [
     # Documents, build files and scripts.
     (r"docs/|[^/]+\.md$", "structure.docs structure.reference structure.configuration structure.commands"),
     (r"tests/integration/README\.md", "integration.support_features_test"),
-    (r"docs/guide/settings\.md", "integration.three_uses_test"),
+    (r"docs/guide/settings\.md", "integration.three_uses_test integration.cli_two_stores_test"),
     (r"docs/reference/security\.md", "integration.rights_table_test"),
     (r"docs/reference/metrics\.md", "unit.telemetry"),
     (r"docs/(reference/options|guide/connecting)\.md", "unit.config"),
