@@ -220,6 +220,7 @@ TEST(cli_doctor_promise, mends_the_rights_of_sentinels) {
 }
 
 TEST(cli_doctor_promise, sees_a_replica_that_is_down_and_then_has_never_synchronized) {
+    SKIP_WITHOUT("ACL DRYRUN");  // the user will no longer have all rights
     sentinel_set set{{.replicas = 1, .down_after = std::chrono::minutes{3}, .extra = durable()}};
     set.wait();
     const std::string url = set.url() + store;
