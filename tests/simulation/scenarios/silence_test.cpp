@@ -111,6 +111,24 @@ SCENARIO_FOR(silence, keeps_writes_from_an_unchecked_connection, const char* opt
     EXPECT_EQ(ending_of(own.try_execute(incr("session"))), "connection_lost, not run");
 }
 
+// The first SET is repeated only after the server has closed the dead connection.
+SCENARIO(silence, of_a_dead_connection_lets_no_later_call_pass_a_write_for_its_key) {
+    async_client c{servers.settings()};
+    node.set_round_trip(20ms);
+    call(c, set("order", "new")).value();
+    node.connections.drop_packets();
+    const auto first = start(c, set("order", "created"));
+    pass_until("the end of the connection", [&] { return c.statistics().retries != 0; });
+    const auto second = start(c, set("order", "paid"));
+    const auto found = start(c, get("order"));
+    call(c, set("other", "1")).value();
+    EXPECT_FALSE(first.has_ended()) << "calls for other keys do not wait";
+    first.get().value();
+    second.get().value();
+    EXPECT_EQ(found.get().value(), "paid");
+    EXPECT_EQ(node.value_of("order"), "paid");
+}
+
 SCENARIO(silence, adds_no_check_to_the_transaction_of_a_session) {
     client c{servers.settings()};
     session own = c.new_session();

@@ -97,6 +97,7 @@ bool slot_order::is_kept_by_first_attempt(request& r, routing::node_id next) {
     const late_write state = owner_.first_attempt_of(r, next);
     if (state == late_write::elsewhere) return false;  // checked again before the next attempt
     if (state == late_write::open) {
+        r.order.holds_keys = r.keeps_order_with_calls();  // Its second attempt would undo a later write.
         wait(r, true);
         return true;
     }
