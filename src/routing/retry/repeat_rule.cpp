@@ -23,6 +23,27 @@ bool overwrites(command_id id) noexcept {
     }
 }
 
+// The unanswered commands that one caller has sent for a slot.
+class command_group {
+  public:
+    void add(const unanswered& c) noexcept {
+        const bool is_skipped = c.again == second_run::skipped;
+        if (is_skipped && !c.writes) return;
+        rule_.add(c.again);
+        if (is_skipped) last_skipped_ = &c;
+        has_other_writes_ = has_other_writes_ || (!is_skipped && c.again != second_run::reads);
+    }
+    // A read after the last write finds the same data again, if no write can take effect twice or stay undone.
+    [[nodiscard]] bool may_repeat(const unanswered& c) const noexcept {
+        return rule_.may_repeat() || (!has_other_writes_ && &c > last_skipped_);
+    }
+
+  private:
+    repeat_rule rule_;
+    const unanswered* last_skipped_ = nullptr;
+    bool has_other_writes_ = false;
+};
+
 }  // namespace
 
 bool harmful_twice(const command_facts& command) noexcept {
@@ -68,15 +89,15 @@ void decide_repeats(std::span<unanswered> all) {
     for (const unanswered& c : all) {
         if (c.caller != nullptr && c.slot == every_slot) across_slots.insert(c.caller);
     }
-    std::map<std::pair<const void*, order_key>, repeat_rule> groups;
+    std::map<std::pair<const void*, order_key>, command_group> groups;
     const auto group_of = [&](const unanswered& c) {
         return std::pair{c.caller, across_slots.contains(c.caller) ? every_slot : c.slot};
     };
     for (const unanswered& c : all) {
-        if (c.caller != nullptr) groups[group_of(c)].add(c.again);
+        if (c.caller != nullptr) groups[group_of(c)].add(c);
     }
     for (unanswered& c : all) {
-        const bool by_rule = c.caller == nullptr ? c.again != second_run::shows : groups[group_of(c)].may_repeat();
+        const bool by_rule = c.caller == nullptr ? c.again != second_run::shows : groups[group_of(c)].may_repeat(c);
         c.may_repeat = c.allowed || c.again == second_run::skipped || by_rule;
     }
 }

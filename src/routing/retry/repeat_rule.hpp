@@ -61,6 +61,7 @@ struct unanswered {
     order_key slot = 0;
     second_run again = second_run::shows;
     bool allowed = false;     ///< its caller allows a second run, whatever the others do
+    bool writes = true;       ///< for `skipped`: false if all commands in its script only read
     bool may_repeat = false;  ///< set by decide_repeats()
 };
 /// @param all  the unanswered commands of one connection, in the order in which they were sent

@@ -82,6 +82,24 @@ TEST(decide_repeats, commands_after_one_with_a_record_are_decided_as_without_it)
     EXPECT_EQ(decided({{&a, 1, overwrites}, {&a, 1, skipped}}), "ny");
 }
 
+TEST(decide_repeats, read_is_repeated_if_it_follows_all_writes_and_these_have_records) {
+    const int a = 0;
+    using enum second_run;
+    EXPECT_EQ(decided({{&a, 1, reads}, {&a, 1, skipped}, {&a, 1, reads}}), "nyy");
+    EXPECT_EQ(decided({{&a, 1, skipped}, {&a, 1, reads}, {&a, 1, skipped}, {&a, 1, reads}}), "ynyy");
+    EXPECT_EQ(decided({{&a, 1, overwrites}, {&a, 1, skipped}, {&a, 1, reads}}), "nyn");
+    EXPECT_EQ(decided({{&a, 1, reads}, {&a, 1, skipped}, {&a, 1, reads}, {&a, 1, shows}}), "nynn");
+}
+
+TEST(decide_repeats, script_that_only_reads_keeps_nothing_from_being_repeated) {
+    const int a = 0;
+    using enum second_run;
+    const unanswered reading_script{.caller = &a, .slot = 1, .again = skipped, .writes = false};
+    EXPECT_EQ(decided({{&a, 1, skipped}, {&a, 1, reads}, reading_script}), "yyy");
+    EXPECT_EQ(decided({{&a, 1, reads}, reading_script, {&a, 1, skipped}}), "nyy");
+    EXPECT_EQ(decided({{&a, 1, shows}, reading_script}), "ny");
+}
+
 TEST(decide_repeats, caller_may_allow_a_second_run) {
     const int a = 0;
     using enum second_run;

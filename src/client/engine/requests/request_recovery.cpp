@@ -263,7 +263,8 @@ std::vector<routing::unanswered> request_recovery::which_may_repeat(std::span<co
         sent.push_back({.caller = r.order.caller,
                         .slot = routing::order_key_of(r.facts(), engine_.one_shard()),
                         .again = allowed && again == routing::second_run::shows ? routing::second_run::same : again,
-                        .allowed = allowed});
+                        .allowed = allowed,
+                        .writes = !r.facts().info->has(command_flags::readonly)});
     }
     routing::decide_repeats(sent);
     return sent;
