@@ -72,13 +72,13 @@ bool is_in_lane_at_replica(const failed_call& f) {
     return f.run.plan.is_single_server() && f.run.settings().lanes > 1 && has_any_lane && was_at_replica;
 }
 
-// An earlier read of its pipeline may not be repeated, since a write follows that one.
-bool fails_with_earlier_read(const failed_call& f) {
-    const auto is_lost_read = [](const call_record* r) { return r->reads() && r->failed_with(errc::connection_lost); };
-    const auto is_earlier_write = [&f](const call_record* r) { return r->writes() && r->number < f.call.number; };
-    return f.call.how == way::pipeline && is_lost_read(&f.call) &&
-           std::any_of(std::ranges::find_if(f.siblings, is_lost_read), f.siblings.end(), is_earlier_write) &&
-           (f.has_met_broken_connection() || f.has_met_replaced_node(delays | down | changing));
+// Its script has got READONLY where the command alone would have got REDIRECT.
+bool is_script_without_redirect(const failed_call& f) {
+    const bool may_have_record = f.call.options.exactly_once ||
+                                 f.run.settings().repeat == repeat_policy::exactly_once ||
+                                 std::ranges::any_of(f.siblings, [](const auto* r) { return r->options.exactly_once; });
+    return f.run.plan.is_single_server() && may_have_record && f.call.options.no_retry && f.call.how < way::session &&
+           f.failure.server_code() == "READONLY" && !f.call.seen.empty() && !f.call.seen.back().as_primary;
 }
 
 // Each MOVED to a replica in another lane changes the topology, which ends the pause of this call.
@@ -139,7 +139,8 @@ bool is_in_lane_at_unusable_address(const failed_call& f) {
 
 // Writes with and without records for its key were in progress, and each of the latter has waited for the former.
 bool was_behind_mixed_writes(const failed_call& f) {
-    if (f.failure != errc::timed_out || !f.says("behind earlier commands")) return false;
+    const bool has_waited = f.says("behind earlier commands") || (f.call.reads() && f.says("a node that refuses"));
+    if (f.failure != errc::timed_out || !has_waited) return false;
     const bool has_store = f.run.settings().repeat == repeat_policy::exactly_once;
     bool is_held = false;
     for (const call_record& r : f.run.calls.all()) {
@@ -160,7 +161,7 @@ std::optional<known_fault> known_cause_of(const failed_call& f, const plain_outc
     if (has_timeouts_in_other_slots(f)) return known_fault::timeouts_in_other_slots;
     if (has_left_after_read_only(f, plain)) return known_fault::left_after_read_only;
     if (is_in_lane_at_replica(f) || is_in_lane_at_unusable_address(f)) return known_fault::lane_at_replica;
-    if (fails_with_earlier_read(f)) return known_fault::reads_fail_together;
+    if (is_script_without_redirect(f)) return known_fault::script_without_redirect;
     if (was_redirected_without_pause(f)) return known_fault::redirects_without_pause;
     if (was_sent_to_former_address(f)) return known_fault::former_address_kept;
     if (has_asked_other_server(f)) return known_fault::asked_other_server;

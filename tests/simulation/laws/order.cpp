@@ -35,7 +35,7 @@ bool has_changed_its_answer(const stage& s, const call_record& earlier, const si
     });
 }
 
-// Its node has refused a write, and has accepted none since. An earlier write is on its way to find out whether it
+// Its node has refused a write, and has accepted no probe since. An earlier write is on its way to find out whether it
 // does.
 bool is_held_after_refusal(const stage& s, const call_record& write) {
     time_point accepted = scheduler::start;
@@ -43,13 +43,18 @@ bool is_held_after_refusal(const stage& s, const call_record& write) {
     bool follows_a_write = false;
     for (const call_record& r : s.calls.all()) {
         if (r.number >= write.number) break;
-        if (r.by != write.by || r.primary != write.primary || !r.writes()) continue;
+        if (r.by != write.by || r.primary != write.primary || (!r.writes() && !r.publishes())) continue;
         for (const sighting& at : r.seen) {
-            if (is_refusal(at) && !at.redirects() && at.when < write.started) refused = std::max(refused, at.when);
+            // A replica runs the SPUBLISH in a script, and refuses its record.
+            const bool lacks_record = r.publishes() && r.options.exactly_once && !at.as_primary;
+            if (((is_refusal(at) && !at.redirects()) || lacks_record) && at.when < write.started)
+                refused = std::max(refused, at.when);
         }
+        if (!r.writes()) continue;
+        const bool names_node = r.options.target == aim::primary || r.options.target == aim::replica;
         if (!r.done || *r.done > write.started) {
             follows_a_write = true;
-        } else if (r.succeeded()) {
+        } else if (r.succeeded() && r.how <= way::pipeline && !names_node && !r.blocks()) {
             accepted = std::max(accepted, *r.done);
         }
     }

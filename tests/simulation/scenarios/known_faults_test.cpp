@@ -104,21 +104,33 @@ SCENARIO(known_faults, all_lanes_follow_the_redirect_that_one_has_got) {
     KNOWN_FAULT("server_error", EXPECT_EQ(endings, "ok;ok;"));
 }
 
-// The first read cannot be repeated, since it would see the write. The last one could.
-SCENARIO(known_faults, read_at_the_end_of_a_pipeline_is_repeated) {
-    deployment servers{one_server};
+// A script gets READONLY where its command would get REDIRECT, and a redirect is no retry.
+SCENARIO(known_faults, write_with_a_record_and_without_retries_follows_the_redirect) {
+    deployment servers{one_server_with_replica};
     client c{servers.settings()};
-    c.execute(incr("k").exactly_once());
-    c.execute(get("k"));  // Now the question about the eviction policy has its reply, too.
-    pipeline all;
-    all.add(get("k").at_most_stale(1s));
-    all.add(incr("k").exactly_once());
-    all.add(get("k").at_most_stale(1s));
-    servers.primary().connections.reset_at_next_use();
-    const auto replies = c.execute(all);
-    EXPECT_FALSE(replies.failed(1));
-    const std::string ending = replies.failed(2) ? ending_of(replies.failure(2)) : "ok";
-    KNOWN_FAULT("connection_lost, may have run", EXPECT_EQ(ending, "ok"));
+    c.execute(incr("n").exactly_once());
+    servers.replica().take_over();
+    pass(1s);
+    const std::string ending = ending_of(c.try_execute(incr("n").exactly_once().retry(retry_on::nothing)));
+    KNOWN_FAULT("server_error, not run", EXPECT_EQ(ending, "ok"));
+}
+
+// The name is outdated for a second. The server at its address says that it is a primary, too.
+SCENARIO(known_faults, client_leaves_a_server_that_had_the_name_of_the_primary) {
+    deployment servers{three_sentinels};
+    servers.world().settings.host_names = true;
+    async_client c{servers.settings()};
+    call(c, set("k", "1")).value();
+    servers.promote_unnoticed(servers.replica());
+    pass(1s);
+    servers.world().net.name(servers.primary().node().name(), {servers.replica().node().at.on_network()});
+    servers.primary().connections.close();
+    pass(100ms);
+    call(c, set("k", "2")).value();
+    servers.world().nodes.publish_names_after(1s);
+    pass(1min);
+    call(c, set("k", "3")).value();
+    KNOWN_FAULT("\"1\"", EXPECT_EQ(servers.primary().value_of("k"), "3"));
 }
 
 // A primary and its replica redirect to each other for 3.5 s. Each redirect in one lane ends the pause in the other.
