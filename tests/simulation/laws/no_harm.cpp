@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <chrono>
 #include <optional>
+#include <utility>
 
 #include "laws/checks.hpp"
 #include "laws/failed_call.hpp"
@@ -13,13 +14,26 @@ namespace {
 
 using namespace std::chrono_literals;
 
+// The server had just refused an earlier write for its key, so the read has to run again after that write.
+bool has_run_too_early(const failed_call& f, const sighting& run) {
+    const auto& all = f.run.calls.all();
+    return f.call.reads() && std::any_of(all.begin(), all.begin() + f.call.number, [&](const call_record& r) {
+               if (r.by != f.call.by || r.key != f.call.key || !r.writes() || r.done < run.when) return false;
+               return std::ranges::any_of(r.seen, [&](const sighting& at) {
+                   return at.on == run.on && at.replied < run.replied && at.refusal.starts_with("NOSCRIPT") &&
+                          at.reply_arrived() >= run.when;
+               });
+           });
+}
+
 bool reply_was_there(const failed_call& f) {
     const bool gave_up = f.failure == errc::timed_out || f.failure == errc::connection_lost;
     const bool is_one_request = f.call.how == way::alone && !f.call.is_keyless() && f.call.what != verb::cached_read;
     const sighting* const run = f.call.last_run();
     if (!gave_up || !is_one_request || f.confirmations != 0 || run == nullptr || !run->in_service) return false;
     const auto arrived = run->reply_arrived();
-    return arrived && *arrived < f.ended && run->refusal.empty() && run == &f.call.seen.back();
+    return arrived && *arrived < f.ended && run->refusal.empty() && run == &f.call.seen.back() &&
+           !has_run_too_early(f, *run);
 }
 
 // The user's WAIT holds up the commands behind it, on any connection.
@@ -55,13 +69,26 @@ bool has_unreported_change(const failed_call& f) {
     return (f.run.history.during(all_nodes, reported - age_of_topology, f.ended) & changing) != 0;
 }
 
+// Its error is about a node that has lost the key since the client last used that key.
+bool was_for_former_node(const failed_call& f) {
+    for (int i = 0; std::cmp_less(i, f.run.servers.nodes.size()); ++i) {
+        const node& n = f.run.servers.nodes.at(i);
+        const bool is_named = f.failure.node() == n.at.text() || f.failure.node().starts_with(n.name() + ":");
+        if (is_named && (f.former_nodes & set_of(i)) != 0) return true;
+    }
+    return false;
+}
+
 // Whether the client had a reply from the node of the key, and nothing has been wrong with any node since. Each
 // lane keeps its own state of a node, which is that of its shared connection.
 bool has_answered_since_trouble(const failed_call& f) {
     // It needs other nodes or connections, too.
     if (f.call.what == verb::wait || (f.call.is_keyless() && f.run.plan.is_cluster())) return false;
+    if (was_for_former_node(f)) return false;
     const auto& all = f.run.calls.all();
     return std::any_of(all.begin(), all.begin() + f.call.number, [&](const call_record& r) {
+        // The client does not ask what kind of command this is, and a node that loads its data runs some.
+        if (r.module_command != nullptr && r.options.target != aim::none) return false;
         const sighting* const run = r.last_run();
         const bool by_same_key = r.key == f.call.key && !f.call.is_keyless() && f.call.how < way::session;
         const bool is_same_lane = f.run.settings().lanes == 1 || by_same_key;
@@ -87,7 +114,12 @@ time_point counts_until(const failed_call& f, const call_record& r) {
     if (!r.done) return time_point::max();
     if (r.failure && r.failure->may_have_run()) {
         const auto answered = r.seen.empty() ? std::nullopt : r.seen.back().reply_arrived();
-        return std::max(*r.done, answered.value_or(*r.done + f.run.settings().command_timeout)) + f.run.plan.think;
+        time_point end = std::max(*r.done, answered.value_or(*r.done + f.run.settings().command_timeout));
+        if (!answered) {
+            for (const period& p : f.run.history.broken_connections(f.run.nodes_for(r), *r.done, *r.done))
+                end = std::max(end, std::min(p.to, f.ended));
+        }
+        return end + f.run.plan.think;
     }
     time_point end = *r.done;
     if (!f.run.replicas_may_answer(r) || end - r.started < f.run.settings().suspect_after) return end;
@@ -217,7 +249,7 @@ std::optional<excuse> excuse_by_servers(const failed_call& f, const plain_outcom
     if (!f.has_retries() && needed_retry && f.call.how < way::session) return excuse::configured_limit;
     if (is_session_at_former_node(f, plain)) return excuse::replaced_node;
     if (was_overtaken(f, plain)) return excuse::overtaken;
-    const bool has_waited = f.ended >= f.call.deadline || f.failure == errc::timed_out;
+    const bool has_waited = f.ended >= f.call.deadline || f.call.failed_with(errc::timed_out);
     if (has_waited && plain.done_with_retries > f.call.deadline) return excuse::no_node_in_time;
     const bool is_given_up = f.failure == errc::connection_lost && (plain.met & (delays | writes_paused)) != 0;
     // It has waited on a dead connection, or its first attempt may still arrive.

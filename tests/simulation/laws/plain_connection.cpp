@@ -63,12 +63,27 @@ duration time_to_notice(const failed_call& f) {
     return 3 * c.suspect_after + 2 * c.connect_timeout + (f.call.blocks() ? c.blocking_check_interval : 0ms);
 }
 
-// Only the URL leads to the servers, and a former primary has just named the new one.
+// When the client first has a reason to connect to the address that this answer names.
+time_point first_use_after(const failed_call& f, const sighting& answer) {
+    const time_point heard = answer.reply_arrived().value_or(answer.when);
+    const auto& all = f.run.calls.all();
+    const auto next = std::ranges::find_if(all, [&](const call_record& r) {
+        return r.by == f.call.by && r.done > heard && !r.failed_with(errc::invalid_argument);
+    });
+    return next != all.end() ? std::max(heard, next->started) : heard;
+}
+
+// Only the URL leads to the servers, a former primary has named the new one, and the client's attempt to connect to it
+// has not ended before the call.
 bool is_sent_to_unusable_address(const failed_call& f) {
     if (!f.run.plan.is_single_server() || !f.run.plan.servers.remapped || f.run.servers.nodes.takeovers().empty())
         return false;
-    return f.is_after([](const sighting& at) { return !at.as_primary && (!at.ran || !at.refusal.empty()); },
-                      f.began - f.run.settings().connect_timeout);
+    const auto leads_there = [&f](const sighting& at) {
+        return !at.as_primary && (!at.ran || !at.refusal.empty()) && at.when < f.ended &&
+               first_use_after(f, at) + f.run.settings().connect_timeout >= f.began;
+    };
+    return std::ranges::any_of(f.run.calls.all(),
+                               [&](const call_record& r) { return std::ranges::any_of(r.seen, leads_there); });
 }
 
 // A former node or a dead connection holds up the call only until the client can know better.

@@ -27,8 +27,12 @@ std::string stage::channel_of(channel_kind kind) const {
 }
 
 node_set stage::first_contacts(const call_record& r) const {
-    const bool has_topology = std::ranges::any_of(calls.all(), [&r](const call_record& other) {
-        return other.by == r.by && !other.seen.empty() && other.seen.front().when <= r.started;
+    // Each lane gets its own topology.
+    const bool is_in_new_lane =
+        settings().lanes > 1 && r.failure && r.failure->message().find("for a topology") != std::string::npos;
+    const bool has_topology = std::ranges::any_of(calls.all(), [&](const call_record& other) {
+        return other.by == r.by && !other.seen.empty() && other.seen.front().when <= r.started &&
+               (!is_in_new_lane || share_a_slot(r, other));
     });
     return has_topology ? 0 : all_nodes;
 }
@@ -76,7 +80,9 @@ bool stage::takes_effect_once(const call_record& r) const {
 bool stage::is_cached_read_behind_write(const call_record& r) const {
     const auto& all = calls.all();
     return r.what == verb::cached_read && std::any_of(all.begin(), all.begin() + r.number, [&](const call_record& w) {
-               return w.by == r.by && w.writes() && w.key == r.key && w.done >= r.started;
+               // A command of a module may write other keys than it names.
+               const bool may_reach = w.module_command != nullptr && (!plan.is_cluster() || share_a_slot(w, r));
+               return w.by == r.by && w.writes() && (w.key == r.key || may_reach) && w.done >= r.started;
            });
 }
 
