@@ -54,7 +54,9 @@ class offset_memory {
         if (id_ && id_ != id) ++history_;
         id_ = id;
     }
+    /// The node has answered, so no command waits for its first answer any more.
     void was_replica() noexcept {
+        if (is_unknown()) state_ = state::told;
         if (std::exchange(id_, std::nullopt)) ++history_;
     }
     void withheld(time_point now) noexcept {

@@ -213,5 +213,17 @@ SCENARIO(store, blocking_write_without_info_takes_an_element_only_if_wait_counts
     EXPECT_EQ(ending_of(unconfirmed.get()), "timed_out, has run");
 }
 
+// The command waits for the node's first reply to INFO REPLICATION, which is that of a replica.
+SCENARIO(store, confirmed_blocking_command_follows_the_redirect_of_a_former_primary) {
+    deployment servers{three_shards};
+    async_cluster c{servers.settings()};
+    call(c, rpush("b", {"job"})).value();
+    servers.replica().take_over();
+    pass(200ms);
+    const auto popped = start(c, raw<std::vector<std::string>>("BLPOP", "b", 1).confirmed_by(1));
+    EXPECT_EQ(ending_of(popped.get()), "ok");
+    EXPECT_LE(servers.primary().count_of("INFO"), 2);
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::store_test

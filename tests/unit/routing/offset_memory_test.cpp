@@ -64,6 +64,16 @@ TEST(offset_memory, counts_the_changes_of_the_replication_id) {
     EXPECT_EQ(node.history(), 3U);
 }
 
+TEST(offset_memory, is_not_unknown_after_the_answer_of_a_replica) {
+    offset_memory node;
+    node.was_replica();
+    EXPECT_FALSE(node.is_unknown());
+    EXPECT_TRUE(node.can_confirm());
+    node.imitated();
+    node.was_replica();
+    EXPECT_TRUE(node.are_missing());
+}
+
 TEST(offset_memory, confirms_nothing_while_no_replica_is_listed) {
     offset_memory node;
     node.told({.history = "a"});
