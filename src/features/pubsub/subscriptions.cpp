@@ -368,8 +368,8 @@ void subscriptions::watch_topology(routing::router& routes, time_point now) {
         maps_.add(now, routes.told_by());
         has_new_topology_ = true;
     }
-    const bool may_be_redirected = one_server_ && now >= check_at_;
-    if (!std::exchange(has_new_topology_, false) && !may_be_redirected) return;
+    const bool is_redirected = one_server_ && std::exchange(only_primary_, routes.primary(0)) != routes.primary(0);
+    if (!std::exchange(has_new_topology_, false) && !is_redirected) return;
     by_slots_.follow_all(routes, [this](item_id id) { mark(id); });
     for (const item_id id : at_all_primaries_) mark(id);
 }

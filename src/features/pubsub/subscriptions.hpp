@@ -327,6 +327,7 @@ class subscriptions {
     std::size_t at_home_ = 0;      // number of items that are wanted from one node and have no slot
     std::size_t wishes_ = 0;       // number of calls of want() without an unwant()
     std::uint64_t adoptions_ = 0;
+    routing::node_id only_primary_ = routing::no_node;  // of one server, which a REDIRECT changes without an adoption
     topology_times maps_;
     topology_times maps_before_;  // without the one that is new in the running settle()
     time_point check_at_ = time_point::max();
