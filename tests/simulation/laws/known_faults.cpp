@@ -137,6 +137,11 @@ bool is_in_lane_at_unusable_address(const failed_call& f) {
            std::ranges::any_of(f.run.calls.all(), was_sent_there);
 }
 
+// The new sentinels have an epoch before the one that the client knows.
+bool has_doubted_new_sentinels(const failed_call& f) {
+    return f.run.has_fault(fault::sentinels_anew) && f.failure == errc::timed_out && f.says("and there are newer ones");
+}
+
 // Writes with and without records for its key were in progress, and each of the latter has waited for the former.
 bool was_behind_mixed_writes(const failed_call& f) {
     const bool has_waited = f.says("behind earlier commands") || (f.call.reads() && f.says("a node that refuses"));
@@ -167,6 +172,7 @@ std::optional<known_fault> known_cause_of(const failed_call& f, const plain_outc
     if (has_asked_other_server(f)) return known_fault::asked_other_server;
     if (has_old_shared_connection(f)) return known_fault::old_shared_connection;
     if (was_behind_mixed_writes(f)) return known_fault::mixed_writes_wait;
+    if (has_doubted_new_sentinels(f)) return known_fault::new_sentinels_doubted;
     return std::nullopt;
 }
 

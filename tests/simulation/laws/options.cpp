@@ -264,6 +264,17 @@ class option_check {
         return (stage_.history.during(stage_.nodes_for(read), from, *read.done) & changing) != 0;
     }
 
+    // A node without the write has taken over, and has answered the read. A later failover may bring the write back.
+    [[nodiscard]] bool is_read_at_successor(const call_record& write, const call_record& read) const {
+        const sighting* const written = write.last_run();
+        const sighting* const run = read.last_run();
+        if (written == nullptr || run == nullptr || !run->in_service || run->ambiguous || run->by == written->by)
+            return false;
+        return std::ranges::any_of(stage_.servers.nodes.takeovers(), [&](const cluster::takeover& t) {
+            return t.by == run->by->index() && written->when <= t.when && t.when <= run->when;
+        });
+    }
+
     void check_freshness(const call_record& r) {
         const auto seen = numbers_in(r.reply);
         bool misses_lost_write = false;
@@ -274,7 +285,8 @@ class option_check {
                 return stage_.found.except(excuse::other_rule);
             }
             misses_lost_write = true;
-            if (stage_.is_lost(*write) || is_read_at_replaced_node(*write, r)) continue;
+            if (stage_.is_lost(*write) || is_read_at_replaced_node(*write, r) || is_read_at_successor(*write, r))
+                continue;
             return report(symptom::stale, r, "it has not seen @" + std::to_string(write->number));
         }
         if (misses_lost_write) stage_.found.except(excuse::write_lost);

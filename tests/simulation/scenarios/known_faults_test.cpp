@@ -115,6 +115,21 @@ SCENARIO(known_faults, write_with_a_record_and_without_retries_follows_the_redir
     KNOWN_FAULT("server_error, not run", EXPECT_EQ(ending, "ok"));
 }
 
+// All sentinels name another primary, with an epoch before that of the last failover.
+SCENARIO(known_faults, client_follows_sentinels_that_were_set_up_again) {
+    deployment servers{three_sentinels};
+    for (scripted_sentinel& each : servers.sentinels()) each.name(servers.primary());
+    async_client c{servers.settings()};
+    call(c, set("k", "1")).value();
+    servers.primary().crash();
+    servers.replica().take_over();
+    const simulation::node& next = servers.replica().node();
+    for (const auto& each : servers.world().sentinels.all())
+        each->believe({.primary = next.index(), .at = next.at, .epoch = 0});
+    const std::string ending = ending_of(call(c, set("k", "2").within(3s)));
+    KNOWN_FAULT("timed_out", EXPECT_EQ(ending, "ok"));
+}
+
 // The name is outdated for a second. The server at its address says that it is a primary, too.
 SCENARIO(known_faults, client_leaves_a_server_that_had_the_name_of_the_primary) {
     deployment servers{three_sentinels};
