@@ -169,7 +169,8 @@ TEST_F(slot_order_gate, keeps_a_write_while_its_lost_connection_is_open) {
     request& r = late();
     EXPECT_EQ(kept_from(r), (origins{origin::resumed, origin::routed, origin::lost}));
     EXPECT_FALSE(order.gate(r, origin::lost));
-    EXPECT_EQ(kept_from(write()), none) << "others need not wait";
+    EXPECT_EQ(kept_from(write()), all_but_lost) << "it may have the same key";
+    EXPECT_EQ(kept_from(write(nullptr, other_slot)), none);
     engine.first_attempt = late_write::prevented;
     order.release(slot);
     EXPECT_EQ(engine.take(), events{"route 1"});
