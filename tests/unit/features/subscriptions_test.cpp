@@ -422,6 +422,15 @@ TEST_F(subscribing, channels_of_one_shard_follow_its_primary_which_alone_hears_o
     EXPECT_EQ(s_.home(), node(2));
 }
 
+TEST_F(subscribing, shard_channels_of_one_server_follow_a_redirect_at_once) {
+    s_.set_one_server(true);
+    routes_.adopt(service(1, 2), routes_.tick());
+    live(1, channel_kind::shard, "orders");
+    routes_.redirected(node(2));
+    settle();
+    EXPECT_FALSE(contains(done(), "open h:2").empty());
+}
+
 // After a failover, the old primary ends all subscriptions to shard channels at once.
 TEST_F(subscribing, very_many_subscriptions_can_end_at_the_same_time) {
     constexpr auto shard = channel_kind::shard;
