@@ -263,6 +263,8 @@ class connection final : public std::enable_shared_from_this<connection>,
     void leave_server(const error& why);
     /// The session may go on, but must close the connection with end_for_renewal() when it leaves it.
     [[nodiscard]] bool spent() const noexcept { return spent_ || handshake_.may_get_more(); }
+    /// It is spent() because of renew(), and not only because another handshake may get more.
+    [[nodiscard]] bool is_at_useless_server() const noexcept { return spent_; }
     /// Closes the connection. If that is because of renew(), and the name of the server has several addresses, this one
     /// is tried last next time.
     void end_for_renewal() noexcept;

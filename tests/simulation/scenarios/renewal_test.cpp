@@ -24,5 +24,24 @@ SCENARIO_FOR(renewal, fails_no_command_for_a_named_node, const std::string& opti
     EXPECT_EQ(c.statistics().disconnects, 1U);
 }
 
+// The last command waits for the reply to the first. Then nothing is in flight, but the second still needs its WAIT.
+SCENARIO(renewal, of_a_handshake_that_met_busy_waits_for_the_end_of_a_pipeline) {
+    deployment servers{one_server_with_replica};
+    client c{servers.settings()};
+    c.execute(incr("a").exactly_once());
+    auto& busy = servers.primary().node().trouble[static_cast<std::size_t>(simulation::fault::script_runs)];
+    busy = 100;
+    EXPECT_FALSE(c.try_execute(get("a").apart().retry(retry_on::nothing)).has_value());
+    busy = 0;
+    pass(3s);
+    pipeline all;
+    all.apart();
+    all.add(incr("a").exactly_once());
+    all.add(incr("b").confirmed_by(1));
+    all.add(set("a", "0").repeatable());
+    const auto replies = c.execute(all);
+    EXPECT_EQ(replies.failed(1) ? ending_of(replies.failure(1)) : "ok", "ok");
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::renewal_test

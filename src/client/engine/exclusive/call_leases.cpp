@@ -8,7 +8,8 @@ connection_lease& call_leases::lease_for(routing::node_id node) {
     connection_lease& lease = leases_[node];
     const connection* const on = lease.on.get();
     if (on == nullptr || on->connecting()) return lease;
-    if (!on->ready() || (on->spent() && on->unused())) engine_.exclusive().give_back(lease);
+    // An incomplete handshake is repeated after the call: writes on this connection may still need their WAIT.
+    if (!on->ready() || (on->is_at_useless_server() && on->unused())) engine_.exclusive().give_back(lease);
     return lease;
 }
 
