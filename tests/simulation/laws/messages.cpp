@@ -77,6 +77,9 @@ void check_messages(stage& s, const audience& subscriber) {
         } else if (follows_change || returns || (around & (broken | changing | refusing | no_new_connections)) != 0 ||
                    (has_choice && (around & (stalled | unreachable)) != 0)) {
             s.found.except(excuse::reported_gap);
+        } else if (s.settings().protocol == 2 && (around & unreachable) != 0) {
+            // The server answers on another connection, while lost packets of this one are not yet sent again.
+            s.found.except(excuse::server_does_not_tell);
         } else {
             s.violates(symptom::message_lost, r, "a plain connection would have got the message");
         }

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "laws/checks.hpp"
@@ -69,9 +70,21 @@ bool was_held_after_trouble(const stage& s, const call_record& write) {
            (s.history.during(nodes, write.started, *write.done) & (changing | down)) != 0;
 }
 
+// In a slot that moves, the write has had to start again for its script. The read has followed its own ASK meanwhile.
+bool has_passed_in_moving_slot(const call_record& write, const call_record& read) {
+    const auto has_got = [](const call_record& r, std::string_view code) {
+        return std::ranges::any_of(r.seen, [code](const sighting& at) { return at.refusal.starts_with(code); });
+    };
+    return read.reads() && has_got(read, "ASK") && has_got(write, "ASK") && has_got(write, "NOSCRIPT");
+}
+
 void judge_reversal(stage& s, const call_record& earlier, const call_record& later) {
     const sighting* const run = later.last_run();
     if (run != nullptr && has_changed_its_answer(s, earlier, *run)) return s.found.except(excuse::overtaken);
+    // The law "recovery" judges that one of them has run in another deployment.
+    const auto is_foreign = [](const call_record& r) { return std::ranges::any_of(r.seen, &sighting::foreign); };
+    if (!s.plan.is_cluster() && is_foreign(earlier) != is_foreign(later)) return s.found.except(excuse::no_node_ids);
+    if (has_passed_in_moving_slot(earlier, later)) return s.found.except(excuse::overtaken);
     if (later.reads() && held_until(s, earlier)) return s.found.except(excuse::announced_failover);
     // A plain connection would not have run the write at all.
     if (later.reads() &&
