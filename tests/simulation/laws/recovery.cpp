@@ -89,12 +89,25 @@ class examination {
         attempts_.push_back({.if_not = symptom::cannot_call, .call = &r, .has_worked = r.succeeded() && is_right});
     }
 
+    attempt publish_for(audience& subscriber, channel_kind kind) {
+        const call_record& sent = others_.publish(kind);
+        const bool arrives = subscriber.wait_for(kind, sent.number, scheduler::now() + 1s);
+        return {.if_not = symptom::cannot_receive, .call = &sent, .has_worked = arrives};
+    }
+
+    // With channels_by_slot, a subscriber has 15 s to go back to the primary of its slot. It reports a gap then.
+    [[nodiscard]] bool has_just_returned(const reception& got, const call_record& sent) const {
+        return stage_.plan.is_cluster() && stage_.settings().channels_by_slot && !got.gaps.empty() &&
+               got.gaps.back().ends_elsewhere && got.gaps.back().from <= sent.started &&
+               sent.started <= got.gaps.back().to;
+    }
+
     void receive(audience& subscriber) {
         subscriber.wait_until_subscribed(scheduler::now() + 5s);
         for (const channel_kind kind : stage_.plan.subscriptions) {
-            const call_record& sent = others_.publish(kind);
-            const bool arrives = subscriber.wait_for(kind, sent.number, scheduler::now() + 1s);
-            attempts_.push_back({.if_not = symptom::cannot_receive, .call = &sent, .has_worked = arrives});
+            const attempt first = publish_for(subscriber, kind);
+            const bool tries_again = !first.has_worked && has_just_returned(subscriber.of(kind), *first.call);
+            attempts_.push_back(tries_again ? publish_for(subscriber, kind) : first);
         }
         attempts_.back().has_worked = subscriber.answers_ping() && attempts_.back().has_worked;
     }
