@@ -17,11 +17,11 @@ const call_record* last_success_before(const stage& s, const call_record& call, 
     return nullptr;
 }
 
-// It takes the connection of that write, so that it cannot overtake it.
+// It takes the connection of such a write for its slot, so that it cannot overtake it (decision 030).
 bool follows_confirmed_write(const stage& s, const call_record& r) {
     const auto& all = s.calls.all();
     return std::any_of(all.begin(), all.begin() + r.number, [&](const call_record& earlier) {
-        return &earlier != &r && earlier.by == r.by && earlier.key == r.key && earlier.done >= r.started &&
+        return &earlier != &r && earlier.by == r.by && s.share_a_slot(earlier, r) && earlier.done >= r.started &&
                s.most_confirmations_for(earlier) != 0;
     });
 }

@@ -151,7 +151,8 @@ bool was_behind_mixed_writes(const failed_call& f) {
     for (const call_record& r : f.run.calls.all()) {
         if (r.number > f.call.number) break;
         if (r.by != f.call.by || r.key != f.call.key || !r.writes() || r.done < f.call.started) continue;
-        const bool is_stored = has_store && !r.options.repeatable && f.run.most_confirmations_for(r) != 0;
+        const bool is_stored =
+            has_store && !r.options.repeatable && r.module_command == nullptr && f.run.most_confirmations_for(r) != 0;
         if (is_held && !is_stored && !f.run.takes_effect_once(r)) return true;
         is_held = is_held || is_stored || (r.what == verb::set && r.options.exactly_once);
     }

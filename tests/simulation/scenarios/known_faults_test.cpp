@@ -115,6 +115,23 @@ SCENARIO(known_faults, write_with_a_record_and_without_retries_follows_the_redir
     KNOWN_FAULT("server_error, not run", EXPECT_EQ(ending, "ok"));
 }
 
+// While the primary is silent, the client asks its replica for its role.
+SCENARIO(known_faults, subscriber_stays_when_the_replica_of_a_silent_primary_begins_a_new_shard) {
+    deployment servers{three_shards};
+    async_cluster c{servers.settings()};
+    async_subscriber feed = c.subscriber();
+    feed.ssubscribe("b");
+    ASSERT_EQ(next_of(feed).what, message_kind::subscribed);
+    servers.primary().stop();
+    const auto waiting = start(c, get("b"));
+    pass(1s);
+    servers.world().nodes.begin_shard(servers.replica().node());
+    pass(1s);
+    servers.primary().resume();
+    waiting.get().value();
+    KNOWN_FAULT("SSUBSCRIBE", EXPECT_EQ(servers.replica().count_of("SSUBSCRIBE"), 0));
+}
+
 // All sentinels name another primary, with an epoch before that of the last failover.
 SCENARIO(known_faults, client_follows_sentinels_that_were_set_up_again) {
     deployment servers{three_sentinels};
