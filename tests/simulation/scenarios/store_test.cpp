@@ -225,5 +225,22 @@ SCENARIO(store, confirmed_blocking_command_follows_the_redirect_of_a_former_prim
     EXPECT_LE(servers.primary().count_of("INFO"), 2);
 }
 
+// The connection knows the replication ID from before the failback. The first SET is no write that still needs it.
+SCENARIO(store, write_behind_an_unconfirmed_one_is_confirmed_after_a_failback) {
+    deployment servers{one_server_with_replica};
+    client c{servers.settings()};
+    c.execute(incr("n").apart().confirmed_by(1));
+    for (server* const next : {&servers.replica(), &servers.primary()}) {
+        next->take_over();
+        pass(1s);
+    }
+    pipeline all;
+    all.apart();
+    all.add(set("k", "1"));
+    all.add(incr("n").confirmed_by(1));
+    const auto replies = c.execute(all);
+    EXPECT_EQ(replies.failed(1) ? ending_of(replies.failure(1)) : "ok", "ok");
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::store_test

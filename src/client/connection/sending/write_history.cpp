@@ -24,11 +24,11 @@ bool is_of_replica(const result<topology::replica_offsets>& offsets) noexcept {
 }  // namespace
 
 void write_history::before(const request& r) {
-    const bool begins_transaction = r.facts().info->id == command_id::multi && context_.settings().confirmed_by != 0;
-    if ((!r.is_confirmed() && !begins_transaction) || !owner_.ready() || queue_.is_parked()) return;
+    // Also before other commands, which would later be taken for confirmed writes in flight.
     const replica_listener* const waiting = owner_.replicas_asked_by();
-    const bool has_open_writes = has_written_ && (!mux_.empty() || (waiting != nullptr && waiting->has_writes()));
-    if (has_open_writes) return;
+    has_written_ = has_written_ && (!mux_.empty() || (waiting != nullptr && waiting->has_writes()));
+    const bool begins_transaction = r.facts().info->id == command_id::multi && context_.settings().confirmed_by != 0;
+    if (has_written_ || (!r.is_confirmed() && !begins_transaction) || !owner_.ready() || queue_.is_parked()) return;
     const auto now = io::clock::now();
     first_write_ = now;
     has_written_ = true;
