@@ -238,6 +238,14 @@ bool is_session_at_former_node(const failed_call& f, const plain_outcome& plain)
            ((plain.met & changing) != 0 || (f.was_redirected() && f.run.settings().lanes == 1));
 }
 
+// A client that hears no announcements asks each second. If such a round has not ended, the next call waits for it.
+bool has_waited_for_sentinels(const failed_call& f) {
+    const config& c = f.run.settings();
+    return f.run.plan.has_sentinels() && (c.protocol == 2 || !c.sentinel_events) && f.failure == errc::timed_out &&
+           !f.failure.may_have_run() && f.says("for a connection") && f.ended - f.began <= c.command_timeout / 2 &&
+           (f.run.history.during(0, f.began, f.began) & sentinels_unwell) != 0;
+}
+
 std::optional<excuse> excuse_by_servers(const failed_call& f, const plain_outcome& plain) {
     if (plain_fails_too(f, plain)) return excuse::plain_fails_too;
     if (fails_fast(f, plain)) return excuse::node_is_down;
@@ -250,6 +258,7 @@ std::optional<excuse> excuse_by_servers(const failed_call& f, const plain_outcom
     if (is_session_at_former_node(f, plain)) return excuse::replaced_node;
     if (was_overtaken(f, plain)) return excuse::overtaken;
     const bool has_waited = f.ended >= f.call.deadline || f.call.failed_with(errc::timed_out);
+    if (has_waited_for_sentinels(f)) return excuse::no_node_in_time;
     if (has_waited && plain.done_with_retries > f.call.deadline) return excuse::no_node_in_time;
     const bool is_given_up = f.failure == errc::connection_lost && (plain.met & (delays | writes_paused)) != 0;
     // It has waited on a dead connection, or its first attempt may still arrive.
