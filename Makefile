@@ -2,7 +2,7 @@
 # `make help` lists the targets in this order. A line that begins with ##@ is the heading of a group.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo playground test check release-check long laws store docs quick chaos failovers maintenance advice scaling networks patterns repeat fuzz fleet simulation-coverage package compilers platforms servers boost hosts opentelemetry bench bench-compile bench-figures bench-isolation bench-patterns bench-replicas format tidy install-deps clean
+.PHONY: help demo playground test check release-check long laws store docs quick chaos failovers maintenance advice scaling networks patterns repeat fuzz fleet simulation-coverage package compilers platforms servers boost hosts opentelemetry bench bench-compile bench-figures bench-isolation bench-large bench-patterns bench-replicas format tidy install-deps clean
 
 ##@ Start here
 
@@ -123,6 +123,9 @@ bench-compile: ## Measure what a small program with valkeyxx costs to compile
 
 bench-isolation: ## Measure what healthy shards feel while another one hangs
 	@scripts/bench/bench.sh isolation $(ARGS)
+
+bench-large: ## Measure how the work of a client grows from 10 to 1,000 shards; ARGS="--shards 10 100 --only scan"
+	@scripts/bench/bench.sh large $(ARGS)
 
 bench-patterns: ## Measure locks and consumers at a usual size, and at ten times that
 	@scripts/bench/bench.sh patterns $(ARGS)

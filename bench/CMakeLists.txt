@@ -104,6 +104,18 @@ valkeyxx_warnings(valkeyxx_bench_patterns)
 set_target_properties(valkeyxx_bench_patterns PROPERTIES
   RUNTIME_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/patterns)
 
+# An imitated cluster of any size, and a client for it. run_large.py and check_costs.py run them, from their own folder.
+add_executable(valkeyxx_bench_large_cluster large/cluster/answers.cpp large/cluster/main.cpp large/cluster/members.cpp)
+add_executable(valkeyxx_bench_large harness.cpp large/main.cpp large/situations.cpp)
+foreach(program valkeyxx_bench_large valkeyxx_bench_large_cluster)
+  target_include_directories(${program} PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
+  target_link_libraries(${program} PRIVATE valkeyxx_testing_internals ${CMAKE_DL_LIBS})
+  valkeyxx_warnings(${program})
+  set_target_properties(${program} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/large)
+endforeach()
+valkeyxx_optimized_little(valkeyxx_bench_large_cluster)
+add_dependencies(valkeyxx_bench_large valkeyxx_bench_large_cluster)
+
 # A subscriber at full blast, beside hiredis' one. Run by hand, from a folder of its own.
 if(peer_hiredis_FOUND)
   add_executable(valkeyxx_bench_pubsub pubsub.cpp harness.cpp)
