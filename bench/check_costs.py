@@ -22,6 +22,7 @@ from pathlib import Path
 from typing import Any
 
 from costs import Costs
+from large_cluster import LargeCluster
 from programs import Case, Runner, find_programs, read_catalogue
 from servers import Servers
 
@@ -29,12 +30,15 @@ ROOT = Path(__file__).resolve().parent.parent
 FILE = ROOT / "bench/costs.json"
 LARGE = ("large_get64k", *(f"valkeyxx+buffer:large_{name}"
                            for name in ("get64k", "get1m", "get8m", "get64m", "set8m", "set64m")))
+# Situations of run_large.py with two numbers of shards. Only their instructions are counted.
+WITH_SHARDS = {f"{situation}_{shards}_shards": (situation, shards)
+               for situation in ("confirmed_set", "pipeline") for shards in (10, 100)}
 SCENARIOS = ("get16", "cached16", "pipe1000", "casync1024", "casync1024_within", "hgetall4", "hash8_struct",
              "valkeyxx+interval:cached16", "cached_async64", "valkeyxx+awaitable:casync1024", "valkeyxx+cache:get16",
              "valkeyxx+tracing:get16", "valkeyxx+once:get16", "valkeyxx+replicas:replica_set16",
              "valkeyxx+replicas:replica_get16", "cmget100", "tls_get16", "tls_reconnect", "service",
              "valkeyxx+confirmed:incr32", "moved_of_1k", "moved_of_100k", "casync1024_deadlines",
-             "casync1024_cancellable", *LARGE)
+             "casync1024_cancellable", *LARGE, *WITH_SHARDS)
 # Recorded, but not compared: they depend on how many replies arrive together, or on how soon.
 UNSTEADY = (("service", "instructions"), ("service", "system_calls"), ("tls_reconnect", "system_calls"),
             ("tls_reconnect", "instructions"), ("tls_reconnect", "allocations"),
@@ -53,11 +57,24 @@ SKIPPED = 77
 Table = dict[str, dict[str, float]]
 
 
+class CostsWithShards:
+    """As Costs, for the values of WITH_SHARDS."""
+
+    def __init__(self, folder: Path, profiles: Path | None) -> None:
+        self.folder = folder
+        self.profiles = profiles
+
+    def of(self, case: tuple[str, int], _only: Sequence[str]) -> dict[str, float]:
+        situation, shards = case
+        return {"instructions": LargeCluster(self.folder, shards, self.profiles).instructions(situation)}
+
+
 def too_much(scenario: str, name: str, now: float, before: float) -> bool:
     return now > before * GROWTH and now > before + LEAST_OF.get((scenario, name), LEAST[name])
 
 
-def cheapest(costs: Any, scenario: str, case: Case, known: dict[str, float], attempts: int) -> dict[str, float]:
+def cheapest(costs: Any, scenario: str, case: Case | tuple[str, int], known: dict[str, float],
+             attempts: int) -> dict[str, float]:
     """The lowest costs of several runs; only those that are known and seem to have grown are measured again."""
     best: dict[str, float] = {}
     for _ in range(attempts):
@@ -75,7 +92,7 @@ def measure(folder: Path, names: Sequence[str], known: Table, attempts: int,
     catalogue = read_catalogue(find_programs(folder))
     cases = {f"{c.client}:{c.scenario.name}": c for c in catalogue.cases}
     cases |= {c.scenario.name: c for c in catalogue.cases if c.client == "valkeyxx"}
-    if unknown := [name for name in names if name not in cases]:
+    if unknown := [name for name in names if name not in cases and name not in WITH_SHARDS]:
         raise RuntimeError(f"no such scenario: {', '.join(unknown)}; `valkeyxx_bench --list` has all")
     # Where a reply can be there before the client looks for it, a call has fewer instructions: as in run.py, a client
     # with one command at a time shares the servers' CPU.
@@ -88,7 +105,11 @@ def measure(folder: Path, names: Sequence[str], known: Table, attempts: int,
             print("\n".join(f"no {name}: {why}" for name, why in costs.missing.items()), file=sys.stderr)
             sys.exit(SKIPPED)
         for name in names:
-            yield name, cheapest(costs, name, cases[name], known.get(name, {}), attempts)
+            if name in WITH_SHARDS:
+                counter, case = CostsWithShards(folder, profiles), WITH_SHARDS[name]
+                yield name, cheapest(counter, name, case, known.get(name, {}), attempts)
+            else:
+                yield name, cheapest(costs, name, cases[name], known.get(name, {}), attempts)
 
 
 def growths(now: Table, before: Table) -> list[str]:
