@@ -2,7 +2,7 @@
 # `make help` lists the targets in this order. A line that begins with ##@ is the heading of a group.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo playground test check release-check long laws store docs quick chaos failovers maintenance advice scaling networks patterns repeat fuzz fleet simulation-coverage package compilers platforms servers boost hosts opentelemetry bench bench-compile bench-figures bench-isolation bench-large bench-patterns bench-replicas format tidy install-deps clean
+.PHONY: help demo playground test check release-check long laws store docs quick chaos failovers maintenance advice scaling networks patterns repeat fuzz fleet simulation-coverage package compilers platforms servers boost hosts opentelemetry bench bench-compile bench-figures bench-footprint bench-isolation bench-large bench-patterns bench-replicas format tidy install-deps clean
 
 ##@ Start here
 
@@ -120,6 +120,9 @@ bench-figures: ## Measure all figures of docs/guide/performance.md in one run, a
 
 bench-compile: ## Measure what a small program with valkeyxx costs to compile
 	@scripts/setup/setup.sh bench && bench/run_compile.py $(ARGS)
+
+bench-footprint: ## Measure the connections, descriptors and memory of a client for each shard, with each feature
+	@scripts/bench/bench.sh footprint
 
 bench-isolation: ## Measure what healthy shards feel while another one hangs
 	@scripts/bench/bench.sh isolation $(ARGS)

@@ -116,6 +116,18 @@ endforeach()
 valkeyxx_optimized_little(valkeyxx_bench_large_cluster)
 add_dependencies(valkeyxx_bench_large valkeyxx_bench_large_cluster)
 
+# Connections, descriptors and heap for each shard. It starts its own servers, and has a folder of its own.
+include(CheckSymbolExists)
+check_symbol_exists(mallinfo2 malloc.h VALKEYXX_HAS_MALLINFO2)
+if(VALKEYXX_HAS_MALLINFO2)
+  add_executable(valkeyxx_bench_footprint footprint.cpp)
+  target_link_libraries(valkeyxx_bench_footprint PRIVATE valkeyxx_testing_internals)
+  valkeyxx_warnings(valkeyxx_bench_footprint)
+  valkeyxx_optimized_little(valkeyxx_bench_footprint)
+  set_target_properties(valkeyxx_bench_footprint PROPERTIES
+    RUNTIME_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/footprint)
+endif()
+
 # A subscriber at full blast, beside hiredis' one. Run by hand, from a folder of its own.
 if(peer_hiredis_FOUND)
   add_executable(valkeyxx_bench_pubsub pubsub.cpp harness.cpp)
@@ -127,7 +139,8 @@ endif()
 
 # No test runs these, so they are only built on request. `make check` builds them unoptimized.
 add_custom_target(valkeyxx_bench_others)
-foreach(program valkeyxx_bench_isolation valkeyxx_bench_patterns valkeyxx_bench_pubsub valkeyxx_bench_replicas)
+foreach(program valkeyxx_bench_footprint valkeyxx_bench_isolation valkeyxx_bench_patterns valkeyxx_bench_pubsub
+    valkeyxx_bench_replicas)
   if(TARGET ${program})
     set_target_properties(${program} PROPERTIES EXCLUDE_FROM_ALL ON)
     add_dependencies(valkeyxx_bench_others ${program})
