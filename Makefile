@@ -116,7 +116,8 @@ bench-figures: ## Measure all figures of docs/guide/performance.md in one run, a
 	@scripts/bench/bench.sh --rounds 9 --seconds 0.3 --no-callgrind --no-strace --plots docs/images \
 		--only get16 --only cached16 --only '*pipe1000' --only casync1024 --only 'threads*[28]' --only 'lanes[12]' \
 		--only 'casync1024_*' --only 'large_*' \
-		--only tls_get16 --only service --only incr1 --only incr32 --only incr256 --only 'incr*_shards' $(ARGS)
+		--only tls_get16 --only service --only incr1 --only incr32 --only incr256 --only 'incr*_shards' \
+		--only '*_single' --only '*_tag' --only set256_scattered $(ARGS)
 
 bench-compile: ## Measure what a small program with valkeyxx costs to compile
 	@scripts/setup/setup.sh bench && bench/run_compile.py $(ARGS)

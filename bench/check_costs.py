@@ -38,7 +38,7 @@ SCENARIOS = ("get16", "cached16", "pipe1000", "casync1024", "casync1024_within",
              "valkeyxx+tracing:get16", "valkeyxx+once:get16", "valkeyxx+replicas:replica_set16",
              "valkeyxx+replicas:replica_get16", "cmget100", "tls_get16", "tls_reconnect", "service",
              "valkeyxx+confirmed:incr32", "moved_of_1k", "moved_of_100k", "casync1024_deadlines",
-             "casync1024_cancellable", *LARGE, *WITH_SHARDS)
+             "casync1024_cancellable", "valkeyxx+once+confirmed:incr32_single", *LARGE, *WITH_SHARDS)
 # Recorded, but not compared: they depend on how many replies arrive together, or on how soon.
 UNSTEADY = (("service", "instructions"), ("service", "system_calls"), ("tls_reconnect", "system_calls"),
             ("tls_reconnect", "instructions"), ("tls_reconnect", "allocations"),
@@ -50,7 +50,8 @@ GROWTH = 1.03
 LEAST = {"instructions": 5.0, "allocations": 0.02, "system_calls": 0.02}  # growth that says nothing
 # The same for costs of which a part is paid for each read or write. How many commands share one differs between
 # machines. OpenSSL allocates for each record.
-LEAST_OF = {("service", "allocations"): 1.5, ("valkeyxx+confirmed:incr32", "system_calls"): 0.2}
+LEAST_OF = {("service", "allocations"): 1.5, ("valkeyxx+confirmed:incr32", "system_calls"): 0.2,
+            ("valkeyxx+once+confirmed:incr32_single", "system_calls"): 0.2}
 ATTEMPTS = 3  # replies that come in more pieces cost more, so the cheapest run counts
 SKIPPED = 77
 

@@ -37,6 +37,8 @@ class connect_sequence {
         slow_at_ = now + l.suspicious;
         next_at_ = never;
         between_looks_ = l.whole / 8;
+        limits_ = l;
+        arrived_ = 0;
         look_at_ = now + between_looks_;
         dialling_ = false;
         tried_ = 0;
@@ -84,8 +86,14 @@ class connect_sequence {
         bool slow = false;          ///< others should no longer wait for it; reported once
         bool next_address = false;  ///< the time for this address is over
     };
-    finding look(time_point now) noexcept {
+    /// @param arrived  bytes of an incomplete reply in the handshake. While that reply grows, it is not late
+    finding look(time_point now, std::size_t arrived = 0) noexcept {
         if (!dialling_) leave_out_pause(now);
+        if (arrived >= arrived_ + least_growth) {
+            arrived_ = arrived;
+            end_ = std::max(end_, now + limits_.whole);
+            if (slow_at_ != never) slow_at_ = std::max(slow_at_, now + limits_.suspicious);
+        }
         look_at_ = now + between_looks_;
         if (now >= end_) return {.timed_out = true};
         const finding found{.slow = now >= slow_at_, .next_address = now >= next_at_};
@@ -96,6 +104,7 @@ class connect_sequence {
 
   private:
     static constexpr time_point never = time_point::max();
+    static constexpr std::size_t least_growth = 1024;  // as liveness::least_part
 
     // Each call uses up some of the time, however late it is, so the attempt ends in any case.
     void leave_out_pause(time_point now) noexcept {
@@ -113,6 +122,8 @@ class connect_sequence {
     time_point next_at_ = never;
     time_point look_at_ = never;  // often enough to notice pauses
     duration between_looks_{};
+    limits limits_{};
+    std::size_t arrived_ = 0;
     int tried_ = 0;
     bool first_has_all_time_ = false;
     bool dialling_ = false;  // the system is connecting to `trying_`

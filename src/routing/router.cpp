@@ -161,7 +161,7 @@ bool router::take_over(const shard_map& map, std::uint32_t asked, node_id by) {
     for (std::size_t i = 0; i < departures_.size(); ++i) {
         nodes_[departures_[i].from].departure = static_cast<std::uint32_t>(i);
     }
-    std::vector<node_id> heirs(before.size(), no_node);  // the replica or new node that has taken over its slots
+    std::vector<node_id> successors(before.size(), no_node);  // the replica or new node that has taken over its slots
     std::vector<bool> has_merged(before.size(), true);
     for (std::uint16_t slot = 0; slot < slot_count; ++slot) {
         const auto shard = shards_before[slot];
@@ -170,20 +170,21 @@ bool router::take_over(const shard_map& map, std::uint32_t asked, node_id by) {
         if (head != no_node) begin_term(head);
         if (shard == no_shard) continue;
         note_departure(slot, heads_before[shard]);
-        if (head < followed.size() && followed[head] == shard) heirs[shard] = head;
+        if (head < followed.size() && followed[head] == shard) successors[shard] = head;
         if (head < has_led.size() && has_led[head]) continue;
         has_merged[shard] = false;
         // CLUSTER SLOTS omits a replica until it has an offset.
         const bool was_unlisted = head != no_node && (head >= followed.size() || followed[head] == no_shard);
-        if (was_unlisted && heirs[shard] == no_node) heirs[shard] = head;
+        if (was_unlisted && successors[shard] == no_node) successors[shard] = head;
     }
     for (std::size_t i = 0; i < before.size(); ++i) {
-        note_successor(heads_before[i], before[i], heirs[i]);
+        note_successor(heads_before[i], before[i], successors[i]);
         nodes_[heads_before[i]].has_merged = has_merged[i] && !is_primary(heads_before[i]);
     }
     if (default_led && !is_primary(default_)) default_ = head_of(default_);
     if (awaited_default_ != no_node && serves(awaited_default_)) set_default_node(awaited_default_);
     identity_ = topology::cluster_identity{map};
+    id_expiry_.note_size(map);
     ++adoptions_;
     told_by_ = by;
     return confirmed;

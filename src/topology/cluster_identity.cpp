@@ -52,6 +52,14 @@ auto cluster_identity::relation_to(const cluster_identity& other, bool is_from_u
     return found == relation::unclear && !is_from_url && ids_.size() > 2 && names_unknown ? relation::other : found;
 }
 
+// The reply names the nodes of a shard for each of its ranges.
+void id_expiry::note_size(const shard_map& map) noexcept {
+    constexpr std::size_t bytes_for_a_node = 85;
+    reply_bytes_ = 0;
+    for (const shard_info& shard : map.shards())
+        reply_bytes_ += shard.slots.size() * (1 + shard.replicas.size()) * bytes_for_a_node;
+}
+
 void id_expiry::refresh_failed(const error& why, time_point asked, time_point now) noexcept {
     constexpr std::chrono::seconds longest_refresh{10};
     if (why.server_code().empty() && why.text().find(of_other_cluster) == std::string::npos) return;

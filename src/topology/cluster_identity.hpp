@@ -57,9 +57,13 @@ class id_expiry {
     using time_point = std::chrono::steady_clock::time_point;
 
     static constexpr std::chrono::seconds lifetime{2};
-    /// The reply to CLUSTER SLOTS grows with the cluster, so only this many connections ask at the same time.
+    /// The reply to CLUSTER SLOTS grows with the cluster. So only this many connections ask within a lifetime, and
+    /// their replies have at most about so many bytes. If one reply has more, the checks are rarer.
     static constexpr int most_checks = 8;
+    static constexpr std::size_t most_bytes = 131'072;
 
+    /// The cluster has this topology.
+    void note_size(const shard_map& map) noexcept;
     /// A member has listed the nodes.
     void renew(time_point asked) noexcept { renewed_ = std::max(renewed_, asked); }
     /// If nodes have answered, but none has listed the members, the known IDs are all that the client has. A refresh
@@ -67,17 +71,20 @@ class id_expiry {
     void refresh_failed(const error& why, time_point asked, time_point now) noexcept;
     /// True: the caller asks its node for the slots, although it knows its ID.
     [[nodiscard]] bool takes_check(time_point now) noexcept {
-        if (renewed_ > now - lifetime) return false;
-        if (counted_from_ <= now - lifetime) {
+        const auto period = lifetime * static_cast<int>(std::max<std::size_t>(reply_bytes_ / most_bytes, 1));
+        if (renewed_ > now - period) return false;
+        if (counted_from_ <= now - period) {
             counted_from_ = now;
             checks_ = 0;
         }
-        return ++checks_ <= most_checks;
+        return ++checks_ == 1 ||
+               (checks_ <= most_checks && static_cast<std::size_t>(checks_) * reply_bytes_ <= most_bytes);
     }
 
   private:
     time_point renewed_ = time_point::min();
     time_point counted_from_ = time_point::min();
+    std::size_t reply_bytes_ = 0;
     int checks_ = 0;
 };
 

@@ -378,7 +378,8 @@ void connection::on_due(io::time_point now) noexcept try {
 
 void connection::dial_due(io::time_point now) {
     assert(state_ == state::dialling);
-    const auto found = connector_.look(now);
+    // Only the handshake with a cluster can have a long reply, that to CLUSTER SLOTS.
+    const auto found = connector_.look(now, context_.one_shard() ? 0 : arrived_of_answer());
     if (found.timed_out) {
         fail(error{errc::cannot_connect, why_not_ready()});
         return;

@@ -111,9 +111,10 @@ class connection final : public std::enable_shared_from_this<connection>,
     }
     /// Bytes that have not been passed to the socket yet.
     [[nodiscard]] std::size_t queued_bytes() const noexcept { return out_.size(); }
-    /// How many bytes have arrived of the next reply, if it is the answer to a question of the client; otherwise 0.
+    /// How many bytes have arrived of the next reply, if it is for the handshake or a question of the client; else 0.
     [[nodiscard]] std::size_t arrived_of_answer() const noexcept {
-        return !mux_.empty() && mux_.front_kind() == protocol::entry_kind::question ? in_.unread().size() : 0;
+        const bool is_own = !mux_.empty() && (!ready() || mux_.front_kind() == protocol::entry_kind::question);
+        return is_own ? in_.unread().size() : 0;
     }
     [[nodiscard]] bool receives_large_reply() const noexcept { return in_.has_begun(routing::least_large_transfer); }
     /// Requests that were written and are not in the node's tally yet.

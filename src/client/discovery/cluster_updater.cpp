@@ -91,7 +91,10 @@ void cluster_updater::start(io::time_point now) {
     server_code_.clear();
     unreadable_ = false;
     open_ = 0;
-    std::erase_if(asked_, [this](routing::node_id node) { return arrived_from(engine_, node) == 0; });
+    std::erase_if(asked_, [this](routing::node_id node) {
+        const connection* const c = engine_.nodes().shared_connection(node);
+        return c == nullptr || !(c->connecting() || c->awaits_reply());
+    });
     candidates_ = by_preference();
     if (!tries_all) limit_connects(candidates_);
     pace_.begin(now);
@@ -252,7 +255,7 @@ void cluster_updater::note_refusal(const error& why) {
 // Called after each reply or failure. Asks the next node, waits for replies, or ends the refresh.
 void cluster_updater::go_on(io::time_point now) {
     if (!candidates_.empty()) {
-        ask_next(now);
+        if (open_ == 0 || arrived_bytes() == 0) ask_next(now);  // otherwise on_due() decides
     } else if (open_ == 0) {
         if (url_.end(now)) {
             reset_topology(now);

@@ -94,7 +94,7 @@ class cluster_updater final : public node_watching_updater, private timed {
     topology::refresh_policy policy_;
     topology::ballot ballot_;
     topology::question_pace pace_;
-    std::vector<routing::node_id> asked_;       // by this refresh, or by an earlier one whose reply is still arriving
+    std::vector<routing::node_id> asked_;       // by this refresh, or by an earlier one whose reply may still arrive
     std::vector<routing::node_id> candidates_;  // nodes that may still be asked; the last one is next
     seed_check url_;
     cut_off_check cut_off_;

@@ -153,7 +153,7 @@ if not redis.acl_check_cmd or not redis.acl_check_cmd('SET', record_key, '', 'PX
 //   subtracts the rounded number from the field, and adds it again.
 // - While a slot moves, a server does not let a script use a key that is missing. If an earlier command of the same
 //   request may have removed the key, or the server was not told the keys, the request waits until the slot has moved.
-//   Two keys that never exist show that.
+//   Two keys that never exist show that. With many keys, asking for those first is cheaper than comparing the keys.
 // - No script can run EVAL. The only one that comes here calls the hash script, of which this one has a copy.
 constexpr std::string_view runs_commands = R"(
 local protocol = '2'
@@ -176,7 +176,7 @@ end
 local several = form ~= '1' and form ~= 'k'
 local at, all = several and 7 or 6, #ARGV
 local unsure = last_key == 0
-if several then
+if several and (last_key < 16 or type(redis.pcall('EXISTS', record_key .. ':a', record_key .. ':b')) ~= 'number') then
   local used = {}
   for i = 1, last_key do
     unsure = used[KEYS[i]]
@@ -209,11 +209,16 @@ if form == 't' then
   end
 end
 local replies, size, written = {}, 0, false
+local ARGV, run, unpack, type = ARGV, redis.pcall, unpack, type
+local last_code, wanted, count, effect
 while at <= all do
-  local code, wanted = tonumber(ARGV[at]), ARGV[3]
-  if code < 0 then code, wanted = -code, '2' end
-  local count = code % 10000
-  local effect = code - count
+  if ARGV[at] ~= last_code then
+    last_code, wanted = ARGV[at], ARGV[3]
+    local code = tonumber(last_code)
+    if code < 0 then code, wanted = -code, '2' end
+    count = code % 10000
+    effect = code - count
+  end
   if not probed and (effect == 30000 or effect == 0 and at + count < all) then probe() end
   local why = effect ~= 10000 and refused or effect == 20000 and full
   local reply
@@ -228,12 +233,13 @@ while at <= all do
       local KEYS, ARGV = {ARGV[at + 4]}, {unpack(ARGV, at + 5, at + count)}
       reply = select(2, xpcall(function() HASH_SCRIPT end, function(why) return type(why) == 'table' and why or {err = why} end))
     else
-      reply = redis.pcall(unpack(ARGV, at + 1, at + count))
+      reply = run(unpack(ARGV, at + 1, at + count))
     end
     local kind = type(reply)
     if kind == 'number' then
       if reply > 9007199254740991 or reply < -9007199254740991 then reply = exact(at + 1, reply) end
     elseif kind == 'table' and reply.err then
+      local code
       why, code = error_in(reply, ARGV[at + 1])
       if code == 'OOM' then full, probed = why, true end
       if code == 'READONLY' or code == 'NOREPLICAS' or code == 'MISCONF' then refused = why end

@@ -158,10 +158,9 @@ void link::send(pipe& p, std::string_view bytes) {
     if (bytes.empty()) return;
     p.wire.append(bytes);
     std::size_t left = bytes.size();
-    for (; &p == &down_ && net_.time_per_packet != duration{} && left > network::packet_size;
-         left -= network::packet_size) {
-        p.last = std::max(p.last, net_.next_packet());
-        segment(p, network::packet_size);
+    if (&p == &down_ && (paced_ != 0 || (net_.time_per_packet != duration{} && left > network::packet_size))) {
+        if (std::exchange(paced_, paced_ + left) == 0) send_packet();
+        return;
     }
     dice& random = net_.random();
     switch (net_.how().split) {
@@ -179,6 +178,16 @@ void link::send(pipe& p, std::string_view bytes) {
             break;
     }
     segment(p, left);
+}
+
+// Connections take turns, since each waits for its last packet before it sends another one.
+void link::send_packet() {
+    net_.time().at(net_.next_packet(), [self = shared_from_this()] {
+        const std::size_t size = self->client_open_ ? std::min(self->paced_, network::packet_size) : self->paced_;
+        self->paced_ -= size;
+        self->segment(self->down_, size);
+        if (self->paced_ != 0) self->send_packet();
+    });
 }
 
 void link::segment(pipe& p, std::size_t size) {

@@ -104,6 +104,7 @@ class link final : public std::enable_shared_from_this<link> {
 
     io::transfer take(std::string_view bytes) noexcept;
     void send(pipe& p, std::string_view bytes);
+    void send_packet();
     void segment(pipe& p, std::size_t size);
     void send_end(pipe& p);
     void arrive(pipe& p, std::size_t size);
@@ -131,6 +132,7 @@ class link final : public std::enable_shared_from_this<link> {
     duration keepalive_{};
     duration unacknowledged_{};
     std::size_t replied_ = 0;
+    std::size_t paced_ = 0;                                     // bytes of replies that wait for network::next_packet()
     std::vector<std::pair<std::size_t, time_point>> arrivals_;  // so many bytes had reached the client by then
     server_session session_;
     bool client_open_ = true;

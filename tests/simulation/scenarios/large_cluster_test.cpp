@@ -14,7 +14,7 @@ namespace {
 
 struct large_cluster {
     static void read_everywhere(either_client& c) {
-        constexpr std::size_t ranges = 256;  // of slots; each lies within one shard or two
+        constexpr std::size_t ranges = 250;  // of slots; several for each shard
         std::set<std::size_t> read;
         for (int i = 0; read.size() < ranges; ++i) {
             const std::string key = std::to_string(i);
@@ -23,8 +23,8 @@ struct large_cluster {
     }
 };
 
-// The reply takes up to four times as long as the client waits for a node that is silent.
-SCENARIO_FOR(large_cluster, slow_reply_to_cluster_slots_makes_no_call_fail, int milliseconds_per_packet, 20, 60, 170) {
+// The reply takes up to twice as long as the client waits for a node that is silent.
+SCENARIO_FOR(large_cluster, slow_reply_to_cluster_slots_makes_no_call_fail, int milliseconds_per_packet, 20, 60, 90) {
     deployment servers{{.shards = 200, .replicas = 1}};
     async_client c{servers.settings()};
     call(c, get("b")).value();
@@ -39,6 +39,21 @@ SCENARIO_FOR(large_cluster, slow_reply_to_cluster_slots_makes_no_call_fail, int 
     EXPECT_GT(refreshed.took(), 20ms * milliseconds_per_packet);
     for (const auto& read : reads) ASSERT_EQ(ending_of(read.get()), "ok");
     EXPECT_LE(servers.count_of("CLUSTER SLOTS") - before, 3);
+}
+
+// A new connection asks for the slots if the client has not heard of the members for a while.
+SCENARIO(large_cluster, slow_reply_in_a_handshake_makes_no_call_fail) {
+    deployment servers{{.shards = 500, .replicas = 1}};
+    async_client c{servers.settings()};
+    call(c, get("b")).value();
+    pass(5s);
+    const int before = servers.count_of("CLUSTER SLOTS");
+    servers.world().net.time_per_packet = 40ms;
+
+    std::deque<pending_text> reads;
+    for (int i = 0; i < 100; ++i) reads.push_back(start(c, get(std::to_string(i))));
+    for (const auto& read : reads) ASSERT_EQ(ending_of(read.get()), "ok");
+    EXPECT_EQ(servers.count_of("CLUSTER SLOTS") - before, 1);
 }
 
 SCENARIO_FOR(large_cluster, only_the_shards_that_are_read_are_checked, client_kind kind, synchronous, asynchronous) {

@@ -257,5 +257,25 @@ TEST(says_replica, is_false_for_any_other_reply) {
     }
 }
 
+TEST(id_expiry, larger_replies_get_fewer_checks) {
+    const auto checks_in_a_minute = [](int ranges) {
+        shard_info shard{.primary = {.address = {"10.0.0.1", 1}}};
+        for (int i = 0; i < ranges; ++i)
+            shard.slots.push_back({static_cast<std::uint16_t>(i), static_cast<std::uint16_t>(i)});
+        id_expiry ids;
+        ids.note_size(shard_map{{shard}});
+        int checks = 0;
+        for (int tenth = 0; tenth < 600; ++tenth)
+            checks +=
+                ids.takes_check(id_expiry::time_point{std::chrono::hours{1}} + tenth * std::chrono::milliseconds{100})
+                    ? 1
+                    : 0;
+        return checks;
+    };
+    EXPECT_EQ(checks_in_a_minute(3), 30 * id_expiry::most_checks);
+    EXPECT_EQ(checks_in_a_minute(1000), 30);
+    EXPECT_EQ(checks_in_a_minute(16000), 3);
+}
+
 }  // namespace
 }  // namespace valkeyxx::topology::cluster_identity_test

@@ -75,8 +75,8 @@ bool connector::drop_known_outages(std::vector<io::address>& found) {
     return false;
 }
 
-auto connector::look(io::time_point now) -> finding {
-    const finding found = sequence_.look(now);
+auto connector::look(io::time_point now, std::size_t arrived) -> finding {
+    const finding found = sequence_.look(now, arrived);
     if (found.timed_out && sequence_.has_tried_several()) {
         context_.connect_state_of(owner_.node())
             .addresses.ran_out_of_time(*sequence_.trying(), sequence_.is_connected());

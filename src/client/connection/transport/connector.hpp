@@ -30,7 +30,8 @@ class connector {
     void begin(io::time_point now);
     void connect();
     /// When the timer is due. Unless the attempt has timed out, call go_on() next.
-    [[nodiscard]] finding look(io::time_point now);
+    /// @param arrived  see protocol::connect_sequence::look()
+    [[nodiscard]] finding look(io::time_point now, std::size_t arrived);
     void go_on(const finding& found);
     /// Why the node has not been reached. @param limit  " within ... ms"
     [[nodiscard]] std::string why_not_connected(const std::string& limit) const;

@@ -31,9 +31,11 @@ void internal_query::tell(const result<reply_view>& answer) noexcept {
 // The reply would arrive in any case, and the same question to another node would only slow it down.
 void internal_query::on_due(io::time_point now) noexcept {
     constexpr std::chrono::seconds more_time{1};
-    const bool is_next = where() == place::in_flight && wire.on->oldest() == position;
+    const bool is_next = where() == place::in_flight
+                             ? wire.on->oldest() == position
+                             : where() == place::queued && !wire.on->ready() && !owner().one_shard();
     const std::size_t before = std::exchange(arrived_, is_next ? wire.on->arrived_of_answer() : 0);
-    if (arrived_ < before + protocol::liveness::least_part_in_doubt) return owner().expire(*this);
+    if (arrived_ < before + protocol::liveness::least_part) return owner().expire(*this);
     set_deadline(now + more_time);
     owner().timers().add(*this, deadline());
 }

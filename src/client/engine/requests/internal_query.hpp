@@ -27,7 +27,7 @@ class internal_query final : public request {
         pin(whom, reading);
     }
 
-    /// The deadline is postponed as long as the reply is arriving. Requires !under_way().
+    /// The deadline is postponed as long as its reply is arriving, or one in the handshake. Requires !under_way().
     void ask(io::time_point deadline) noexcept;
     /// The same with another command.
     void ask(routing::query what, io::time_point deadline) noexcept {

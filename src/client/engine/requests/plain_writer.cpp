@@ -89,8 +89,13 @@ bool plain_writer::write(request& r) noexcept {
 }
 
 std::uint64_t plain_writer::open_sink(std::size_t place, run& rest, std::uint64_t number) noexcept try {
-    // A sink that is open is full, or at the end of the multiplexer's ring.
-    if (place >= sinks_.size() || sinks_[place].on != nullptr) close_sinks(rest);
+    if (place >= sinks_.size()) {
+        close_sinks(rest);
+    } else if (node_sink& full = sinks_[place]; full.on != nullptr) {  // or at the end of the multiplexer's ring
+        close_sink(full, rest);
+        full.sink = full.on->open_sink(rest.kind);
+        return number;
+    }
     connection* const on = connection_for(place, rest.commands, rest.bytes);
     if (on == nullptr) return 0;
     if (on->may_have_ended()) {
@@ -108,14 +113,18 @@ std::uint64_t plain_writer::open_sink(std::size_t place, run& rest, std::uint64_
 
 void plain_writer::close_sinks(run& rest) noexcept {
     for (; opened_ != nullptr; opened_ = opened_->opened_before) {
-        connection& on = *std::exchange(opened_->on, nullptr);
-        const auto added = on.close_sink(std::exchange(opened_->sink, {}));
-        assert(added.requests <= rest.commands && added.bytes <= rest.bytes);
-        count(added.requests, added.bytes);
-        rest.commands -= added.requests;
-        rest.bytes -= added.bytes;
-        if (rest.tells != nullptr) rest.tells->written(on, added.requests);
+        close_sink(*opened_, rest);
+        opened_->on = nullptr;
     }
+}
+
+[[gnu::always_inline]] inline void plain_writer::close_sink(node_sink& open, run& rest) noexcept {
+    const auto added = open.on->close_sink(std::exchange(open.sink, {}));
+    assert(added.requests <= rest.commands && added.bytes <= rest.bytes);
+    count(added.requests, added.bytes);
+    rest.commands -= added.requests;
+    rest.bytes -= added.bytes;
+    if (rest.tells != nullptr) rest.tells->written(*open.on, added.requests);
 }
 
 void plain_writer::count(std::size_t commands, std::size_t bytes) noexcept {

@@ -97,6 +97,7 @@ class plain_writer final : private timed {
     // Returns the number of the next command, which was `number` so far; 0: the command must be tracked.
     [[nodiscard]] std::uint64_t open_sink(std::size_t place, run& rest, std::uint64_t number) noexcept;
     void close_sinks(run& rest) noexcept;
+    void close_sink(node_sink& open, run& rest) noexcept;
     void count(std::size_t commands, std::size_t bytes) noexcept;
     void watch_deadline(io::time_point deadline) noexcept;
     void on_due(io::time_point now) noexcept override;
