@@ -7,7 +7,8 @@
 
 namespace valkeyxx::cli {
 
-/// As far as the system allows. If it stays too low, the nodes beyond it have that as their error.
+/// As far as the system allows. If it stays too low, a survey asks fewer nodes at once; elsewhere, the nodes beyond it
+/// have that as their error.
 inline void raise_file_limit() {
     rlimit files{};
     if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return;

@@ -25,6 +25,8 @@ struct open_slot {
     std::uint16_t slot = 0;
     bool is_importing = false;  ///< false: it is migrating
     std::string peer_id{};
+
+    bool operator==(const open_slot&) const = default;
 };
 
 /// A node as one server describes it.
@@ -43,6 +45,7 @@ struct listed_node {
     std::string run_id{};                  ///< from sentinels
 
     [[nodiscard]] bool has_flag(std::string_view flag) const;
+    bool operator==(const listed_node&) const = default;
 };
 
 /// Skips lines that it cannot read.

@@ -6,20 +6,28 @@
 #include <future>
 #include <mutex>
 #include <set>
+#include <unordered_set>
 #include <utility>
 
 #include "cli/common/file_limit.hpp"
+#include "cli/common/turns.hpp"
 #include "cli/connection/first_contact.hpp"
+#include "cli/connection/node_tasks.hpp"
 #include "cli/connection/survey_merge.hpp"
 #include "cli/connection/survey_visit.hpp"
 
 namespace valkeyxx::cli {
 
-// One call of run(): visits each address once, as soon as a server names it.
+// One call of run(): visits each address once, in the order in which servers name them.
 class survey::round {
   public:
     round(survey& of, const survey_questions& questions, std::chrono::milliseconds limit)
-        : of_{of}, settings_{of.settings_}, questions_{questions}, limit_{limit} {}
+        : of_{of},
+          settings_{of.settings_},
+          questions_{questions},
+          limit_{limit},
+          progress_{questions.step},
+          readers_{limit / 4} {}
 
     survey_result run() {
         visit_everything();
@@ -50,6 +58,10 @@ class survey::round {
 
     static constexpr std::size_t spare_entries = 2;  // so that a seed that hangs does not hold up the others
     static constexpr std::size_t most_addresses = 2048;
+    // The replies about a cluster grow with its nodes. So the more there are, the fewer are asked for them at once.
+    static constexpr std::size_t most_lines_at_once = 20'000;
+    static constexpr std::size_t most_waiting_readers = 32;
+    static constexpr std::size_t most_kept_links = 128;
 
     [[nodiscard]] bool of_service() const { return !settings_.service.empty(); }
     [[nodiscard]] node_role role_of_entries() const { return of_service() ? node_role::sentinel : node_role::primary; }
@@ -74,23 +86,54 @@ class survey::round {
     }
 
     bool start(const endpoint& address, visit_as what) {
-        if (address.host.empty() || started_.contains(address) || started_.size() == most_addresses) return false;
-        const bool is_sentinel = what == visit_as::sentinel;
-        std::packaged_task<node_visit()> task{[this, what, &link = of_.link_to(address, is_sentinel)] {
-            return visit_node(link, what, settings_, questions_, limit_);
-        }};
-        started_[address] = std::async(std::launch::async, [this, task = std::move(task)]() mutable {
+        if (address.host.empty() || found_.size() == most_addresses || !found_.insert(address).second) return false;
+        waiting_.emplace_back(address, what);
+        return true;
+    }
+
+    // Half of the descriptors stay free, for callers that open a second link to each node.
+    std::shared_ptr<node_link> link_for(const endpoint& address, visit_as what) {
+        auto link = of_.link_to(address, what == visit_as::sentinel);
+        if (found_.size() <= std::min(most_kept_links, most_open_nodes() / 2)) {
+            of_.links_[address] = link;
+        } else {
+            of_.links_.clear();
+        }
+        return link;
+    }
+
+    void begin_visit(const endpoint& address, visit_as what) {
+        readers_.wait_for_queue_below(most_waiting_readers);
+        tasks_.start([this, what, link = link_for(address, what), most = most_lines_at_once / found_.size()] {
+            std::packaged_task<node_visit()> task{[&] { return visit_at(*link, what, most); }};
             task();
             const std::scoped_lock lock{mutex_};
             ended_.push_back(task.get_future());
             has_ended_.notify_one();
         });
-        return true;
+    }
+
+    // Runs on the thread of the visit.
+    node_visit visit_at(node_link& link, visit_as what, std::size_t most_readers) {
+        turns::turn reading;
+        node_visit visit =
+            visit_node(link, what, settings_, questions_, limit_, [&] { reading = readers_.take(most_readers); });
+        // The order of an entry's view decides between equal claims.
+        if (what == visit_as::member && visit.is_in_cluster) visit.view = lines_.share(visit.view, &listed_node::id);
+        if (questions_.after_visit) questions_.after_visit(visit);
+        return visit;
     }
 
     void finish_visits() {
-        while (visits_.size() < started_.size()) {
+        while (visits_.size() < found_.size()) {
+            progress_.show(visits_.size(), found_.size());
             std::unique_lock lock{mutex_};
+            if (ended_.empty() && !waiting_.empty()) {
+                lock.unlock();
+                begin_visit(waiting_.front().first, waiting_.front().second);
+                waiting_.pop_front();
+                continue;
+            }
             has_ended_.wait(lock, [this] { return !ended_.empty(); });
             node_visit visit = ended_.front().get();
             ended_.pop_front();
@@ -192,12 +235,17 @@ class survey::round {
     std::vector<listed_node> entries_;
     node_visits visits_;
     std::vector<const node_visit*> sources_;  // the visits whose views count
-    std::set<std::string> ids_;               // in these views
+    std::unordered_set<std::string> ids_;     // in these views
+    std::set<endpoint> found_;
+    std::deque<std::pair<endpoint, visit_as>> waiting_;  // found, but not begun
+    node_progress progress_;
+    list_pool<listed_node> lines_;
+    turns readers_;  // of visits that have come to the large replies
 
     std::mutex mutex_;  // protects ended_
     std::condition_variable has_ended_;
     std::deque<std::future<node_visit>> ended_;
-    std::map<endpoint, std::future<void>> started_;  // last: its destructor waits for the threads
+    node_tasks tasks_;  // last: its destructor waits for the threads
 };
 
 survey::survey(config settings) : settings_{std::move(settings)} {
@@ -220,21 +268,15 @@ std::vector<node_visit> survey::visit_all(const survey_questions& questions, std
     return round{*this, questions, limit}.visits();
 }
 
-std::vector<node_answers> survey::ask(std::span<const endpoint> addresses, std::span<const question> questions,
-                                      std::chrono::milliseconds limit) {
-    std::vector<std::future<node_answers>> asked;
-    for (const endpoint& address : addresses) {
-        asked.push_back(std::async(std::launch::async, &node_link::ask, &link_to(address, false), questions, limit));
-    }
-    std::vector<node_answers> all;
-    all.reserve(asked.size());
-    for (auto& one : asked) all.push_back(one.get());
-    return all;
+void survey::ask(std::span<const endpoint> addresses, std::span<const question> questions,
+                 std::chrono::milliseconds limit, const std::function<void(std::size_t, const node_answers&)>& read) {
+    for_each_node("asking", addresses.size(),
+                  [&](std::size_t i) { read(i, link_to(addresses[i], false)->ask(questions, limit)); });
 }
 
-node_link& survey::link_to(const endpoint& address, bool is_sentinel) {
-    return links_.try_emplace(address, is_sentinel ? with_sentinel_access(settings_) : settings_, address)
-        .first->second;
+std::shared_ptr<node_link> survey::link_to(const endpoint& address, bool is_sentinel) const {
+    if (const auto kept = links_.find(address); kept != links_.end()) return kept->second;
+    return std::make_shared<node_link>(is_sentinel ? with_sentinel_access(settings_) : settings_, address);
 }
 
 }  // namespace valkeyxx::cli

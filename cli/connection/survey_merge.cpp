@@ -4,6 +4,7 @@
 #include <set>
 #include <string>
 #include <tuple>
+#include <unordered_map>
 #include <utility>
 
 namespace valkeyxx::cli {
@@ -99,11 +100,12 @@ void sort(std::vector<surveyed_node>& nodes) {
 
 std::vector<surveyed_node> merge_cluster(const node_visits& visits, std::span<const node_visit* const> sources) {
     std::vector<surveyed_node> nodes;
-    std::map<std::string, std::size_t> places;
+    std::unordered_map<std::string, std::size_t> places;
     for (const node_visit* source : sources) {
         for (const listed_node& told : source->view) {
             if (told.has_flag("handshake")) continue;  // its ID is made up
-            const auto [place, is_new] = places.emplace(told.id.empty() ? told.address.text() : told.id, nodes.size());
+            const auto [place, is_new] = told.id.empty() ? places.try_emplace(told.address.text(), nodes.size())
+                                                         : places.try_emplace(told.id, nodes.size());
             if (is_new) nodes.push_back({.listed = told});
             merging::add_opinion(nodes[place->second].listed, told);
         }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "cli/connection/first_contact.hpp"
@@ -19,8 +20,9 @@ void ask_sentinel(node_link& link, const std::string& service, const time_limit&
     const std::vector<question> questions{
         {"SENTINEL", "MASTER", service}, {"SENTINEL", "REPLICAS", service}, {"SENTINEL", "SENTINELS", service}};
     const auto replies = link.ask(questions, limit.left()).replies;
-    const auto add = [&visit](reply_view entry, node_role role) {
-        visit.view.push_back(read_sentinel_entry(entry, role, visit.address));
+    std::vector<listed_node> view;
+    const auto add = [&](reply_view entry, node_role role) {
+        view.push_back(read_sentinel_entry(entry, role, visit.address));
     };
     const auto refused = std::ranges::find_if(replies, [](const auto& reply) { return !reply; });
     if (refused != replies.end()) visit.view_refused = refused->error();
@@ -28,6 +30,7 @@ void ask_sentinel(node_link& link, const std::string& service, const time_limit&
     add(*replies[0], node_role::primary);
     for (const reply_view entry : or_null(replies[1])) add(entry, node_role::replica);
     for (const reply_view entry : or_null(replies[2])) add(entry, node_role::sentinel);
+    visit.view = std::move(view);
 }
 
 void ask_cluster(node_link& link, bool is_entry, bool tls, const time_limit& limit, node_visit& visit) {
@@ -58,9 +61,10 @@ void ask_cluster(node_link& link, bool is_entry, bool tls, const time_limit& lim
 }  // namespace visiting
 
 node_visit visit_node(node_link& link, visit_as what, const config& settings, const survey_questions& asked,
-                      std::chrono::milliseconds time) {
+                      std::chrono::milliseconds time, const std::function<void()>& wait_for_turn) {
     const auto& questions = what == visit_as::sentinel ? asked.of_sentinels : asked.of_servers;
-    const auto limit = [&, whole = time_limit{time}] { return asked.limits_each_query ? time_limit{time} : whole; };
+    time_limit whole{time};
+    const auto limit = [&] { return asked.limits_each_query ? time_limit{time} : whole; };
     node_visit visit{.address = link.address(), .ping = link.run(raw("PING").within(limit().left()))};
     visit.is_sentinel = what == visit_as::sentinel;
     const auto has_failed = [&](const result<value>& reply) {
@@ -77,6 +81,11 @@ node_visit visit_node(node_link& link, visit_as what, const config& settings, co
     visit.info = link.run(raw("INFO").within(limit().left()));
     visit.info_at = std::chrono::steady_clock::now();
     if (asked.ends_at_silence && has_failed(visit.info)) return visit;
+    if (wait_for_turn) {
+        const auto left = whole.left();
+        wait_for_turn();
+        whole = time_limit{left};
+    }
     if (what == visit_as::sentinel) {
         visiting::ask_sentinel(link, settings.service, limit(), visit);
     } else {

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 
 #include "cli/connection/survey.hpp"
 
@@ -15,7 +16,8 @@ enum class visit_as : std::uint8_t {
     sentinel,
 };
 
+/// @param wait_for_turn  called before the questions whose replies can be large. Its time does not count
 node_visit visit_node(node_link& link, visit_as what, const config& settings, const survey_questions& asked,
-                      std::chrono::milliseconds time);
+                      std::chrono::milliseconds time, const std::function<void()>& wait_for_turn = {});
 
 }  // namespace valkeyxx::cli

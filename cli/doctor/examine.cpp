@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <future>
+#include <mutex>
 #include <thread>
 
+#include "cli/connection/node_tasks.hpp"
 #include "cli/doctor/certificate_probe.hpp"
 #include "cli/doctor/failover_probe.hpp"
 #include "cli/doctor/port_probe.hpp"
@@ -51,41 +53,52 @@ class examiner {
     examination run() {
         const auto first = servers_.visit_all(first_questions(), limit_);
         const auto next_look = std::chrono::steady_clock::now() + between_looks;
-        const auto ports = probe_silent(first);
+        const auto ports = std::async(std::launch::async, [&] { return probe_silent(first); }).share();
         std::this_thread::sleep_until(next_look);
 
-        examination exam{.kind = settings_.service.empty() ? deployment_kind::single_server : deployment_kind::service};
-        for (const node_visit& visit : servers_.visit_all(second_questions(settings_.service), limit_)) {
-            const auto earlier = std::ranges::find(first, visit.address, &node_visit::address);
-            examined_node& node =
-                exam.nodes.emplace_back(read_visits(earlier == first.end() ? nullptr : &*earlier, visit));
+        examination exam = look_again(first);
+        for (examined_node& node : exam.nodes) {
             node.is_seed = position_in_url(node) < settings_.seeds.size();
-            if (node.state == contact::silent) explain_silence(node, ports);
-            if (visit.is_in_cluster && settings_.service.empty()) exam.kind = deployment_kind::cluster;
+            if (node.state == contact::silent) explain_silence(node, ports.get());
         }
         std::ranges::sort(exam.nodes, {}, [this](const examined_node& node) {
             return std::pair{position_in_url(node), node.address};
         });
         ask_further(exam);
         // Last, since their connections would show in the counters.
-        std::vector<std::future<void>> probes;
-        for (examined_node& node : exam.nodes) {
-            if (node.state == contact::unreachable)
-                probes.push_back(std::async(std::launch::async, [this, &node] { probe_tls(node); }));
-            if (node.state != contact::answers) continue;
-            probes.push_back(std::async(std::launch::async, [this, &node] {
-                probe_certificate(node);
-                probe_writes(node);
-                if (!settings_.service.empty()) probe_failover(node, settings_, limit_);
-            }));
-        }
-        for (auto& probe : probes) probe.get();
+        for_each_node("probing", exam.nodes.size(), [&](std::size_t i) {
+            examined_node& node = exam.nodes[i];
+            if (node.state == contact::unreachable) return probe_tls(node);
+            if (node.state != contact::answers) return;
+            probe_certificate(node);
+            probe_writes(node);
+            if (!settings_.service.empty()) probe_failover(node, settings_, limit_);
+        });
         count_stranded_keys(exam, settings_, limit_);
         return exam;
     }
 
   private:
-    using port_states = std::map<endpoint, std::shared_future<port_state>>;
+    using port_states = std::map<endpoint, port_state>;
+
+    // The answers are read at once and not kept, since some of them grow with the cluster.
+    examination look_again(const std::vector<node_visit>& first) {
+        examination exam{.kind = settings_.service.empty() ? deployment_kind::single_server : deployment_kind::service};
+        list_pool<std::string> ids;
+        std::mutex mutex;  // protects exam
+        survey_questions questions = second_questions(settings_.service);
+        questions.after_visit = [&](node_visit& visit) {
+            const auto earlier = std::ranges::find(first, visit.address, &node_visit::address);
+            examined_node node = read_visits(earlier == first.end() ? nullptr : &*earlier, visit);
+            node.callers = ids.share(node.callers, std::identity{});
+            visit.answers = {};
+            const std::scoped_lock lock{mutex};
+            exam.nodes.push_back(std::move(node));
+            if (visit.is_in_cluster && settings_.service.empty()) exam.kind = deployment_kind::cluster;
+        };
+        servers_.visit_all(questions, limit_);
+        return exam;
+    }
 
     [[nodiscard]] std::size_t position_in_url(const examined_node& node) const {
         return static_cast<std::size_t>(std::ranges::find(settings_.seeds, node.address) - settings_.seeds.begin());
@@ -100,11 +113,14 @@ class examiner {
     // These go on during the second look, which shows whether the node is still silent.
     [[nodiscard]] port_states probe_silent(const std::vector<node_visit>& visits) const {
         port_states ports;
+        node_tasks probes;
         for (const node_visit& visit : visits) {
             if (state_of(visit) != contact::silent || !is_direct(visit.address)) continue;
-            ports[visit.address] =
-                std::async(std::launch::async, probe_port, visit.address, tls_for(visit.is_sentinel), limit_);
+            probes.start([this, &visit, &state = ports[visit.address]] {
+                state = probe_port(visit.address, tls_for(visit.is_sentinel), limit_);
+            });
         }
+        probes.finish();
         return ports;
     }
 
@@ -113,7 +129,7 @@ class examiner {
         node.problem = "no answer" + within;
         const auto port = ports.find(node.address);
         if (port == ports.end()) return;
-        const port_state& state = port->second.get();
+        const port_state& state = port->second;
         if (state.reaction && *state.reaction < limit_ / 4) {
             node.state = contact::paused;
         } else if (state.reaction) {
@@ -129,14 +145,12 @@ class examiner {
              void (*read)(const node_answers&, examined_node&)) {
         std::vector<endpoint> addresses(nodes.size());
         std::ranges::transform(nodes, addresses.begin(), &examined_node::address);
-        const auto answers = servers_.ask(addresses, {&words, 1}, limit_);
-        for (std::size_t i = 0; i < nodes.size(); ++i) {
-            read(answers[i], *nodes[i]);
-            const auto& failure = answers[i].failure;
-            if (!failure || *failure != errc::timed_out || nodes[i]->was_late) continue;
+        servers_.ask(addresses, {&words, 1}, limit_, [&](std::size_t i, const node_answers& answers) {
+            read(answers, *nodes[i]);
+            if (!answers.failure || *answers.failure != errc::timed_out || nodes[i]->was_late) return;
             nodes[i]->state = contact::silent;
             nodes[i]->problem = "has stopped answering during the examination";
-        }
+        });
     }
 
     void ask_further(examination& exam) {

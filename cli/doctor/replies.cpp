@@ -66,18 +66,24 @@ void read_slow_log(reply_view entries, double now, examined_node& node) {
     }
 }
 
+bool is_suspected(std::string_view flags) {
+    return std::ranges::any_of(parts_of(flags, ","), [](auto flag) { return flag == "fail" || flag == "fail?"; });
+}
+
 // Errors are no news: old servers lack CLUSTER LINKS, and the survey has asked for CLUSTER NODES too.
 void read_bus(const node_answers& answers, double now, examined_node& node) {
     const auto reply = [&all = answers.replies](std::size_t at) {
         return at < all.size() && all[at] ? all[at]->view() : reply_view{};
     };
+    std::vector<std::string> callers;
     for (const reply_view link : reply(of_links)) {
-        if (map_field(link, "direction").text() == "from") node.callers.emplace(map_field(link, "node").text());
+        if (map_field(link, "direction").text() == "from") callers.emplace_back(map_field(link, "node").text());
     }
+    node.callers = std::move(callers);
     for (const auto line : parts_of(reply(of_pings).text(), "\n")) {
         const auto words = parts_of(line, " ");  // ID, address, flags, primary, ping-sent
         const double sent = words.size() > 4 ? std::strtod(std::string{words[4]}.c_str(), nullptr) / 1000 : 0;
-        if (sent > 0) node.open_pings.emplace(words[0], now - sent);
+        if (sent > 0 && !is_suspected(words[2])) node.open_pings.emplace(words[0], now - sent);
     }
 }
 
@@ -122,7 +128,7 @@ void read_first_visit(const node_visit& first, const node_visit& second, examine
 }  // namespace
 
 survey_questions first_questions() {
-    return {.of_servers = {question{"INFO", "all"}}, .of_sentinels = {question{"INFO"}}};
+    return {.of_servers = {question{"INFO", "all"}}, .of_sentinels = {question{"INFO"}}, .step = "first look"};
 }
 
 survey_questions second_questions(const std::string& service) {
@@ -133,7 +139,8 @@ survey_questions second_questions(const std::string& service) {
                            {"CLUSTER", "INFO"},
                            {"CLUSTER", "LINKS"},
                            {"CLUSTER", "NODES"}},
-            .of_sentinels = {{"INFO"}, {"SENTINEL", "MASTER", service}, {"SENTINEL", "CKQUORUM", service}}};
+            .of_sentinels = {{"INFO"}, {"SENTINEL", "MASTER", service}, {"SENTINEL", "CKQUORUM", service}},
+            .step = "second look"};
 }
 
 contact state_of(const node_visit& visit) {

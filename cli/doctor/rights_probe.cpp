@@ -1,8 +1,6 @@
 #include "cli/doctor/rights_probe.hpp"
 
-#include <future>
-#include <vector>
-
+#include "cli/connection/node_tasks.hpp"
 #include "cli/doctor/rules/writer_rights.hpp"
 
 namespace valkeyxx::cli::health {
@@ -10,14 +8,11 @@ namespace valkeyxx::cli::health {
 void probe_rights(examination& exam, const promise& made, config settings, std::chrono::milliseconds limit) {
     settings.database = 0;
     const auto questions = rights_questions(made);
-    std::vector<std::future<void>> probes;
-    for (examined_node& node : exam.nodes) {
-        if (node.is_sentinel || node.state != contact::answers) continue;
-        probes.push_back(std::async(std::launch::async, [&, &asked = node] {
-            asked.rights = read_rights(made, node_link{settings, asked.address}.ask(questions, limit).replies, asked);
-        }));
-    }
-    for (auto& probe : probes) probe.get();
+    for_each_node("checking rights", exam.nodes.size(), [&](std::size_t i) {
+        examined_node& node = exam.nodes[i];
+        if (node.is_sentinel || node.state != contact::answers) return;
+        node.rights = read_rights(made, node_link{settings, node.address}.ask(questions, limit).replies, node);
+    });
 }
 
 }  // namespace valkeyxx::cli::health

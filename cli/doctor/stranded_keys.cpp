@@ -13,7 +13,7 @@ namespace {
 constexpr const char* subject_of_stranded_keys = "keys in slots of other nodes";
 
 // Without those that the node imports.
-slot_set slots_of_others(const std::vector<listed_node>& view, const std::string& id) {
+slot_set slots_of_others(const shared_list<listed_node>& view, const std::string& id) {
     slot_set others;
     slot_set open;
     for (const listed_node& line : view) {

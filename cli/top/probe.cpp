@@ -118,7 +118,7 @@ reading probe::read() {
         if (seen.is_sentinel) {
             add_service(found, seen);
         } else if (seen.is_in_cluster) {
-            add_cluster(found, std::move(seen));
+            add_cluster(found, seen);
         } else {
             add_replication(found, seen);
         }
@@ -155,10 +155,11 @@ bool probe::says_cluster(const node_visit& seen) const {
     return seen.info ? info_number(seen.info->text(), "cluster_enabled") == 1 : hello_says_cluster(hello_);
 }
 
-void probe::add_cluster(reading& to, node_visit seen) {
-    use_addresses_for_clients(seen.view);
+void probe::add_cluster(reading& to, const node_visit& seen) {
+    auto listed = seen.view.copy();
+    use_addresses_for_clients(listed);
     to.is_cluster_down = info_field(seen.answers.replies.front().value().text(), "cluster_state") == "fail";
-    for (const listed_node& one : seen.view) {
+    for (const listed_node& one : listed) {
         if (one.has_flag("myself")) {
             to.self = member_for(one);
         } else if (!one.has_flag("handshake")) {

@@ -33,7 +33,7 @@ class probe {
     /// Throws `exception` if the node does not tell what a reading needs.
     node_visit visit();
     [[nodiscard]] bool says_cluster(const node_visit& seen) const;
-    void add_cluster(reading& to, node_visit seen);
+    void add_cluster(reading& to, const node_visit& seen);
     void use_addresses_for_clients(std::vector<listed_node>& listed);
     void add_replication(reading& to, const node_visit& seen) const;
 

@@ -62,8 +62,9 @@ void introduce_nodes(const layout& plan, const examined_node& contact_node, diag
         found.add_step(finding_kind::node_reset, meet_step(*node, contact_node));
     }
     for (const examined_node* viewer : plan.nodes) {
+        const auto known = ids_known_to(*viewer);
         for (const examined_node* node : plan.nodes) {
-            if (is_joined(viewer) && is_joined(node) && line_of(*viewer, node->id) == nullptr)
+            if (!known.contains(node->id) && is_joined(viewer) && is_joined(node))
                 found.add_step(finding_kind::node_forgotten, meet_step(*viewer, *node));
         }
     }

@@ -90,7 +90,7 @@ const examined_node* sentinel_that_promotes(const member& newest, const shard& o
     for (const member& sentinel : plan.sentinels) {
         const listed_node* named = named_primary(*sentinel.node);
         if (named != nullptr && named->address == one.primary.address &&
-            std::ranges::count(newest.linked_from, sentinel.name()) != 0)
+            std::ranges::count(newest.linked_from.names, sentinel.name()) != 0)
             return sentinel.node;
     }
     return nullptr;

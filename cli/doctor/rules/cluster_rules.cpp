@@ -21,6 +21,12 @@ class cluster_check {
         for (const examined_node* node : plan.nodes) {
             if (!node->id.empty() && (members_.size() == 1 || !is_alone(*node))) viewers_.push_back(node);
         }
+        for (const examined_node* viewer : viewers_) {
+            const auto known = ids_known_to(*viewer);
+            for (const member& who : members_) {
+                if (!known.contains(who.id)) unknown_to_[who.id].push_back(viewer);
+            }
+        }
         for (const shard& one : plan.shards) {
             covered_ |= one.slots;
             slots_[one.primary.id] = one.slots;
@@ -77,14 +83,13 @@ class cluster_check {
             return;
         }
         const bool has_slots = slots_[who.id].any();
-        for (const examined_node* viewer : viewers_) {
-            if (line_of(*viewer, who.id) == nullptr)
-                found_.add(finding_kind::node_forgotten, critical_if(has_slots), viewer->name(),
-                           "does not know " + who.name());
+        for (const examined_node* viewer : unknown_to_[who.id]) {
+            found_.add(finding_kind::node_forgotten, critical_if(has_slots), viewer->name(),
+                       "does not know " + who.name());
         }
         if (!who.is_down() && who.node == who.at_address && !who.suspected_by.empty()) {
             found_.add(finding_kind::bus_broken, critical_if(has_slots), who.name(),
-                       "is marked as failing by " + some_of(who.suspected_by));
+                       "is marked as failing by " + some_of(who.suspected_by.names, who.suspected_by.unnamed));
         } else if (!who.is_down() && who.node == who.at_address && who.linked_from.empty() && !who.lost_by.empty()) {
             found_.add(finding_kind::bus_broken, severity::warning, who.name(), "no node has a link to it");
         }
@@ -197,8 +202,9 @@ class cluster_check {
     const layout& plan_;
     diagnosis& found_;
     std::vector<member> members_;
-    std::vector<const examined_node*> viewers_;  // whose views count
-    std::map<std::string, slot_set> slots_;      // by ID
+    std::vector<const examined_node*> viewers_;                            // whose views count
+    std::map<std::string, slot_set> slots_;                                // by ID
+    std::map<std::string, std::vector<const examined_node*>> unknown_to_;  // by ID: the viewers that do not list it
     slot_set covered_;
 };
 

@@ -96,10 +96,11 @@ struct examined_node {
     shell_login valkey_cli_login{};
 
     std::string id{};
-    std::vector<listed_node> view{};
-    fields cluster{};                            ///< CLUSTER INFO
-    std::set<std::string> callers{};             ///< IDs of the nodes that have connected to its cluster bus
-    std::map<std::string, double> open_pings{};  ///< by ID: how long it has waited for a PONG on the bus
+    shared_list<listed_node> view{};
+    fields cluster{};                    ///< CLUSTER INFO
+    shared_list<std::string> callers{};  ///< IDs of the nodes that have connected to its cluster bus
+    /// By ID: how long it has waited for a PONG on the bus, from nodes that it does not mark as failing.
+    std::map<std::string, double> open_pings{};
     std::map<std::uint16_t, std::uint64_t> stranded_keys{};  ///< how many it has in slots of other nodes
     sentinel_report watched{};
     std::vector<refused_command> refused_to_sentinels{};

@@ -31,10 +31,8 @@ std::vector<const examined_node*> distinct_servers(const examination& exam) {
 
 void note_opinion(member& about, const examined_node& viewer, const listed_node& line) {
     const bool suspects = line.has_flag("fail") || line.has_flag("fail?") || line.has_flag("s_down");
-    if (viewer.callers.contains(line.id)) about.calls_others = true;
-    if (suspects) about.suspected_by.push_back(viewer.name());
-    (suspects || !line.is_connected || line.has_flag("disconnected") ? about.lost_by : about.linked_from)
-        .push_back(viewer.name());
+    if (suspects) about.suspected_by.add(viewer);
+    (suspects || !line.is_connected || line.has_flag("disconnected") ? about.lost_by : about.linked_from).add(viewer);
 }
 
 // The cluster is that of the first node that knows others, with all nodes that share an ID with it.
@@ -43,7 +41,7 @@ void set_strangers_apart(layout& plan) {
     if (first == plan.nodes.end())
         first = std::ranges::find_if(plan.nodes, [](const auto* n) { return !n->id.empty(); });
     if (first == plan.nodes.end()) return;
-    std::set<std::string> ids{(*first)->id};
+    std::unordered_set<std::string_view> ids{(*first)->id};
     const auto belongs = [&ids](const examined_node* node) {
         return std::ranges::any_of(node->view, [&ids](const listed_node& line) { return ids.contains(line.id); });
     };
@@ -79,6 +77,7 @@ struct described_member {
 std::map<std::string, described_member> cluster_members(const examination& exam, const layout& plan) {
     std::map<std::string, described_member> all;
     for (const examined_node* viewer : plan.nodes) {
+        const std::unordered_set<std::string_view> callers(viewer->callers.begin(), viewer->callers.end());
         for (const listed_node& line : viewer->view) {
             if (line.has_flag("handshake") || line.id.empty()) continue;
             auto& [who, best] = all[line.id];
@@ -89,6 +88,7 @@ std::map<std::string, described_member> cluster_members(const examination& exam,
                 continue;
             }
             note_opinion(who, *viewer, line);
+            who.calls_others = who.calls_others || callers.contains(line.id);
             if (who.node == nullptr && (best == nullptr || line.epoch > best->epoch)) best = &line;
         }
     }
@@ -192,6 +192,14 @@ void find_one_shard(const examination& exam, layout& plan) {
 
 }  // namespace
 
+void witnesses::add(const examined_node& node) {
+    if (node.is_sentinel || names.size() < most_shown_names) {
+        names.push_back(node.name());
+    } else {
+        ++unnamed;
+    }
+}
+
 const fields& member::info() const {
     static const fields nothing;
     return node == nullptr ? nothing : node->info;
@@ -252,6 +260,12 @@ slot_set slots_of(const listed_node& line) {
 const listed_node* line_of(const examined_node& viewer, const std::string& id) {
     const auto found = std::ranges::find(viewer.view, id, &listed_node::id);
     return found == viewer.view.end() ? nullptr : &*found;
+}
+
+std::unordered_set<std::string_view> ids_known_to(const examined_node& viewer) {
+    std::unordered_set<std::string_view> ids(viewer.view.size());
+    for (const listed_node& line : viewer.view) ids.insert(line.id);
+    return ids;
 }
 
 const listed_node* named_primary(const examined_node& viewer) {

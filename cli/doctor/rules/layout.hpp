@@ -3,12 +3,24 @@
 
 #include <span>
 #include <string>
+#include <string_view>
+#include <unordered_set>
 #include <vector>
 
 #include "cli/doctor/rules/examination.hpp"
 #include "cli/doctor/rules/phrases.hpp"
 
 namespace valkeyxx::cli::health {
+
+/// The nodes that have some opinion of a member.
+struct witnesses {
+    std::vector<std::string> names{};  ///< of all sentinels, but only of as many servers as a report shows
+    std::size_t unnamed = 0;
+
+    void add(const examined_node& node);
+    [[nodiscard]] std::size_t size() const { return names.size() + unnamed; }
+    [[nodiscard]] bool empty() const { return names.empty(); }
+};
 
 /// A node that should exist.
 struct member {
@@ -20,9 +32,9 @@ struct member {
     bool never_promoted = false;
     bool calls_others = false;  ///< it has a link to another node, whatever address it announces
     bool acknowledges = false;  ///< a server outside of a cluster has just heard from a replica with this address
-    std::vector<std::string> linked_from{};   ///< other nodes that are in touch with it
-    std::vector<std::string> lost_by{};       ///< those that are not
-    std::vector<std::string> suspected_by{};  ///< those of the latter that mark it as failing
+    witnesses linked_from{};    ///< other nodes that are in touch with it
+    witnesses lost_by{};        ///< those that are not
+    witnesses suspected_by{};   ///< those of the latter that mark it as failing
 
     [[nodiscard]] std::string name() const { return address.host.empty() ? "node " + id : address.text(); }
     [[nodiscard]] const fields& info() const;
@@ -63,6 +75,8 @@ layout layout_of(const examination& exam);
 slot_set slots_of(const listed_node& line);
 /// The node with this ID in a view; nullptr if there is none.
 const listed_node* line_of(const examined_node& viewer, const std::string& id);
+/// For many searches in one view. Points into it.
+std::unordered_set<std::string_view> ids_known_to(const examined_node& viewer);
 /// The primary that a sentinel or a replica names; nullptr if there is none.
 const listed_node* named_primary(const examined_node& viewer);
 std::string names_of(std::span<const member> members);

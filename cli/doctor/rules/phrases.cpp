@@ -23,11 +23,12 @@ std::string period(double seconds) {
     return seconds < 2 * day ? whole(seconds / hour) + " h" : whole(seconds / day) + " days";
 }
 
-std::string some_of(std::span<const std::string> names) {
-    const std::size_t shown = std::min<std::size_t>(names.size(), 3);
+std::string some_of(std::span<const std::string> names, std::size_t unnamed) {
+    const std::size_t shown = std::min<std::size_t>(names.size(), most_shown_names);
     std::string text;
     for (const auto& name : names.first(shown)) text += (text.empty() ? "" : ", ") + name;
-    return shown == names.size() ? text : text + " and " + std::to_string(names.size() - shown) + " more";
+    const std::size_t more = names.size() - shown + unnamed;
+    return more == 0 ? text : text + " and " + std::to_string(more) + " more";
 }
 
 std::string slots_phrase(const slot_set& slots) {

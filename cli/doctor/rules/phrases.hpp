@@ -19,8 +19,10 @@ std::string whole(double number);
 std::string counted(std::size_t count, std::string_view noun);
 /// "90 s", "12 min", "5 h", "3 days".
 std::string period(double seconds);
+inline constexpr std::size_t most_shown_names = 3;
 /// "a, b, c and 7 more".
-std::string some_of(std::span<const std::string> names);
+/// @param unnamed  how many more there are than `names`
+std::string some_of(std::span<const std::string> names, std::size_t unnamed = 0);
 /// "slot 5", "101 slots (0-99, 200)".
 std::string slots_phrase(const slot_set& slots);
 

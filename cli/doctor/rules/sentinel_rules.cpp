@@ -13,7 +13,7 @@ namespace {
 void check_sight(const layout& plan, diagnosis& found) {
     for (const member& who : plan.members()) {
         if (who.node->state != contact::answers || who.node->watched.is_unknown) continue;
-        for (const auto& sentinel : who.lost_by) {
+        for (const auto& sentinel : who.lost_by.names) {
             found.add(finding_kind::sentinel_blind, severity::warning, sentinel,
                       "cannot reach " + who.name() + ", which answers this program");
         }

@@ -106,6 +106,22 @@ TEST(cli_topology, tells_in_json_what_the_nodes_say) {
     }
 }
 
+// Links to all six nodes would take 24 descriptors.
+TEST(cli_topology, it_and_doctor_reach_more_nodes_than_they_can_have_open_at_once) {
+    const auto with_few_files = [](const std::string& subcommand) {
+        const auto url = world<servers>().calm.url();
+        const auto run = run_program(
+            {"/bin/sh", "-c", R"(ulimit -n 24; exec "$0" "$@")", VALKEYXX_CLI, subcommand, "--json", "--url", url});
+        EXPECT_EQ(run.err, "");
+        EXPECT_EQ(run.out.find("open files"), std::string::npos) << run.out;
+        return run;
+    };
+    const auto nodes = parsed(with_few_files("topology").out)["nodes"];
+    EXPECT_EQ(std::count_if(nodes.begin(), nodes.end(), [](const json& node) { return node["up"] == true; }), 6);
+    const auto examined = with_few_files("doctor");
+    EXPECT_TRUE(examined.exit_code == 0 || examined.exit_code == 2) << examined.out;
+}
+
 TEST(cli_topology, lists_shards_in_the_order_of_slots_and_primaries_first) {
     const auto r = report(world<servers>().calm);
     std::vector<std::pair<int, std::string>> order;

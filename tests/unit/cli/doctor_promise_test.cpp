@@ -127,7 +127,10 @@ TEST(doctor_promise, a_follower_that_the_sentinels_cannot_reach_is_never_promote
     auto exam = service_of({100, 100});
     exam.nodes[2] = {.address = exam.nodes[2].address, .state = contact::unreachable};
     for (examined_node& node : exam.nodes) {
-        if (node.is_sentinel) node.view.back().flags = {"s_down"};
+        if (!node.is_sentinel) continue;
+        auto view = node.view.copy();
+        view.back().flags = {"s_down"};
+        node.view = view;
     }
     EXPECT_TRUE(judged(exam).problems.contains(promise_problem::follower_barred));
     EXPECT_TRUE(judged(exam, 2).meets(requirement::no_loss));

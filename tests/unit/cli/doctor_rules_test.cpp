@@ -28,6 +28,13 @@ examination cluster_of(int shards) {
     return exam;
 }
 
+template <class Change>
+void change_view(examined_node& node, Change change) {
+    auto view = node.view.copy();
+    change(view);
+    node.view = std::move(view);
+}
+
 std::string report_of(const examination& exam) {
     const layout plan = layout_of(exam);
     return report_text(plan, diagnose(exam, plan));
@@ -90,17 +97,26 @@ TEST(doctor_rules, a_replica_with_old_data_explains_a_missing_failover) {
     EXPECT_TRUE(finds(finding_kind::failover_disabled, exam));
 }
 
+TEST(doctor_rules, all_nodes_that_suspect_another_are_counted_and_three_are_named) {
+    auto exam = cluster_of(4);
+    for (examined_node& node : std::span{exam.nodes}.subspan(1))
+        change_view(node, [](auto& view) { view[0].flags = {"fail?"}; });
+    EXPECT_NE(report_of(exam).find("r0:6379, p1:6379, r1:6379 and 4 more"), std::string::npos) << report_of(exam);
+}
+
 TEST(doctor_rules, a_replica_that_has_restarted_empty_is_not_promoted) {
     auto exam = cluster_of(3);
     exam.nodes[0] = {.address = exam.nodes[0].address, .state = contact::unreachable};
-    for (examined_node& node : std::span{exam.nodes}.subspan(1)) node.view[0].flags = {"fail"};
+    for (examined_node& node : std::span{exam.nodes}.subspan(1))
+        change_view(node, [](auto& view) { view[0].flags = {"fail"}; });
     exam.nodes[1].info = fields::of_info("role:slave\nmaster_link_down_since_seconds:-1");
     EXPECT_EQ(report_of(exam).find("CLUSTER F"), std::string::npos) << report_of(exam);
     exam.nodes[1].info = fields::of_info("role:slave\nmaster_link_down_since_seconds:-1\ndb0:keys=3");
     EXPECT_NE(report_of(exam).find("--node r0:6379 CLUSTER FAILOVER FORCE"), std::string::npos) << report_of(exam);
-    listed_node& disputed = exam.nodes[2].view[4];  // so that this primary gives no vote
-    disputed.epoch = 9;
-    disputed.slots.push_back({.first = 0, .last = 0});
+    change_view(exam.nodes[2], [](std::vector<listed_node>& view) {  // so that this primary gives no vote
+        view[4].epoch = 9;
+        view[4].slots.push_back({.first = 0, .last = 0});
+    });
     EXPECT_NE(report_of(exam).find("CLUSTER FAILOVER TAKEOVER"), std::string::npos) << report_of(exam);
 }
 
@@ -124,8 +140,10 @@ TEST(doctor_rules, sentinels_pass_over_a_replica_that_lost_its_link_long_before_
 TEST(doctor_rules, no_step_rebalances_slots_to_a_node_that_could_reach_its_memory_limit) {
     auto exam = cluster_of(2);
     for (examined_node& node : exam.nodes) {
-        node.view[0].slots[0].last = 15'000;
-        node.view[2].slots[0].first = 15'001;
+        change_view(node, [](auto& view) {
+            view[0].slots[0].last = 15'000;
+            view[2].slots[0].first = 15'001;
+        });
     }
     exam.nodes[0].info = fields::of_info("used_memory:900\nused_memory_dataset:800");
     for (const int limit : {0, 500, 2000}) {
@@ -200,11 +218,13 @@ TEST(doctor_rules, contradictory_views_give_a_report_without_control_characters)
         auto exam = cluster_of(3);
         exam.kind = static_cast<deployment_kind>(seed % 3);
         for (examined_node& node : exam.nodes) {
-            const auto any_line = [&]() -> listed_node& { return node.view[random() % node.view.size()]; };
+            auto view = node.view.copy();
+            const auto any_line = [&]() -> listed_node& { return view[random() % view.size()]; };
             any_line().address.host = random() % 2 == 0 ? "" : "\x1b[2J";
             any_line().id = "\x1b";
             any_line().role = node_role::replica;
-            node.view.resize(random() % 7);
+            view.resize(random() % 7);
+            node.view = view;
             node.is_sentinel = random() % 2 == 0;
             node.state = random() % 2 == 0 ? contact::answers : contact::unreachable;
             node.info =
