@@ -14,6 +14,7 @@
 #include <thread>
 #include <vector>
 
+#include <string_view>
 #include <valkeyxx/metrics.hpp>
 #include <valkeyxx/topology_refresh.hpp>
 
@@ -24,7 +25,7 @@ using namespace std::chrono_literals;
 using std::chrono::steady_clock;
 
 // Callgrind makes the client some 50 times slower, which must not look like a failure of the servers.
-const std::string patient = "command_timeout=120s&connect_timeout=60s&suspect_after=30s&ping_interval=0";
+constexpr std::string_view patient = "command_timeout=120s&connect_timeout=60s&suspect_after=30s&ping_interval=0";
 
 std::string key_of(std::size_t number) {
     return "item:" + std::to_string(number);
@@ -149,7 +150,7 @@ figures idle_subscriber(trial& t) {
 
 figures confirmed_set(trial& t) {
     constexpr std::size_t count = 1000;
-    cluster client{t.url(patient + "&auto_refresh=no&confirmed_by=1")};
+    cluster client{t.url(std::string{patient} + "&auto_refresh=no&confirmed_by=1")};
     for (const std::string& key : t.keys()) client.execute(commands::set(key, "v"));
     const double sets = t.commands("SET");
     const double waits = t.commands("WAIT");
@@ -168,7 +169,7 @@ figures confirmed_set(trial& t) {
 figures pipeline_get(trial& t) {
     constexpr std::size_t count = 10'000;
     constexpr std::size_t rounds = 3;
-    cluster client{t.url(patient + "&auto_refresh=no")};
+    cluster client{t.url(std::string{patient} + "&auto_refresh=no")};
     read_each(client, t.keys());
     const pipeline batch = gets(count);
     std::vector<pipeline_result> results(rounds);
@@ -183,7 +184,7 @@ figures pipeline_get(trial& t) {
 
 figures promotions(trial& t) {
     const auto keys = std::span{t.keys()}.first(std::max<std::size_t>(t.keys().size() / 3, 1));
-    config settings = parse_url(t.url(patient)).value();
+    config settings = parse_url(t.url(std::string{patient})).value();
     settings.watcher = std::make_shared<metrics>();
     async_cluster client{settings};
     read_together(client, t.keys());

@@ -77,7 +77,8 @@ class id_expiry {
             counted_from_ = now;
             checks_ = 0;
         }
-        return ++checks_ == 1 ||
+        ++checks_;
+        return checks_ == 1 ||
                (checks_ <= most_checks && static_cast<std::size_t>(checks_) * reply_bytes_ <= most_bytes);
     }
 

@@ -80,7 +80,7 @@ std::optional<std::string> answers::about_node(std::size_t node, const std::stri
 }
 
 std::optional<std::string> answers::about_connection(peer from, const std::string& name, const request& words) {
-    const std::string id = resp::integer(from.second + 1);
+    std::string id = resp::integer(from.second + 1);
     if (name == "PING") return words.size() > 1 ? bulk(words[1]) : resp::status("PONG");
     if (name == "ECHO" && words.size() == 2) return bulk(words[1]);
     if (name == "HELLO") {
