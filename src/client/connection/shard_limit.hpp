@@ -43,6 +43,10 @@ class shard_limit {
     [[nodiscard]] const queue& waiting() const noexcept { return waiting_; }
     [[nodiscard]] request& next() noexcept { return waiting_.front(); }
     [[nodiscard]] std::size_t waiting_bytes() const noexcept { return waiting_bytes_; }
+    /// Whether the waiting requests that belong to no pipeline fit into the limits, with one more of this size.
+    [[nodiscard]] bool has_few_separate_calls(std::size_t size) const noexcept {
+        return separate_ < most_commands_ && separate_bytes_ + size <= most_bytes_;
+    }
     void enqueue(request& r) noexcept;
     void dequeue(request& r) noexcept;
 
@@ -53,6 +57,8 @@ class shard_limit {
     std::size_t bytes_ = 0;
     queue waiting_;
     std::size_t waiting_bytes_ = 0;
+    std::size_t separate_ = 0;
+    std::size_t separate_bytes_ = 0;
     bool restricted_ = false;
 };
 

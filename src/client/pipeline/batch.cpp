@@ -312,10 +312,9 @@ bool batch::unnoticed() noexcept {
     return true;
 }
 
-// Its commands count as if they had the same size.
+// Which of its commands are left is not known, so all their bytes count.
 clients::call_size batch::unfinished() const noexcept {
-    const std::size_t left = std::min(open_.count(), size_);
-    return {.commands = left, .bytes = commands_->bytes() / size_ * left};
+    return {.commands = std::min(open_.count(), size_), .bytes = commands_->bytes()};
 }
 
 void batch::on_due(io::time_point now) noexcept {

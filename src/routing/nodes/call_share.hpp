@@ -1,8 +1,8 @@
 // Keeps a large pipeline from using up a limit, on commands or on bytes, for other calls.
 //
 // The commands of a pipeline that exceed a limit wait for room. When the client decides whether to refuse a later call,
-// a pipeline counts for at most a sixteenth of the limit. A call that is accepted in this way waits, too. So what waits
-// is bounded: by the limit, and by the sizes of 15 pipelines.
+// a pipeline counts for at most a sixteenth of the limit. A call that is accepted in this way waits, too. It has to fit
+// into the limit together with the others that wait.
 #pragma once
 
 #include <algorithm>

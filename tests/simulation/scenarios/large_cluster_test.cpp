@@ -41,6 +41,21 @@ SCENARIO_FOR(large_cluster, slow_reply_to_cluster_slots_makes_no_call_fail, int 
     EXPECT_LE(servers.count_of("CLUSTER SLOTS") - before, 3);
 }
 
+SCENARIO(large_cluster, refresh_succeeds_although_a_slow_reply_in_the_handshake_comes_first) {
+    deployment servers{{.shards = 200, .replicas = 1}};
+    config settings = servers.settings("dynamic_seeds=no&command_timeout=20s");
+    settings.seeds = {servers.primary().address()};
+    async_client c{settings};
+    call(c, get("b")).value();
+    pass(5s);
+    servers.world().net.time_per_packet = 150ms;
+    servers.primary().connections.close();
+    pass(10ms);
+    const int before = servers.count_of("CLUSTER SLOTS");
+    EXPECT_EQ(ending_of(call(c, topology_refresh())), "ok");
+    EXPECT_LE(servers.count_of("CLUSTER SLOTS") - before, 3);
+}
+
 // A new connection asks for the slots if the client has not heard of the members for a while.
 SCENARIO(large_cluster, slow_reply_in_a_handshake_makes_no_call_fail) {
     deployment servers{{.shards = 500, .replicas = 1}};

@@ -64,6 +64,30 @@ SCENARIO(large_pipeline, what_waits_behind_it_is_bounded) {
     EXPECT_EQ(std::ranges::count_if(reads, [](const pending_text& read) { return read.get().has_value(); }), 20);
 }
 
+SCENARIO(large_pipeline, with_small_commands_before_large_ones_makes_no_other_call_fail) {
+    deployment servers{one_server};
+    async_client c{servers.settings("max_bytes_in_flight=8000")};
+    call(c, get("b")).value();
+    pipeline bulk = increments();
+    for (int i = 0; i < 100; ++i) bulk.add(set("a", std::string(1000, 'x')));
+    const auto large = start(c, bulk);
+    std::deque<pending_text> reads;
+    for (; !large.has_ended(); pass(1ms)) reads.push_back(start(c, get("b")));
+    for (const auto& read : reads) ASSERT_EQ(ending_of(read.get()), "ok");
+}
+
+SCENARIO(large_pipeline, does_not_lift_the_limit_of_another_shard) {
+    deployment servers{three_shards};
+    async_client c{servers.settings("max_in_flight_per_shard=160")};
+    call(c, get("a")).value();
+    const pipeline bulk = increments();
+    const auto large = start(c, bulk);
+    std::deque<pending_text> reads;
+    for (int i = 0; i < 1000; ++i) reads.push_back(start(c, get("a")));
+    EXPECT_LE(std::ranges::count_if(reads, [](const pending_text& read) { return read.get().has_value(); }), 2 * 160);
+    EXPECT_TRUE(large.get().ok());
+}
+
 SCENARIO_FOR(large_pipeline, calls_for_a_shard_that_hangs_are_refused, const layout& kind, one_server, three_shards) {
     deployment servers{kind};
     async_client c{servers.settings("max_in_flight=320")};

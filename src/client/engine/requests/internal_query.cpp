@@ -28,14 +28,17 @@ void internal_query::tell(const result<reply_view>& answer) noexcept {
     telling_ = false;
 }
 
-// The reply would arrive in any case, and the same question to another node would only slow it down.
+// The reply would arrive in any case, and the same question to another node would only slow it down. That also holds
+// while the reply to an earlier question is arriving on the connection.
 void internal_query::on_due(io::time_point now) noexcept {
     constexpr std::chrono::seconds more_time{1};
-    const bool is_next = where() == place::in_flight
-                             ? wire.on->oldest() == position
-                             : where() == place::queued && !wire.on->ready() && !owner().one_shard();
-    const std::size_t before = std::exchange(arrived_, is_next ? wire.on->arrived_of_answer() : 0);
-    if (arrived_ < before + protocol::liveness::least_part) return owner().expire(*this);
+    const bool is_at_connection =
+        where() == place::in_flight || (where() == place::queued && !wire.on->ready() && !owner().one_shard());
+    if (!is_at_connection) return owner().expire(*this);
+    const std::size_t before = std::exchange(arrived_, wire.on->arrived_of_answer());
+    const std::uint64_t reply_before = std::exchange(arriving_reply_, wire.on->oldest());
+    const bool has_ended = before != 0 && (reply_before != arriving_reply_ || arrived_ < before);
+    if (!has_ended && arrived_ < before + protocol::liveness::least_part) return owner().expire(*this);
     set_deadline(now + more_time);
     owner().timers().add(*this, deadline());
 }

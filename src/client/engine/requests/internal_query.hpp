@@ -27,7 +27,7 @@ class internal_query final : public request {
         pin(whom, reading);
     }
 
-    /// The deadline is postponed as long as its reply is arriving, or one in the handshake. Requires !under_way().
+    /// The deadline is postponed while a long reply to a question or handshake is arriving. Requires !under_way().
     void ask(io::time_point deadline) noexcept;
     /// The same with another command.
     void ask(routing::query what, io::time_point deadline) noexcept {
@@ -50,7 +50,9 @@ class internal_query final : public request {
     routing::query what_;
     handler tell_;
     routing::node_id node_;
-    std::size_t arrived_ = 0;  // of its reply, at the last deadline
+    // At the last deadline: the position of the reply that was arriving, and how much of it had arrived.
+    std::uint64_t arriving_reply_ = 0;
+    std::size_t arrived_ = 0;
     bool under_way_ = false;
     bool telling_ = false;
     bool awaited_ = false;  // see request_dispatcher::expect_answer()

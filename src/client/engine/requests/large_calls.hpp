@@ -20,7 +20,7 @@ struct call_size {
 /// It calls unlink() at its end.
 class large_call : public boost::intrusive::list_base_hook<boost::intrusive::link_mode<boost::intrusive::auto_unlink>> {
   public:
-    /// Its commands that have no result.
+    /// At least its commands that have no result.
     [[nodiscard]] virtual call_size unfinished() const noexcept = 0;
 
   protected:

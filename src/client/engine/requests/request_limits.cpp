@@ -34,7 +34,8 @@ bool request_limits::may_wait_behind_large(const request& r, const connection& c
     const amount own = held_by(c.node());
     const call_size used{own.commands + own.sharing + c.limit().waiting().size(),
                          own.bytes + c.limit().waiting_bytes()};
-    return !r.has_caller() && is_answering(c.node()) &&
+    // The large calls may be for other shards.
+    return !r.has_caller() && is_answering(c.node()) && c.limit().has_few_separate_calls(r.wire_size()) &&
            large_.leave_room_for({1, r.wire_size()}, used,
                                  {limits.max_in_flight_per_shard, limits.max_bytes_in_flight_per_shard});
 }
