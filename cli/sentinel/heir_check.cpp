@@ -12,7 +12,8 @@ namespace valkeyxx::cli::heirs {
 
 namespace {
 
-void ask_replicas(std::vector<candidate>& candidates, config settings, const time_limit& limit) {
+void ask_servers(std::vector<candidate>& candidates, const endpoint& primary, config settings,
+                 const time_limit& limit) {
     settings.database = 0;
     std::vector<std::future<void>> asked;
     asked.reserve(candidates.size());
@@ -22,24 +23,28 @@ void ask_replicas(std::vector<candidate>& candidates, config settings, const tim
             if (info) read_own_standing(info->text(), one);
         }));
     }
+    const auto info = node_link{settings, primary}.run(raw("INFO", "replication").within(limit.left()));
     for (auto& one : asked) one.get();
+    mark_foreign(candidates, primary, info ? info->text() : std::string_view{});
 }
 
 }  // namespace
 
-void require_synced_heir(valkeyxx::sentinel& sentinels, const config& settings, std::chrono::milliseconds limit) {
+void require_synced_heir(valkeyxx::sentinel& sentinels, const endpoint& primary, const config& settings,
+                         std::chrono::milliseconds limit) {
     const time_limit time{limit};
     const auto service = sentinels.try_execute(raw("SENTINEL", "MASTER", settings.service).within(time.left()));
     const auto replicas = sentinels.try_execute(raw("SENTINEL", "REPLICAS", settings.service).within(time.left()));
     if (!replicas) return;
     auto candidates =
         read_candidates(service ? service->view() : reply_view{}, replicas->view(), settings.seeds.front());
-    ask_replicas(candidates, settings, time);
+    if (candidates.empty()) return;
+    ask_servers(candidates, primary, settings, time);
     if (const candidate* heir = unsynced_heir(candidates)) {
         throw std::runtime_error{
             "no failover was started: the sentinel may promote " + heir->address.text() +
-            ", which has never synchronized with the primary, so all data that it lacks would be deleted. Wait until "
-            "its INFO has master_link_status:up (valkeyxx doctor says what prevents that), or use --force"};
+            ", which does not seem to have synchronized with this primary, so all data that it lacks would be deleted. "
+            "Wait until its INFO has master_link_status:up (valkeyxx doctor says what prevents that), or use --force"};
     }
 }
 

@@ -192,13 +192,14 @@ int sentinel::failover() const {
     auto how = settings();
     const time_limit limit{connection_.has_deadline() ? how.command_timeout : longest_failover};
     valkeyxx::sentinel sentinels{how};
-    const auto old = sentinels.find_primary().text();
+    const auto primary = sentinels.find_primary();
+    const auto old = primary.text();
     const auto heir = std::make_shared<heir_watch>(old);
     auto watched = how;
     watched.watcher = both(how.watcher, heir);
     async_client follower{watched};  // learns of the new primary on a thread of its own
     follower.try_execute(raw("ECHO", "there"), [](const result<value>& /*whatever it says*/) {});
-    if (!force_) heirs::require_synced_heir(sentinels, how, std::min(longest_heir_check, limit.left() / 4));
+    if (!force_) heirs::require_synced_heir(sentinels, primary, how, std::min(longest_heir_check, limit.left() / 4));
     auto start =
         coordinated_ ? commands::sentinel_failover_coordinated(how.service) : commands::sentinel_failover(how.service);
     if (connection_.has_deadline()) start = std::move(start).within(limit.left());

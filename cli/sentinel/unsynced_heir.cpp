@@ -32,6 +32,20 @@ bool surely_beats(const candidate& one, const candidate& other) {
     });
 }
 
+data_history history_in(std::string_view info) {
+    return {.id = std::string{info_field(info, "master_replid")},
+            .former_id = std::string{info_field(info, "master_replid2")},
+            .offset = info_number(info, "master_repl_offset").value_or(0),
+            .fork_at = info_number(info, "second_repl_offset").value_or(0)};
+}
+
+bool is_outvoted(const data_history& its, std::span<const data_history> all) {
+    const auto agreeing = std::ranges::count_if(all, [&its](const data_history& other) {
+        return kinship_of(its, other) != kinship::foreign || kinship_of(other, its) != kinship::foreign;
+    });
+    return 2 * agreeing <= std::ssize(all);
+}
+
 }  // namespace
 
 std::vector<candidate> read_candidates(reply_view service, reply_view replicas, const endpoint& by) {
@@ -58,6 +72,25 @@ void read_own_standing(std::string_view info, candidate& replica) {
     replica.own = {.priority = info_number(info, "slave_priority").value_or(replica.listed.priority),
                    .offset = info_number(info, "slave_repl_offset").value_or(replica.listed.offset),
                    .is_unsynced = role == "master" || info_number(info, "master_link_down_since_seconds") == -1};
+    replica.history = history_in(info);
+    if (info_field(info, "master_link_status") != "up") return;
+    replica.linked_to = {.host = std::string{info_field(info, "master_host")},
+                         .port = static_cast<std::uint16_t>(info_number(info, "master_port").value_or(0))};
+}
+
+void mark_foreign(std::span<candidate> candidates, const endpoint& primary, std::string_view info) {
+    data_history original = history_in(info);
+    std::vector<data_history> votes;
+    for (const candidate& one : candidates) {
+        if (original.id.empty() && one.linked_to == primary) original = one.history;
+        if (!one.history.id.empty() && !newest(one).is_unsynced) votes.push_back(one.history);
+    }
+    for (candidate& one : candidates) {
+        if (!one.own || one.own->is_unsynced || one.history.id.empty()) continue;
+        // One that is overtaken has only followed a failover. Like each failover, the next can lose recent writes.
+        one.own->is_unsynced = original.id.empty() ? is_outvoted(one.history, votes)
+                                                   : kinship_of(one.history, original) == kinship::foreign;
+    }
 }
 
 const candidate* unsynced_heir(std::span<const candidate> candidates) {

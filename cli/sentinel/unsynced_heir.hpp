@@ -11,19 +11,23 @@
 #include <valkeyxx/config.hpp>
 #include <valkeyxx/value.hpp>
 
+#include "cli/connection/data_history.hpp"
+
 namespace valkeyxx::cli::heirs {
 
 /// What a sentinel compares. It takes the lowest priority, and then the highest offset.
 struct standing {
     std::int64_t priority = 0;  ///< 0: it is never promoted
     std::int64_t offset = 0;
-    bool is_unsynced = false;  ///< since its start, or since it was a primary
+    bool is_unsynced = false;  ///< since its start or since it was a primary, or it has another primary's data
 };
 
 struct candidate {
     endpoint address{};
     standing listed{};              ///< by the sentinel, whose news can be ten seconds old
     std::optional<standing> own{};  ///< nullopt: it has not told
+    data_history history{};
+    endpoint linked_to{};  ///< without a host if its link is down
 };
 
 /// The replicas that the sentinel can reach, and whose data is not too old for it. None during a failover.
@@ -32,6 +36,10 @@ struct candidate {
 std::vector<candidate> read_candidates(reply_view service, reply_view replicas, const endpoint& by);
 /// Adds the reply to INFO REPLICATION.
 void read_own_standing(std::string_view info, candidate& replica);
+/// Marks those as unsynced whose data is not from the primary. If the primary has not told its history, a replica with
+/// a link to it stands in. Without one, each replica is marked that no more than half of them agree with.
+/// @param info  the primary's reply to INFO REPLICATION; empty if there is none
+void mark_foreign(std::span<candidate> candidates, const endpoint& primary, std::string_view info);
 
 /// The sentinel may get newer news before it chooses. So this is a replica that has never synchronized, and that no
 /// other one beats by both the old and the new news; nullptr if there is none.

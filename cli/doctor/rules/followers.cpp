@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cli/connection/data_history.hpp"
 #include "cli/doctor/rules/promotion.hpp"
 
 namespace valkeyxx::cli::health {
@@ -37,14 +38,29 @@ std::string bar_of(const member& replica, const shard& one, const layout& plan) 
     return bar_to_promotion(replica, one.primary, plan);
 }
 
+data_history history_in(const fields& info) {
+    const auto offset = [&info](const char* name) {
+        return static_cast<std::int64_t>(std::clamp(info.number(name), -1.0, 9e18));
+    };
+    return {.id = info.text("master_replid"),
+            .former_id = info.text("master_replid2"),
+            .offset = offset("master_repl_offset"),
+            .fork_at = offset("second_repl_offset")};
+}
+
+bool has_had_no_link(const fields& info) {
+    return info.number("master_link_down_since_seconds") < 0 || info.text("role") == "master";
+}
+
 follower follower_for(const member& replica, const shard& one, const layout& plan) {
     const fields& info = replica.info();
     const bool is_linked = info.text("master_link_status") == "up" && !follows_a_replica(replica, one) &&
                            info.text("master_replid") == one.primary.info().text("master_replid");
+    const kinship data = kinship_of(history_in(info), history_in(one.primary.info()));
     return {.name = replica.name(),
             .who = &replica,
             .confirms = info.has("role") ? is_linked : replica.acknowledges,
-            .is_unsynced = info.number("master_link_down_since_seconds") < 0 || info.text("role") == "master",
+            .is_unsynced = has_had_no_link(info) || data == kinship::foreign || data == kinship::overtaken,
             .bar = bar_of(replica, one, plan),
             .priority = plan.kind == deployment_kind::service ? info.number("slave_priority") : 0};
 }
@@ -78,8 +94,9 @@ std::vector<const follower*> first_in_line(const std::vector<follower>& follower
     std::vector<const follower*> first;
     for (const follower& one : followers) {
         if (!one.is_examined() || !one.bar.empty()) continue;
-        // Sentinels accept a replica that has never synchronized. A cluster does so only with this setting.
-        if (one.is_unsynced && kind != deployment_kind::service &&
+        // Sentinels accept a replica that has never had a link. A cluster does so only with this setting, but
+        // can take the link to an earlier primary for one to this primary.
+        if (has_had_no_link(one.who->info()) && kind != deployment_kind::service &&
             (kind != deployment_kind::cluster ||
              one.who->node->settings.text("cluster-replica-validity-factor") != "0"))
             continue;

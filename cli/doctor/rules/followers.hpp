@@ -12,10 +12,11 @@ struct follower {
     std::string name{};
     const member* who = nullptr;  ///< nullptr: only the primary knows it
     bool confirms = false;        ///< WAIT counts it
-    bool is_unsynced = false;     ///< it has had no link since its start
+    bool is_unsynced = false;     ///< it has had no link since its start, or its data is not from this primary
     std::string bar{};            ///< why it is never promoted; empty if nothing is known
     double priority = 0;          ///< for sentinels, who take the lowest; 0 without them
 
+    [[nodiscard]] double offset() const { return who == nullptr ? 0 : who->info().number("slave_repl_offset"); }
     /// Whether it has answered INFO.
     [[nodiscard]] bool is_examined() const { return who != nullptr && who->info().has("role"); }
 };

@@ -97,10 +97,17 @@ void judge_heir(const shard_case& at, const std::vector<const follower*>& first)
             at.add_step(what, primary, {"CONFIG", "SET", "replica-priority", best});
         at.outlook.loss.raise(possible::yes, "the replica that the sentinels prefer need not have confirmed a write");
     }
-    if (std::ranges::all_of(first, &follower::is_unsynced)) {
-        for (const follower* one : first)
-            at.add(promise_problem::replica_unsynced, one->name,
-                   "has " + whole(one->who->node->keys()) + " keys, and has never had a link to " + at.outlook.primary);
+}
+
+// The highest offset wins, even if it counts the writes of another primary.
+void judge_unsynced(const shard_case& at, const std::vector<const follower*>& first) {
+    for (const follower* one : first) {
+        const auto beats_it = [one](const follower* other) {
+            return !other->is_unsynced && other->offset() > one->offset();
+        };
+        if (!one->is_unsynced || std::ranges::any_of(first, beats_it)) continue;
+        at.add(promise_problem::replica_unsynced, one->name,
+               "has " + whole(one->who->node->keys()) + " keys, and has not synchronized with " + at.outlook.primary);
         at.outlook.loss.raise(possible::yes, "a replica that has never synchronized would be promoted");
     }
 }
@@ -160,7 +167,10 @@ void judge_followers(const shard_case& at) {
             at.outlook.loss.raise(possible::no, "if you promote a replica, take the one with the highest offset");
     } else {
         judge_failover(at, first);
-        if (fewest > 0 && !first.empty()) judge_heir(at, first);
+        if (fewest > 0 && !first.empty()) {
+            judge_heir(at, first);
+            judge_unsynced(at, first);
+        }
     }
     if (fewest > 0 && fewest < at.followers.size()) {
         at.outlook.partition_loss.raise(possible::yes, "a write needs only " + std::to_string(fewest) + " of the " +

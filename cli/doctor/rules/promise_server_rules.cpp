@@ -17,6 +17,35 @@ bool has_told(const shard_case& at, const examined_node& node, const std::string
     return false;
 }
 
+// Whether BGREWRITEAOF or the growth of the file can have started a rewrite.
+bool has_cause_to_rewrite(const examined_node& node) {
+    if (node.info.has("cmdstat_bgrewriteaof") || !node.settings.has("auto-aof-rewrite-percentage")) return true;
+    const double percent = node.settings.number("auto-aof-rewrite-percentage");
+    const double size = node.info.number("aof_current_size");
+    return percent > 0 && size > node.settings.number("auto-aof-rewrite-min-size") &&
+           size * 100 >= node.info.number("aof_base_size") * (100 + percent);
+}
+
+// After appendonly was turned on, and after a replica's full copy, a restart finds no usable file until a rewrite has
+// ended. INFO shows that rewrite like any other. Nor does aof_base_size decide: it keeps the size of an earlier file,
+// and is 0 until the first rewrite at a server that has started empty.
+void judge_first_file(const shard_case& at, const examined_node& node) {
+    constexpr auto what = promise_problem::not_persistent;
+    const fields& info = node.info;
+    const bool rewrites = info.number("aof_rewrite_in_progress") > 0 || info.number("aof_rewrite_scheduled") > 0;
+    if (info.number("aof_enabled") == 0 || !rewrites) return;
+    if (!has_cause_to_rewrite(node)) {
+        at.add(what, node.name(), "has not finished its first append-only file");
+        at.advise(what,
+                  "Do not restart a server that writes its first append-only file until its INFO has "
+                  "aof_rewrite_in_progress:0 and aof_rewrite_scheduled:0. If that does not happen, see its log.");
+        at.outlook.loss.raise(possible::yes, "a primary that restarts before its first append-only file lacks them");
+    } else if (info.number("aof_base_size") == 0) {
+        at.not_checked("the append-only file", node.name(), "the file that it is writing may be its first",
+                       at.outlook.loss);
+    }
+}
+
 // With everysec, even the death of the process loses writes: it keeps them in memory while an fsync is running.
 void judge_persistence(const shard_case& at, const examined_node& node) {
     constexpr auto what = promise_problem::not_persistent;
@@ -33,6 +62,10 @@ void judge_persistence(const shard_case& at, const examined_node& node) {
     }
     if (has_told(at, node, "appendfsync", at.outlook.loss))
         mend("appendfsync", node.settings.text("appendfsync"), "always");
+    // It suspends fsync during each rewrite and each snapshot.
+    if (constexpr const char* setting = "no-appendfsync-on-rewrite"; node.settings.has(setting))
+        mend(setting, node.settings.text(setting), "no");
+    judge_first_file(at, node);
 }
 
 void judge_eviction(const shard_case& at, const examined_node& node) {

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "integration/cli/advice_trial.hpp"
+#include "integration/cli/repointed_replica.hpp"
 #include "integration/fixtures/processes/cli_promise_program.hpp"
 #include "support/features.hpp"
 
@@ -96,6 +97,7 @@ TEST(cli_doctor_promise, mends_the_settings_and_the_url_of_a_single_server) {
     const std::string plain = url_at(servers.primary);
     configure(servers.primary, "appendonly", "no");
     configure(servers.primary, "appendfsync", "everysec");
+    configure(servers.primary, "no-appendfsync-on-rewrite", "yes");
     configure(servers.primary, "maxmemory", "1gb");
     configure(servers.primary, "maxmemory-policy", "volatile-lru");
     auto got = await_promise(plain + "?repeat=exactly_once", "yes yes yes: not_confirmed keys_evictable");
@@ -104,9 +106,33 @@ TEST(cli_doctor_promise, mends_the_settings_and_the_url_of_a_single_server) {
     got = await_promise(plain + "?min_replicas_acknowledging=3",
                         "yes yes yes: cannot_confirm not_persistent keys_evictable");
     EXPECT_TRUE(says(got, "cannot_confirm", "has 1 working replica, and writes wait for 3 replicas"));
+    EXPECT_TRUE(says(got, "not_persistent", "has no-appendfsync-on-rewrite yes"));
     run_steps(got);
     await_promise(plain + "?" + advised_option(got, "cannot_confirm"), loses_nothing);
     await_promise(plain + store, loses_nothing);
+}
+
+TEST(cli_doctor_promise, tells_the_first_append_only_file_from_a_rewrite) {
+    const replicated_server servers;
+    const std::string url = url_at(servers.primary) + store;
+    const auto begin_file = [&servers](const char* microseconds_for_a_key) {
+        configure(servers.primary, "appendonly", "no");  // ends a rewrite
+        configure(servers.primary, "rdb-key-save-delay", microseconds_for_a_key);
+        configure(servers.primary, "appendonly", "yes");
+    };
+    constexpr const char* endless = "600000000";
+    servers.primary.admin()({"SET", "key", "value"});
+    for (int round = 0; round < 2; ++round) {  // in the second, INFO has the size of the earlier file
+        begin_file(endless);
+        EXPECT_TRUE(says(await_promise(url, "yes yes yes: not_persistent"), "not_persistent", "has not finished"));
+        begin_file("0");
+        await_promise(url, loses_nothing);
+    }
+    configure(servers.primary, "rdb-key-save-delay", endless);
+    servers.primary.admin()({"BGREWRITEAOF"});
+    await_promise(url, loses_nothing);
+    EXPECT_TRUE(mentions(servers.primary.admin()({"INFO", "persistence"}), "aof_rewrite_in_progress:1"));
+    configure(servers.primary, "appendonly", "no");
 }
 
 TEST(cli_doctor_promise, mends_the_rights_of_the_writer_and_says_what_it_may_not_ask) {
@@ -231,6 +257,18 @@ TEST(cli_doctor_promise, sees_a_replica_that_is_down_and_then_has_never_synchron
     await_promise(url, "yes yes yes: cannot_confirm replica_unsynced");
     set.server(0).admin()({"ACL", "SETUSER", "default", "+psync"});  // after SYNC, it would never confirm
     await_promise(url, loses_nothing);
+}
+
+TEST(cli_doctor_promise, sees_a_replica_with_the_data_of_another_primary) {
+    SKIP_WITHOUT("ACL DRYRUN");  // the user will no longer have all rights
+    sentinel_set set{{.replicas = 3, .down_after = std::chrono::minutes{3}, .extra = durable()}};
+    set.wait();
+    const std::string url = set.url() + store;
+    set.server(0).admin()({"ACL", "SETUSER", "default", "-psync", "-sync"});
+    give_foreign_data(set.server(1), set.server(0));
+    EXPECT_TRUE(says(await_promise(url, "yes yes no: replica_unsynced"), "replica_unsynced", set.server(1).address()));
+    set.server(0).admin()({"ACL", "SETUSER", "default", "+psync"});
+    await_promise(url, keeps_writing);
 }
 
 }  // namespace

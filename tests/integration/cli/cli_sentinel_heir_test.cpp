@@ -2,9 +2,11 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
+#include <cstdint>
 #include <filesystem>
 #include <string>
 
+#include "integration/cli/repointed_replica.hpp"
 #include "integration/fixtures/processes/cli_program.hpp"
 #include "support/features.hpp"
 #include "testing/servers/sentinel_set.hpp"
@@ -15,11 +17,13 @@ namespace valkeyxx::testing::cli_sentinel_heir_test {
 
 namespace {
 
-// Server 1 has restarted without data, and its primary does not let it synchronize.
+enum class fault : std::uint8_t { none, restarted_empty, repointed };
+
+// After the fault, server 1 lacks the data. The primary lets no replica synchronize again.
 struct service : sentinel_set {
     std::string login;  ///< for the servers, as in a URL
 
-    explicit service(int replicas)
+    explicit service(int replicas, fault what = fault::restarted_empty)
         : sentinel_set{{.sentinels = 1, .replicas = replicas, .down_after = std::chrono::minutes{3}}} {
         wait();
         auto primary = server(0).admin();
@@ -28,6 +32,8 @@ struct service : sentinel_set {
             return primary({"WAIT", std::to_string(replicas), "100"}) == std::to_string(replicas);
         });
         primary({"ACL", "SETUSER", "default", "-psync", "-sync"});
+        if (what == fault::repointed) give_foreign_data(server(1), server(0));
+        if (what != fault::restarted_empty) return;
         server(1).kill9();
         std::filesystem::remove(server(1).folder() + "/dump.rdb");
         server(1).restart();
@@ -64,6 +70,39 @@ TEST(cli_sentinel_heir, is_refused_until_it_has_synchronized) {
     set.expect_refusal();
     set.server(0).admin()({"ACL", "SETUSER", "default", "+psync"});  // after SYNC, it would never confirm
     set.wait();
+    EXPECT_EQ(set.fail_over(), success(set.server(1).address() + "\n"));
+    EXPECT_EQ(set.server(1).admin()({"GET", "key"}), "value");
+}
+
+TEST(cli_sentinel_heir, is_refused_while_it_has_the_data_of_another_primary) {
+    service set{1, fault::repointed};
+    set.expect_refusal();
+    set.server(0).admin()({"ACL", "SETUSER", "default", "+psync"});
+    set.wait();
+    EXPECT_EQ(set.fail_over(), success(set.server(1).address() + "\n"));
+    EXPECT_EQ(set.server(1).admin()({"GET", "key"}), "value");
+}
+
+TEST(cli_sentinel_heir, is_compared_with_the_other_replicas_if_the_primary_refuses_info) {
+    service set{3, fault::repointed};
+    for (int i = 0; i < set.servers(); ++i)
+        set.server(i).admin()(
+            {"ACL", "SETUSER", "op", "on", ">secret", "~*", "&*", "+@all", i == 0 ? "-info" : "+info"});
+    set.login = "op:secret@";
+    set.expect_refusal();
+    set.server(0).admin()({"CLIENT", "KILL", "TYPE", "replica"});
+    poll_until("the links to end",
+               [&] { return !set.server(2).replication().is_linked && !set.server(3).replication().is_linked; });
+    set.expect_refusal();
+}
+
+TEST(cli_sentinel_heir, is_promoted_if_it_has_the_former_id_of_the_primary) {
+    service set{1, fault::none};
+    // A promotion gives the primary a new ID, which its replica cannot get.
+    const reserved_port unused;
+    set.server(0).admin()({"REPLICAOF", "127.0.0.1", std::to_string(unused.number())});
+    set.server(0).admin()({"REPLICAOF", "NO", "ONE"});
+    poll_until("the link to end", [&] { return !set.server(1).replication().is_linked; });
     EXPECT_EQ(set.fail_over(), success(set.server(1).address() + "\n"));
     EXPECT_EQ(set.server(1).admin()({"GET", "key"}), "value");
 }

@@ -16,7 +16,7 @@ namespace valkeyxx::cli::health::doctor_promise_test {
 namespace {
 
 constexpr const char* sound = "aof_enabled:1\nmaxmemory:0\nmaxmemory_policy:noeviction\nmaster_replid:a\n";
-constexpr const char* linked = "role:slave\nmaster_link_status:up\n";
+constexpr const char* linked = "role:slave\nmaster_link_status:up\nslave_repl_offset:7\n";
 
 // Of two lines with one name, the first counts.
 examined_node server(const std::string& host, const std::string& info) {
@@ -144,6 +144,48 @@ TEST(doctor_promise, an_unsynced_replica_matters_only_if_it_comes_first) {
     };
     EXPECT_TRUE(with_priority("100").meets(requirement::no_stop));
     EXPECT_TRUE(with_priority("1").problems.contains(promise_problem::replica_unsynced));
+}
+
+TEST(doctor_promise, a_replica_with_other_data_matters_if_its_offset_can_win) {
+    const auto is_found = [](const std::string& id, int offset) {
+        auto exam = service_of({100, 100, 100}, "slave0:state=wait_bgsave\nmaster_replid2:old\nsecond_repl_offset:6\n");
+        const auto at = std::to_string(offset);
+        exam.nodes[1] =
+            server("r0", "role:slave\nmaster_link_down_since_seconds:3\nslave_priority:100\nmaster_replid:" + id +
+                             "\nslave_repl_offset:" + at + "\nmaster_repl_offset:" + at);
+        const auto verdict = judged(exam);
+        EXPECT_NE(verdict.meets(requirement::no_stop), verdict.problems.contains(promise_problem::replica_unsynced));
+        return verdict.shards.at(0).loss.answer == possible::yes;
+    };
+    EXPECT_TRUE(is_found("other", 900));
+    EXPECT_TRUE(is_found("other", 7));
+    EXPECT_FALSE(is_found("other", 6));
+    EXPECT_FALSE(is_found("a", 900));
+    EXPECT_FALSE(is_found("old", 5));
+    EXPECT_TRUE(is_found("old", 900));
+}
+
+TEST(doctor_promise, tells_the_first_append_only_file_from_a_rewrite) {
+    const auto loss = [](const std::string& info, const std::string& settings = "") {
+        auto exam = service_of({100, 100}, info + "\n");
+        exam.nodes[0].settings = fields::of_list(
+            settings + ",appendfsync=always,auto-aof-rewrite-percentage=100,auto-aof-rewrite-min-size=1000");
+        return judged(exam).shards.at(0).loss.answer;
+    };
+    EXPECT_EQ(loss("aof_base_size:0"), possible::no);
+    for (const std::string busy : {"aof_rewrite_in_progress:1\n", "aof_rewrite_scheduled:1\n"}) {
+        const std::string asked = busy + "cmdstat_bgrewriteaof:calls=1\n";
+        const std::string doubled = busy + "aof_base_size:900\naof_current_size:1800";
+        EXPECT_EQ(loss(busy + "aof_base_size:0\naof_current_size:50"), possible::yes);
+        EXPECT_EQ(loss(busy + "aof_base_size:900\naof_current_size:1799"), possible::yes);
+        EXPECT_EQ(loss(doubled), possible::no);
+        EXPECT_EQ(loss(doubled, "auto-aof-rewrite-percentage=0"), possible::yes);
+        EXPECT_EQ(loss(asked + "aof_base_size:900"), possible::no);
+        EXPECT_EQ(loss(asked + "aof_base_size:0"), possible::unknown);
+        EXPECT_EQ(loss(busy + "aof_base_size:0\naof_current_size:1001"), possible::unknown);
+    }
+    EXPECT_EQ(loss("", "no-appendfsync-on-rewrite=yes"), possible::yes);
+    EXPECT_EQ(loss("", "no-appendfsync-on-rewrite=no"), possible::no);
 }
 
 TEST(doctor_promise, sentinels_without_rights_replace_no_primary) {
