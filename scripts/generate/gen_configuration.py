@@ -121,12 +121,13 @@ def without_values(url, values):
 
 
 def values_text(kind, enums):
-    """The values of an enumeration and their meaning."""
+    """The values of an enumeration. Each one that has a meaning begins a line of the cell."""
     enum = enums.get(kind)
     if enum is None:
         return ""
-    said = (f"`{name}`" + (f" ({' '.join(doc).rstrip('.')})" if doc else "") for name, doc in enum.members)
-    return "Values: " + ", ".join(said) + "."
+    if not any(doc for _, doc in enum.members):
+        return "Values: " + ", ".join(f"`{name}`" for name, _ in enum.members) + "."
+    return " ".join(f"<br>`{name}`" + (f": {' '.join(doc).rstrip('.')}." if doc else "") for name, doc in enum.members)
 
 
 def default_text(name, kind, default):

@@ -69,7 +69,12 @@ class GenConfiguration(unittest.TestCase):
         enums = ("enum class how : std::uint8_t {\n    well,  ///< as one should\n"
                  "    /// As one\n    /// can.\n    badly,\n};\n")
         self.assertEqual(rows("/// How.\nhow h = how::well;", enums=enums),
-                         ["| `h` | – | `well` | How. Values: `well` (as one should), `badly` (As one can). |"])
+                         ["| `h` | – | `well` | How. <br>`well`: as one should. <br>`badly`: As one can. |"])
+
+    def test_values_without_a_meaning_are_listed(self):
+        enums = "enum class version : std::uint8_t { v1, v2 };\n"
+        self.assertEqual(rows("/// V.\nversion v = version::v1;", enums=enums),
+                         ["| `v` | – | `v1` | V. Values: `v1`, `v2`. |"])
 
     def test_both_names_are_shown(self):
         tls = "/// Trusted. URL: tls_ca\nstd::string ca_file = {};"
