@@ -42,10 +42,11 @@ struct cache_options {
     /// The maximum time for which a reply is cached, whatever `.cached()` says. At least 1 ms.
     /// URL: cache_longest_ttl
     std::chrono::milliseconds longest_ttl{3'600'000};
-    /// The client uses cached replies of a connection only if that connection has answered a request that was sent
-    /// within this time; it sends one after half of it. So if a node does not respond, cached replies are at most this
-    /// much out of date. In a cluster, the absence of a key is not cached for longer either: servers do not report a
-    /// new key if its slot is being moved. At least 2 ms.
+    /// The longest time by which a cached reply can be out of date if its node stops responding. The client uses the
+    /// cached replies of a connection only if that connection has answered a request that was sent within this time.
+    /// After half of this time, a hit makes the client send such a request. In a cluster, this is also the longest time
+    /// for which the absence of a key is cached, because servers do not report a new key while its slot is being moved.
+    /// At least 2 ms.
     /// URL: cache_max_silence
     std::chrono::milliseconds max_silence{1000};
     /// Which replies the client removes when the cache is full.

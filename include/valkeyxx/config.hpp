@@ -30,14 +30,14 @@ class sentinel_link;
 
 /// Whether the client repeats a command whose reply was lost.
 enum class repeat_policy : std::uint8_t {
-    /// Only if that is safe, as for GET and most SET: docs/reference/guarantees.md has the rules. Other commands fail
-    /// with `connection_lost`, and `may_have_run()` is true.
+    /// the client repeats it only if that is safe, as for GET and most SET (see docs/reference/guarantees.md). Other
+    /// commands fail with `connection_lost`, and `may_have_run()` is true.
     at_most_once,
-    /// Always: a counter may count twice.
+    /// the client always repeats it, so a counter may count twice.
     at_least_once,
-    /// Until it has a reply, and the server ignores repeated attempts. SET and similar writes have this only if they
-    /// are confirmed. Commands that cannot have it, such as those that block, run at most once. See
-    /// docs/reference/exactly-once.md.
+    /// the client repeats it until it has a reply, and the server runs it only once. SET and similar writes get this
+    /// protection only if they are confirmed. Commands that cannot get it, such as those that block, run at most once.
+    /// See docs/reference/exactly-once.md.
     exactly_once,
 };
 
@@ -45,14 +45,16 @@ enum class repeat_policy : std::uint8_t {
 enum class retry_pauses : std::uint8_t {
     spread,        ///< random, up to three times the last pause: clients that fail together do not return together
     full_jitter,   ///< random, up to a limit that doubles each time
-    equal_jitter,  ///< the same, but at least half of the limit
+    equal_jitter,  ///< as `full_jitter`, but at least half of the limit
     doubling,      ///< twice the last pause
 };
 
 /// The connections on which Pub/Sub messages arrive.
 enum class push_connection : std::uint8_t {
-    own,     ///< connections of their own, one to each node that is needed
-    shared,  ///< the connections of the commands, with RESP3 since Redis 7.2; many messages then delay replies
+    own,  ///< connections of their own, one to each node that is needed
+    /// the connections of the commands, so many messages delay replies. This needs RESP3, and Valkey or Redis 7.2 or
+    /// newer.
+    shared,
 };
 
 /// What happens to a command that exceeds the limits on unfinished commands.
@@ -80,15 +82,16 @@ enum class read_from : std::uint8_t {
     round_robin,     ///< the replicas and the primary in turn
     random,          ///< a random node, primary or replica
     lowest_latency,  ///< the node with the lowest latency
-    same_zone,       ///< a replica in config::availability_zone, else the primary there, else the replicas in turn
+    same_zone,       ///< a replica in `availability_zone`, else the primary if it is there, else the replicas in turn
 };
 
 /// Where a client connects, and how it handles failures. An aggregate that each client copies; clients made from copies
 /// share the objects that it points to: observer, credential sources, sentinel link.
 struct config {
-    /// The nodes that the client asks for the topology first; it is enough if one of them answers. At least one is
-    /// required. For a client of a single server: that server, or its Unix socket, `{{"/run/valkey.sock"}}`. With
-    /// `service`: sentinels, with their port: `{{"10.0.0.1", 26379}}`. An address without a port has 6379.
+    /// The addresses to which the client connects first; at least one is required. For a cluster, name some of its
+    /// nodes: it is enough if one answers. For a single server, name that server or its Unix socket:
+    /// `{{"/run/valkey.sock"}}`. With `service`, name sentinels with their port: `{{"10.0.0.1", 26379}}`. An address
+    /// without a port has 6379.
     /// URL: valkey://host:port,host:port
     std::vector<endpoint> seeds = {};
 
@@ -106,15 +109,15 @@ struct config {
     /// Limit for establishing a connection to a sentinel. 0: as `connect_timeout`.
     /// URL: sentinel_connect_timeout
     std::chrono::milliseconds sentinel_connect_timeout{0};
-    /// Limit for a command at a sentinel. 0: for the questions about a service, 1 s, or `connect_timeout` if that is
-    /// less; for commands of a `sentinel` client, `command_timeout`.
+    /// Limit for a command at a sentinel. With 0, the commands of a `sentinel` client have `command_timeout`, and the
+    /// client's own queries for the primary and replicas have 1 s or `connect_timeout`, whichever is less.
     /// URL: sentinel_command_timeout
     std::chrono::milliseconds sentinel_command_timeout{0};
     /// The client ignores a sentinel that knows fewer other sentinels than this: it may be cut off from them.
     /// URL: min_other_sentinels
     std::int64_t min_other_sentinels = 0;
-    /// Subscribe to the events of the sentinels, to follow a failover at once. Requires RESP3. Otherwise the client
-    /// asks the sentinels once a second.
+    /// Subscribe to the events of the sentinels, to follow a failover at once. If this is off, or the protocol is
+    /// RESP2, the client asks the sentinels once a second instead.
     /// URL: sentinel_events=yes|no
     bool sentinel_events = true;
     /// Connections to the sentinels that several clients share. The options for reaching sentinels are then only needed
@@ -142,23 +145,24 @@ struct config {
     /// URL: proxy
     proxy_server proxy = {};
 
-    /// The number of the database. Clusters have others than 0 since Valkey 9, if `cluster-databases` allows them. If
-    /// the server has no database of this number, all commands fail with its error for SELECT.
+    /// The number of the database. A cluster has only database 0, unless it runs Valkey 9 or newer and
+    /// `cluster-databases` allows more. If the server has no database of this number, all commands fail with its error
+    /// for SELECT.
     /// URL: valkey://host:port/2
     int database = 0;
     /// The name of the connections in CLIENT LIST. Blanks, and bytes that are not printable ASCII, become `_`.
     /// Empty: no name.
     /// URL: client_name
     std::string client_name = {};
-    /// The framework by which a program uses this library, with its version: `orm_v2` makes CLIENT LIST show
-    /// `lib-name=valkeyxx(orm_v2)`. Several are separated by semicolons. Printable ASCII characters without blanks.
-    /// Empty: `lib-name=valkeyxx`.
+    /// The name and version of a framework through which the program uses this library: `orm_v2` makes CLIENT LIST show
+    /// `lib-name=valkeyxx(orm_v2)`. Separate several names by semicolons, and use only printable ASCII characters
+    /// without blanks. Empty: `lib-name=valkeyxx`.
     /// URL: framework
     std::string framework = {};
-    /// Commands that each new connection to a server runs after its handshake, each as a list of words:
-    /// `{{"CLIENT", "IMPORT-SOURCE", "on"}}`. Not on connections to sentinels. If the server rejects one of them, the
-    /// connection attempt fails. Commands for what the client sets up itself (AUTH, SELECT, HELLO ...) are refused. In
-    /// a URL, blanks separate words and semicolons separate commands.
+    /// Commands that each new connection to a server runs after its handshake, each as a list of words: `{{"CLIENT",
+    /// "IMPORT-SOURCE", "on"}}`. Connections to sentinels do not run them. If the server rejects one of them, the
+    /// connection attempt fails. The client refuses commands for what it sets up itself, such as AUTH, SELECT and
+    /// HELLO. In a URL, blanks separate words and semicolons separate commands.
     /// URL: on_connect=READONLY;CLIENT%20NO-TOUCH%20on
     std::vector<std::vector<std::string>> on_connect = {};
     /// Exclude the connections from client eviction (`CLIENT NO-EVICT on`): the server does not close them to free
@@ -178,13 +182,13 @@ struct config {
     /// them. Without it, the calling threads do the I/O in turn. See docs/reference/threads.md.
     /// URL: io_thread=yes|no
     bool io_thread = true;
-    /// Commands that callbacks start for a busy node may wait for a larger write, to save CPU. See
-    /// docs/reference/connections.md.
+    /// While a node is busy, commands that callbacks start may wait briefly, so that more of them share one write to
+    /// the socket. That saves CPU time. See docs/reference/connections.md.
     /// URL: delay_writes=yes|no
     bool delay_writes = true;
-    /// The number of event loops of an asynchronous client. Each has a thread, connections and slots of its own, so
-    /// that the client can use more than one core. From 1 to 64. A client that uses your `io_context` has one. Without
-    /// effect on synchronous clients. See docs/reference/threads.md.
+    /// The number of event loops of an asynchronous client, from 1 to 64. Each has a thread, connections and slots of
+    /// its own, so that the client can use more than one core. A client that uses your `io_context` must have 1.
+    /// Synchronous clients ignore this option. See docs/reference/threads.md.
     /// URL: lanes
     std::size_t lanes = 1;
 
@@ -192,9 +196,9 @@ struct config {
     /// URL: connect_timeout
     std::chrono::milliseconds connect_timeout{1000};
     /// The kernel probes a connection on which nothing has arrived for this long, and again after each third of this
-    /// time. If the peer does not answer, the connection ends when `tcp_user_timeout` has passed as well (or
-    /// `command_timeout`, if that is longer); with `tcp_user_timeout` 0, after three unanswered probes. In whole
-    /// seconds, rounded up, at most 32767 s. 0: the client does not turn on TCP keepalive. See TCP_KEEPIDLE in tcp(7).
+    /// time. If the peer does not answer, the kernel ends the connection once the limit of `tcp_user_timeout` has
+    /// passed as well. If that option is 0, it does so after three unanswered probes. The time is rounded up to whole
+    /// seconds, and is at most 32767 s. 0: the client does not turn on TCP keepalive. See TCP_KEEPIDLE in tcp(7).
     /// URL: tcp_keepalive
     std::chrono::milliseconds tcp_keepalive{15'000};
     /// The kernel ends a connection if the peer has not accepted sent data for this long, or for `command_timeout` if
@@ -205,14 +209,16 @@ struct config {
     /// 1 ms.
     /// URL: command_timeout
     std::chrono::milliseconds command_timeout{5000};
-    /// Blocking commands (BLPOP ...) also have to finish within `command_timeout`. By default, the time that they may
-    /// block is added to it, and commands that block indefinitely have no deadline.
+    /// If this is on, blocking commands such as BLPOP have to finish within `command_timeout`, like other commands. If
+    /// it is off, the time that a command may block is added to its timeout, and a command that blocks indefinitely has
+    /// no deadline.
     /// URL: limit_blocking=yes|no
     bool limit_blocking = false;
-    /// A command that may block for longer is sent for this long at a time, and again while the server has nothing for
-    /// it. So the client notices a node that was replaced, and a dead connection: see
-    /// [silence](connections.md#silence). 0: the server gets the whole time, and the client does not check. URL:
-    /// blocking_check_interval
+    /// The longest time for which the client lets a command block at the server. If the command may block for longer
+    /// and has got nothing, the client sends it again. In this way it notices a dead connection, or a node that was
+    /// replaced: see [silence](connections.md#silence). 0: the client sends the command once with its whole time, and
+    /// makes no such checks.
+    /// URL: blocking_check_interval
     std::chrono::milliseconds blocking_check_interval{3000};
     /// The number of redirects (MOVED, ASK) in a row that a command follows before it fails with `too_many_redirects`.
     /// URL: max_redirects
@@ -220,13 +226,13 @@ struct config {
     /// Whether the client repeats a command whose reply was lost.
     /// URL: repeat=at_most_once|at_least_once|exactly_once
     repeat_policy repeat = repeat_policy::at_most_once;
-    /// Like `confirmed_by`, but only for commands that take effect exactly once. For them it is a minimum, which
-    /// confirmed_by(0) does not remove. 0: none.
+    /// Like `confirmed_by`, but only for writes that the server records for `exactly_once`. Such a write waits for at
+    /// least this many replicas, even if it has confirmed_by(0). 0: there is no such minimum.
     /// URL: min_replicas_acknowledging
     int min_replicas_acknowledging = 0;
-    /// The beginning of the keys under which servers keep the records of commands that take effect exactly once.
-    /// Records contain replies, so give each ACL user a prefix of its own. Only clients with the same prefix share
-    /// names. Must not be empty, or contain `{`.
+    /// The prefix of the keys in which servers keep the records of exactly-once writes. Records contain replies, so
+    /// give each ACL user a prefix of its own. Clients recognize each other's named writes only if they have the same
+    /// prefix. It must not be empty, or contain `{`.
     /// URL: once_prefix
     std::string once_prefix = "valkeyxx:once:";
     /// The number of retries of a command that was rejected or lost. After that it fails with the last error; usually
@@ -239,8 +245,8 @@ struct config {
     /// The first pause before a command is tried again. It ends early if a new topology arrives. At least 1 ms.
     /// URL: retry_delay
     std::chrono::milliseconds retry_delay{5};
-    /// The longest pause, at least `retry_delay`. After LOADING, NOREPLICAS, BUSY, OOM and MISCONF it is two and a half
-    /// times as long.
+    /// The longest pause before a command is tried again; at least `retry_delay`. After LOADING, NOREPLICAS, BUSY, OOM
+    /// and MISCONF, pauses can grow to two and a half times this value.
     /// URL: max_retry_delay
     std::chrono::milliseconds max_retry_delay{100};
     /// How the pauses grow.
@@ -262,9 +268,9 @@ struct config {
     /// URL: when_full=fail|wait
     full_policy when_full = full_policy::fail;
     /// The maximum number of unfinished commands for one shard, so that a shard that does not respond cannot use up the
-    /// whole limit of the client. Commands that have timed out count until the shard has answered. 0: half of
-    /// `max_in_flight` in a cluster, otherwise all of it. If it is less than `max_in_flight`, up to an eighth of the
-    /// client's limits is kept for the shards that have little in progress.
+    /// whole limit of the client. Commands that have timed out count until the shard has answered. 0 means half of
+    /// `max_in_flight` in a cluster, and otherwise all of it. If this limit is below `max_in_flight`, the client also
+    /// reserves up to an eighth of its own limits for the shards that have few unfinished commands.
     /// URL: max_in_flight_per_shard
     std::size_t max_in_flight_per_shard = 0;
     /// The maximum size of the unfinished commands for one shard, in bytes. A single command may exceed it. 0: half of
@@ -282,8 +288,8 @@ struct config {
     /// fails with `protocol_error`. From 64 KiB to 4 GiB - 1.
     /// URL: max_reply_bytes
     std::size_t max_reply_bytes = 1'073'741'824;
-    /// The maximum number of values in a reply, nested ones included; each takes 16 bytes of memory. If there are more,
-    /// the command fails in the same way. From 1024 to 2^30.
+    /// The maximum number of values in a reply, nested ones included; each takes 16 bytes of memory. If a reply has
+    /// more, the client discards it, and the command fails with `protocol_error`. From 1024 to 2^30.
     /// URL: max_reply_values
     std::size_t max_reply_values = 16'777'216;
     /// The maximum number of exclusive connections to a node. Each blocking command (BLPOP, XREAD BLOCK ...), each
@@ -299,9 +305,9 @@ struct config {
     /// twice this time.
     /// URL: suspect_after
     std::chrono::milliseconds suspect_after{350};
-    /// An asynchronous client sends a PING on a connection that has been idle for this long, and replaces it if there
-    /// is no reply. Any client sends a PING before the next command if a connection has had no reply for three times
-    /// this long. 0: neither.
+    /// An asynchronous client sends a PING on a connection that has been idle for this long, and replaces the
+    /// connection if there is no reply. In addition, every client sends a PING before the next command if a connection
+    /// has had no reply for three times this long. 0: the client sends neither of these PINGs.
     /// URL: ping_interval
     std::chrono::milliseconds ping_interval{10'000};
 
@@ -331,19 +337,20 @@ struct config {
     /// URL: cache=yes, and the options that start with `cache_`
     cache_options cache = {};
 
-    /// Refresh the topology when something indicates a change. If this is off, a cluster client asks for it only once,
-    /// and when refresh_topology() is called. It still follows redirects, and detects promoted replicas if the old
-    /// primary does not answer or has become a replica. The client of a Sentinel service cannot turn this off.
+    /// Refresh the topology when something indicates a change. If this is off, a cluster client asks for the topology
+    /// only at its start and when you call refresh_topology(). It still follows redirects, and it still finds a
+    /// promoted replica if the old primary does not answer or has become a replica. The client of a Sentinel service
+    /// cannot turn this off.
     /// URL: auto_refresh=yes|no
     bool auto_refresh = true;
-    /// The minimum time from the start of one topology refresh to the next; the client adds up to half of it at random.
-    /// 0: no minimum. At most 1 s of it applies while a command for all shards or nodes, or topology_refresh(), waits.
+    /// The minimum time from the start of one topology refresh to the next. The client adds up to half of it at random.
+    /// If a call waits for the refresh, as topology_refresh() and commands for all shards or nodes do, the client
+    /// shortens this time to at most 1 s. 0: no minimum.
     /// URL: refresh_interval
     std::chrono::milliseconds refresh_interval{350};
-    /// Refresh the topology regularly, at this interval. 0: when something indicates a change. Since some changes are
-    /// silent, a cluster client also refreshes every 60 to 90 s, and about every 5 s if `reads` is not `primary`, or it
-    /// publishes, subscribes or monitors; sentinels: every 10 s, or 1 s without `sentinel_events`. A synchronous client
-    /// refreshes only during calls. Requires `auto_refresh`.
+    /// The interval at which the client refreshes the topology even if nothing indicates a change. 0: the client
+    /// chooses the interval, from 1 to 90 s, by its servers and its use. A synchronous client refreshes only during
+    /// calls. Requires `auto_refresh`.
     /// URL: refresh_every
     std::chrono::milliseconds refresh_every{0};
     /// Use only topologies that cover all slots. Until the client has one, commands fail with `no_topology`; after
@@ -361,8 +368,9 @@ struct config {
     /// URL: remap_seeds=yes|no
     bool remap_seeds = false;
 
-    /// The client sends a PING on connections with subscriptions twice in this time. If nothing has arrived for all of
-    /// it, the subscriptions move to another node if one can serve them: see [gaps](pubsub.md#gaps). At least 2 ms.
+    /// The client sends a PING on connections with subscriptions twice in this time. If nothing arrives on such a
+    /// connection for this long, its subscriptions move to another node, provided that one can serve them: see
+    /// [gaps](pubsub.md#gaps). At least 2 ms.
     /// URL: subscription_timeout
     std::chrono::milliseconds subscription_timeout{2000};
     /// The connections on which Pub/Sub messages arrive. A subscriber with `overflow::wait` or use_node() always has
@@ -373,26 +381,28 @@ struct config {
     /// Receives events: connections, redirects, changes of the topology and more. See observer.hpp.
     std::shared_ptr<observer> watcher = {};
 
-    /// The seeds are nodes of a cluster: `client` and `async_client` then work as `cluster` and `async_cluster`, which
-    /// do not need this option. `valkey+cluster://` with several hosts sets it.
+    /// Says that the seeds are nodes of a cluster. A `client` or `async_client` then works like a `cluster` or
+    /// `async_cluster`; those two classes do not need this option. A URL with `valkey+cluster://` and several hosts
+    /// sets it.
     /// URL: cluster=yes|no
     bool cluster = false;
 
-    /// Each write succeeds only when so many replicas (at most 30) have it, so that a failover to one of them does not
-    /// lose it. Pops without a destination (LPOP, BLPOP), and the release of a lock with a lease, do not wait. A call
+    /// Each write succeeds only when this many replicas have it, so that a failover to one of them does not lose it. At
+    /// most 30. Pops without a destination (LPOP, BLPOP), and the release of a lock with a lease, do not wait. A call
     /// can have its own number: see command::confirmed_by(). 0: no write waits.
     /// URL: confirmed_by
     int confirmed_by = 0;
 
-    /// In a cluster, PUBLISH goes to the primary of its channel's slot, and subscriptions to channels and patterns go
-    /// to the primary of the first one, as in valkey-py. The load spreads, and PUBLISH counts the subscribers of that
-    /// channel. But messages for different channels can pass each other.
+    /// In a cluster, PUBLISH goes to the primary of its channel's slot, as in valkey-py. Subscriptions to channels and
+    /// patterns go to the primary for the first channel or pattern that you subscribe to. That spreads the load, and
+    /// lets PUBLISH count the subscribers at that primary. But messages for different channels can overtake each other.
     /// URL: channels_by_slot=yes|no
     bool channels_by_slot = false;
 
     /// Before its first command, a `client` or `async_client` asks its only seed for the slots of a cluster. If the
-    /// seed names them, the client works as with `cluster`. Otherwise the seed is a single server. URL:
-    /// valkey+cluster:// with one host
+    /// seed names them, the client works as it does with the option `cluster`. Otherwise it treats the seed as a single
+    /// server.
+    /// URL: valkey+cluster:// with one host
     bool may_be_cluster = false;
 };
 
