@@ -21,7 +21,7 @@
 #include "cli/observation/observation.hpp"
 #include "cli/output/show.hpp"
 #include "cli/output/text.hpp"
-#include "cli/sentinel/heir_check.hpp"
+#include "cli/sentinel/successor_check.hpp"
 
 namespace valkeyxx::cli {
 
@@ -31,7 +31,7 @@ using namespace std::chrono_literals;
 using clock = std::chrono::steady_clock;
 
 constexpr auto longest_failover = 60s;
-constexpr std::chrono::milliseconds longest_heir_check = 5s;
+constexpr std::chrono::milliseconds longest_successor_check = 5s;
 
 // One line: "primary 10.0.0.1:6379, replicas 10.0.0.2:6379 10.0.0.3:6379".
 std::string line_of(const shard_map& map, bool json) {
@@ -88,9 +88,9 @@ class service_news final : public observer {
 };
 
 // Waits until another node than `old` is the primary.
-class heir_watch final : public observer {
+class successor_watch final : public observer {
   public:
-    explicit heir_watch(std::string old) : old_{std::move(old)} {}
+    explicit successor_watch(std::string old) : old_{std::move(old)} {}
 
     void topology_changed(const shard_map& now) override {
         if (now.shards().empty()) return;
@@ -194,17 +194,19 @@ int sentinel::failover() const {
     valkeyxx::sentinel sentinels{how};
     const auto primary = sentinels.find_primary();
     const auto old = primary.text();
-    const auto heir = std::make_shared<heir_watch>(old);
+    const auto successor = std::make_shared<successor_watch>(old);
     auto watched = how;
-    watched.watcher = both(how.watcher, heir);
+    watched.watcher = both(how.watcher, successor);
     async_client follower{watched};  // learns of the new primary on a thread of its own
     follower.try_execute(raw("ECHO", "there"), [](const result<value>& /*whatever it says*/) {});
-    if (!force_) heirs::require_synced_heir(sentinels, primary, how, std::min(longest_heir_check, limit.left() / 4));
+    if (!force_)
+        successors::require_synced_successor(sentinels, primary, how,
+                                             std::min(longest_successor_check, limit.left() / 4));
     auto start =
         coordinated_ ? commands::sentinel_failover_coordinated(how.service) : commands::sentinel_failover(how.service);
     if (connection_.has_deadline()) start = std::move(start).within(limit.left());
     sentinels.execute(start);
-    const auto now = heir->wait(limit.end());
+    const auto now = successor->wait(limit.end());
     if (now.empty()) throw std::runtime_error{"no other node has replaced the primary " + old + " in time"};
     write_result(json_ ? json_line({{"primary", now}, {"was", old}}) : to_line(now) + "\n");
     return 0;

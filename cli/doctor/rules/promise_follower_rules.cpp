@@ -65,7 +65,7 @@ void judge_count(const shard_case& at) {
 }
 
 // A confirmed write is on any N followers. It is safe if each such choice includes one that is first in line.
-void judge_heir(const shard_case& at, const std::vector<const follower*>& first) {
+void judge_successor(const shard_case& at, const std::vector<const follower*>& first) {
     const std::size_t fewest = at.made.fewest_confirmations();
     const std::size_t barred =
         count_followers(at, [](const follower& one) { return one.confirms && !one.bar.empty(); });
@@ -147,8 +147,8 @@ void judge_failover(const shard_case& at, const std::vector<const follower*>& fi
     constexpr auto what = promise_problem::no_failover;
     judge_voters(at);
     judge_refusals(at);
-    const auto may_be_heir = [](const follower& one) { return !one.is_examined() && one.bar.empty(); };
-    if (!first.empty() || std::ranges::any_of(at.followers, may_be_heir)) return;
+    const auto may_be_successor = [](const follower& one) { return !one.is_examined() && one.bar.empty(); };
+    if (!first.empty() || std::ranges::any_of(at.followers, may_be_successor)) return;
     at.add(what, at.outlook.primary, "has no replica that can be promoted");
     at.advise(what, "Give it a synchronized replica, and let that be promoted, also in its configuration file.");
     for (const follower& one : at.followers) allow_promotion(at, what, one);
@@ -168,7 +168,7 @@ void judge_followers(const shard_case& at) {
     } else {
         judge_failover(at, first);
         if (fewest > 0 && !first.empty()) {
-            judge_heir(at, first);
+            judge_successor(at, first);
             judge_unsynced(at, first);
         }
     }

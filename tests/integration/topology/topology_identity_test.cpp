@@ -180,10 +180,10 @@ TEST_F(node_identity, moves_publishers_and_subscribers_from_a_node_that_was_remo
     valkey_cluster nodes{cluster_of(1, 1)};
     const config settings = settings_for(nodes);
     valkey_server& removed = nodes.node(0);
-    valkey_server& heir = nodes.node(1);
+    valkey_server& successor = nodes.node(1);
     mixed_clients publishers{settings, tls};
     mixed_clients subscribers{settings, tls};
-    admin listener = heir.admin();  // PUBLISH counts the subscribers of its node
+    admin listener = successor.admin();  // PUBLISH counts the subscribers of its node
     listener({"SUBSCRIBE", "out"});
     subscribers.each([](any_client& c) { c.subscribe("in"); });
     {
@@ -202,14 +202,14 @@ TEST_F(node_identity, moves_publishers_and_subscribers_from_a_node_that_was_remo
     // As valkey-cli --cluster del-node does it: the process goes on.
     nodes.failover(0, failover_mode::takeover);
     poll_until("the former primary to follow", [&] { return removed.role() == "replica"; });
-    heir.insist({"CLUSTER", "FORGET", nodes.id_of(removed)});
+    successor.insist({"CLUSTER", "FORGET", nodes.id_of(removed)});
     removed.insist({"CLUSTER", "RESET", "SOFT"});
 
     const auto publishing = publishers.start([](any_client& c) { call_until(c, publish("out", "late"), 1); });
     subscribers.each([&](any_client& c) {
         poll_until(
             "a gap", [&] { return c.has_heard("gap \n"); }, time_to_notice);
-        heir.admin()({"PUBLISH", "in", c.name});
+        successor.admin()({"PUBLISH", "in", c.name});
         poll_until("a message", [&] { return c.has_heard("message " + c.name); });
     });
 }

@@ -23,24 +23,24 @@ bool faults::reuse_address(duration length) {
     end_process(*n, process::down, length);
     world_.nodes.vacate(*n);
     cluster& others = world_.neighbour->nodes;
-    node& heir = others.at(others.primary_of_shard(world_.random.below(others.shards())));
-    later(world_.random.between(duration{}, length), [&others, &heir, before] {
-        heir.become(process::down);
-        heir.move_to(before);
-        others.restart(heir, false);
+    node& successor = others.at(others.primary_of_shard(world_.random.below(others.shards())));
+    later(world_.random.between(duration{}, length), [&others, &successor, before] {
+        successor.become(process::down);
+        successor.move_to(before);
+        others.restart(successor, false);
     });
     return true;
 }
 
 // One node at most, so that the cluster can always serve all slots again.
 node* faults::leave_out(bool forgets) {
-    node* const heir = running_replica();
-    if (heir == nullptr || !world_.nodes.settled()) return nullptr;
+    node* const successor = running_replica();
+    if (successor == nullptr || !world_.nodes.settled()) return nullptr;
     for (std::size_t i = 0; i < world_.nodes.size(); ++i) {
         if (world_.nodes.at(static_cast<int>(i)).left_out) return nullptr;
     }
-    node& leaving = world_.nodes.at(heir->primary);
-    if (!world_.nodes.promote(*heir, true)) return nullptr;
+    node& leaving = world_.nodes.at(successor->primary);
+    if (!world_.nodes.promote(*successor, true)) return nullptr;
     world_.nodes.leave_out(leaving);
     leaving.reset = forgets;
     return &leaving;
@@ -51,15 +51,15 @@ bool faults::change_cluster(duration length) {
     node* const leaving = leave_out(true);
     if (leaving == nullptr) return false;
     cluster& others = world_.neighbour->nodes;
-    node& heir = others.at(others.primary_of_shard(world_.random.below(others.shards())));
-    later(std::max<duration>(length, std::chrono::seconds{3}), [this, &others, &heir, leaving] {
+    node& successor = others.at(others.primary_of_shard(world_.random.below(others.shards())));
+    later(std::max<duration>(length, std::chrono::seconds{3}), [this, &others, &successor, leaving] {
         const place before = leaving->at;
         leaving->become(process::down);
         world_.nodes.vacate(*leaving);
-        heir.become(process::down);
-        heir.move_to(before);
-        heir.take_id_of(*leaving);
-        others.restart(heir, false);
+        successor.become(process::down);
+        successor.move_to(before);
+        successor.take_id_of(*leaving);
+        others.restart(successor, false);
     });
     return true;
 }

@@ -56,10 +56,10 @@ bool can_promote_one_without_the_write(const std::vector<int>& priorities, int c
     int best = 0;
     for (const int one : priorities) best = one > 0 && (best == 0 || one < best) ? one : best;
     for (unsigned holders = 0; best > 0 && holders < 1U << priorities.size(); ++holders) {
-        bool heir_has_it = false;
+        bool successor_has_it = false;
         for (std::size_t i = 0; i < priorities.size(); ++i)
-            heir_has_it = heir_has_it || (priorities[i] == best && ((holders >> i) & 1U) != 0);
-        if (std::popcount(holders) == confirmations && !heir_has_it) return true;
+            successor_has_it = successor_has_it || (priorities[i] == best && ((holders >> i) & 1U) != 0);
+        if (std::popcount(holders) == confirmations && !successor_has_it) return true;
     }
     return false;
 }

@@ -39,16 +39,16 @@ struct router_test : ::testing::Test {
 
 TEST(router, takes_an_address_that_two_nodes_announce_for_that_of_the_primary) {
     const node_info former{.id = "former", .address = at(1)};
-    const node_info heir{.id = "heir", .address = at(1)};
+    const node_info successor{.id = "successor", .address = at(1)};
     router r{1};
     const auto reassigned_by = [&r](const node_info& primary, const node_info& replica) {
         r.adopt(shard_map{{{.primary = primary, .replicas = {replica}, .slots = {{0, 99}}}}}, r.tick());
         EXPECT_EQ(r.id_of(r.primary(0)), primary.id);
         return r.take_reassigned().size();
     };
-    EXPECT_EQ(reassigned_by(former, heir), 1U);
-    EXPECT_EQ(reassigned_by(former, heir), 0U);
-    EXPECT_EQ(reassigned_by(heir, former), 1U);
+    EXPECT_EQ(reassigned_by(former, successor), 1U);
+    EXPECT_EQ(reassigned_by(former, successor), 0U);
+    EXPECT_EQ(reassigned_by(successor, former), 1U);
 }
 
 TEST(router, knows_nothing_at_first) {
@@ -361,7 +361,7 @@ TEST_F(router_test, command_that_changes_its_node_has_one_if_it_was_chosen_or_is
     EXPECT_EQ(small.at(small.implied_node()), at(1));
 }
 
-TEST_F(router_test, head_of_a_primary_that_has_left_is_its_heir_and_nobody_else) {
+TEST_F(router_test, head_of_a_primary_that_has_left_is_its_successor_and_nobody_else) {
     const node_id old = r.intern(at(1));
     EXPECT_EQ(r.head_of(r.intern(at(12))), old);
     const shard_map failed_over{{{.primary = node(12), .replicas = {node(11)}, .slots = {{0, 99}}},
@@ -379,7 +379,7 @@ TEST_F(router_test, head_of_a_primary_that_has_left_is_its_heir_and_nobody_else)
     EXPECT_EQ(r.head_of(old), old);
 }
 
-TEST_F(router_test, heir_of_a_primary_is_found_whichever_slots_have_gone_to_other_shards) {
+TEST_F(router_test, successor_of_a_primary_is_found_whichever_slots_have_gone_to_other_shards) {
     const node_id old = r.intern(at(1));
     r.adopt(shard_map{{{.primary = node(11), .replicas = {}, .slots = {{40, 60}}},
                        {.primary = node(2), .replicas = {node(21)}, .slots = {{0, 39}, {61, 199}}}}},

@@ -13,7 +13,7 @@
 
 #include <valkeyxx/testing/poll.hpp>
 
-namespace valkeyxx::testing::cli_sentinel_heir_test {
+namespace valkeyxx::testing::cli_sentinel_successor_test {
 
 namespace {
 
@@ -64,7 +64,7 @@ struct service : sentinel_set {
     }
 };
 
-TEST(cli_sentinel_heir, is_refused_until_it_has_synchronized) {
+TEST(cli_sentinel_successor, is_refused_until_it_has_synchronized) {
     service set{1};
     set.await_news();
     set.expect_refusal();
@@ -74,7 +74,7 @@ TEST(cli_sentinel_heir, is_refused_until_it_has_synchronized) {
     EXPECT_EQ(set.server(1).admin()({"GET", "key"}), "value");
 }
 
-TEST(cli_sentinel_heir, is_refused_while_it_has_the_data_of_another_primary) {
+TEST(cli_sentinel_successor, is_refused_while_it_has_the_data_of_another_primary) {
     service set{1, fault::repointed};
     set.expect_refusal();
     set.server(0).admin()({"ACL", "SETUSER", "default", "+psync"});
@@ -83,7 +83,7 @@ TEST(cli_sentinel_heir, is_refused_while_it_has_the_data_of_another_primary) {
     EXPECT_EQ(set.server(1).admin()({"GET", "key"}), "value");
 }
 
-TEST(cli_sentinel_heir, is_compared_with_the_other_replicas_if_the_primary_refuses_info) {
+TEST(cli_sentinel_successor, is_compared_with_the_other_replicas_if_the_primary_refuses_info) {
     service set{3, fault::repointed};
     for (int i = 0; i < set.servers(); ++i)
         set.server(i).admin()(
@@ -96,7 +96,7 @@ TEST(cli_sentinel_heir, is_compared_with_the_other_replicas_if_the_primary_refus
     set.expect_refusal();
 }
 
-TEST(cli_sentinel_heir, is_promoted_if_it_has_the_former_id_of_the_primary) {
+TEST(cli_sentinel_successor, is_promoted_if_it_has_the_former_id_of_the_primary) {
     service set{1, fault::none};
     // A promotion gives the primary a new ID, which its replica cannot get.
     const reserved_port unused;
@@ -107,14 +107,14 @@ TEST(cli_sentinel_heir, is_promoted_if_it_has_the_former_id_of_the_primary) {
     EXPECT_EQ(set.server(1).admin()({"GET", "key"}), "value");
 }
 
-TEST(cli_sentinel_heir, is_promoted_with_force) {
+TEST(cli_sentinel_successor, is_promoted_with_force) {
     service set{1};
     set.await_news();
     EXPECT_EQ(set.fail_over({"--force"}), success(set.server(1).address() + "\n"));
     EXPECT_EQ(set.server(1).admin()({"DBSIZE"}), "0");
 }
 
-TEST(cli_sentinel_heir, matters_only_if_no_other_replica_comes_first) {
+TEST(cli_sentinel_successor, matters_only_if_no_other_replica_comes_first) {
     service set{2};
     set.await_news();
     set.server(1).admin()({"CONFIG", "SET", "replica-priority", "1"});
@@ -128,7 +128,7 @@ TEST(cli_sentinel_heir, matters_only_if_no_other_replica_comes_first) {
     EXPECT_EQ(done, success(set.server(2).address() + "\n"));
 }
 
-TEST(cli_sentinel_heir, is_known_from_the_sentinel_alone_and_promoted_if_that_does_not_tell_either) {
+TEST(cli_sentinel_successor, is_known_from_the_sentinel_alone_and_promoted_if_that_does_not_tell_either) {
     SKIP_WITHOUT("ACL rules that deny a subcommand");
     service set{1};
     set.await_news();
@@ -142,4 +142,4 @@ TEST(cli_sentinel_heir, is_known_from_the_sentinel_alone_and_promoted_if_that_do
 
 }  // namespace
 
-}  // namespace valkeyxx::testing::cli_sentinel_heir_test
+}  // namespace valkeyxx::testing::cli_sentinel_successor_test

@@ -5,12 +5,12 @@
 
 #include <valkeyxx/sentinel.hpp>
 
-namespace valkeyxx::cli::heirs {
+namespace valkeyxx::cli::successors {
 
 /// Throws std::runtime_error if the sentinel may promote a replica that has never synchronized. What cannot be found
 /// out within `limit` is no reason to throw.
 /// @param sentinels  the client that will start the failover, since each sentinel chooses by its own news
-void require_synced_heir(valkeyxx::sentinel& sentinels, const endpoint& primary, const config& settings,
-                         std::chrono::milliseconds limit);
+void require_synced_successor(valkeyxx::sentinel& sentinels, const endpoint& primary, const config& settings,
+                              std::chrono::milliseconds limit);
 
-}  // namespace valkeyxx::cli::heirs
+}  // namespace valkeyxx::cli::successors

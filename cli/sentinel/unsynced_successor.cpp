@@ -1,4 +1,4 @@
-#include "cli/sentinel/unsynced_heir.hpp"
+#include "cli/sentinel/unsynced_successor.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -6,7 +6,7 @@
 
 #include "cli/connection/server_replies.hpp"
 
-namespace valkeyxx::cli::heirs {
+namespace valkeyxx::cli::successors {
 
 namespace {
 
@@ -93,7 +93,7 @@ void mark_foreign(std::span<candidate> candidates, const endpoint& primary, std:
     }
 }
 
-const candidate* unsynced_heir(std::span<const candidate> candidates) {
+const candidate* unsynced_successor(std::span<const candidate> candidates) {
     const auto found = std::ranges::find_if(candidates, [candidates](const candidate& one) {
         const bool is_barred = one.listed.priority == 0 && newest(one).priority == 0;
         return newest(one).is_unsynced && !is_barred &&
@@ -102,4 +102,4 @@ const candidate* unsynced_heir(std::span<const candidate> candidates) {
     return found == candidates.end() ? nullptr : &*found;
 }
 
-}  // namespace valkeyxx::cli::heirs
+}  // namespace valkeyxx::cli::successors

@@ -1,4 +1,4 @@
-#include "cli/sentinel/heir_check.hpp"
+#include "cli/sentinel/successor_check.hpp"
 
 #include <future>
 #include <stdexcept>
@@ -6,9 +6,9 @@
 
 #include "cli/connection/node_link.hpp"
 #include "cli/connection/time_limit.hpp"
-#include "cli/sentinel/unsynced_heir.hpp"
+#include "cli/sentinel/unsynced_successor.hpp"
 
-namespace valkeyxx::cli::heirs {
+namespace valkeyxx::cli::successors {
 
 namespace {
 
@@ -30,8 +30,8 @@ void ask_servers(std::vector<candidate>& candidates, const endpoint& primary, co
 
 }  // namespace
 
-void require_synced_heir(valkeyxx::sentinel& sentinels, const endpoint& primary, const config& settings,
-                         std::chrono::milliseconds limit) {
+void require_synced_successor(valkeyxx::sentinel& sentinels, const endpoint& primary, const config& settings,
+                              std::chrono::milliseconds limit) {
     const time_limit time{limit};
     const auto service = sentinels.try_execute(raw("SENTINEL", "MASTER", settings.service).within(time.left()));
     const auto replicas = sentinels.try_execute(raw("SENTINEL", "REPLICAS", settings.service).within(time.left()));
@@ -40,12 +40,12 @@ void require_synced_heir(valkeyxx::sentinel& sentinels, const endpoint& primary,
         read_candidates(service ? service->view() : reply_view{}, replicas->view(), settings.seeds.front());
     if (candidates.empty()) return;
     ask_servers(candidates, primary, settings, time);
-    if (const candidate* heir = unsynced_heir(candidates)) {
+    if (const candidate* successor = unsynced_successor(candidates)) {
         throw std::runtime_error{
-            "no failover was started: the sentinel may promote " + heir->address.text() +
+            "no failover was started: the sentinel may promote " + successor->address.text() +
             ", which does not seem to have synchronized with this primary, so all data that it lacks would be deleted. "
             "Wait until its INFO has master_link_status:up (valkeyxx doctor says what prevents that), or use --force"};
     }
 }
 
-}  // namespace valkeyxx::cli::heirs
+}  // namespace valkeyxx::cli::successors

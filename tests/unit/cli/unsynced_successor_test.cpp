@@ -1,12 +1,12 @@
 // Which replica a sentinel may promote, also when its news is old.
-#include "cli/sentinel/unsynced_heir.hpp"
+#include "cli/sentinel/unsynced_successor.hpp"
 
 #include <gtest/gtest.h>
 
 #include <string>
 #include <vector>
 
-namespace valkeyxx::cli::heirs::unsynced_heir_test {
+namespace valkeyxx::cli::successors::unsynced_successor_test {
 
 namespace {
 
@@ -14,10 +14,10 @@ constexpr standing empty{.priority = 100, .offset = 1, .is_unsynced = true};
 constexpr standing synced{.priority = 100, .offset = 500};
 
 bool refuses(const std::vector<candidate>& all) {
-    return unsynced_heir(all) != nullptr;
+    return unsynced_successor(all) != nullptr;
 }
 
-TEST(unsynced_heir, loses_by_priority_and_then_by_offset) {
+TEST(unsynced_successor, loses_by_priority_and_then_by_offset) {
     EXPECT_FALSE(refuses({}));
     EXPECT_TRUE(refuses({{.listed = empty}}));
     EXPECT_TRUE(refuses({{.listed = empty}, {.listed = empty}}));
@@ -28,16 +28,16 @@ TEST(unsynced_heir, loses_by_priority_and_then_by_offset) {
     EXPECT_FALSE(refuses({{.listed = {.priority = 0, .is_unsynced = true}}}));
 }
 
-TEST(unsynced_heir, can_win_with_the_offset_that_it_had_before_its_restart) {
+TEST(unsynced_successor, can_win_with_the_offset_that_it_had_before_its_restart) {
     EXPECT_TRUE(refuses({{.listed = synced, .own = empty}, {.listed = synced, .own = synced}}));
     EXPECT_FALSE(refuses({{.listed = synced, .own = empty}, {.listed = {.priority = 100, .offset = 501}}}));
 }
 
-TEST(unsynced_heir, is_none_if_it_has_synchronized_since_the_last_news) {
+TEST(unsynced_successor, is_none_if_it_has_synchronized_since_the_last_news) {
     EXPECT_FALSE(refuses({{.listed = empty, .own = synced}}));
 }
 
-TEST(unsynced_heir, is_read_from_info) {
+TEST(unsynced_successor, is_read_from_info) {
     const auto is_unsynced = [](const char* info) {
         candidate one{.listed = synced};
         read_own_standing(info, one);
@@ -50,7 +50,7 @@ TEST(unsynced_heir, is_read_from_info) {
     EXPECT_FALSE(is_unsynced("OK"));
 }
 
-TEST(unsynced_heir, is_judged_by_both_ids_and_the_offsets) {
+TEST(unsynced_successor, is_judged_by_both_ids_and_the_offsets) {
     const data_history primary{.id = "b", .former_id = "a", .offset = 900, .fork_at = 501};
     EXPECT_EQ(kinship_of({.id = "b", .offset = 950}, primary), kinship::copy);
     EXPECT_EQ(kinship_of({.id = "a", .offset = 500}, primary), kinship::copy);
@@ -76,7 +76,7 @@ bool refuses_with(const std::string& of_primary, const std::vector<std::string>&
     return refuses(all);
 }
 
-TEST(unsynced_heir, has_the_data_of_another_primary) {
+TEST(unsynced_successor, has_the_data_of_another_primary) {
     const std::string primary = "master_replid:b\r\nmaster_replid2:a\r\nsecond_repl_offset:501\r\n";
     EXPECT_TRUE(refuses_with(primary, {"x"}));
     EXPECT_TRUE(refuses_with(primary, {"x", "x", "b"}));
@@ -85,7 +85,7 @@ TEST(unsynced_heir, has_the_data_of_another_primary) {
     EXPECT_FALSE(refuses_with(primary, {"a\r\nmaster_repl_offset:900"}));
 }
 
-TEST(unsynced_heir, is_compared_with_the_other_replicas_if_the_primary_does_not_tell) {
+TEST(unsynced_successor, is_compared_with_the_other_replicas_if_the_primary_does_not_tell) {
     const std::string link = "\r\nmaster_link_status:up\r\nmaster_host:p\r\nmaster_port:";
     EXPECT_TRUE(refuses_with("", {"x", "x", "b" + link + "1"}));
     EXPECT_FALSE(refuses_with("", {"b" + link + "1", "x", "x"}));
@@ -99,4 +99,4 @@ TEST(unsynced_heir, is_compared_with_the_other_replicas_if_the_primary_does_not_
 
 }  // namespace
 
-}  // namespace valkeyxx::cli::heirs::unsynced_heir_test
+}  // namespace valkeyxx::cli::successors::unsynced_successor_test

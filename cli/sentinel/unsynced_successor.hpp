@@ -13,7 +13,7 @@
 
 #include "cli/connection/data_history.hpp"
 
-namespace valkeyxx::cli::heirs {
+namespace valkeyxx::cli::successors {
 
 /// What a sentinel compares. It takes the lowest priority, and then the highest offset.
 struct standing {
@@ -43,6 +43,6 @@ void mark_foreign(std::span<candidate> candidates, const endpoint& primary, std:
 
 /// The sentinel may get newer news before it chooses. So this is a replica that has never synchronized, and that no
 /// other one beats by both the old and the new news; nullptr if there is none.
-const candidate* unsynced_heir(std::span<const candidate> candidates);
+const candidate* unsynced_successor(std::span<const candidate> candidates);
 
-}  // namespace valkeyxx::cli::heirs
+}  // namespace valkeyxx::cli::successors
