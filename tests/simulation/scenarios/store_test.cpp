@@ -242,5 +242,29 @@ SCENARIO(store, write_behind_an_unconfirmed_one_is_confirmed_after_a_failback) {
     EXPECT_EQ(replies.failed(1) ? ending_of(replies.failure(1)) : "ok", "ok");
 }
 
+// The third server hears of the first takeover only from the former primary, and so claims no slots in the second.
+SCENARIO(store, writes_wait_while_a_replica_is_left_as_a_primary_without_slots) {
+    deployment servers{{.shards = 3, .replicas = 2}};
+    simulation::cluster& nodes = servers.world().nodes;
+    async_client c{servers.settings("repeat=exactly_once&confirmed_by=2&command_timeout=30s")};
+    call(c, incr("b")).value();
+    server& second = servers.replica(0, 0);
+    server& third = servers.replica(0, 1);
+    nodes.promote(second.node(), true);
+    second.stop();
+    pass(1s);
+    third.take_over();
+    second.resume();
+    pass_until("the nodes to agree", [&] { return nodes.settled(); });
+    EXPECT_EQ(ending_of(call(c, incr("b"))), "timed_out, has run");
+
+    const auto waiting = start(c, incr("b"));
+    pass(5s);
+    EXPECT_TRUE(nodes.rejoin_empty_primaries());
+    EXPECT_EQ(ending_of(waiting.get()), "ok");
+    EXPECT_EQ(third.value_of("b"), "3");
+    EXPECT_FALSE(nodes.rejoin_empty_primaries());
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::store_test

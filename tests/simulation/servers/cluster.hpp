@@ -58,6 +58,9 @@ class cluster {
     bool migrate(chunk_index c, int to, duration each_key, bool may_be_last = false);
     /// The replica becomes an empty primary without chunks, and all nodes know it.
     void begin_shard(node& replica);
+    /// FLUSHALL and CLUSTER REPLICATE at each primary without chunks, if another node of its shard has some. False:
+    /// there is none. Requires settled().
+    bool rejoin_empty_primaries();
     /// Names and the load balancer lead to where the nodes are now.
     void publish_names();
     void publish_names_after(duration delay);

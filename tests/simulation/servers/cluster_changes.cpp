@@ -156,6 +156,25 @@ void cluster::begin_shard(node& replica) {
     }
 }
 
+// A replica can hear from its primary that another one has taken over, and never from that one itself. If it replaces
+// that one in turn, it knows of no slots to claim. As in Valkey 8.0.1, it then stays a primary.
+bool cluster::rejoin_empty_primaries() {
+    const auto has_chunks = [](const node& n) { return n.sees.chunks_of(n.index()) != 0; };
+    bool has_rejoined = false;
+    for (const auto& n : nodes_) {
+        if (!n->is_primary() || has_chunks(*n)) continue;
+        const auto serving = std::ranges::find_if(nodes_, [&](const auto& other) {
+            return other->shard == n->shard && other->is_primary() && has_chunks(*other);
+        });
+        if (serving == nodes_.end()) continue;
+        shards_[static_cast<std::size_t>(n->shard)].primary = (*serving)->index();
+        follow(*n, (*serving)->index());
+        n->review();
+        has_rejoined = true;
+    }
+    return has_rejoined;
+}
+
 bool cluster::migrate(chunk_index c, int to, duration each_key, bool may_be_last) {
     const int from = owner(c);
     if (from == nobody || from == to || !at(to).is_primary()) return false;

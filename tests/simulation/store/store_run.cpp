@@ -67,12 +67,18 @@ class store_run {
         }
         world_.computer.sleep_for(plan_.servers.calm - scheduler::now());  // the length of the faults
         faults_.heal();
-        while (!world_.nodes.settled() || world_.nodes.changing() || !world_.sentinels.agreed() ||
-               world_.sentinels.has_leader())
-            world_.computer.sleep_for(world_.settings.gossip);
+        wait_until_settled();
+        // Without this step of an operator, such a shard could never confirm a write again.
+        if (!plan_.servers.single && world_.nodes.rejoin_empty_primaries()) wait_until_settled();
         stops_ = true;
         for (const auto& t : threads) t->join_until(time_point::max());
         read_final_data();
+    }
+
+    void wait_until_settled() {
+        while (!world_.nodes.settled() || world_.nodes.changing() || !world_.sentinels.agreed() ||
+               world_.sentinels.has_leader())
+            world_.computer.sleep_for(world_.settings.gossip);
     }
 
     void write_until_stopped(laws::tested_client& client, const client_plan& p, int number) {
