@@ -12,7 +12,7 @@ namespace valkeyxx::cli::successors {
 
 namespace {
 
-void ask_servers(std::vector<candidate>& candidates, const endpoint& primary, config settings,
+void ask_servers(std::vector<candidate>& candidates, const endpoint& primary, std::string_view cached, config settings,
                  const time_limit& limit) {
     settings.database = 0;
     std::vector<std::future<void>> asked;
@@ -25,7 +25,7 @@ void ask_servers(std::vector<candidate>& candidates, const endpoint& primary, co
     }
     const auto info = node_link{settings, primary}.run(raw("INFO", "replication").within(limit.left()));
     for (auto& one : asked) one.get();
-    mark_foreign(candidates, primary, info ? info->text() : std::string_view{});
+    mark_foreign(candidates, primary, info ? info->text() : std::string_view{}, cached);
 }
 
 }  // namespace
@@ -39,7 +39,9 @@ void require_synced_successor(valkeyxx::sentinel& sentinels, const endpoint& pri
     auto candidates =
         read_candidates(service ? service->view() : reply_view{}, replicas->view(), settings.seeds.front());
     if (candidates.empty()) return;
-    ask_servers(candidates, primary, settings, time);
+    // A server that does not answer would leave no time to ask for this afterwards.
+    const auto cache = sentinels.try_execute(raw("SENTINEL", "INFO-CACHE", settings.service).within(time.left()));
+    ask_servers(candidates, primary, cache ? cached_info_of_primary(cache->view()) : "", settings, time);
     if (const candidate* successor = unsynced_successor(candidates)) {
         throw std::runtime_error{
             "no failover was started: the sentinel may promote " + successor->address.text() +

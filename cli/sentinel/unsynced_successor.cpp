@@ -39,10 +39,14 @@ data_history history_in(std::string_view info) {
             .fork_at = info_number(info, "second_repl_offset").value_or(0)};
 }
 
+// Either of them may be the later one.
+bool are_related(const data_history& one, const data_history& other) {
+    return kinship_of(one, other) != kinship::foreign || kinship_of(other, one) != kinship::foreign;
+}
+
 bool is_outvoted(const data_history& its, std::span<const data_history> all) {
-    const auto agreeing = std::ranges::count_if(all, [&its](const data_history& other) {
-        return kinship_of(its, other) != kinship::foreign || kinship_of(other, its) != kinship::foreign;
-    });
+    const auto agreeing =
+        std::ranges::count_if(all, [&its](const data_history& other) { return are_related(its, other); });
     return 2 * agreeing <= std::ssize(all);
 }
 
@@ -78,8 +82,10 @@ void read_own_standing(std::string_view info, candidate& replica) {
                          .port = static_cast<std::uint16_t>(info_number(info, "master_port").value_or(0))};
 }
 
-void mark_foreign(std::span<candidate> candidates, const endpoint& primary, std::string_view info) {
+void mark_foreign(std::span<candidate> candidates, const endpoint& primary, std::string_view info,
+                  std::string_view cached) {
     data_history original = history_in(info);
+    const data_history earlier = history_in(cached);
     std::vector<data_history> votes;
     for (const candidate& one : candidates) {
         if (original.id.empty() && one.linked_to == primary) original = one.history;
@@ -87,10 +93,21 @@ void mark_foreign(std::span<candidate> candidates, const endpoint& primary, std:
     }
     for (candidate& one : candidates) {
         if (!one.own || one.own->is_unsynced || one.history.id.empty()) continue;
-        // One that is overtaken has only followed a failover. Like each failover, the next can lose recent writes.
-        one.own->is_unsynced = original.id.empty() ? is_outvoted(one.history, votes)
-                                                   : kinship_of(one.history, original) == kinship::foreign;
+        if (!original.id.empty()) {
+            // One that is overtaken has only followed a failover. Like each failover, the next can lose recent writes.
+            one.own->is_unsynced = kinship_of(one.history, original) == kinship::foreign;
+        } else if (!earlier.id.empty()) {
+            one.own->is_unsynced = !are_related(one.history, earlier);
+        } else {
+            one.own->is_unsynced = is_outvoted(one.history, votes);
+        }
     }
+}
+
+// The reply has the name, and then a pair of age and INFO for each server, beginning with the primary.
+std::string_view cached_info_of_primary(reply_view cache) {
+    const reply_view info = cache[1][0][1];
+    return info.is_error() ? std::string_view{} : info.text();
 }
 
 const candidate* unsynced_successor(std::span<const candidate> candidates) {

@@ -37,9 +37,14 @@ std::vector<candidate> read_candidates(reply_view service, reply_view replicas, 
 /// Adds the reply to INFO REPLICATION.
 void read_own_standing(std::string_view info, candidate& replica);
 /// Marks those as unsynced whose data is not from the primary. If the primary has not told its history, a replica with
-/// a link to it stands in. Without one, each replica is marked that no more than half of them agree with.
-/// @param info  the primary's reply to INFO REPLICATION; empty if there is none
-void mark_foreign(std::span<candidate> candidates, const endpoint& primary, std::string_view info);
+/// a link to it stands in, and then `cached`. Without these, each replica is marked that no more than half of them
+/// agree with.
+/// @param info    the primary's reply to INFO REPLICATION; empty if there is none
+/// @param cached  its last reply to a sentinel's INFO; empty if there is none
+void mark_foreign(std::span<candidate> candidates, const endpoint& primary, std::string_view info,
+                  std::string_view cached);
+/// The INFO of the primary in a reply to SENTINEL INFO-CACHE for one service; empty if there is none.
+std::string_view cached_info_of_primary(reply_view cache);
 
 /// The sentinel may get newer news before it chooses. So this is a replica that has never synchronized, and that no
 /// other one beats by both the old and the new news; nullptr if there is none.

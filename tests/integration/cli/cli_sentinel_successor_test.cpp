@@ -46,6 +46,14 @@ struct service : sentinel_set {
                    news.find("disconnected") == std::string::npos;
         });
     }
+    /// The program logs in as a user who gets no INFO from the primary.
+    void deny_info() {
+        for (int i = 0; i < servers(); ++i)
+            server(i).admin()(
+                {"ACL", "SETUSER", "op", "on", ">secret", "~*", "&*", "+@all", i == 0 ? "-info" : "+info"});
+        login = "op:secret@";
+    }
+    void deny_cached_info() { sentinel(0).admin()({"ACL", "SETUSER", "default", "-sentinel|info-cache"}); }
     program_result fail_over(const arguments& options = {}) {
         const auto url = "valkey+sentinel://" + login + sentinel(0).address() + "/" + name() + "?confirmed_by=1";
         arguments words{"sentinel", "failover"};
@@ -84,16 +92,38 @@ TEST(cli_sentinel_successor, is_refused_while_it_has_the_data_of_another_primary
 }
 
 TEST(cli_sentinel_successor, is_compared_with_the_other_replicas_if_the_primary_refuses_info) {
+    SKIP_WITHOUT("ACL rules that deny a subcommand");
     service set{3, fault::repointed};
-    for (int i = 0; i < set.servers(); ++i)
-        set.server(i).admin()(
-            {"ACL", "SETUSER", "op", "on", ">secret", "~*", "&*", "+@all", i == 0 ? "-info" : "+info"});
-    set.login = "op:secret@";
+    set.deny_info();
+    set.deny_cached_info();
     set.expect_refusal();
     set.server(0).admin()({"CLIENT", "KILL", "TYPE", "replica"});
     poll_until("the links to end",
                [&] { return !set.server(2).replication().is_linked && !set.server(3).replication().is_linked; });
     set.expect_refusal();
+}
+
+TEST(cli_sentinel_successor, is_compared_with_what_the_sentinel_knows_of_a_primary_that_gives_no_info) {
+    service set{1, fault::repointed};
+    set.deny_info();
+    set.expect_refusal();
+}
+
+TEST(cli_sentinel_successor, is_promoted_if_it_has_the_data_of_a_primary_that_gives_no_info) {
+    service set{1, fault::none};
+    set.deny_info();
+    set.server(0).admin()({"CLIENT", "KILL", "TYPE", "replica"});
+    poll_until("the link to end", [&] { return !set.server(1).replication().is_linked; });
+    EXPECT_EQ(set.fail_over(), success(set.server(1).address() + "\n"));
+    EXPECT_EQ(set.server(1).admin()({"GET", "key"}), "value");
+}
+
+TEST(cli_sentinel_successor, is_promoted_if_nobody_tells_whose_data_it_has) {
+    SKIP_WITHOUT("ACL rules that deny a subcommand");
+    service set{1, fault::repointed};
+    set.deny_info();
+    set.deny_cached_info();
+    EXPECT_EQ(set.fail_over(), success(set.server(1).address() + "\n"));
 }
 
 TEST(cli_sentinel_successor, is_promoted_if_it_has_the_former_id_of_the_primary) {

@@ -65,14 +65,15 @@ TEST(unsynced_successor, is_judged_by_both_ids_and_the_offsets) {
 }
 
 // The first of the replicas has the highest offset. Each is given by its ID and more lines of its INFO.
-bool refuses_with(const std::string& of_primary, const std::vector<std::string>& replicas) {
+bool refuses_with(const std::string& of_primary, const std::vector<std::string>& replicas,
+                  const std::string& cached = "") {
     std::vector<candidate> all;
     for (const std::string& rest : replicas) {
         candidate one{.listed = {.priority = 100, .offset = all.empty() ? 900 : 500}};
         read_own_standing("role:slave\r\nmaster_replid:" + rest + "\r\n", one);
         all.push_back(one);
     }
-    mark_foreign(all, {.host = "p", .port = 1}, of_primary);
+    mark_foreign(all, {.host = "p", .port = 1}, of_primary, cached);
     return refuses(all);
 }
 
@@ -95,6 +96,19 @@ TEST(unsynced_successor, is_compared_with_the_other_replicas_if_the_primary_does
     EXPECT_FALSE(refuses_with("", {"b"}));
     EXPECT_FALSE(refuses_with("", {"a", "b\r\nmaster_replid2:a"}));
     EXPECT_FALSE(refuses_with("", {"b", "x\r\nmaster_link_down_since_seconds:-1"}));
+}
+
+TEST(unsynced_successor, is_compared_with_the_last_info_that_the_sentinel_has_of_the_primary) {
+    const std::string cached = "master_replid:b\r\nmaster_replid2:a\r\nsecond_repl_offset:501\r\n";
+    EXPECT_TRUE(refuses_with("", {"x"}, cached));
+    EXPECT_TRUE(refuses_with("", {"x", "x", "b"}, cached));
+    EXPECT_FALSE(refuses_with("", {"b", "x", "x"}, cached));
+    EXPECT_FALSE(refuses_with("", {"a"}, cached));
+    // Newer news counts.
+    EXPECT_FALSE(refuses_with("", {"c\r\nmaster_replid2:b\r\nmaster_repl_offset:900"}, cached));
+    EXPECT_FALSE(refuses_with("master_replid:x\r\n", {"x"}, cached));
+    EXPECT_FALSE(refuses_with("", {"x\r\nmaster_link_status:up\r\nmaster_host:p\r\nmaster_port:1"}, cached));
+    EXPECT_EQ(cached_info_of_primary({}), "");
 }
 
 }  // namespace
