@@ -61,6 +61,7 @@ follower follower_for(const member& replica, const shard& one, const layout& pla
             .who = &replica,
             .confirms = info.has("role") ? is_linked : replica.acknowledges,
             .is_unsynced = has_had_no_link(info) || data == kinship::foreign || data == kinship::overtaken,
+            .may_be_foreign = data == kinship::unknown && info.text("master_link_status") != "up",
             .bar = bar_of(replica, one, plan),
             .priority = plan.kind == deployment_kind::service ? info.number("slave_priority") : 0};
 }

@@ -13,6 +13,7 @@ struct follower {
     const member* who = nullptr;  ///< nullptr: only the primary knows it
     bool confirms = false;        ///< WAIT counts it
     bool is_unsynced = false;     ///< it has had no link since its start, or its data is not from this primary
+    bool may_be_foreign = false;  ///< it has no link, and a server has not told the IDs that show whose data it has
     std::string bar{};            ///< why it is never promoted; empty if nothing is known
     double priority = 0;          ///< for sentinels, who take the lowest; 0 without them
 

@@ -105,10 +105,16 @@ void judge_unsynced(const shard_case& at, const std::vector<const follower*>& fi
         const auto beats_it = [one](const follower* other) {
             return !other->is_unsynced && other->offset() > one->offset();
         };
-        if (!one->is_unsynced || std::ranges::any_of(first, beats_it)) continue;
-        at.add(promise_problem::replica_unsynced, one->name,
-               "has " + whole(one->who->node->keys()) + " keys, and has not synchronized with " + at.outlook.primary);
-        at.outlook.loss.raise(possible::yes, "a replica that has never synchronized would be promoted");
+        if (std::ranges::any_of(first, beats_it)) continue;
+        if (one->is_unsynced) {
+            at.add(
+                promise_problem::replica_unsynced, one->name,
+                "has " + whole(one->who->node->keys()) + " keys, and has not synchronized with " + at.outlook.primary);
+            at.outlook.loss.raise(possible::yes, "a replica that has never synchronized would be promoted");
+        } else if (one->may_be_foreign) {
+            at.not_checked("the data of a replica", one->name,
+                           "it has no link, and its INFO or that of its primary lacks master_replid", at.outlook.loss);
+        }
     }
 }
 

@@ -27,8 +27,8 @@ bool has_cause_to_rewrite(const examined_node& node) {
 }
 
 // After appendonly was turned on, and after a replica's full copy, a restart finds no usable file until a rewrite has
-// ended. INFO shows that rewrite like any other. Nor does aof_base_size decide: it keeps the size of an earlier file,
-// and is 0 until the first rewrite at a server that has started empty.
+// ended. INFO shows that rewrite like any other, and its sizes and counters stay from earlier files. So it can prove
+// that a rewrite is the first, but not that it is a later one.
 void judge_first_file(const shard_case& at, const examined_node& node) {
     constexpr auto what = promise_problem::not_persistent;
     const fields& info = node.info;
@@ -40,8 +40,9 @@ void judge_first_file(const shard_case& at, const examined_node& node) {
                   "Do not restart a server that writes its first append-only file until its INFO has "
                   "aof_rewrite_in_progress:0 and aof_rewrite_scheduled:0. If that does not happen, see its log.");
         at.outlook.loss.raise(possible::yes, "a primary that restarts before its first append-only file lacks them");
-    } else if (info.number("aof_base_size") == 0) {
-        at.not_checked("the append-only file", node.name(), "the file that it is writing may be its first",
+    } else {
+        at.not_checked("the append-only file", node.name(),
+                       "the file that it is writing may be its first; ask again when that rewrite has ended",
                        at.outlook.loss);
     }
 }

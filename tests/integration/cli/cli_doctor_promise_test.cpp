@@ -112,7 +112,7 @@ TEST(cli_doctor_promise, mends_the_settings_and_the_url_of_a_single_server) {
     await_promise(plain + store, loses_nothing);
 }
 
-TEST(cli_doctor_promise, tells_the_first_append_only_file_from_a_rewrite) {
+TEST(cli_doctor_promise, takes_no_rewrite_for_safe_since_it_may_write_the_first_append_only_file) {
     const replicated_server servers;
     const std::string url = url_at(servers.primary) + store;
     const auto begin_file = [&servers](const char* microseconds_for_a_key) {
@@ -128,11 +128,13 @@ TEST(cli_doctor_promise, tells_the_first_append_only_file_from_a_rewrite) {
         begin_file("0");
         await_promise(url, loses_nothing);
     }
-    configure(servers.primary, "rdb-key-save-delay", endless);
+    // From now on, INFO does not show what has started a rewrite.
     servers.primary.admin()({"BGREWRITEAOF"});
     await_promise(url, loses_nothing);
-    EXPECT_TRUE(mentions(servers.primary.admin()({"INFO", "persistence"}), "aof_rewrite_in_progress:1"));
-    configure(servers.primary, "appendonly", "no");
+    begin_file(endless);
+    await_promise(url, "unknown unknown yes ?");
+    begin_file("0");
+    await_promise(url, loses_nothing);
 }
 
 TEST(cli_doctor_promise, mends_the_rights_of_the_writer_and_says_what_it_may_not_ask) {
@@ -269,6 +271,15 @@ TEST(cli_doctor_promise, sees_a_replica_with_the_data_of_another_primary) {
     EXPECT_TRUE(says(await_promise(url, "yes yes no: replica_unsynced"), "replica_unsynced", set.server(1).address()));
     set.server(0).admin()({"ACL", "SETUSER", "default", "+psync"});
     await_promise(url, keeps_writing);
+}
+
+TEST(cli_doctor_promise, cannot_tell_whose_data_the_only_replica_has_if_the_primary_refuses_info) {
+    sentinel_set set{{.replicas = 1, .down_after = std::chrono::minutes{3}, .extra = durable()}};
+    set.wait();
+    set.server(0).admin()({"ACL", "SETUSER", "default", "-psync", "-sync"});
+    give_foreign_data(set.server(1), set.server(0));
+    set.server(0).admin()({"ACL", "SETUSER", "default", "-info"});
+    await_promise(set.url() + store, "unknown unknown unknown ?");
 }
 
 }  // namespace

@@ -165,7 +165,19 @@ TEST(doctor_promise, a_replica_with_other_data_matters_if_its_offset_can_win) {
     EXPECT_TRUE(is_found("old", 900));
 }
 
-TEST(doctor_promise, tells_the_first_append_only_file_from_a_rewrite) {
+TEST(doctor_promise, a_replica_without_a_link_is_not_safe_unless_the_ids_are_known) {
+    const auto loss = [](const std::string& of_primary, const std::string& of_replica) {
+        auto exam = service_of({100}, of_primary);
+        exam.nodes[1] = server("r0", of_replica + "role:slave\nmaster_link_down_since_seconds:3\nslave_priority:100");
+        return judged(exam).shards.at(0).loss.answer;
+    };
+    EXPECT_EQ(loss("", ""), possible::no);
+    EXPECT_EQ(loss("master_replid:\n", ""), possible::unknown);
+    EXPECT_EQ(loss("", "master_replid:\n"), possible::unknown);
+    EXPECT_EQ(loss("master_replid:\n", "master_replid:\nmaster_link_status:up\n"), possible::no);
+}
+
+TEST(doctor_promise, takes_no_rewrite_for_safe_since_it_may_write_the_first_append_only_file) {
     const auto loss = [](const std::string& info, const std::string& settings = "") {
         auto exam = service_of({100, 100}, info + "\n");
         exam.nodes[0].settings = fields::of_list(
@@ -178,9 +190,9 @@ TEST(doctor_promise, tells_the_first_append_only_file_from_a_rewrite) {
         const std::string doubled = busy + "aof_base_size:900\naof_current_size:1800";
         EXPECT_EQ(loss(busy + "aof_base_size:0\naof_current_size:50"), possible::yes);
         EXPECT_EQ(loss(busy + "aof_base_size:900\naof_current_size:1799"), possible::yes);
-        EXPECT_EQ(loss(doubled), possible::no);
+        EXPECT_EQ(loss(doubled), possible::unknown);
         EXPECT_EQ(loss(doubled, "auto-aof-rewrite-percentage=0"), possible::yes);
-        EXPECT_EQ(loss(asked + "aof_base_size:900"), possible::no);
+        EXPECT_EQ(loss(asked + "aof_base_size:900"), possible::unknown);
         EXPECT_EQ(loss(asked + "aof_base_size:0"), possible::unknown);
         EXPECT_EQ(loss(busy + "aof_base_size:0\naof_current_size:1001"), possible::unknown);
     }
