@@ -21,7 +21,7 @@ void gathered_writes::add(sharing_write& write) {
     // room.
     if (r.number() + 1 != engine_.next_number() || engine_.limits().may_fill_a_shard()) {
         if (!empty() && writes_.front()->whole().number() < r.number()) send();
-        return write.start_alone();
+        return write.start_alone(once_of(engine_).sharing_scope().spans_slots);
     }
     if (members_.capacity() == 0) {  // so that send() need not allocate
         writes_.reserve(features::most_sharing_calls);
@@ -70,7 +70,7 @@ void gathered_writes::send() noexcept {
         members_.clear();
         for (const std::size_t index : group_) members_.push_back(writes_[index]);
         if (members_.size() == 1) {
-            members_.front()->start_alone();
+            members_.front()->start_alone(scope.spans_slots);
         } else {
             shared_call::start(engine_, members_, scope.spans_slots);
         }

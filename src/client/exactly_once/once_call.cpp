@@ -324,17 +324,40 @@ void once_call::end(const error* why) noexcept {
     engine_.end_substitute(whole_, why);
 }
 
+once_call& substitute_once(engine& e, request& whole, features::once_form how,
+                           std::span<const features::once_member> commands, std::vector<request*> observed,
+                           record_choice record) {
+    auto call = std::make_unique<once_call>(e, whole, how, commands, std::move(observed), record);
+    once_call& made = *call;
+    if (whole.route.substitute) e.turns().retire(std::move(whole.route.substitute));  // it may be the caller
+    whole.substitute_by(std::move(call));
+    return made;
+}
+
+std::vector<request*> observed_alone(engine& e, request& r) {
+    return e.report().follows(r) ? std::vector{&r} : std::vector<request*>{};
+}
+
 once_call& substitute_alone(engine& e, request& write, bool is_safe, record_choice record) {
     write.facts().route = key_route::slot;  // as before it had a substitute
     const features::once_member command{write.bytes(), &write.facts()};
-    auto observed = e.report().follows(write) ? std::vector{&write} : std::vector<request*>{};
-    auto call = std::make_unique<once_call>(e, write, features::once_form::one, std::span{&command, 1},
-                                            std::move(observed), record);
-    once_call& made = *call;
-    if (is_safe) made.make_record_optional(true);
-    e.turns().retire(std::move(write.route.substitute));
-    write.substitute_by(std::move(call));
-    return made;
+    once_call& call =
+        substitute_once(e, write, features::once_form::one, {&command, 1}, observed_alone(e, write), record);
+    if (is_safe) call.make_record_optional(true);
+    return call;
+}
+
+std::optional<member_failure> failure_of_member(engine& e, const request& sent, std::string_view command,
+                                                reply_view reply) noexcept try {
+    const config& limits = e.settings();
+    auto why = features::failure_in_group(command, reply, {limits.max_reply_bytes, limits.max_reply_values});
+    if (!why) return std::nullopt;
+    if (*why == errc::protocol_error) return member_failure{*std::move(why), executed::unknown};  // as for any command
+    // After a refusal, the group may have lost its node.
+    if (sent.answered_by() != routing::no_node) ++e.tally(sent.answered_by()).errors;
+    return member_failure{*std::move(why), executed::yes};
+} catch (const std::bad_alloc&) {
+    return member_failure{base::no_memory(executed::yes), executed::yes};
 }
 
 // With once_form::with_memory, the group can be sent again after OOM.

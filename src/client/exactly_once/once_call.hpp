@@ -3,7 +3,9 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <span>
+#include <string_view>
 #include <vector>
 
 #include "client/engine/requests/child_request.hpp"
@@ -97,10 +99,26 @@ class once_call final : public substitute, public child_request::parent {
     routing::node_id answered_by_ = routing::no_node;
 };
 
+/// Gives the request a once_call as its substitute, in place of any other. Changes nothing if it throws.
+once_call& substitute_once(engine& e, request& whole, features::once_form how,
+                           std::span<const features::once_member> commands, std::vector<request*> observed,
+                           record_choice record = {});
+/// The `observed` of a once_call that stands for one request.
+[[nodiscard]] std::vector<request*> observed_alone(engine& e, request& r);
+
 /// Replaces the substitute of a write for one slot that has not run by a once_call for that write alone, which the
 /// caller starts. The write keeps its substitute if this throws.
 /// @param is_safe  see features::is_safe_write()
 [[nodiscard]] once_call& substitute_alone(engine& e, request& write, bool is_safe, record_choice record = {});
+
+struct member_failure {
+    error why;
+    executed ran;
+};
+/// Reads the reply to one command of a group, and counts an error for the node. nullopt: the reply is its result.
+/// @param sent  the request of the group
+[[nodiscard]] std::optional<member_failure> failure_of_member(engine& e, const request& sent, std::string_view command,
+                                                              reply_view reply) noexcept;
 
 /// For commands that fail independently of each other, and have the policy of this request.
 [[nodiscard]] features::once_form form_of_group(const engine& e, const request& r) noexcept;

@@ -19,14 +19,6 @@ namespace {
 using features::once_form;
 using features::once_member;
 
-once_call& substitute_once(engine& e, request& r, once_form how, std::span<const once_member> commands,
-                           std::vector<request*> observed, const features::once_name* name = nullptr) {
-    auto call = std::make_unique<once_call>(e, r, how, commands, std::move(observed), record_choice{.name = name});
-    once_call& made = *call;
-    r.substitute_by(std::move(call));
-    return made;
-}
-
 // For a command with once_form::one. Only a write that waits for replicas shares its request, and only in a client
 // whose other writes cannot overtake it. Otherwise a write for one key could make those for other keys fail.
 bool may_share_request(engine& e, const request& r) {
@@ -57,8 +49,7 @@ const char* try_to_substitute(engine& e, request& r, bool named, bool asked_for,
         r.order.shares_request = true;
         return nullptr;
     }
-    auto observed = e.report().follows(r) ? std::vector{&r} : std::vector<request*>{};
-    once_call& call = substitute_once(e, r, plan.form(), plan.commands(), std::move(observed), plan.name());
+    once_call& call = substitute_once(e, r, plan.form(), plan.commands(), observed_alone(e, r), {.name = plan.name()});
     if (optional) call.make_record_optional(is_safe);
     return nullptr;
 }

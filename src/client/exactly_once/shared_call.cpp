@@ -7,7 +7,6 @@
 #include "base/brief_error.hpp"
 #include "client/engine/engine.hpp"
 #include "client/exactly_once/gathered_writes.hpp"
-#include "client/exactly_once/once_calls.hpp"
 #include "features/exactly_once/once_replies.hpp"
 
 namespace valkeyxx::clients {
@@ -18,12 +17,10 @@ void sharing_write::start() {
     gathered_of(engine_).add(*this);
 }
 
-void sharing_write::start_alone() noexcept {
+void sharing_write::start_alone(bool is_for_any_slot) noexcept {
     request& write = whole_;
     engine& e = engine_;
-    e.proceed(write, [&] {
-        substitute_alone(e, write, is_safe_, {.is_for_any_slot = once_of(e).sharing_scope().spans_slots}).start();
-    });
+    e.proceed(write, [&] { substitute_alone(e, write, is_safe_, {.is_for_any_slot = is_for_any_slot}).start(); });
 }
 
 void sharing_write::fail_unsent(const error& why) noexcept {
@@ -57,16 +54,8 @@ void sharing_write::leave(const request& sent) noexcept {
 }
 
 void sharing_write::deliver(const request& sent, reply_view reply) noexcept {
-    const config& limits = engine_.settings();
-    try {
-        const auto why =
-            features::failure_in_group(whole_.bytes(), reply, {limits.max_reply_bytes, limits.max_reply_values});
-        if (why && *why == errc::protocol_error) return fail(sent, *why, executed::unknown);  // as for any command
-        if (why && sent.answered_by() != routing::no_node) ++engine_.tally(sent.answered_by()).errors;
-        if (why) return fail(sent, *why, executed::yes);
-    } catch (const std::bad_alloc&) {
-        return fail(sent, base::no_memory(executed::yes), executed::yes);
-    }
+    if (const auto failure = failure_of_member(engine_, sent, whole_.bytes(), reply))
+        return fail(sent, failure->why, failure->ran);
     leave(sent);
     engine_.end_substitute(whole_, nullptr);
     whole_.on_reply(reply);
@@ -105,11 +94,9 @@ shared_call::shared_call(engine& e, std::span<sharing_write* const> members, boo
         if (e.report().follows(member->whole())) observed.push_back(&member->whole());
         set_deadline(std::max(deadline(), member->whole().deadline()));
     }
-    auto call = std::make_unique<once_call>(e, *this, form_of_group(e, *this), commands, std::move(observed),
-                                            record_choice{.is_for_any_slot = is_for_any_slot});
-    call_ = call.get();
+    call_ = &substitute_once(e, *this, form_of_group(e, *this), commands, std::move(observed),
+                             {.is_for_any_slot = is_for_any_slot});
     call_->share_among(*this);
-    substitute_by(std::move(call));
     e.limits().reserve_sharing();
 }
 

@@ -24,7 +24,8 @@ class sharing_write final : public substitute {
     [[nodiscard]] features::once_member command() const noexcept { return {whole_.bytes(), &facts_}; }
 
     /// The write gets a request of its own instead.
-    void start_alone() noexcept;
+    /// @param is_for_any_slot  see record_choice
+    void start_alone(bool is_for_any_slot) noexcept;
     void fail_unsent(const error& why) noexcept;
 
     void start() override;

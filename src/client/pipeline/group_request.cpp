@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "base/brief_error.hpp"
+#include "client/exactly_once/once_call.hpp"
 #include "client/exactly_once/once_choice.hpp"
 #include "client/pipeline/batch_part.hpp"
-#include "features/exactly_once/once_replies.hpp"
 
 namespace valkeyxx::detail {
 
@@ -100,18 +100,8 @@ batch::part& batch::group_request::restore(std::size_t index) noexcept {
 
 void batch::group_request::store(std::size_t index, reply_view reply) noexcept {
     clients::engine& e = *of_.engine_;
-    try {
-        const auto why = features::failure_in_group(of_.parts_[index].bytes(), reply,
-                                                    {e.settings().max_reply_bytes, e.settings().max_reply_values});
-        if (why && *why == errc::protocol_error) return store(index, *why, executed::unknown);  // as for any command
-        if (why) {
-            // After a refusal, the group may have lost its node.
-            if (first().answered_by() != routing::no_node) ++e.tally(first().answered_by()).errors;
-            return store(index, *why, executed::yes);
-        }
-    } catch (const std::bad_alloc&) {
-        return store(index, base::no_memory(executed::yes), executed::yes);
-    }
+    if (const auto failure = clients::failure_of_member(e, first(), of_.parts_[index].bytes(), reply))
+        return store(index, failure->why, failure->ran);
     if (e.report().wants_commands()) e.report().ended(restore(index), nullptr);
     of_.store(index, reply);
 }
