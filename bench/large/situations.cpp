@@ -109,7 +109,7 @@ figures replica_checks(trial& t) {
     const double before = checks();
     std::clock_t longest = 0;
     for (int i = 0; i < 20; ++i) {
-        std::this_thread::sleep_for(300ms);
+        std::this_thread::sleep_for(300ms);  // part of the load: reads are rare, so checks of replicas fall due
         const std::clock_t began = std::clock();
         read_each(client, std::span{t.keys()}.first(1));
         longest = std::max(longest, std::clock() - began);

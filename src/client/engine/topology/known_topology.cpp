@@ -161,7 +161,7 @@ void known_topology::report() {
     reported_at_ = io::clock::now();
 }
 
-// A report takes about 5 microseconds for each node. When a zone fails, a third of all shards have a promotion.
+// A report lists all nodes. When a zone fails, a third of all shards have a promotion.
 void known_topology::report_soon() {
     constexpr std::size_t few_shards = 32;
     constexpr std::chrono::milliseconds between_reports{100};
