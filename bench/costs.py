@@ -17,6 +17,7 @@ SLOW_OPS = {"cmget100": (2000, 6000), "service": (2000, 6000), "tls_reconnect": 
             "large_get64k": (100, 300), "large_get1m": (20, 60), "large_get8m": (4, 12), "large_get64m": (1, 3),
             "large_set8m": (4, 12), "large_set64m": (1, 3)}
 INCR_OPS = (5120, 15360)
+EVERYDAY_OPS = (2000, 6000)
 
 
 class Costs:
@@ -48,6 +49,8 @@ class Costs:
         if case.scenario.shape == "threads" or case.scenario.servers == "distant":
             return {}
         batches = INCR_OPS if case.scenario.name.startswith("incr") else BATCH_OPS
+        if case.scenario.name.startswith("everyday"):
+            batches = EVERYDAY_OPS
         short, long = SLOW_OPS.get(case.scenario.name, SYNC_OPS if case.scenario.width == 1 else batches)
         found = {}
         for name, measure in self.measures.items():

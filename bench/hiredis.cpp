@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "c_client.hpp"
+#include "everyday.hpp"
 #include "increments.hpp"
 #include "large_value.hpp"
 #include "service.hpp"
@@ -173,6 +174,59 @@ void run_large(job& j) {
 }
 
 const registration large{"hiredis", large_scenarios, run_large};
+
+/// What a program keeps of a reply, since the reply itself is freed.
+struct copied_reply {
+    void add(const redisReply& r) {
+        if (r.type == REDIS_REPLY_ERROR) die(r.str);
+        if (r.type == REDIS_REPLY_INTEGER) {
+            numbers.push_back(r.integer);
+        } else if (r.str != nullptr) {
+            texts.emplace_back(r.str, r.len);
+        }
+    }
+
+    std::vector<std::string> texts;
+    std::vector<std::int64_t> numbers;
+};
+
+void run_everyday(job& j) {
+    const everyday load{j};
+    const auto contexts = hiredis_api::connect(j);
+    redisContext* const server = contexts.front().get();
+    const auto append = [server](everyday::words command) {
+        std::array<const char*, 5> bytes{};
+        std::array<std::size_t, 5> sizes{};
+        std::ranges::transform(command, bytes.begin(), &std::string_view::data);
+        std::ranges::transform(command, sizes.begin(), &std::string_view::size);
+        if (redisAppendCommandArgv(server, static_cast<int>(command.size()), bytes.data(), sizes.data()) != REDIS_OK)
+            die("a command could not be queued");
+    };
+    const auto next = [server] {
+        c_reply<hiredis_api> r{hiredis_api::next(server)};
+        if (!r) die(server->errstr);
+        return r;
+    };
+    append({"SCRIPT", "LOAD", load.script_text()});
+    const std::string digest = next()->str;
+    std::vector<std::uint32_t> keys(j.what.width);
+    copied_reply copy;
+
+    j.repeat([&] {
+        for (std::uint32_t& key : keys) load.commands(key = j.pick(), digest, append);
+        for (const std::uint32_t key : keys) {
+            for (std::size_t i = 1; i < load.replies(); ++i) next();
+            const auto reply = next();
+            copy.texts.clear();
+            copy.numbers.clear();
+            copy.add(*reply);
+            for (const redisReply* const element : std::span{reply->element, reply->elements}) copy.add(*element);
+            if (!load.is_reply(key, copy.texts, copy.numbers)) j.wrong_reply(key);
+        }
+    });
+}
+
+const registration everyday_commands{"hiredis+copy", everyday_scenarios, run_everyday};
 
 #ifdef VALKEYXX_BENCH_HIREDIS_TLS
 

@@ -3,6 +3,7 @@
 
 #include <set>
 
+#include "everyday.hpp"
 #include "raw_protocol.hpp"
 #include "raw_socket.hpp"
 #include "service.hpp"
@@ -39,8 +40,18 @@ void set_hashes(std::span<const std::uint16_t> ports) {
         std::string request = "HSET " + std::string{hash.name()};
         for (std::size_t i = 0; i < service::fields.size(); ++i)
             request.append(" ").append(service::fields[i]).append(" ").append(hash.value(i));
-        const std::string reply = sockets[owner_of(slot_of(hash.name()))].ask(request, "\r\n");
+        const std::string reply = sockets[ports.size() == 1 ? 0 : owner_of(slot_of(hash.name()))].ask(request, "\r\n");
         if (!reply.starts_with(':')) die("a server refused to set a hash: " + reply);
+    }
+}
+
+void set_counters(std::uint16_t port) {
+    const keyspace keys(service::value_size);
+    raw_socket socket{port};
+    for (std::uint32_t key = 0; key < key_count; ++key) {
+        const std::string name{everyday::counter(keys, key).text()};
+        const std::string reply = socket.ask("SET " + name + " " + std::to_string(everyday::first_count), "\r\n");
+        if (!reply.starts_with('+')) die("a server refused to set a counter: " + reply);
     }
 }
 
@@ -55,6 +66,8 @@ void preload(const server_ports& servers) {
         set_all(keys, servers.cluster);
     }
     set_hashes(servers.cluster);
+    set_hashes(std::span(&servers.standalone, 1));
+    set_counters(servers.standalone);
     if (servers.replicated[0] != 0) set_all(keyspace(16), std::span(servers.replicated).first(1));
 }
 

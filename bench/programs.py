@@ -6,8 +6,8 @@ import subprocess
 from dataclasses import dataclass
 from pathlib import Path
 
-# Each scenario has at most one of these clients, with which the others are compared.
-BASELINES = ("raw", "hiredis+wait")
+# The clients of a scenario are compared with the first of these that it has.
+BASELINES = ("hiredis+wait", "hiredis+copy", "raw")
 RUN_LIMIT = 120  # seconds above the asked-for length; a run under callgrind takes ten on a slow machine
 
 

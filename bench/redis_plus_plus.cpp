@@ -2,8 +2,13 @@
 // driver.
 #include <sw/redis++/redis++.h>
 
+#include <iterator>
 #include <string>
+#include <unordered_map>
+#include <utility>
+#include <vector>
 
+#include "everyday.hpp"
 #include "registry.hpp"
 #include "threads.hpp"
 
@@ -92,6 +97,59 @@ void run_pipelines(job& j) {
     j.clock.stop();
 }
 
+/// Reads the reply into the type that valkeyxx returns, too.
+bool is_right(const job& j, const everyday& load, std::uint32_t key, sw::QueuedReplies& all, std::size_t at) {
+    using two_numbers = std::pair<long long, long long>;
+    switch (j.what.everyday) {
+        case everyday_command::none:
+        case everyday_command::get:
+            return j.keys.holds(key, all.get<std::string>(at));
+        case everyday_command::script:
+        case everyday_command::long_script: {
+            const auto got = all.get<two_numbers>(at);
+            return everyday::is_script_reply(got.first, got.second);
+        }
+        case everyday_command::set:
+            return all.get<std::string>(at) == "OK";
+        case everyday_command::publish:
+            return all.get<long long>(at) == 0;
+        case everyday_command::hmget: {
+            std::vector<sw::OptionalString> got;
+            all.get(at, std::back_inserter(got));
+            return got.size() == 2 && got[0] && got[1] && load.is_hmget_reply(key, *got[0], *got[1]);
+        }
+        case everyday_command::hgetall: {
+            std::unordered_map<std::string, std::string> got;
+            all.get(at, std::inserter(got, got.end()));
+            return load.is_hgetall_reply(key, got);
+        }
+        case everyday_command::transaction: {
+            const auto got = all.get<two_numbers>(at);
+            return everyday::is_transaction_reply(got.first, got.second == 1);
+        }
+    }
+    return false;
+}
+
+/// Its class for transactions waits for each, so MULTI and EXEC are commands of the pipeline here.
+void run_everyday(job& j) {
+    const everyday load{j};
+    sw::Redis client{to_port(j.ports().front())};
+    const std::string digest = client.script_load(load.script_text());
+    sw::Pipeline batch = client.pipeline();
+    const auto add = [&batch](everyday::words command) { batch.command(command.begin(), command.end()); };
+    std::vector<std::uint32_t> keys(j.what.width);
+
+    j.repeat([&] {
+        for (std::uint32_t& key : keys) load.commands(key = j.pick(), digest, add);
+        sw::QueuedReplies replies = batch.exec();
+        for (std::size_t i = 0; i < keys.size(); ++i) {
+            if (!is_right(j, load, keys[i], replies, (i + 1) * load.replies() - 1)) j.wrong_reply(keys[i]);
+        }
+    });
+}
+
+const registration everyday_commands{"redis++", everyday_scenarios, run_everyday};
 const peer_version version{"redis++", VALKEYXX_BENCH_REDISPP_VERSION};
 const registration sync_scenarios{"redis++", {"get16", "set16", "get1k"}, run_sync<sw::Redis>};
 const registration cluster_sync{"redis++", {"cget16"}, run_sync<sw::RedisCluster>};

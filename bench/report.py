@@ -48,7 +48,8 @@ def notes(catalogue, costs, placements):
     text = ["Quote ratios, not ops/s: servers and clients share a machine. A time ratio within 15 % is a tie;",
             "instructions, allocations and system calls per operation are repeatable. ±%: a ratio's median deviation.",
             "base: raw, a hand-written socket loop that checks every value, and the limit to compare with;",
-            "for confirmed writes, hiredis+wait, which sends batches with one WAIT each."]
+            "for confirmed writes, hiredis+wait, which sends batches with one WAIT each;",
+            "for everyday commands, hiredis+copy, which sends pipelines and copies each string of a reply."]
     if "f" in placements:
         text.append("at: f = this machine has one CPU for servers and clients, so nothing is pinned.")
     else:

@@ -89,7 +89,7 @@ def measure(servers, catalogue, cases, cpus, a):
     summaries = []
     for case in cases:
         progress(f"costs of {case.client} {case.scenario.name}")
-        base = next((runs[c] for c in cases if c.client in BASELINES and c.scenario == case.scenario), [])
+        base = next((runs[c] for name in BASELINES for c in cases if (c.client, c.scenario) == (name, case.scenario)), [])
         summaries.append(summarize(case, runner.placement(case.scenario), runs[case], base, costs.of(case)))
 
     print(table(summaries))

@@ -69,6 +69,12 @@ constexpr scenario large(std::string_view name, bool writes, std::size_t kibibyt
     return s;
 }
 
+constexpr scenario everyday(std::string_view name, everyday_command kind, std::string_view command) {
+    scenario s{name, shape::pipeline, 100, false, false, service::value_size, false, 0, command};
+    s.everyday = kind;
+    return s;
+}
+
 constexpr std::array table{
     scenario{"get16", shape::sync, 1, false, false, 16},
     scenario{"set16", shape::sync, 1, false, true, 16},
@@ -78,6 +84,14 @@ constexpr std::array table{
     scenario{"hgetall4", shape::sync, 1, false, false, 16, false, 0, "HGETALL of 4 fields"},
     scenario{"hash8_map", shape::sync, 1, false, false, 16, false, 0, "HGETALL of 8 fields into a map"},
     scenario{"hash8_struct", shape::sync, 1, false, false, 16, false, 0, "HGETALL of 8 fields into a structure"},
+    everyday("everyday_get", everyday_command::get, "GET of 1 KiB"),
+    everyday("everyday_script", everyday_command::script, "a script call"),
+    everyday("everyday_long_script", everyday_command::long_script, "a call of a script of 16 KiB"),
+    everyday("everyday_set", everyday_command::set, "SET of 1 KiB with an expiry"),
+    everyday("everyday_publish", everyday_command::publish, "PUBLISH of 100 bytes"),
+    everyday("everyday_hmget", everyday_command::hmget, "HMGET of 2 fields"),
+    everyday("everyday_hgetall", everyday_command::hgetall, "HGETALL of 10 fields"),
+    everyday("everyday_transaction", everyday_command::transaction, "a transaction of INCR and EXPIRE"),
     scenario{"pipe100", shape::pipeline, 100, false, false, 16},
     scenario{"pipe1000", shape::pipeline, 1000, false, false, 16},
     scenario{"pipe1000_1k", shape::pipeline, 1000, false, false, 1024},
@@ -199,6 +213,7 @@ std::string title_of(const scenario& s) {
             title = command;
             break;
     }
+    if (s.everyday != everyday_command::none) return title;
     if (s.cached) title += " from the client's cache";
     if (s.lanes != 0) title += ", " + std::to_string(s.lanes) + (s.lanes == 1 ? " lane" : " lanes");
     if (s.value_size >= 1024) title += ", " + std::to_string(s.value_size / 1024) + " KiB values";

@@ -20,6 +20,9 @@ enum class shape {
 /// What a scenario of increments.hpp writes.
 enum class small_write { incr, hset, set };
 
+/// What a scenario of everyday.hpp sends.
+enum class everyday_command { none, get, script, long_script, set, publish, hmget, hgetall, transaction };
+
 struct scenario {
     std::string_view name;
     bench::shape shape;
@@ -38,6 +41,7 @@ struct scenario {
     bool one_tag = false;    // all keys have the same hash tag
     small_write write = small_write::incr;
     std::size_t large_size = 0;  // bytes of its only value; 0: it uses the keyspace
+    everyday_command everyday = everyday_command::none;
 };
 
 std::span<const scenario> all_scenarios();
