@@ -9,6 +9,7 @@
 #include <array>
 #include <concepts>
 #include <cstdint>
+#include <iterator>
 #include <limits>
 #include <map>
 #include <optional>
@@ -63,6 +64,11 @@ concept byte_vector = std::is_same_v<T, std::vector<std::uint8_t>> || std::is_sa
 /// Whether the type's codec reads its strings. A reply_to of the program comes before a codec of the library.
 template <class T>
 concept read_by_codec = has_codec<T> && (!byte_vector<T> || read_by_library<T>);
+
+/// Whether decoding a reply with text only copies that text, so that a container can construct the element in place.
+template <class T>
+concept copies_text = !has_codec<T> && (std::is_same_v<T, std::string> ||
+                                        (std::is_same_v<T, std::optional<std::string>> && read_by_library<T>));
 
 /// A container with a codec is read from a string only, since its elements need not be readable. The exception is a
 /// vector of bytes, which can also be read from an array of them.
@@ -181,6 +187,12 @@ struct reply_to<std::vector<T>> {
         std::vector<T> items;
         items.reserve(v.size());
         for (reply_view child : v) {
+            if constexpr (detail::copies_text<T>) {
+                if (detail::has_text(child)) {
+                    items.emplace_back(child.text());
+                    continue;
+                }
+            }
             auto item = decode<T>(child);
             if (!item) return std::move(item).error();
             items.push_back(*std::move(item));
@@ -320,6 +332,13 @@ result<Map> decode_map(reply_view v) {
     for (auto it = v.begin(); it != v.end(); ++it) {
         const reply_view one = *it;
         if (nested && one.size() != 2) return shape_error("an array of two", one);
+        if constexpr (copies_text<typename Map::key_type> && copies_text<typename Map::mapped_type>) {
+            if (const reply_view next = has_text(one) ? *std::next(it) : one; has_text(next)) {
+                map.insert_or_assign(typename Map::key_type{one.text()}, next.text());
+                ++it;
+                continue;
+            }
+        }
         auto key = decode<typename Map::key_type>(nested ? one[0] : one);
         if (!key) return std::move(key).error();
         auto mapped = decode<typename Map::mapped_type>(nested ? one[1] : *++it);

@@ -3,10 +3,10 @@
 
 #include <algorithm>
 #include <cassert>
-#include <charconv>
 #include <optional>
 
 #include "command_core/module_table.hpp"
+#include "resp/number.hpp"
 
 namespace valkeyxx {
 
@@ -130,9 +130,8 @@ const listed_command* search_table(std::uint32_t hash, std::string_view first, s
 }
 
 std::optional<std::int64_t> integer_in(std::string_view word) noexcept {
-    std::int64_t value = 0;
-    const auto [end, failure] = std::from_chars(word.data(), word.data() + word.size(), value);
-    return failure == std::errc{} && end == word.data() + word.size() ? std::optional{value} : std::nullopt;
+    const bool begins_as_one = !word.empty() && (word[0] == '-' || (word[0] >= '0' && word[0] <= '9'));
+    return begins_as_one ? resp::parse_integer(word) : std::nullopt;
 }
 
 // A text that is not a number counts as short. The server will refuse it.

@@ -46,6 +46,26 @@ std::string excess(std::string_view what, std::size_t count, std::string_view un
 
 }  // namespace
 
+// Parses as many of the values that the innermost aggregate lacks as quick_scalar() can, and counts all but the last
+// one. False: it has parsed none.
+[[gnu::flatten]] bool decoder::quick_scalars() {
+    const std::uint32_t missing = open_ == none ? 1 : tape_[open_].at;
+    const std::string_view all{bytes_, end_};  // in registers, whatever is written to the tape
+    std::size_t at = at_;
+    std::uint32_t parsed = 0;
+    for (; parsed != missing; ++parsed) {
+        const std::size_t after = quick_scalar(all.data(), at, all.size(), tape_.emplace_back());
+        if (after == 0) {
+            tape_.pop_back();
+            break;
+        }
+        at = after;
+    }
+    at_ = at;
+    if (parsed > 1) tape_[open_].at -= parsed - 1;
+    return parsed != 0;
+}
+
 decoder::status decoder::resume(std::string_view unread) {
     if (phase_ == phase::broken) return status::bad;
     if (phase_ == phase::fresh) begin();
@@ -55,16 +75,8 @@ decoder::status decoder::resume(std::string_view unread) {
     if (end_ < wanted_) return status::need_more;
 
     for (;;) {
-        node quick;
-        step outcome = step::complete;
         // An incomplete line is not scanned again from its start.
-        const std::size_t next = scanned_ == 0 ? quick_scalar(bytes_, at_, end_, quick) : 0;
-        if (next != 0) {
-            tape_.push_back(quick);
-            at_ = next;
-        } else {
-            outcome = next_value();
-        }
+        const step outcome = scanned_ == 0 && quick_scalars() ? step::complete : next_value();
         if (outcome == step::refused) return status::bad;
         if (outcome == step::incomplete) return status::need_more;
         if (outcome == step::complete && count_complete_value()) break;
@@ -252,7 +264,7 @@ decoder::step decoder::read_count(std::size_t& count, std::size_t& next) {
     if (p == from) return refuse(p, "expected the digits of a size, got " + quoted(bytes_[p]));
     count = n;
     next = p + 2;
-    return expect(p, "\r\n");
+    return next <= end_ && is_line_end(bytes_ + p) ? step::complete : expect(p, "\r\n");
 }
 
 decoder::step decoder::expect(std::size_t from, std::string_view literal) {

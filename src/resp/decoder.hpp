@@ -135,6 +135,7 @@ class decoder {
 
     status resume(std::string_view unread);
     void begin();
+    bool quick_scalars();
     bool count_complete_value() noexcept;
 
     step next_value();

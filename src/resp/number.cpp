@@ -35,7 +35,7 @@ std::string_view without_sign(std::string_view text) noexcept {
 }
 
 template <class T>
-std::optional<T> parse(std::string_view text) noexcept {
+[[gnu::noinline]] std::optional<T> parse(std::string_view text) noexcept {
     // from_chars accepts only '-' as a sign. After a '+' there must not be another sign.
     if (text.starts_with('+')) {
         text.remove_prefix(1);
@@ -63,8 +63,16 @@ bool is_decimal(std::string_view text) noexcept {
     return point + fraction.size() != 0 && has_only_digits(number.substr(0, point)) && has_only_digits(fraction);
 }
 
+// Most integers are digits without a sign, and too few to overflow. std::from_chars takes twice as long for these.
 std::optional<std::int64_t> parse_integer(std::string_view text) noexcept {
-    return parse<std::int64_t>(text);
+    if (text.empty() || text.size() > std::numeric_limits<std::int64_t>::digits10 || !is_digit(text.front()))
+        return parse<std::int64_t>(text);
+    std::int64_t n = 0;
+    for (const char c : text) {
+        if (!is_digit(c)) return std::nullopt;
+        n = n * 10 + (c - '0');
+    }
+    return n;
 }
 
 std::optional<std::uint64_t> parse_unsigned(std::string_view text) noexcept {

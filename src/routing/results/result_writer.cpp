@@ -1,11 +1,34 @@
 #include "routing/results/result_writer.hpp"
 
+#include <algorithm>
+#include <limits>
+#include <span>
+
 #include "base/brief_error.hpp"
 #include "command_core/table.hpp"
 
 #include <valkeyxx/detail/movable_state.hpp>
 
 namespace valkeyxx::detail {
+namespace {
+
+bool holds_text(const resp::node& one) noexcept {
+    return one.kind < value_kind::array && one.size != 0;
+}
+
+}  // namespace
+
+std::string_view result_writer::texts_of(reply_view reply) noexcept {
+    std::size_t first = std::numeric_limits<std::size_t>::max();
+    std::size_t end = 0;
+    for (const resp::node& each : std::span{reply.node(), reply.node()->span}) {
+        if (!holds_text(each)) continue;
+        first = std::min<std::size_t>(first, each.at);
+        end = std::max(end, std::size_t{each.at} + each.size);
+    }
+    first = std::min(first, end);
+    return {reply.bytes() + first, end - first};
+}
 
 result_writer::result_writer(pipeline_result& into, const pipeline& commands) : result_writer{into, commands.size()} {
     const auto& all = commands.entries_;
@@ -41,16 +64,14 @@ bool result_writer::append(std::string_view replies) noexcept try {
     return false;
 }
 
-// Copies the nodes of the reply, and joins the texts of its scalars without gaps.
-void result_writer::store_tree(std::size_t base, reply_view reply) {
-    pipeline_result& into = *into_;
-    for (const resp::node* n = reply.node(); n != reply.node() + reply.node()->span; ++n) {
-        const reply_view each{reply.bytes(), n};
-        resp::node copy = *n;
-        copy.at = static_cast<std::uint32_t>(into.bytes_.size() - base);
-        into.bytes_.append(each.text());
-        into.nodes_.push_back(copy);
-    }
+// Copies the nodes of the reply, and with one call all bytes from its first text to its last one.
+void result_writer::store_tree(reply_view reply) {
+    const std::span<const resp::node> nodes{reply.node(), reply.node()->span};
+    const std::string_view texts = texts_of(reply);
+    into_->bytes_.append(texts);
+    const auto first = static_cast<std::uint32_t>(texts.data() - reply.bytes());
+    const auto copies = into_->nodes_.insert(into_->nodes_.end(), nodes.begin(), nodes.end());
+    for (resp::node& copy : std::span{copies, nodes.size()}) copy.at = holds_text(copy) ? copy.at - first : 0;
 }
 
 void refuse_all(const pipeline& batch, pipeline_result& into, const error& why) {

@@ -52,8 +52,8 @@ class result_writer {
 
     [[nodiscard]] bool failed(std::size_t index) const noexcept { return into_->failed(index); }
 
-    /// Makes room for all texts at once: otherwise a small one behind a large one would copy it.
-    void reserve(std::size_t bytes) { into_->bytes_.reserve(bytes); }
+    /// Makes room for the texts of all elements of a reply: otherwise a small one behind a large one would copy it.
+    void reserve_for(reply_view reply) { into_->bytes_.reserve(texts_of(reply).size()); }
 
     // For many replies that have arrived together: their bytes are copied at once, as they are.
     /// The offset that the next bytes of append() will get.
@@ -88,10 +88,12 @@ class result_writer {
             into.bytes_.append(reply.text());
         } else {
             item.root.at = static_cast<std::uint32_t>(into.nodes_.size());
-            store_tree(item.base, reply);
+            store_tree(reply);
         }
     }
-    void store_tree(std::size_t base, reply_view reply);
+    // The shortest range of bytes that has all texts of the reply.
+    static std::string_view texts_of(reply_view reply) noexcept;
+    void store_tree(reply_view reply);
 
     pipeline_result* into_ = nullptr;
 };

@@ -29,10 +29,7 @@ result<pipeline_result> read_transaction(const transaction& t, reply_view reply)
     }
     pipeline_result done;
     result_writer out{done, t.size()};
-    std::size_t total = 0;
-    for (const resp::node* n = reply.node(); n != reply.node() + reply.node()->span; ++n)
-        total += reply_view{reply.bytes(), n}.text().size();
-    out.reserve(total);
+    out.reserve_for(reply);
     auto next = reply.begin();
     std::size_t nth = 0;
     std::vector<std::string_view> requests;  // parsed only for errors and hints

@@ -25,6 +25,8 @@ TEST(number, integers_are_read_if_they_are_the_whole_text_and_fit) {
     EXPECT_EQ(parse_integer("0"), 0);
     EXPECT_EQ(parse_integer("-0"), 0);
     EXPECT_EQ(parse_integer("+5"), 5);
+    EXPECT_EQ(parse_integer("007"), 7);
+    EXPECT_EQ(parse_integer("999999999999999999"), 999'999'999'999'999'999);
     EXPECT_EQ(parse_integer("-9223372036854775808"), min64);
     EXPECT_EQ(parse_integer("9223372036854775807"), max64);
     for (const char* bad : {"", "-", "+", "+-5", "--5", " 5", "5 ", "5x", "0x5", "1.0", "9223372036854775808",
