@@ -6,6 +6,7 @@
 //   sadd("seen", {17, 4}), hset("user:1", {{"name", "ada"}, {"visits", 3}})      // numbers become text
 #pragma once
 
+#include <array>
 #include <concepts>
 #include <cstddef>
 #include <initializer_list>
@@ -59,18 +60,34 @@ concept pair_of_arguments = requires(const T& pair) {
 /// The texts of arguments, in order. Copies those that an argument owns.
 class text_list {
   public:
-    void reserve(std::size_t count) { all_.reserve(count); }
-    void add(std::string_view text) { all_.push_back(text); }
-    void add(const argument& a);
+    void reserve(std::size_t count) {
+        if (count > few) many_.reserve(count);
+    }
+    void add(std::string_view text) {
+        if (size_ < few) {
+            few_[size_++] = text;
+        } else {
+            add_to_many(text);
+        }
+    }
+    void add(const argument& a) { a.owns_text() ? add_copy(a.text()) : add(a.text()); }
     void add(std::initializer_list<std::pair<argument, argument>> list);
-    /// Valid until the next add().
-    [[nodiscard]] std::span<const std::string_view> view() const noexcept;
+    /// Valid until the next add(), and while this object is not moved.
+    [[nodiscard]] std::span<const std::string_view> view() const noexcept {
+        return {size_ <= few ? few_.data() : many_.data(), size_};
+    }
 
   private:
+    static constexpr std::size_t few = 6;  // so many need no allocation
+
+    void add_to_many(std::string_view text);
+    void add_copy(std::string_view text);
     void grow(std::size_t capacity);
 
-    std::vector<std::string_view> all_;
-    std::string copies_;  // one after the other
+    std::size_t size_ = 0;
+    std::array<std::string_view, few> few_;
+    std::vector<std::string_view> many_;  // all of them, if they are more than `few`
+    std::string copies_;                  // one after the other
 };
 
 }  // namespace detail

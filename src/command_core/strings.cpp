@@ -5,9 +5,13 @@
 
 namespace valkeyxx::detail {
 
-void text_list::add(const argument& a) {
-    const std::string_view text = a.text();
-    if (!a.owns_text()) return add(text);
+void text_list::add_to_many(std::string_view text) {
+    if (size_ == few) many_.assign(few_.begin(), few_.end());
+    many_.push_back(text);
+    ++size_;
+}
+
+void text_list::add_copy(std::string_view text) {
     if (text.empty()) return add(std::string_view{""});
     const std::size_t used = copies_.size();
     if (text.size() > copies_.capacity() - used) grow(2 * used + text.size());
@@ -21,7 +25,7 @@ void text_list::grow(std::size_t capacity) {
     larger.reserve(capacity);
     larger += copies_;
     const char* const begin = copies_.data();
-    for (std::string_view& text : all_) {
+    for (std::string_view& text : std::span{size_ <= few ? few_.data() : many_.data(), size_}) {
         const bool is_copy = !std::less{}(text.data(), begin) && std::less{}(text.data(), begin + copies_.size());
         if (is_copy) text = {larger.data() + (text.data() - begin), text.size()};
     }
@@ -29,15 +33,11 @@ void text_list::grow(std::size_t capacity) {
 }
 
 void text_list::add(std::initializer_list<std::pair<argument, argument>> list) {
-    all_.reserve(2 * list.size());
+    reserve(2 * list.size());
     for (const auto& [key, value] : list) {
         add(key);
         add(value);
     }
-}
-
-std::span<const std::string_view> text_list::view() const noexcept {
-    return all_;
 }
 
 }  // namespace valkeyxx::detail

@@ -10,6 +10,8 @@
 #include <charconv>
 #include <concepts>
 #include <cstdint>
+#include <forward_list>
+#include <functional>
 #include <span>
 #include <string_view>
 #include <utility>
@@ -38,12 +40,16 @@ inline std::int64_t end_of_life(unix_time at) noexcept {
 class arguments {
   public:
     template <class... Words>
+        requires(!std::same_as<Words, arguments> && ...)
     explicit arguments(const Words&... words) {
         (void)(*this << ... << words);
     }
+    arguments(arguments&& other) noexcept;
+    arguments& operator=(arguments&&) = delete;
+    ~arguments() = default;
 
     arguments& operator<<(std::string_view text) {
-        words_.push_back({.text = text});
+        words_.push_back(text);
         return *this;
     }
     arguments& operator<<(const char* text) { return *this << std::string_view{text}; }
@@ -70,35 +76,45 @@ class arguments {
 
     [[nodiscard]] std::size_t size() const noexcept { return words_.size(); }
 
+    /// Valid until the next word is added.
+    [[nodiscard]] std::span<const std::string_view> view() const noexcept { return {words_.data(), words_.size()}; }
+
     /// Creates the command.
     template <class R>
     [[nodiscard]] command<R> as(command_id id, encoded_command::keys where) const {
-        boost::container::small_vector<std::string_view, 16> all;
-        all.reserve(words_.size());
-        for (const word& w : words_) all.push_back(w.view());
-        return command<R>{std::in_place, id, std::span<const std::string_view>{all.data(), all.size()}, where};
+        return command<R>{std::in_place, id, view(), where};
     }
 
   private:
-    struct word {
-        std::string_view text = {};
-        std::array<char, 32> digits = {};
-        std::uint8_t length = 0;  // number of digits; 0: `text` is used
-
-        [[nodiscard]] std::string_view view() const noexcept {
-            return length == 0 ? text : std::string_view{digits.data(), length};
-        }
-    };
+    static constexpr std::size_t longest_number = 32;
+    using digit_block = std::array<char, 8 * longest_number>;
 
     template <class Number>
     arguments& write(Number n) {
-        word& w = words_.emplace_back();
-        const auto end = std::to_chars(w.digits.data(), w.digits.data() + w.digits.size(), n).ptr;
-        w.length = static_cast<std::uint8_t>(end - w.digits.data());
-        return *this;
+        if (used_ + longest_number > sizeof(digit_block)) [[unlikely]] {
+            more_digits_.emplace_front();
+            used_ = 0;
+        }
+        char* const begin = (more_digits_.empty() ? digits_ : more_digits_.front()).data() + used_;
+        const std::string_view text{begin, std::to_chars(begin, begin + longest_number, n).ptr};
+        used_ += text.size();
+        return *this << text;
     }
 
-    boost::container::small_vector<word, 8> words_;
+    boost::container::small_vector<std::string_view, 16> words_;
+    digit_block digits_;                          // of the first numbers; the rest has no meaning
+    std::forward_list<digit_block> more_digits_;  // the last block is at the front
+    std::size_t used_ = 0;                        // of the last block
 };
+
+inline arguments::arguments(arguments&& other) noexcept
+    : words_{std::move(other.words_)}, more_digits_{std::move(other.more_digits_)}, used_{other.used_} {
+    const char* const begin = other.digits_.data();
+    for (std::string_view& text : words_) {
+        if (std::less{}(text.data(), begin) || !std::less{}(text.data(), begin + sizeof digits_)) continue;
+        char* const own = digits_.data() + (text.data() - begin);
+        text = {own, text.copy(own, text.size())};
+    }
+}
 
 }  // namespace valkeyxx::detail

@@ -19,7 +19,7 @@ namespace valkeyxx::resp {
 
 /// Bytes of a header such as "*3\r\n".
 constexpr std::size_t count_size(std::uint64_t n) noexcept {
-    return 1 + decimal_size(n) + 2;
+    return 1 + (n < 10 ? 1 : n < 100 ? 2 : decimal_size(n)) + 2;
 }
 
 /// Bytes of a bulk string of `length` bytes, with its header and end.
