@@ -57,7 +57,7 @@ class batch::cursor {
 
 void batch::start_each() noexcept {
     for (std::size_t i = 0; i < size_; ++i) {
-        i = write_plain(i);
+        if (cursor{*this, i}.is_plain()) i = write_plain(i);
         if (i == size_) break;
         prepare(i);
         submit(i);
