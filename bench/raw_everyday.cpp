@@ -1,4 +1,5 @@
-// The limit of the scenarios `everyday_*`: it copies requests that were encoded before, and knows the length of a reply.
+// The limit of the scenarios `everyday_*`: it copies requests that were encoded before, and knows the length of a
+// reply.
 #include <charconv>
 #include <cstdint>
 #include <string>

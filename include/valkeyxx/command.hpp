@@ -104,6 +104,13 @@ class encoded_command {
     /// A command of the table whose only argument is its key. The same as the constructor above, but faster.
     encoded_command(command_id id, std::string_view key);
 
+    /// The same for a command whose keys the caller knows, wherever they are among its arguments.
+    encoded_command(command_id id, std::span<const std::string_view> args, std::span<const std::string_view> its_keys);
+
+    /// The call of a `script`. `id` is `eval` or `eval_ro`.
+    encoded_command(command_id id, const detail::shared_script& code, std::span<const std::string_view> its_keys,
+                    std::span<const std::string_view> args);
+
     /// Any command; args[0] is its name. The command table determines its keys. For a command that is not in the table
     /// (of a module or a newer server), the client asks a server, once.
     explicit encoded_command(std::span<const std::string_view> words);
@@ -119,19 +126,21 @@ class encoded_command {
         return *this;
     }
     encoded_command& operator=(encoded_command&& other) noexcept {
-        if (this != &other) move_from(other);
+        if (this == &other) return *this;
+        destroy_memory();
+        move_from(other);
         return *this;
     }
-    ~encoded_command() = default;
+    ~encoded_command() { destroy_memory(); }
 
-    /// The request in RESP. A `borrowed` argument is empty there.
+    /// The request in RESP. A `borrowed` argument is empty there. The call of a `script` is an EVALSHA.
     [[nodiscard]] std::string_view bytes() const noexcept { return {heap_ ? heap_.get() : inline_.data(), size_}; }
     /// Whether bytes() are stored inside the object.
     [[nodiscard]] bool is_inline() const noexcept { return !heap_; }
     [[nodiscard]] const command_facts& facts() const noexcept { return facts_; }
     /// Allows keys of several slots; see across_slots().
     void allow_split() noexcept { facts_.split = true; }
-    /// Turns it into the call of a script (see `script`). The SHA1 digest then follows the request in bytes().
+    /// Turns an EVAL or EVAL_RO into the call of a `script` with this SHA1 digest.
     void attach_digest(std::string_view digest);
     /// Marks the command as safe to repeat. For commands of the table, the table decides.
     void allow_repeat() noexcept { facts_.repeatable = true; }
@@ -171,7 +180,7 @@ class encoded_command {
     void borrow(std::size_t word, std::string_view bytes);
     /// See command::into().
     void reply_into(std::span<char> buffer);
-    /// nullptr without borrow() and reply_into(). Valid as long as bytes().
+    /// nullptr without borrow(), reply_into() and a script. Valid as long as bytes().
     [[nodiscard]] const detail::caller_memory* memory() const noexcept {
         return has_memory_ != 0 ? stored_memory() : nullptr;
     }
@@ -190,6 +199,11 @@ class encoded_command {
     // If an allocation fails, the command stays as it is.
     void set_bytes(std::string_view all, const detail::caller_memory* with);
     [[nodiscard]] const detail::caller_memory* stored_memory() const noexcept;
+    void destroy_memory() noexcept {
+        if (heap_ && has_memory_ != 0) [[unlikely]]
+            destroy_stored_memory();
+    }
+    void destroy_stored_memory() noexcept;
     void set_facts(std::span<const std::string_view> words);
     void set_keys(std::span<const std::string_view> args, keys where);
     void set_keys_by_table(std::span<const std::string_view> words);

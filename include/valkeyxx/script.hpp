@@ -7,9 +7,11 @@
 #include <array>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include <valkeyxx/command.hpp>
 #include <valkeyxx/command_id.hpp>
+#include <valkeyxx/detail/shared_script.hpp>
 #include <valkeyxx/strings.hpp>
 
 namespace valkeyxx {
@@ -19,15 +21,15 @@ namespace valkeyxx {
 /// The first call on each connection sends the script (EVAL), later ones only its digest (EVALSHA). If the server does
 /// not know the digest (NOSCRIPT, after a restart or SCRIPT FLUSH), the client repeats the call with the script. The
 /// script does not run twice because of that, nor after a later write for one of its keys: then the call fails.
-/// Thread-safe to read.
+/// Calls share the text with this object, and may outlive it. Thread-safe to read.
 class script {
   public:
     /// Stores the text. The server compiles it when the script is first called.
     explicit script(std::string text);
 
-    [[nodiscard]] const std::string& text() const noexcept { return text_; }
+    [[nodiscard]] const std::string& text() const noexcept { return code_.text(); }
     /// The SHA1 digest in hexadecimal, by which servers identify the script.
-    [[nodiscard]] const std::string& digest() const noexcept { return digest_; }
+    [[nodiscard]] const std::string& digest() const noexcept { return code_.digest(); }
 
     /// A command that runs the script and returns its result as an `R`. `keys` has to contain all keys that the script
     /// uses. They must be in one slot, which determines the node. The client does not repeat the call if its reply is
@@ -35,7 +37,7 @@ class script {
     /// Source: https://valkey.io/commands/evalsha
     template <class R = value>
     [[nodiscard]] command<R> call(const strings& keys = {}, const strings& args = {}) const {
-        return command<R>{encoded(command_id::eval, keys, args)};
+        return command<R>{std::in_place, command_id::eval, code(), keys.view(), args.view()};
     }
     /// With arguments as commands take them. Example: `call("user:1", "ada", 36, true)`
     template <class R = value, class... More>
@@ -49,7 +51,7 @@ class script {
     /// Source: https://valkey.io/commands/evalsha_ro
     template <class R = value>
     [[nodiscard]] command<R> call_ro(const strings& keys = {}, const strings& args = {}) const {
-        return command<R>{encoded(command_id::eval_ro, keys, args)};
+        return command<R>{std::in_place, command_id::eval_ro, code(), keys.view(), args.view()};
     }
     /// With arguments as commands take them. Example: `call_ro("user:1", "ada", 36, true)`
     template <class R = value, class... More>
@@ -59,10 +61,10 @@ class script {
     }
 
   private:
-    [[nodiscard]] encoded_command encoded(command_id id, const strings& keys, const strings& args) const;
+    // Throws if the object was moved from.
+    [[nodiscard]] const detail::shared_script& code() const;
 
-    std::string text_;
-    std::string digest_;
+    detail::shared_script code_;
 };
 
 }  // namespace valkeyxx

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <memory>
 #include <new>
 #include <string>
 #include <utility>
@@ -34,8 +35,6 @@ const listed_command& unknown_command() noexcept {
     return info_of(command_id::raw);
 }
 
-constexpr std::size_t longest_header = 5;  // "$99\r\n": arguments that are stored inline are shorter than 100 bytes
-
 // The usual commands whose only argument is a key. Heads of two words are longer.
 constexpr std::size_t longest_short_head = 16;
 constexpr std::size_t longest_short_key = 64;
@@ -54,6 +53,28 @@ constexpr auto key_headers = [] {
     }
     return all;
 }();
+
+// The beginning of a request is its number of words and its name.
+[[gnu::always_inline]] inline std::size_t size_of_beginning(const listed_command& info, std::size_t args) noexcept {
+    return resp::count_size(info.words + args) + info.head.size();
+}
+
+[[gnu::always_inline]] inline char* put_beginning(char* out, const listed_command& info, std::size_t args) noexcept {
+    out = resp::put_count(out, '*', info.words + args);
+    detail::copy_bytes(out, info.head.data(), info.head.size());
+    return out + info.head.size();
+}
+
+[[gnu::always_inline]] inline std::size_t size_of_all(std::span<const std::string_view> args) noexcept {
+    std::size_t size = 0;
+    for (const std::string_view arg : args) size += resp::bulk_size(arg.size());
+    return size;
+}
+
+[[gnu::flatten]] char* put_all(char* out, std::span<const std::string_view> args) noexcept {
+    for (const std::string_view arg : args) out = resp::put_bulk(out, arg);
+    return out;
+}
 
 bool may_repeat(repeatable r) noexcept {
     return r == repeatable::read_only || r == repeatable::last_write_wins;
@@ -81,19 +102,8 @@ constexpr std::size_t offset_of_memory(std::size_t request_size) noexcept {
 encoded_command::encoded_command(command_id id, std::span<const std::string_view> args, keys where)
     : facts_{.info = &info_of(id), .how = info_of(id).how} {
     const listed_command& info = *facts_.info;
-    // An upper bound is enough to decide whether the request fits inline. The exact size is computed only if it does
-    // not.
-    std::size_t size = longest_header + info.head.size();
-    for (std::string_view arg : args) size += longest_header + arg.size() + 2;
-    if (size > inline_bytes) {
-        size = resp::count_size(info.words + args.size()) + info.head.size();
-        for (std::string_view arg : args) size += resp::bulk_size(arg.size());
-    }
-    char* const begin = reserve(size);
-    char* p = resp::put_count(begin, '*', info.words + args.size());
-    detail::copy_bytes(p, info.head.data(), info.head.size());
-    p += info.head.size();
-    for (std::string_view arg : args) p = resp::put_bulk(p, arg);
+    char* const begin = reserve(size_of_beginning(info, args.size()) + size_of_all(args));
+    const char* const p = put_all(put_beginning(begin, info, args.size()), args);
     size_ = static_cast<std::size_t>(p - begin);
     if (where == keys::first && !args.empty()) [[likely]] {
         facts_.slot = key_slot(args.front());
@@ -102,6 +112,29 @@ encoded_command::encoded_command(command_id id, std::span<const std::string_view
         set_keys(args, where);
     }
     facts_.repeatable = may_repeat(info.repeat) && may_repeat_with(info, args);
+}
+
+encoded_command::encoded_command(command_id id, std::span<const std::string_view> args,
+                                 std::span<const std::string_view> its_keys)
+    : encoded_command{id, args, keys::none} {
+    if (!its_keys.empty()) set_keys(its_keys, keys::all);
+}
+
+encoded_command::encoded_command(command_id id, const detail::shared_script& code,
+                                 std::span<const std::string_view> its_keys, std::span<const std::string_view> args)
+    : facts_{.info = &info_of(id), .repeatable = may_repeat(info_of(id).repeat), .how = handling::script} {
+    const listed_command& sent = info_of(id == command_id::eval_ro ? command_id::evalsha_ro : command_id::evalsha);
+    std::array<char, resp::max_integer_size> digits;
+    const std::array<std::string_view, 2> first{code.digest(),
+                                                {digits.data(), resp::put_decimal(digits.data(), its_keys.size())}};
+    const std::size_t count = first.size() + its_keys.size() + args.size();
+    size_ = size_of_beginning(sent, count) + size_of_all(first) + size_of_all(its_keys) + size_of_all(args);
+    heap_ = detail::allocate_request(offset_of_memory(size_) + sizeof(detail::caller_memory));
+    put_all(put_all(put_all(put_beginning(heap_.get(), sent, count), first), its_keys), args);
+    new (heap_.get() + offset_of_memory(size_)) detail::caller_memory{.script = code};
+    has_memory_ = 1;
+    options_.set_special(true);
+    if (!its_keys.empty()) set_keys(its_keys, keys::all);
 }
 
 encoded_command::encoded_command(command_id id, std::string_view key)
@@ -128,10 +161,8 @@ encoded_command::encoded_command(command_id id, std::string_view key)
 
 [[gnu::noinline]] void encoded_command::encode_with_any_key(std::string_view key) {
     const listed_command& info = *facts_.info;
-    char* const begin = reserve(resp::count_size(info.words + 1U) + info.head.size() + resp::bulk_size(key.size()));
-    char* const p = resp::put_count(begin, '*', info.words + 1U);
-    detail::copy_bytes(p, info.head.data(), info.head.size());
-    size_ = static_cast<std::size_t>(resp::put_bulk(p + info.head.size(), key) - begin);
+    char* const begin = reserve(size_of_beginning(info, 1) + resp::bulk_size(key.size()));
+    size_ = static_cast<std::size_t>(resp::put_bulk(put_beginning(begin, info, 1), key) - begin);
     facts_.slot = key_slot(key);
 }
 
@@ -161,12 +192,8 @@ void encoded_command::set_keys(std::span<const std::string_view> args, keys wher
 }
 
 encoded_command::encoded_command(std::span<const std::string_view> words) {
-    std::size_t size = resp::count_size(words.size());
-    for (std::string_view word : words) size += resp::bulk_size(word.size());
-    char* const begin = reserve(size);
-    char* p = resp::put_count(begin, '*', words.size());
-    for (std::string_view word : words) p = resp::put_bulk(p, word);
-    size_ = static_cast<std::size_t>(p - begin);
+    char* const begin = reserve(resp::count_size(words.size()) + size_of_all(words));
+    size_ = static_cast<std::size_t>(put_all(resp::put_count(begin, '*', words.size()), words) - begin);
     set_facts(words);
 }
 
@@ -210,11 +237,14 @@ void encoded_command::set_bytes(std::string_view all, const detail::caller_memor
         auto both = detail::allocate_request(offset_of_memory(all.size()) + sizeof *with);
         std::memcpy(both.get(), all.data(), all.size());
         new (both.get() + offset_of_memory(all.size())) detail::caller_memory{*with};
+        destroy_memory();
         heap_ = std::move(both);
         options_.set_special(true);
     } else {
-        if (all.size() <= inline_bytes) heap_.reset();
-        std::memcpy(reserve(all.size()), all.data(), all.size());
+        request_memory larger = all.size() > inline_bytes ? detail::allocate_request(all.size()) : nullptr;
+        destroy_memory();
+        heap_ = std::move(larger);
+        std::memcpy(heap_ ? heap_.get() : inline_.data(), all.data(), all.size());
     }
     size_ = all.size();
     has_memory_ = with != nullptr ? 1 : 0;
@@ -225,6 +255,11 @@ const detail::caller_memory* encoded_command::stored_memory() const noexcept {
     return std::launder(static_cast<const detail::caller_memory*>(stored));
 }
 
+void encoded_command::destroy_stored_memory() noexcept {
+    std::destroy_at(stored_memory());
+    has_memory_ = 0;
+}
+
 void encoded_command::reply_into(std::span<char> buffer) {
     detail::caller_memory with = has_memory_ != 0 ? *stored_memory() : detail::caller_memory{};
     with.buffer = buffer;
@@ -232,9 +267,12 @@ void encoded_command::reply_into(std::span<char> buffer) {
 }
 
 void encoded_command::attach_digest(std::string_view digest) {
-    std::string whole{bytes()};
-    whole += digest;
-    set_bytes(whole, memory());
+    if (facts_.info->id != command_id::eval && facts_.info->id != command_id::eval_ro)
+        throw exception{error{errc::invalid_argument, name() + ": only EVAL and EVAL_RO can get a digest"}};
+    if (facts_.how == handling::script) return;
+    detail::caller_memory with = has_memory_ != 0 ? *stored_memory() : detail::caller_memory{};
+    with.script = {std::string{script_named_in(bytes())}, std::string{digest}};
+    set_bytes(as_evalsha(bytes(), digest), &with);
     facts_.how = handling::script;
 }
 
@@ -245,10 +283,11 @@ void encoded_command::take_effect_once(std::string_view name, std::chrono::milli
     if (how == handling::uncacheable && !can_be_cached(facts_)) return;
     const std::string time = std::to_string(std::min(kept_for, longest_expiry).count());
     const std::array<std::string_view, 2> words{name, time};
-    std::string whole{bytes()};
-    if (how == handling::script) whole.resize(whole.size() - script_request::digest_size);
+    detail::caller_memory with = has_memory_ != 0 ? *stored_memory() : detail::caller_memory{};
+    const detail::shared_script code = std::move(with.script);
+    std::string whole = code ? as_eval(bytes(), code.text()) : std::string{bytes()};
     resp::append_command(whole, words);
-    set_bytes(whole, memory());
+    set_bytes(whole, with.buffer || !with.value.empty() ? &with : nullptr);
     if (how != handling::uncacheable) facts_.how = handling::named_once;
     options_.set_once(true);
     options_.set_named();

@@ -1,30 +1,40 @@
 #include "command_core/script_request.hpp"
 
-#include <charconv>
+#include "resp/encoder.hpp"
+#include "resp/request_words.hpp"
 
 namespace valkeyxx {
 namespace {
 
-// The offset after the next line end.
-std::size_t line_end(std::string_view bytes, std::size_t from) {
-    return bytes.find("\r\n", from) + 2;
+// Replaces the first two words. The name keeps its suffix.
+std::string with_beginning(std::string_view request, std::string name, std::string_view script) {
+    std::size_t at = 0;
+    const std::size_t count = resp::read_header(request, at);
+    if (resp::read_word(request, at).ends_with("_RO")) name += "_RO";
+    resp::read_word(request, at);
+    const std::string_view rest = request.substr(at);
+    std::string other(
+        resp::count_size(count) + resp::bulk_size(name.size()) + resp::bulk_size(script.size()) + rest.size(), '\0');
+    char* const after_name = resp::put_bulk(resp::put_count(other.data(), '*', count), name);
+    rest.copy(resp::put_bulk(after_name, script), rest.size());
+    return other;
 }
 
 }  // namespace
 
-// *N\r\n $4\r\nEVAL\r\n (or $7\r\nEVAL_RO\r\n) $L\r\nscript\r\n ...
-script_request::script_request(std::string_view bytes)
-    : whole_{bytes.substr(0, bytes.size() - digest_size)}, digest_{bytes.substr(bytes.size() - digest_size)} {
-    const auto count_end = line_end(bytes, 0);
-    const auto name_at = line_end(bytes, count_end);
-    const auto name_end = line_end(bytes, name_at);
-    const auto script_at = line_end(bytes, name_end);
-    std::size_t length = 0;
-    std::from_chars(bytes.data() + name_end + 1, bytes.data() + script_at - 2, length);
-    const bool reads_only = name_end - name_at == std::string_view{"EVAL_RO\r\n"}.size();
-    head_ = bytes.substr(0, count_end);
-    head_ += reads_only ? "$10\r\nEVALSHA_RO\r\n$40\r\n" : "$7\r\nEVALSHA\r\n$40\r\n";
-    tail_ = whole_.substr(script_at + length);
+std::string as_eval(std::string_view request, std::string_view text) {
+    return with_beginning(request, "EVAL", text);
+}
+
+std::string as_evalsha(std::string_view request, std::string_view digest) {
+    return with_beginning(request, "EVALSHA", digest);
+}
+
+std::string_view script_named_in(std::string_view request) {
+    std::size_t at = 0;
+    resp::read_header(request, at);
+    resp::read_word(request, at);
+    return resp::read_word(request, at);
 }
 
 }  // namespace valkeyxx

@@ -1,9 +1,7 @@
-// The bytes of a script call: EVAL with the script, followed by the digest of the script, so that either form can be
-// sent.
+// The two forms of a script call. Its bytes are the short form, and its detail::caller_memory has the text.
 //
-//   script_request r{bytes};
-//   r.whole()                                  // EVAL script numkeys key ... arg ...
-//   r.head(), r.digest(), r.tail()             // EVALSHA digest numkeys key ... arg ...
+//   EVALSHA digest numkeys key ... arg ...
+//   EVAL text numkeys key ... arg ...           // as_eval()
 #pragma once
 
 #include <cstddef>
@@ -12,24 +10,13 @@
 
 namespace valkeyxx {
 
-class script_request {
-  public:
-    static constexpr std::size_t digest_size = 40;  ///< of a SHA1 in hexadecimal
+inline constexpr std::size_t script_digest_size = 40;  ///< of a SHA1 in hexadecimal
 
-    /// `bytes` must come from `script`, and must outlive this object.
-    explicit script_request(std::string_view bytes);
-
-    [[nodiscard]] std::string_view whole() const noexcept { return whole_; }
-    [[nodiscard]] std::string_view digest() const noexcept { return digest_; }
-    /// The bytes before and after the digest when it replaces the script.
-    [[nodiscard]] const std::string& head() const noexcept { return head_; }
-    [[nodiscard]] std::string_view tail() const noexcept { return tail_; }
-
-  private:
-    std::string_view whole_;
-    std::string_view digest_;
-    std::string head_;
-    std::string_view tail_;
-};
+/// The long form of `request`, which is an EVALSHA or an EVALSHA_RO.
+[[nodiscard]] std::string as_eval(std::string_view request, std::string_view text);
+/// The short form of `request`, which is an EVAL or an EVAL_RO.
+[[nodiscard]] std::string as_evalsha(std::string_view request, std::string_view digest);
+/// The text or the digest in either form.
+[[nodiscard]] std::string_view script_named_in(std::string_view request);
 
 }  // namespace valkeyxx

@@ -4,18 +4,18 @@
 
 #include "command_core/digest.hpp"
 
-#include <valkeyxx/commands/scripting.hpp>
 #include <valkeyxx/detail/movable_state.hpp>
 
 namespace valkeyxx {
 
-script::script(std::string text) : text_{std::move(text)}, digest_{sha1_of(text_)} {}
+script::script(std::string text) {
+    std::string digest = sha1_of(text);
+    code_ = detail::shared_script{std::move(text), std::move(digest)};
+}
 
-encoded_command script::encoded(command_id id, const strings& keys, const strings& args) const {
-    if (digest_.empty()) detail::throw_moved_from();
-    encoded_command c = detail::script_call(id, text_, keys, args);
-    c.attach_digest(digest_);
-    return c;
+const detail::shared_script& script::code() const {
+    if (!code_) detail::throw_moved_from();
+    return code_;
 }
 
 }  // namespace valkeyxx

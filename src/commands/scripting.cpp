@@ -17,7 +17,7 @@ namespace detail {
 encoded_command script_call(command_id id, std::string_view what, const strings& keys, const strings& args) {
     arguments all{what, keys.size()};
     all << keys.view() << args.view();
-    return all.as<value>(id, encoded_command::keys::by_table).encoded();
+    return encoded_command{id, all.view(), keys.view()};
 }
 
 }  // namespace detail

@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "command_core/script_request.hpp"
 #include "command_core/table.hpp"
 #include "routing/request_text.hpp"
 
@@ -33,6 +34,7 @@ void encoded_command::borrow(std::size_t word, std::string_view bytes) {
 }
 
 std::string_view detail::whole_request(std::string_view request, const caller_memory* memory, std::string& room) {
+    if (memory != nullptr && memory->script) return room = as_eval(request, memory->script.text());
     if (memory == nullptr || memory->value.empty()) return request;
     const routing::around_value parts{request, *memory};
     room.reserve(request.size() + memory->added);

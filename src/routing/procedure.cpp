@@ -11,7 +11,7 @@ namespace valkeyxx::routing {
 namespace {
 
 bool is_script_digest(std::string_view word) noexcept {
-    return word.size() == script_request::digest_size &&
+    return word.size() == script_digest_size &&
            word.find_first_not_of("0123456789abcdefABCDEF") == std::string_view::npos;
 }
 
@@ -50,7 +50,7 @@ std::string procedure_of_transaction(std::string_view transaction) {
 
 std::string procedure_of(const command_facts& facts, std::string_view request) {
     if (facts.how == handling::moved_from) return {};
-    if (facts.how == handling::script) return std::string{script_request{request}.digest()};
+    if (facts.how == handling::script) return std::string{script_named_in(request)};
     if (facts.how == handling::transaction) return procedure_of_transaction(request);
     return procedure_of_one(facts.info->id, request);
 }

@@ -3,7 +3,6 @@
 #include <string>
 #include <string_view>
 
-#include "command_core/script_request.hpp"
 #include "command_core/table.hpp"
 #include "routing/fanout/fanout.hpp"
 #include "routing/option_rules.hpp"
@@ -18,8 +17,12 @@
 namespace valkeyxx {
 namespace {
 
-constexpr std::string_view multi_bytes = "*1\r\n$5\r\nMULTI\r\n";
-constexpr std::string_view exec_bytes = "*1\r\n$4\r\nEXEC\r\n";
+constexpr std::string_view without_commands = "*1\r\n$5\r\nMULTI\r\n*1\r\n$4\r\nEXEC\r\n";
+constexpr std::string_view exec_bytes = without_commands.substr(without_commands.rfind('*'));
+
+// A transaction of this size does not have to grow.
+constexpr std::size_t usual_bytes = 256;
+constexpr std::size_t usual_commands = 4;
 
 // Makes room for `more` elements, so that adding them does not throw.
 template <class Container>
@@ -34,9 +37,8 @@ transaction::transaction() {
 }
 
 void transaction::clear() {
-    bytes_.reserve(multi_bytes.size() + exec_bytes.size());  // if there is no memory for EXEC, MULTI must not stay
-    bytes_.assign(multi_bytes);
-    bytes_ += exec_bytes;
+    bytes_.reserve(usual_bytes);
+    bytes_.assign(without_commands);
     facts_ = {.info = &info_of(command_id::exec), .repeatable = true, .how = handling::transaction};
     entries_.clear();
     sent_ = 0;
@@ -63,11 +65,10 @@ void transaction::append(const encoded_command& c) {
         return;
     }
     std::string room;
-    const std::string_view command = facts.how == handling::script ? script_request{c.bytes()}.whole()
-                                                                   : detail::whole_request(c.bytes(), c.memory(), room);
+    const std::string_view command = detail::whole_request(c.bytes(), c.memory(), room);
     // Everything that can fail comes first. Without EXEC, the transaction would take in the commands of other callers.
     make_room(bytes_, command.size());
-    make_room(entries_, 1);
+    make_room(entries_, entries_.empty() ? usual_commands : 1);
     note_slot(facts);
     if (impossible_) facts_.info = &routing::exec_across_slots();  // only a single server runs it
     bytes_.resize(bytes_.size() - exec_bytes.size());
@@ -89,7 +90,9 @@ void transaction::append(const encoded_command& c) {
 }
 
 void transaction::note_slot(const command_facts& facts) {
-    const std::string name = facts.info->id == command_id::raw ? "a command" : std::string{facts.info->name};
+    const auto name = [&facts] {
+        return facts.info->id == command_id::raw ? "a command" : std::string{facts.info->name};
+    };
     switch (facts.route) {
         case key_route::slot:
             if (facts_.route != key_route::slot || guessed_) {
@@ -98,7 +101,7 @@ void transaction::note_slot(const command_facts& facts) {
                 guessed_ = false;
             } else if (facts_.slot != facts.slot && !impossible_) {
                 impossible_.emplace(errc::cross_slot,
-                                    name + " is for slot " + std::to_string(facts.slot) +
+                                    name() + " is for slot " + std::to_string(facts.slot) +
                                         ", but the transaction is for slot " + std::to_string(facts_.slot) +
                                         ": a transaction runs on one node; give its keys a common hash tag such "
                                         "as {user:1}");
@@ -106,7 +109,7 @@ void transaction::note_slot(const command_facts& facts) {
             break;
         case key_route::cross_slot:
             if (!impossible_) {
-                impossible_.emplace(errc::cross_slot, name +
+                impossible_.emplace(errc::cross_slot, name() +
                                                           " has keys in different slots, but a transaction "
                                                           "runs on one node");
             }
@@ -121,14 +124,14 @@ void transaction::note_slot(const command_facts& facts) {
         case key_route::named_node:
             if (!impossible_) {
                 impossible_.emplace(errc::invalid_argument,
-                                    name + " changes the node that runs it, which a transaction cannot name");
+                                    name() + " changes the node that runs it, which a transaction cannot name");
             }
             break;
         case key_route::any:
         case key_route::owners:
             if (!impossible_ && routing::spread_of(facts) != routing::spread::one) {
                 impossible_.emplace(errc::invalid_argument,
-                                    name + " is for several nodes, but a transaction runs on one");
+                                    name() + " is for several nodes, but a transaction runs on one");
             }
             break;
     }

@@ -1,4 +1,4 @@
-// The memory of the caller that a command refers to: see `borrowed` and command::into(). Internal.
+// The memory of the caller that a command refers to: see `borrowed`, command::into() and `script`. Internal.
 #pragma once
 
 #include <cstddef>
@@ -6,6 +6,8 @@
 #include <span>
 #include <string>
 #include <string_view>
+
+#include <valkeyxx/detail/shared_script.hpp>
 
 namespace valkeyxx::detail {
 
@@ -16,9 +18,11 @@ struct caller_memory {
     std::size_t at = 0;                          ///< where the header of that empty argument begins
     std::size_t added = 0;                       ///< so much longer is the request with the value
     std::optional<std::span<char>> buffer = {};  ///< for the reply
+    shared_script script = {};                   ///< of a request with handling::script
 };
 
-/// The request as it is sent. If that differs from `request`, it is stored in `room`.
+/// The request with its borrowed value, or with the text of its script. If that differs from `request`, it is stored in
+/// `room`.
 /// @param memory  may be nullptr
 std::string_view whole_request(std::string_view request, const caller_memory* memory, std::string& room);
 

@@ -16,7 +16,7 @@ enum class handling : std::uint8_t {
     once,          ///< takes effect once, however often it is sent
     named_once,    ///< the same; the name that the user has chosen follows the command, as another request
     blocks,        ///< may block at the server: on an exclusive connection
-    script,        ///< EVAL with the script, followed by the SHA1 digest of the script
+    script,        ///< EVALSHA, which is sent as EVAL with the text if the server may lack the script
     once_script,   ///< the call of the script that runs such a command
     once_record,   ///< reads the record of such a command; the client puts its own prefix into the key
     transaction,   ///< MULTI, the commands and EXEC; only the last reply counts

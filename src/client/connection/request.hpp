@@ -277,6 +277,14 @@ class request : public timed,
     [[nodiscard]] std::size_t wire_size() const noexcept {
         return memory_ == nullptr ? bytes_.size() : bytes_.size() + memory_->added;
     }
+    /// Requires handling::script.
+    [[nodiscard]] const detail::shared_script& script() const noexcept { return memory_->script; }
+    /// wire_size(), and the text of its script if the last attempt has sent that. Only wire_size() counts for limits,
+    /// since a connection sends each text once.
+    [[nodiscard]] std::size_t sent_size() const noexcept {
+        const bool has_text = facts_.how == handling::script && route.attempt.has_sent_script();
+        return wire_size() + (has_text ? script().text().size() : 0);
+    }
     /// Whether its reply belongs in the buffer of memory(). Not so for a part, whose reply may not be the result.
     [[nodiscard]] bool fills_buffer() const noexcept { return memory_ != nullptr && memory_->buffer && !part_; }
     /// Requires fills_buffer().

@@ -1,6 +1,7 @@
 #include "client/pipeline/batch.hpp"
 
 #include <algorithm>
+#include <forward_list>
 #include <new>
 #include <optional>
 #include <string>
@@ -102,12 +103,16 @@ bool batch::may_need_groups() const noexcept {
 void batch::start_groups() noexcept {
     try {
         std::vector<features::once_member> all;
+        std::forward_list<std::string> with_scripts;
         all.reserve(size_);
         for (std::size_t i = 0; i < size_; ++i) {
             const auto& entry = commands_->entries_[i];
-            all.push_back(
-                features::member_of_pipeline(parts_[i].bytes(), entry.facts, entry.options, entry.target != 0));
-            all.back().borrowed = parts_[i].wire_size() - entry.size;
+            const part& p = parts_[i];
+            const bool is_script = entry.facts.how == handling::script;
+            const auto bytes =
+                is_script ? whole_request(p.bytes(), p.memory(), with_scripts.emplace_front()) : p.bytes();
+            all.push_back(features::member_of_pipeline(bytes, entry.facts, entry.options, entry.target != 0));
+            all.back().borrowed = p.wire_size() - entry.size;
         }
         const auto which = !engine_->runs_once()                              ? features::once_scope::marked
                            : clients::once_of(*engine_).leaves_out_optional() ? features::once_scope::required

@@ -92,6 +92,22 @@ TEST_P(scripts, in_a_pipeline_run_in_order_from_the_first_on) {
     EXPECT_EQ(calls_of(c, "eval"), 3);
 }
 
+TEST_P(scripts, run_after_their_object_and_their_command_are_gone) {
+    const std::string text = "--" + std::string(100'000, '-') + "\n" + add.text();
+    pipeline batch;
+    for (int i = 0; i < 3; ++i) batch.add(script{text}.call({"k"}, {"1"}));
+    const pipeline copy = batch;
+    batch.clear();
+    cluster c{settings};
+    EXPECT_EQ(c.execute(copy).get<int>(2).value(), 3);
+    c.execute(script_flush());
+    EXPECT_EQ(c.execute(copy).get<int>(2).value(), 6);
+
+    async_cluster later{settings};
+    auto sum = later.execute(script{text}.call<int>({"k"}, {"1"}), asio::use_future);
+    EXPECT_EQ(sum.get(), 7);
+}
+
 TEST_P(scripts, that_somebody_has_flushed_are_sent_again) {
     cluster c{settings};
     c.execute(add.call({"k"}, {"1"}));

@@ -50,27 +50,26 @@ void request_writer::forget_scripts_before(const request& r) noexcept {
 }
 
 std::string_view request_writer::explain_script_error(const request& r, std::string_view error) {
-    return scripts_.explain(script_request{r.bytes()}.digest(), error);
+    return scripts_.explain(r.script().digest(), error);
 }
 
 // Sends the whole script for the first time on this connection, and its digest from then on. So the calls keep their
 // order: a retry after NOSCRIPT, which later calls may overtake, is only needed if the server has lost the script.
 void request_writer::write_script(request& r) {
-    const script_request script{r.bytes()};
-    const auto before = out_.size();
-    if (r.order.after_multi) {  // it cannot be repeated inside EXEC, and the server may never load it
-        out_.append(script.whole());
-    } else if (scripts_.contains(script.digest())) {
-        out_.append(script.head());
-        out_.append(script.digest());
-        out_.append(script.tail());
+    const detail::shared_script& script = r.script();
+    if (!r.order.after_multi && scripts_.contains(script.digest())) {
+        out_.append(r.bytes());
         r.route.attempt.sends_script(false);
-    } else {
-        out_.append(script.whole());
+        r.position = mux_.add(&r, r.bytes().size());
+        return;
+    }
+    const std::string whole = as_eval(r.bytes(), script.text());
+    out_.append(whole);
+    if (!r.order.after_multi) {  // it cannot be repeated inside EXEC, and the server may never load it
         scripts_.add(script.digest(), mux_.next());
         r.route.attempt.sends_script();
     }
-    r.position = mux_.add(&r, out_.size() - before);
+    r.position = mux_.add(&r, whole.size());
 }
 
 // The same for a wrapped_command.
@@ -104,9 +103,7 @@ bool request_writer::withdraw(request& r) noexcept {
     // A connection with one user has one command at a time. For a cached read, the cache expects certain replies.
     if (owner_.has_one_user() || mux_.kind_at(position) == protocol::entry_kind::cached) return false;
     // Later requests rely on the script being known to the server.
-    const auto whole_script = r.bytes().size() - script_request::digest_size;
-    if (r.facts().how == handling::script && mux_.unsent(position) >= whole_script) return false;
-    if (r.is_wrapped() && r.route.attempt.has_sent_script()) return false;
+    if ((r.facts().how == handling::script || r.is_wrapped()) && r.route.attempt.has_sent_script()) return false;
     // Other requests wait until the transaction has ended.
     if (transactions_.is_in_first() && r.facts().how == handling::transaction) return false;
     auto first = position - (r.wire.transaction ? r.wire.transaction->before : 0);

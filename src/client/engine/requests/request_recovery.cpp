@@ -11,6 +11,7 @@
 #include "client/connection/wrapped_command.hpp"
 #include "client/engine/engine.hpp"
 #include "client/engine/order/lost_scripts.hpp"
+#include "command_core/script_request.hpp"
 #include "resp/server_error.hpp"
 #include "routing/request_text.hpp"
 #include "routing/retry/needed_version.hpp"
@@ -27,6 +28,13 @@ using namespace std::chrono_literals;
 // For the requests on a connection that has ended. The client itself closes connections, too, while it is open.
 error as_lost(const error& why) {
     return why == errc::client_closed ? error{errc::connection_lost, why.text()} : why;
+}
+
+// The first line of a script can explain an error, too.
+error error_of_whole(const request& r, std::string_view text) {
+    if (r.facts().how != handling::script) return routing::read_error_to(r.bytes(), text);
+    constexpr std::size_t enough = 2;  // for "#!"
+    return routing::read_error_to(as_eval(r.bytes(), std::string_view{r.script().text()}.substr(0, enough)), text);
 }
 
 // For a transaction of which the server has refused a command.
@@ -112,7 +120,7 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
     if (r.order.caller != nullptr && s.act != routing::action::finish && !follows_ask && r.route.attempt.is_ordered()) {
         engine_.order().refused(r);
     }
-    r.route.last_error = by_its_parts ? error_of_refused_part(r, text) : routing::read_error_to(r.bytes(), text);
+    r.route.last_error = by_its_parts ? error_of_refused_part(r, text) : error_of_whole(r, text);
     if (from != routing::no_node) ++engine_.tally(from).errors;
     if (from != routing::no_node && r.is_from_user()) engine_.gate().rejected(r, from, said.kind, s);
     go_on_after(r, said, from, s);
