@@ -65,7 +65,7 @@ void judge_count(const shard_case& at) {
 }
 
 // A confirmed write is on any N followers. It is safe if each such choice includes one that is first in line.
-void judge_heir(const shard_case& at, const std::vector<const follower*>& first) {
+void judge_successor(const shard_case& at, const std::vector<const follower*>& first) {
     const std::size_t fewest = at.made.fewest_confirmations();
     const std::size_t barred =
         count_followers(at, [](const follower& one) { return one.confirms && !one.bar.empty(); });
@@ -105,10 +105,16 @@ void judge_unsynced(const shard_case& at, const std::vector<const follower*>& fi
         const auto beats_it = [one](const follower* other) {
             return !other->is_unsynced && other->offset() > one->offset();
         };
-        if (!one->is_unsynced || std::ranges::any_of(first, beats_it)) continue;
-        at.add(promise_problem::replica_unsynced, one->name,
-               "has " + whole(one->who->node->keys()) + " keys, and has not synchronized with " + at.outlook.primary);
-        at.outlook.loss.raise(possible::yes, "a replica that has never synchronized would be promoted");
+        if (std::ranges::any_of(first, beats_it)) continue;
+        if (one->is_unsynced) {
+            at.add(
+                promise_problem::replica_unsynced, one->name,
+                "has " + whole(one->who->node->keys()) + " keys, and has not synchronized with " + at.outlook.primary);
+            at.outlook.loss.raise(possible::yes, "a replica that has never synchronized would be promoted");
+        } else if (one->may_be_foreign) {
+            at.not_checked("the data of a replica", one->name,
+                           "it has no link, and its INFO or that of its primary lacks master_replid", at.outlook.loss);
+        }
     }
 }
 
@@ -147,8 +153,8 @@ void judge_failover(const shard_case& at, const std::vector<const follower*>& fi
     constexpr auto what = promise_problem::no_failover;
     judge_voters(at);
     judge_refusals(at);
-    const auto may_be_heir = [](const follower& one) { return !one.is_examined() && one.bar.empty(); };
-    if (!first.empty() || std::ranges::any_of(at.followers, may_be_heir)) return;
+    const auto may_be_successor = [](const follower& one) { return !one.is_examined() && one.bar.empty(); };
+    if (!first.empty() || std::ranges::any_of(at.followers, may_be_successor)) return;
     at.add(what, at.outlook.primary, "has no replica that can be promoted");
     at.advise(what, "Give it a synchronized replica, and let that be promoted, also in its configuration file.");
     for (const follower& one : at.followers) allow_promotion(at, what, one);
@@ -168,7 +174,7 @@ void judge_followers(const shard_case& at) {
     } else {
         judge_failover(at, first);
         if (fewest > 0 && !first.empty()) {
-            judge_heir(at, first);
+            judge_successor(at, first);
             judge_unsynced(at, first);
         }
     }
