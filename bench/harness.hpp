@@ -33,6 +33,7 @@ class histogram {
 struct limits {
     double seconds = 1.0;
     std::uint64_t operations = 0;
+    std::uint64_t rate = 0;  ///< operations a second of all threads; 0: full load. Only the drivers in ycsb/ heed it.
 };
 
 /// One run. A driver connects, calls start(), works while running(), and calls stop() before it disconnects.

@@ -20,7 +20,7 @@ constexpr const char* usage =
     "       valkeyxx_bench --preload --standalone PORT --cluster P1,P2,P3\n"
     "       valkeyxx_bench --list\n"
     "Some scenarios need --replicated PRIMARY,REPLICA, --shards P1,P2,P3, --single PORT, --distant PORT,\n"
-    "or --tls PORT,P1,P2,P3 and --authority FILE.";
+    "or --tls PORT,P1,P2,P3 and --authority FILE. The scenarios ycsb_* also take --rate OPS_PER_SECOND.";
 
 struct arguments {
     std::string client;
@@ -80,6 +80,8 @@ arguments parse_arguments(int argc, char** argv) {
             a.until.seconds = parse<double>(value());
         else if (option == "--ops")
             a.until.operations = parse<std::uint64_t>(value());
+        else if (option == "--rate")
+            a.until.rate = parse<std::uint64_t>(value());
         else if (option == "--preload")
             a.preload = true;
         else if (option == "--list")
@@ -106,7 +108,7 @@ void run(const arguments& a) {
     const keyspace keys(what.value_size);
     measurement clock(a.until);
     job j{.what = what, .servers = a.servers, .keys = keys, .clock = clock};
-    if (j.ports().front() == 0) die(usage);
+    if (j.ports().front() == 0 || (a.until.rate != 0 && what.updates == 0)) die(usage);
     drive(j);
     std::puts(clock.json(a.client, a.scenario).c_str());
 }

@@ -6,6 +6,7 @@
 #include "raw_protocol.hpp"
 #include "raw_socket.hpp"
 #include "service.hpp"
+#include "ycsb/workload.hpp"
 
 namespace valkeyxx::bench {
 namespace {
@@ -44,6 +45,18 @@ void set_hashes(std::span<const std::uint16_t> ports) {
     }
 }
 
+void set_records(std::span<const std::uint16_t> ports) {
+    const ycsb::records all;
+    auto sockets = connect_all(ports);
+    for (std::uint32_t record = 0; record < key_count; ++record) {
+        std::string request = "HSET " + std::string{all.name(record)};
+        for (std::size_t i = 0; i < ycsb::fields.size(); ++i)
+            request.append(" ").append(ycsb::fields[i]).append(" ").append(all.value(record, i));
+        const std::string reply = sockets[owner_of(slot_of(all.name(record)))].ask(request, "\r\n");
+        if (!reply.starts_with(':')) die("a server refused to set a record: " + reply);
+    }
+}
+
 }  // namespace
 
 void preload(const server_ports& servers) {
@@ -55,6 +68,7 @@ void preload(const server_ports& servers) {
         set_all(keys, servers.cluster);
     }
     set_hashes(servers.cluster);
+    set_records(servers.cluster);
     if (servers.replicated[0] != 0) set_all(keyspace(16), std::span(servers.replicated).first(1));
 }
 

@@ -69,6 +69,12 @@ constexpr scenario large(std::string_view name, bool writes, std::size_t kibibyt
     return s;
 }
 
+constexpr scenario ycsb(std::string_view name, std::size_t threads, unsigned updates, std::string_view command) {
+    scenario s{name, shape::threads, threads, true, false, 1024, false, 0, command};
+    s.updates = updates;
+    return s;
+}
+
 constexpr std::array table{
     scenario{"get16", shape::sync, 1, false, false, 16},
     scenario{"set16", shape::sync, 1, false, true, 16},
@@ -95,6 +101,10 @@ constexpr std::array table{
     scenario{"threads8_1node", shape::threads, 8, false, false, 16},
     scenario{"threads32_1node", shape::threads, 32, false, false, 16},
     scenario{"threads128_1node", shape::threads, 128, false, false, 16},
+    ycsb("ycsb_a8", 8, 50, "YCSB A"),
+    ycsb("ycsb_a32", 32, 50, "YCSB A"),
+    ycsb("ycsb_b8", 8, 5, "YCSB B"),
+    ycsb("ycsb_b32", 32, 5, "YCSB B"),
     scenario{"lanes1", shape::lanes, 1024, true, false, 16, false, 1},
     scenario{"lanes2", shape::lanes, 1024, true, false, 16, false, 2},
     scenario{"lanes4", shape::lanes, 1024, true, false, 16, false, 4},

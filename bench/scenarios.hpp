@@ -36,6 +36,7 @@ struct scenario {
     bool distant = false;    // client and replica reach the primary with a round trip of 1 ms
     bool single = false;     // the primary and its replica have no cluster mode
     bool one_tag = false;    // all keys have the same hash tag
+    unsigned updates = 0;    // in a workload of YCSB: percent of the operations
     small_write write = small_write::incr;
     std::size_t large_size = 0;  // bytes of its only value; 0: it uses the keyspace
 };
