@@ -2,7 +2,7 @@
 # `make help` lists the targets in this order. A line that begins with ##@ is the heading of a group.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo playground test check release-check long laws store docs quick chaos failovers maintenance advice scaling networks patterns repeat fuzz fleet simulation-coverage package compilers platforms servers boost hosts opentelemetry bench bench-compile bench-figures bench-footprint bench-isolation bench-large bench-patterns bench-replicas format tidy install-deps clean
+.PHONY: help demo playground test check release-check long laws store docs quick chaos failovers maintenance advice scaling networks patterns repeat fuzz fleet simulation-coverage package compilers platforms servers boost hosts opentelemetry bench bench-compile bench-figures bench-footprint bench-isolation bench-large bench-patterns bench-replicas bench-ycsb format tidy install-deps clean
 
 ##@ Start here
 
@@ -136,6 +136,9 @@ bench-patterns: ## Measure locks and consumers at a usual size, and at ten times
 
 bench-replicas: ## Measure how many reads replicas answer with read_own_writes, and the extra commands
 	@scripts/bench/bench.sh replicas $(ARGS)
+
+bench-ycsb: ## Run YCSB's workloads A and B with valkeyxx and other clients, and draw docs/images/ycsb.svg
+	@scripts/bench/bench.sh ycsb $(ARGS)
 
 ##@ Releases
 

@@ -78,9 +78,11 @@ class Runner:
         subprocess.run([program, "--preload", *self._ports()], check=True, timeout=RUN_LIMIT)
         self.servers.await_replica()
 
-    def run(self, case, *, seconds=None, ops=None, wrapper=(), environment=None):
+    def run(self, case, *, seconds=None, ops=None, rate=None, wrapper=(), environment=None):
         """Result of one run of that length; `wrapper` is a command line to run the program under."""
         length = ["--ops", str(ops)] if ops else ["--seconds", str(seconds)]
+        if rate:
+            length += ["--rate", str(rate)]
         self.servers.provide(case.scenario.servers)
         cpu = {"s": self.server_cpu, "x": self.other_cpu}.get(self.placement(case.scenario))
         done = subprocess.run(

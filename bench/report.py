@@ -30,12 +30,12 @@ def summarize(case, placement, runs, base_runs, costs):
     return summary | {"runs": runs}
 
 
-def table(summaries):
+def table(summaries, columns=COLUMNS):
     """The summaries as a table in Markdown, aligned for reading in a terminal too."""
-    rows = [["scenario", "client", "at", *(title for title, _, _ in COLUMNS)]]
+    rows = [["scenario", "client", "at", *(title for title, _, _ in columns)]]
     for s in summaries:
         rows.append([s["scenario"], s["client"], s["placement"],
-                     *(form.format(s[key]) if key in s else "-" for _, key, form in COLUMNS)])
+                     *(form.format(s[key]) if key in s else "-" for _, key, form in columns)])
     widths = [max(len(row[i]) for row in rows) for i in range(len(rows[0]))]
     lines = ["| " + " | ".join(c.ljust(w) if i < 3 else c.rjust(w) for i, (c, w) in enumerate(zip(row, widths))) + " |"
              for row in rows]

@@ -65,14 +65,16 @@ def progress(text):
     print(text, file=sys.stderr, flush=True)
 
 
-def timed_runs(runner, cases, a):
-    """Round robin, so that the clients of a scenario run next to each other in each round."""
+def timed_runs(runner, cases, a, rates=None):
+    """Round robin, so that the clients of a scenario run next to each other in each round. `rates` has the operations
+    a second of scenarios that do not run at full load."""
     runs = {case: [] for case in cases}
     scenarios = [list(group) for _, group in groupby(cases, key=lambda c: c.scenario)]
     for number in range(1, a.rounds + 1):
         progress(f"round {number} of {a.rounds}")
         for group in scenarios:
-            results, steal = quietest(lambda g=group: [runner.run(c, seconds=a.seconds) for c in g], a.max_steal)
+            rate = (rates or {}).get(group[0].scenario)
+            results, steal = quietest(lambda: [runner.run(c, seconds=a.seconds, rate=rate) for c in group], a.max_steal)
             for case, result in zip(group, results):
                 runs[case].append(result | {"steal_percent": steal})
     return runs

@@ -127,6 +127,7 @@ NEEDS = {
     "packaging.exports": "valkeyxx_shared valkeyxx_examples valkeyxx_coming_from",
     "packaging.readme": "valkeyxx_cli example_17_failover",
     "bench.costs": "bench/all",
+    "bench.ycsb_runs": "valkeyxx_bench",
 }
 
 
