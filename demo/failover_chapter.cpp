@@ -99,15 +99,15 @@ void survive_failover(narrator& out, testing::deployment& servers, const std::st
     t.kill = clock::now();
     servers.kill(address);
     t.dead = clock::now();
-    const endpoint heir = wait_for_successor(servers, address);
+    const endpoint successor = wait_for_successor(servers, address);
     t.promoted = clock::now();
-    // What is acknowledged right after the kill was written before it: no heir is elected within a second.
+    // What is acknowledged right after the kill was written before it: no successor is elected within a second.
     const auto old_news = t.dead + 500ms;
-    const auto is_at_heir = [&](const write& w) { return concerned(w) && w.ended > old_news; };
-    const auto first_plain = wait_for_write(plain, is_at_heir);
+    const auto is_at_successor = [&](const write& w) { return concerned(w) && w.ended > old_news; };
+    const auto first_plain = wait_for_write(plain, is_at_successor);
     t.restart = clock::now();
     servers.revive(address);
-    const auto first_safe = wait_for_write(safe, is_at_heir);
+    const auto first_safe = wait_for_write(safe, is_at_successor);
     write_more(safe, 300);
     plain.stop();
     safe.stop();
@@ -116,7 +116,7 @@ void survive_failover(narrator& out, testing::deployment& servers, const std::st
     out.table({{"time", "event"},
                {"+0.00 s", "the replica of " + address.text() + " gets no more writes"},
                {after(t.kill), "SIGKILL to " + address.text() + ", a primary and the clients' only seed"},
-               {after(t.promoted), "the nodes report that " + heir.text() + " has replaced it"},
+               {after(t.promoted), "the nodes report that " + successor.text() + " has replaced it"},
                {after(first_plain.ended), "the plain client writes to its slots again"},
                {after(t.restart), "the old primary is started again, and becomes the replica"},
                {after(first_safe.ended), "the safe client writes to its slots again: it has waited for a replica"}});

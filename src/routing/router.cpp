@@ -192,8 +192,8 @@ bool router::take_over(const shard_map& map, std::uint32_t asked, node_id by) {
 
 // A node that has failed is not in the topology any more. Commands that are meant for its shard must still find the
 // shard.
-void router::note_successor(node_id old_head, const group& old, node_id heir) {
-    const node_id head = is_primary(old_head) ? old_head : heir;
+void router::note_successor(node_id old_head, const group& old, node_id successor) {
+    const node_id head = is_primary(old_head) ? old_head : successor;
     const auto note = [&](node_id id) {
         if (!serves(id)) nodes_[id].successor = head;
     };

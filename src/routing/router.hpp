@@ -241,7 +241,7 @@ class router {
     std::uint16_t shard_with_primary(node_id node);
     std::uint16_t add_shard(node_id primary);
     void enlist(std::uint16_t shard);
-    void note_successor(node_id old_head, const group& old, node_id heir);
+    void note_successor(node_id old_head, const group& old, node_id successor);
     void promote(std::uint16_t shard, node_id replica);
     void begin_term(node_id primary) noexcept { nodes_[primary].reads.term = ++terms_; }
 
