@@ -36,9 +36,9 @@ class visit_call final : public receiver, public in_call_memory {
     }
 
     bool complete(reply_view reply, spare_text& /*spare*/) override {
-        const resp::node scalar = *reply.node();  // which is in `storage_`
+        const resp::node scalar = *reply.node();  // which is in `storage_`, unlike the nodes of an array
         auto use = detail::release_call(this);    // first, so that a command which it starts gets this memory
-        use(result<reply_view>{reply_view{reply.bytes(), &scalar}});
+        use(result<reply_view>{reply_view{reply.bytes(), scalar.span == 1 ? &scalar : reply.node()}});
         return true;
     }
 

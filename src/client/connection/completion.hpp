@@ -1,11 +1,14 @@
 // Something that runs after the engine's lock was released: a completion handler of the user.
 #pragma once
 
+#include <vector>
+
 #include <boost/intrusive/slist.hpp>
 
 #include "base/bytes.hpp"
 
 #include <valkeyxx/detail/spare_text.hpp>
+#include <valkeyxx/value.hpp>
 
 namespace valkeyxx::clients {
 
@@ -27,6 +30,7 @@ using completion_queue = boost::intrusive::slist<completion, boost::intrusive::c
 /// The replies to those plain requests whose completions one thread runs in one round.
 struct stored_replies {
     base::bytes text;
+    std::vector<resp::node> nodes;  ///< of arrays
     detail::spare_text spare;
     const completion_queue* left = nullptr;  ///< during the round: the completions that have not begun
     bool spare_in_use = false;               ///< a completion is running the others, by closing the client

@@ -3,9 +3,9 @@
 //
 // Nearly all commands are written to a ready connection, and get a scalar reply. To keep track of them would cost more
 // than the rest of the work. So a request is *plain* at first, if it can be: it has no routing state, no timer of its
-// own, and is in no queue. request_events::track() gives it these when anything else happens: an error or aggregate
-// reply, a long string, a lost connection, a deadline, cancellation, or when gaps are closed. A *tracked* request never
-// becomes plain again.
+// own, and is in no queue. request_events::track() gives it these when anything else happens: an error, a long or
+// nested reply, a lost connection, a deadline, cancellation, or when gaps are closed. A *tracked* request never becomes
+// plain again.
 #pragma once
 
 #include <algorithm>
@@ -243,8 +243,8 @@ class request : public timed,
         std::size_t request_bytes = 0;  ///< of the requests that they belong to
     };
     /// For a plain request, in place of on_reply(): takes its reply, and perhaps those of the plain requests after it.
-    /// Stops before a reply that is incomplete, an error or no scalar; the parts of a split command also take short
-    /// arrays. The requests may be gone when this returns.
+    /// Stops before a reply that is incomplete, an error, or neither a scalar nor a short array of them. A single
+    /// synchronous call takes only scalars. The requests may be gone when this returns.
     virtual taken take_replies(const unread_replies& /*offered*/) noexcept { return {}; }
     /// In place of on_reply(), for a request that gets a cached reply before it is tracked.
     virtual void take_cached(reply_view reply) noexcept { on_reply(reply); }

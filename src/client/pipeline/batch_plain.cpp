@@ -19,6 +19,14 @@ std::size_t index_in(std::span<const Part> parts, const Part* one) noexcept {
     return static_cast<std::size_t>(one - parts.data());
 }
 
+// Returns the size of the reply; 0: it is no short array, or there is no memory for it.
+[[gnu::noinline]] std::size_t take_array(const resp::decoder& decoder, std::string_view unread, result_writer& out,
+                                         result_writer::place at, std::size_t offset) noexcept {
+    resp::decoder::short_reply nodes;
+    const std::size_t size = decoder.parse_short(unread, nodes);
+    return size != 0 && out.refer(at, offset, std::span{nodes}.first(nodes[0].span)) ? size : 0;
+}
+
 }  // namespace
 
 // For plain_writer::write().
@@ -100,9 +108,13 @@ clients::request::taken batch::take_replies(const clients::unread_replies& offer
         if (!clients::is_among(own, next->owner)) break;  // it belongs to the next pipeline, or to a split command
         const std::size_t index = index_in(own, static_cast<const part*>(next->owner));
         resp::node reply;
-        const std::size_t size = decoder.parse_value(rest, reply);
-        if (size == 0) break;
-        result_writer::refer(results + index, offset, reply);
+        std::size_t size = decoder.parse_value(rest, reply);
+        if (size != 0) [[likely]] {
+            result_writer::refer(results + index, offset, reply);
+        } else {
+            size = take_array(decoder, rest, out_, results + index, offset);
+            if (size == 0) break;
+        }
         rest.remove_prefix(size);
         offset += size;
     }

@@ -57,6 +57,16 @@ void result_writer::store(std::size_t index, error why) noexcept {
     if (has_room) errors.push_back(std::move(why));
 }
 
+bool result_writer::refer(place at, std::size_t offset, std::span<const resp::node> reply) noexcept try {
+    resp::node root = reply.front();
+    root.at = static_cast<std::uint32_t>(into_->nodes_.size());
+    into_->nodes_.insert(into_->nodes_.end(), reply.begin(), reply.end());
+    refer(at, offset, root);
+    return true;
+} catch (const std::bad_alloc&) {
+    return false;
+}
+
 bool result_writer::append(std::string_view replies) noexcept try {
     into_->bytes_.append(replies);
     return true;

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <limits>
 #include <new>
+#include <span>
 #include <string_view>
 #include <utility>
 
@@ -62,6 +63,8 @@ class result_writer {
     static void refer(place at, std::size_t offset, const resp::node& reply) noexcept {
         *at = {.base = offset, .root = reply};
     }
+    /// The same for the nodes of an aggregate. False: there is no memory for them.
+    [[nodiscard]] bool refer(place at, std::size_t offset, std::span<const resp::node> reply) noexcept;
     /// False: there is no memory for them.
     [[nodiscard]] bool append(std::string_view replies) noexcept;
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cassert>
 #include <mutex>
+#include <new>
+#include <span>
 #include <utility>
 
 #include "client/connection/plain_io.hpp"
@@ -20,6 +22,24 @@ constexpr std::size_t most_copied = 16384;
 // For prefetching, in commands.
 constexpr std::ptrdiff_t looks_ahead = 4;
 constexpr std::ptrdiff_t before_request = sizeof(async_request) - sizeof(request);
+
+// Returns the size of the reply; 0: it is no short array, or there is no memory for it.
+// @param offset  where its bytes will be in the text of `among`
+// @param root    gets its first node, whose `at` is the index of all its nodes in `among`
+[[gnu::noinline]] std::size_t keep_array(const resp::decoder& decoder, std::string_view unread, stored_replies& among,
+                                         std::size_t offset, resp::node& root) noexcept try {
+    resp::decoder::short_reply room;
+    const std::size_t size = decoder.parse_short(unread, room);
+    if (size == 0) return 0;
+    const auto nodes = std::span{room}.first(room[0].span);
+    for (resp::node& element : nodes.subspan(1)) element.at += static_cast<std::uint32_t>(offset);
+    root = nodes.front();
+    root.at = static_cast<std::uint32_t>(among.nodes.size());
+    among.nodes.insert(among.nodes.end(), nodes.begin(), nodes.end());
+    return size;
+} catch (const std::bad_alloc&) {
+    return 0;
+}
 
 }  // namespace
 
@@ -74,13 +94,18 @@ auto async_request::take_replies(const unread_replies& offered) noexcept -> take
         if (next < last_ahead)
             detail::prefetch_range<-before_request, 1>(detail::address_number(next[looks_ahead].owner));
         resp::node reply;
-        const std::size_t more = decoder.parse_value({unread.data() + size, unread.size() - size}, reply);
-        if (more == 0) break;
+        const std::string_view rest{unread.data() + size, unread.size() - size};
         auto& r = static_cast<async_request&>(*next->owner);
         assert(dynamic_cast<async_request*>(next->owner) != nullptr && r.where() == place::plain);
-        reply.at += static_cast<std::uint32_t>(offset + size);
+        std::size_t more = decoder.parse_value(rest, reply);
+        if (more != 0) [[likely]] {
+            reply.at += static_cast<std::uint32_t>(offset + size);
+            r.reply_ = reply;
+        } else {
+            more = keep_array(decoder, rest, *among, offset + size, r.reply_);
+            if (more == 0) break;
+        }
         r.among_ = among;
-        r.reply_ = reply;
         r.by_ = by;
         detail::prefetch_range<0, 256>(detail::address_number(&r.receiver_));  // with its command and its handler
         r.ends();
@@ -128,7 +153,8 @@ void async_request::run() {
 // A plain request owns nothing and is in no list, so its storage may be freed without a call of its destructor.
 [[gnu::always_inline]] inline void async_request::decode(detail::spare_text& spare) {
     assert(where() == place::plain && !scheduled());
-    if (receiver_.complete({among_->text.view().data(), &reply_}, spare)) [[likely]]
+    const resp::node* const nodes = reply_.kind == value_kind::array ? &among_->nodes[reply_.at] : &reply_;
+    if (receiver_.complete({among_->text.view().data(), nodes}, spare)) [[likely]]
         return;
     end_misread();
 }

@@ -48,6 +48,8 @@ void turn_runner::reuse_replies(std::unique_ptr<stored_replies> done) noexcept {
     done->spare_in_use = false;
     done->text.clear();
     done->text.trim(kept_replies);
+    done->nodes.clear();
+    if (done->nodes.capacity() * sizeof(resp::node) > kept_replies) done->nodes = std::vector<resp::node>{};
     replies_ = std::move(done);
 }
 
