@@ -51,6 +51,10 @@ class call_options {
     [[nodiscard]] constexpr bool has_limit() const noexcept { return !within_.is_zero(); }
     /// Whether no option other than within() is set.
     [[nodiscard]] constexpr bool none_but_within() const noexcept { return nodes_ == 0 && flags_ == 0; }
+    /// The same, apart from set_special().
+    [[nodiscard]] constexpr bool none_but_within_and_special() const noexcept {
+        return nodes_ == 0 && (flags_ & ~special) == 0;
+    }
     /// If has_limit().
     [[nodiscard]] constexpr std::chrono::milliseconds within() const noexcept {
         return std::chrono::milliseconds{within_};

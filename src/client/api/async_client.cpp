@@ -88,10 +88,19 @@ template <class... Ticket>
     e.submit(r);
 }
 
-// For a command that cannot be a plain request. A cached read is tracked only if it misses.
+// For a command that does not suit make_plain() by itself. A script call of a callback is tracked only if its
+// connection lacks the script, and a cached read only if it misses.
 template <class... Ticket>
 [[gnu::noinline]] void start_other(clients::engine& e, const encoded_command& c, detail::receiver& r,
                                    detail::call_storage& storage, Ticket&... ticket) {
+    if (clients::plain_writer::is_usual_script(detail::command_view::of(c)) && r.decodes_unlocked() &&
+        e.turns().staged().open_here()) {
+        auto& request = clients::async_request::make_plain(e, c, r, storage);
+        request.set_memory(c.memory());
+        request.start_clock(c.options());
+        (request.allow_cancelling(ticket), ...);
+        return e.turns().staged().add(request);
+    }
     if (e.cache() == nullptr || !clients::cache_front::suits(c) || c.options().for_this_call()) {
         return start(e, c, nullptr, false, r, storage, ticket...);
     }

@@ -335,6 +335,9 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] bool has_queued_for_other_node() const noexcept;
     /// The server does not know the script of this request: it has lost all that were sent before the request.
     void forget_scripts_before(const request& r) noexcept { writer_.forget_scripts_before(r); }
+    [[nodiscard]] bool has_sent_script(std::string_view digest) const noexcept {
+        return writer_.has_sent_script(digest);
+    }
     /// The error to report for this call of a script: see protocol::known_scripts::explain().
     [[nodiscard]] std::string_view explain_script_error(const request& r, std::string_view error) {
         return writer_.explain_script_error(r, error);

@@ -92,6 +92,7 @@ class batch final : private clients::timed, private clients::plain_writer::liste
     [[nodiscard]] std::size_t write_plain(std::size_t first) noexcept;
     void written(clients::connection& on, std::size_t requests) noexcept override;
     void track_all() noexcept;
+    [[nodiscard]] bool may_be_plain(const pipeline::entry& one) const noexcept;
     // Tells the observer of the first `count` replies.
     void report_answered(const clients::unread_replies& offered, std::size_t count) const noexcept;
     [[nodiscard]] std::size_t index_of(const clients::request* r) const noexcept;

@@ -38,11 +38,10 @@ class batch::cursor {
           bytes_{b.commands_->bytes_.data()},
           part_{std::span{b.parts_.get(), b.size_}.subspan(first).begin()},
           result_{b.out_.place_of(first)},
-          all_plain_{b.commands_->all_plain_} {}
+          unless_all_plain_{b.commands_->all_plain_ ? nullptr : &b} {}
 
     [[nodiscard]] bool is_plain() const noexcept {
-        return entry_ != end_ &&
-               (all_plain_ || (entry_->target == 0 && detail::is_plain(entry_->facts, entry_->options)));
+        return entry_ != end_ && (unless_all_plain_ == nullptr || unless_all_plain_->may_be_plain(*entry_));
     }
     [[nodiscard]] clients::request* owner() const noexcept { return &*part_; }
     [[nodiscard]] const command_facts& facts() const noexcept { return entry_->facts; }
@@ -60,12 +59,21 @@ class batch::cursor {
     const char* bytes_;
     std::span<part>::iterator part_;
     result_writer::place result_;
-    bool all_plain_;
+    const batch* unless_all_plain_;
 };
+
+bool batch::may_be_plain(const pipeline::entry& one) const noexcept {
+    if (one.target != 0 || one.options.has_limit()) return false;
+    if (detail::is_plain(one.facts, one.options)) return true;
+    const caller_memory* const memory =
+        commands_->memory_of(static_cast<std::size_t>(&one - commands_->entries_.data()));
+    return clients::plain_writer::is_usual_script({{}, one.facts, one.options, memory}) &&
+           engine_->writer().knows_script(one.facts.slot, memory->script);
+}
 
 void batch::start_each() noexcept {
     for (std::size_t i = 0; i < size_; ++i) {
-        if (cursor{*this, i}.is_plain()) i = write_plain(i);
+        if (may_be_plain(commands_->entries_[i])) i = write_plain(i);
         if (i == size_) break;
         prepare(i);
         submit(i);

@@ -41,6 +41,7 @@ class request_writer {
     /// For a request in flight that was given up. Returns whether the node may still run it.
     bool abandon(request& r) noexcept;
 
+    [[nodiscard]] bool has_sent_script(std::string_view digest) const noexcept { return scripts_.contains(digest); }
     /// The server does not know the script of this request: it has lost all that were sent before the request.
     void forget_scripts_before(const request& r) noexcept;
     /// See protocol::known_scripts::explain().

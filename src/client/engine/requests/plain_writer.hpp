@@ -13,6 +13,8 @@
 #include "client/engine/requests/plain_features.hpp"
 #include "routing/router.hpp"
 
+#include <valkeyxx/pipeline.hpp>
+
 namespace valkeyxx::clients {
 
 class plain_writer final : private timed {
@@ -35,8 +37,19 @@ class plain_writer final : private timed {
 
     explicit plain_writer(engine& e) noexcept;
 
-    /// Writes single commands, for which request::may_be_plain() holds. Returns how many: the next must be tracked.
+    /// Whether it is the call of a script that needs nothing but its slot, and perhaps within(). If knows_script() also
+    /// holds, it is an ordinary EVALSHA. Does not require the lock.
+    [[nodiscard]] static bool is_usual_script(const detail::command_view& c) noexcept {
+        return c.facts.how == handling::script && c.facts.route == key_route::slot &&
+               c.options.none_but_within_and_special() && !c.memory->buffer;
+    }
+    /// Whether the shared connection for this slot has sent the text of the script.
+    [[nodiscard]] bool knows_script(std::uint16_t slot, const detail::shared_script& script) const noexcept;
+
+    /// Writes single commands, for which request::may_be_plain() or is_usual_script() holds. Returns how many: the next
+    /// must be tracked.
     [[nodiscard]] std::size_t write(std::span<request* const> requests) noexcept;
+    /// Requires request::may_be_plain().
     [[nodiscard]] bool write(request& r) noexcept;
 
     /// Writes commands, and returns the cursor at the first one that must be tracked.

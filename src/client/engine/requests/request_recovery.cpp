@@ -61,7 +61,10 @@ void request_recovery::track(request& r, connection& on, std::uint64_t position)
     if (engine_.plain().any()) {
         track_with_features(r, on, read);
     } else {
-        r.route.attempt.reset({.route = key_route::slot, .slot = r.facts().slot, .repeatable = r.facts().repeatable});
+        r.route.attempt.reset({.route = key_route::slot,
+                               .slot = r.facts().slot,
+                               .repeatable = r.facts().repeatable,
+                               .has_script = r.facts().how == handling::script});
         r.route.attempt.was_sent_to(on.node());
     }
     r.wire.on = &on;
