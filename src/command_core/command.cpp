@@ -131,7 +131,7 @@ encoded_command::encoded_command(command_id id, const detail::shared_script& cod
     size_ = size_of_beginning(sent, count) + size_of_all(first) + size_of_all(its_keys) + size_of_all(args);
     heap_ = detail::allocate_request(offset_of_memory(size_) + sizeof(detail::caller_memory));
     put_all(put_all(put_all(put_beginning(heap_.get(), sent, count), first), its_keys), args);
-    new (heap_.get() + offset_of_memory(size_)) detail::caller_memory{.script = code};
+    new (heap_.get() + offset_of_memory(size_)) detail::caller_memory{.added = code.text().size(), .script = code};
     has_memory_ = 1;
     options_.set_special(true);
     if (!its_keys.empty()) set_keys(its_keys, keys::all);
@@ -272,6 +272,7 @@ void encoded_command::attach_digest(std::string_view digest) {
     if (facts_.how == handling::script) return;
     detail::caller_memory with = has_memory_ != 0 ? *stored_memory() : detail::caller_memory{};
     with.script = {std::string{script_named_in(bytes())}, std::string{digest}};
+    with.added = with.script.text().size();
     set_bytes(as_evalsha(bytes(), digest), &with);
     facts_.how = handling::script;
 }
@@ -285,6 +286,7 @@ void encoded_command::take_effect_once(std::string_view name, std::chrono::milli
     const std::array<std::string_view, 2> words{name, time};
     detail::caller_memory with = has_memory_ != 0 ? *stored_memory() : detail::caller_memory{};
     const detail::shared_script code = std::move(with.script);
+    if (code) with.added = 0;
     std::string whole = code ? as_eval(bytes(), code.text()) : std::string{bytes()};
     resp::append_command(whole, words);
     set_bytes(whole, with.buffer || !with.value.empty() ? &with : nullptr);

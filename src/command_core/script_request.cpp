@@ -6,11 +6,11 @@
 namespace valkeyxx {
 namespace {
 
-// Replaces the first two words. The name keeps its suffix.
+// Replaces the first two words. The name keeps its suffix, which it may have in lower case.
 std::string with_beginning(std::string_view request, std::string name, std::string_view script) {
     std::size_t at = 0;
     const std::size_t count = resp::read_header(request, at);
-    if (resp::read_word(request, at).ends_with("_RO")) name += "_RO";
+    if (resp::read_word(request, at).find('_') != std::string_view::npos) name += "_RO";
     resp::read_word(request, at);
     const std::string_view rest = request.substr(at);
     std::string other(
@@ -24,6 +24,10 @@ std::string with_beginning(std::string_view request, std::string name, std::stri
 
 std::string as_eval(std::string_view request, std::string_view text) {
     return with_beginning(request, "EVAL", text);
+}
+
+std::string as_eval_in_brief(std::string_view request, std::string_view text) {
+    return as_eval(request, text.substr(0, std::string_view{"#!"}.size()));
 }
 
 std::string as_evalsha(std::string_view request, std::string_view digest) {

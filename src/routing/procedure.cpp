@@ -50,6 +50,7 @@ std::string procedure_of_transaction(std::string_view transaction) {
 
 std::string procedure_of(const command_facts& facts, std::string_view request) {
     if (facts.how == handling::moved_from) return {};
+    if (facts.how == handling::uncacheable) return {};  // it is refused, and its bytes may be of either form
     if (facts.how == handling::script) return std::string{script_named_in(request)};
     if (facts.how == handling::transaction) return procedure_of_transaction(request);
     return procedure_of_one(facts.info->id, request);

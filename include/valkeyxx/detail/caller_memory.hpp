@@ -16,7 +16,7 @@ namespace valkeyxx::detail {
 struct caller_memory {
     std::string_view value = {};                 ///< empty: nothing is borrowed
     std::size_t at = 0;                          ///< where the header of that empty argument begins
-    std::size_t added = 0;                       ///< so much longer is the request with the value
+    std::size_t added = 0;                       ///< so much longer is the request with the value, or with the script
     std::optional<std::span<char>> buffer = {};  ///< for the reply
     shared_script script = {};                   ///< of a request with handling::script
 };

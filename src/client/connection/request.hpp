@@ -211,8 +211,9 @@ class request : public timed,
     };
     /// For the client's limits.
     struct room_state {
-        bool counted = false;  ///< it counts towards them
-        bool waits = false;    ///< for room, whatever config::when_full says
+        bool counted = false;          ///< it counts towards them
+        bool waits : 1 = false;        ///< for room, whatever config::when_full says
+        bool began_plain : 1 = false;  ///< then only its bytes count: its connection had sent the text of its script
     };
 
     /// The result of a tracked request. One of these is called, under the engine's lock. It runs no code of the user
@@ -273,18 +274,12 @@ class request : public timed,
     [[nodiscard]] const detail::caller_memory* memory() const noexcept { return memory_; }
     /// Whether bytes() lack a borrowed value.
     [[nodiscard]] bool borrows() const noexcept { return memory_ != nullptr && !memory_->value.empty(); }
-    /// The size of bytes() with that value.
+    /// The size of bytes() with that value, or with the text of its script.
     [[nodiscard]] std::size_t wire_size() const noexcept {
-        return memory_ == nullptr ? bytes_.size() : bytes_.size() + memory_->added;
+        return memory_ == nullptr || room.began_plain ? bytes_.size() : bytes_.size() + memory_->added;
     }
     /// Requires handling::script.
     [[nodiscard]] const detail::shared_script& script() const noexcept { return memory_->script; }
-    /// wire_size(), and the text of its script if the last attempt has sent that. Only wire_size() counts for limits,
-    /// since a connection sends each text once.
-    [[nodiscard]] std::size_t sent_size() const noexcept {
-        const bool has_text = facts_.how == handling::script && route.attempt.has_sent_script();
-        return wire_size() + (has_text ? script().text().size() : 0);
-    }
     /// Whether its reply belongs in the buffer of memory(). Not so for a part, whose reply may not be the result.
     [[nodiscard]] bool fills_buffer() const noexcept { return memory_ != nullptr && memory_->buffer && !part_; }
     /// Requires fills_buffer().
@@ -464,7 +459,7 @@ class request : public timed,
         order.follows_write = order.holds_keys = order.shares_request = false;
         waited = {};
         at_end.remove(on_end::tell_node);
-        room.counted = false;
+        room.counted = room.began_plain = false;
     }
     /// It is sent for the request with this number.
     void become_part(std::uint64_t number) noexcept {

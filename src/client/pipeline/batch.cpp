@@ -12,6 +12,7 @@
 #include "client/fanout/fanout_choice.hpp"
 #include "client/pipeline/batch_part.hpp"
 #include "client/pipeline/batch_report.hpp"
+#include "command_core/script_request.hpp"
 #include "resp/size_reply.hpp"
 #include "routing/option_rules.hpp"
 #include "routing/replication/confirmation_rules.hpp"
@@ -108,9 +109,9 @@ void batch::start_groups() noexcept {
         for (std::size_t i = 0; i < size_; ++i) {
             const auto& entry = commands_->entries_[i];
             const part& p = parts_[i];
-            const bool is_script = entry.facts.how == handling::script;
-            const auto bytes =
-                is_script ? whole_request(p.bytes(), p.memory(), with_scripts.emplace_front()) : p.bytes();
+            std::string_view bytes = p.bytes();
+            if (entry.facts.how == handling::script)
+                bytes = with_scripts.emplace_front(as_eval_in_brief(bytes, p.script().text()));
             all.push_back(features::member_of_pipeline(bytes, entry.facts, entry.options, entry.target != 0));
             all.back().borrowed = p.wire_size() - entry.size;
         }

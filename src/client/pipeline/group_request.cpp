@@ -51,7 +51,7 @@ void batch::group_request::submit() noexcept {
         for (const auto index : group_.commands) {
             const part& p = of_.parts_[index];
             members.push_back(
-                {p.memory() != nullptr ? whole_request(p.bytes(), p.memory(), with_values.emplace_front()) : p.bytes(),
+                {p.borrows() ? whole_request(p.bytes(), p.memory(), with_values.emplace_front()) : p.bytes(),
                  &facts_of(index)});
             if (e.report().wants_starts()) observed.push_back(&of_.parts_[index]);
         }

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include <boost/asio/io_context.hpp>
 #include <boost/asio/use_future.hpp>
 
 #include "integration/fixtures/clients/client_world.hpp"
@@ -217,6 +218,50 @@ TEST_P(scripts, run_asynchronously_and_on_named_nodes) {
     const auto each = c.execute_each(one.call<std::int64_t>(), on_all_primaries(), asio::use_future).get();
     ASSERT_EQ(each->size(), 3U);
     for (const auto& [node, reply] : *each) EXPECT_EQ(reply.value(), 1);
+}
+
+// Calls that a callback starts are plain once the script is known. The loss of the script makes them tracked.
+TEST_P(scripts, that_callbacks_call_run_once_each_and_leave_their_room) {
+    const script large{"--" + std::string(20'000, '-') + "\n" + add.text()};
+    settings.max_bytes_in_flight = 1'000'000;
+    asio::io_context loop;
+    async_cluster c{loop, settings};
+    cluster other{settings};
+    std::int64_t sum = 0;
+    for (int round = 0; round < 60; ++round) {
+        if (round % 3 == 2) other.execute(script_flush());
+        int open = 5;
+        const auto check = [&](const result<std::int64_t>& got) {
+            EXPECT_EQ(got.value_or(-1), ++sum);
+            --open;
+        };
+        c.execute(get("k"), [&](const auto& /*value*/) {
+            for (int i = 0; i < 5; ++i) c.execute(large.call<std::int64_t>({"k"}, {"1"}), check);
+        });
+        while (open != 0) loop.run_one();
+    }
+    EXPECT_EQ(other.execute(get("k")), "300");
+    EXPECT_EQ(calls_of(other, "eval"), 21);
+    EXPECT_EQ(c.statistics().under_way, 0U);
+}
+
+TEST_P(scripts, count_with_their_text_while_they_may_have_to_send_it) {
+    settings.max_bytes_in_flight = 2'000'000;
+    asio::io_context loop;  // does not run before all calls have started
+    async_cluster c{loop, settings};
+    int refused = 0;
+    int ended = 0;
+    for (int i = 0; i < 30; ++i) {
+        const script distinct{"--" + std::string(200'000, '-') + "\nreturn " + std::to_string(i)};
+        c.execute(distinct.call<int>({"k"}), [&, i](const result<int>& got) {
+            ++ended;
+            refused += got ? 0 : 1;
+            EXPECT_TRUE(got ? *got == i : got.error() == errc::queue_full);
+        });
+    }
+    while (ended != 30) loop.run_one();
+    EXPECT_GE(refused, 20);
+    EXPECT_LT(refused, 30);
 }
 
 TEST_P(scripts, functions_are_loaded_by_all_primaries) {

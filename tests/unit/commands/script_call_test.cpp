@@ -35,7 +35,7 @@ TEST(script_call, has_the_same_size_for_any_text) {
     EXPECT_EQ(large.call_ro({"k"}, {"a"}).encoded().bytes(), request({"EVALSHA_RO", large.digest(), "1", "k", "a"}));
     pipeline batch;
     batch.add(large.call({"k"}, {"a"}));
-    EXPECT_EQ(batch.bytes(), small.call({"k"}, {"a"}).encoded().bytes().size());
+    EXPECT_GT(batch.bytes(), large.text().size());  // it may have to send the text
 }
 
 TEST(script_call, can_be_sent_with_its_text) {
@@ -108,6 +108,10 @@ TEST(script_call, is_also_made_by_attaching_a_digest_to_eval) {
     EXPECT_EQ(call.facts().how, handling::script);
     EXPECT_EQ(call.bytes(), code.call_ro({"k"}, {"a"}).encoded().bytes());
     EXPECT_EQ(with_text(call), request({"EVAL_RO", "return 1", "1", "k", "a"}));
+
+    encoded_command in_lower_case = raw("eval_ro", code.text(), 1, "k", "a").encoded();
+    in_lower_case.attach_digest(code.digest());
+    EXPECT_EQ(with_text(in_lower_case), with_text(call));
 
     encoded_command other = commands::get("k").encoded();
     EXPECT_EQ(testing::thrown_by([&] { other.attach_digest(code.digest()); }), errc::invalid_argument);

@@ -33,8 +33,7 @@ error as_lost(const error& why) {
 // The first line of a script can explain an error, too.
 error error_of_whole(const request& r, std::string_view text) {
     if (r.facts().how != handling::script) return routing::read_error_to(r.bytes(), text);
-    constexpr std::size_t enough = 2;  // for "#!"
-    return routing::read_error_to(as_eval(r.bytes(), std::string_view{r.script().text()}.substr(0, enough)), text);
+    return routing::read_error_to(as_eval_in_brief(r.bytes(), r.script().text()), text);
 }
 
 // For a transaction of which the server has refused a command.
@@ -57,7 +56,7 @@ void request_recovery::track(request& r, connection& on, std::uint64_t position)
     r.before_tracking(on);
     assert(r.where() == request::place::plain || r.where() == request::place::nowhere);
     if (engine_.report().wants_commands()) r.at_end.add(on_end::tell_observer);
-    r.room.counted = true;
+    r.room.counted = r.room.began_plain = true;
     if (engine_.plain().any()) {
         track_with_features(r, on, read);
     } else {
