@@ -585,7 +585,7 @@ void connection::fail(const error& why, ended_by whom) noexcept {
         if (entry.owner != nullptr && is_request) {
             all.add({.who = entry.owner,
                      .sent = mux_.sent(entry) && !has_only_asked,
-                     .begun = mux_.begun(entry, entry.owner->wire_size())});
+                     .begun = mux_.begun(entry, entry.owner->sent_size())});
         } else if (entry.owner != nullptr && entry.kind() == protocol::entry_kind::multi) {
             all.add({entry.owner, false});
         }

@@ -275,8 +275,16 @@ class request : public timed,
     /// Whether bytes() lack a borrowed value.
     [[nodiscard]] bool borrows() const noexcept { return memory_ != nullptr && !memory_->value.empty(); }
     /// The size of bytes() with that value, or with the text of its script.
+    [[nodiscard]] std::size_t whole_size() const noexcept {
+        return memory_ == nullptr ? bytes_.size() : bytes_.size() + memory_->added;
+    }
+    /// What counts for the client's limits. It does not change while the request is counted.
     [[nodiscard]] std::size_t wire_size() const noexcept {
-        return memory_ == nullptr || room.began_plain ? bytes_.size() : bytes_.size() + memory_->added;
+        return memory_ == nullptr || room.began_plain ? bytes_.size() : whole_size();
+    }
+    /// What its last attempt has written.
+    [[nodiscard]] std::size_t sent_size() const noexcept {
+        return facts_.how == handling::script && !route.attempt.has_sent_script() ? bytes_.size() : whole_size();
     }
     /// Requires handling::script.
     [[nodiscard]] const detail::shared_script& script() const noexcept { return memory_->script; }

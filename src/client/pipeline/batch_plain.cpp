@@ -153,7 +153,8 @@ void batch::report_answered(const clients::unread_replies& offered, std::size_t 
     for (std::size_t first = 0, last = 0; first != count; first = last) {
         const command_facts& each = facts_of(first);
         ++last;
-        while (!has_starts && last != count && facts_of(last).info == each.info) ++last;
+        while (!has_starts && last != count && facts_of(last).info == each.info && facts_of(last).how == each.how)
+            ++last;
         engine_->report().answered(each, last - first, offered.from, took,
                                    has_starts ? offered.due[first].owner->trace.started : nullptr);
     }

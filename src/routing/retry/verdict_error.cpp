@@ -56,7 +56,7 @@ failure not_run(errc code, std::string text) {
 }  // namespace
 
 failure failure_of(verdict how, const attempt& tried, const command_facts& facts, std::string_view bytes,
-                   const std::optional<error>& last) {
+                   std::size_t size, const std::optional<error>& last) {
     const auto because = [&last] { return last ? ": " + last->text() : std::string{}; };
     switch (how) {
         case verdict::reply:
@@ -72,13 +72,13 @@ failure failure_of(verdict how, const attempt& tried, const command_facts& facts
         case verdict::lost:
             return {.why = error{errc::connection_lost,
                                  "the connection was lost before the reply arrived" + because() +
-                                     (tried.was_cut_off() ? likely_limit(tried, bytes.size()) : std::string{})},
+                                     (tried.was_cut_off() ? likely_limit(tried, size) : std::string{})},
                     .ran = executed::unknown};
         case verdict::ends_connections:
             return not_run(errc::connection_lost,
                            "the server closed the connection each time the command was sent, at last on a connection "
                            "of its own" +
-                               likely_limit(tried, bytes.size()));
+                               likely_limit(tried, size));
         case verdict::nowhere:
             if (!last) return not_run(errc::unknown_node, "the node has left the cluster");
             break;

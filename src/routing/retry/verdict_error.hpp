@@ -1,6 +1,7 @@
 // The error that a command gets when its attempt has ended.
 #pragma once
 
+#include <cstddef>
 #include <optional>
 #include <string_view>
 
@@ -17,8 +18,9 @@ struct failure {
 };
 
 /// @param bytes  the encoded command
+/// @param size   of these, with a borrowed value or the text of a script
 /// @param last   the last error of the attempt; there is one unless nothing was sent
 [[nodiscard]] failure failure_of(verdict how, const attempt& tried, const command_facts& facts, std::string_view bytes,
-                                 const std::optional<error>& last);
+                                 std::size_t size, const std::optional<error>& last);
 
 }  // namespace valkeyxx::routing

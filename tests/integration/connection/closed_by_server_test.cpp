@@ -77,6 +77,22 @@ TEST_F(closed_by_server, write_that_must_not_run_twice_is_not_repeated) {
     EXPECT_EQ(c.execute(exists("l")), 0);
 }
 
+// The call is plain at first, and has to send its text only after NOSCRIPT.
+TEST_F(closed_by_server, script_beyond_its_limit_ends_and_says_why) {
+    const script large{"--" + std::string(30 * mebibyte, '-') + "\nreturn 1"};
+    pipeline batch;
+    batch.add(large.call({"k"}));
+    server().admin()({"CONFIG", "SET", "client-query-buffer-limit", "100mb"});
+    EXPECT_TRUE(c.execute(batch).ok());
+    server().admin()({"CONFIG", "SET", "client-query-buffer-limit", "1mb"});
+    server().admin()({"SCRIPT", "FLUSH"});
+
+    const pipeline_result done = c.execute(batch);
+    EXPECT_EQ(done.failure(0).which(), errc::connection_lost);
+    EXPECT_NE(done.failure(0).text().find("client-query-buffer-limit"), std::string::npos) << done.failure(0).text();
+    EXPECT_LE(c.statistics().disconnects, 3U);
+}
+
 TEST_F(closed_by_server, reply_beyond_its_limit_ends_and_says_why) {
     for (int i = 0; i < 3; ++i) c.execute(append("k", std::string(mebibyte * 9 / 10, 'x')));
     const int failed = failures_of_others_during([&] {

@@ -118,7 +118,8 @@ void request_dispatcher::perform(request& r, const routing::step& s) {
         if (!engine_.gate().keeps_waiting(r, s))
             engine_.order().wait_until(r, io::clock::now() + s.delay, s.own_reason);
     } else {
-        const auto end = routing::failure_of(s.how, r.route.attempt, r.facts(), r.bytes(), r.route.last_error);
+        const auto end =
+            routing::failure_of(s.how, r.route.attempt, r.facts(), r.bytes(), r.whole_size(), r.route.last_error);
         engine_.fail(r, end.why, end.ran);
     }
 }

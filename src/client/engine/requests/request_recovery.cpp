@@ -309,7 +309,7 @@ void request_recovery::lost(std::span<const casualty> all, const connection_end&
                         .cut_off = c.begun && how.by_server,
                         .served = how.served,
                         .no_way = how.why == errc::cannot_connect,
-                        .bytes = c.who->wire_size()};
+                        .bytes = c.who->sent_size()};
         if (c.sent && avoids_repeats(c)) {
             l.repeatable = decided->may_repeat;
             l.on_its_way = !how.by_server && decided->again != routing::second_run::reads &&
