@@ -53,12 +53,10 @@ std::string excess(std::string_view what, std::size_t count, std::string_view un
     const std::string_view all{bytes_, end_};  // in registers, whatever is written to the tape
     std::size_t at = at_;
     std::uint32_t parsed = 0;
-    for (; parsed != missing; ++parsed) {
-        const std::size_t after = quick_scalar(all.data(), at, all.size(), tape_.emplace_back());
-        if (after == 0) {
-            tape_.pop_back();
-            break;
-        }
+    for (node next; parsed != missing; ++parsed) {
+        const std::size_t after = quick_scalar(all.data(), at, all.size(), next);
+        if (after == 0) break;
+        tape_.emplace_back() = next;  // push_back() would need its address, and so keep it in memory
         at = after;
     }
     at_ = at;
