@@ -80,6 +80,34 @@ TEST_P(lost_script, never_runs_after_a_later_write) {
     }
 }
 
+// The reads keep their first replies, whatever else of their pipeline waits for a retry in the same slot.
+TEST_P(lost_script, leaves_the_reads_of_a_pipeline_before_a_later_write) {
+    const auto call = appends.call({"k"}, {"x"});
+    for (const auto& between : {raw("GET", "{k}other"), appends.call({"{k}other"}, {"x"})}) {
+        for (const bool write_is_separate : {false, true}) {
+            SCOPED_TRACE(between.encoded().name() + (write_is_separate ? ", separate write" : ""));
+            run_after_flush(call, {});
+            pipeline batch;
+            for (const auto& each : {call, between, raw("GET", "k")}) batch.add(each);
+            if (!write_is_separate) batch.add(set("k", "later"));
+            const auto done = std::make_shared<std::promise<pipeline_result>>();
+            c.execute(get("k"), [&](const auto& /*connected*/) {
+                c.execute(batch, [done](pipeline_result all) { done->set_value(std::move(all)); });
+                if (write_is_separate) c.execute(set("k", "later"), [](const auto& /*seen below*/) {});
+            });
+            const pipeline_result results = done->get_future().get();
+            if (results.failed(2) && GetParam() == "&repeat=exactly_once") {  // it was in a script that is lost, too
+                EXPECT_EQ(results.failure(2).server_code(), "NOSCRIPT");
+                EXPECT_EQ(results.failure(2).executed(), executed::no);
+            } else {
+                ASSERT_FALSE(results.failed(2)) << results.failure(2).message();
+                EXPECT_EQ(results.reply(2).text(), results.failed(0) ? "" : "x");
+            }
+            poll_until("the write", [&] { return admin.execute(get("k")) == "later"; });
+        }
+    }
+}
+
 TEST_P(lost_script, never_runs_after_a_later_write_whose_reply_is_lost) {
     const auto call = appends.call({"k"}, {"x"});
     servers.lose_next_reply("SET k");

@@ -454,7 +454,10 @@ void slot_order::fail_lost_scripts_before(const request& r) noexcept {
     while (request* const earlier = retries_.lost_script_before(r, requests_by_slot::sharing::key)) {
         retries_.remove(*earlier);
         earlier->order.lacks_script = false;
-        if (earlier->order.early_reply) fail_lost_scripts_before(*earlier);  // It may have more keys than `r`.
+        if (earlier->order.early_reply) {
+            fail_lost_scripts_before(*earlier);  // It may have more keys than `r`.
+            fail_overtaken(*earlier);            // Its caller keeps the order of the whole slot.
+        }
         end_overtaken(*earlier);
     }
 }
