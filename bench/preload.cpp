@@ -3,9 +3,11 @@
 
 #include <set>
 
+#include "everyday.hpp"
 #include "raw_protocol.hpp"
 #include "raw_socket.hpp"
 #include "service.hpp"
+#include "ycsb/workload.hpp"
 
 namespace valkeyxx::bench {
 namespace {
@@ -39,8 +41,30 @@ void set_hashes(std::span<const std::uint16_t> ports) {
         std::string request = "HSET " + std::string{hash.name()};
         for (std::size_t i = 0; i < service::fields.size(); ++i)
             request.append(" ").append(service::fields[i]).append(" ").append(hash.value(i));
-        const std::string reply = sockets[owner_of(slot_of(hash.name()))].ask(request, "\r\n");
+        const std::string reply = sockets[ports.size() == 1 ? 0 : owner_of(slot_of(hash.name()))].ask(request, "\r\n");
         if (!reply.starts_with(':')) die("a server refused to set a hash: " + reply);
+    }
+}
+
+void set_counters(std::uint16_t port) {
+    const keyspace keys(service::value_size);
+    raw_socket socket{port};
+    for (std::uint32_t key = 0; key < key_count; ++key) {
+        const std::string name{everyday::counter(keys, key).text()};
+        const std::string reply = socket.ask("SET " + name + " " + std::to_string(everyday::first_count), "\r\n");
+        if (!reply.starts_with('+')) die("a server refused to set a counter: " + reply);
+    }
+}
+
+void set_records(std::span<const std::uint16_t> ports) {
+    const ycsb::records all;
+    auto sockets = connect_all(ports);
+    for (std::uint32_t record = 0; record < key_count; ++record) {
+        std::string request = "HSET " + std::string{all.name(record)};
+        for (std::size_t i = 0; i < ycsb::fields.size(); ++i)
+            request.append(" ").append(ycsb::fields[i]).append(" ").append(all.value(record, i));
+        const std::string reply = sockets[owner_of(slot_of(all.name(record)))].ask(request, "\r\n");
+        if (!reply.starts_with(':')) die("a server refused to set a record: " + reply);
     }
 }
 
@@ -55,6 +79,9 @@ void preload(const server_ports& servers) {
         set_all(keys, servers.cluster);
     }
     set_hashes(servers.cluster);
+    set_hashes(std::span(&servers.standalone, 1));
+    set_counters(servers.standalone);
+    set_records(servers.cluster);
     if (servers.replicated[0] != 0) set_all(keyspace(16), std::span(servers.replicated).first(1));
 }
 

@@ -6,8 +6,8 @@ import subprocess
 from dataclasses import dataclass
 from pathlib import Path
 
-# Each scenario has at most one of these clients, with which the others are compared.
-BASELINES = ("raw", "hiredis+wait")
+# The clients of a scenario are compared with the first of these that it has.
+BASELINES = ("hiredis+wait", "hiredis+copy", "raw")
 RUN_LIMIT = 120  # seconds above the asked-for length; a run under callgrind takes ten on a slow machine
 
 
@@ -78,9 +78,11 @@ class Runner:
         subprocess.run([program, "--preload", *self._ports()], check=True, timeout=RUN_LIMIT)
         self.servers.await_replica()
 
-    def run(self, case, *, seconds=None, ops=None, wrapper=(), environment=None):
+    def run(self, case, *, seconds=None, ops=None, rate=None, wrapper=(), environment=None):
         """Result of one run of that length; `wrapper` is a command line to run the program under."""
         length = ["--ops", str(ops)] if ops else ["--seconds", str(seconds)]
+        if rate:
+            length += ["--rate", str(rate)]
         self.servers.provide(case.scenario.servers)
         cpu = {"s": self.server_cpu, "x": self.other_cpu}.get(self.placement(case.scenario))
         done = subprocess.run(

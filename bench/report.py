@@ -30,12 +30,12 @@ def summarize(case, placement, runs, base_runs, costs):
     return summary | {"runs": runs}
 
 
-def table(summaries):
+def table(summaries, columns=COLUMNS):
     """The summaries as a table in Markdown, aligned for reading in a terminal too."""
-    rows = [["scenario", "client", "at", *(title for title, _, _ in COLUMNS)]]
+    rows = [["scenario", "client", "at", *(title for title, _, _ in columns)]]
     for s in summaries:
         rows.append([s["scenario"], s["client"], s["placement"],
-                     *(form.format(s[key]) if key in s else "-" for _, key, form in COLUMNS)])
+                     *(form.format(s[key]) if key in s else "-" for _, key, form in columns)])
     widths = [max(len(row[i]) for row in rows) for i in range(len(rows[0]))]
     lines = ["| " + " | ".join(c.ljust(w) if i < 3 else c.rjust(w) for i, (c, w) in enumerate(zip(row, widths))) + " |"
              for row in rows]
@@ -48,7 +48,8 @@ def notes(catalogue, costs, placements):
     text = ["Quote ratios, not ops/s: servers and clients share a machine. A time ratio within 15 % is a tie;",
             "instructions, allocations and system calls per operation are repeatable. ±%: a ratio's median deviation.",
             "base: raw, a hand-written socket loop that checks every value, and the limit to compare with;",
-            "for confirmed writes, hiredis+wait, which sends batches with one WAIT each."]
+            "for confirmed writes, hiredis+wait, which sends batches with one WAIT each;",
+            "for everyday commands, hiredis+copy, which sends pipelines and copies each string of a reply."]
     if "f" in placements:
         text.append("at: f = this machine has one CPU for servers and clients, so nothing is pinned.")
     else:

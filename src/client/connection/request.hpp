@@ -3,9 +3,9 @@
 //
 // Nearly all commands are written to a ready connection, and get a scalar reply. To keep track of them would cost more
 // than the rest of the work. So a request is *plain* at first, if it can be: it has no routing state, no timer of its
-// own, and is in no queue. request_events::track() gives it these when anything else happens: an error or aggregate
-// reply, a long string, a lost connection, a deadline, cancellation, or when gaps are closed. A *tracked* request never
-// becomes plain again.
+// own, and is in no queue. request_events::track() gives it these when anything else happens: an error, a long or
+// nested reply, a lost connection, a deadline, cancellation, or when gaps are closed. A *tracked* request never becomes
+// plain again.
 #pragma once
 
 #include <algorithm>
@@ -211,8 +211,9 @@ class request : public timed,
     };
     /// For the client's limits.
     struct room_state {
-        bool counted = false;  ///< it counts towards them
-        bool waits = false;    ///< for room, whatever config::when_full says
+        bool counted = false;          ///< it counts towards them
+        bool waits : 1 = false;        ///< for room, whatever config::when_full says
+        bool began_plain : 1 = false;  ///< then only its bytes count: its connection had sent the text of its script
     };
 
     /// The result of a tracked request. One of these is called, under the engine's lock. It runs no code of the user
@@ -243,8 +244,8 @@ class request : public timed,
         std::size_t request_bytes = 0;  ///< of the requests that they belong to
     };
     /// For a plain request, in place of on_reply(): takes its reply, and perhaps those of the plain requests after it.
-    /// Stops before a reply that is incomplete, an error or no scalar; the parts of a split command also take short
-    /// arrays. The requests may be gone when this returns.
+    /// Stops before a reply that is incomplete, an error, or neither a scalar nor a short array of them. A single
+    /// synchronous call takes only scalars. The requests may be gone when this returns.
     virtual taken take_replies(const unread_replies& /*offered*/) noexcept { return {}; }
     /// In place of on_reply(), for a request that gets a cached reply before it is tracked.
     virtual void take_cached(reply_view reply) noexcept { on_reply(reply); }
@@ -273,10 +274,20 @@ class request : public timed,
     [[nodiscard]] const detail::caller_memory* memory() const noexcept { return memory_; }
     /// Whether bytes() lack a borrowed value.
     [[nodiscard]] bool borrows() const noexcept { return memory_ != nullptr && !memory_->value.empty(); }
-    /// The size of bytes() with that value.
-    [[nodiscard]] std::size_t wire_size() const noexcept {
+    /// The size of bytes() with that value, or with the text of its script.
+    [[nodiscard]] std::size_t whole_size() const noexcept {
         return memory_ == nullptr ? bytes_.size() : bytes_.size() + memory_->added;
     }
+    /// What counts for the client's limits. It does not change while the request is counted.
+    [[nodiscard]] std::size_t wire_size() const noexcept {
+        return memory_ == nullptr || room.began_plain ? bytes_.size() : whole_size();
+    }
+    /// What its last attempt has written.
+    [[nodiscard]] std::size_t sent_size() const noexcept {
+        return facts_.how == handling::script && !route.attempt.has_sent_script() ? bytes_.size() : whole_size();
+    }
+    /// Requires handling::script.
+    [[nodiscard]] const detail::shared_script& script() const noexcept { return memory_->script; }
     /// Whether its reply belongs in the buffer of memory(). Not so for a part, whose reply may not be the result.
     [[nodiscard]] bool fills_buffer() const noexcept { return memory_ != nullptr && memory_->buffer && !part_; }
     /// Requires fills_buffer().
@@ -456,7 +467,7 @@ class request : public timed,
         order.follows_write = order.holds_keys = order.shares_request = false;
         waited = {};
         at_end.remove(on_end::tell_node);
-        room.counted = false;
+        room.counted = room.began_plain = false;
     }
     /// It is sent for the request with this number.
     void become_part(std::uint64_t number) noexcept {

@@ -1,6 +1,7 @@
 #include "client/pipeline/batch.hpp"
 
 #include <algorithm>
+#include <forward_list>
 #include <new>
 #include <optional>
 #include <string>
@@ -11,6 +12,7 @@
 #include "client/fanout/fanout_choice.hpp"
 #include "client/pipeline/batch_part.hpp"
 #include "client/pipeline/batch_report.hpp"
+#include "command_core/script_request.hpp"
 #include "resp/size_reply.hpp"
 #include "routing/option_rules.hpp"
 #include "routing/replication/confirmation_rules.hpp"
@@ -102,12 +104,16 @@ bool batch::may_need_groups() const noexcept {
 void batch::start_groups() noexcept {
     try {
         std::vector<features::once_member> all;
+        std::forward_list<std::string> with_scripts;
         all.reserve(size_);
         for (std::size_t i = 0; i < size_; ++i) {
             const auto& entry = commands_->entries_[i];
-            all.push_back(
-                features::member_of_pipeline(parts_[i].bytes(), entry.facts, entry.options, entry.target != 0));
-            all.back().borrowed = parts_[i].wire_size() - entry.size;
+            const part& p = parts_[i];
+            std::string_view bytes = p.bytes();
+            if (entry.facts.how == handling::script)
+                bytes = with_scripts.emplace_front(as_eval_in_brief(bytes, p.script().text()));
+            all.push_back(features::member_of_pipeline(bytes, entry.facts, entry.options, entry.target != 0));
+            all.back().borrowed = p.wire_size() - entry.size;
         }
         const auto which = !engine_->runs_once()                              ? features::once_scope::marked
                            : clients::once_of(*engine_).leaves_out_optional() ? features::once_scope::required

@@ -19,6 +19,14 @@ std::size_t index_in(std::span<const Part> parts, const Part* one) noexcept {
     return static_cast<std::size_t>(one - parts.data());
 }
 
+// Returns the size of the reply; 0: it is no short array, or there is no memory for it.
+[[gnu::noinline]] std::size_t take_array(const resp::decoder& decoder, std::string_view unread, result_writer& out,
+                                         result_writer::place at, std::size_t offset) noexcept {
+    resp::decoder::short_reply nodes;
+    const std::size_t size = decoder.parse_short(unread, nodes);
+    return size != 0 && out.refer(at, offset, std::span{nodes}.first(nodes[0].span)) ? size : 0;
+}
+
 }  // namespace
 
 // For plain_writer::write().
@@ -30,11 +38,10 @@ class batch::cursor {
           bytes_{b.commands_->bytes_.data()},
           part_{std::span{b.parts_.get(), b.size_}.subspan(first).begin()},
           result_{b.out_.place_of(first)},
-          all_plain_{b.commands_->all_plain_} {}
+          unless_all_plain_{b.commands_->all_plain_ ? nullptr : &b} {}
 
     [[nodiscard]] bool is_plain() const noexcept {
-        return entry_ != end_ &&
-               (all_plain_ || (entry_->target == 0 && detail::is_plain(entry_->facts, entry_->options)));
+        return entry_ != end_ && (unless_all_plain_ == nullptr || unless_all_plain_->may_be_plain(*entry_));
     }
     [[nodiscard]] clients::request* owner() const noexcept { return &*part_; }
     [[nodiscard]] const command_facts& facts() const noexcept { return entry_->facts; }
@@ -52,12 +59,21 @@ class batch::cursor {
     const char* bytes_;
     std::span<part>::iterator part_;
     result_writer::place result_;
-    bool all_plain_;
+    const batch* unless_all_plain_;
 };
+
+bool batch::may_be_plain(const pipeline::entry& one) const noexcept {
+    if (one.target != 0 || one.options.has_limit()) return false;
+    if (detail::is_plain(one.facts, one.options)) return true;
+    const caller_memory* const memory =
+        commands_->memory_of(static_cast<std::size_t>(&one - commands_->entries_.data()));
+    return clients::plain_writer::is_usual_script({{}, one.facts, one.options, memory}) &&
+           engine_->writer().knows_script(one.facts.slot, memory->script);
+}
 
 void batch::start_each() noexcept {
     for (std::size_t i = 0; i < size_; ++i) {
-        i = write_plain(i);
+        if (may_be_plain(commands_->entries_[i])) i = write_plain(i);
         if (i == size_) break;
         prepare(i);
         submit(i);
@@ -100,9 +116,13 @@ clients::request::taken batch::take_replies(const clients::unread_replies& offer
         if (!clients::is_among(own, next->owner)) break;  // it belongs to the next pipeline, or to a split command
         const std::size_t index = index_in(own, static_cast<const part*>(next->owner));
         resp::node reply;
-        const std::size_t size = decoder.parse_value(rest, reply);
-        if (size == 0) break;
-        result_writer::refer(results + index, offset, reply);
+        std::size_t size = decoder.parse_value(rest, reply);
+        if (size != 0) [[likely]] {
+            result_writer::refer(results + index, offset, reply);
+        } else {
+            size = take_array(decoder, rest, out_, results + index, offset);
+            if (size == 0) break;
+        }
         rest.remove_prefix(size);
         offset += size;
     }
@@ -133,7 +153,8 @@ void batch::report_answered(const clients::unread_replies& offered, std::size_t 
     for (std::size_t first = 0, last = 0; first != count; first = last) {
         const command_facts& each = facts_of(first);
         ++last;
-        while (!has_starts && last != count && facts_of(last).info == each.info) ++last;
+        while (!has_starts && last != count && facts_of(last).info == each.info && facts_of(last).how == each.how)
+            ++last;
         engine_->report().answered(each, last - first, offered.from, took,
                                    has_starts ? offered.due[first].owner->trace.started : nullptr);
     }

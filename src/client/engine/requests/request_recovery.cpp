@@ -11,6 +11,7 @@
 #include "client/connection/wrapped_command.hpp"
 #include "client/engine/engine.hpp"
 #include "client/engine/order/lost_scripts.hpp"
+#include "command_core/script_request.hpp"
 #include "resp/server_error.hpp"
 #include "routing/request_text.hpp"
 #include "routing/retry/needed_version.hpp"
@@ -27,6 +28,12 @@ using namespace std::chrono_literals;
 // For the requests on a connection that has ended. The client itself closes connections, too, while it is open.
 error as_lost(const error& why) {
     return why == errc::client_closed ? error{errc::connection_lost, why.text()} : why;
+}
+
+// The first line of a script can explain an error, too.
+error error_of_whole(const request& r, std::string_view text) {
+    if (r.facts().how != handling::script) return routing::read_error_to(r.bytes(), text);
+    return routing::read_error_to(as_eval_in_brief(r.bytes(), r.script().text()), text);
 }
 
 // For a transaction of which the server has refused a command.
@@ -49,11 +56,14 @@ void request_recovery::track(request& r, connection& on, std::uint64_t position)
     r.before_tracking(on);
     assert(r.where() == request::place::plain || r.where() == request::place::nowhere);
     if (engine_.report().wants_commands()) r.at_end.add(on_end::tell_observer);
-    r.room.counted = true;
+    r.room.counted = r.room.began_plain = true;
     if (engine_.plain().any()) {
         track_with_features(r, on, read);
     } else {
-        r.route.attempt.reset({.route = key_route::slot, .slot = r.facts().slot, .repeatable = r.facts().repeatable});
+        r.route.attempt.reset({.route = key_route::slot,
+                               .slot = r.facts().slot,
+                               .repeatable = r.facts().repeatable,
+                               .has_script = r.facts().how == handling::script});
         r.route.attempt.was_sent_to(on.node());
     }
     r.wire.on = &on;
@@ -112,7 +122,7 @@ void request_recovery::rejected(request& r, std::string_view text) noexcept try 
     if (r.order.caller != nullptr && s.act != routing::action::finish && !follows_ask && r.route.attempt.is_ordered()) {
         engine_.order().refused(r);
     }
-    r.route.last_error = by_its_parts ? error_of_refused_part(r, text) : routing::read_error_to(r.bytes(), text);
+    r.route.last_error = by_its_parts ? error_of_refused_part(r, text) : error_of_whole(r, text);
     if (from != routing::no_node) ++engine_.tally(from).errors;
     if (from != routing::no_node && r.is_from_user()) engine_.gate().rejected(r, from, said.kind, s);
     go_on_after(r, said, from, s);
@@ -299,7 +309,7 @@ void request_recovery::lost(std::span<const casualty> all, const connection_end&
                         .cut_off = c.begun && how.by_server,
                         .served = how.served,
                         .no_way = how.why == errc::cannot_connect,
-                        .bytes = c.who->wire_size()};
+                        .bytes = c.who->sent_size()};
         if (c.sent && avoids_repeats(c)) {
             l.repeatable = decided->may_repeat;
             l.on_its_way = !how.by_server && decided->again != routing::second_run::reads &&
