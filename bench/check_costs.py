@@ -33,16 +33,20 @@ LARGE = ("large_get64k", *(f"valkeyxx+buffer:large_{name}"
 # Situations of run_large.py with two numbers of shards. Only their instructions are counted.
 WITH_SHARDS = {f"{situation}_{shards}_shards": (situation, shards)
                for situation in ("confirmed_set", "pipeline") for shards in (10, 100)}
+EVERYDAY = (*(f"{client}everyday_{name}" for client in ("", "valkeyxx+callbacks:")
+              for name in ("get", "script", "long_script", "set", "publish", "hmget", "hgetall")),
+            "valkeyxx+callbacks:everyday_transaction")
 SCENARIOS = ("get16", "cached16", "pipe1000", "casync1024", "casync1024_within", "hgetall4", "hash8_struct",
              "valkeyxx+interval:cached16", "cached_async64", "valkeyxx+awaitable:casync1024", "valkeyxx+cache:get16",
              "valkeyxx+tracing:get16", "valkeyxx+once:get16", "valkeyxx+replicas:replica_set16",
              "valkeyxx+replicas:replica_get16", "cmget100", "tls_get16", "tls_reconnect", "service",
              "valkeyxx+confirmed:incr32", "moved_of_1k", "moved_of_100k", "casync1024_deadlines",
-             "casync1024_cancellable", "valkeyxx+once+confirmed:incr32_single", *LARGE, *WITH_SHARDS)
+             "casync1024_cancellable", "valkeyxx+once+confirmed:incr32_single", *EVERYDAY, *LARGE, *WITH_SHARDS)
 # Recorded, but not compared: they depend on how many replies arrive together, or on how soon.
 UNSTEADY = (("service", "instructions"), ("service", "system_calls"), ("tls_reconnect", "system_calls"),
             ("tls_reconnect", "instructions"), ("tls_reconnect", "allocations"),
             ("cached_async64", "system_calls"), ("valkeyxx+interval:cached16", "system_calls"),
+            *((scenario, "system_calls") for scenario in EVERYDAY),
             *((scenario, name) for scenario in LARGE for name in ("instructions", "system_calls")),
             *((scenario, "allocations") for scenario in LARGE if not scenario.endswith("64k")))
 
@@ -51,7 +55,9 @@ LEAST = {"instructions": 5.0, "allocations": 0.02, "system_calls": 0.02}  # grow
 # The same for costs of which a part is paid for each read or write. How many commands share one differs between
 # machines. OpenSSL allocates for each record.
 LEAST_OF = {("service", "allocations"): 1.5, ("valkeyxx+confirmed:incr32", "system_calls"): 0.2,
-            ("valkeyxx+once+confirmed:incr32_single", "system_calls"): 0.2}
+            ("valkeyxx+once+confirmed:incr32_single", "system_calls"): 0.2,
+            **{(scenario, "instructions"): 150 for scenario in EVERYDAY},
+            **{(scenario, "allocations"): 0.1 for scenario in EVERYDAY}}
 ATTEMPTS = 3  # replies that come in more pieces cost more, so the cheapest run counts
 SKIPPED = 77
 
