@@ -103,8 +103,9 @@ def with_switch_for_lua() -> dict[str, str]:
     """Lua runs in the server. So its text has both forms, and the constructor of `script` keeps one of them."""
     file = "src/commands/script.cpp"
     try:
-        return {file: replaced_once((ROOT / file).read_text(), "text_{std::move(text)}",
-                                    "text_{::valkeyxx::testing::chosen_lua(std::move(text))}", file)}
+        return {file: replaced_once((ROOT / file).read_text(), "script::script(std::string text) {",
+                                    "script::script(std::string text) {\n"
+                                    "    text = ::valkeyxx::testing::chosen_lua(std::move(text));", file)}
     except (OSError, ValueError) as problem:
         sys.exit(f"{problem}\n\nAdapt with_switch_for_lua() in scripts/test/mutate.py to the code.")
 

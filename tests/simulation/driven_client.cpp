@@ -87,16 +87,21 @@ class driven_client::command_call final : public call, private detail::receiver 
 
     void start(time_point usual) override {
         clients::engine& e = engine();
-        if (!clients::async_request::suits(command_, *this)) {
+        const bool is_staged = first() % 2 == 0 && e.turns().staged().open();  // as if a callback had started it
+        const bool is_staged_script =
+            is_staged && clients::plain_writer::is_usual_script(detail::command_view::of(command_));
+        if (!clients::async_request::suits(command_, *this) && !is_staged_script) {
+            if (is_staged) e.turns().staged().close();
             request_ = new (storage_.bytes) clients::async_request{e, *this};
             request_->set_command(command_.bytes(), command_.facts());
             request_->set_deadline(usual);
-            if (e.preparer().adopt(*request_, command_.options())) e.submit(*request_);
+            if (e.preparer().adopt(*request_, command_)) e.submit(*request_);
             return;
         }
         request_ = &clients::async_request::make_plain(e, command_, *this, storage_);
         request_->start_clock(command_.options());
-        if (first() % 2 == 0 && e.turns().staged().open()) {  // as if a callback had started it
+        request_->set_memory(command_.memory());
+        if (is_staged) {
             e.turns().staged().add(*request_);
             e.turns().start_staged();
             e.turns().staged().close();

@@ -28,7 +28,7 @@ class member::call final : private detail::receiver {
         auto& tracked = *new (storage_.bytes) clients::async_request{e, *this};
         tracked.set_command(command_.bytes(), command_.facts());
         tracked.set_deadline(usual);
-        if (e.preparer().adopt(tracked, command_.options())) e.submit(tracked);
+        if (e.preparer().adopt(tracked, command_)) e.submit(tracked);
     }
 
   private:
