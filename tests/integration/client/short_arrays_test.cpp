@@ -17,8 +17,7 @@
 namespace valkeyxx::testing::short_arrays_test {
 namespace {
 
-class short_arrays : public ::testing::TestWithParam<int> {
-  protected:
+struct short_arrays : ::testing::TestWithParam<int> {
     // Scalars, and arrays with 0 to 12 elements: texts of many lengths, nulls, integers, errors and arrays.
     short_arrays() {
         server.wait();

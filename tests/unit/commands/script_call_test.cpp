@@ -8,6 +8,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "support/thrown.hpp"
@@ -62,6 +63,16 @@ TEST(script_call, is_routed_like_the_same_words_in_a_raw_command) {
     expect_same(commands::eval("", {}, {"a"}), raw("EVAL", "", 0, "a"));
     expect_same(commands::evalsha_ro("", {"k"}, {"a"}), raw("EVALSHA_RO", "", 1, "k", "a"));
     expect_same(commands::fcall("f", {"a", "b"}), raw("FCALL", "f", 2, "a", "b"));
+}
+
+TEST(encoded_command, takes_a_list_of_keys_or_their_places) {
+    const std::array<std::string_view, 2> args{"a", "b"};
+    const encoded_command without = {command_id::mget, args, {}};
+    const encoded_command by_place = {command_id::mget, args, encoded_command::keys::first};
+    const encoded_command by_list = {command_id::mget, args, std::span{args}.last(1)};
+    EXPECT_EQ(without.facts().route, key_route::any);
+    EXPECT_EQ(by_place.facts().slot, key_slot("a"));
+    EXPECT_EQ(by_list.facts().slot, key_slot("b"));
 }
 
 // The address sanitizer sees whether each of these frees the text exactly once.

@@ -22,14 +22,14 @@ TEST(result_writer, copies_aggregates_and_their_elements_from_anywhere_in_a_repl
     std::string wire = "*" + std::to_string(elements.size()) + "\r\n";
     for (const std::string& one : elements) wire += one;
     pipeline_result stored;
-    {
-        const std::string bytes = wire;  // gone before the copies are read
-        resp::decoder decoder;
-        ASSERT_EQ(decoder.parse(bytes), resp::decoder::status::ready);
-        detail::result_writer out{stored, elements.size() + 1};
-        out.store(elements.size(), decoder.reply());
-        for (std::size_t i = elements.size(); i-- != 0;) out.store(i, decoder.reply()[i]);
-    }
+    std::string bytes = wire;
+    resp::decoder decoder;
+    ASSERT_EQ(decoder.parse(bytes), resp::decoder::status::ready);
+    detail::result_writer out{stored, elements.size() + 1};
+    out.store(elements.size(), decoder.reply());
+    for (std::size_t i = elements.size(); i-- != 0;) out.store(i, decoder.reply()[i]);
+    bytes.assign(bytes.size(), '?');
+
     for (std::size_t i = 0; i < elements.size(); ++i)
         EXPECT_EQ(value{stored.reply(i)}, testing::reply_from(elements[i])) << elements[i];
     EXPECT_EQ(value{stored.reply(elements.size())}, testing::reply_from(wire));
