@@ -1,4 +1,4 @@
-// The commands of the scenarios `everyday_*`, and their right replies. All clients build each command anew.
+// The commands of the scenarios `everyday_*`, and their expected replies.
 #pragma once
 
 #include <algorithm>
