@@ -15,7 +15,7 @@ import sys
 
 EXTENSIONS = "hpp|cpp|py|sh|md|inc|cmake|txt"
 # Where a path may start from, besides the root and the document's own folder: as an #include does.
-PATH_ROOTS = ("src", "include", "include/valkeyxx", "components/testing/include")
+PATH_ROOTS = ("src", "include", "include/valkeyxx", "components/testing/include", "components/opentelemetry/include")
 NOT_OURS = {"build", ".git"}  # top-level folders whose content is not the project's
 
 CHECKED_BLOCKS = {"sh", "text"}  # other languages are samples, which name files of their reader's
