@@ -1,5 +1,6 @@
 // In no period does a confirmed rate limiter allow more than its bound.
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <thread>
@@ -27,15 +28,20 @@ rate_limiter_options options_of(const worker& self) {
     return {.limit = per_second, .burst = burst, .confirmed_by = self.replicas};
 }
 
+// The bound holds by the clock of the servers. The steady clock would not show that it was set.
+std::int64_t server_time_us() {
+    return std::chrono::system_clock::now().time_since_epoch() / 1us;
+}
+
 struct call {
     rate_request request{.cost = 1 + random_below(3)};
-    std::int64_t began = now_us();
+    std::int64_t began = server_time_us();
     std::int64_t number = began / 500'000 - random_below(12);
     std::string subject = std::to_string(number);
 
     void ended(worker& self, const rate_decision& decision) const {
         const char* const refusal = decision.outage ? "down" : "refused";
-        self.log.record(decision ? "allowed" : refusal, {began, now_us(), request.cost, number});
+        self.log.record(decision ? "allowed" : refusal, {began, server_time_us(), request.cost, number});
     }
 };
 
@@ -59,8 +65,15 @@ boost::asio::awaitable<void> coroutine(worker& self, async_client& servers) {
 }
 
 struct grant {
-    std::int64_t began, ended, cost;
+    std::int64_t began, ended, cost;  // the times in microseconds since the start of the first allowed call
 };
+
+std::string text_of(const std::vector<grant>& grants) {
+    std::string text;
+    for (const grant& g : grants)
+        text += "\n  " + std::to_string(g.cost) + " from " + std::to_string(g.began) + " to " + std::to_string(g.ended);
+    return text;
+}
 
 // For each period from the start of one call to the end of another, counts the calls that lie within it.
 void check_subject(std::vector<grant> grants) {
@@ -73,7 +86,7 @@ void check_subject(std::vector<grant> grants) {
             const std::int64_t length = last.ended - first.began;
             if ((tokens - burst) * 1'000'000 > per_second * length) {
                 throw std::runtime_error{std::to_string(tokens) + " tokens were allowed in " + std::to_string(length) +
-                                         " us"};
+                                         " us; the subject has got:" + text_of(grants)};
             }
         }
     }
@@ -81,9 +94,11 @@ void check_subject(std::vector<grant> grants) {
 
 std::string check(const history& all) {
     std::map<std::int64_t, std::vector<grant>> subjects;
+    std::int64_t start = 0;
     for (const event& e : all) {
-        if (e.what == "allowed")
-            subjects[e.numbers.at(3)].push_back({e.numbers.at(0), e.numbers.at(1), e.numbers.at(2)});
+        if (e.what != "allowed") continue;
+        if (start == 0) start = e.numbers.at(0);
+        subjects[e.numbers.at(3)].push_back({e.numbers.at(0) - start, e.numbers.at(1) - start, e.numbers.at(2)});
     }
     for (const auto& [number, grants] : subjects) check_subject(grants);
     const auto refused = std::ranges::count(all, "refused", &event::what);
