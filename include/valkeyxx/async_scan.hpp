@@ -236,7 +236,7 @@ class async_member_scan : public async_item_scan<Item> {
                                                                                   member_scan_options options = {}) {
     return {c, {command_id::hscan, key, options}};
 }
-/// Scans the fields of a hash without their values. Since Valkey 8.0.
+/// Scans the fields of a hash without their values. Servers before Valkey 8.0 send them, and the client drops them.
 [[nodiscard]] inline async_member_scan<std::string> hscan_fields(async_client& c, std::string_view key,
                                                                  member_scan_options options = {}) {
     return {c, {command_id::hscan, key, options, true}};

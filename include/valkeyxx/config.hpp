@@ -33,11 +33,11 @@ enum class repeat_policy : std::uint8_t {
     /// the client repeats it only if that is safe, as for GET and most SET (see docs/reference/guarantees.md). Other
     /// commands fail with `connection_lost`, and `may_have_run()` is true.
     at_most_once,
-    /// the client always repeats it, so a counter may count twice.
+    /// the client repeats it even if that is not safe, so a counter may count twice. Sessions are not repeated.
     at_least_once,
     /// the client repeats it until it has a reply, and the server runs it only once. SET and similar writes get this
-    /// protection only if they are confirmed. Commands that cannot get it, such as those that block, run at most once.
-    /// See docs/reference/exactly-once.md.
+    /// protection only if they are confirmed or have `exactly_once()`. Commands that cannot get it, such as those that
+    /// block, are treated as with `at_most_once`. See docs/reference/exactly-once.md.
     exactly_once,
 };
 
@@ -59,14 +59,14 @@ enum class push_connection : std::uint8_t {
 
 /// What happens to a command that exceeds the limits on unfinished commands.
 enum class full_policy : std::uint8_t {
-    fail,  ///< it fails at once with `queue_full`
-    wait,  ///< it waits until there is room, in the order of the calls and until its deadline
+    fail,  ///< the command fails at once with `queue_full`
+    wait,  ///< the command waits until there is room, in the order of the calls and until its deadline
 };
 
 /// What happens to a command whose shard is known to be down.
 enum class down_policy : std::uint8_t {
-    wait,  ///< it waits until the shard is back or has another primary, or until its deadline
-    fail,  ///< it fails at once, and has not run
+    wait,  ///< the command waits until the shard is back or has another primary, or until its deadline
+    fail,  ///< the command fails at once and has not run, unless the client sends it to find out if the shard is back
 };
 
 /// Which nodes answer commands that only read. Writes always go to the primary.

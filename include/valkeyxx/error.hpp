@@ -126,7 +126,7 @@ class error {
     /// could not be decoded: executed() is `yes` then.
     [[nodiscard]] bool may_have_run() const noexcept;
 
-    /// For `partly_failed`: the error of each node or slot that failed. Otherwise empty.
+    /// For a command in several parts, as with `partly_failed`: the error of each node or slot that failed.
     [[nodiscard]] std::span<const error> causes() const noexcept;
 
     /// A copy of the error with this context.

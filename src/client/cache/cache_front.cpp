@@ -223,7 +223,8 @@ void cache_front::check_shared_cache(const shard_map& topology) {
 void cache_front::warn_of_own_cache() const noexcept {
     engine_.report().warn(
         "cache_not_shared", errc::invalid_argument,
-        "config::cache.shared is used by clients of other servers, so this client has a cache of its own");
+        "config::cache.shared is used by clients with other servers, another database or another user, so this client "
+        "has a cache of its own");
 }
 
 void cache_front::take_news(const command_facts& about) {
