@@ -23,7 +23,7 @@ struct key_scan_options {
     /// How many nodes are scanned at the same time, at least 1. Each round of steps waits for the slowest node.
     std::size_t parallel = 1;
     /// Return each key only once. The client then keeps the keys of all slots that are being scanned in memory, each
-    /// with about 60 additional bytes. Since Valkey 8.0 these are a few slots of each node that is being scanned;
+    /// with about 60 additional bytes. Since Valkey 8.0 these are some slots of each node that is being scanned;
     /// before that, all keys of these nodes; for a single server, always all keys. Keys that another process returned
     /// before it stored `cursor` may be returned again.
     bool unique = false;

@@ -366,7 +366,7 @@ void metrics::state::write_connections(exposition& out) const {
     write_by_node(out, "valkeyxx_suspicions_total", "How often the node left commands unanswered for too long.",
                   [](const node_tally& t) { return t.suspicions; });
     write_by_node(out, "valkeyxx_authentication_failures_total",
-                  "Times that the node refused the credentials, or there were none.",
+                  "Times that the node refused the credentials, or they could not be renewed.",
                   [](const node_tally& t) { return t.authentication_failures; });
     write_by_node(out, "valkeyxx_unverified_connects_total",
                   "Encrypted connections whose server did not have to prove who it is.",
