@@ -76,6 +76,14 @@ void request_preparer::review_reader() noexcept {
     engine_.tracks_all_for().set(tracking::named_replica, engine_.router().only_reader() != routing::no_node);
 }
 
+// From the first write on, reads follow the configuration, so that the client reads its own writes. A bound on
+// staleness needs the primary, too.
+void request_preparer::review_reader_for(const request& r) {
+    if (!r.own().bounded() && !routing::may_change_keys(r.facts(), r.bytes())) return;
+    engine_.router().read_by_policy();
+    review_reader();
+}
+
 bool request_preparer::prepare(request& r) {
     const bool is_special = !engine_.tracks_all_for().empty() || engine_.plain().any() ||
                             engine_.report().wants_commands() || !r.route.demands.empty() ||
@@ -99,13 +107,7 @@ bool request_preparer::prepare(request& r) {
 bool request_preparer::prepare_special(request& r) {
     if (engine_.report().wants_commands()) engine_.report().started(r);
     if (r.facts().how == handling::moved_from) return engine_.refuse_started(r, detail::moved_from());
-    // From the first write on, reads follow the configuration, so that the client reads its own writes. A bound on
-    // staleness needs the primary, too.
-    if (engine_.router().only_reader() != routing::no_node &&
-        (r.own().bounded() || routing::may_change_keys(r.facts(), r.bytes()))) {
-        engine_.router().read_by_policy();
-        review_reader();
-    }
+    if (engine_.router().only_reader() != routing::no_node) review_reader_for(r);
     if (r.facts().how == handling::without_keys) {
         answer_without_keys(r);
         return false;

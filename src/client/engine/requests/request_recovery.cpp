@@ -141,9 +141,12 @@ void request_recovery::lost_by_proxy(request& r, std::string_view text) {
 // Reads an error reply, and acts on what it says about the server.
 routing::redirect request_recovery::read_refusal(const request& r, std::string_view text, retry_on retries) {
     routing::redirect said = routing::read_error_of(r.facts(), text, retries);
-    // The connection of a session cannot change to reading from a replica.
-    said.of_read = r.facts().info->has(command_flags::readonly) && !r.wants(demand::primary) &&
-                   r.route.session == nullptr && !r.own().bounded();
+    // The connection that a session or a call keeps cannot change to reading from a replica.
+    const bool keeps_connection = r.route.session != nullptr || (r.leases() != nullptr && r.wire.on->held());
+    said.of_read = r.facts().info->has(command_flags::readonly) && !r.wants(demand::primary) && !keeps_connection &&
+                   !r.own().bounded();
+    // It may have started before the first read was refused.
+    if (engine_.router().only_reader() != routing::no_node && r.is_from_user()) engine_.preparer().review_reader_for(r);
     if (engine_.layout() == detail::layout::one_server && routing::is_script_at_replica(r.facts(), text) &&
         !primary_question_.under_way()) {
         primary_question_.ask({.bytes = routing::primary_question(r.bytes()),

@@ -1,0 +1,50 @@
+// A server without a cluster or sentinels that is a replica, or becomes one.
+#include "scenarios/support/scenario.hpp"
+
+namespace valkeyxx::scenarios::single_server_test {
+namespace {
+
+// The name in the URL leads to the first server, until lead_url_to() changes that.
+struct single_server {
+    deployment servers{one_server_with_replica};
+    server& former = servers.primary();
+    server& successor = servers.replica();
+
+    [[nodiscard]] config settings(const std::string& options = {}) {
+        lead_url_to(former);
+        config c = servers.settings(options);
+        c.seeds.front().host = "store.sim";
+        return c;
+    }
+    void lead_url_to(const server& one) { servers.world().net.name("store.sim", {one.node().at.on_network()}); }
+    // The servers know each other by addresses that the client cannot reach.
+    void hide_addresses() { servers.world().settings.remapped = true; }
+    void fail_over() {
+        successor.take_over();
+        pass(500ms);
+    }
+};
+
+SCENARIO_FOR(single_server, that_is_a_replica_sends_a_first_pipeline_apart_on, bool writes, false, true) {
+    fail_over();
+    client c{settings()};
+    pipeline all;
+    all.add(get("a").apart());
+    if (writes) all.add(incr("b").apart());
+    EXPECT_FALSE(c.execute(all).failed(0));
+    EXPECT_EQ(former.count_of("GET"), 1);
+}
+
+SCENARIO(single_server, that_is_a_replica_answers_no_read_after_a_write_of_the_first_pipeline) {
+    fail_over();
+    former.stall_replication();
+    client c{settings()};
+    pipeline all;
+    all.add(get("a"));
+    all.add(set("b", "1"));
+    EXPECT_FALSE(c.execute(all).failed(1));
+    EXPECT_EQ(c.execute(get("b")), "1");
+}
+
+}  // namespace
+}  // namespace valkeyxx::scenarios::single_server_test
