@@ -258,6 +258,12 @@ void router::redirected(node_id to) {
     promote(0, to);
 }
 
+void router::replace_primary(node_id by) {
+    const node_id reader = only_reader_;
+    redirected(by);
+    if (reader != no_node && reader != by) named_replica_ = only_reader_ = reader;
+}
+
 void router::describe(node_id node, const node_info& info) {
     const std::string former = std::exchange(nodes_[node].cluster_id, info.id);
     if (!info.id.empty() && former != info.id) reassigned_.push_back(node);

@@ -79,6 +79,8 @@ class router {
     void moved(std::uint16_t slot, node_id to);
     /// For a single shard: its primary reports that `to` has replaced it.
     void redirected(node_id to);
+    /// The same if no command has led there, so that only_reader() stays, unless it is that primary.
+    void replace_primary(node_id by);
     /// For a single shard: a former primary is no replica of it any more.
     void forget_replica(node_id node) noexcept;
     /// The single server in the configuration was a replica from the start. It answers all reads until the first write,

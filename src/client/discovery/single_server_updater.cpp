@@ -25,8 +25,12 @@ bool single_server_updater::is_from_redirect(routing::node_id node) const noexce
 // If the URL has led to a replica from the start, the user is taken to mean it.
 bool single_server_updater::stays_at(routing::node_id node) const noexcept {
     const routing::router& router = engine_.router();
-    return engine_.closed() || node != router.primary(0) || router.only_reader() != routing::no_node ||
-           (began_at_replica_ && !is_from_redirect(node));
+    return engine_.closed() || node != router.primary(0) || (began_at_replica_ && !is_from_redirect(node));
+}
+
+// Then only a server that says it is a primary takes the place of another: the client must not lose its replica.
+bool single_server_updater::reads_where_named() const noexcept {
+    return engine_.router().only_reader() != routing::no_node;
 }
 
 io::clock::duration single_server_updater::patience() const noexcept {
@@ -43,7 +47,7 @@ void single_server_updater::stop() noexcept {
 // The one before may be the primary again, or name another.
 void single_server_updater::unreachable(routing::node_id node) {
     const routing::router& router = engine_.router();
-    if (router.only_reader() != routing::no_node || node != router.primary(0)) return;
+    if (reads_where_named() || node != router.primary(0)) return;
     // A replica that is taken for the primary may answer reads with old data. Only the seed is tried again.
     const routing::node_id seed = 0;
     const routing::node_id last = question_ && unreachable_ == node ? question_->node() : node;
@@ -82,7 +86,7 @@ void single_server_updater::disconnected(routing::node_id node) {
 void single_server_updater::relies_on(routing::node_id node, topology::reliance how) {
     const auto now = io::clock::now();
     if (!pace_) pace_.emplace(now);
-    if (stays_at(node)) return;
+    if (stays_at(node) || reads_where_named()) return;
     if (how == topology::reliance::publishing && std::exchange(demoted_, routing::no_node) == node) {
         // Not before this call: a synchronous client would not hear the answer before its next one.
         const io::clock::duration limit = engine_.has_waiters() ? patience() : engine_.settings().suspect_after;
@@ -116,6 +120,7 @@ void single_server_updater::check(routing::node_id node, topology::reliance how)
 bool single_server_updater::ask_url(routing::node_id doubted, reason why) {
     const auto now = io::clock::now();
     const bool is_at_work = (search_ && !search_->idle()) || (named_ && !named_->idle()) || is_over_;
+    if (reads_where_named() && why != reason::disconnected) return false;
     if (stays_at(doubted) || is_at_work || (search_ && !topology::has_expired(searched_at_, now))) return false;
     searched_at_ = now;
     doubted_ = doubted;
@@ -153,9 +158,11 @@ void single_server_updater::found(const internal_query& by, const result<reply_v
     if (&by != &*search_ || why_ == reason::listening) return;
     const routing::node_id named = role ? engine_.router().named(role->follows, by.node()) : routing::no_node;
     if (named == doubted_ || named == by.node()) return;
-    if (why_ == reason::disconnected) better_ = by.node();  // unless there is a better one, its REDIRECT leads on
-    wants_redirect_ = named == routing::no_node;
-    if (!wants_redirect_) ask(named_, named);
+    if (!reads_where_named()) {
+        if (why_ == reason::disconnected) better_ = by.node();  // unless there is a better one, its REDIRECT leads on
+        wants_redirect_ = named == routing::no_node;
+    }
+    if (named != routing::no_node) ask(named_, named);
 }
 
 void single_server_updater::on_due(io::time_point now) {
@@ -177,7 +184,8 @@ void single_server_updater::move_to(routing::node_id primary) {
     engine_.report().tell(
         &observer::happened,
         {.name = "wrong_node", .level = log_level::warning, .node = &router.at(doubted_), .why = &why});
-    router.redirected(primary);
+    router.replace_primary(primary);
+    engine_.preparer().review_reader();
     demoted_ = routing::no_node;
     forget_if_unusable(doubted_);
     // Older connections to an address may lead to the former primary.

@@ -38,6 +38,7 @@ class single_server_updater final : public topology_updater, private role_probe:
 
     [[nodiscard]] bool is_from_redirect(routing::node_id node) const noexcept;
     [[nodiscard]] bool stays_at(routing::node_id node) const noexcept;
+    [[nodiscard]] bool reads_where_named() const noexcept;
     [[nodiscard]] io::clock::duration patience() const noexcept;
     void role_told(role_probe& by, const std::optional<topology::role_facts>& role) override;
     void role_not_told(role_probe& /*by*/) override {}

@@ -46,5 +46,20 @@ SCENARIO(single_server, that_is_a_replica_answers_no_read_after_a_write_of_the_f
     EXPECT_EQ(c.execute(get("b")), "1");
 }
 
+SCENARIO_FOR(single_server, that_is_a_replica_with_an_unusable_primary_is_left_when_the_url_changes, client_kind kind,
+             synchronous, asynchronous) {
+    hide_addresses();
+    fail_over();
+    either_client c{kind, settings()};
+    call(c, get("a")).value();
+    const auto ping_primaries = [&c] {
+        return c.visit([](auto& any) { return ending_of(call(any, raw("PING"), on_all_primaries())); });
+    };
+    EXPECT_NE(ping_primaries(), "ok");
+    EXPECT_EQ(ending_of(call(c, get("a"))), "ok") << "the replica still answers reads";
+    lead_url_to(successor);
+    EXPECT_EQ(ping_primaries(), "ok");
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::single_server_test
