@@ -259,8 +259,10 @@ class connection final : public std::enable_shared_from_this<connection>,
             queue_.park(parked_by::renewal);
         }
     }
-    /// The same if its address is known to lead to another server now, or if no messages reach this one. Called when
-    /// no reply is on the stack. Requires ready().
+    /// Whether it is closed after its last reply, because of renew().
+    [[nodiscard]] bool awaits_renewal() const noexcept { return queue_.is_parked(parked_by::renewal); }
+    /// The same as renew() if its address is known to lead to another server now, or if no messages reach this one.
+    /// Called when no reply is on the stack. Requires ready().
     void leave_server(const error& why);
     /// The session may go on, but must close the connection with end_for_renewal() when it leaves it.
     [[nodiscard]] bool spent() const noexcept { return spent_ || handshake_.may_get_more(); }

@@ -64,10 +64,12 @@ void subscription_link::open() {
     if (!connection_) attach();
     state_ = state::opening;
     silent_ = is_at_wrong_server_ = false;
-    if (connection_->ready()) {
-        on_ready(connection_->protocol());
-    } else {
+    if (!connection_->ready()) {
         connection_->open();
+    } else if (connection_->awaits_renewal()) {
+        is_at_wrong_server_ = true;  // on_lost() follows, and the next attempt gets a new connection
+    } else {
+        on_ready(connection_->protocol());
     }
 }
 

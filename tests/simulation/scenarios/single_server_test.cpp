@@ -61,5 +61,23 @@ SCENARIO_FOR(single_server, that_is_a_replica_with_an_unusable_primary_is_left_w
     EXPECT_EQ(ping_primaries(), "ok");
 }
 
+// While the address in the REDIRECT is of no use, the client keeps asking the former primary for its role.
+SCENARIO(single_server, gets_no_subscription_on_a_connection_that_is_about_to_be_replaced) {
+    hide_addresses();
+    former.set_round_trip(200ms);
+    async_client c{settings("pushes=shared")};
+    async_subscriber feed = c.subscriber();
+    feed.subscribe("news");
+    pass(2s);
+    fail_over();
+    const auto write = start(c, set("k", "1").within(20s));
+    pass(3s);
+    former.forget_commands();
+    lead_url_to(successor);
+    write.get().value();
+    pass_until("the move", [this] { return successor.count_of("SUBSCRIBE") != 0; });
+    EXPECT_EQ(former.count_of("SUBSCRIBE"), 0);
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::single_server_test
