@@ -109,11 +109,24 @@ void write_tracker::assume_writes(const connection& shared) noexcept {
 
 void write_tracker::slots_left(routing::node_id node, const connection* shared) {
     ledger_.reserve(engine_.router().known_nodes());
-    if (shared != nullptr) {
-        assume_writes(*shared);
-        if (shared->backlog() != 0) ledger_.may_write(node);
+    if (shared != nullptr) assume_writes(*shared);
+    if (shared != nullptr && shared->backlog() != 0) {
+        if (engine_.tracks_all_for().has(tracking::wait)) {
+            ledger_.owes_replies(node);
+        } else {
+            ledger_.may_write(node);
+        }
     }
     ledger_.is_not_owner(node);
+}
+
+// The commands that the node has answered since its slots left were redirected, or written() knows them.
+void write_tracker::assume_unanswered_writes(connection& shared) {
+    if (!ledger_.take_owed_replies(shared.node())) return;
+    shared.for_each_request([&](const request& r) {
+        if (routing::is_replicated(r.facts())) ledger_.may_write(shared.node());
+    });
+    ledger_.is_not_owner(shared.node());
 }
 
 void write_tracker::ended(const connection& shared) noexcept {
@@ -123,10 +136,14 @@ void write_tracker::ended(const connection& shared) noexcept {
 
 std::vector<routing::node_id> write_tracker::begin_wait(std::span<const std::shared_ptr<connection>> shared) {
     ledger_.reserve(engine_.router().known_nodes());
-    if (engine_.tracks_all_for().has(tracking::wait)) return ledger_.former_owners();
+    const bool is_first = !engine_.tracks_all_for().has(tracking::wait);
     for (const auto& c : shared) {
-        if (c && !c->reading() && ((c->has_carried_commands() && c->has_carried_writes()) || c->backlog() != 0))
+        if (!c || c->reading()) continue;
+        if (!is_first) {
+            assume_unanswered_writes(*c);
+        } else if ((c->has_carried_commands() && c->has_carried_writes()) || c->backlog() != 0) {
             ledger_.may_write(c->node());
+        }
     }
     engine_.tracks_all_for().add(tracking::wait);
     return ledger_.former_owners();

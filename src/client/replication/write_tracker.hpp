@@ -76,6 +76,7 @@ class write_tracker {
     void forget_carriers_before(const request& r, routing::node_id node) noexcept;
     void forget_ended_carriers(routing::node_id node) noexcept;
     void assume_writes(const connection& shared) noexcept;
+    void assume_unanswered_writes(connection& shared);
 
     engine& engine_;
     routing::wait_ledger ledger_;

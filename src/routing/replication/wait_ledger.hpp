@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "routing/node_id.hpp"
@@ -56,6 +57,12 @@ class wait_ledger {
     [[nodiscard]] bool has_writes_apart() const noexcept { return nodes_apart_ != 0; }
     /// The node has writes for slots that another node serves. Has no effect while it has none.
     void is_not_owner(node_id node) noexcept { nodes_[node].not_owner = nodes_[node].has_writes(); }
+    /// The node has lost slots while its shared connection had commands without a reply.
+    void owes_replies(node_id node) noexcept { nodes_[node].owes_replies = true; }
+    /// Whether that has happened since the last call.
+    [[nodiscard]] bool take_owed_replies(node_id node) noexcept {
+        return std::exchange(nodes_[node].owes_replies, false);
+    }
     /// The shared connection to the node has ended.
     void connection_ended(node_id node) noexcept;
     /// A write has run, or may have run, on a connection to the node that has ended.
@@ -83,6 +90,7 @@ class wait_ledger {
         writes apart = writes::none;
         bool apart_ended = false;
         bool not_owner = false;
+        bool owes_replies = false;
         ticket retried_at = 0;
         std::uint64_t apart_until = 0;  // commands up to this number may have run before those writes
 
