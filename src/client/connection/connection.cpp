@@ -578,7 +578,7 @@ void connection::fail(const error& why, ended_by whom) noexcept {
                              .was_ready = ready()};
     if (state_ == state::ready) liveness_.ask_first_next_time(how.by_server && !mux_.empty());
     const bool has_only_asked = how.by_server && blame_question(now);
-    casualties all{mux_.size() + queue_.places()};
+    casualties all{mux_.size() + queue_.count()};
     while (!mux_.empty()) {
         const auto entry = mux_.match();
         const bool is_request = takes_room(entry.kind()) || entry.kind() == protocol::entry_kind::question;

@@ -79,6 +79,23 @@ SCENARIO(silence, ends_the_state_down_with_the_reply) {
     }
 }
 
+SCENARIO(silence, does_not_fill_a_shard_with_calls_that_have_timed_out_unsent) {
+    async_client c{servers.settings("max_in_flight_per_shard=8")};
+    call(c, get("k")).value();
+    node.stop();
+    const auto patient = start(c, incr("n").within(1min));
+    EXPECT_EQ(ending_of(call(c, get("k"))), "timed_out, may have run");
+    const auto queued = start(c, incr("n").within(1min));
+    std::vector<pending_text> overlapping;
+    for (int i = 0; i < 200; ++i, pass(6ms)) overlapping.push_back(start(c, get("k").within(10ms)));
+    const auto last = start(c, incr("n"));
+    for (const auto& each : overlapping) ASSERT_EQ(ending_of(each.get()), "timed_out, not run");
+    node.resume();
+    EXPECT_EQ(patient.get().value(), 1);
+    EXPECT_EQ(queued.get().value(), 2);
+    EXPECT_EQ(last.get().value(), 3);
+}
+
 SCENARIO(silence, of_a_dead_connection_is_found_although_the_pool_is_dead_and_full) {
     async_client c{servers.settings("max_exclusive_connections=4")};
     call(c, set("k", "v")).value();

@@ -14,19 +14,25 @@ std::size_t request_queue::bytes() const noexcept {
     return sum;
 }
 
+void request_queue::close_gaps() noexcept {
+    std::erase(requests_, nullptr);
+    for (std::size_t i = 0; i < requests_.size(); ++i) requests_[i]->position = i;
+}
+
 void request_queue::add(request& r) {
+    if (requests_.size() > 2 * count()) close_gaps();
     requests_.push_back(&r);
     r.position = requests_.size() - 1;
     r.move_to(request::place::queued);
-    if (!r.is_from_user()) ++questions_;
+    ++(r.is_from_user() ? backlog_ : questions_);
 }
 
 void request_queue::remove(const request& r) noexcept {
     assert(r.position < requests_.size() && requests_[r.position] == &r);
     requests_[r.position] = nullptr;
-    if (!r.is_from_user()) --questions_;
+    --(r.is_from_user() ? backlog_ : questions_);
     while (!requests_.empty() && requests_.back() == nullptr) requests_.pop_back();
-    assert(questions_ <= requests_.size());
+    assert(count() <= requests_.size());
 }
 
 // A request that returns after a refusal goes before those that were submitted after it, but not before the client's
@@ -34,7 +40,7 @@ void request_queue::remove(const request& r) noexcept {
 // in any order.
 std::vector<request*> request_queue::take_all() noexcept {
     auto all = std::exchange(requests_, {});
-    questions_ = 0;
+    backlog_ = questions_ = 0;
     std::erase(all, nullptr);
     for (auto from = all.begin(); from != all.end();) {
         const auto to = std::find_if(from, all.end(), [](const request* r) { return !r->is_from_user(); });

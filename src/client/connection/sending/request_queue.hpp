@@ -26,14 +26,10 @@ enum class parked_by : std::uint8_t {
 class request_queue {
   public:
     [[nodiscard]] bool empty() const noexcept { return requests_.empty(); }
-    /// Includes the places of requests that were removed from the middle.
-    [[nodiscard]] std::size_t places() const noexcept { return requests_.size(); }
+    /// The number of requests.
+    [[nodiscard]] std::size_t count() const noexcept { return backlog_ + questions_; }
     /// The same without the client's own commands.
-    [[nodiscard]] std::size_t backlog() const noexcept { return requests_.size() - questions_; }
-    /// The number of requests. Counts them.
-    [[nodiscard]] std::size_t count() const noexcept {
-        return requests_.size() - static_cast<std::size_t>(std::count(requests_.begin(), requests_.end(), nullptr));
-    }
+    [[nodiscard]] std::size_t backlog() const noexcept { return backlog_; }
     /// The size of all requests. Adds it up.
     [[nodiscard]] std::size_t bytes() const noexcept;
 
@@ -69,9 +65,11 @@ class request_queue {
 
   private:
     static constexpr std::uint8_t bit(parked_by reason) noexcept { return static_cast<std::uint8_t>(reason); }
+    void close_gaps() noexcept;
 
     std::vector<request*> requests_;  // null: given up; the last one is not null
-    std::size_t questions_ = 0;       // how many of them are the client's own commands
+    std::size_t backlog_ = 0;         // how many of them are users' commands
+    std::size_t questions_ = 0;       // and how many are the client's own
     std::uint8_t parked_ = 0;
 };
 
