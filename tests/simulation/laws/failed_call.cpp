@@ -36,7 +36,7 @@ failed_call::failed_call(const stage& of, const call_record& r)
       began{r.started},
       ended{*r.done} {
     for (const sighting& at : r.seen) {
-        if (!at.foreign && !at.refusal.empty()) nodes |= set_of(at.by->index());
+        if (!at.foreign && !at.refusal.empty()) nodes |= set_of(at.by->index()) | at.sent_to;
     }
     for (call_number n = r.batch; run.calls.knows(n) && run.calls.of(n).started <= r.started; ++n) {
         const call_record& other = run.calls.of(n);

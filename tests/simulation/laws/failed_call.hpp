@@ -22,7 +22,7 @@ struct failed_call {
     time_point ended;
     time_point informed = scheduler::start;  ///< when the client last reached the owner of its key
     int confirmations = 0;
-    /// Those that it may need, and those that have refused it.
+    /// Those that it may need, those that have refused it, and those to which they have redirected it.
     node_set nodes = 0;
     /// Those that had its key before it started. The client may not know that they have lost it.
     node_set former_nodes = 0;

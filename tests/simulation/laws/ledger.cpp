@@ -6,6 +6,7 @@
 #include <charconv>
 #include <utility>
 
+#include "servers/cluster_words.hpp"
 #include "servers/server_commands.hpp"
 
 namespace valkeyxx::simulation::laws {
@@ -63,6 +64,12 @@ node_set shard_with(const world& w, std::size_t key) {
 
 int followers_of(const cluster& nodes, int primary) {
     return std::popcount(nodes_where(nodes, [primary](const node& n) { return n.primary == primary && !n.left_out; }));
+}
+
+node_set named_in_redirect(const call& c, std::string_view refusal) {
+    if (!refusal.starts_with("MOVED ") && !refusal.starts_with("ASK ")) return 0;
+    const std::string_view address = refusal.substr(refusal.rfind(' ') + 1);
+    return nodes_where(c.w.nodes, [&](const node& n) { return words::address_of(c.w, c.n, n.index()) == address; });
 }
 
 node_set subscribers_of(const cluster& nodes, const call_record& message) {
@@ -209,6 +216,7 @@ void ledger::answered(const call& c, std::string_view reply) {
             s.replied = s.on->replied() + c.out.size();
         }
         if (reply.starts_with('-')) s.refusal = reply.substr(1, reply.size() - 3);
+        if (!s.foreign) s.sent_to = named_in_redirect(c, s.refusal);
         s.ran = std::find(ran.begin(), ran.end(), n) != ran.end();
         s.ambiguous = r.what == verb::cached_read && all.size() > 1;
         s.had_blocked = c.s.was_blocked && c.s.was_blocked->waits_for == blockage::reason::element;

@@ -75,6 +75,7 @@ struct sighting {
     std::shared_ptr<link> on;
     std::size_t replied = 0;  ///< the bytes of the connection up to the end of the reply
     std::string refusal;
+    node_set sent_to = 0;  ///< the node that a MOVED or ASK names
     bool ran = false;
     bool ambiguous = false;  ///< it is known by its key, and may be that of another call
     bool had_blocked = false;
