@@ -126,7 +126,8 @@ class liveness {
     // --- the silence ---
 
     [[nodiscard]] bool suspected() const noexcept { return silent_since_.has_value(); }
-    /// Requires suspected().
+    /// These two require suspected().
+    [[nodiscard]] time_point silent_since() const noexcept { return *silent_since_; }
     [[nodiscard]] duration silent_for(time_point now) const noexcept { return now - *silent_since_; }
 
     /// A user's command has had no reply in time.

@@ -95,6 +95,10 @@ class connection final : public std::enable_shared_from_this<connection>,
     [[nodiscard]] bool casts_doubt() const noexcept {
         return suspected() && (!has_one_user() || liveness_.last_answer() == liveness_check::answer::none);
     }
+    /// Whether this one is suspected, and nothing is known to have arrived on the other since its silence began.
+    [[nodiscard]] bool is_silent_like(const connection& other) const noexcept {
+        return suspected() && other.liveness_.checked_at() < liveness_.silent_since();
+    }
     /// The number of requests that are queued or in flight, including those that were given up, but without the
     /// client's own commands.
     [[nodiscard]] std::size_t backlog() const noexcept {

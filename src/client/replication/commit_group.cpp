@@ -121,6 +121,10 @@ bool commit_group::is_silent() const noexcept {
     return std::ranges::any_of(links_, [](const auto& link) { return link->on()->suspected(); });
 }
 
+bool commit_group::is_silent_like(const connection& shared) const noexcept {
+    return std::ranges::any_of(links_, [&shared](const auto& link) { return link->on()->is_silent_like(shared); });
+}
+
 auto commit_group::load() const noexcept -> amount {
     amount all{.commands = queued_, .bytes = queued_bytes_, .queued = queued_};
     for (const auto& link : links_) {

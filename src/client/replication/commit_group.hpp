@@ -56,6 +56,7 @@ class commit_group final : public side_channel, private request_holder {
     /// Whether a WAIT has found too few replicas, and is repeated.
     [[nodiscard]] bool is_stalled() const noexcept override;
     [[nodiscard]] bool is_silent() const noexcept override;
+    [[nodiscard]] bool is_silent_like(const connection& shared) const noexcept override;
     [[nodiscard]] amount load() const noexcept override;
     void for_each_unanswered(const std::function<void(const request&)>& use) const override;
     [[nodiscard]] routing::node_id node() const noexcept { return node_; }

@@ -136,6 +136,7 @@ call_record& ledger::add(call_record r) {
 void ledger::finish(call_record& r, std::optional<error> failure) {
     if (r.done) world_.judgement.fail("a command was completed twice: " + describe(r));
     r.done = scheduler::now();
+    r.last_started = static_cast<call_number>(records_.size());
     const call_record& sent = r.what == verb::exec && r.about != 0 ? of(r.about) : r;  // EXEC carries no number
     if (const sighting* const run = sent.last_run(); run != nullptr && !run->foreign)
         r.followers = std::min(r.followers, followers_of(world_.nodes, run->by->index()));

@@ -109,6 +109,7 @@ struct call_record {
     time_point started;
     time_point deadline;
     std::optional<time_point> done;
+    call_number last_started = 0;  ///< the newest call when it ended
     std::optional<error> failure;
     std::string reply;           ///< as text; of a pop, the element
     std::size_t reply_size = 0;  ///< of an array
@@ -116,6 +117,10 @@ struct call_record {
     std::vector<sighting> seen;
 
     [[nodiscard]] bool succeeded() const noexcept { return done && !failure; }
+    /// Also tells the order of events at the same time.
+    [[nodiscard]] bool ended_before(const call_record& other) const noexcept {
+        return done && last_started < other.number;
+    }
     [[nodiscard]] bool reads() const noexcept { return what <= verb::read_many; }
     [[nodiscard]] bool writes() const noexcept { return what >= verb::set && what <= verb::move; }
     [[nodiscard]] bool blocks() const noexcept { return what == verb::pop || what == verb::move; }

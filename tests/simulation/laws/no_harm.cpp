@@ -79,12 +79,24 @@ bool was_for_former_node(const failed_call& f) {
     return false;
 }
 
+// Confirmed writes have their own connection, which may stay silent for longer than the shared one.
+bool is_behind_unanswered_confirmed_write(const failed_call& f) {
+    const auto& all = f.run.calls.all();
+    return f.confirmations != 0 && std::any_of(all.begin(), all.begin() + f.call.number, [&](const call_record& r) {
+               if (r.by != f.call.by || r.primary != f.call.primary || f.run.most_confirmations_for(r) == 0)
+                   return false;
+               const bool is_answered_later = !r.seen.empty() && r.seen.back().reply_arrived() >= f.call.started;
+               return r.started + f.run.settings().suspect_after <= f.ended &&
+                      (!r.ended_before(f.call) || is_answered_later);
+           });
+}
+
 // Whether the client had a reply from the node of the key, and nothing has been wrong with any node since. Each
 // lane keeps its own state of a node, which is that of its shared connection.
 bool has_answered_since_trouble(const failed_call& f) {
     // It needs other nodes or connections, too.
     if (f.call.what == verb::wait || (f.call.is_keyless() && f.run.plan.is_cluster())) return false;
-    if (was_for_former_node(f)) return false;
+    if (was_for_former_node(f) || is_behind_unanswered_confirmed_write(f)) return false;
     const auto& all = f.run.calls.all();
     return std::any_of(all.begin(), all.begin() + f.call.number, [&](const call_record& r) {
         // The client does not ask what kind of command this is, and a node that loads its data runs some.
@@ -93,7 +105,7 @@ bool has_answered_since_trouble(const failed_call& f) {
         const bool by_same_key = r.key == f.call.key && !f.call.is_keyless() && f.call.how < way::session;
         const bool is_same_lane = f.run.settings().lanes == 1 || by_same_key;
         // PUBLISH works while the cluster is down.
-        return r.by == f.call.by && is_same_lane && !r.publishes() && r.succeeded() && *r.done <= f.call.started &&
+        return r.by == f.call.by && is_same_lane && !r.publishes() && r.succeeded() && r.ended_before(f.call) &&
                run != nullptr && run->when <= *r.done && run->by->index() == f.call.primary &&
                f.run.history.during(all_nodes, run->when + 1us, f.ended) == 0 &&
                !needs_own_connection(f.run, r);  // last, since it searches all calls

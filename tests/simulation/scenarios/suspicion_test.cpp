@@ -157,5 +157,26 @@ SCENARIO(suspicion, ends_what_was_in_flight_when_the_node_is_replaced_and_not_at
     EXPECT_EQ(successor.count_of("INCR"), 0);
 }
 
+SCENARIO(suspicion, of_confirmed_writes_fails_no_other_call_while_the_node_answers) {
+    async_cluster c{servers.settings("when_down=fail")};
+    call(c, incr("b").confirmed_by(1)).value();
+    call(c, get("f")).value();
+    servers.primary().pause_writes(2s);
+    const auto paused = start(c, incr("b").confirmed_by(1));
+    for (int i = 0; i < 12; ++i, pass(100ms)) EXPECT_EQ(ending_of(call(c, get("f"))), "ok");
+    EXPECT_EQ(ending_of(call(c, incr("f").confirmed_by(1))), "cannot_connect, not run");
+    EXPECT_EQ(paused.get().value(), 2);
+}
+
+SCENARIO(suspicion, of_confirmed_writes_fails_all_calls_if_the_node_has_not_answered_since) {
+    async_cluster c{servers.settings("when_down=fail")};
+    call(c, incr("b").confirmed_by(1)).value();
+    call(c, get("f")).value();
+    servers.primary().stop();
+    const auto unanswered = start(c, incr("b").confirmed_by(1));
+    pass(1200ms);
+    EXPECT_EQ(ending_of(call(c, get("f"))), "cannot_connect, not run");
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::suspicion_test

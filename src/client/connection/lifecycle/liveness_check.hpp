@@ -65,6 +65,8 @@ class liveness_check {
     void heard_beginning() noexcept { life_.heard_beginning(); }
     bool heard_part(std::size_t bytes) noexcept { return life_.heard_part(bytes); }
     [[nodiscard]] bool suspected() const noexcept { return life_.suspected(); }
+    [[nodiscard]] io::time_point silent_since() const noexcept { return life_.silent_since(); }
+    [[nodiscard]] io::time_point checked_at() const noexcept { return life_.checked_at(); }
     [[nodiscard]] answer last_answer() const noexcept { return life_.last_answer(); }
     void timed_out(io::time_point counts_from) noexcept;
     void answered(answer said) noexcept { life_.answered(said, io::clock::now()); }

@@ -48,6 +48,13 @@ bool node_gate::fails_fast(const routing::node_status& status) const noexcept {
     return engine_.settings().when_down == down_policy::fail && status.is_down();
 }
 
+// The node may pause only writes, or the connection of confirmed writes may recover later than the shared one.
+bool node_gate::passes_silence(const request& r, routing::node_id node) const noexcept {
+    const side_channel* const side = engine_.nodes().side_channel_to(node);
+    return !r.is_confirmed() && side != nullptr && engine_.nodes().answers(node) &&
+           !side->is_silent_like(*engine_.nodes().shared_connection(node));
+}
+
 // --- requests that arrive ---
 
 bool node_gate::keeps(request& r, const routing::step& next) {
@@ -64,7 +71,7 @@ bool node_gate::keeps(request& r, const routing::step& next) {
     if (found == obstacle::unreachable && next.reading) return false;
     if (found != obstacle::limit && has_other_nodes(r)) return false;
     if (found == obstacle::unreachable || found == obstacle::refusal) return is_kept_by_probe(r, next.node, now);
-    if (fails && !status.is_probed()) {  // it is silent
+    if (fails && !status.is_probed() && !passes_silence(r, next.node)) {  // it is silent
         r.route.attempt.not_sent();
         engine_.updater().want(now);
         fail_as_down(r, next.node);

@@ -68,6 +68,7 @@ class node_gate {
     [[nodiscard]] bool may_wait_for(const request& r, routing::node_id node) const noexcept;
     [[nodiscard]] bool has_other_nodes(const request& r) const noexcept;
     [[nodiscard]] bool fails_fast(const routing::node_status& status) const noexcept;
+    [[nodiscard]] bool passes_silence(const request& r, routing::node_id node) const noexcept;
     [[nodiscard]] bool is_kept_by_limit(request& r, routing::node_id node, io::time_point now);
     [[nodiscard]] bool is_kept_by_probe(request& r, routing::node_id node, io::time_point now);
     [[nodiscard]] bool waits_for_topology(request& r, const routing::step& wait);

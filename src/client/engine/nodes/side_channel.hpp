@@ -12,6 +12,7 @@
 
 namespace valkeyxx::clients {
 
+class connection;
 class request;
 
 class side_channel : public reply_source {
@@ -29,6 +30,8 @@ class side_channel : public reply_source {
     [[nodiscard]] virtual bool is_stalled() const noexcept = 0;
     /// Whether one of its connections is suspected.
     [[nodiscard]] virtual bool is_silent() const noexcept = 0;
+    /// The same, but only if the node has not answered on `shared` since that silence began.
+    [[nodiscard]] virtual bool is_silent_like(const connection& shared) const noexcept = 0;
 
     /// Calls `use` with each of its requests that has no reply.
     virtual void for_each_unanswered(const std::function<void(const request&)>& use) const = 0;
