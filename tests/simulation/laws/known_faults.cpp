@@ -142,19 +142,35 @@ bool has_doubted_new_sentinels(const failed_call& f) {
     return f.run.has_fault(fault::sentinels_anew) && f.failure == errc::timed_out && f.says("and there are newer ones");
 }
 
-// Writes with and without records for its key were in progress, and each of the latter has waited for the former.
-bool was_behind_mixed_writes(const failed_call& f) {
-    const bool has_waited = f.says("behind earlier commands") || (f.call.reads() && f.says("a node that refuses"));
-    if (f.failure != errc::timed_out || !has_waited) return false;
+// Writes with and without records for the key were in progress before the call `last`, and each of the latter has
+// waited for the former.
+bool has_mixed_writes(const failed_call& f, std::size_t key, call_number last) {
     const bool has_store = f.run.settings().repeat == repeat_policy::exactly_once;
     bool is_held = false;
     for (const call_record& r : f.run.calls.all()) {
-        if (r.number > f.call.number) break;
-        if (r.by != f.call.by || r.key != f.call.key || !r.writes() || r.done < f.call.started) continue;
+        if (r.number > last) break;
+        if (r.by != f.call.by || r.key != key || !r.writes() || r.done < f.call.started) continue;
         const bool is_stored =
             has_store && !r.options.repeatable && r.module_command == nullptr && f.run.most_confirmations_for(r) != 0;
         if (is_held && !is_stored && !f.run.takes_effect_once(r)) return true;
         is_held = is_held || is_stored || (r.what == verb::set && r.options.exactly_once);
+    }
+    return false;
+}
+
+// Without a cluster, a command of a module may reach any key. It waits for the writes of all keys, and so do the calls
+// behind it.
+bool was_behind_mixed_writes(const failed_call& f) {
+    const bool has_waited = f.says("behind earlier commands") || (f.call.reads() && f.says("a node that refuses"));
+    if (f.failure != errc::timed_out || !has_waited) return false;
+    if (has_mixed_writes(f, f.call.key, f.call.number)) return true;
+    for (call_number n = f.call.number; n != 0 && !f.run.plan.is_cluster(); --n) {
+        const call_record& r = f.run.calls.of(n);
+        if (r.by != f.call.by || r.module_command == nullptr || r.ended_before(f.call)) continue;
+        for (std::size_t key = 0; key < f.run.data_keys(); ++key) {
+            if (has_mixed_writes(f, key, n)) return true;
+        }
+        break;
     }
     return false;
 }
