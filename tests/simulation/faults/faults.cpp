@@ -222,7 +222,8 @@ void faults::heal() {
         n.lies.clear();
         n.trouble = {};
         n.forbidden.clear();
-        n.slowness = n.distance = {};
+        n.end_slowness();
+        n.distance = {};
         if (!n.left_out) n.group = 0;
         world_.nodes.cut_client(n, false);
         switch (n.state()) {
@@ -276,7 +277,7 @@ bool faults::begin(const planned_fault& f) {
         case fault::slow:
             n = &any_node();
             n->slowness = world_.random.between(duration{1ms}, duration{150ms});
-            later(f.length, [n] { n->slowness = {}; });
+            later(f.length, [n] { n->end_slowness(); });
             return true;
         case fault::stale:
             n = &any_node();

@@ -100,6 +100,13 @@ void node::heard(link& from) {
     });
 }
 
+void node::end_slowness() {
+    if (std::exchange(slowness, {}) == duration{} || command_time != duration{}) return;
+    busy_until_ = scheduler::now();
+    const auto all = links_;  // a command may end connections
+    for (const auto& l : all) heard(*l);
+}
+
 void node::serve(link& from) {
     for (bool has_more = true; has_more;) {
         has_more = run_requests(from);

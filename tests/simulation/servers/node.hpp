@@ -79,6 +79,8 @@ class node final : public listener {
 
     /// What happens to the process. A process that ends loses its connections.
     void become(process p);
+    /// Sets `slowness` to 0. It catches up at once with what it has received.
+    void end_slowness();
     /// It listens there from now on, or when it runs again.
     void move_to(place at);
     void start_at(place at);
