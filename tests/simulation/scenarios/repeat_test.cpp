@@ -1,4 +1,4 @@
-// Which commands of a pipeline are sent again after its connection was lost.
+// Which commands are sent again after their connection was lost, and in which order.
 #include "scenarios/support/scenario.hpp"
 
 namespace valkeyxx::scenarios::repeat_test {
@@ -39,6 +39,30 @@ SCENARIO(a_lost_pipeline, repeats_a_read_before_a_script_that_only_reads) {
     all.add(get("k").at_most_stale(1s));
     all.add(get("k"));
     EXPECT_EQ(endings_of(all), "ok;ok;ok;");
+}
+
+struct lost_calls {};
+
+// After two such connections, each command may be the reason, and gets a connection of its own.
+SCENARIO_FOR(lost_calls, keep_their_order_on_connections_of_their_own, const char* options, "",
+             "max_exclusive_connections=1") {
+    deployment servers{one_server};
+    server& only = servers.primary();
+    only.set_round_trip(100ms);
+    async_client c{servers.settings(options)};
+    call(c, set("k", "")).value();
+    std::vector<pending<result<std::int64_t>>> calls;
+    for (const char* const text : {"a", "b", "c"}) calls.push_back(start(c, append("k", text).repeatable()));
+    pass(10ms);
+    only.connections.close();
+    pass_until("the next connection", [&] { return only.count_of("PING") != 0; });
+    pass(70ms);
+    only.connections.close();
+    pass(200ms);
+    call(c, append("k", "d")).value();
+    for (const auto& each : calls) EXPECT_EQ(ending_of(each.get()), "ok");
+    EXPECT_EQ(only.value_of("k"), "abcd");
+    EXPECT_GE(only.count_of("PING"), 4) << "each was sent apart";
 }
 
 }  // namespace

@@ -178,7 +178,8 @@ void request_dispatcher::send_promised(request& r, const routing::step& s) {
 void request_dispatcher::send_apart(request& r, const routing::step& s) {
     exclusive_pool& pool = engine_.exclusive();
     const auto submit = [&] { pool.send(r, s.node, s.reading, s.asking); };
-    if (!r.has_caller()) return submit();
+    if (!r.has_caller())
+        return !engine_.has_waiters() && r.keeps_order_with_calls() ? send_before_calls(r, s) : submit();
     if (!pool.has_connection_for(r, s.node, s.reading)) {
         // It waits in the retry queue, where it blocks its siblings.
         engine_.order().wait_until(r, io::clock::now() + policy_.max_delay, true);
@@ -188,6 +189,24 @@ void request_dispatcher::send_apart(request& r, const routing::step& s) {
     if (r.leases() == nullptr) apart.number = 0;
     if (outlives(r, submit) && (r.where() == request::place::in_flight || r.where() == request::place::queued)) {
         engine_.order().sent_apart(connection_of(r), apart);
+    }
+}
+
+// The same for a separate call of an asynchronous client: all later calls for its slot wait for its reply.
+void request_dispatcher::send_before_calls(request& r, const routing::step& s) {
+    exclusive_pool& pool = engine_.exclusive();
+    if (!pool.has_connection_for(r, s.node, s.reading)) {
+        r.route.attempt.not_sent();
+        return engine_.order().wait_until(r, io::clock::now() + policy_.max_delay, false);
+    }
+    routing::key_marks keys;
+    keys.add(r.route.attempt.ordered_by());
+    if (!outlives(r, [&] { pool.send(r, s.node, s.reading, s.asking); })) return;
+    if (r.where() != request::place::in_flight && r.where() != request::place::queued) return;
+    try {
+        engine_.order().hold_until_answered(connection_of(r), keys);
+    } catch (const std::bad_alloc&) {
+        // The request is on its way, and only the order with later calls is undefined.
     }
 }
 

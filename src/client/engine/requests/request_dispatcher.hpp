@@ -49,6 +49,7 @@ class request_dispatcher final : public slot_order::owner {
     [[nodiscard]] bool needs_own_way(const request& r, const routing::step& s) const noexcept;
     void send_promised(request& r, const routing::step& s);
     void send_apart(request& r, const routing::step& s);
+    void send_before_calls(request& r, const routing::step& s);
     void send_ahead(request& r, const routing::step& s);
     // Calls start(), which sends the request or ends it. False: it has ended. Its caller may have returned then,
     // without waiting for the lock, and the request may be gone.
