@@ -41,8 +41,10 @@ class node_dialling {
     [[nodiscard]] bool pauses_all(time_point now) const noexcept { return failing_ && is_long_ && too_early(now); }
     /// Whether it has been down for long, and the client keeps trying it after each pause.
     [[nodiscard]] bool is_tried_regularly(time_point now) const noexcept {
-        return failing_ && is_long_ && (under_way() || now < not_before_ + topology::between_connects.least / 2);
+        return failing_ && is_long_ && (under_way() || now < tried_until());
     }
+    /// When that ends, unless another attempt has begun by then.
+    [[nodiscard]] time_point tried_until() const noexcept { return not_before_ + topology::between_connects.least / 2; }
     /// When the pause ends.
     [[nodiscard]] time_point next_attempt() const noexcept { return not_before_; }
     /// When the outage of a node that is down began.
@@ -67,6 +69,8 @@ class node_dialling {
         time_point began;  ///< of the attempt: if another one has failed since, this failure does not count
         time_point now;
         time_point outage;  ///< see down_since()
+        /// If the attempt was left to another node with the same address: tried_until() of that one.
+        time_point left_until = time_point::max();
     };
     /// A connection could not be made, or was lost before it was useful.
     void failed(const failure& at, const error& why, base::random& dice) {
@@ -77,7 +81,8 @@ class node_dialling {
         const auto age = at.now - down_since(at.outage);
         is_long_ = age > topology::short_outage;
         // The time of the attempt counts: an address that does not answer has used up the pause.
-        const auto longer = topology::pause_in_outage({}, age, topology::between_connects, dice);
+        auto longer = topology::pause_in_outage({}, age, topology::between_connects, dice);
+        if (at.left_until < at.began + longer) longer = at.left_until - at.began;
         not_before_ = std::max(not_before_, at.began + longer);
     }
     /// A useful connection was lost. The node may be gone, but is tried again after the shortest delay.

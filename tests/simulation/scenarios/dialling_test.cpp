@@ -50,6 +50,28 @@ SCENARIO_FOR(dialling, that_is_slower_than_a_call_is_finished_by_several_calls, 
     EXPECT_EQ(node.connections.accepted(), 1);
 }
 
+struct dialling_by_name {};
+
+// The URL has the addresses, and the cluster tells names. So the client knows each node twice.
+SCENARIO_FOR(dialling_by_name, adds_no_pause_to_that_of_the_same_address, virtual_time outage, 6000ms, 6300ms, 6600ms,
+             6900ms, 7200ms, 7500ms) {
+    deployment named{{.shards = 3}};
+    named.world().settings.host_names = true;
+    async_cluster c{named.settings()};
+    call(c, get("b")).value();
+    const auto refuse = [&named](int percent) {
+        for (server& each : named.all())
+            each.node().trouble[static_cast<std::size_t>(simulation::fault::locked_out)] = percent;
+    };
+    refuse(100);
+    for (server& each : named.all()) each.connections.close();
+    for (const auto end = now() + outage; now() < end; pass(50ms)) ASSERT_FALSE(call(c, get("b")));
+    refuse(0);
+    const auto accepted = now();
+    while (!call(c, get("b"))) pass(10ms);
+    EXPECT_LE(now() - accepted, 1700ms);
+}
+
 SCENARIO(dialling, a_node_that_answers_is_done_by_all_at_once) {
     for (int i = 0; i < 100; ++i) node.run({"RPUSH", "jobs", "x"});
     node.set_round_trip(100ms);

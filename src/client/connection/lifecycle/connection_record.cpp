@@ -39,7 +39,8 @@ void connection_record::tell_ready() {
 
 void connection_record::tell_failure(const error& why, ended_by whom, connector& attempt, io::time_point now) {
     if (whom != ended_by::user) report_connect_result(why, attempt, now);
-    if (why.which() == errc::authentication_failed) context_.refused(owner_.node(), owner_.sends_readonly(), why, now);
+    if (why.which() == errc::authentication_failed && !attempt.was_left_to_others())
+        context_.refused(owner_.node(), owner_.sends_readonly(), why, now);
     // The client closes exclusive connections in normal operation, such as when they are idle.
     if (why != errc::client_closed || !owner_.exclusive()) ++context_.counters().disconnects;
     if (context_.report().active()) {
@@ -82,8 +83,11 @@ void connection_record::report_connect_result(const error& why, connector& attem
         const bool has_others = !owner_.is_common() && context_.node_listener().answers(owner_.node());
         if (has_others && !node.failing()) node.worked(now);
         context_.connect_failures().note(now);
-        node.failed({.began = attempt.began(), .now = now, .outage = context_.connect_failures().since(now)}, why,
-                    dice);
+        node.failed({.began = attempt.began(),
+                     .now = now,
+                     .outage = context_.connect_failures().since(now),
+                     .left_until = attempt.left_until()},
+                    why, dice);
         return;
     }
     if (!owner_.exclusive() && !owner_.is_listener_only()) {  // one of those may have been closed alone

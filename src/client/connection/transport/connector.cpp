@@ -33,6 +33,7 @@ io::tcp_options tcp_options_of(const config& c) noexcept {
 void connector::begin(io::time_point now) {
     assert(!proxy_ && !encrypting_);
     socket_.open();
+    left_until_ = io::time_point::max();
     sequence_.begin(
         now, {.whole = context_.connect_timeout_of(owner_.node()), .suspicious = context_.settings().suspect_after});
     set_timer();
@@ -64,13 +65,16 @@ void connector::connect() {
 bool connector::drop_known_outages(std::vector<io::address>& found) {
     const auto now = io::clock::now();
     std::optional<error> why;
+    auto until = io::time_point::max();
     std::erase_if(found, [&](const io::address& a) {
         const auto node = context_.router().find({.host = io::stream::numeric_host(a), .port = owner_.at().port});
         if (node == routing::no_node || !context_.dialling_of(node).is_tried_regularly(now)) return false;
         why = context_.dialling_of(node).why();
+        until = std::min(until, context_.dialling_of(node).tried_until());
         return true;
     });
     if (!found.empty() || !why) return true;
+    left_until_ = until;
     owner_.fail(*why);
     return false;
 }

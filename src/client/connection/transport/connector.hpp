@@ -36,6 +36,9 @@ class connector {
     /// Why the node has not been reached. @param limit  " within ... ms"
     [[nodiscard]] std::string why_not_connected(const std::string& limit) const;
     [[nodiscard]] io::time_point began() const noexcept { return sequence_.began(); }
+    /// See node_dialling::failure::left_until.
+    [[nodiscard]] io::time_point left_until() const noexcept { return left_until_; }
+    [[nodiscard]] bool was_left_to_others() const noexcept { return left_until_ != io::time_point::max(); }
     /// The other end of the connected socket. Known only if the observer wants the starts of commands.
     [[nodiscard]] const endpoint& peer() const noexcept { return peer_; }
 
@@ -67,6 +70,7 @@ class connector {
     connection_socket& socket_;
     protocol::connect_sequence<io::address> sequence_;
     endpoint peer_;
+    io::time_point left_until_ = io::time_point::max();
     std::unique_ptr<protocol::proxy_dialogue> proxy_;  // until the proxy has connected to the node
     std::uint64_t tries_ = 0;                          // counts addresses: handlers of earlier ones are ignored
     bool encrypting_ = false;                          // the TLS handshake is in progress
