@@ -35,7 +35,7 @@ detail::server_kind kind_for(const config& settings) noexcept {
     // Some settings fit only one of the two.
     if (!settings.replicas.empty() || settings.seeds.front().is_unix_socket()) return one_server;
     if (settings.seeds.size() > 1 || settings.reads != read_from::primary) return whole_cluster;
-    return {layout::undecided, make<layout_probe>};
+    return {layout::undecided, make<layout_probe>, nullptr, layout_probe::connect};
 }
 
 }  // namespace valkeyxx::clients

@@ -72,6 +72,18 @@ SCENARIO(one_host, with_lanes_keeps_the_order_of_a_command_for_several_slots_in_
     }
 }
 
+SCENARIO(one_host, is_the_same_kind_of_server_for_all_lanes) {
+    deployment servers{three_shards};
+    async_client c{asking(servers, "lanes=2")};
+    call(c, incr("b")).value();
+    servers.primary().node().forbidden.insert("CLUSTER|SLOTS");
+    const auto in_other_lane = start(c, incr("a"));
+    pass(100ms);
+    servers.primary().node().forbidden.clear();
+    static_cast<void>(in_other_lane.get());
+    EXPECT_EQ(ending_of(call(c, incr("a"))), "ok");
+}
+
 SCENARIO(one_host, that_is_down_fails_only_the_calls_without_retries_at_once) {
     deployment servers{one_server};
     servers.primary().crash();
