@@ -97,6 +97,30 @@ SCENARIO_FOR(handover, calls_on_exclusive_connections_are_redirected_too, const 
     EXPECT_EQ(servers.replica().value_of("b"), "3");
 }
 
+// The client hears of the takeover before the former primary does.
+SCENARIO(handover, blocking_command_without_slices_is_redirected_too) {
+    deployment servers{three_shards};
+    async_cluster c{servers.settings("blocking_check_interval=0&refresh_interval=10ms")};
+    call(c, incr("b")).value();
+    servers.replica().begin_failover(1500ms, 200ms);
+    const auto popped = start(c, blpop({"{b}jobs"}, 0s));
+    call(c, rpush("{b}jobs", {"job"})).value();
+    EXPECT_EQ(ending_of(popped.get()), "ok");
+}
+
+SCENARIO(handover, blocking_command_without_slices_ends_at_a_primary_that_does_not_redirect_it) {
+    deployment servers{three_shards};
+    async_cluster c{servers.settings("blocking_check_interval=0")};
+    call(c, incr("b")).value();
+    const auto popped = start(c, blpop({"{b}jobs"}, 0s));
+    pass(100ms);
+    servers.primary().stop();
+    servers.replica().take_over();
+    call(c, get("b")).value();
+    EXPECT_EQ(ending_of(popped.get()), "connection_lost, may have run");
+    EXPECT_LT(popped.took(), 2s);
+}
+
 SCENARIO(handover, write_leaves_a_primary_that_dies_in_its_pause) {
     deployment servers{three_shards};
     async_cluster c{servers.settings("repeat=exactly_once&command_timeout=30s")};

@@ -475,10 +475,9 @@ void exclusive_pool::close_unneeded() {
                 unneeded.push_back(s.on);
         }
     }
-    // A command that blocks without slices would stay at a node that is cut off from its cluster.
     for (const auto& c : unneeded) {
         if (c->is_for_probes() && !engine_.one_shard() && !c->unused()) continue;  // It has a time limit.
-        if (c->blocks_unwatched() || engine_.health().gives_up(*c)) c->fail(why);
+        if (engine_.health().gives_up(*c)) c->fail(why);
     }
 }
 

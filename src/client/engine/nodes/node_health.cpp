@@ -162,8 +162,9 @@ void node_health::at_replica(const connection& c) noexcept {
 
 // The former primary of a service or of a single server accepts writes, and loses them.
 bool node_health::gives_up(connection& c) {
-    return engine_.one_shard() || !c.ready() || c.backlog() == 0 ||
-           stalled_.is_dead_former_primary(c, io::clock::now());
+    if (engine_.one_shard() || !c.ready() || c.backlog() == 0) return true;
+    const auto now = io::clock::now();
+    return c.blocks_unwatched() ? stalled_.is_redirect_overdue(c, now) : stalled_.is_dead_former_primary(c, now);
 }
 
 void node_health::node_down(routing::node_id node) {

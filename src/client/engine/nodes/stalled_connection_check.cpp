@@ -33,9 +33,19 @@ class stalled_connection_check::question final : private timed {
     [[nodiscard]] bool finds_dead(const connection& c, io::time_point now) {
         if (const auto from = primary_.dead_from(c.round_trip()); from && now >= *from) return true;
         ask(now, routing::former_primary::patience / 4);
-        const io::time_point next =
-            primary_.dead_from(c.round_trip()).value_or(now + routing::former_primary::patience / 4);
-        if (!scheduled() || next < due()) engine_.timers().add(*this, next);
+        review_by(primary_.dead_from(c.round_trip()).value_or(now + routing::former_primary::patience / 4));
+        return false;
+    }
+
+    [[nodiscard]] bool finds_overdue(connection& c, io::time_point now) {
+        std::erase_if(redirects_, [](const awaited_redirect& r) { return !r.is_missing(); });
+        auto known = std::ranges::find_if(redirects_, [&c](const awaited_redirect& r) { return r.on.is(c); });
+        if (known == redirects_.end()) {
+            const io::time_point until = now + routing::former_primary::time_to_answer(c.round_trip());
+            known = redirects_.insert(known, {.on = connection_mark{c}, .oldest = c.oldest(), .until = until});
+        }
+        if (now >= known->until) return true;
+        review_by(known->until);
         return false;
     }
 
@@ -78,6 +88,21 @@ class stalled_connection_check::question final : private timed {
             return c && c->suspected() && c->oldest() == oldest;
         }
     };
+
+    struct awaited_redirect {
+        connection_mark on;
+        std::uint64_t oldest = 0;
+        io::time_point until{};
+
+        [[nodiscard]] bool is_missing() const noexcept {
+            const auto c = on.open();
+            return c && c->oldest() == oldest;
+        }
+    };
+
+    void review_by(io::time_point latest) {
+        if (!scheduled() || latest < due()) engine_.timers().add(*this, latest);
+    }
 
     void forget_recovered() noexcept {
         std::erase_if(subjects_, [](const subject& s) { return !s.still_silent(); });
@@ -131,6 +156,7 @@ class stalled_connection_check::question final : private timed {
     routing::former_primary primary_;
     internal_query query_;
     std::vector<subject> subjects_;
+    std::vector<awaited_redirect> redirects_;
     io::time_point asked_at_{};
     io::time_point refused_until_{};
     bool asks_for_list_ = false;
@@ -157,6 +183,10 @@ bool stalled_connection_check::is_dead_former_primary(connection& c, io::time_po
     question& asking = question_for(c);
     asking.add(c);
     return asking.finds_dead(c, now);
+}
+
+bool stalled_connection_check::is_redirect_overdue(connection& c, io::time_point now) {
+    return question_for(c).finds_overdue(c, now);
 }
 
 bool stalled_connection_check::has_no_answer_from(routing::node_id node, io::time_point now) const noexcept {

@@ -28,6 +28,9 @@ class stalled_connection_check {
     /// For a connection with commands at a cluster node that has lost its slots. False: the node may still answer them.
     /// It is asked then, and unneeded connections are closed again when its time is over.
     [[nodiscard]] bool is_dead_former_primary(connection& c, io::time_point now);
+    /// The same for a connection whose command blocks without slices. Its node is not asked: it has its time from the
+    /// first of these calls.
+    [[nodiscard]] bool is_redirect_overdue(connection& c, io::time_point now);
 
     /// Whether the node has left a recent question unanswered.
     [[nodiscard]] bool has_no_answer_from(routing::node_id node, io::time_point now) const noexcept;
