@@ -146,6 +146,21 @@ SCENARIO(silence, of_a_dead_connection_lets_no_later_call_pass_a_write_for_its_k
     EXPECT_EQ(node.value_of("order"), "paid");
 }
 
+// The GET of the pipeline is sent in an exactly-once script of its own.
+SCENARIO(silence, after_a_read_with_a_record_holds_up_no_call_apart) {
+    async_client c{servers.settings("repeat=exactly_once")};
+    pipeline both;
+    both.add(get("n").within(20ms));
+    both.add(incr("n"));
+    EXPECT_EQ(call(c, both).size(), 2U);
+    node.connections.hold_packets();
+    const auto held = start(c, both);
+    pass(30ms);
+    EXPECT_EQ(ending_of(call(c, get("n").apart().within(50ms))), "ok");
+    node.connections.release_packets();
+    EXPECT_EQ(held.get().size(), 2U);
+}
+
 SCENARIO(silence, adds_no_check_to_the_transaction_of_a_session) {
     client c{servers.settings()};
     session own = c.new_session();
