@@ -151,7 +151,7 @@ bool has_mixed_writes(const failed_call& f, std::size_t key, call_number last) {
         if (r.number > last) break;
         if (r.by != f.call.by || r.key != key || !r.writes() || r.done < f.call.started) continue;
         const bool is_stored =
-            has_store && !r.options.repeatable && r.module_command == nullptr && f.run.most_confirmations_for(r) != 0;
+            has_store && !r.options.repeatable && r.module_command == nullptr && f.run.confirmations_for(r) != 0;
         if (is_held && !is_stored && !f.run.takes_effect_once(r)) return true;
         is_held = is_held || is_stored || (r.what == verb::set && r.options.exactly_once);
     }
