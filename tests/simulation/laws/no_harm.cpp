@@ -147,7 +147,9 @@ time_point counts_until(const failed_call& f, const call_record& r) {
         return end + f.run.plan.think;
     }
     time_point end = *r.done;
-    if (!f.run.replicas_may_answer(r) || end - r.started < f.run.settings().suspect_after) return end;
+    if (!f.run.replicas_may_answer(r)) return end;
+    for (const sighting& at : r.seen) end = std::max(end, at.reply_arrived().value_or(at.when));
+    if (*r.done - r.started < f.run.settings().suspect_after) return end;
     const sighting* const run = r.last_run();
     const node_set left = r.shard & ~(run != nullptr ? set_of(run->by->index()) : 0);
     for (const period& p : f.run.history.periods_of(left)) {
