@@ -133,6 +133,14 @@ class option_check {
         return r.reads() && has_write(true) && !has_write(false);
     }
 
+    // The request had the writes of other calls, too.
+    [[nodiscard]] bool is_shared(const call_record& r, const sighting& at) const {
+        const auto is_same = [&at](const sighting& other) { return other.on == at.on && other.replied == at.replied; };
+        return std::ranges::any_of(stage_.calls.all(), [&](const call_record& other) {
+            return other.batch != r.batch && std::ranges::any_of(other.seen, is_same);
+        });
+    }
+
     void check_repeats(const call_record& r) {
         const bool may_repeat = r.options.repeatable || stage_.settings().repeat == repeat_policy::at_least_once;
         const bool is_once = stage_.takes_effect_once(r);
@@ -149,8 +157,10 @@ class option_check {
         // A SET has one key. In a slot that moves, TRYAGAIN is about its record, and it is sent without one.
         const bool skips_record = r.what == verb::set || is_read_beside_sets(r);
         const auto refused = std::find_if(r.seen.begin(), r.seen.end(), [&](const sighting& at) {
+            // For a shared script, TRYAGAIN may be about the keys of the others.
+            if (at.refusal.starts_with("TRYAGAIN")) return !skips_record && !is_shared(r, at);
             return at.refusal.starts_with("LOADING") || at.refusal.starts_with("CLUSTERDOWN") ||
-                   at.refusal.starts_with("NOREPLICAS") || (at.refusal.starts_with("TRYAGAIN") && !skips_record);
+                   at.refusal.starts_with("NOREPLICAS");
         });
         if (refused != r.seen.end() && refused + 1 != r.seen.end() && refused->as_primary) {
             report(symptom::retried, r, "it was tried again after " + refused->refusal);
