@@ -117,7 +117,7 @@ enum class on_end : std::uint8_t {
     leave_timers = 1,      ///< the engine checks its deadline
     tell_observer = 2,     ///< the observer gets its end
     tell_cache = 4,        ///< it has changed keys, or others may wait for it: see joined_reads
-    tell_starter = 8,      ///< see `starting`
+    tell_starter = 8,      ///< see `starting` and suspect_calls
     tell_write = 16,       ///< to the write_tracker
     tell_node = 32,        ///< it is the probe of its node: see node_gate
     tell_read = 64,        ///< replicas were allowed to answer it: see replica_reads

@@ -65,5 +65,44 @@ SCENARIO_FOR(lost_calls, keep_their_order_on_connections_of_their_own, const cha
     EXPECT_GE(only.count_of("PING"), 4) << "each was sent apart";
 }
 
+// Calls that were on two such connections are repeated on exclusive ones, which have to be opened first.
+struct closed_connections {
+    closed_connections() { call(c, get("k")).value(); }
+
+    void close_connection() {
+        pass(300ms);
+        servers.primary().connections.close();
+        pass(1ms);
+    }
+
+    deployment servers{one_server};
+    async_client c{servers.settings()};
+};
+
+// One such connection is enough for the large write. The small one is repeated on the shared connection.
+SCENARIO(closed_connections, let_a_large_write_wait_for_the_reply_to_an_earlier_one) {
+    servers.primary().pause_writes(1s);
+    const auto small = start(c, set("k", "1"));
+    const auto large = start(c, set("k", std::string(std::size_t{1} << 20U, 'x')));
+    close_connection();
+    EXPECT_EQ(ending_of(small.get()), "ok");
+    EXPECT_EQ(ending_of(large.get()), "ok");
+    EXPECT_GT(large.took(), small.took());
+    EXPECT_EQ(servers.primary().value_of("k").size(), std::size_t{1} << 20U);
+}
+
+SCENARIO(closed_connections, let_no_write_pass_a_call_that_waits_for_an_exclusive_connection) {
+    async_client narrow{servers.settings("max_exclusive_connections=1")};
+    call(narrow, get("k")).value();
+    servers.primary().pause_writes(1s);
+    const auto other = start(narrow, set("other", "1"));
+    const auto first = start(narrow, set("k", "1"));
+    close_connection();
+    close_connection();
+    const auto second = start(narrow, set("k", "2"));
+    for (const auto* write : {&other, &first, &second}) EXPECT_EQ(ending_of(write->get()), "ok");
+    EXPECT_EQ(servers.primary().value_of("k"), "2");
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::repeat_test

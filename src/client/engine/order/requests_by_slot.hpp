@@ -16,6 +16,7 @@ namespace valkeyxx::clients {
 
 class requests_by_slot {
   public:
+    [[nodiscard]] bool empty() const noexcept { return index_.empty(); }
     /// Changes nothing if it throws.
     void add(request& r);
     /// Does nothing if the request is not there.

@@ -86,7 +86,7 @@ bool slot_order::passes(request& r, origin from, const routing::step& next) {
         r.waited.reason = reason_at(primary_for(r), wait_reason::earlier);
         return false;
     }
-    if (check.retries && is_kept_by_retries(r)) return false;
+    if (check.retries && (is_kept_by_retries(r) || is_kept_by_suspects(r))) return false;
     // First, since a write that waits for its siblings must not be passed by later calls for its keys either.
     if (check.siblings && (is_kept_by_once_calls(r) || is_kept_by_siblings(r))) return false;
     if (from == origin::resumed && owner_.is_kept_by_limits(r, from)) return false;
@@ -125,6 +125,13 @@ bool slot_order::is_kept_by_retries(request& r) {
     r.order.holds_keys = r.order.holds_keys || follows_key_holder;
     wait(r, true);  // the request that waits already determines whether others have to
     return true;
+}
+
+bool slot_order::is_kept_by_suspects(request& r) {
+    if (suspects_.empty() || !r.keeps_order_with_calls()) return false;
+    const request* const suspect = suspects_.before(r, retries_);
+    if (suspect != nullptr) wait_behind(r, *suspect);
+    return suspect != nullptr;
 }
 
 bool slot_order::is_kept_by_siblings(request& r) {
@@ -169,18 +176,13 @@ bool slot_order::is_kept_by_once_calls(request& r) {
         for (const routing::key_id key : routing::likely_keys_of(r.facts(), r.bytes())) look_at(once_.before(r, key));
     }
     if (first == nullptr) return false;
-    // If the call waits for a retry, its own reason decides whether reads pass.
-    const bool has_same_queue =
-        first->is_held_by(retries_) && first->route.attempt.ordered_by() == r.route.attempt.ordered_by();
-    r.order.holds_keys = r.order.holds_keys || !has_same_queue || !r.is_wrapped();
-    if (has_same_queue) {
-        wait(r, true);
-    } else if (first->has_left()) {
-        wait(r, barriers_.hold(barriers_.add(owner_.connection_of(*first), true), r.route.attempt.ordered_by()));
-    } else {
-        wait_until(r, io::clock::now() + pause_after_return, true);
-        r.waited.reason = reason_at(primary_for(r), wait_reason::earlier);
+    if (!first->is_held_by(retries_) || first->route.attempt.ordered_by() != r.route.attempt.ordered_by()) {
+        wait_behind(r, *first);
+        return true;
     }
+    // If the call waits for a retry, its own reason decides whether reads pass.
+    r.order.holds_keys = r.order.holds_keys || !r.is_wrapped();
+    wait(r, true);
     return true;
 }
 
@@ -204,6 +206,16 @@ routing::node_id slot_order::primary_for(const request& r) const noexcept {
 void slot_order::wait_until(request& r, io::time_point until, bool own_reason) {
     retries_.add(r, until, own_reason, primary_for(r), !router_.ready());
     r.waited.reason = wait_reason::retry;
+}
+
+void slot_order::wait_behind(request& r, const request& earlier) {
+    r.order.holds_keys = r.order.holds_keys || r.keeps_order_with_calls();
+    if (earlier.has_left()) {
+        wait(r, barriers_.hold(barriers_.add(owner_.connection_of(earlier), true), r.route.attempt.ordered_by()));
+    } else {
+        wait_until(r, io::clock::now() + pause_after_return, true);
+        r.waited.reason = reason_at(primary_for(r), wait_reason::earlier);
+    }
 }
 
 wait_reason slot_order::reason_at(routing::node_id node, wait_reason otherwise) const noexcept {

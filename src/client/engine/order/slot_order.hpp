@@ -17,6 +17,7 @@
 #include "client/engine/order/once_order.hpp"
 #include "client/engine/order/reply_barriers.hpp"
 #include "client/engine/order/retry_queue.hpp"
+#include "client/engine/order/suspect_calls.hpp"
 #include "client/engine/order/topology_queue.hpp"
 #include "routing/router.hpp"
 #include "routing/slot_set.hpp"
@@ -95,7 +96,8 @@ class slot_order final : private retry_queue::owner, private topology_queue::own
     }
     /// Whether nothing waits and nothing has to be waited for, except calls that take effect once.
     [[nodiscard]] bool idle() const noexcept {
-        return retries_.empty() && barriers_.empty() && !topology_.holds_others() && !once_.holds_writes();
+        return retries_.empty() && barriers_.empty() && !topology_.holds_others() && !once_.holds_writes() &&
+               suspects_.empty();
     }
 
     // --- waiting ---
@@ -103,6 +105,8 @@ class slot_order final : private retry_queue::owner, private topology_queue::own
     /// The request waits for its retry.
     /// @param own_reason  the reason concerns only this request: other callers need not wait behind it
     void wait_until(request& r, io::time_point until, bool own_reason);
+    /// The request, and later ones for its keys, wait for the reply to an earlier one that takes another way.
+    void wait_behind(request& r, const request& earlier);
     /// The request waits until node_gate lets it go on, or its slot has another primary.
     /// @param node        `no_node`: it waits for a topology in which a node serves it
     /// @param reads_pass  reads of other callers need not wait behind it
@@ -158,6 +162,7 @@ class slot_order final : private retry_queue::owner, private topology_queue::own
     /// The other commands of its caller for the slot wait for its reply.
     void sent_apart(source on, const reply_barriers::command& what) noexcept { barriers_.add(std::move(on), what); }
     [[nodiscard]] once_order& once_calls() noexcept { return once_; }
+    [[nodiscard]] suspect_calls& suspects() noexcept { return suspects_; }
 
     [[nodiscard]] bool has_barriers() const noexcept { return !barriers_.empty(); }
     /// Whether replies have arrived that requests wait for.
@@ -208,6 +213,7 @@ class slot_order final : private retry_queue::owner, private topology_queue::own
     // Each of these returns true if the request waits, or has failed.
     [[nodiscard]] bool is_kept_by_first_attempt(request& r, routing::node_id next);
     [[nodiscard]] bool is_kept_by_retries(request& r);
+    [[nodiscard]] bool is_kept_by_suspects(request& r);
     [[nodiscard]] bool is_kept_by_siblings(request& r);
     [[nodiscard]] bool is_kept_by_once_calls(request& r);
     [[nodiscard]] bool is_kept_by_own_connections(request& r, const routing::step& next);
@@ -234,6 +240,7 @@ class slot_order final : private retry_queue::owner, private topology_queue::own
     retry_queue retries_;
     reply_barriers barriers_;
     once_order once_;
+    suspect_calls suspects_;
     topology_queue topology_;
     std::size_t callers_ = 0;  // in progress
 };

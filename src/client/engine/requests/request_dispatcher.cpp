@@ -22,6 +22,11 @@ bool request_dispatcher::outlives(request& r, Start start) {
     return !here.is_over();
 }
 
+void request_dispatcher::ended(const request& r) noexcept {
+    if (starting_ != nullptr) starting_->ended(r);
+    engine_.order().suspects().remove(r);
+}
+
 void request_dispatcher::start(request& r) {
     const std::uint64_t number = ++engine_.counters().commands;
     if (!r.is_part()) [[likely]]
@@ -146,6 +151,9 @@ void request_dispatcher::send(request& r, const routing::step& s) {
     const bool leased = r.leases() != nullptr && !s.reading;
     if (r.terms().stands_alone || (leased && !s.asking)) [[unlikely]] {
         engine_.exclusive().send(r, s.node, s.reading, s.asking);
+    } else if (s.apart && r.route.attempt.is_ordered() && r.lease_reason() != routing::lease_reason::apart)
+        [[unlikely]] {
+        send_suspect(r, s);
     } else if (s.apart || leased) [[unlikely]] {
         send_apart(r, s);
     } else if (r.has_caller() && s.asking) [[unlikely]] {
@@ -174,14 +182,43 @@ void request_dispatcher::send_promised(request& r, const routing::step& s) {
     perform(r, r.route.attempt.start(engine_.router(), policy_));
 }
 
+// A request for its slot on the connections that calls share, which the suspect must not pass; or nullptr.
+const request* request_dispatcher::unanswered_before(const request& suspect, routing::node_id node) {
+    const request* last = nullptr;
+    const auto look_at = [&](const request& r) {
+        const bool has_order = (suspect.has_caller() && r.order.caller == suspect.order.caller) ||
+                               (!engine_.has_waiters() && suspect.keeps_order_with_calls());
+        if (has_order && r.number() < suspect.number() && r.route.attempt.is_ordered() &&
+            routing::may_share_keys(r.route.attempt.ordered_by(), suspect.route.attempt.ordered_by()))
+            last = &r;
+    };
+    if (engine_.has_waiters() && !suspect.has_caller()) return nullptr;
+    if (connection* const shared = engine_.nodes().shared_connection(node)) shared->for_each_request(look_at);
+    if (const side_channel* const side = engine_.nodes().side_channel_to(node)) side->for_each_unanswered(look_at);
+    return last;
+}
+
+// It may be the reason why connections end, so it gets one of its own. That must not change its order.
+void request_dispatcher::send_suspect(request& r, const routing::step& s) {
+    if (const request* const earlier = unanswered_before(r, s.node)) {
+        r.route.attempt.not_sent();
+        return engine_.order().wait_behind(r, *earlier);
+    }
+    if (!engine_.has_waiters() && r.keeps_order_with_calls()) {
+        r.at_end.add(on_end::tell_starter);
+        engine_.order().suspects().add(r);
+    }
+    send_apart(r, s);
+}
+
 // Sends the request on an exclusive connection. Others of its caller for the same slot wait for its reply.
 void request_dispatcher::send_apart(request& r, const routing::step& s) {
     exclusive_pool& pool = engine_.exclusive();
     const auto submit = [&] { pool.send(r, s.node, s.reading, s.asking); };
-    if (!r.has_caller())
-        return !engine_.has_waiters() && r.keeps_order_with_calls() ? send_before_calls(r, s) : submit();
+    if (!r.has_caller()) return submit();
     if (!pool.has_connection_for(r, s.node, s.reading)) {
         // It waits in the retry queue, where it blocks its siblings.
+        r.order.holds_keys = s.apart && !engine_.has_waiters() && r.keeps_order_with_calls();
         engine_.order().wait_until(r, io::clock::now() + policy_.max_delay, true);
         return;
     }
@@ -189,24 +226,6 @@ void request_dispatcher::send_apart(request& r, const routing::step& s) {
     if (r.leases() == nullptr) apart.number = 0;
     if (outlives(r, submit) && (r.where() == request::place::in_flight || r.where() == request::place::queued)) {
         engine_.order().sent_apart(connection_of(r), apart);
-    }
-}
-
-// The same for a separate call of an asynchronous client: all later calls for its slot wait for its reply.
-void request_dispatcher::send_before_calls(request& r, const routing::step& s) {
-    exclusive_pool& pool = engine_.exclusive();
-    if (!pool.has_connection_for(r, s.node, s.reading)) {
-        r.route.attempt.not_sent();
-        return engine_.order().wait_until(r, io::clock::now() + policy_.max_delay, false);
-    }
-    routing::key_marks keys;
-    keys.add(r.route.attempt.ordered_by());
-    if (!outlives(r, [&] { pool.send(r, s.node, s.reading, s.asking); })) return;
-    if (r.where() != request::place::in_flight && r.where() != request::place::queued) return;
-    try {
-        engine_.order().hold_until_answered(connection_of(r), keys);
-    } catch (const std::bad_alloc&) {
-        // The request is on its way, and only the order with later calls is undefined.
     }
 }
 

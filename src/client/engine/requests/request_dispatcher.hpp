@@ -27,9 +27,7 @@ class request_dispatcher final : public slot_order::owner {
     void dispatch(request& r, slot_order::origin from);
     void perform(request& r, const routing::step& s);
     /// A request with on_end::tell_starter has ended.
-    void ended(const request& r) noexcept {
-        if (starting_ != nullptr) starting_->ended(r);
-    }
+    void ended(const request& r) noexcept;
 
     /// Whether the request may be repeated for the nth time, after a lost connection.
     [[nodiscard]] bool may_send_again(const request& r, int nth) const noexcept;
@@ -48,8 +46,9 @@ class request_dispatcher final : public slot_order::owner {
     // For a command that stops a script.
     [[nodiscard]] bool needs_own_way(const request& r, const routing::step& s) const noexcept;
     void send_promised(request& r, const routing::step& s);
+    [[nodiscard]] const request* unanswered_before(const request& suspect, routing::node_id node);
+    void send_suspect(request& r, const routing::step& s);
     void send_apart(request& r, const routing::step& s);
-    void send_before_calls(request& r, const routing::step& s);
     void send_ahead(request& r, const routing::step& s);
     // Calls start(), which sends the request or ends it. False: it has ended. Its caller may have returned then,
     // without waiting for the lock, and the request may be gone.
