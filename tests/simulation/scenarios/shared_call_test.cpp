@@ -93,6 +93,22 @@ SCENARIO_FOR(shared_call, writes_and_reads_keep_their_order_after_a_refusal, int
     for (std::size_t i = 0; i < reads.size(); ++i) EXPECT_EQ(reads[i].get().value(), std::to_string(3 * i + 2));
 }
 
+// The last write of the pipeline waits for the one without a record, and that one for the first.
+SCENARIO(shared_call, read_follows_a_write_that_waits_behind_a_pipeline) {
+    deployment servers{one_server_with_replica};
+    async_client c{servers.settings(store)};
+    call(c, incr("{b}")).value();
+    pipeline all;
+    all.add(incr("{b}first"));
+    all.add(set("{b}second", "1").repeatable());
+    all.add(incr("{b}"));
+    const auto replies = start(c, all);
+    const auto write = start(c, incr("{b}"));
+    EXPECT_EQ(call(c, get("{b}")).value(), "3");
+    EXPECT_EQ(write.get().value(), 3);
+    EXPECT_FALSE(replies.get().failed(2));
+}
+
 SCENARIO(shared_call, each_write_counts_towards_the_limit_of_its_shard) {
     deployment servers{three_shards};
     async_client c{servers.settings(std::string{store} + "&max_in_flight_per_shard=100")};

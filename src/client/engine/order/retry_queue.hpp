@@ -58,6 +58,10 @@ class retry_queue final : public request_holder {
     /// The request waits for the `successor`, and counts for the primary. Reads of other callers pass it.
     void hold_for_successor(request& r, routing::node_id primary);
     [[nodiscard]] bool holds_for(routing::node_id node) const noexcept { return first_for(node) != nullptr; }
+    /// Whether its queue is held. Requires that the request is here.
+    [[nodiscard]] bool waits_for_node(const request& r) const noexcept {
+        return queues_.find(key_of(static_cast<std::uint16_t>(r.position), r.order.waits_for))->second.is_held();
+    }
     /// Whether a request waits for the node that was submitted before `r`.
     [[nodiscard]] bool holds_earlier_for(routing::node_id node, const request& r) const noexcept;
     /// The first request that waits for the node continues. Requires holds_for().

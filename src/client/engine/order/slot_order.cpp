@@ -180,8 +180,9 @@ bool slot_order::is_kept_by_once_calls(request& r) {
         wait_behind(r, *first);
         return true;
     }
-    // If the call waits for a retry, its own reason decides whether reads pass.
-    r.order.holds_keys = r.order.holds_keys || !r.is_wrapped();
+    // If the call waits for a retry or for its node, that reason decides whether reads pass.
+    const bool only_follows_others = !first->route.last_error && !retries_.waits_for_node(*first);
+    r.order.holds_keys = r.order.holds_keys || !r.is_wrapped() || only_follows_others;
     wait(r, true);
     return true;
 }
