@@ -65,7 +65,23 @@ SCENARIO_FOR(lost_calls, keep_their_order_on_connections_of_their_own, const cha
     EXPECT_GE(only.count_of("PING"), 4) << "each was sent apart";
 }
 
-// Calls that were on two such connections are repeated on exclusive ones, which have to be opened first.
+struct a_replaced_primary {};
+
+// The client would have to reach the former primary to end its connection there.
+SCENARIO(a_replaced_primary, does_not_hold_up_the_repeat_of_a_call_without_keys) {
+    deployment servers{three_sentinels};
+    async_client c{servers.settings()};
+    call(c, set("k", "1")).value();
+    servers.primary().stop();
+    const auto message = start(c, publish("news", "text").repeatable());
+    pass(100ms);
+    servers.replica().take_over();
+    for (scripted_sentinel& each : servers.sentinels()) each.name(servers.replica());
+    EXPECT_EQ(ending_of(message.get()), "ok");
+    EXPECT_EQ(servers.replica().count_of("PUBLISH"), 1);
+}
+
+// Writes wait at the server while it closes their connections.
 struct closed_connections {
     closed_connections() { call(c, get("k")).value(); }
 

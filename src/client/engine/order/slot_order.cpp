@@ -70,10 +70,7 @@ bool slot_order::passes(request& r, origin from, const routing::step& next) {
     if (r.facts().route == key_route::unlisted && from <= origin::resumed) owner_.look_up_ahead(r);
     const checks check = checks_for(from, r, next);
     if (check.first_attempt && r.order.late_write != 0) {
-        const routing::node_id node = from == origin::routed       ? next.node
-                                      : r.route.attempt.has_slot() ? primary_for(r)
-                                                                   : r.route.attempt.at();
-        if (is_kept_by_first_attempt(r, node)) return false;
+        if (is_kept_by_first_attempt(r, from == origin::routed ? next.node : expected_node_of(r))) return false;
     }
     if (check.topology && topology_.keeps_behind(r)) return false;
     // The retry queue must not grow beyond the limits of a shard.
@@ -202,6 +199,13 @@ bool slot_order::is_kept_by_own_connections(request& r, const routing::step& nex
 routing::node_id slot_order::primary_for(const request& r) const noexcept {
     if (r.route.attempt.ordered_by() == routing::every_slot) return router_.primary(0);  // there is only one
     return r.route.attempt.has_slot() ? router_.primary(r.route.attempt.slot()) : routing::no_node;
+}
+
+// A request without a slot does not return to a primary that has been replaced.
+routing::node_id slot_order::expected_node_of(const request& r) const noexcept {
+    if (r.route.attempt.has_slot()) return primary_for(r);
+    const routing::node_id last = r.route.attempt.at();
+    return last != routing::no_node && router_.is_primary(last) ? last : routing::no_node;
 }
 
 void slot_order::wait_until(request& r, io::time_point until, bool own_reason) {

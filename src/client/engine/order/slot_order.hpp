@@ -225,6 +225,7 @@ class slot_order final : private retry_queue::owner, private topology_queue::own
     [[nodiscard]] wait_reason reason_at(routing::node_id node, wait_reason otherwise) const noexcept;
     [[nodiscard]] bool has_moved(const retry_queue::summary& q) const noexcept;
     [[nodiscard]] routing::node_id primary_for(const request& r) const noexcept;
+    [[nodiscard]] routing::node_id expected_node_of(const request& r) const noexcept;
     [[nodiscard]] routing::order_key keys_of(const request& r) const noexcept;
     [[nodiscard]] bool all_earlier_may_have_run(const request& r) noexcept;
     void fail_between_writes(request& read) noexcept;
