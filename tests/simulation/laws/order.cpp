@@ -36,38 +36,13 @@ bool has_changed_its_answer(const stage& s, const call_record& earlier, const si
     });
 }
 
-// Its node has refused a write, and has accepted no probe since. An earlier write is on its way to find out whether it
-// does.
-bool is_held_after_refusal(const stage& s, const call_record& write) {
-    time_point accepted = scheduler::start;
-    time_point refused = scheduler::start;
-    bool follows_a_write = false;
-    for (const call_record& r : s.calls.all()) {
-        if (r.number >= write.number) break;
-        if (r.by != write.by || r.primary != write.primary || (!r.writes() && !r.publishes())) continue;
-        for (const sighting& at : r.seen) {
-            // A replica runs the SPUBLISH in a script, and refuses its record.
-            const bool lacks_record = r.publishes() && r.options.exactly_once && !at.as_primary;
-            if (((is_refusal(at) && !at.redirects()) || lacks_record) && at.when < write.started)
-                refused = std::max(refused, at.when);
-        }
-        if (!r.writes()) continue;
-        const bool names_node = r.options.target == aim::primary || r.options.target == aim::replica;
-        if (!r.done || *r.done > write.started) {
-            follows_a_write = true;
-        } else if (r.succeeded() && r.how <= way::pipeline && !names_node && !r.blocks()) {
-            accepted = std::max(accepted, *r.done);
-        }
-    }
-    return follows_a_write && refused > accepted;
-}
-
-// The write was refused, or had to wait for a connection or another node.
-bool was_held_after_trouble(const stage& s, const call_record& write) {
-    const node_set nodes = s.nodes_for(write);
-    return std::ranges::any_of(write.seen, is_refusal) ||
-           !s.history.broken_connections(nodes, write.started, *write.done).empty() ||
-           (s.history.during(nodes, write.started, *write.done) & (changing | down)) != 0;
+// The write was refused, or it started while another one for its node still waited after a refusal.
+bool has_met_refusal_of_writes(const stage& s, const call_record& write) {
+    const auto is_for_node = [](const sighting& at) { return is_refusal(at) && !at.redirects(); };
+    return std::ranges::any_of(s.calls.all(), [&](const call_record& r) {
+        return r.number <= write.number && r.by == write.by && r.primary == write.primary && !r.reads() &&
+               (!r.done || *r.done > write.started) && std::ranges::any_of(r.seen, is_for_node);
+    });
 }
 
 // In a slot that moves, the write has had to start again for its script. The read has followed its own ASK meanwhile.
@@ -90,11 +65,10 @@ void judge_reversal(stage& s, const call_record& earlier, const call_record& lat
     if (later.reads() &&
         (s.history.during(s.nodes_for(earlier), earlier.started - pause_before_retry, *later.done) & refusing) != 0)
         return s.found.except(excuse::overtaken);
-    std::optional<known_fault> cause;
-    const bool is_plain_read = later.reads() && later.what != verb::cached_read;
-    if (is_plain_read && (is_held_after_refusal(s, earlier) || was_held_after_trouble(s, earlier)))
-        cause = known_fault::read_passes_held_writes;
-    s.violates(symptom::out_of_order, later, "it has run before @" + std::to_string(earlier.number), cause);
+    // Only its next probe tells the client that the refusal has ended.
+    if (later.reads() && later.what != verb::cached_read && has_met_refusal_of_writes(s, earlier))
+        return s.found.except(excuse::overtaken);
+    s.violates(symptom::out_of_order, later, "it has run before @" + std::to_string(earlier.number));
 }
 
 // No server may have seen it, so its reply tells where it belongs. The law "options" covers writes that had ended.

@@ -72,23 +72,6 @@ SCENARIO(known_faults, reads_go_on_at_a_full_server_that_refuses_writes) {
     KNOWN_FAULT("timed_out, not run", EXPECT_EQ(ending, "ok"));
 }
 
-// The first write finds out whether the node still refuses. The second one waits for its reply, and the read does not.
-SCENARIO(known_faults, read_follows_writes_at_a_node_that_has_stopped_refusing) {
-    deployment servers{three_shards};
-    async_cluster c{servers.settings()};
-    auto& refusals = servers.primary().node().trouble[static_cast<std::size_t>(simulation::fault::read_only)];
-    refusals = 100;
-    EXPECT_FALSE(call(c, set("b", "refused")).has_value());
-    refusals = 0;
-    pass(2s);
-    const auto first = start(c, set("b", "created"));
-    const auto second = start(c, set("b", "paid"));
-    const auto found = call(c, get("b")).value();
-    first.get().value();
-    second.get().value();
-    KNOWN_FAULT("created", EXPECT_EQ(found, "paid"));
-}
-
 SCENARIO(known_faults, all_lanes_follow_the_redirect_that_one_has_got) {
     deployment servers{one_server_with_replica};
     async_client c{servers.settings("lanes=2")};

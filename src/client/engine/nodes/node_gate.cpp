@@ -95,6 +95,8 @@ bool node_gate::is_kept_by_probe(request& r, routing::node_id node, io::time_poi
     const retry_queue& waiting = engine_.order().retries();
     const bool fails = fails_fast(status);
     const bool is_exhausted = r.route.attempt.is_exhausted(engine_.policy());
+    const bool is_first = !waiting.holds_for(node) && !status.has_probe() && !r.route.attempt.was_refused();
+    if (is_first && !engine_.has_waiters()) status.doubt_refusal();  // The calls of threads have no order.
     const bool at_once = !fails && !waiting.holds_for(node) && !r.route.last_error;
     if (!is_exhausted && !waiting.holds_earlier_for(node, r) && status.may_probe(now, at_once)) {
         if (!at_once) r.route.attempt.has_paused(status.last_pause());
@@ -185,8 +187,7 @@ void node_gate::hold(request& r, routing::node_id node) {
         status.used(now);
         // If the whole shard leaves the topology meanwhile, this is the reason why the request fails.
         if (r.route.shard != no_node && status.why() != nullptr) r.route.last_error = *status.why();
-        reads_pass = status.refuses() == routing::refusal_scope::writes ||
-                     status.refuses() == routing::refusal_scope::some_writes;
+        reads_pass = status.refuses_only_writes();
     }
     engine_.order().wait_for_node(r, node, reads_pass);
     schedule(timer, now);
