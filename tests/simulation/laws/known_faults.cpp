@@ -158,10 +158,19 @@ bool has_mixed_writes(const failed_call& f, std::size_t key, call_number last) {
     return false;
 }
 
+// It has reached its server only after the end of a write for its key that had been in progress at its start.
+bool was_sent_after_earlier_write(const failed_call& f) {
+    return !f.call.seen.empty() && std::ranges::any_of(f.run.calls.all(), [&f](const call_record& r) {
+        return r.number < f.call.number && r.by == f.call.by && r.key == f.call.key && r.writes() && r.done &&
+               !r.ended_before(f.call) && *r.done < f.call.seen.front().when;
+    });
+}
+
 // Without a cluster, a command of a module may reach any key. It waits for the writes of all keys, and so do the calls
 // behind it.
 bool was_behind_mixed_writes(const failed_call& f) {
-    const bool has_waited = f.says("behind earlier commands") || (f.call.reads() && f.says("a node that refuses"));
+    const bool has_waited = f.says("behind earlier commands") || (f.call.reads() && f.says("a node that refuses")) ||
+                            was_sent_after_earlier_write(f);
     if (f.failure != errc::timed_out || !has_waited) return false;
     if (has_mixed_writes(f, f.call.key, f.call.number)) return true;
     for (call_number n = f.call.number; n != 0 && !f.run.plan.is_cluster(); --n) {
