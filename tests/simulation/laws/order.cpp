@@ -45,12 +45,15 @@ bool has_met_refusal_of_writes(const stage& s, const call_record& write) {
     });
 }
 
-// In a slot that moves, the write has had to start again for its script. The read has followed its own ASK meanwhile.
-bool has_passed_in_moving_slot(const call_record& write, const call_record& read) {
+// In a slot that moves, the write has had to start again, and the later call has gone on meanwhile. After TRYAGAIN, the
+// write waits until its key and its record are at one node. The server keeps the order only among calls with records.
+bool has_passed_in_moving_slot(const stage& s, const call_record& write, const call_record& later) {
     const auto has_got = [](const call_record& r, std::string_view code) {
         return std::ranges::any_of(r.seen, [code](const sighting& at) { return at.refusal.starts_with(code); });
     };
-    return read.reads() && has_got(read, "ASK") && has_got(write, "ASK") && has_got(write, "NOSCRIPT");
+    if (has_got(write, "TRYAGAIN") && !later.seen.empty() && (later.reads() || !s.takes_effect_once(later)))
+        return true;
+    return later.reads() && has_got(later, "ASK") && has_got(write, "ASK") && has_got(write, "NOSCRIPT");
 }
 
 void judge_reversal(stage& s, const call_record& earlier, const call_record& later) {
@@ -59,7 +62,7 @@ void judge_reversal(stage& s, const call_record& earlier, const call_record& lat
     // The law "recovery" judges that one of them has run in another deployment.
     const auto is_foreign = [](const call_record& r) { return std::ranges::any_of(r.seen, &sighting::foreign); };
     if (!s.plan.is_cluster() && is_foreign(earlier) != is_foreign(later)) return s.found.except(excuse::no_node_ids);
-    if (has_passed_in_moving_slot(earlier, later)) return s.found.except(excuse::overtaken);
+    if (has_passed_in_moving_slot(s, earlier, later)) return s.found.except(excuse::overtaken);
     if (later.reads() && held_until(s, earlier)) return s.found.except(excuse::announced_failover);
     // A plain connection would not have run the write at all.
     if (later.reads() &&
