@@ -30,12 +30,13 @@ bool leaves_substitute(const stage& s, const reception& got, const reception::ga
 }
 
 // The node that took the message cannot pass it on, since it or the node of the subscriber is being replaced or is cut
-// off from the others.
+// off from the others. The URL of a single server may lead to a replica, which gets nothing without its link.
 bool is_subscribed_at_replaced_node(const stage& s, const sighting& message) {
     const node_set publisher = set_of(message.by->index());
+    const conditions cut_off = s.plan.is_single_server() ? conditions{changing | behind} : conditions{changing};
     return (message.subscribed_at & ~publisher) != 0 &&
            (s.history.during(message.subscribed_at | publisher, message.when, message.when + s.plan.round_trip()) &
-            changing) != 0;
+            cut_off) != 0;
 }
 
 // A replica of its silent node has begun a new shard. The client has taken that for a promotion, and has come back.
