@@ -146,6 +146,11 @@ bool has_doubted_new_sentinels(const failed_call& f) {
 // waited for the former.
 bool has_mixed_writes(const failed_call& f, std::size_t key, call_number last) {
     const bool has_store = f.run.settings().repeat == repeat_policy::exactly_once;
+    // While it is in progress, writes for all keys wait for earlier ones with a record.
+    const bool has_recorded_set = std::ranges::any_of(f.run.calls.all(), [&](const call_record& r) {
+        return r.number <= last && r.by == f.call.by && r.what == verb::set && r.options.exactly_once &&
+               !r.ended_before(f.call);
+    });
     bool is_held = false;
     for (const call_record& r : f.run.calls.all()) {
         if (r.number > last) break;
@@ -153,7 +158,7 @@ bool has_mixed_writes(const failed_call& f, std::size_t key, call_number last) {
         const bool is_stored =
             has_store && !r.options.repeatable && r.module_command == nullptr && f.run.confirmations_for(r) != 0;
         if (is_held && !is_stored && !f.run.takes_effect_once(r)) return true;
-        is_held = is_held || is_stored || (r.what == verb::set && r.options.exactly_once);
+        is_held = is_held || is_stored || (r.options.exactly_once && (r.what == verb::set || has_recorded_set));
     }
     return false;
 }
