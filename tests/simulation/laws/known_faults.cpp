@@ -109,7 +109,8 @@ bool has_asked_other_server(const failed_call& f) {
            f.has_met_replaced_node(writes_paused);
 }
 
-// The name of the URL has led newer connections to the new primary. The shared one is older, and its server is silent.
+// The name of the URL has led newer connections to the new primary. The shared one is older, and its server is silent
+// or has paused a write on it.
 bool has_old_shared_connection(const failed_call& f) {
     if (!f.run.plan.is_single_server() || f.failure.node() != f.run.settings().seeds.front().text()) return false;
     const auto is_at_owner = [](const sighting& at) { return at.in_service && !at.ambiguous; };
@@ -120,7 +121,7 @@ bool has_old_shared_connection(const failed_call& f) {
     // These had lost the key before a call for it succeeded.
     const node_set former = history.owners_of(f.call.key, scheduler::start, f.began) & ~(f.nodes | f.former_nodes);
     return former != 0 && (f.failure == errc::timed_out || f.says("no data arrives on this connection")) &&
-           ((history.during(former, f.began, f.ended) & (stalled | unreachable)) != 0 ||
+           ((history.during(former, f.began, f.ended) & (stalled | unreachable | writes_paused)) != 0 ||
             !history.broken_connections(former, f.began, f.ended).empty());
 }
 
