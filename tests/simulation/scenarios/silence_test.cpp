@@ -153,6 +153,7 @@ SCENARIO(silence, after_a_read_with_a_record_holds_up_no_call_apart) {
     both.add(get("n").within(20ms));
     both.add(incr("n"));
     EXPECT_EQ(call(c, both).size(), 2U);
+    pass(10ms);  // until the client's own questions have their replies
     node.connections.hold_packets();
     const auto held = start(c, both);
     pass(30ms);
