@@ -144,7 +144,7 @@ time_point counts_until(const failed_call& f, const call_record& r) {
             for (const period& p : f.run.history.broken_connections(f.run.nodes_for(r), *r.done, *r.done))
                 end = std::max(end, std::min(p.to, f.ended));
         }
-        return end + f.run.plan.think;
+        return f.run.history.readable_from(end) + f.run.plan.think;
     }
     time_point end = *r.done;
     if (!f.run.replicas_may_answer(r)) return end;

@@ -213,7 +213,8 @@ class option_check {
                                       std::min(*earlier.done, earlier.deadline) <= *r.done;
             const auto answered = earlier.seen.empty() ? std::nullopt : earlier.seen.back().reply_arrived();
             return was_given_up && (!earlier.reads() || earlier.how == way::transaction) &&
-                   answered.value_or(*earlier.done + 15s) + stage_.plan.think >= r.started;
+                   stage_.history.readable_from(answered.value_or(*earlier.done + 15s)) + stage_.plan.think >=
+                       r.started;
         });
         // A part of a call that is still in progress may have been given up on a dead connection.
         if (follows || (stage_.history.during(all_nodes, r.started, r.started) & broken) != 0) {

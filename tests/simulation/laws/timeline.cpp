@@ -163,6 +163,14 @@ std::vector<period> timeline::broken_connections(node_set nodes, time_point from
     return found;
 }
 
+time_point timeline::readable_from(time_point arrived) const {
+    for (const period& p : whole_) {
+        if ((p.what & client_frozen) != 0 && p.from <= arrived)
+            arrived = std::max(arrived, std::min(p.to, scheduler::now()));
+    }
+    return arrived;
+}
+
 node_set timeline::owners_of(std::size_t key, time_point from, time_point to) const {
     node_set found = 0;
     for (const nodes_at& change : owners_[world_.keys.chunk_with(key)]) {
