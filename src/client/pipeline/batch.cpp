@@ -234,7 +234,7 @@ void batch::return_connections() noexcept {
 // A command that blocks takes a connection of its own. It may wait for one of these, and for ever.
 void batch::return_connections_early() noexcept {
     for (; first_leased_ < size_; ++first_leased_) {
-        if (parts_[first_leased_].under_way() && !blocks(commands_->entries_[first_leased_])) return;
+        if (!parts_[first_leased_].has_result() && !blocks(commands_->entries_[first_leased_])) return;
     }
     stage_ = stage::last;
     leases_->give_back();
@@ -262,6 +262,7 @@ void batch::store_in_buffer(std::size_t index, reply_view reply) noexcept {
 
 void batch::store(std::size_t index, error why) noexcept {
     out_.store(index, std::move(why));
+    parts_[index].note_result();
     one_done();
 }
 

@@ -36,6 +36,7 @@ class batch::part final : public clients::request {
     }
     void prepare() noexcept {
         group_ = nullptr;
+        has_result_ = false;
         request::prepare(*of_->engine_);
         order.caller = of_->caller_;
         room.waits = of_->let_in_;
@@ -70,15 +71,20 @@ class batch::part final : public clients::request {
     void join(features::once_group& group) noexcept { group_ = &group; }
     [[nodiscard]] features::once_group* group() const noexcept { return group_; }
     [[nodiscard]] bool under_way() const noexcept { return where() != place::nowhere; }
+    /// Unlike under_way(), this is also right while the engine moves the request, as from a lost connection.
+    [[nodiscard]] bool has_result() const noexcept { return has_result_; }
+    void note_result() noexcept { has_result_ = true; }
 
   private:
     batch* of_ = nullptr;
     std::size_t index_ = 0;
     features::once_group* group_ = nullptr;
+    bool has_result_ = false;
 };
 
 inline void batch::store(std::size_t index, reply_view reply) noexcept {
     parts_[index].fills_buffer() ? store_in_buffer(index, reply) : out_.store(index, reply);
+    parts_[index].note_result();
     one_done();
 }
 

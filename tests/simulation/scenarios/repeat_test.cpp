@@ -120,5 +120,28 @@ SCENARIO(closed_connections, let_no_write_pass_a_call_that_waits_for_an_exclusiv
     EXPECT_EQ(servers.primary().value_of("k"), "2");
 }
 
+struct a_pipeline_apart {
+    deployment servers{one_server};
+};
+
+// The first command fails while the others are between their lost connection and their retry.
+SCENARIO(a_pipeline_apart, gives_back_the_connection_of_its_retry) {
+    async_client c{servers.settings("max_exclusive_connections=1")};
+    servers.primary().run({"RPUSH", "jobs", "job"});
+    servers.primary().crash();
+    pipeline all;
+    all.apart();
+    all.add(get("k").retry(retry_on::nothing));
+    all.add(incr("k"));
+    all.add(raw("BLPOP", "jobs", "1"));
+    const auto replies = start(c, all);
+    pass(100ms);
+    servers.primary().restart();
+    EXPECT_TRUE(replies.get().failed(0));
+    EXPECT_FALSE(replies.get().failed(1));
+    EXPECT_FALSE(replies.get().failed(2));
+    EXPECT_EQ(ending_of(call(c, incr("k").apart())), "ok");
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::repeat_test
