@@ -190,5 +190,22 @@ SCENARIO(sentinel_outdated, command_that_waits_for_a_connection_goes_to_the_new_
     EXPECT_EQ(old.count_of("BLMOVE"), 0);
 }
 
+SCENARIO(sentinel_outdated, replaced_primary_is_no_longer_asked_to_close_a_lost_connection) {
+    async_client c{servers.settings("command_timeout=60s")};
+    call(c, incr("k")).value();
+    old.connections.drop_packets();
+    const auto written = start(c, set("k", "2"));
+    pass(100ms);
+    old.node().trouble[static_cast<std::size_t>(simulation::fault::script_runs)] = 100;
+    pass(10s);
+    ASSERT_FALSE(written.has_ended());
+    fail_over_and_announce();
+    EXPECT_EQ(ending_of(written.get()), "ok");
+    pass(1s);
+    old.forget_commands();
+    pass(10s);
+    EXPECT_EQ(old.count_of("CLIENT LIST"), 0);
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::sentinel_outdated_test

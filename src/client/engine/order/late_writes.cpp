@@ -32,7 +32,7 @@ class late_writes::connection_killer final : public std::enable_shared_from_this
         if (state_ != state::elsewhere) return state_;
         state_ = client_ == 0 ? state::possible : state::open;
         try {
-            if (client_ != 0) on_due(io::clock::now());  // This may change the state.
+            if (client_ != 0) begin();  // This may change the state.
         } catch (const std::bad_alloc&) {
             engine_.timers().add(*this, io::clock::now() + timer_queue::a_moment);
         }
@@ -45,7 +45,15 @@ class late_writes::connection_killer final : public std::enable_shared_from_this
     std::vector<std::uint32_t> earlier;  // see join()
 
   private:
+    // The writes have gone to the successor of a primary that was replaced. If one returns, stop() begins again.
     void on_due(io::time_point /*now*/) override {
+        if (engine_.router().is_primary(node_)) {
+            begin();
+        } else {
+            end(state::elsewhere);
+        }
+    }
+    void begin() {
         asked_ = io::clock::now();
         ask(command_id::client_list);
     }
