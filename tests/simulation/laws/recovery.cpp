@@ -20,6 +20,12 @@ const sighting* first_sighting(const stage& s) {
     return first != all.end() ? &first->seen.front() : nullptr;
 }
 
+// A call that blocks has not run while it gets no element.
+bool was_last_at_neighbour(const call_record& r) {
+    if (const sighting* const run = r.last_run()) return run->foreign;
+    return r.blocks() && !r.seen.empty() && r.seen.back().foreign;
+}
+
 bool has_stayed_at_replica(const stage& s, const sighting* run) {
     const sighting* const first = first_sighting(s);
     return s.plan.is_single_server() && run != nullptr && first != nullptr && !first->as_primary &&
@@ -201,8 +207,7 @@ void check_recovery(stage& s, const std::vector<attempt>& old_client, const std:
         s.found.check(law::recovery);
         const attempt& old = old_client[i];
         if (old.has_worked) continue;
-        const sighting* const run = old.call->last_run();
-        const bool may_be_at_neighbour = old.if_not == symptom::cannot_receive || (run != nullptr && run->foreign);
+        const bool may_be_at_neighbour = old.if_not == symptom::cannot_receive || was_last_at_neighbour(*old.call);
         if (old.if_not == symptom::never_ends ? !new_one_works : !new_client[i].has_worked) {
             s.found.except(excuse::new_client_fails_too);
         } else if (may_be_at_neighbour && has_url_led_to_neighbour(s)) {
