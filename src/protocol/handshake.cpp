@@ -73,6 +73,14 @@ bool is_refusal_by_server(reply_view reply) {
     return reply.is_error() && (is_busy(reply.text()) || reply.text().starts_with("NOPERM "));
 }
 
+std::string_view run_id_in(reply_view info) {
+    constexpr std::string_view name = "\nrun_id:";
+    const std::size_t at = info.is_error() ? std::string_view::npos : info.text().find(name);
+    if (at == std::string_view::npos) return {};
+    const std::string_view rest = info.text().substr(at + name.size());
+    return rest.substr(0, rest.find_first_of("\r\n"));
+}
+
 }  // namespace
 
 bool is_refused_for_now(reply_view reply) {
@@ -118,6 +126,7 @@ handshake::round handshake::first_round() {
     want_tracking(r);
     say_where(r, expect::said_again);
     ask_for_id(r);
+    ask_for_run_id(r);
     return r;
 }
 
@@ -189,6 +198,13 @@ void handshake::on_node_id(reply_view reply) {
     is_anonymous_ = !is_id && !is_refusal_by_server(reply);
 }
 
+// Optional: a server that does not tell it is not checked.
+void handshake::ask_for_run_id(round& r) {
+    if (!settings_.wants_run_id || settings_.words != greeting::all) return;
+    append(r, {"INFO", "SERVER"});
+    expected_.push_back(expect::run_id);
+}
+
 // A node that is new, or has no slots, is in no topology. But it knows the nodes that are.
 void handshake::ask_for_slots() {
     has_checked_identity_ = true;
@@ -256,6 +272,7 @@ handshake::round handshake::resp2_round() {
     ask_favours(r);               // again after a fallback: before AUTH they were refused
     want_redirect(r);
     ask_for_id(r);
+    ask_for_run_id(r);
     return r;
 }
 
@@ -349,6 +366,9 @@ handshake::status handshake::on_reply(reply_view reply) {
             break;
         case expect::node_id:
             on_node_id(reply);
+            break;
+        case expect::run_id:
+            run_id_ = run_id_in(reply);
             break;
         case expect::slots:
             is_unidentified_ = is_refused_for_now(reply);

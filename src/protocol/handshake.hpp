@@ -70,6 +70,7 @@ struct handshake_settings {
     bool pings_first = false;  ///< begin with PING, and send the rest after its reply
     /// Refuse a node to which it objects, before `commands` are sent. nullptr: any node will do.
     membership* members = nullptr;
+    bool wants_run_id = false;  ///< send INFO SERVER: see run_id()
 };
 
 /// AUTH with user and password, or for the default user with the password alone.
@@ -121,6 +122,8 @@ class handshake {
     [[nodiscard]] bool in_cluster() const noexcept { return in_cluster_; }
     /// The reply to CLUSTER MYID; empty: there was none.
     [[nodiscard]] const std::string& node_id() const noexcept { return node_id_; }
+    /// From INFO; empty: it was not asked, or has not told it.
+    [[nodiscard]] const std::string& run_id() const noexcept { return run_id_; }
     /// The server does not know that command, as a proxy may. It is not checked.
     [[nodiscard]] bool is_anonymous() const noexcept { return is_anonymous_; }
     /// The server could not say yet whether it is a member.
@@ -146,6 +149,7 @@ class handshake {
         told_role,  ///< the role, or an error
         tracking,
         node_id,
+        run_id,
         slots,
         command,    ///< of the configuration
         subscribe,  ///< an error; no reply if it was accepted
@@ -167,6 +171,7 @@ class handshake {
     void stop_tracking();
     void ask_for_id(round& r);
     void on_node_id(reply_view reply);
+    void ask_for_run_id(round& r);
     void ask_for_slots();
 
     round resp2_round();
@@ -201,6 +206,7 @@ class handshake {
     bool is_anonymous_ = false;
     bool has_checked_identity_ = false;
     std::string node_id_;
+    std::string run_id_;
     std::string not_tracking_ = "RESP2 does not support invalidation messages";
 };
 

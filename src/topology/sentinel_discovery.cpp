@@ -341,6 +341,7 @@ std::optional<sentinel_discovery::claim> sentinel_discovery::successor(time_poin
 
 sentinel_discovery::step sentinel_discovery::conclude(const claim& c) {
     auto finding = finding_of(c);
+    run_ids_ = run_ids_of(c);
     // Sentinels that were cut off from the others do not know of a failover.
     const bool by_most = c.voters.size() >= majority();
     if (by_most || !confirmed_by_most_) confirmed_at_ = asked_at_;
@@ -405,6 +406,15 @@ void sentinel_discovery::note_left_out(const sentinel_finding& finding) {
             if (seen.insert(r.address).second) missing.push_back(r.address);
         }
     }
+}
+
+reported_run_ids sentinel_discovery::run_ids_of(const claim& c) const {
+    reported_run_ids all;
+    for (const testimony& t : heard_) {
+        if (contains(c.voters, t.voter) && t.report.state.address == c.primary)
+            all.add(t.report.state.id, asked_at_ - t.report.info_age);
+    }
+    return all;
 }
 
 // The replicas that the voters of the claim report. A replica is left out if half of them consider it down or do not

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "topology/left_out_nodes.hpp"
+#include "topology/run_ids.hpp"
 #include "topology/sentinel_reply.hpp"
 #include "topology/sentinel_roster.hpp"
 #include "topology/url_rule.hpp"
@@ -127,6 +128,8 @@ class sentinel_discovery {
     /// When the last round began in which most sentinels named found()->primary. If that has never been so, any round
     /// counts. nullopt: there was none.
     [[nodiscard]] std::optional<time_point> confirmed_at() const noexcept { return confirmed_at_; }
+    /// What the sentinels have reported for found()->primary, in the last round that has had a result.
+    [[nodiscard]] const reported_run_ids& run_ids() const noexcept { return run_ids_; }
     /// Why the last round that is over found no primary; empty if it did.
     [[nodiscard]] const std::string& problems() const noexcept { return verdict_; }
     /// Whether waiting may help: a sentinel knows the service, even if its primary cannot be used at the moment.
@@ -160,6 +163,7 @@ class sentinel_discovery {
     [[nodiscard]] bool believable(const claim& c, const claim& newest, time_point now) const;
     [[nodiscard]] sentinel_finding finding_of(const claim& c) const;
     void note_left_out(const sentinel_finding& finding);
+    [[nodiscard]] reported_run_ids run_ids_of(const claim& c) const;
     [[nodiscard]] bool is_agreed(const claim& c, const std::vector<claim>& all, time_point now) const;
     [[nodiscard]] bool insisted(const claim& c, time_point now) const;
     void note_insistence(const std::vector<claim>& all, time_point now);
@@ -213,6 +217,7 @@ class sentinel_discovery {
     bool primary_answers_ = false;
     bool reads_replicas_ = false;
     left_out_nodes left_out_;
+    reported_run_ids run_ids_;
     bool running_ = false;
     bool may_pass_ = false;
 };

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "resp/field.hpp"
+
 namespace valkeyxx::topology {
 namespace {
 
@@ -17,6 +19,12 @@ result<void> take(T& to, reply_view answer) {
     if (!decoded) return std::move(decoded).error();
     to = *std::move(decoded);
     return {};
+}
+
+std::chrono::milliseconds info_age_in(reply_view state) {
+    constexpr std::int64_t longest = 3'600'000;
+    const std::int64_t age = resp::field(state, "info-refresh").as_integer().value_or(0);
+    return std::chrono::milliseconds{std::clamp<std::int64_t>(age, 0, longest)};
 }
 
 }  // namespace
@@ -43,6 +51,7 @@ result<void> read_answer(sentinel_question q, reply_view answer, sentinel_report
             into.id = answer.text();
             return {};
         case sentinel_question::state:
+            if (answer.is_aggregate()) into.info_age = info_age_in(answer);
             return take(into.state, answer);
         case sentinel_question::replicas: {
             auto done = take(into.replicas, answer);

@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "client/engine/engine.hpp"
+#include "client/engine/nodes/all_connections.hpp"
+#include "io/stream.hpp"
 #include "topology/node_facts.hpp"
 #include "topology/refresh_policy.hpp"
 #include "topology/sentinel_event.hpp"
@@ -225,6 +227,7 @@ void sentinel_updater::advance(io::time_point now) {
             give_up(now);
             break;
     }
+    if (step.what != what::give_up) check_name(now);
     unanswered_ = step.what == what::give_up && !discovery_.may_pass();
     // Only now: subscriptions that have just left the old primary had to know when it was confirmed.
     engine_.router().set_confirmed_at(discovery_.confirmed_at());
@@ -370,6 +373,43 @@ void sentinel_updater::finish(io::time_point now) {
     engine_.timers().add(*this, due_);
 }
 
+// --- outdated host names ---------------------------------------------------------------------------------------------
+
+void sentinel_updater::met_server(std::string_view run_id) {
+    const auto now = io::clock::now();
+    if (discovery_.run_ids().doubt(run_id)) ask_again(std::max({earliest_, name_check_.pace.due(), now}), now);
+}
+
+void sentinel_updater::check_name(io::time_point now) {
+    const routing::node_id primary = engine_.router().primary(0);
+    if (stopped_ || primary == routing::no_node || io::stream::address_of(engine_.router().at(primary))) return;
+    engine_.timers().add(name_check_, std::max(name_check_.pace.due(), now));
+}
+
+void sentinel_updater::leave_other_servers(io::time_point now) {
+    const routing::node_id primary = engine_.router().primary(0);
+    const error why{errc::client_closed, "the name has led to another server than the one that the sentinels monitor"};
+    bool has_doubt = false;
+    bool has_left = false;
+    leave_server(engine_, primary, why, [&](const connection& c) {
+        const bool leaves = discovery_.run_ids().rule_out(c.greeting().run_id(), c.ready_at());
+        has_doubt = has_doubt || discovery_.run_ids().doubt(c.greeting().run_id());
+        has_left = has_left || leaves;
+        return leaves;
+    });
+    if (has_left) {
+        engine_.report().tell(
+            &observer::happened,
+            {.name = "wrong_node", .level = log_level::warning, .node = &engine_.router().at(primary), .why = &why});
+    }
+    if (has_doubt) {
+        name_check_.pace.doubted(now);
+        ask_again(name_check_.pace.due(), now);
+    } else {
+        name_check_.pace = {};
+    }
+}
+
 // --- sentinels as nodes ----------------------------------------------------------------------------------------------
 
 bool sentinel_updater::asks(routing::node_id node) const noexcept {
@@ -454,6 +494,7 @@ void sentinel_updater::stop() noexcept {
     writes_.stop();
     timer_queue::remove(*this);
     timer_queue::remove(limit_);
+    timer_queue::remove(name_check_);
 }
 
 }  // namespace valkeyxx::clients

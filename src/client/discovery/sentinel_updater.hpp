@@ -11,6 +11,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <unordered_map>
 #include <vector>
 
@@ -39,6 +40,7 @@ class sentinel_updater final : public node_watching_updater, private timed, priv
     void hint(io::time_point now) override;
     [[nodiscard]] bool asks(routing::node_id node) const noexcept override;
     [[nodiscard]] bool linked(routing::node_id replica) const override;
+    void met_server(std::string_view run_id) override;
     void gone(routing::node_id node) override;
     void heard(routing::node_id from, reply_view push) override;
     [[nodiscard]] topology::left_out_nodes left_out() const override { return discovery_.left_out(); }
@@ -50,6 +52,16 @@ class sentinel_updater final : public node_watching_updater, private timed, priv
         explicit hold_limit(sentinel_updater& k) noexcept : updater{k} {}
         void on_due(io::time_point /*now*/) noexcept override { updater.end_hold(); }
         sentinel_updater& updater;
+    };
+
+    // Connections are closed by a timer, since a round may end while a reply on one of them is being read.
+    struct name_check final : timed {
+        explicit name_check(sentinel_updater& k) noexcept : updater{k} {}
+        void on_due(io::time_point now) noexcept override {
+            updater.carry_out([&] { updater.leave_other_servers(now); });
+        }
+        sentinel_updater& updater;
+        topology::run_id_pace pace;
     };
 
     // Runs one step of a round. If there is no memory for it, another round starts soon.
@@ -77,6 +89,8 @@ class sentinel_updater final : public node_watching_updater, private timed, priv
     void announced(const topology::sentinel_event& event) override;
     void deaf() override;
     void forget_unlisted();
+    void check_name(io::time_point now);
+    void leave_other_servers(io::time_point now);
     void expect_switch(const endpoint& told_by, io::time_point now);
     void hold(std::uint64_t round, io::time_point until);
     void end_hold();
@@ -98,6 +112,7 @@ class sentinel_updater final : public node_watching_updater, private timed, priv
     topology::outage_clock doubts_;
     io::time_point calm_until_{};  // want() waits until then in a long outage
     io::time_point due_ = io::time_point::max();
+    name_check name_check_{*this};
     hold_limit limit_{*this};
     std::uint64_t held_until_ = 0;      // the number of the round until whose end the commands for the primary wait
     std::vector<endpoint> announcers_;  // the sentinels that have caused it

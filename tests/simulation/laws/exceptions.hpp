@@ -55,7 +55,6 @@ enum class known_fault : std::uint8_t {
     mixed_writes_wait,
     new_sentinels_doubted,
     false_promotion,
-    outdated_name_kept,
     publisher_at_replica,
     monitor_at_replica,
 };
@@ -106,7 +105,6 @@ inline constexpr auto known_faults = std::to_array<allowance>({
     {law::no_harm, "mixed_writes_wait", 1},
     {law::no_harm, "new_sentinels_doubted", 1},
     {law::no_harm, "false_promotion", 1},
-    {law::recovery, "outdated_name_kept", 5},
     {law::recovery, "publisher_at_replica", 5},
     {law::recovery, "monitor_at_replica", 5},
 });

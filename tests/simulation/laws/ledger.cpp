@@ -197,7 +197,6 @@ void ledger::add_calls_in(const call& c, std::vector<call_number>& to) const {
 
 void ledger::answered(const call& c, std::string_view reply) {
     const std::vector<call_number> ran = std::exchange(running_, {});
-    has_met_neighbour_ = has_met_neighbour_ || c.w.deployment != 0;
     std::vector<call_number> all = ran;
     add_calls_in(c, all);
     if (c.s.blocked) blocked_[c.s.connection] = all;

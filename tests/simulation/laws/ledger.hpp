@@ -153,8 +153,6 @@ class ledger {
     [[nodiscard]] const std::deque<call_record>& all() const noexcept { return records_; }
     [[nodiscard]] bool knows(call_number n) const noexcept { return n != 0 && n <= records_.size(); }
     [[nodiscard]] const call_record& of(call_number n) const noexcept { return records_[n - 1]; }
-    /// A node of another deployment has answered the client.
-    [[nodiscard]] bool has_met_neighbour() const noexcept { return has_met_neighbour_; }
     [[nodiscard]] std::string describe(const call_record& r) const;
     /// How many other nodes have applied one of the runs of this write by now.
     [[nodiscard]] int replicas_with(const call_record& write) const;
@@ -169,8 +167,7 @@ class ledger {
     std::deque<call_record> records_;
     std::vector<call_number> without_number_;                  // and without a result
     std::map<const link*, std::vector<call_number>> blocked_;  // the calls that the blocked command of each is for
-    bool has_met_neighbour_ = false;
-    std::vector<call_number> running_;  // in the request that a node is answering
+    std::vector<call_number> running_;                         // in the request that a node is answering
 };
 
 }  // namespace valkeyxx::simulation::laws

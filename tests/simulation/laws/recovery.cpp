@@ -32,17 +32,7 @@ bool has_stayed_at_replica(const stage& s, const sighting* run) {
            first->by == run->by;
 }
 
-// The sentinels know the primary by a name. That name still had the former address when the connection was opened.
-bool has_kept_outdated_name(const stage& s, const attempt& failed) {
-    if (!s.plan.has_sentinels() || !s.plan.servers.host_names || !s.has_fault(fault::reuse_address)) return false;
-    if (failed.if_not == symptom::cannot_receive) return s.calls.has_met_neighbour();
-    const sighting* const run = failed.call->last_run();
-    return run != nullptr && run->foreign && run->as_primary &&
-           s.history.is_former_address(run->by->at.text(), run->when);
-}
-
 std::optional<known_fault> cause_of(const stage& s, const attempt& failed) {
-    if (has_kept_outdated_name(s, failed)) return known_fault::outdated_name_kept;
     if (failed.if_not == symptom::cannot_publish && has_stayed_at_replica(s, failed.call->last_run()))
         return known_fault::publisher_at_replica;
     if (failed.is_of_monitor && s.plan.is_single_server() && !s.servers.nodes.takeovers().empty())

@@ -130,24 +130,6 @@ SCENARIO(known_faults, client_follows_sentinels_that_were_set_up_again) {
     KNOWN_FAULT("timed_out", EXPECT_EQ(ending, "ok"));
 }
 
-// The name is outdated for a second. The server at its address says that it is a primary, too.
-SCENARIO(known_faults, client_leaves_a_server_that_had_the_name_of_the_primary) {
-    deployment servers{three_sentinels};
-    servers.world().settings.host_names = true;
-    async_client c{servers.settings()};
-    call(c, set("k", "1")).value();
-    servers.promote_unnoticed(servers.replica());
-    pass(1s);
-    servers.world().net.name(servers.primary().node().name(), {servers.replica().node().at.on_network()});
-    servers.primary().connections.close();
-    pass(100ms);
-    call(c, set("k", "2")).value();
-    servers.world().nodes.publish_names_after(1s);
-    pass(1min);
-    call(c, set("k", "3")).value();
-    KNOWN_FAULT("\"1\"", EXPECT_EQ(servers.primary().value_of("k"), "3"));
-}
-
 // A primary and its replica redirect to each other for 3.5 s. Each redirect in one lane ends the pause in the other.
 SCENARIO(known_faults, sessions_in_two_lanes_outlast_a_redirect_loop) {
     deployment servers{three_shards};

@@ -207,5 +207,55 @@ SCENARIO(sentinel_outdated, replaced_primary_is_no_longer_asked_to_close_a_lost_
     EXPECT_EQ(old.count_of("CLIENT LIST"), 0);
 }
 
+// The name of the primary leads to another server, which says that it is a primary, too.
+struct outdated_name : sentinel_outdated {
+    outdated_name() { servers.world().settings.host_names = true; }
+
+    void lead_elsewhere() {
+        servers.promote_unnoticed(next);
+        pass(1s);
+        servers.world().net.name(old.node().name(), {next.node().at.on_network()});
+        old.connections.close();
+        pass(100ms);
+    }
+};
+
+SCENARIO_FOR(outdated_name, is_left_by_calls, client_kind kind, synchronous, asynchronous) {
+    either_client c{kind, servers.settings()};
+    call(c, set("k", "1")).value();
+    lead_elsewhere();
+    servers.world().nodes.publish_names_after(1s);
+    for (int i = 0; i < 6; ++i) {
+        call(c, set("k", std::to_string(i))).value();
+        call(c, set("apart", std::to_string(i)).apart()).value();
+        pass(1s);
+    }
+    EXPECT_NE(next.value_of("k"), "");
+    EXPECT_EQ(old.value_of("k"), "5");
+    EXPECT_EQ(old.value_of("apart"), "5");
+}
+
+SCENARIO(outdated_name, is_left_by_a_command_that_blocks) {
+    async_client c{servers.settings()};
+    call(c, set("k", "1")).value();
+    lead_elsewhere();
+    const auto popped = start(c, raw("BLPOP", "jobs", "0"));
+    servers.world().nodes.publish_names_after(1s);
+    old.run({"RPUSH", "jobs", "job"});
+    EXPECT_EQ(ending_of(popped.get()), "ok");
+    EXPECT_LT(popped.took(), 10s);
+}
+
+SCENARIO(outdated_name, costs_few_connections_if_it_lasts) {
+    async_client c{servers.settings()};
+    call(c, set("k", "1")).value();
+    lead_elsewhere();
+    for (int i = 0; i < 600; ++i) {
+        call(c, set("k", "2")).value();
+        pass(200ms);
+    }
+    EXPECT_LT(next.connections.accepted(), 20);
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::sentinel_outdated_test

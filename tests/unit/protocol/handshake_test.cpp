@@ -470,6 +470,22 @@ const std::string role_of_replica =
     testing::array({testing::bulk("slave"), testing::bulk("10.0.0.1"), testing::integer(6379),
                     testing::bulk("connected"), testing::integer(0)});
 
+TEST(handshake, takes_the_run_id_if_the_server_tells_it) {
+    const auto run_id_after = [](const std::string& info) {
+        handshake_settings settings;
+        settings.wants_run_id = true;
+        handshake h{settings};
+        EXPECT_EQ(h.start().bytes, request({"HELLO", "3"}) + set_info + request({"INFO", "SERVER"}));
+        for (const char* const reply : {hello_reply, "+OK\r\n", "+OK\r\n"})
+            EXPECT_EQ(h.on_reply(reply_from(reply)), status::more);
+        EXPECT_EQ(h.on_reply(reply_from(info)), status::done);
+        return h.run_id();
+    };
+    EXPECT_EQ(run_id_after(testing::bulk("# Server\r\nrun_id:cafe\r\ntcp_port:6379\r\n")), "cafe");
+    EXPECT_EQ(run_id_after(testing::bulk("# Server\r\ntcp_port:6379\r\n")), "");
+    EXPECT_EQ(run_id_after("-NOPERM not allowed\r\n"), "");
+}
+
 TEST(handshake, refuses_a_replica_where_a_primary_is_needed) {
     for (const bool resp3 : {true, false}) {
         const auto begun = [&] {

@@ -37,6 +37,17 @@ bool readable(sentinel_question q, const std::string& wire) {
     return read_answer(q, reply_from(wire), into).has_value();
 }
 
+TEST(sentinel_reply, tells_how_old_the_run_id_is) {
+    const auto age_of = [](const std::string& text) {
+        const auto state =
+            flat({{"ip", "127.0.0.1"}, {"port", "6379"}, {"flags", "master"}, {"info-refresh", text}}, '*');
+        return read(sentinel_question::state, state).info_age;
+    };
+    EXPECT_EQ(age_of("2500"), 2500ms);
+    EXPECT_EQ(age_of("-1"), 0ms);
+    EXPECT_EQ(age_of("9223372036854775807"), 1h);
+}
+
 TEST(sentinel_reply, is_read_the_same_in_both_protocols) {
     for (const char kind : {'*', '%'}) {
         const auto state = read(sentinel_question::state, flat({{"name", "mymaster"},

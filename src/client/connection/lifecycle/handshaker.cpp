@@ -9,6 +9,7 @@
 
 #include "client/connection/connection.hpp"
 #include "features/settings/setting_warnings.hpp"
+#include "io/stream.hpp"
 #include "protocol/second_auth.hpp"
 #include "topology/cluster_reply.hpp"
 #include "topology/sentinel_event.hpp"
@@ -70,6 +71,8 @@ void handshaker::shake_hands(const credentials& with) {
     settings.words = plan.words;
     settings.pings_first = plan.pings_first;
     if (!context_.one_shard()) settings.members = this;
+    settings.wants_run_id = settings.must_be_primary && !io::stream::address_of(owner_.at()) &&
+                            !context_.connect_state_of(owner_.node()).withholds(command_id::info, io::clock::now());
     settings.username = with.username;
     settings.password = with.password;
     handshake_.emplace(settings);
@@ -183,6 +186,7 @@ const protocol::handshake& handshaker::accept(io::time_point now) {
     client_id_ = handshake_->client_id();
     subscribed_ = handshake_->listening();
     node_id_ = handshake_->node_id();
+    run_id_ = handshake_->run_id();
     is_anonymous_ = handshake_->is_anonymous();
     is_unidentified_ = handshake_->is_unidentified() && !owner_.is_listener_only();
     at_replica_ = handshake_->at_replica();

@@ -63,6 +63,8 @@ class handshaker final : private protocol::membership {
     [[nodiscard]] bool at_replica() const noexcept { return at_replica_; }
     /// The ID of the node in its cluster; empty: it was not asked, or has not told it.
     [[nodiscard]] const std::string& node_id() const noexcept { return node_id_; }
+    /// Of a primary that sentinels know by a host name; empty: it is another server, or has not told it.
+    [[nodiscard]] const std::string& run_id() const noexcept { return run_id_; }
     /// See protocol::handshake::is_anonymous().
     [[nodiscard]] bool is_anonymous() const noexcept { return is_anonymous_; }
     /// The connection has been idle for long, and its node may have changed clusters meanwhile.
@@ -107,6 +109,7 @@ class handshaker final : private protocol::membership {
     io::clock::duration round_trip_{};
     std::int64_t client_id_ = 0;
     std::string node_id_;
+    std::string run_id_;
     protocol::server_version server_;
     int protocol_ = 0;
     stage stage_ = stage::none;

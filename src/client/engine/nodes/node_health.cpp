@@ -144,7 +144,9 @@ void node_health::leave_for_other_node(const connection& c) {
 void node_health::recovered(const connection& c) {
     review(c.node());
     // The health of a replica also depends on the link to its primary: see replica_watch.
-    if (engine_.router().is_primary(c.node())) engine_.router().set_health(c.node(), routing::health::well);
+    if (!engine_.router().is_primary(c.node())) return;
+    engine_.router().set_health(c.node(), routing::health::well);
+    if (!c.greeting().run_id().empty()) engine_.updater().met_server(c.greeting().run_id());
 }
 
 void node_health::at_replica(const connection& c) noexcept {

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <string_view>
 
 #include "io/clock.hpp"
 #include "routing/node_id.hpp"
@@ -65,6 +66,8 @@ class topology_updater {
     virtual void disconnected(routing::node_id /*node*/) {}
     /// The address of the node has led to this cluster, which is not the client's.
     virtual void met_other_cluster(routing::node_id /*node*/, const topology::cluster_identity& /*its*/) {}
+    /// The host name of the primary has led a new connection to the server with this run ID.
+    virtual void met_server(std::string_view /*run_id*/) {}
     /// The client's first connection has reached a replica.
     virtual void began_at_replica() noexcept {}
     /// The client uses the node in a way that succeeds at a wrong node, too. `no_node`: the primaries of some slots.
