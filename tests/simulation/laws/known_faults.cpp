@@ -134,7 +134,10 @@ bool is_in_lane_at_unusable_address(const failed_call& f) {
     const auto was_sent_there = [&](const call_record& r) {
         return r.by == f.call.by && std::ranges::any_of(r.seen, names_the_address);
     };
-    return !f.has_retries() && f.failure == errc::cannot_connect &&
+    // One attempt to connect there, and one to the URL.
+    const bool has_too_little_time = f.failure == errc::timed_out && !f.failure.may_have_run() &&
+                                     f.ended - f.began <= 2 * f.run.settings().connect_timeout;
+    return (has_too_little_time || (!f.has_retries() && f.failure == errc::cannot_connect)) &&
            std::ranges::any_of(f.run.calls.all(), was_sent_there);
 }
 
