@@ -452,7 +452,10 @@ void connection::after_replies() {
     assert(queue_.awaits_replies() && mux_.empty());
     if (!queue_.awaits_replacement()) {
         unpark(parked_by::lone_question);
-    } else if (queue_.is_parked(parked_by::renewal)) {
+    } else if (awaits_renewal() && held_) {  // since renew(): the last reply was to a write that needs its WAIT
+        spent_ = true;
+        unpark(parked_by::renewal);
+    } else if (awaits_renewal()) {
         end_for_renewal();
     } else if (has_had_last_reply()) {
         fail(lost_by(std::make_error_code(std::errc::connection_reset)), ended_by::server);

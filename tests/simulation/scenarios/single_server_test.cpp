@@ -79,5 +79,22 @@ SCENARIO(single_server, gets_no_subscription_on_a_connection_that_is_about_to_be
     EXPECT_EQ(former.count_of("SUBSCRIBE"), 0);
 }
 
+// When the subscriber moves, the client replaces all connections that it had opened before it asked the URL.
+SCENARIO(single_server, confirms_a_write_on_a_connection_that_is_about_to_be_replaced) {
+    async_client c{settings()};
+    async_subscriber feed = c.subscriber();
+    feed.subscribe("news");
+    pass(1s);
+    fail_over();
+    lead_url_to(successor);
+    const auto worker = start(c, raw("BLPOP", "jobs", 0).confirmed_by(1));
+    pass_until("the move", [this] { return successor.count_of("SUBSCRIBE") != 0; });
+    const int connections = successor.connections.open();
+    successor.run({"RPUSH", "jobs", "one"});
+    EXPECT_EQ(ending_of(worker.get()), "ok");
+    pass(10ms);
+    EXPECT_EQ(successor.connections.open(), connections - 1);
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::single_server_test
