@@ -171,5 +171,25 @@ SCENARIO(silence, adds_no_check_to_the_transaction_of_a_session) {
     EXPECT_EQ(own.execute(raw("EXEC")).view().size(), 1U);
 }
 
+struct refused_client_list {};
+
+SCENARIO(refused_client_list, is_asked_again_before_a_silent_connection_is_closed) {
+    deployment servers{one_server};
+    server& only = servers.primary();
+    async_client c{servers.settings()};
+    call(c, set("k", "1")).value();
+    only.node().forbidden = {"CLIENT|LIST"};
+    only.pause_writes(4s);
+    call(c, set("k", "2")).value();
+    EXPECT_EQ(only.count_of("CLIENT LIST"), 1);
+
+    only.node().forbidden.clear();
+    only.pause_writes(20s);
+    const auto popped = start(c, raw("BLPOP", "jobs", "0"));
+    pass(21s);
+    only.run({"RPUSH", "jobs", "first"});
+    EXPECT_EQ(ending_of(popped.get()), "ok");
+}
+
 }  // namespace
 }  // namespace valkeyxx::scenarios::silence_test

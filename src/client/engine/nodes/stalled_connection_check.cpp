@@ -27,7 +27,7 @@ class stalled_connection_check::question final : private timed {
         if (!c.suspected()) return;
         const bool is_known =
             std::any_of(subjects_.begin(), subjects_.end(), [&c](const subject& s) { return s.on.is(c); });
-        if (!is_known) subjects_.push_back({.on = connection_mark{c}, .oldest = c.oldest()});
+        if (!is_known) subjects_.push_back({.on = connection_mark{c}, .oldest = c.oldest(), .since = io::clock::now()});
     }
 
     [[nodiscard]] bool finds_dead(const connection& c, io::time_point now) {
@@ -57,9 +57,12 @@ class stalled_connection_check::question final : private timed {
             const auto c = s.on.open();
             s.connected_for = std::chrono::floor<std::chrono::seconds>(now - c->ready_at());
             if (c->client_id() != 0) clients.push_back(c->client_id());
+            // An earlier refusal must not be the reason why a connection is closed.
+            if (!s.was_named && now - s.since >= settings_.connect_timeout / 2) refused_until_ = {};
         }
         // A PING at least shows whether the node answers.
         asks_for_list_ = !clients.empty() && now >= refused_until_;
+        for (subject& s : subjects_) s.was_named = s.was_named || asks_for_list_;
         auto what = asks_for_list_ ? routing::about_connections(command_id::client_list, clients)
                                    : routing::on_own_connection(routing::query_of(routing::question::ping));
         asked_at_ = now;
@@ -80,6 +83,8 @@ class stalled_connection_check::question final : private timed {
     struct subject {
         connection_mark on;
         std::uint64_t oldest = 0;
+        io::time_point since{};
+        bool was_named = false;                               // in a CLIENT LIST
         std::optional<std::chrono::seconds> connected_for{};  // at the last question; nullopt: it has come later
         std::optional<topology::client_work> work{};          // as last reported
 
