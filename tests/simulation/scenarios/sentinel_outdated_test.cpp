@@ -246,6 +246,33 @@ SCENARIO(outdated_name, is_left_by_a_command_that_blocks) {
     EXPECT_LT(popped.took(), 10s);
 }
 
+SCENARIO_FOR(outdated_name, is_left_by_a_subscriber, const char* options, "", "protocol=2") {
+    async_client c{servers.settings(options)};
+    async_subscriber feed = c.subscriber();
+    feed.subscribe("news");
+    pass(100ms);
+    lead_elsewhere();
+    old.forget_commands();
+    servers.world().nodes.publish_names_after(1s);
+    pass(5s);
+    EXPECT_NE(next.count_of("SUBSCRIBE"), 0);
+    EXPECT_EQ(old.count_of("SUBSCRIBE"), 1);
+}
+
+SCENARIO_FOR(outdated_name, is_left_by_confirmed_writes, const char* options, "confirmed_by=1",
+             "confirmed_by=1&lanes=2") {
+    async_client c{servers.settings(options)};
+    call(c, set("k", "1")).value();
+    lead_elsewhere();
+    servers.world().nodes.publish_names_after(1s);
+    for (int i = 0; i < 6; ++i) {
+        start(c, set("k", std::to_string(i)).within(500ms));
+        pass(1s);
+    }
+    EXPECT_NE(next.value_of("k"), "1");
+    EXPECT_EQ(old.value_of("k"), "5");
+}
+
 SCENARIO(outdated_name, costs_few_connections_if_it_lasts) {
     async_client c{servers.settings()};
     call(c, set("k", "1")).value();
